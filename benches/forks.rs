@@ -22,27 +22,27 @@ const STRETCH: Span = Span::from_ms(100);
 const MOMENT: Instant = Instant::from_ns(200_000_000_000);
 
 /// Measures clones and forks.
-fn measure<R: Clone>(group: &mut BenchmarkGroup<'_, WallTime>, run: &R, go_on: impl Fn(&mut R)) {
+fn measure<R: Clone>(group: &mut BenchmarkGroup<'_, WallTime>, run: &R, advance: impl Fn(&mut R)) {
     group.throughput(Throughput::Elements(1));
     group.bench_function("clone-and-drop", |bencher| bencher.iter(|| drop(black_box(run.clone()))));
     group.bench_function("fork-100ms", |bencher| {
         bencher.iter(|| {
             let mut fork = run.clone();
-            go_on(&mut fork);
+            advance(&mut fork);
             black_box(fork)
         });
     });
     // Excludes the clone and the drop, but includes the copying that the clone deferred.
     group.bench_function("go-on-100ms", |bencher| {
-        bencher.iter_batched_ref(|| run.clone(), &go_on, BatchSize::SmallInput);
+        bencher.iter_batched_ref(|| run.clone(), &advance, BatchSize::SmallInput);
     });
 }
 
 fn engine(criterion: &mut Criterion) {
-    let nobody = &mut |_: &Observed| {};
+    let no_observer = &mut |_: &Observed| {};
     for (name, transport) in [("w1-forks/datagrams", Transport::Datagram), ("w1-forks/streams", Transport::Stream)] {
         let mut sim = w1::simulation(SEED, transport, w1::FULL);
-        sim.run_until(MOMENT, nobody);
+        sim.run_until(MOMENT, no_observer);
         measure(&mut criterion.benchmark_group(name), &sim, |sim| {
             sim.run_until(sim.now() + STRETCH, &mut |_: &Observed| {});
         });
@@ -57,13 +57,13 @@ fn stretch_cluster(criterion: &mut Criterion) {
         (scenario.workload.topics, scenario.workload.partitions) = (partitions / 10, 10);
         let schedule = Schedule::draw(&scenario, SEED);
         let mut run = Run::new(scenario.clone(), SEED, &schedule);
-        let go_on = |run: &mut Run, until| {
+        let advance = |run: &mut Run, until| {
             run.advance_to(until, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
         };
-        go_on(&mut run, MOMENT);
+        advance(&mut run, MOMENT);
         assert!(!run.is_over(), "seed {SEED} with {partitions} partitions ended at {}", run.now());
         let mut group = criterion.benchmark_group(format!("stretch-cluster-forks/{partitions}-partitions"));
-        measure(&mut group, &run, |run| go_on(run, run.now() + STRETCH));
+        measure(&mut group, &run, |run| advance(run, run.now() + STRETCH));
     }
 }
 

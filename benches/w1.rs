@@ -161,7 +161,7 @@ impl Participant {
             }
         }
         let timer = if self.id == CLIENT { Timer::Record } else { Timer::Heartbeat };
-        ctx.set_timer(rhythm(self.id).0, timer);
+        ctx.set_timer(wake_schedule(self.id).0, timer);
     }
 
     fn wake_again(&self, after: Span, timer: Timer, ctx: &mut Ctx<'_>) {
@@ -170,7 +170,7 @@ impl Participant {
         }
     }
 
-    fn say(&mut self, to: u16, kind: Kind, id: u32, ctx: &mut Ctx<'_>) {
+    fn send_message(&mut self, to: u16, kind: Kind, id: u32, ctx: &mut Ctx<'_>) {
         let message = Message { kind, id };
         match self.transport {
             Transport::Datagram => ctx.send_datagram(ProcessId(to), message),
@@ -182,7 +182,7 @@ impl Participant {
         }
     }
 
-    fn hear(&mut self, message: Message, from: Source, ctx: &mut Ctx<'_>) {
+    fn on_message(&mut self, message: Message, from: Source, ctx: &mut Ctx<'_>) {
         let answer = match message.kind {
             Kind::Heartbeat => Kind::HeartbeatReply,
             Kind::Replicate => Kind::Ack,
@@ -192,7 +192,7 @@ impl Participant {
                     self.client = Some(conn);
                 }
                 for follower in FOLLOWERS {
-                    self.say(follower, Kind::Replicate, message.id, ctx);
+                    self.send_message(follower, Kind::Replicate, message.id, ctx);
                 }
                 return;
             }
@@ -240,8 +240,8 @@ impl Process for Participant {
     fn on_input(&mut self, input: Input<Message, Timer>, ctx: &mut Ctx<'_>) {
         match input {
             Input::Start => self.start(ctx),
-            Input::Datagram { from, message } => self.hear(message, Source::Process(from), ctx),
-            Input::Message { conn, message } => self.hear(message, Source::Conn(conn), ctx),
+            Input::Datagram { from, message } => self.on_message(message, Source::Process(from), ctx),
+            Input::Message { conn, message } => self.on_message(message, Source::Conn(conn), ctx),
             Input::Opened { conn } => {
                 let (_, peer) =
                     self.opening.iter().find(|(c, _)| *c == conn).expect("this process opened the connection");
@@ -250,13 +250,13 @@ impl Process for Participant {
             Input::Timer { timer: Timer::Heartbeat, .. } => {
                 self.next_id += 1;
                 for peer in peers(self.id) {
-                    self.say(peer, Kind::Heartbeat, self.next_id, ctx);
+                    self.send_message(peer, Kind::Heartbeat, self.next_id, ctx);
                 }
                 self.wake_again(HEARTBEAT, Timer::Heartbeat, ctx);
             }
             Input::Timer { timer: Timer::Record, .. } => {
                 self.next_id += 1;
-                self.say(0, Kind::Record, self.next_id, ctx);
+                self.send_message(0, Kind::Record, self.next_id, ctx);
                 self.wake_again(RECORD, Timer::Record, ctx);
             }
             Input::Accepted { .. } | Input::Closed { .. } | Input::Disk { .. } | Input::Terminate => {}
@@ -279,13 +279,13 @@ fn is_far(id: u16) -> bool {
 
 /// Returns a process's first wake-up and its period. First wake-ups are spread over the first half of the period, so
 /// that no heartbeat is in flight when the partition begins or ends.
-fn rhythm(id: u16) -> (Span, Span) {
+fn wake_schedule(id: u16) -> (Span, Span) {
     if id == CLIENT { (RECORD / 2, RECORD) } else { (HEARTBEAT / 16 * u64::from(id + 1), HEARTBEAT) }
 }
 
 /// Returns the number of times a process wakes up in a run.
 fn last_id(id: u16, plan: Plan) -> u32 {
-    (plan.length.as_ns() / rhythm(id).1.as_ns()) as u32
+    (plan.length.as_ns() / wake_schedule(id).1.as_ns()) as u32
 }
 
 /// Returns the recipients of a process's messages: the other nodes, or the leader for the client.

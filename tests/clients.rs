@@ -9,7 +9,7 @@ use scenarios::schedule::Schedule;
 use sim::report::answer::{Answer, Status};
 use sim::run::Run;
 
-use crate::{complaints, watch};
+use crate::{failures, watch};
 
 const GROUP: &str = include_str!("data/kraft-group.yaml");
 const MIRROR: &str = include_str!("data/kraft-mirror.yaml");
@@ -28,7 +28,7 @@ fn variant(text: &str, changes: &[(&str, &str)], seconds: u64, faults: &[&str]) 
 fn seconds_of(scenario: &Scenario, picks: impl Fn(&Observation) -> bool) -> Vec<u64> {
     let mut moments = Vec::new();
     let finished = watch(scenario, 1, |seen| moments.extend(picks(&seen.what).then_some(seen.at)));
-    assert_eq!(complaints(&finished), Vec::<String>::new());
+    assert_eq!(failures(&finished), Vec::<String>::new());
     moments.into_iter().filter(|at| *at >= finished.start).map(|at| (at - finished.start).as_ms() / 1_000).collect()
 }
 

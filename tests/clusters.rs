@@ -11,7 +11,7 @@ use scenarios::schedule::Schedule;
 use scenarios::swarm::{Configuration, Profile, Swarm};
 use sim::run::{Run, Simulator};
 
-use crate::{complaints, run, scenario};
+use crate::{failures, run, scenario};
 
 /// Returns `two-clusters` with these faults, in YAML, instead of random ones.
 fn with_faults(faults: &str) -> Scenario {
@@ -26,7 +26,7 @@ fn with_faults(faults: &str) -> Scenario {
 fn a_fault_in_one_cluster_does_not_affect_the_other() {
     let two = with_faults("{at: 10s, for: 30s, fault: kill, process: east.controller}");
     let finished = run(&two, 1);
-    assert_eq!(complaints(&finished), Vec::<String>::new());
+    assert_eq!(failures(&finished), Vec::<String>::new());
     let changed = |name: &str| {
         let judgement = finished.clusters.iter().find(|(cluster, _)| cluster == name);
         judgement.expect("both are checked").1.coverage.controller_changed
@@ -74,7 +74,7 @@ fn a_failure_in_one_cluster_shrinks_to_that_cluster() {
         small.to_yaml()
     );
     assert_eq!(small.topology.sites, ["frankfurt", "warsaw"]);
-    assert!(small.is_sound());
+    assert!(small.round_trips());
 }
 
 #[test]
@@ -84,12 +84,12 @@ fn campaigns_generate_cases_with_several_clusters() {
     let mut hit = [0, 0];
     for seed in 0..40 {
         let case = swarm.case(seed);
-        assert!(case.scenario.is_sound(), "{}", case.scenario.to_yaml());
+        assert!(case.scenario.round_trips(), "{}", case.scenario.to_yaml());
         case.schedule.faults.iter().for_each(|timed| hit[usize::from(timed.cluster.0)] += 1);
     }
     assert!(hit[0] > 10 && hit[1] > 10, "faults name processes of both clusters: {hit:?}");
     let case = swarm.case(0);
-    let mut nobody = |_: &models::observation::Observed| {};
+    let mut no_observer = |_: &models::observation::Observed| {};
     let run = Run::new(case.scenario, case.seeds, &case.schedule);
-    assert_eq!(complaints(&run.finish(&mut nobody, &mut |_| ControlFlow::Continue(()))), Vec::<String>::new());
+    assert_eq!(failures(&run.finish(&mut no_observer, &mut |_| ControlFlow::Continue(()))), Vec::<String>::new());
 }

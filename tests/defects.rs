@@ -1,6 +1,6 @@
 //! Each known bug violates its invariant when enabled. With the bug fixed, the same seed violates none.
 
-use models::laws::Outcome;
+use models::invariants::Outcome;
 use scenarios::Scenario;
 
 use crate::run;

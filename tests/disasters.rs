@@ -72,7 +72,7 @@ fn an_unsuitable_scenario_is_refused_with_what_the_strategy_needs() {
 }
 
 /// Measures the failback with an operator who acts promptly.
-fn way_back(strategy: Strategy, disaster: Disaster) -> WayBack {
+fn measure_failback(strategy: Strategy, disaster: Disaster) -> WayBack {
     let at_once = |seconds| (Span::from_secs(seconds), Span::from_secs(seconds));
     let operator = Operator {
         detect: at_once(5),
@@ -88,19 +88,19 @@ fn way_back(strategy: Strategy, disaster: Disaster) -> WayBack {
 
 #[test]
 fn clients_fail_back_once_everything_is_mirrored() {
-    let back = way_back(Strategy::ActivePassive, Disaster::SiteLost);
+    let back = measure_failback(Strategy::ActivePassive, Disaster::SiteLost);
     // The clients stop, the mirror copies the rest in a moment, and they start five seconds later.
     assert!(back.rto.is_some_and(|rto| (Span::from_secs(5)..Span::from_secs(20)).contains(&rto)), "{back:?}");
     // Records that only the primary cluster had may have been lost with the power.
     assert!(back.left <= 10 && back.copied.is_some(), "{back:?}");
     // Remote topics are never mirrored back, so a rebuilt primary does not regain its earlier records.
-    let back = way_back(Strategy::ActivePassive, Disaster::SiteDestroyed);
+    let back = measure_failback(Strategy::ActivePassive, Disaster::SiteDestroyed);
     assert!(back.left > 5_000 && back.rto.is_some(), "{back:?}");
 }
 
 #[test]
 fn two_clusters_are_reconciled_by_copying_whole_topics() {
-    let back = way_back(Strategy::DualWrite, Disaster::Cut(Span::from_secs(150)));
+    let back = measure_failback(Strategy::DualWrite, Disaster::Cut(Span::from_secs(150)));
     // Sends expire after two minutes, so the first 30 s of the cut are in only one cluster.
     assert!(back.left == 0 && back.reordered > 100, "{back:?}");
     assert!(back.duplicates > 50 * 180, "records that both clusters had are copied too: {back:?}");

@@ -45,8 +45,8 @@ struct Toy {
     /// State that never appears in a message.
     secret: u64,
     friends: Option<Friends>,
-    told: u64,
-    heard: u64,
+    rounds_sent: u64,
+    received: u64,
 }
 
 impl Process for Toy {
@@ -56,13 +56,13 @@ impl Process for Toy {
     fn on_input(&mut self, input: Input<Rumour, u8>, ctx: &mut Context<'_, Rumour, u8>) {
         match (input, &self.friends) {
             (Input::Start | Input::Timer { .. }, Some(friends)) => {
-                self.told += 1;
+                self.rounds_sent += 1;
                 let friends: Vec<_> = match friends {
                     Friends::Ordered(friends) => friends.iter().copied().collect(),
                     Friends::Unordered(friends) => friends.iter().copied().collect(),
                 };
                 // The first two rounds are ordered, so that the runs agree for a while.
-                let round = self.told;
+                let round = self.rounds_sent;
                 let friends = if round < 3 { (0..PEERS).map(ProcessId).collect() } else { friends };
                 friends
                     .into_iter()
@@ -70,7 +70,7 @@ impl Process for Toy {
                     .for_each(|f| ctx.send_datagram(f, Rumour(round)));
                 ctx.set_timer(Span::from_ms(400), 0);
             }
-            (Input::Datagram { .. }, _) => self.heard += 1,
+            (Input::Datagram { .. }, _) => self.received += 1,
             _ => {}
         }
     }
@@ -80,7 +80,7 @@ impl Process for Toy {
     }
 
     fn fold_state(&self, into: &mut Fingerprint) {
-        (self.told, self.heard, self.secret).hash(into);
+        (self.rounds_sent, self.received, self.secret).hash(into);
     }
 }
 
@@ -89,7 +89,12 @@ fn simulation(friends: impl Into<FriendsOf>) -> Simulation<Toy> {
     let link = LinkProfile { delay: Span::from_ms(5), ..LinkProfile::default() };
     let mut sites = SiteGraph::new();
     sites.add_node(Site { name: Arc::from("here"), inside: link });
-    let toy = |id| Toy { secret: 0, friends: (ProcessId(id) == GOSSIP).then(|| friends.clone()), told: 0, heard: 0 };
+    let toy = |id| Toy {
+        secret: 0,
+        friends: (ProcessId(id) == GOSSIP).then(|| friends.clone()),
+        rounds_sent: 0,
+        received: 0,
+    };
     Simulation::new(SimulationSpec {
         seed: 1,
         sites,

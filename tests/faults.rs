@@ -1,7 +1,7 @@
 //! Every fault kind has its documented effect. Each test injects one into the same small cluster.
 
 use models::id::ProcessId;
-use models::laws::Outcome;
+use models::invariants::Outcome;
 use models::observation::{DownCause, Observation, Observed, RemovalReason};
 use scenarios::Scenario;
 
@@ -54,7 +54,7 @@ struct Seen {
     isr_changes: usize,
 }
 
-fn see(fault: &str) -> Seen {
+fn observe_fault(fault: &str) -> Seen {
     let scenario = scenario(fault);
     let mut seen = Seen::default();
     let mut up = std::collections::BTreeSet::new();
@@ -84,8 +84,9 @@ fn see(fault: &str) -> Seen {
 
 #[test]
 fn a_host_crash_loses_the_page_cache_as_unsynced_specifies() {
-    let lossy =
-        |unsynced: &str| see(&format!("for: 10s, fault: host-crash, host: [k1, k2, k3], unsynced: {unsynced}")).lossy;
+    let lossy = |unsynced: &str| {
+        observe_fault(&format!("for: 10s, fault: host-crash, host: [k1, k2, k3], unsynced: {unsynced}")).lossy
+    };
     assert_eq!(lossy("keep"), 0);
     assert_eq!(lossy("lose"), 3, "Kafka fsyncs nothing within a minute");
     assert!(lossy("torn") > 0);
@@ -94,7 +95,8 @@ fn a_host_crash_loses_the_page_cache_as_unsynced_specifies() {
 #[test]
 fn damaged_indexes_make_a_clean_restart_read_all_logs() {
     let restart = |damage: &str| {
-        see(&format!("restart_after: 10s, fault: stop, process: broker1, grace: 9s}}{damage}")).recovered_bytes
+        observe_fault(&format!("restart_after: 10s, fault: stop, process: broker1, grace: 9s}}{damage}"))
+            .recovered_bytes
     };
     assert_eq!(restart("\n    - {at: 15s, fault: clock-strobe, for: 1s, host: k1, by: 1s, period: 100ms"), 0);
     assert!(restart("\n    - {at: 5s, fault: damage-indexes, process: broker1") > 50_000);
@@ -103,16 +105,20 @@ fn damaged_indexes_make_a_clean_restart_read_all_logs() {
 /// If overlapping faults left the disk full, its broker could never register again.
 #[test]
 fn a_disk_that_two_faults_fill_has_room_after_the_last_of_them() {
-    let seen = see("for: 10s, fault: fill-disk, host: k1, leave: 1B}\n    \
-                    - {at: 12s, for: 12s, fault: fill-disk, host: k1, leave: 1B");
+    let seen = observe_fault(
+        "for: 10s, fault: fill-disk, host: k1, leave: 1B}\n    \
+                    - {at: 12s, for: 12s, fault: fill-disk, host: k1, leave: 1B",
+    );
     assert!(!seen.downs.is_empty(), "a broker without log directories exits: {seen:?}");
 }
 
 /// A fetcher's back-off still ends if the clock slows down after the timer was set.
 #[test]
 fn replicas_fetch_again_when_their_clock_slows_down_during_a_back_off() {
-    let seen = see("for: 2s, fault: clock-drift, host: k1, by: 50000ppm}\n    \
-                    - {at: 11500ms, for: 1ms, fault: reset-connections, between: [k1, [k2, k3]]");
+    let seen = observe_fault(
+        "for: 2s, fault: clock-drift, host: k1, by: 50000ppm}\n    \
+                    - {at: 11500ms, for: 1ms, fault: reset-connections, between: [k1, [k2, k3]]",
+    );
     assert_eq!(seen.isr_changes, 0, "a one-second back-off must not shrink the ISR");
 }
 
@@ -142,7 +148,7 @@ fn a_coordinator_whose_clock_is_fast_waits_for_members_by_that_clock() {
 
 #[test]
 fn a_restart_starts_a_process_after_it_exits() {
-    let seen = see("fault: restart, process: broker1, grace: 30s, delay: 3s");
+    let seen = observe_fault("fault: restart, process: broker1, grace: 30s, delay: 3s");
     let [(at, _)] = seen.ups.as_slice() else { panic!("{seen:?}") };
     let exited = seen.downs.iter().filter(|(_, cause)| matches!(cause, DownCause::Exited(_))).count();
     assert_eq!((exited, seen.downs.len()), (1, 1), "the broker exits gracefully");
@@ -151,9 +157,9 @@ fn a_restart_starts_a_process_after_it_exits() {
 
 #[test]
 fn gc_pauses_repeat_and_long_ones_expire_the_session() {
-    let seen = see("for: 20s, fault: gc, process: broker1, pause: 500ms, period: 2s");
+    let seen = observe_fault("for: 20s, fault: gc, process: broker1, pause: 500ms, period: 2s");
     assert_eq!((seen.pauses, seen.sessions_expired), (10, 0));
-    let seen = see("for: 50s, fault: gc, process: broker1, pause: 20s, period: 25s");
+    let seen = observe_fault("for: 50s, fault: gc, process: broker1, pause: 20s, period: 25s");
     assert_eq!((seen.pauses, seen.sessions_expired), (2, 2));
 }
 
@@ -180,7 +186,7 @@ fn the_way_a_broker_is_cut_off_decides_whether_it_loses_its_session() {
         ("for: 30s, fault: reorder, from: k1, to: z1, percent: 50%, delay: 50ms", false),
         ("for: 30s, fault: delay, from: k1, to: z1, delay: 300ms, jitter: 100ms, keep_order: true", false),
     ] {
-        let seen = see(fault);
+        let seen = observe_fault(fault);
         assert_eq!(seen.sessions_expired > 0, expired, "{fault}: {seen:?}");
     }
 }
@@ -188,18 +194,19 @@ fn the_way_a_broker_is_cut_off_decides_whether_it_loses_its_session() {
 #[test]
 fn a_dns_fault_affects_the_next_connection() {
     let reset = "\n    - {at: 12s, fault: reset-connections, between: [k1, z1]";
-    assert_eq!(see(&format!("for: 1s, fault: clock-jump, host: k1, by: 1s}}{reset}")).sessions_expired, 0);
+    assert_eq!(observe_fault(&format!("for: 1s, fault: clock-jump, host: k1, by: 1s}}{reset}")).sessions_expired, 0);
     for answer in ["stale", "k2", "error", "timeout"] {
-        let seen = see(&format!("for: 40s, fault: dns, host: k1, name: z1, answer: {answer}}}{reset}"));
+        let seen = observe_fault(&format!("for: 40s, fault: dns, host: k1, name: z1, answer: {answer}}}{reset}"));
         assert_eq!(seen.sessions_expired, 1, "{answer}");
     }
 }
 
 #[test]
 fn an_mtu_hole_passes_heartbeats_and_drops_fetches() {
-    let hole = see("for: 50s, fault: mtu-hole, from: [k1, k2, k3], to: [k1, k2, k3], above: 1400B");
+    let hole = observe_fault("for: 50s, fault: mtu-hole, from: [k1, k2, k3], to: [k1, k2, k3], above: 1400B");
     assert!(hole.isr_changes > 0 && hole.sessions_expired == 0, "followers lag, but no session expires: {hole:?}");
-    let none = see("for: 50s, fault: mtu-hole, from: [k1, k2, k3], to: [k1, k2, k3], above: 1499B, ports: [2181]");
+    let none =
+        observe_fault("for: 50s, fault: mtu-hole, from: [k1, k2, k3], to: [k1, k2, k3], above: 1499B, ports: [2181]");
     assert_eq!((none.isr_changes, none.sessions_expired), (0, 0));
 }
 
@@ -213,15 +220,15 @@ fn disks_fail_in_the_ways_that_are_asked_for() {
         ("for: 50s, fault: limit-disk, host: k1, iops: 5, write: 100kB/s", false),
         ("for: 50s, fault: slow-disk, host: k1, read: 1s, sync: 100ms", false),
     ] {
-        let seen = see(fault);
+        let seen = observe_fault(fault);
         assert_eq!(!seen.downs.is_empty(), ends, "{fault}: {seen:?}");
     }
 }
 
 #[test]
 fn a_broker_short_of_cpu_falls_behind_and_recovers() {
-    assert!(see("for: 40s, fault: cpu, process: broker1, delay: 1s").isr_changes > 0);
-    assert_eq!(see("for: 40s, fault: cpu, process: broker1, delay: 100us").isr_changes, 0);
+    assert!(observe_fault("for: 40s, fault: cpu, process: broker1, delay: 1s").isr_changes > 0);
+    assert_eq!(observe_fault("for: 40s, fault: cpu, process: broker1, delay: 100us").isr_changes, 0);
 }
 
 /// The scenario parser and the manual list the same faults.

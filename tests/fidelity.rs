@@ -21,12 +21,12 @@ fn every_zookeeper_case_follows_a_measured_branch_and_loses_nothing() {
         let real: Vec<Measures> = runs.iter().map(|run| measure(&run.story())).collect();
         for seed in 0..SEEDS {
             let story = simulate::story(&runs[seed as usize % runs.len()], seed);
-            let told = measure(&story.unwrap_or_else(|what| panic!("{case}, seed {seed}: {what}")));
-            if told.branch < Branch::SecondElection {
-                let known = real.iter().any(|real| real.branch == told.branch);
-                assert!(known, "{case}, seed {seed}: {:?} was never measured", told.branch);
+            let simulated = measure(&story.unwrap_or_else(|what| panic!("{case}, seed {seed}: {what}")));
+            if simulated.branch < Branch::SecondElection {
+                let known = real.iter().any(|real| real.branch == simulated.branch);
+                assert!(known, "{case}, seed {seed}: {:?} was never measured", simulated.branch);
             }
-            if let Some(lost) = told.categories.get(&Category::AcknowledgedLost) {
+            if let Some(lost) = simulated.categories.get(&Category::AcknowledgedLost) {
                 assert_eq!(lost, "0", "{case}, seed {seed}: acknowledged writes lost");
             }
         }
@@ -77,9 +77,9 @@ fn every_measured_case_of_kafka_is_repeated_by_its_rig_and_loses_nothing() {
         let rig = runs[0].scenario(0).unwrap_or_else(|what| panic!("{case}: {what}"));
         let again = Scenario::parse("rig.yaml", &rig.to_yaml()).unwrap_or_else(|errors| panic!("{case}: {errors:?}"));
         assert_eq!(again, rig, "{case}: an ordinary scenario");
-        let told = runs[0].simulate(0).unwrap_or_else(|what| panic!("{case}: {what}"));
-        assert_ne!(told.branch, Branch::Stall, "{case}");
-        assert_eq!(told.categories.get(&Category::AcknowledgedLost).map(String::as_str), Some("0"), "{case}");
+        let simulated = runs[0].simulate(0).unwrap_or_else(|what| panic!("{case}: {what}"));
+        assert_ne!(simulated.branch, Branch::Stall, "{case}");
+        assert_eq!(simulated.categories.get(&Category::AcknowledgedLost).map(String::as_str), Some("0"), "{case}");
     }
 }
 

@@ -6,7 +6,7 @@ use sim::report::figures::{Figures, Summary};
 use sim::report::names::Names;
 use sim::report::timeline::Timeline;
 
-use crate::{complaints, run, watch};
+use crate::{failures, run, watch};
 
 /// Parses a scenario from `tests/data/figures`.
 fn scenario(name: &str) -> Scenario {
@@ -44,13 +44,13 @@ fn report(scenario: &Scenario, seed: u64) -> (Vec<String>, Summary) {
 
 #[test]
 fn idle_topics_are_not_unavailable() {
-    assert_eq!(complaints(&run(&scenario("group-unavailability"), 1)), Vec::<String>::new());
+    assert_eq!(failures(&run(&scenario("group-unavailability"), 1)), Vec::<String>::new());
 }
 
 #[test]
 fn nothing_is_an_outage_once_the_producers_have_stopped() {
     let scenario = scenario("end-of-run-outage");
-    assert_eq!(complaints(&run(&scenario, 1)), Vec::<String>::new());
+    assert_eq!(failures(&run(&scenario, 1)), Vec::<String>::new());
     let (story, _) = report(&scenario, 1);
     assert!(!story.iter().any(|line| line.contains("had not resumed")), "{story:#?}");
 }
@@ -59,13 +59,13 @@ fn nothing_is_an_outage_once_the_producers_have_stopped() {
 fn a_graceful_shutdown_closes_the_session_and_a_kill_lets_it_expire() {
     let restart = scenario("clean-restart-sessions");
     let figures = |scenario: &Scenario| report(scenario, 1).1.counts.sessions_expired;
-    assert_eq!((complaints(&run(&restart, 1)), figures(&restart)), (Vec::new(), 0));
+    assert_eq!((failures(&run(&restart, 1)), figures(&restart)), (Vec::new(), 0));
 
     let killed =
         text("clean-restart-sessions").replace("fault: restart", "for: 20s, fault: kill").replace(", grace: 20s", "");
     let killed = Scenario::parse("killed", &killed).expect("a broker can be killed too");
-    let complaints = complaints(&run(&killed, 1));
-    assert!(complaints.iter().any(|what| what.contains("sessions_expired 0; measured 1")), "{complaints:?}");
+    let failures = failures(&run(&killed, 1));
+    assert!(failures.iter().any(|what| what.contains("sessions_expired 0; measured 1")), "{failures:?}");
     assert_eq!(figures(&killed), 1);
 }
 

@@ -27,7 +27,7 @@ fn finish(run: Run) -> Finished {
 }
 
 /// Formats the whole result of a run for comparison.
-fn all_of(finished: &Finished) -> String {
+fn debug_text(finished: &Finished) -> String {
     format!("{finished:#?}")
 }
 
@@ -42,7 +42,7 @@ fn a_fork_is_the_run_from_the_start() {
             let schedule = Schedule::draw(&scenario, faults);
             let whole = finish(Run::new(scenario.clone(), Seeds { start_up, faults }, &schedule));
             let forked = finish(prefix.fork(faults, &schedule));
-            assert_eq!(all_of(&whole), all_of(&forked), "start-up {start_up}, faults {faults}");
+            assert_eq!(debug_text(&whole), debug_text(&forked), "start-up {start_up}, faults {faults}");
             fingerprints.push(whole.outcome.fingerprint);
         }
         fingerprints.sort_unstable();
@@ -57,9 +57,9 @@ fn forks_do_not_touch_each_other() {
     let scenario = small();
     let prefix = Run::start_up(scenario.clone(), 1);
     let schedule = Schedule::draw(&scenario, 5);
-    let first = all_of(&finish(prefix.fork(5, &schedule)));
+    let first = debug_text(&finish(prefix.fork(5, &schedule)));
     let _other = finish(prefix.fork(6, &Schedule::draw(&scenario, 6)));
-    assert_eq!(first, all_of(&finish(prefix.fork(5, &schedule))));
+    assert_eq!(first, debug_text(&finish(prefix.fork(5, &schedule))));
 }
 
 /// Forking with the warm-up's seed continues the same RNG streams. Another seed reseeds them, even without faults.
@@ -83,23 +83,23 @@ fn a_run_can_be_stopped_anywhere() {
         checkpoints.push(checkpoint);
         ControlFlow::Continue(())
     });
-    let mut nobody = |_: &Observed| {};
+    let mut no_observer = |_: &Observed| {};
     let mut run = Run::new(scenario, 8, &schedule);
-    run.advance_to(run.start() + Span::from_us(12_345_678), &mut nobody, &mut |_| ControlFlow::Continue(()));
+    run.advance_to(run.start() + Span::from_us(12_345_678), &mut no_observer, &mut |_| ControlFlow::Continue(()));
     let mut found = Vec::new();
     let mut find = |checkpoint| {
         found.push(checkpoint);
         ControlFlow::Continue(())
     };
     for step in 0..20_000 {
-        assert!(run.step_until(Instant::MAX, &mut nobody, &mut find));
+        assert!(run.step_until(Instant::MAX, &mut no_observer, &mut find));
         if step % 5_000 == 0 {
             run = run.clone();
         }
     }
     assert!(run.now() < whole.outcome.ended);
-    let end = run.finish(&mut nobody, &mut find);
-    assert_eq!(all_of(&end), all_of(&whole));
+    let end = run.finish(&mut no_observer, &mut find);
+    assert_eq!(debug_text(&end), debug_text(&whole));
     assert_eq!(checkpoints[checkpoints.len() - found.len()..], found);
 }
 

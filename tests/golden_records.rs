@@ -22,10 +22,10 @@ fn files_of_format_3_open_with_all_that_was_recorded() {
         ("not-met.flt", Some("expect.permitted_losses")),
         ("broken.flt", Some("R-CANDIDATE-COMPLETE")),
     ];
-    for (name, law) in table {
+    for (name, invariant) in table {
         let record = recorded(name);
         assert_eq!(record.build, "faultline 0.1.0 (without assertions)", "{name}");
-        assert_eq!(record.outcome.violation.as_ref().map(|broken| broken.law.as_str()), law, "{name}");
+        assert_eq!(record.outcome.violation.as_ref().map(|broken| broken.law.as_str()), invariant, "{name}");
         assert_eq!(record.scenario.cluster.kafka.brokers.len(), 3, "{name}");
     }
 }

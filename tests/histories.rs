@@ -1,18 +1,19 @@
 //! Checks histories that the lab recorded on real brokers, as `sim bridge judge` does.
 
-use models::laws::Outcome;
+use models::invariants::Outcome;
 use replay::bridge::observe::history::History;
-use replay::verdict::judge::Judgement;
+use replay::verdict::checker::CheckResults;
 
-fn judge(text: &str) -> Judgement {
-    History::read("a kept history", text).expect("the lab wrote a valid history").judge(&mut |_, _| {}).judgement
+fn check(text: &str) -> CheckResults {
+    History::read("a kept history", text).expect("the lab wrote a valid history").check(&mut |_, _| {}).judgement
 }
 
 /// Kafka 3.6.2 after `tests/lab/scenarios/controller-vacancy.yaml`, with a tenth of the records.
 #[test]
 fn a_real_cluster_that_stays_without_a_controller_is_found() {
-    let judgement = judge(include_str!("data/histories/no-controller.jsonl"));
-    let broken: Vec<_> = judgement.broken().map(|(law, violation)| (law, violation.what.as_str())).collect();
+    let judgement = check(include_str!("data/histories/no-controller.jsonl"));
+    let broken: Vec<_> =
+        judgement.broken().map(|(invariant, violation)| (invariant, violation.what.as_str())).collect();
     let [("L-ONE-CONTROLLER", what)] = broken[..] else { panic!("{broken:?}") };
     assert!(what.contains("/controller names no controller"), "{what}");
     let held = judgement.reports.iter().filter(|report| report.outcome == Outcome::Held).count();

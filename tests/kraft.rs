@@ -9,7 +9,7 @@ use scenarios::import::{Answers, files};
 use scenarios::swarm::{Configuration, Profile, Swarm};
 use sim::run::Run;
 
-use crate::{complaints, scenario, watch};
+use crate::{failures, scenario, watch};
 
 #[test]
 fn generated_configurations_violate_no_invariant() {
@@ -23,11 +23,7 @@ fn generated_configurations_violate_no_invariant() {
         let case = swarm.case(seed);
         let run = Run::new(case.scenario, case.seeds, &case.schedule);
         let finished = run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
-        assert_eq!(
-            complaints(&finished),
-            Vec::<String>::new(),
-            "sim fuzz --scenario kraft-stretch-cluster, seed {seed}"
-        );
+        assert_eq!(failures(&finished), Vec::<String>::new(), "sim fuzz --scenario kraft-stretch-cluster, seed {seed}");
     }
 }
 
@@ -90,7 +86,7 @@ schedule:
 fn a_controller_does_not_expose_uncommitted_state() {
     let scenario = Scenario::parse("stalled.yaml", STALLED_CONTROLLERS).expect("it is valid");
     let finished = watch(&scenario, 0, |_| {});
-    assert_eq!(complaints(&finished), Vec::<String>::new());
+    assert_eq!(failures(&finished), Vec::<String>::new());
 }
 
 /// Imports three combined broker and controller nodes from their properties files, and adds these faults.
@@ -122,7 +118,7 @@ fn a_node_that_missed_the_metadata_log_cleanup_fetches_a_snapshot() {
             taken.push(deployment.processes[usize::from(seen.process.0)].name.clone());
         }
     });
-    assert_eq!(complaints(&finished), Vec::<String>::new());
+    assert_eq!(failures(&finished), Vec::<String>::new());
     taken.sort_unstable();
     assert_eq!(taken, ["broker4", "controller103"]);
 }
@@ -144,7 +140,7 @@ fn a_combined_node_stops_and_starts_both_of_its_processes() {
         }
         _ => {}
     });
-    assert_eq!(complaints(&finished), Vec::<String>::new());
+    assert_eq!(failures(&finished), Vec::<String>::new());
     assert_eq!(ends, 6, "three nodes stopped, each with both of its processes");
     assert!(
         deployment.combined().all(|(broker, controller)| up[usize::from(broker.0)] && up[usize::from(controller.0)])
@@ -158,7 +154,7 @@ fn an_unclean_election_behind_another_change_of_its_batch_is_permitted() {
     let mut permitted = 0;
     for seed in 0..8 {
         let finished = crate::run(&scenario, seed);
-        assert_eq!(complaints(&finished), Vec::<String>::new(), "seed {seed}");
+        assert_eq!(failures(&finished), Vec::<String>::new(), "seed {seed}");
         let reports = finished.judgement.reports.iter();
         permitted += reports.filter(|report| report.name == "R-CANDIDATE-COMPLETE" && report.permitted > 0).count();
     }
@@ -172,6 +168,6 @@ fn gauges_follow_the_metadata_log() {
                 schedule: {faults: [{at: 2s, for: 30s, fault: pause, process: broker1}]}\n\
                 expect: {throughout: {under_replicated: 0, brokers: 4}}\n";
     let scenario = replay::base::parse("paused.yaml".as_ref(), text).unwrap();
-    let complaints = complaints(&crate::run(&scenario, 1)).join("\n");
-    assert!(complaints.contains("under_replicated") && complaints.contains("brokers"), "{complaints}");
+    let failures = failures(&crate::run(&scenario, 1)).join("\n");
+    assert!(failures.contains("under_replicated") && failures.contains("brokers"), "{failures}");
 }

@@ -1,16 +1,16 @@
 //! Each built-in scenario has the outcome that it describes.
 
-use models::laws::Outcome;
+use models::invariants::Outcome;
 use models::time::Span;
 
-use crate::{complaints, run, scenario};
+use crate::{failures, run, scenario};
 
 /// Asserts that no seed violates an invariant or an expectation.
 fn check(name: &str, seeds: std::ops::Range<u64>) {
     let scenario = scenario(name);
     for seed in seeds {
         let finished = run(&scenario, seed);
-        assert_eq!(complaints(&finished), Vec::<String>::new(), "cargo run -p sim -- run {name} --seed {seed}");
+        assert_eq!(failures(&finished), Vec::<String>::new(), "cargo run -p sim -- run {name} --seed {seed}");
         let judged: u64 = finished.judgement.reports.iter().map(|report| report.judged).sum();
         assert!(judged > 10_000, "{name} made only {judged} checks: the invariants missed the run");
     }
@@ -29,9 +29,9 @@ fn wan_cut_two_controllers_recovers_by_itself() {
 #[test]
 fn one_setting_decides_between_one_controller_and_two() {
     let (one, two) = (scenario("wan-cut-one-controller"), scenario("wan-cut-two-controllers"));
-    let mut mended = two.clone();
-    mended.cluster.zookeeper.config.tick_time = 2_000;
-    assert_eq!(mended.cluster, one.cluster);
+    let mut fixed = two.clone();
+    fixed.cluster.zookeeper.config.tick_time = 2_000;
+    assert_eq!(fixed.cluster, one.cluster);
     assert_eq!((&two.topology, &two.workload, &two.faults), (&one.topology, &one.workload, &one.faults));
     let two_at_once = |scenario, seed| run(scenario, seed).judgement.controllers[2] > Span::ZERO;
     assert!(two_at_once(&two, 0), "`sim run wan-cut-two-controllers` shows one controller");
@@ -59,7 +59,7 @@ fn an_ensemble_without_kafka_is_checked_only_by_zookeepers_invariants() {
     for seed in 0..3 {
         let finished = run(&scenario, seed);
         assert_eq!(
-            complaints(&finished),
+            failures(&finished),
             Vec::<String>::new(),
             "cargo run -p sim -- run zookeeper-2-2-cut --seed {seed}"
         );
@@ -103,9 +103,10 @@ fn a_pod_without_its_volume_replicates_its_data_again() {
 #[test]
 fn a_quorum_with_empty_disks_loses_committed_transactions_and_is_reported() {
     let finished = run(&scenario("pods-without-volumes"), 0);
-    assert_eq!(complaints(&finished), Vec::<String>::new());
-    let permitted =
-        |name| finished.judgement.reports.iter().find(|report| report.name == name).map(|law| law.permitted);
+    assert_eq!(failures(&finished), Vec::<String>::new());
+    let permitted = |name| {
+        finished.judgement.reports.iter().find(|report| report.name == name).map(|invariant| invariant.permitted)
+    };
     assert_eq!(permitted("Z-LEADER-COMPLETENESS"), Some(1));
     assert_eq!(permitted("J-LOST-WRITE"), Some(0), "Kafka's disks are intact, so no record is lost");
 }
@@ -114,9 +115,9 @@ fn a_quorum_with_empty_disks_loses_committed_transactions_and_is_reported() {
 fn a_controller_without_its_disk_can_lose_metadata_unless_the_quorum_is_dynamic() {
     let permitted = |name| {
         let finished = run(&scenario(name), 0);
-        assert_eq!(complaints(&finished), Vec::<String>::new(), "{name}");
+        assert_eq!(failures(&finished), Vec::<String>::new(), "{name}");
         let reports = finished.judgement.reports;
-        reports.iter().find(|report| report.name == "K-LEADER-COMPLETE").map(|law| law.permitted)
+        reports.iter().find(|report| report.name == "K-LEADER-COMPLETE").map(|invariant| invariant.permitted)
     };
     assert_eq!(permitted("controllers-without-volumes"), Some(1));
     assert_eq!(permitted("dynamic-quorum-without-volumes"), Some(0));
@@ -126,9 +127,9 @@ fn a_controller_without_its_disk_can_lose_metadata_unless_the_quorum_is_dynamic(
 fn lost_controllers_can_be_removed_by_a_majority_of_the_others_alone() {
     check("two-of-five-controllers-lost", 0..2);
     let finished = run(&scenario("two-of-three-controllers-lost"), 0);
-    assert_eq!(complaints(&finished), Vec::<String>::new());
+    assert_eq!(failures(&finished), Vec::<String>::new());
     let report = finished.judgement.reports.iter().find(|report| report.name == "L-ONE-CONTROLLER");
-    assert_eq!(report.map(|law| law.permitted), Some(1), "no leader can be elected any more");
+    assert_eq!(report.map(|invariant| invariant.permitted), Some(1), "no leader can be elected any more");
 }
 
 #[test]
@@ -158,9 +159,9 @@ fn every_invariant_is_exercised_by_the_library() {
         let scenario = scenario(name);
         for seed in seeds {
             let reports = run(&scenario, seed).judgement.reports;
-            let not_judged =
+            let not_checked =
                 reports.iter().filter(|r| matches!(r.outcome, Outcome::NotExercised | Outcome::NotJudged(_)));
-            let names: Vec<_> = not_judged.map(|r| r.name).collect();
+            let names: Vec<_> = not_checked.map(|r| r.name).collect();
             silent.get_or_insert_with(|| names.clone()).retain(|name| names.contains(name));
         }
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use scenarios::Scenario;
 
-use crate::{complaints, run};
+use crate::{failures, run};
 
 fn text(link: &str, lan: &str, loopback: &str) -> String {
     format!(
@@ -66,7 +66,7 @@ fn check(of: impl Fn(&str) -> String) {
     for words in WORDS {
         let scenario = Scenario::parse("links.yaml", &of(words)).unwrap_or_else(|errors| panic!("{words}: {errors:?}"));
         let finished = run(&scenario, 1);
-        assert_eq!(complaints(&finished), [] as [String; 0], "{words}");
+        assert_eq!(failures(&finished), [] as [String; 0], "{words}");
         if let Some(other) = seen.insert(finished.outcome.fingerprint, words) {
             panic!("`{words}` gives the same run as `{other}`");
         }

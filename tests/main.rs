@@ -25,10 +25,11 @@ mod own_test;
 mod page;
 mod permanent;
 mod profile;
+mod public_api;
 mod shrink;
-mod sight;
 mod tape;
 mod tidy;
+mod visibility;
 
 use std::ops::ControlFlow;
 
@@ -55,9 +56,9 @@ fn watch(scenario: &Scenario, seed: u64, mut watcher: impl FnMut(&Observed)) -> 
 }
 
 /// Returns the violations and unmet expectations of a run.
-fn complaints(finished: &Finished) -> Vec<String> {
+fn failures(finished: &Finished) -> Vec<String> {
     let broken = finished.judgement.reports.iter().filter_map(|report| match &report.outcome {
-        models::laws::Outcome::Broken(violation) => Some(violation.to_string()),
+        models::invariants::Outcome::Broken(violation) => Some(violation.to_string()),
         _ => None,
     });
     let unmet = finished.judgement.expectations.iter().filter(|met| !met.met).map(|met| met.what.clone());

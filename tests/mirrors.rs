@@ -1,14 +1,14 @@
 //! MirrorMaker 2 compared with measurements on real clusters: Kafka 3.6.2, two sites 15 ms apart.
 
+use models::invariants::{Invariant, MirrorFigures, Outcome};
 use models::kafka::connect::ReplicationPolicy;
-use models::laws::{Law, MirrorFigures, Outcome};
 use models::observation::Observation;
 use models::time::{Instant, Span};
 use scenarios::Scenario;
 use scenarios::mirror::Mirror;
 use sim::run::Finished;
 
-use crate::{complaints, run, scenario, watch};
+use crate::{failures, run, scenario, watch};
 
 /// The cut of `mirror-wan-cut`, as it appears in YAML.
 const CUT: &str = "fault: cut, from: london, to: frankfurt, direction: both";
@@ -40,7 +40,7 @@ fn behind(figures: &MirrorFigures, start: Instant) -> (u64, u64) {
 #[test]
 fn a_mirror_at_its_target_lags_for_the_cut_and_a_few_seconds_more() {
     let finished = run(&scenario("mirror-wan-cut"), 0);
-    assert_eq!(complaints(&finished), Vec::<String>::new());
+    assert_eq!(failures(&finished), Vec::<String>::new());
     let figures = mirror(&finished);
     assert_eq!((figures.duplicates, figures.missing), (0, 0));
     // Measured: 1.2 to 6.8 s to resume, and 2.4 s more for the backlog.
@@ -50,16 +50,16 @@ fn a_mirror_at_its_target_lags_for_the_cut_and_a_few_seconds_more() {
 
 #[test]
 fn a_mirror_at_its_source_gets_no_tasks_for_five_minutes_after_a_cut() {
-    let mut told = Vec::new();
+    let mut task_changes = Vec::new();
     let finished = watch(&scenario("mirror-beside-source"), 0, |seen| {
         if let Observation::MirrorTasks { tasks, held_back, .. } = seen.what {
-            told.push((seen.at, tasks, held_back.is_some()));
+            task_changes.push((seen.at, tasks, held_back.is_some()));
         }
     });
-    assert_eq!(complaints(&finished), Vec::<String>::new());
+    assert_eq!(failures(&finished), Vec::<String>::new());
     let after = |at: Instant| (at.max(finished.start) - finished.start).as_ms();
-    let [(_, 1, false), (dropped, 0, false), (rejoined, 0, true), (again, 1, false)] = told[..] else {
-        panic!("{told:?}")
+    let [(_, 1, false), (dropped, 0, false), (rejoined, 0, true), (again, 1, false)] = task_changes[..] else {
+        panic!("{task_changes:?}")
     };
     // The cut lasts from 30 to 60 s. Measured: tasks were dropped 13.1 to 14.7 s after it began; the worker rejoined 13
     // to 19 s after it ended, and got tasks 313 to 320 s after it ended.
@@ -72,11 +72,11 @@ fn a_mirror_at_its_source_gets_no_tasks_for_five_minutes_after_a_cut() {
 fn too_little_bandwidth_stops_a_mirror_completely() {
     let narrow = scenario("mirror-narrow-wan");
     let finished = run(&narrow, 0);
-    let bounded = finished.judgement.reports.iter().find(|report| report.law == Law::LagBounded).unwrap();
+    let bounded = finished.judgement.reports.iter().find(|report| report.law == Invariant::LagBounded).unwrap();
     let Outcome::Broken(violation) = &bounded.outcome else { panic!("{bounded:?}") };
     assert!(violation.what.contains("last read from the source"), "{}", violation.what);
     let wide = run(&with("mirror-narrow-wan", &[("rate: 1mbit", "rate: 4mbit")]), 0);
-    assert_eq!(complaints(&wide), Vec::<String>::new());
+    assert_eq!(failures(&wide), Vec::<String>::new());
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn a_killed_worker_duplicates_records_since_its_last_offset_flush() {
             begins.push(stored);
         }
     });
-    assert_eq!(complaints(&finished), Vec::<String>::new());
+    assert_eq!(failures(&finished), Vec::<String>::new());
     // Ten partitions, and the heartbeats.
     let (first, second) = begins.split_at(11);
     assert!(first.iter().all(Option::is_none) && second.iter().all(Option::is_some), "{begins:?}");
@@ -105,7 +105,7 @@ fn a_worker_that_stops_gracefully_causes_no_duplicates() {
     let text = "fault: stop, process: mirror-active-standby-1";
     let stopped = with("mirror-wan-cut", &[(CUT, text)]);
     let finished = run(&stopped, 0);
-    assert_eq!(complaints(&finished), Vec::<String>::new());
+    assert_eq!(failures(&finished), Vec::<String>::new());
     assert_eq!(mirror(&finished).duplicates, 0);
 }
 
@@ -113,7 +113,7 @@ fn a_worker_that_stops_gracefully_causes_no_duplicates() {
 fn a_random_seed_finds_a_group_that_skips_records_on_failover() {
     let scenario = scenario("mirror-restart-then-source-lost");
     let shown = scenario.demonstrates.as_ref().unwrap();
-    let broken = |seed: &u64| complaints(&run(&scenario, *seed)).iter().any(|complaint| complaint.contains(&shown.law));
+    let broken = |seed: &u64| failures(&run(&scenario, *seed)).iter().any(|complaint| complaint.contains(&shown.law));
     assert!(
         (0..u64::from(shown.within)).any(|seed| broken(&seed)),
         "no seed below {} violates the invariant",
@@ -175,11 +175,11 @@ fn two_mirrors_with_identity_policy_form_a_loop() {
     scenario.phases.faults = Span::from_secs(10);
     scenario.mirrors[0].config.connect.replication_policy_class = ReplicationPolicy::Identity;
     let one_way = run(&scenario, 0);
-    assert_eq!(complaints(&one_way), Vec::<String>::new());
+    assert_eq!(failures(&one_way), Vec::<String>::new());
     assert!(mirror(&one_way).copied > 1_000 && mirror(&one_way).missing == 0, "{:?}", mirror(&one_way));
     let there = scenario.mirrors[0].clone();
     let workers = vec![scenario.seen_from(there.from).workload.admin];
     scenario.mirrors.push(Mirror { from: there.to, to: there.from, workers, ..there });
-    let round = complaints(&run(&scenario, 0));
+    let round = failures(&run(&scenario, 0));
     assert!(round.iter().any(|broken| broken.contains("M-NO-LOOP") && broken.contains("first")), "{round:?}");
 }

@@ -12,7 +12,7 @@ use sim::run::Run;
 use crate::scenario;
 
 /// Returns the first and last second after the warm-up in which each process had a record acknowledged or read one.
-fn at_work(schedule: &str, strategy: &str, seconds: u64) -> BTreeMap<String, (u64, u64)> {
+fn active_seconds(schedule: &str, strategy: &str, seconds: u64) -> BTreeMap<String, (u64, u64)> {
     let text = scenario("dr-active-passive").to_yaml();
     let begin = text.find("schedule:").expect("it has a schedule");
     let text = format!("{}schedule:\n  faults:\n{schedule}", &text[..begin]);
@@ -40,7 +40,7 @@ fn a_redirected_client_moves_to_the_other_cluster_when_it_restarts() {
     let schedule = "    - {at: 5s, for: 40s, fault: redirect, cluster: standby}
     - {at: 20s, fault: restart, process: active.producer-london-1}
     - {at: 60s, fault: restart, process: standby.producer-frankfurt-1}\n";
-    let seen = at_work(schedule, "none", 75);
+    let seen = active_seconds(schedule, "none", 75);
     let names = ["active.producer-london-1", "standby.producer-frankfurt-1", "active.consumer-london-1"];
     let [here, there, reader] = names.map(|name| seen.get(name).copied().unwrap_or_else(|| panic!("{name}: {seen:?}")));
     // The producer stays connected for 15 s after the DNS change, and then uses the standby until its next restart.
@@ -53,9 +53,9 @@ fn a_redirected_client_moves_to_the_other_cluster_when_it_restarts() {
 fn a_client_without_reachable_brokers_resolves_the_name_again() {
     let schedule = "    - {at: 5s, fault: redirect, cluster: standby}
     - {at: 10s, for: 60s, fault: kill, process: [active.broker1, active.broker2, active.broker3]}\n";
-    let patient = at_work(schedule, "none", 50);
+    let patient = active_seconds(schedule, "none", 50);
     assert!(!patient.contains_key("standby.consumer-frankfurt-1"), "it only tries the known brokers: {patient:?}");
-    let seen = at_work(schedule, "rebootstrap", 50);
+    let seen = active_seconds(schedule, "rebootstrap", 50);
     let moved = seen.get("standby.consumer-frankfurt-1");
     assert!(moved.is_some_and(|(first, _)| (10..=20).contains(first)), "{seen:?}");
     assert!(!seen.contains_key("standby.producer-frankfurt-1"), "its strategy is `none`: {seen:?}");

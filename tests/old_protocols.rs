@@ -8,7 +8,7 @@ use models::options::OptionValue;
 use models::zk::protocol::{Txn, TxnBody};
 use scenarios::Scenario;
 
-use crate::{complaints, run, scenario, watch};
+use crate::{failures, run, scenario, watch};
 
 /// Counts of the mechanisms that distinguish the protocols.
 #[derive(Default)]
@@ -38,7 +38,7 @@ fn check(protocol: &str, seeds: std::ops::Range<u64>) -> Seen {
             Observation::ZkApply { txn, .. } if notifies(txn) => seen.notifications += 1,
             _ => {}
         });
-        assert_eq!(complaints(&finished), Vec::<String>::new(), "stretch-cluster under {protocol}, seed {seed}");
+        assert_eq!(failures(&finished), Vec::<String>::new(), "stretch-cluster under {protocol}, seed {seed}");
     }
     seen
 }
@@ -101,7 +101,7 @@ fn an_isr_write_from_stale_metadata_is_reported_but_allowed() {
     let mut permitted = 0;
     for seed in 0..4 {
         let finished = run(&scenario, seed);
-        assert_eq!(complaints(&finished), Vec::<String>::new(), "seed {seed}");
+        assert_eq!(failures(&finished), Vec::<String>::new(), "seed {seed}");
         let reports = finished.judgement.reports.iter().filter(|report| report.name == "R-NO-FENCED-IN-ISR");
         permitted += reports.map(|report| report.permitted).sum::<u64>();
     }
@@ -147,7 +147,7 @@ fn a_leader_that_waits_for_zookeeper_accepts_no_writes_up_to_3_0() {
     let lost = |version: &str| {
         let text = LEADER_WITHOUT_ZOOKEEPER.replace("VERSION", version);
         let finished = run(&Scenario::parse("leader-without-zookeeper.yaml", &text).expect("a valid scenario"), 1);
-        assert_eq!(complaints(&finished), Vec::<String>::new(), "{version}");
+        assert_eq!(failures(&finished), Vec::<String>::new(), "{version}");
         let reports = finished.judgement.reports.iter().filter(|report| report.name == "J-UNSEEN");
         reports.map(|report| report.permitted).sum::<u64>()
     };

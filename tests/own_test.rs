@@ -43,8 +43,8 @@ fn a_check_runs_every_seed_and_saves_the_lowest_failing_one() {
     let record = replay::file::read(failure.replay.as_ref().unwrap()).unwrap();
     assert_eq!(record.outcome.violation.map(|broken| broken.law), Some("R-ACK-RULE".to_owned()));
     assert!(std::fs::read_to_string(failure.page.as_ref().unwrap()).unwrap().contains("no-min-isr, seed 4"));
-    let said = failure.to_string();
-    assert!(said.contains("no-min-isr, seed 4") && said.contains("FAIL  R-ACK-RULE violated"), "{said}");
+    let printed = failure.to_string();
+    assert!(printed.contains("no-min-isr, seed 4") && printed.contains("FAIL  R-ACK-RULE violated"), "{printed}");
 }
 
 #[test]

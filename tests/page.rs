@@ -2,7 +2,7 @@
 
 use models::id::ClusterId;
 use models::time::Span;
-use replay::story::names::Names;
+use replay::timeline::names::Names;
 use scenarios::fault::{Fault, ProcessSelector};
 use scenarios::schedule::Planned;
 use scenarios::{Scenario, Seeds};

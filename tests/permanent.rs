@@ -1,6 +1,6 @@
 //! Permanent faults (`for: forever`): they are never undone, and recovery is checked on the surviving processes.
 
-use models::laws::Permit;
+use models::invariants::Permit;
 use models::observation::Observation;
 use models::time::Span;
 use scenarios::Scenario;
@@ -8,7 +8,7 @@ use scenarios::experiments::export::{self, Options, Target};
 use scenarios::schedule::Schedule;
 use sim::run::Finished;
 
-use crate::{complaints, run, watch};
+use crate::{failures, run, watch};
 
 fn parse(base: &str, faults: &str, more: &str) -> Result<Scenario, String> {
     let text = format!(
@@ -44,7 +44,7 @@ fn a_resilient_cluster_recovers_without_the_lost_part() {
         let finished = watch(&with_fault(base, fault), 0, |seen| {
             ends += u32::from(matches!(seen.what, Observation::FaultEnd { .. }));
         });
-        assert_eq!((complaints(&finished), ends), (Vec::new(), 0), "{base}: {fault}");
+        assert_eq!((failures(&finished), ends), (Vec::new(), 0), "{base}: {fault}");
         let waived: Vec<_> =
             finished.judgement.reports.iter().filter(|it| it.name.starts_with("L-") && it.permitted > 0).collect();
         assert!(waived.is_empty(), "{base}: {fault}: {waived:?}");
@@ -83,7 +83,7 @@ fn at_end_accepts_the_whole_cluster_or_the_survivors_and_nothing_else() {
     for (brokers, is_met) in [(3, true), (2, true), (1, false)] {
         let more = format!("expect: {{at_end: {{brokers: {brokers}}}}}");
         let scenario = parse("three-zones", "{at: 1s, for: forever, fault: stop, process: broker1}", &more).unwrap();
-        assert_eq!(complaints(&run(&scenario, 0)).is_empty(), is_met, "{brokers}");
+        assert_eq!(failures(&run(&scenario, 0)).is_empty(), is_met, "{brokers}");
     }
 }
 

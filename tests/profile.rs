@@ -1,9 +1,9 @@
 //! The random faults of `stretch-cluster` are severe enough to reach interesting states, and violate no invariant.
 
-use models::laws::Coverage;
+use models::invariants::Coverage;
 use rayon::prelude::*;
 
-use crate::{complaints, run, scenario};
+use crate::{failures, run, scenario};
 
 /// Number of seeds to run; `sim survey` runs more.
 const SEEDS: u64 = 30;
@@ -25,6 +25,6 @@ fn each_state_is_reached_by_a_tenth_of_the_seeds_without_a_violation() {
 
 fn one(scenario: &scenarios::Scenario, seed: u64) -> Coverage {
     let finished = run(scenario, seed);
-    assert_eq!(complaints(&finished), Vec::<String>::new(), "cargo run -p sim -- --seed {seed}");
+    assert_eq!(failures(&finished), Vec::<String>::new(), "cargo run -p sim -- --seed {seed}");
     finished.judgement.coverage
 }

@@ -2,7 +2,7 @@
 
 use models::defect::{Defect, Defects};
 use models::time::Span;
-use replay::record::BrokenLaw;
+use replay::record::RecordedViolation;
 use replay::shrink::{Budget, Case, Shrunk, Target, shrink};
 use scenarios::schedule::Schedule;
 use scenarios::workload::{ClientGroup, SessionConfig};
@@ -21,21 +21,21 @@ fn with_defect(defect: Defect) -> Scenario {
 }
 
 /// Returns the first seed that has at least three faults and violates an invariant.
-fn failure(scenario: &Scenario) -> (u64, BrokenLaw) {
+fn failure(scenario: &Scenario) -> (u64, RecordedViolation) {
     let rich = |seed: &u64| Schedule::draw(scenario, *seed).faults.len() >= 3;
     let broken = |seed| Some((seed, run(scenario, seed).outcome.violation?));
     (0..60).filter(rich).find_map(broken).expect("one of the seeds violates an invariant")
 }
 
-fn shrink_seed(scenario: &Scenario, seed: u64, law: &str, jobs: usize) -> Shrunk {
+fn shrink_seed(scenario: &Scenario, seed: u64, invariant: &str, jobs: usize) -> Shrunk {
     let seeds = Seeds::from(seed);
     let case = Case::new(scenario, seeds, &Schedule::draw(scenario, seed));
-    let target = Target { law: law.to_owned(), signature: None, seeds };
+    let target = Target { law: invariant.to_owned(), signature: None, seeds };
     let budget = Budget { runs: None, over: &|| false, jobs };
     shrink(&case, &target, &Simulator, &budget, &()).expect("the run violates the invariant")
 }
 
-fn law_of(scenario: &Scenario, seed: u64) -> Option<String> {
+fn invariant_of(scenario: &Scenario, seed: u64) -> Option<String> {
     run(scenario, seed).outcome.violation.map(|broken| broken.law)
 }
 
@@ -56,22 +56,26 @@ fn check(defect: Defect, most_faults: usize) -> Shrunk {
     let (seed, broken) = failure(&whole);
     let shrunk = shrink_seed(&whole, seed, &broken.law, 2);
     let small = &shrunk.case.scenario;
-    let told = format!("{defect}, seed {seed}, {}:\n{}", broken.law, small.to_yaml());
-    assert!(!shrunk.cut && shrunk.minimal.is_some(), "{told}");
-    assert!(small.faults.len() <= most_faults, "{told}");
-    assert!(small.topology.hosts.len() < whole.topology.hosts.len(), "{told}");
-    let read = Scenario::parse("small.yaml", &small.to_yaml()).unwrap_or_else(|errors| panic!("{errors:?}\n{told}"));
-    assert_eq!(law_of(&read, seed).as_ref(), Some(&broken.law), "{told}");
-    assert!(shrunk.robustness.is_some_and(|robustness| robustness.stands), "{told}");
-    assert_eq!(law_of(&with_bystander(small), seed).as_ref(), Some(&broken.law), "with an extra client: {told}");
+    let context = format!("{defect}, seed {seed}, {}:\n{}", broken.law, small.to_yaml());
+    assert!(!shrunk.cut && shrunk.minimal.is_some(), "{context}");
+    assert!(small.faults.len() <= most_faults, "{context}");
+    assert!(small.topology.hosts.len() < whole.topology.hosts.len(), "{context}");
+    let read = Scenario::parse("small.yaml", &small.to_yaml()).unwrap_or_else(|errors| panic!("{errors:?}\n{context}"));
+    assert_eq!(invariant_of(&read, seed).as_ref(), Some(&broken.law), "{context}");
+    assert!(shrunk.robustness.is_some_and(|robustness| robustness.stands), "{context}");
+    assert_eq!(
+        invariant_of(&with_bystander(small), seed).as_ref(),
+        Some(&broken.law),
+        "with an extra client: {context}"
+    );
     let robustly = |scenario: &Scenario| {
         let copies = std::iter::once(scenario.clone()).chain(replay::shrink::disturbed(scenario));
-        copies.into_iter().all(|scenario| law_of(&scenario, seed).as_ref() == Some(&broken.law))
+        copies.into_iter().all(|scenario| invariant_of(&scenario, seed).as_ref() == Some(&broken.law))
     };
     for index in 0..small.faults.len() {
         let mut fewer = small.clone();
         fewer.faults.remove(index);
-        assert!(!robustly(&fewer), "fault {index} is unnecessary: {told}");
+        assert!(!robustly(&fewer), "fault {index} is unnecessary: {context}");
     }
     shrunk
 }
@@ -91,7 +95,7 @@ fn a_truncation_to_the_high_watermark_shrinks_to_one_fault() {
 #[test]
 fn the_number_of_threads_does_not_change_the_result() {
     let scenario = scenario("hw-truncation");
-    let law = law_of(&scenario, 0).expect("the scenario shows a defect");
-    let (one, three) = (shrink_seed(&scenario, 0, &law, 1), shrink_seed(&scenario, 0, &law, 3));
+    let invariant = invariant_of(&scenario, 0).expect("the scenario shows a defect");
+    let (one, three) = (shrink_seed(&scenario, 0, &invariant, 1), shrink_seed(&scenario, 0, &invariant, 3));
     assert_eq!((one.case, one.runs), (three.case, three.runs));
 }

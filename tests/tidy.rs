@@ -1,14 +1,15 @@
-//! What a reader relies on: crate arrows, and what must be absent where.
+//! The rules of `ARCHITECTURE.md` that the compiler does not enforce.
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the suite lies in the workspace").to_owned()
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the suite is in the workspace").to_owned()
 }
 
-fn rust_files(folder: &Path, into: &mut Vec<PathBuf>) {
-    for entry in fs::read_dir(folder).expect("the workspace can be read") {
+fn rust_files(directory: &Path, into: &mut Vec<PathBuf>) {
+    for entry in fs::read_dir(directory).expect("the workspace can be read") {
         let path = entry.expect("the workspace can be read").path();
         if path.is_dir() && !path.ends_with("target") {
             rust_files(&path, into);
@@ -25,28 +26,62 @@ fn crate_files(name: &str) -> Vec<(PathBuf, String)> {
     files.into_iter().map(|path| (path.clone(), fs::read_to_string(path).expect("source is text"))).collect()
 }
 
+/// Returns the packages that `cargo tree -p PACKAGE FLAGS` lists, without the package itself.
+fn dependencies(package: &str, flags: &[&str]) -> Vec<String> {
+    let mut tree = Command::new(env!("CARGO"));
+    tree.current_dir(root()).args(["tree", "--offline", "--edges=normal", "--prefix=none", "-p", package]).args(flags);
+    let output = tree.output().expect("cargo starts");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let lines = String::from_utf8(output.stdout).expect("cargo prints text");
+    let names: Vec<String> = lines.lines().skip(1).filter_map(|line| line.split(' ').next()).map(Into::into).collect();
+    assert!(!names.is_empty(), "cargo lists no dependency of {package}");
+    names
+}
+
+#[track_caller]
+fn assert_independent(package: &str, flags: &[&str], forbidden: &[&str]) {
+    let mut found = dependencies(package, flags);
+    found.retain(|name| forbidden.contains(&name.as_str()));
+    assert!(found.is_empty(), "{package} must not depend on {found:?}");
+}
+
+/// These crates serve real hosts too, so they must work from observations alone.
 #[test]
-fn arrows_between_crates_point_one_way() {
-    let forbidden: [(&str, &[&str]); 4] = [
-        ("models", &["scenarios", "replay", "sim"]),
-        ("scenarios", &["replay", "sim"]),
-        ("replay", &["sim"]),
-        ("sim", &["benches", "tests"]),
-    ];
-    for (name, others) in forbidden {
-        let manifest = fs::read_to_string(root().join(name).join("Cargo.toml")).expect("every crate has a manifest");
-        for other in others {
-            let depends = manifest.lines().any(|line| line.starts_with(&format!("{other}.workspace")));
-            assert!(!depends, "{name} must not depend on {other}");
-        }
+fn checkers_and_analysis_depend_on_neither_the_engine_nor_the_models() {
+    for package in ["faultline-invariants", "faultline-analysis", "faultline-record", "faultline-bridge"] {
+        assert_independent(package, &[], &["faultline-engine", "faultline-cluster"]);
     }
 }
 
 #[test]
-fn models_and_scenarios_read_no_clock_and_hold_nothing_unordered() {
+fn the_engine_and_the_models_are_independent() {
+    assert_independent("faultline-engine", &[], &["faultline-cluster", "faultline-scenario"]);
+    assert_independent("faultline-cluster", &[], &["faultline-engine", "faultline-invariants", "faultline-scenario"]);
+}
+
+#[test]
+fn the_library_without_default_features_builds_no_importer_bridge_or_template_engine() {
+    let optional =
+        ["faultline-import", "faultline-experiments", "faultline-bridge", "faultline-cli", "minijinja", "clap"];
+    assert_independent("sim", &["--no-default-features"], &optional);
+    let all = dependencies("sim", &[]);
+    assert!(optional.iter().all(|name| all.iter().any(|it| it == name)), "a crate was renamed: {all:?}");
+}
+
+#[test]
+fn the_deterministic_core_uses_no_logging_and_no_threads() {
+    for name in ["types", "cluster", "invariants", "scenario", "analysis", "engine", "run"] {
+        assert_independent(&format!("faultline-{name}"), &["--depth=1"], &["tracing", "rayon"]);
+    }
+}
+
+#[test]
+fn the_deterministic_core_has_no_clock_io_floating_point_or_unordered_map() {
     let banned = ["HashMap", "HashSet", "SystemTime", "std::thread", "std::time", "std::fs", "std::net", "f64", "f32"];
     let mut found = Vec::new();
-    for name in ["models/src", "scenarios/src", "sim/src/kernel", "sim/src/net"] {
+    for name in
+        ["models", "scenarios/core", "scenarios/hosts", "scenarios/experiments", "scenarios/import", "sim/engine"]
+    {
         for (path, text) in crate_files(name) {
             for (number, line) in text.lines().enumerate() {
                 let code = line.split("//").next().unwrap_or_default();

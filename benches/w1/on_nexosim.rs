@@ -12,14 +12,14 @@ use nexosim::simulation::{Mailbox, SimInit};
 use nexosim::time::MonotonicTime;
 use serde::{Deserialize, Serialize};
 
-use super::{CLIENT, DRAIN, FOLLOWERS, Kind, Message, Outcome, Plan, Tally, is_far, last_id, peers, rhythm};
+use super::{CLIENT, DRAIN, FOLLOWERS, Kind, Message, Outcome, Plan, Tally, is_far, last_id, peers, wake_schedule};
 
 const NEAR: Span = Span::from_us(500);
 const FAR: (Span, Span) = (Span::from_ms(13), Span::from_ms(17));
 
 /// A message in flight.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-struct Letter {
+struct Envelope {
     from: u16,
     kind: Kind,
     id: u32,
@@ -28,11 +28,11 @@ struct Letter {
 /// A node or the client.
 #[derive(Serialize, Deserialize)]
 struct Participant {
-    outputs: Vec<Output<Letter>>,
+    outputs: Vec<Output<Envelope>>,
 }
 
 /// A participant's state apart from its ports.
-struct Surroundings {
+struct ParticipantEnv {
     id: u16,
     plan: Plan,
     random: Random,
@@ -43,7 +43,7 @@ struct Surroundings {
     answered: Vec<bool>,
 }
 
-impl Surroundings {
+impl ParticipantEnv {
     /// Returns the latency of a message sent now, or `None` if the partition drops it.
     fn transit(&mut self, from: u16, now: Duration) -> Option<Duration> {
         if is_far(from) == is_far(self.id) {
@@ -54,55 +54,55 @@ impl Surroundings {
         (!cut).then(|| duration(self.random.span(FAR.0, FAR.1)))
     }
 
-    fn note(&self, letter: Letter, now: Duration) {
+    fn note(&self, envelope: Envelope, now: Duration) {
         let mut tally = self.tally.lock().unwrap_or_else(PoisonError::into_inner);
-        let Letter { from, kind, id } = letter;
+        let Envelope { from, kind, id } = envelope;
         tally.note(now.as_nanos() as u64, (from, self.id), Message { kind, id });
     }
 }
 
-#[Model(type Env = Surroundings)]
+#[Model(type Env = ParticipantEnv)]
 impl Participant {
     #[nexosim(init)]
-    async fn start(&mut self, cx: &Context<Self>, me: &mut Surroundings) {
-        let (first, period) = rhythm(me.id);
+    async fn start(&mut self, cx: &Context<Self>, me: &mut ParticipantEnv) {
+        let (first, period) = wake_schedule(me.id);
         cx.schedule_periodic_event(duration(first), duration(period), schedulable!(Self::wake), ())
             .expect("the first time lies ahead");
     }
 
     #[nexosim(schedulable)]
-    async fn wake(&mut self, (): (), _: &Context<Self>, me: &mut Surroundings) {
+    async fn wake(&mut self, (): (), _: &Context<Self>, me: &mut ParticipantEnv) {
         if me.next_id == me.last_id {
             return;
         }
         me.next_id += 1;
         let kind = if me.id == CLIENT { Kind::Record } else { Kind::Heartbeat };
         for peer in peers(me.id) {
-            self.say(me.id, peer, kind, me.next_id).await;
+            self.send_message(me.id, peer, kind, me.next_id).await;
         }
     }
 
-    async fn say(&mut self, from: u16, to: u16, kind: Kind, id: u32) {
-        self.outputs[usize::from(to)].send(Letter { from, kind, id }).await;
+    async fn send_message(&mut self, from: u16, to: u16, kind: Kind, id: u32) {
+        self.outputs[usize::from(to)].send(Envelope { from, kind, id }).await;
     }
 
     /// Schedules the delivery of a message that was just sent to this participant.
-    async fn dispatch(&mut self, letter: Letter, cx: &Context<Self>, me: &mut Surroundings) {
-        if let Some(after) = me.transit(letter.from, elapsed(cx)) {
-            cx.schedule_event(after, schedulable!(Self::hear), letter).expect("it arrives later");
+    async fn dispatch(&mut self, envelope: Envelope, cx: &Context<Self>, me: &mut ParticipantEnv) {
+        if let Some(after) = me.transit(envelope.from, elapsed(cx)) {
+            cx.schedule_event(after, schedulable!(Self::on_message), envelope).expect("it arrives later");
         }
     }
 
     #[nexosim(schedulable)]
-    async fn hear(&mut self, letter: Letter, cx: &Context<Self>, me: &mut Surroundings) {
-        me.note(letter, elapsed(cx));
-        let Letter { from, kind, id } = letter;
+    async fn on_message(&mut self, envelope: Envelope, cx: &Context<Self>, me: &mut ParticipantEnv) {
+        me.note(envelope, elapsed(cx));
+        let Envelope { from, kind, id } = envelope;
         match kind {
-            Kind::Heartbeat => self.say(me.id, from, Kind::HeartbeatReply, id).await,
-            Kind::Replicate => self.say(me.id, from, Kind::Ack, id).await,
+            Kind::Heartbeat => self.send_message(me.id, from, Kind::HeartbeatReply, id).await,
+            Kind::Replicate => self.send_message(me.id, from, Kind::Ack, id).await,
             Kind::Record => {
                 for follower in FOLLOWERS {
-                    self.say(me.id, follower, Kind::Replicate, id).await;
+                    self.send_message(me.id, follower, Kind::Replicate, id).await;
                 }
             }
             Kind::Ack => {
@@ -111,7 +111,7 @@ impl Participant {
                     me.answered.resize(index + 1, false);
                 }
                 if !std::mem::replace(&mut me.answered[index], true) {
-                    self.say(me.id, CLIENT, Kind::Committed, id).await;
+                    self.send_message(me.id, CLIENT, Kind::Committed, id).await;
                 }
             }
             Kind::HeartbeatReply | Kind::Committed => {}
@@ -124,16 +124,16 @@ fn elapsed(cx: &Context<Participant>) -> Duration {
 }
 
 /// The prototype of a participant.
-struct Draft {
-    outputs: Vec<Output<Letter>>,
-    surroundings: Surroundings,
+struct ProtoParticipant {
+    outputs: Vec<Output<Envelope>>,
+    env: ParticipantEnv,
 }
 
-impl ProtoModel for Draft {
+impl ProtoModel for ProtoParticipant {
     type Model = Participant;
 
-    fn build(self, _: &mut BuildContext<Self>) -> (Participant, Surroundings) {
-        (Participant { outputs: self.outputs }, self.surroundings)
+    fn build(self, _: &mut BuildContext<Self>) -> (Participant, ParticipantEnv) {
+        (Participant { outputs: self.outputs }, self.env)
     }
 }
 
@@ -160,8 +160,8 @@ pub fn run(seed: u64, plan: Plan) -> Outcome {
             let random = Random::new(seed, Purpose::Link, u64::from(id));
             let last_id = last_id(id, plan);
             let tally = tally.clone();
-            let surroundings = Surroundings { id, plan, random, tally, next_id: 0, last_id, answered: Vec::new() };
-            Draft { outputs: mailboxes.iter().map(connected).collect(), surroundings }
+            let env = ParticipantEnv { id, plan, random, tally, next_id: 0, last_id, answered: Vec::new() };
+            ProtoParticipant { outputs: mailboxes.iter().map(connected).collect(), env }
         })
         .collect();
     for ((id, draft), mailbox) in drafts.into_iter().enumerate().zip(mailboxes) {

@@ -14,7 +14,9 @@ use tokio::time::{Instant, interval_at};
 use turmoil::net::UdpSocket;
 use turmoil::{Builder, Sim};
 
-use super::{CLIENT, DRAIN, FOLLOWERS, Kind, Message, Outcome, PORT, Plan, Tally, is_far, last_id, peers, rhythm};
+use super::{
+    CLIENT, DRAIN, FOLLOWERS, Kind, Message, Outcome, PORT, Plan, Tally, is_far, last_id, peers, wake_schedule,
+};
 
 const NEAR: Span = Span::from_us(500);
 const FAR: (Span, Span) = (Span::from_ms(13), Span::from_ms(17));
@@ -36,14 +38,14 @@ impl Participant {
         let socket = UdpSocket::bind(("0.0.0.0", PORT.0)).await?;
         let mut me =
             Self { id, socket, addresses, tally, next_id: 0, last_id: last_id(id, plan), answered: Vec::new() };
-        let (first, period) = rhythm(id);
+        let (first, period) = wake_schedule(id);
         let mut ticks = interval_at(Instant::now() + duration(first), duration(period));
         let mut datagram = [0; 5];
         loop {
             // Poll in a fixed order; otherwise tokio picks one with its own RNG.
             tokio::select! {
                 biased;
-                received = me.socket.recv_from(&mut datagram) => me.hear(datagram, received?.1)?,
+                received = me.socket.recv_from(&mut datagram) => me.on_message(datagram, received?.1)?,
                 _ = ticks.tick(), if me.next_id < me.last_id => me.wake()?,
             }
         }
@@ -52,23 +54,23 @@ impl Participant {
     fn wake(&mut self) -> turmoil::Result {
         self.next_id += 1;
         let kind = if self.id == CLIENT { Kind::Record } else { Kind::Heartbeat };
-        peers(self.id).try_for_each(|peer| self.say(self.addresses[usize::from(peer)], kind, self.next_id))
+        peers(self.id).try_for_each(|peer| self.send_message(self.addresses[usize::from(peer)], kind, self.next_id))
     }
 
-    fn say(&self, to: SocketAddr, kind: Kind, id: u32) -> turmoil::Result {
+    fn send_message(&self, to: SocketAddr, kind: Kind, id: u32) -> turmoil::Result {
         self.socket.try_send_to(&encode(Message { kind, id }), to)?;
         Ok(())
     }
 
-    fn hear(&mut self, datagram: [u8; 5], from: SocketAddr) -> turmoil::Result {
+    fn on_message(&mut self, datagram: [u8; 5], from: SocketAddr) -> turmoil::Result {
         let Message { kind, id } = decode(datagram)?;
         self.note(kind, id, from);
         match kind {
-            Kind::Heartbeat => self.say(from, Kind::HeartbeatReply, id),
-            Kind::Replicate => self.say(from, Kind::Ack, id),
-            Kind::Record => FOLLOWERS
-                .iter()
-                .try_for_each(|follower| self.say(self.addresses[usize::from(*follower)], Kind::Replicate, id)),
+            Kind::Heartbeat => self.send_message(from, Kind::HeartbeatReply, id),
+            Kind::Replicate => self.send_message(from, Kind::Ack, id),
+            Kind::Record => FOLLOWERS.iter().try_for_each(|follower| {
+                self.send_message(self.addresses[usize::from(*follower)], Kind::Replicate, id)
+            }),
             Kind::Ack => self.commit(id),
             Kind::HeartbeatReply | Kind::Committed => Ok(()),
         }
@@ -82,7 +84,7 @@ impl Participant {
         if std::mem::replace(&mut self.answered[index], true) {
             return Ok(());
         }
-        self.say(self.addresses[usize::from(CLIENT)], Kind::Committed, id)
+        self.send_message(self.addresses[usize::from(CLIENT)], Kind::Committed, id)
     }
 
     fn note(&self, kind: Kind, id: u32, from: SocketAddr) {

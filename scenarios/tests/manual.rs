@@ -28,5 +28,5 @@ fn the_fault_table_matches_the_code() {
         let fields: Vec<String> = victim.map(str::to_owned).into_iter().chain(kind.params.iter().map(param)).collect();
         table += &format!("| `{}`{aliases} | {} | {} |\n", kind.word, fields.join(", "), kind.does);
     }
-    made::is_made("scenarios.md", "faults", &table);
+    made::assert_generated("reference/faults.md", "faults", &table);
 }

@@ -54,7 +54,8 @@ fn errors(text: &str) -> Vec<String> {
 /// The scenario files in the manual.
 fn of_the_manual() -> Vec<String> {
     let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
-    let pages = std::fs::read_dir(docs).expect("there is a manual").map(|entry| entry.expect("it can be read").path());
+    let entries = |directory| std::fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path());
+    let pages = entries(docs).filter(|path| path.is_dir()).flat_map(entries);
     let texts = pages.filter(|path| path.extension().is_some_and(|extension| extension == "md"));
     let texts = texts.map(|path| std::fs::read_to_string(path).expect("a page is text"));
     let blocks = |text: String| {

@@ -1,6 +1,7 @@
 //! Faultline: a deterministic network-partition simulator for Kafka.
 //!
-//! To test your own cluster, depend on this crate as `faultline` and start with [`check()`].
+//! To test your own cluster, depend on this crate as `faultline` and start with [`check()`]. See
+//! `docs/guides/library.md`.
 //!
 //! ```toml
 //! [dev-dependencies]
@@ -12,7 +13,7 @@
 
 pub use faultline_analysis::verdict::expectations::Met;
 pub use faultline_analysis::verdict::losses::Lost;
-pub use faultline_analysis::verdict::{judge, recovery};
+pub use faultline_analysis::verdict::{checker, recovery};
 #[cfg(feature = "bridge")]
 pub use faultline_bridge as bridge;
 pub use faultline_campaigns::check::{Check, CheckError, Failure, check};
@@ -30,3 +31,7 @@ pub use faultline_scenario::build::{self, at, cut, fault, kill, lasting, pause, 
 pub use faultline_scenario::{Scenario, Seeds};
 pub use faultline_studies::{dr, fidelity};
 pub use faultline_types::time::Span;
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::checker as judge;

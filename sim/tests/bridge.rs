@@ -22,7 +22,7 @@ fn output(command: &mut Command) -> Output {
     command.output().expect("the program can be run")
 }
 
-fn is_done(command: &str) -> bool {
+fn succeeds(command: &str) -> bool {
     output(Command::new("sh").args(["-c", command])).status.success()
 }
 
@@ -38,7 +38,7 @@ impl Lab {
     fn new(name: &str, fault: &str) -> Option<Self> {
         let needs = "[ $(id -u) = 0 ] || exit; for tool in ip nft ping flock setsid unshare; do command -v $tool || exit; done; \
                      unshare -n true";
-        if !is_done(needs) {
+        if !succeeds(needs) {
             skipped("root, ip, nft, ping, flock, setsid and unshare are needed");
             return None;
         }
@@ -50,7 +50,7 @@ impl Lab {
              ip -n {name}a addr add 10.77.0.1/24 dev eth0 && ip -n {name}b addr add 10.77.0.2/24 dev eth0 && \
              ip -n {name}a link set eth0 up && ip -n {name}b link set eth0 up"
         );
-        if !is_done(&wire) {
+        if !succeeds(&wire) {
             skipped("cannot create and connect network namespaces");
             return None;
         }
@@ -84,8 +84,8 @@ impl Lab {
     }
 
     /// Returns whether packets get from `a` to `b` and back.
-    fn is_whole(&self) -> bool {
-        is_done(&format!("ip netns exec {}a ping -c 1 -W 1 10.77.0.2", self.name))
+    fn is_connected(&self) -> bool {
+        succeeds(&format!("ip netns exec {}a ping -c 1 -W 1 10.77.0.2", self.name))
     }
 
     /// Lists the nftables rules and state directories that the bridge has left on `a` and `b`.
@@ -100,7 +100,7 @@ impl Lab {
 
 impl Drop for Lab {
     fn drop(&mut self) {
-        is_done(&format!("ip netns del {0}a; ip netns del {0}b; rm -rf /run/faultline/{0}*", self.name));
+        succeeds(&format!("ip netns del {0}a; ip netns del {0}b; rm -rf /run/faultline/{0}*", self.name));
     }
 }
 
@@ -125,14 +125,14 @@ fn until(out: &mut impl BufRead, text: &str) -> String {
 #[test]
 fn a_cut_blocks_traffic_until_it_ends_and_leaves_no_state() {
     let Some(lab) = Lab::new("cut", "{at: 100ms, for: 2s, fault: cut, between: [one, two]}") else { return };
-    assert!(lab.is_whole(), "the hosts can reach each other");
+    assert!(lab.is_connected(), "the hosts can reach each other");
     let (mut run, mut out) = lab.start();
     until(&mut out, "begins");
     until(&mut out, "begins");
-    assert!(!lab.is_whole(), "the cut blocks traffic");
+    assert!(!lab.is_connected(), "the cut blocks traffic");
     until(&mut out, "ends");
     until(&mut out, "ends");
-    assert!(lab.is_whole(), "the cut has healed");
+    assert!(lab.is_connected(), "the cut has healed");
     until(&mut out, "b: clean");
     assert_eq!(run.wait().expect("the process exits").code(), Some(0));
     assert_eq!(lab.left(), "");
@@ -143,15 +143,15 @@ fn a_host_rolls_back_when_the_bridge_is_killed() {
     let Some(lab) = Lab::new("die", "{at: 0s, for: 4m, fault: cut, from: one, to: two}") else { return };
     let (mut run, mut out) = lab.start();
     until(&mut out, "begins");
-    assert!(!lab.is_whole(), "the cut is active");
+    assert!(!lab.is_connected(), "the cut is active");
     // Kill the shell that executes the commands too, so that only the host's watchdog is left.
     let shells = shells(&format!("/run/faultline/{}b", lab.name));
     assert_eq!(shells.len(), 1, "the host has a shell");
     let killed = Instant::now();
-    assert!(is_done(&format!("kill -9 {}", shells[0])));
+    assert!(succeeds(&format!("kill -9 {}", shells[0])));
     run.kill().expect("it can be killed");
     run.wait().expect("the process exits");
-    while !lab.is_whole() {
+    while !lab.is_connected() {
         assert!(killed.elapsed() < Duration::from_secs(LEASE + 20), "the cut outlives the bridge:\n{}", lab.left());
     }
     let clean = output(sim().args(["bridge", "clean", "--inventory", "hosts.yaml"]).current_dir(lab.path()));
@@ -178,12 +178,12 @@ fn failed_preconditions_are_reported_before_any_fault() {
         assert_eq!((run.status.code(), lab.left()), (Some(2), String::new()), "{run:?}");
         String::from_utf8_lossy(&run.stderr).into_owned()
     };
-    let said = run("");
-    assert!(said.contains("b: 10.77.0.3 is no address of this host: is the inventory right?"), "{said}");
+    let printed = run("");
+    assert!(printed.contains("b: 10.77.0.3 is no address of this host: is the inventory right?"), "{printed}");
     lab.write("hosts.yaml", &hosts);
-    let said = run("10.77.0.1 40000 10.77.0.2 22");
+    let printed = run("10.77.0.1 40000 10.77.0.2 22");
     assert!(
-        said.contains("b: you come from 10.77.0.1, which these steps cut off: start from somewhere else"),
-        "{said}"
+        printed.contains("b: you come from 10.77.0.1, which these steps cut off: start from somewhere else"),
+        "{printed}"
     );
 }

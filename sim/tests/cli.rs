@@ -87,8 +87,8 @@ fn explain_lists_the_necessary_faults_and_the_events_before_a_violation() {
     let folder = folder();
     sim(folder.path(), &["run", "hw-truncation", "--seed", "1", "-q"]);
     let explained = sim(folder.path(), &["explain", "hw-truncation-1.flt"]);
-    let said = text(&explained);
-    assert_eq!(explained.status.code(), Some(1), "{said}{}", errors(&explained));
+    let printed = text(&explained);
+    assert_eq!(explained.status.code(), Some(1), "{printed}{}", errors(&explained));
     for part in [
         "FAIL  R-CANDIDATE-COMPLETE violated",
         "needed       f0 at +2.000",
@@ -96,7 +96,7 @@ fn explain_lists_the_necessary_faults_and_the_events_before_a_violation() {
         "broker2",
         " <- ",
     ] {
-        assert!(said.contains(part), "`{part}` is missing in:\n{said}");
+        assert!(printed.contains(part), "`{part}` is missing in:\n{printed}");
     }
     let clean = sim(folder.path(), &["explain", "rolling-restart"]);
     assert_eq!(clean.status.code(), Some(2));
@@ -155,9 +155,9 @@ fn bad_input_exits_with_2_and_says_what_would_be_valid() {
 #[test]
 fn a_known_violation_is_counted_and_other_violations_still_fail() {
     let folder = folder();
-    let run = |law: &[&str]| {
+    let run = |invariant: &[&str]| {
         let output =
-            sim(folder.path(), &[&["run", "reset-to-start-on-out-of-range", "--record", "it.flt"], law].concat());
+            sim(folder.path(), &[&["run", "reset-to-start-on-out-of-range", "--record", "it.flt"], invariant].concat());
         (output.status.code(), text(&output))
     };
     let (code, story) = run(&[]);
@@ -273,15 +273,18 @@ fn a_failing_run_shrinks_to_a_replay_file_and_a_scenario_with_the_same_failure()
         assert!(story.contains(part), "`{part}` is missing in:\n{story}");
     }
     assert!(errors(&shrunk).starts_with("shrinking  hw-truncation (seed 0): "), "{}", errors(&shrunk));
-    let law = story.lines().find_map(|line| line.strip_prefix("FAIL  ")).expect("the invariant is named");
-    let law = law.split(' ').next().expect("the invariant has a name").to_owned();
+    let invariant = story.lines().find_map(|line| line.strip_prefix("FAIL  ")).expect("the invariant is named");
+    let invariant = invariant.split(' ').next().expect("the invariant has a name").to_owned();
     let replay = sim(folder.path(), &["replay", "hw-truncation-0.min.flt"]);
     assert_eq!(replay.status.code(), Some(1), "{}", errors(&replay));
     let replayed = text(&replay);
-    assert!(replayed.contains("the same run") && replayed.contains(&format!("FAIL  {law} violated")), "{replayed}");
+    assert!(
+        replayed.contains("the same run") && replayed.contains(&format!("FAIL  {invariant} violated")),
+        "{replayed}"
+    );
     let again = sim(folder.path(), &["run", "hw-truncation-0.min.yaml", "--seed", "0"]);
     assert_eq!(again.status.code(), Some(1), "{}", errors(&again));
-    assert!(text(&again).contains(&law), "{}", text(&again));
+    assert!(text(&again).contains(&invariant), "{}", text(&again));
     let fingerprint = |text: &str| text.split("fingerprint ").nth(1).map(|rest| rest[..16].to_owned());
     assert_eq!(
         fingerprint(&text(&again)),
@@ -291,7 +294,7 @@ fn a_failing_run_shrinks_to_a_replay_file_and_a_scenario_with_the_same_failure()
     let few = ["shrink", "--scenario", "hw-truncation", "--seed", "0", "--runs", "5", "--format", "json"];
     let cut = sim(folder.path(), &few);
     let line: serde_json::Value = serde_json::from_str(&text(&cut)).expect("a line of JSON");
-    assert_eq!((&line["cut"], &line["runs"], &line["law"]), (&true.into(), &5.into(), &law.into()), "{line}");
+    assert_eq!((&line["cut"], &line["runs"], &line["law"]), (&true.into(), &5.into(), &invariant.into()), "{line}");
 }
 
 #[test]
@@ -376,9 +379,9 @@ fn every_command_that_takes_a_cluster_names_the_setting_to_fix() {
         "fuzz --seeds 1 --duration 1s --rate 1 --json fuzz.json",
     ] {
         let output = sim(folder.path(), &[&typed.split(' ').collect::<Vec<_>>()[..], &own].concat());
-        let said = text(&output) + &errors(&output);
-        assert_eq!(output.status.code(), Some(0), "{typed}: {said}");
-        assert_eq!(said.matches(remedy).count(), 1, "{typed}: {said}");
+        let printed = text(&output) + &errors(&output);
+        assert_eq!(output.status.code(), Some(0), "{typed}: {printed}");
+        assert_eq!(printed.matches(remedy).count(), 1, "{typed}: {printed}");
     }
     for file in ["mine.yaml", "fuzz.json"] {
         let written = std::fs::read_to_string(folder.path().join(file)).expect("it was written");

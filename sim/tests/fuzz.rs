@@ -15,7 +15,7 @@ use replay::subject::Subject;
 use scenarios::schedule::Schedule;
 use scenarios::swarm::{Case, Configuration, Profile};
 use scenarios::{Scenario, Seeds, library};
-use sim::fuzz::campaign::{self, News};
+use sim::fuzz::campaign::{self, CampaignEvent};
 use sim::fuzz::case::{CaseResult, Forks, Guarded, Runner};
 use sim::fuzz::spec::{Spec, Strategy};
 use sim::guard::PANIC;
@@ -128,13 +128,15 @@ fn a_defect_is_found_grouped_and_its_replay_verifies() {
     assert!(!groups.is_empty());
     assert_eq!(groups.iter().map(|group| group["schedules"].as_u64().unwrap()).sum::<u64>(), summary["failures"]);
     for group in groups {
-        let (law, seed) = (group["law"].as_str().unwrap(), group["smallest_seed"].as_u64().unwrap());
-        assert!(story.contains(&format!("::error title={law} (seed {seed})::")), "{story}");
+        let (invariant, seed) = (group["law"].as_str().unwrap(), group["smallest_seed"].as_u64().unwrap());
+        assert!(story.contains(&format!("::error title={invariant} (seed {seed})::")), "{story}");
         assert!(story.contains(&format!(" --seeds {seed}..{}", seed + 1)), "{story}");
         let file = format!("out/{}", group["replay"].as_str().unwrap());
         let mut replay = Command::new(env!("CARGO_BIN_EXE_sim"));
         let replay = replay.current_dir(folder.path()).args(["replay", &file]).output().unwrap();
-        assert!(text(&replay).contains("the same run") && text(&replay).contains(&format!("FAIL  {law} violated")));
+        assert!(
+            text(&replay).contains("the same run") && text(&replay).contains(&format!("FAIL  {invariant} violated"))
+        );
         assert_eq!(replay.status.code(), Some(1));
     }
     let junit = fs::read_to_string(folder.path().join("junit.xml")).unwrap();
@@ -217,24 +219,24 @@ fn bad_options_are_named_with_what_would_be_valid() {
 }
 
 /// A runner that behaves like [`Forks`], except that seed 3 panics in its 40th second.
-struct Planted;
+struct PanickingRunner;
 
-impl Planted {
+impl PanickingRunner {
     fn run(
         run: Run,
         seed: u64,
         watcher: &mut impl Observer,
-        told: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
+        on_step: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> Finished {
         run.finish(watcher, &mut |checkpoint| {
-            let enough = told(checkpoint);
+            let enough = on_step(checkpoint);
             assert!(seed != 3 || checkpoint.at.as_ns() < 40_000_000_000, "planted");
             enough
         })
     }
 }
 
-impl Runner for Planted {
+impl Runner for PanickingRunner {
     type World = ();
 
     fn start_up(&self, _: &Arc<Scenario>, _: u64, _: &mut impl Observer) {}
@@ -251,7 +253,7 @@ impl Runner for Planted {
     }
 }
 
-impl Subject for Planted {
+impl Subject for PanickingRunner {
     type Error = std::convert::Infallible;
 
     fn run(
@@ -261,9 +263,9 @@ impl Subject for Planted {
         schedule: &Schedule,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> Result<Outcome, Self::Error> {
-        let mut nobody = |_: &models::observation::Observed| {};
+        let mut no_observer = |_: &models::observation::Observed| {};
         let run = Run::new(scenario.clone(), seeds, schedule);
-        Ok(Self::run(run, seeds.faults, &mut nobody, on_checkpoint).outcome)
+        Ok(Self::run(run, seeds.faults, &mut no_observer, on_checkpoint).outcome)
     }
 }
 
@@ -289,7 +291,7 @@ fn collect(runner: &impl Runner) -> BTreeMap<u64, (CaseResult, Option<Box<Record
     let mut found = BTreeMap::new();
     let stop = AtomicBool::new(false);
     let collected = campaign::run(&spec, &spec.swarm().unwrap(), runner, 2, &|_| false, &stop, &mut |news| {
-        if let News::Finished(result, record) = news {
+        if let CampaignEvent::Finished(result, record) = news {
             found.insert(result.seed, (result, record));
         }
         Ok::<(), std::convert::Infallible>(())
@@ -300,7 +302,7 @@ fn collect(runner: &impl Runner) -> BTreeMap<u64, (CaseResult, Option<Box<Record
 
 #[test]
 fn a_panic_is_a_replayable_failure_and_the_campaign_continues() {
-    let planted = collect(&Planted);
+    let planted = collect(&PanickingRunner);
     let sound = collect(&Forks);
     assert_eq!(planted.len(), 8);
     for (seed, (result, record)) in &planted {
@@ -314,7 +316,7 @@ fn a_panic_is_a_replayable_failure_and_the_campaign_continues() {
         assert!(failure.what.contains("sim/tests/fuzz.rs") && failure.what.contains("planted"), "{}", failure.what);
         let record = record.as_ref().expect("a failure has a record");
         assert_eq!(record.checkpoints.len(), 40);
-        let Ok(verdict) = player::replay(record, &Guarded(Planted));
+        let Ok(verdict) = player::replay(record, &Guarded(PanickingRunner));
         assert!(matches!(verdict, Verdict::Same { checkpoints: 40, .. }), "{verdict:?}");
         // A build without the panic diverges from the recording at that point.
         let Ok(verdict) = player::replay(record, &Guarded(Simulator));
@@ -323,7 +325,7 @@ fn a_panic_is_a_replayable_failure_and_the_campaign_continues() {
         let broken = record.outcome.violation.as_ref().expect("a panic is a violation");
         let target = Target { law: PANIC.to_owned(), signature: Some(broken.signature()), seeds: record.seeds };
         let budget = Budget { runs: Some(200), over: &|| false, jobs: 2 };
-        let shrunk = shrink(&replay::shrink::Case::from(&**record), &target, &Guarded(Planted), &budget, &());
+        let shrunk = shrink(&replay::shrink::Case::from(&**record), &target, &Guarded(PanickingRunner), &budget, &());
         let shrunk = shrunk.expect("it still panics");
         assert!(!record.schedule.faults.is_empty() && shrunk.case.scenario.faults.is_empty(), "{shrunk:?}");
         assert_eq!((&*shrunk.broken.law, shrunk.broken.signature()), (PANIC, broken.signature()));
@@ -354,8 +356,8 @@ fn a_hunt_counts_only_the_failures_that_its_bug_causes() {
     let implied = hunt(&["reset-to-start-on-out-of-range"]);
     assert_eq!(implied.status.code(), Some(1), "{}", text(&implied));
     assert!(text(&implied).contains("0 of 16"), "{}", text(&implied));
-    let by_the_way = text(&implied).split_once(" more also failed without the bug").map_or(0, |(before, _)| {
+    let incidental = text(&implied).split_once(" more also failed without the bug").map_or(0, |(before, _)| {
         before.rsplit('(').next().and_then(|number| number.parse::<u32>().ok()).expect("a number")
     });
-    assert!(by_the_way <= 2, "{}", text(&implied));
+    assert!(incidental <= 2, "{}", text(&implied));
 }

@@ -164,7 +164,7 @@ fn commands(command: &clap::Command, typed: &str, table: &mut String) {
 fn the_table_of_commands_matches_the_program() {
     let mut table = "| command | what it does |\n|---|---|\n".to_owned();
     commands(&Cli::command(), "", &mut table);
-    made::is_made("reference/commands.md", "commands", &table);
+    made::assert_generated("reference/commands.md", "commands", &table);
 }
 
 #[test]

@@ -57,7 +57,7 @@ fn tutorial() -> tempfile::TempDir {
 #[test]
 fn files_without_sites_get_two_when_a_wan_is_needed() {
     let folder = tutorial();
-    let said = |args: &[&str]| {
+    let run_small = |args: &[&str]| {
         let output = sim(folder.path(), &[args, &["--rate", "5", "--topics", "1"]].concat());
         (output.status.code(), text(&output) + &String::from_utf8_lossy(&output.stderr))
     };
@@ -65,19 +65,19 @@ fn files_without_sites_get_two_when_a_wan_is_needed() {
     for args in
         [&["run", "--cut", "20s"][..], &["survey", "--cut", "20s", "--seeds", "0..1"], &["run", "one-way-wan-cut"]]
     {
-        let (status, story) = said(&[args, &["--cluster", "*"]].concat());
+        let (status, story) = run_small(&[args, &["--cluster", "*"]].concat());
         assert!(status == Some(0) && story.contains(assumed) && story.contains("jaas.conf, myid"), "{args:?}: {story}");
     }
-    assert!(!said(&["run", "--duration", "20s", "--cluster", "*"]).1.contains("site-2"), "no WAN is needed");
+    assert!(!run_small(&["run", "--duration", "20s", "--cluster", "*"]).1.contains("site-2"), "no WAN is needed");
     assert_eq!(
-        said(&["run", "--cut", "20s", "--sites", "rack", "--cluster", "*"]).0,
+        run_small(&["run", "--cut", "20s", "--sites", "rack", "--cluster", "*"]).0,
         Some(2),
         "an explicit --sites wins"
     );
     std::fs::write(folder.path().join("one.properties"), "broker.id=1\nzookeeper.connect=localhost:2181\n").unwrap();
-    let (status, story) = said(&["run", "--cut", "20s", "--cluster", "one.properties"]);
+    let (status, story) = run_small(&["run", "--cut", "20s", "--cluster", "one.properties"]);
     assert!(status == Some(2) && story.contains("--brokers 3"), "{story}");
-    assert_eq!(said(&["run", "--cut", "20s", "--cluster", "one.properties", "--brokers", "3"]).0, Some(0));
+    assert_eq!(run_small(&["run", "--cut", "20s", "--cluster", "one.properties", "--brokers", "3"]).0, Some(0));
 }
 
 #[test]

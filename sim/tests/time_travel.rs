@@ -8,7 +8,7 @@ fn sim(folder: &Path, args: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(folder).args(args).output().expect("the binary runs")
 }
 
-fn told(folder: &Path, args: &[&str], input: &str) -> Output {
+fn sim_with_input(folder: &Path, args: &[&str], input: &str) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
     let command = command.current_dir(folder).args(args).stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut child = command.spawn().expect("the binary runs");
@@ -78,7 +78,7 @@ fn until_prints_the_timeline_up_to_a_moment() {
 #[test]
 fn a_run_can_be_stepped_both_ways() {
     let folder = recorded();
-    let output = told(
+    let output = sim_with_input(
         folder.path(),
         &["replay", "cut.flt", "--step"],
         "n\nn 2\nb\nb 2\n@1s\n+1500ms\n-0.5s\n/fault_begin\no\np\n?zk_role\nxyzzy\n+soon\n@9s\ns\nq\n",

@@ -38,7 +38,7 @@ enum Segment<M> {
 }
 
 /// Events sent over a held link, in order.
-type UnderWay<P> = VecDeque<Event<<P as Process>::Message, <P as Process>::Timer>>;
+type InFlight<P> = VecDeque<Event<<P as Process>::Message, <P as Process>::Timer>>;
 
 /// The driver.
 pub(crate) struct Harness<P: Process> {
@@ -48,7 +48,7 @@ pub(crate) struct Harness<P: Process> {
     now: Instant,
     peers: BTreeMap<(ProcessId, ConnId), (ProcessId, Option<ConnId>)>,
     held: BTreeSet<(ProcessId, ProcessId)>,
-    waiting: BTreeMap<(ProcessId, ProcessId), UnderWay<P>>,
+    waiting: BTreeMap<(ProcessId, ProcessId), InFlight<P>>,
     /// Everything that was observed, in order.
     pub(crate) observed: Vec<Observed>,
 }
@@ -272,14 +272,14 @@ impl<P: Process> Harness<P> {
         };
         slot.process.on_input(input, &mut ctx);
         for effect in effects {
-            if !self.carry_out(to, incarnation, effect) {
+            if !self.apply_effect(to, incarnation, effect) {
                 break;
             }
         }
     }
 
     /// Returns false if the process is gone.
-    fn carry_out(&mut self, me: ProcessId, incarnation: u32, effect: Effect<P::Message, P::Timer>) -> bool {
+    fn apply_effect(&mut self, me: ProcessId, incarnation: u32, effect: Effect<P::Message, P::Timer>) -> bool {
         let slot = &mut self.slots[usize::from(me.0)];
         match effect {
             Effect::Listen(port) => {

@@ -1,4 +1,4 @@
-//! The invariants that a deployment must satisfy. A [`Judge`] checks them using only
+//! The invariants that a deployment must satisfy. A [`InvariantChecker`] checks them using only
 //! [`Observed`](faultline_types::observation::Observed) events, so it works for both simulated runs and real hosts.
 //!
 //! | prefix | module | subject |
@@ -12,7 +12,7 @@
 //! | M | `mirrors` | MirrorMaker 2 |
 //! | L | `recovery` | liveness after the faults end |
 //!
-//! A [`MirrorJudge`] per flow checks the M invariants; each cluster's checker covers the rest.
+//! A [`MirrorChecker`] per flow checks the M invariants; each cluster's checker covers the rest.
 //!
 //! `ledger` lists the invariants, and `not_judged` the unchecked ones. Each has its own file, or shares one with
 //! related invariants, and cites its origin in `SOURCE`. State that several invariants need is kept in `views`.
@@ -20,35 +20,43 @@
 //! Producers apply the error table (section 0.3 of the catalogue): they report a definite failure as `SendFail` and
 //! an indeterminate one as `SendUnknown`. In neither case must the record be in the log.
 
+mod check_log;
+mod checker;
 mod clients;
-mod facts;
-mod figures;
-mod forgetting;
+mod config;
+mod coverage;
+mod format;
 mod groups;
-mod judge;
-mod ledger;
 mod metadata;
+mod metadata_loss;
 mod mirrors;
-mod not_judged;
+mod not_checked;
 mod quorum;
 mod recovery;
 mod replicas;
 mod service;
-mod sight;
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{
+    CheckerConfig as Facts, GroupInfo as GroupFacts, Invariant as Law, InvariantChecker as Judge,
+    InvariantReport as LawReport, MirrorChecker as MirrorJudge, MirrorInfo as MirrorFacts, NOT_CHECKED as NOT_JUDGED,
+    PartitionInfo as PartitionFacts, ProcessInfo as ProcessFacts, Visibility as Sight,
+};
+
 #[cfg(test)]
 mod tests;
 mod views;
-mod words;
+mod visibility;
 mod zookeeper;
 
-pub use facts::{Facts, GroupFacts, PartitionFacts, ProcessFacts, ProcessKind};
-pub use figures::Coverage;
-pub use judge::Judge;
-pub use ledger::{Law, LawReport, Outcome, Permit, Unmet, Violation};
-pub use mirrors::{Heartbeats, Lag, MirrorFacts, MirrorFigures, MirrorJudge};
-pub use not_judged::NOT_JUDGED;
+pub use check_log::{Invariant, InvariantReport, Outcome, Permit, Unmet, Violation};
+pub use checker::InvariantChecker;
+pub use config::{CheckerConfig, GroupInfo, PartitionInfo, ProcessInfo, ProcessKind};
+pub use coverage::Coverage;
+pub use mirrors::{Heartbeats, Lag, MirrorChecker, MirrorFigures, MirrorInfo};
+pub use not_checked::NOT_CHECKED;
 pub use recovery::survivors::Damage;
 pub use service::ServiceLevels;
-pub use sight::Sight;
 pub use views::controller_count::{ControllerCount, ControllerTime};
 pub use views::store::StoreSummary;
+pub use visibility::Visibility;

@@ -3,7 +3,7 @@
 
 use faultline_types::time::{Instant, Span};
 
-use crate::facts::Facts;
+use crate::config::CheckerConfig;
 use crate::views::store::StoreSummary;
 
 /// Metrics of a run, excluding the warm-up.
@@ -60,7 +60,7 @@ struct Partition {
 pub(super) struct Service {
     start: Instant,
     /// Longest gap between acknowledgements that does not count as unavailability.
-    patience: Span,
+    limit: Span,
     partitions: Vec<Partition>,
     /// Time of the first send.
     begun: Option<Instant>,
@@ -78,12 +78,12 @@ pub(super) struct Service {
 
 impl Service {
     /// Creates a collector that measures from the end of the warm-up.
-    pub(super) fn new(facts: &Facts) -> Self {
+    pub(super) fn new(facts: &CheckerConfig) -> Self {
         let start = facts.start;
         let partitions = facts.partitions.iter().map(|facts| !facts.partition.topic.is_internal());
         Self {
             start,
-            patience: facts.produce_interval.map_or(Span::MAX, |interval| interval * INTERVALS),
+            limit: facts.produce_interval.map_or(Span::MAX, |interval| interval * INTERVALS),
             partitions: partitions.map(|written| Partition { written, ..Partition::default() }).collect(),
             begun: None,
             stopped: None,
@@ -128,7 +128,7 @@ impl Service {
         let Some(begun) = self.begun else { return Span::ZERO };
         let until = self.stopped.map_or(now, |stopped| stopped.min(now));
         let gap = until.since(partition.acknowledged.unwrap_or(begun).max(self.start));
-        if partition.written && gap > self.patience { gap } else { Span::ZERO }
+        if partition.written && gap > self.limit { gap } else { Span::ZERO }
     }
 
     /// Records a change of a partition's stored leader.
@@ -215,11 +215,11 @@ fn metrics_cover_the_run_up_to_the_given_time() {
 
     let at = |s| Instant::ZERO + Span::from_secs(s);
     let facts = super::tests::history::facts();
-    let written = |partition| super::PartitionFacts { partition, replication_factor: 3 };
+    let written = |partition| super::PartitionInfo { partition, replication_factor: 3 };
     let topic = |topic| TopicPartition { topic, partition: 0 };
     let partitions = [Topic(0), Topic(1), Topic::CONSUMER_OFFSETS].map(topic).map(written);
     let interval = Some(Span::from_secs(1));
-    let facts = Facts { partitions: partitions.into(), start: at(10), produce_interval: interval, ..facts };
+    let facts = CheckerConfig { partitions: partitions.into(), start: at(10), produce_interval: interval, ..facts };
     let mut service = Service::new(&facts);
     assert_eq!(service.levels(at(20), (Span::ZERO, Span::ZERO)).unavailable_sum, Span::ZERO, "nothing was sent yet");
     service.on_send(at(9));

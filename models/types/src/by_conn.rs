@@ -10,55 +10,55 @@ use crate::id::ConnId;
 pub struct ByConn<V> {
     /// Connection id of the first slot. The first and last slots are always occupied.
     first: u32,
-    places: VecDeque<Option<V>>,
+    slots: VecDeque<Option<V>>,
 }
 
 impl<V> Default for ByConn<V> {
     fn default() -> Self {
-        Self { first: 0, places: VecDeque::new() }
+        Self { first: 0, slots: VecDeque::new() }
     }
 }
 
 impl<V> ByConn<V> {
     /// Returns the value for `conn`.
     pub fn get(&self, conn: ConnId) -> Option<&V> {
-        self.places.get(conn.0.wrapping_sub(self.first) as usize)?.as_ref()
+        self.slots.get(conn.0.wrapping_sub(self.first) as usize)?.as_ref()
     }
 
     /// Returns the value for `conn` mutably.
     pub fn get_mut(&mut self, conn: ConnId) -> Option<&mut V> {
-        self.places.get_mut(conn.0.wrapping_sub(self.first) as usize)?.as_mut()
+        self.slots.get_mut(conn.0.wrapping_sub(self.first) as usize)?.as_mut()
     }
 
     /// Inserts a value and returns the previous one.
     pub fn insert(&mut self, conn: ConnId, value: V) -> Option<V> {
-        if self.places.is_empty() {
+        if self.slots.is_empty() {
             self.first = conn.0;
         }
         while conn.0 < self.first {
-            self.places.push_front(None);
+            self.slots.push_front(None);
             self.first -= 1;
         }
         let place = (conn.0 - self.first) as usize;
-        if self.places.len() <= place {
-            self.places.resize_with(place + 1, || None);
+        if self.slots.len() <= place {
+            self.slots.resize_with(place + 1, || None);
         }
-        self.places[place].replace(value)
+        self.slots[place].replace(value)
     }
 
     /// Removes and returns the value for `conn`.
     pub fn remove(&mut self, conn: ConnId) -> Option<V> {
-        let removed = self.places.get_mut(conn.0.wrapping_sub(self.first) as usize)?.take();
-        while self.places.pop_front_if(|place| place.is_none()).is_some() {
+        let removed = self.slots.get_mut(conn.0.wrapping_sub(self.first) as usize)?.take();
+        while self.slots.pop_front_if(|place| place.is_none()).is_some() {
             self.first += 1;
         }
-        while self.places.pop_back_if(|place| place.is_none()).is_some() {}
+        while self.slots.pop_back_if(|place| place.is_none()).is_some() {}
         removed
     }
 
     /// Iterates over the entries, oldest connection first.
     pub fn iter(&self) -> impl Iterator<Item = (ConnId, &V)> {
-        (self.first..).zip(&self.places).filter_map(|(conn, value)| Some((ConnId(conn), value.as_ref()?)))
+        (self.first..).zip(&self.slots).filter_map(|(conn, value)| Some((ConnId(conn), value.as_ref()?)))
     }
 }
 
@@ -77,7 +77,7 @@ fn it_behaves_like_a_btree_map() {
         assert_eq!(map.get(conn), tree.get(&conn));
         assert_eq!(map.get_mut(ConnId(n / 8)), tree.get_mut(&ConnId(n / 8)));
         assert!(map.iter().eq(tree.iter().map(|(conn, value)| (*conn, value))));
-        let ends = [map.places.front(), map.places.back()];
+        let ends = [map.slots.front(), map.slots.back()];
         assert!(ends.into_iter().flatten().all(Option::is_some), "removal leaves no empty slot at either end");
     }
 }

@@ -80,13 +80,16 @@ id!(
 
 impl ValueId {
     /// Number of low bits that hold a producer's value counter. The bits above hold the producer number.
-    pub const BITS_OF_PRODUCER: u32 = 40;
+    pub const PRODUCER_SHIFT: u32 = 40;
+    /// Former name of [`Self::PRODUCER_SHIFT`].
+    #[doc(hidden)]
+    pub const BITS_OF_PRODUCER: u32 = Self::PRODUCER_SHIFT;
     /// Bit position of the cluster id within a producer number, when one topic holds records from several clusters.
     pub const BITS_OF_CLUSTER: u32 = 16;
 
     /// Returns the cluster whose producer wrote the value, if producer numbers encode it.
     pub const fn home(self) -> ClusterId {
-        ClusterId((self.0 >> (Self::BITS_OF_PRODUCER + Self::BITS_OF_CLUSTER)) as u8)
+        ClusterId((self.0 >> (Self::PRODUCER_SHIFT + Self::BITS_OF_CLUSTER)) as u8)
     }
 }
 
@@ -124,11 +127,11 @@ impl Topic {
     /// The topic that stores group metadata and committed offsets (`Topic.GROUP_METADATA_TOPIC_NAME`).
     pub const CONSUMER_OFFSETS: Self = Self(u16::MAX);
 
-    const FIRST_OF_MIRRORS: u16 = (Self::MIRRORED_CLUSTERS as u16 + 1) * Self::MOST;
+    const FIRST_MIRROR_INTERNAL: u16 = (Self::MIRRORED_CLUSTERS as u16 + 1) * Self::MOST;
     /// The heartbeats topic of a mirrored cluster, which ensures that there is always something to replicate
     /// (`MirrorClientConfig.HEARTBEATS_TOPIC`).
     pub const HEARTBEATS: Self =
-        Self(Self::FIRST_OF_MIRRORS + Self::MIRRORED_CLUSTERS as u16 * MirrorTopic::ALL.len() as u16);
+        Self(Self::FIRST_MIRROR_INTERNAL + Self::MIRRORED_CLUSTERS as u16 * MirrorTopic::ALL.len() as u16);
 
     /// Returns whether the topic is broker-internal.
     pub const fn is_internal(self) -> bool {
@@ -147,7 +150,7 @@ impl Topic {
 
     /// Returns the source cluster if this is a remote topic.
     pub fn source(self) -> Option<ClusterId> {
-        let is_copy = (Self::MOST..Self::FIRST_OF_MIRRORS).contains(&self.0);
+        let is_copy = (Self::MOST..Self::FIRST_MIRROR_INTERNAL).contains(&self.0);
         is_copy.then(|| ClusterId((self.0 / Self::MOST - 1) as u8))
     }
 
@@ -158,7 +161,7 @@ impl Topic {
 
     /// Returns a MirrorMaker 2 internal topic. `other` is the cluster at the other end of the flow.
     pub fn of_mirror(purpose: MirrorTopic, other: ClusterId) -> Self {
-        Self(Self::FIRST_OF_MIRRORS + u16::from(Self::MIRRORED_CLUSTERS) * purpose as u16 + u16::from(other.0))
+        Self(Self::FIRST_MIRROR_INTERNAL + u16::from(Self::MIRRORED_CLUSTERS) * purpose as u16 + u16::from(other.0))
     }
 
     /// Returns whether this is a remote topic of [`Topic::HEARTBEATS`].
@@ -181,7 +184,7 @@ impl Topic {
             return Some(Self::HEARTBEATS);
         }
         for purpose in MirrorTopic::ALL {
-            let (before, behind) = purpose.around();
+            let (before, behind) = purpose.affixes();
             if let Some(other) = name.strip_prefix(before).and_then(|rest| rest.strip_suffix(behind)) {
                 return cluster(other).map(|other| Self::of_mirror(purpose, other));
             }
@@ -206,10 +209,11 @@ impl fmt::Display for Topic {
             return write!(f, "{}.topic-{}", letter(source.into()), self.0 % Self::MOST);
         }
         let clusters = u16::from(Self::MIRRORED_CLUSTERS);
-        let of_mirror = self.0.checked_sub(Self::FIRST_OF_MIRRORS).map(|number| (number / clusters, number % clusters));
+        let of_mirror =
+            self.0.checked_sub(Self::FIRST_MIRROR_INTERNAL).map(|number| (number / clusters, number % clusters));
         match of_mirror.and_then(|(purpose, other)| Some((MirrorTopic::ALL.get(usize::from(purpose))?, other))) {
             Some((purpose, other)) => {
-                let (before, behind) = purpose.around();
+                let (before, behind) = purpose.affixes();
                 write!(f, "{before}{}{behind}", letter(other))
             }
             None => write!(f, "topic-{}", self.0),
@@ -234,7 +238,7 @@ impl MirrorTopic {
     const ALL: [Self; 4] = [Self::Offsets, Self::OffsetSyncs, Self::Checkpoints, Self::Heartbeats];
 
     /// Returns the prefix and suffix around the other cluster's alias in the topic name.
-    const fn around(self) -> (&'static str, &'static str) {
+    const fn affixes(self) -> (&'static str, &'static str) {
         match self {
             Self::Offsets => ("mm2-offsets.", ".internal"),
             Self::OffsetSyncs => ("mm2-offset-syncs.", ".internal"),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 /// Values per chunk. A clone copies at most this many values, and half as many on average.
-const PIECE: usize = 32;
+const CHUNK_LEN: usize = 32;
 
 /// A growable array whose clones share all full chunks. The last, partial chunk is owned, so writing to it needs no
 /// reference count check.
@@ -23,7 +23,7 @@ impl<T> Default for SharedLog<T> {
 impl<T: Copy> SharedLog<T> {
     /// Returns the number of values.
     pub fn len(&self) -> usize {
-        self.sealed.len() * PIECE + self.open.len()
+        self.sealed.len() * CHUNK_LEN + self.open.len()
     }
 
     /// Returns whether the log is empty.
@@ -33,9 +33,9 @@ impl<T: Copy> SharedLog<T> {
 
     /// Returns the value at `index`, or `None` past the end.
     pub fn get(&self, index: usize) -> Option<T> {
-        match index.checked_sub(self.sealed.len() * PIECE) {
+        match index.checked_sub(self.sealed.len() * CHUNK_LEN) {
             Some(index) => self.open.get(index).copied(),
-            None => Some(self.sealed[index / PIECE][index % PIECE]),
+            None => Some(self.sealed[index / CHUNK_LEN][index % CHUNK_LEN]),
         }
     }
 
@@ -52,7 +52,7 @@ impl<T: Copy> SharedLog<T> {
     /// Appends a value.
     pub fn push(&mut self, value: T) {
         self.open.push(value);
-        if self.open.len() == PIECE {
+        if self.open.len() == CHUNK_LEN {
             Arc::make_mut(&mut self.sealed).push(self.open.as_slice().into());
             self.open.clear();
         }
@@ -60,13 +60,13 @@ impl<T: Copy> SharedLog<T> {
 
     /// Keeps the first `len` values; all, if there are fewer.
     pub fn truncate(&mut self, len: usize) {
-        if let Some(keep) = len.checked_sub(self.sealed.len() * PIECE) {
+        if let Some(keep) = len.checked_sub(self.sealed.len() * CHUNK_LEN) {
             self.open.truncate(keep);
             return;
         }
         self.open.clear();
-        self.open.extend_from_slice(&self.sealed[len / PIECE][..len % PIECE]);
-        Arc::make_mut(&mut self.sealed).truncate(len / PIECE);
+        self.open.extend_from_slice(&self.sealed[len / CHUNK_LEN][..len % CHUNK_LEN]);
+        Arc::make_mut(&mut self.sealed).truncate(len / CHUNK_LEN);
     }
 
     /// Returns the first index at which `holds` is false. `holds` must be true for a prefix and false for the rest.
@@ -100,16 +100,16 @@ impl<T: Copy> FromIterator<T> for SharedLog<T> {
 
 #[test]
 fn truncation_works_at_chunk_boundaries_and_leaves_clones_intact() {
-    for len in [0, 1, PIECE - 1, PIECE, PIECE + 1, 3 * PIECE, 3 * PIECE + 1] {
-        let mut log: SharedLog<usize> = (0..3 * PIECE + 2).collect();
+    for len in [0, 1, CHUNK_LEN - 1, CHUNK_LEN, CHUNK_LEN + 1, 3 * CHUNK_LEN, 3 * CHUNK_LEN + 1] {
+        let mut log: SharedLog<usize> = (0..3 * CHUNK_LEN + 2).collect();
         let before = log.clone();
         log.truncate(len);
         assert_eq!((log.len(), log.last(), log.is_empty()), (len, len.checked_sub(1), len == 0));
         assert_eq!(log.get(len), None);
-        log.extend([8; 2 * PIECE]);
-        assert_eq!((log.get(len), log.len()), (Some(8), len + 2 * PIECE));
-        assert!(log.iter().eq((0..len).chain([8; 2 * PIECE])));
-        assert!(before.iter().eq(0..3 * PIECE + 2));
+        log.extend([8; 2 * CHUNK_LEN]);
+        assert_eq!((log.get(len), log.len()), (Some(8), len + 2 * CHUNK_LEN));
+        assert!(log.iter().eq((0..len).chain([8; 2 * CHUNK_LEN])));
+        assert!(before.iter().eq(0..3 * CHUNK_LEN + 2));
         assert_eq!(before.partition_point(|_, value| value < len), len);
     }
 }

@@ -3,5 +3,9 @@
 //! This crate reads observations only and never sees the engine, so it serves simulated runs and real hosts alike.
 
 pub mod impact;
-pub mod story;
+pub mod timeline;
 pub mod verdict;
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::timeline as story;

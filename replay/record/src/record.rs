@@ -43,12 +43,12 @@ pub struct Outcome {
     /// The fingerprint over all of them.
     pub fingerprint: u64,
     /// The first violated invariant, or else the first failed expectation.
-    pub violation: Option<BrokenLaw>,
+    pub violation: Option<RecordedViolation>,
 }
 
 /// The first violation of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BrokenLaw {
+pub struct RecordedViolation {
     /// The invariant's id, or the expectation's key in the scenario file.
     pub law: String,
     /// Time of the violation.
@@ -57,7 +57,7 @@ pub struct BrokenLaw {
     pub what: String,
 }
 
-impl BrokenLaw {
+impl RecordedViolation {
     /// Returns the description with its numbers masked, so that the same failure on `broker3` and `broker1` compares
     /// equal.
     pub fn signature(&self) -> String {
@@ -83,6 +83,10 @@ impl BrokenLaw {
     }
 }
 
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::RecordedViolation as BrokenLaw;
+
 #[test]
 fn a_signature_leaves_out_what_differs_from_seed_to_seed() {
     let table = [
@@ -93,7 +97,7 @@ fn a_signature_leaves_out_what_differs_from_seed_to_seed() {
         ("nothing acknowledged", "nothing acknowledged"),
     ];
     for (what, expected) in table {
-        let broken = BrokenLaw { law: "A".to_owned(), at: Instant::ZERO, what: what.to_owned() };
+        let broken = RecordedViolation { law: "A".to_owned(), at: Instant::ZERO, what: what.to_owned() };
         assert_eq!(broken.signature(), expected);
     }
 }

@@ -70,7 +70,7 @@ pub struct SessionsAtRisk {
 impl SessionsAtRisk {
     /// Returns the warning if the scenario's cluster is at risk.
     pub fn of(scenario: &Scenario) -> Option<Self> {
-        if !splits_in_halves(scenario) || !outlives(scenario) {
+        if !splits_in_halves(scenario) || !leader_outlives_sessions(scenario) {
             return None;
         }
         let config = &scenario.cluster.zookeeper.config;
@@ -127,7 +127,7 @@ fn shortest_session(scenario: &Scenario) -> Option<Span> {
 
 /// Returns whether a session can expire while a leader without a quorum is still leading. An idle client pings every
 /// third of its session timeout, so only two thirds may remain when the partition starts.
-fn outlives(scenario: &Scenario) -> bool {
+fn leader_outlives_sessions(scenario: &Scenario) -> bool {
     let config = &scenario.cluster.zookeeper.config;
     let left = shortest_session(scenario).map(|session| session.scaled(2, 3));
     left.is_some_and(|left| in_office(config.sync_limit, config.tick_time) > left)
@@ -157,7 +157,7 @@ fn remedy(scenario: &Scenario) -> Option<(String, &'static str)> {
     };
     let limits = (LEAST_SYNC_LIMIT..config.sync_limit).rev().map(sync);
     let mut candidates = [session(SESSION_MS), tick()].into_iter().chain(limits).chain(enough.map(session));
-    candidates.find(|(changed, ..)| !outlives(changed)).map(|(_, line, file)| (line, file))
+    candidates.find(|(changed, ..)| !leader_outlives_sessions(changed)).map(|(_, line, file)| (line, file))
 }
 
 #[cfg(test)]

@@ -47,7 +47,7 @@ impl From<Vec<ScenarioError>> for BuildError {
     }
 }
 
-/// A fault specification, using the keys of scenario files. See the fault table in `docs/scenarios.md`.
+/// A fault specification, using the keys of scenario files. See the fault table in `docs/reference/faults.md`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct What {
     kind: String,

@@ -324,12 +324,18 @@ impl Deployment {
     }
 
     /// Returns the other process of a combined node.
-    pub fn other_half(&self, process: ProcessId) -> Option<ProcessId> {
+    pub fn combined_peer(&self, process: ProcessId) -> Option<ProcessId> {
         self.combined().find_map(|(broker, controller)| match process {
             _ if process == broker => Some(controller),
             _ if process == controller => Some(broker),
             _ => None,
         })
+    }
+
+    /// Former name of [`Self::combined_peer`].
+    #[doc(hidden)]
+    pub fn other_half(&self, process: ProcessId) -> Option<ProcessId> {
+        self.combined_peer(process)
     }
 
     /// Returns each controller's listener address.

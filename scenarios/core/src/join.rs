@@ -3,7 +3,7 @@
 use faultline_types::id::{ClusterId, HostId};
 
 use crate::netem::Netem;
-use crate::reduce::Moves;
+use crate::reduce::Renumbering;
 use crate::scenario::{NamedCluster, Scenario};
 use crate::topology::{Link, SiteId, Topology};
 
@@ -20,7 +20,7 @@ impl Scenario {
         let mut world: Option<Self> = None;
         for (name, mut part) in parts {
             let hosts = topology.take(&part.topology, &name);
-            let moves = Moves { hosts: hosts.into_iter().map(Some).collect(), ..Moves::default() };
+            let moves = Renumbering { hosts: hosts.into_iter().map(Some).collect(), ..Renumbering::default() };
             moves.renumber_hosts(&mut part).expect("every host has a place in the new topology");
             let id = ClusterId(clusters.len() as u8);
             clusters.push(NamedCluster {

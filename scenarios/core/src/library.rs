@@ -83,8 +83,11 @@ fn a_defect_scenario_enables_its_bug_and_names_the_violated_invariant() {
     for entry in defects() {
         let scenario = entry.scenario().expect("the library is valid");
         let demonstrated = scenario.demonstrates.as_ref().expect(entry.name);
-        let known =
-            scenario.defects().iter().flat_map(|defect| defect.facts().laws).any(|law| *law == demonstrated.law);
+        let known = scenario
+            .defects()
+            .iter()
+            .flat_map(|defect| defect.facts().laws)
+            .any(|invariant| *invariant == demonstrated.law);
         assert!(known, "{}: none of its enabled bugs is known to violate {}", entry.name, demonstrated.law);
         assert_ne!(scenario.repaired(), scenario);
     }

@@ -124,7 +124,7 @@ impl Scenario {
     /// including their internal topics.
     pub fn topics_of_mirrors(&self) -> Vec<(Topic, u16, u16)> {
         let brokers = u16::try_from(self.cluster.kafka.brokers.len()).unwrap_or(u16::MAX);
-        let factor = POSITIONS_FACTOR.min(brokers);
+        let factor = INTERNAL_TOPIC_FACTOR.min(brokers);
         let out_of = || self.mirrors.iter().filter(|mirror| mirror.from == self.cluster_id);
         let syncs = out_of().map(|mirror| (Topic::of_mirror(MirrorTopic::OffsetSyncs, mirror.to), 1, factor));
         let beats = out_of().any(|mirror| mirror.config.connect.emit_heartbeats_enabled);
@@ -142,7 +142,7 @@ impl Scenario {
             let groups = u16::try_from(workload.groups().len()).unwrap_or(u16::MAX).max(1);
             let own = [(MirrorTopic::Offsets, 1), (MirrorTopic::Checkpoints, groups)];
             let own = own.map(|(purpose, partitions)| {
-                (Topic::of_mirror(purpose, from), partitions, POSITIONS_FACTOR.min(brokers))
+                (Topic::of_mirror(purpose, from), partitions, INTERNAL_TOPIC_FACTOR.min(brokers))
             });
             let heartbeats = mirror.config.connect.copies_heartbeats();
             let heartbeats = heartbeats.then(|| (Topic::of_mirror(MirrorTopic::Heartbeats, from), 1, factor));
@@ -155,4 +155,4 @@ impl Scenario {
 }
 
 /// `offset.storage.replication.factor`, and `offset-syncs.`, `checkpoints.` and `heartbeats.topic.replication.factor`.
-const POSITIONS_FACTOR: u16 = 3;
+const INTERNAL_TOPIC_FACTOR: u16 = 3;

@@ -270,11 +270,11 @@ impl Scenario {
     #[must_use]
     pub fn seen_from(&self, id: ClusterId) -> Self {
         let mut scenario = self.clone();
-        scenario.look_from(id);
+        scenario.switch_cluster(id);
         scenario
     }
 
-    fn look_from(&mut self, id: ClusterId) {
+    fn switch_cluster(&mut self, id: ClusterId) {
         let Some(index) = self.others.iter().position(|other| other.id == id) else { return };
         let NamedCluster { id, name, cluster, workload, expect } = self.others.remove(index);
         let before = NamedCluster {
@@ -305,10 +305,10 @@ impl Scenario {
     pub fn try_in_each_cluster<E>(&self, mut change: impl FnMut(&mut Self) -> Result<(), E>) -> Result<Self, E> {
         let mut scenario = self.clone();
         for id in self.cluster_ids() {
-            scenario.look_from(id);
+            scenario.switch_cluster(id);
             change(&mut scenario)?;
         }
-        scenario.look_from(self.cluster_id);
+        scenario.switch_cluster(self.cluster_id);
         Ok(scenario)
     }
 

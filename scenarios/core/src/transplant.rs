@@ -10,7 +10,7 @@ use faultline_types::id::{HostId, ProcessId};
 use crate::choice::{AnyOf, Choice};
 use crate::deployment::{Deployment, Process, ProcessKind};
 use crate::fault::{Fault, ProcessSelector};
-use crate::reduce::Moves;
+use crate::reduce::Renumbering;
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
 use crate::topology::SiteId;
@@ -24,7 +24,7 @@ impl Scenario {
     /// Fails if no fault of `other` has a target in this cluster.
     pub fn under_faults_of(&self, other: &Self) -> Result<(Self, Vec<String>), String> {
         let moves = moves(other, self);
-        let other = &other.as_said_in(self);
+        let other = &other.translated_for(self);
         let mut remarks = Vec::new();
         let mut faults = Vec::new();
         for planned in &other.faults {
@@ -70,7 +70,7 @@ impl Scenario {
 
 impl Scenario {
     /// Translates the faults' targets to the metadata mode (ZooKeeper or KRaft) of `other`.
-    fn as_said_in(&self, other: &Self) -> Self {
+    fn translated_for(&self, other: &Self) -> Self {
         let mut scenario = self.clone();
         if self.cluster.kafka.quorum.is_some() == other.cluster.kafka.quorum.is_some() {
             return scenario;
@@ -92,7 +92,7 @@ impl Scenario {
     }
 }
 
-fn moved(planned: &Planned, moves: &Moves, scenario: &Scenario) -> Option<Planned> {
+fn moved(planned: &Planned, moves: &Renumbering, scenario: &Scenario) -> Option<Planned> {
     let is_zookeepers =
         matches!(planned.fault, Fault::DeleteController | Fault::AuthFailed { .. } | Fault::Reconfigure { .. });
     let is_quorums = matches!(
@@ -128,7 +128,7 @@ fn moved(planned: &Planned, moves: &Moves, scenario: &Scenario) -> Option<Planne
     Some(planned)
 }
 
-fn moved_choice(choice: Choice, moves: &Moves) -> Option<Choice> {
+fn moved_choice(choice: Choice, moves: &Renumbering) -> Option<Choice> {
     fn some<T: Copy>(any: AnyOf<T>, new: impl Fn(T) -> Option<T>) -> Option<AnyOf<T>> {
         let of: Vec<T> = any.of.into_iter().filter_map(new).collect();
         (!of.is_empty()).then(|| AnyOf { count: any.count.min(of.len() as u32), of })
@@ -152,7 +152,7 @@ fn is_alike(one: &ProcessKind, other: &ProcessKind) -> bool {
 }
 
 /// Maps the sites, hosts and processes of `from` to their counterparts in `to`.
-fn moves(from: &Scenario, to: &Scenario) -> Moves {
+fn moves(from: &Scenario, to: &Scenario) -> Renumbering {
     let (theirs, ours) = (from.deployment(), to.deployment());
     let site = |site: SiteId| Some(site).filter(|site| usize::from(site.0) < to.topology.sites.len());
     let counterpart = |process: &Process| -> Option<&Process> {
@@ -182,7 +182,7 @@ fn moves(from: &Scenario, to: &Scenario) -> Moves {
         let on = pairs.iter().find(|(process, other)| process.host == host && other.is_some());
         on.and_then(|(_, other)| other.map(|process| process.host))
     };
-    let mut moves = Moves {
+    let mut moves = Renumbering {
         sites: from.topology.site_ids().map(site).collect(),
         hosts: from.topology.host_ids().map(host).collect(),
         processes: pairs.iter().map(|(_, other)| other.map(|process| process.id)).collect(),
@@ -250,11 +250,11 @@ mod tests {
         let (moved, remarks) = kraft.under_faults_of(&old).unwrap();
         assert_eq!(text(&moved), ["kill controller102", "pause controller", "kill broker3"]);
         assert!(remarks[0].starts_with("left out: "), "{remarks:?}");
-        assert!(moved.is_sound(), "{}", moved.to_yaml());
+        assert!(moved.round_trips(), "{}", moved.to_yaml());
         let back = with("kraft-stretch-cluster", "{at: 1s, for: 1s, fault: kill, process: controller103}");
         let (moved, _) = scenario("stretch-cluster").under_faults_of(&back).unwrap();
         assert_eq!(text(&moved), ["kill zk3"]);
-        assert!(moved.is_sound(), "{}", moved.to_yaml());
-        assert!(kraft.under_faults_of(&scenario("stretch-cluster")).unwrap().0.is_sound(), "generated faults too");
+        assert!(moved.round_trips(), "{}", moved.to_yaml());
+        assert!(kraft.under_faults_of(&scenario("stretch-cluster")).unwrap().0.round_trips(), "generated faults too");
     }
 }

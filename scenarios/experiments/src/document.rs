@@ -23,11 +23,11 @@ pub(super) fn documents(text: &str) -> Result<Vec<Node>, Problem> {
 }
 
 /// Removes artefacts of copying: a Markdown code fence, and `//` comments in front of JSON. Line numbers are preserved.
-pub fn as_meant(text: &str) -> Cow<'_, str> {
+pub fn without_copy_artefacts(text: &str) -> Cow<'_, str> {
     let first = text.trim_start();
     let is_commented = first.starts_with("//") && text.lines().any(|line| line.starts_with(['{', '[']));
     if !first.starts_with("```") && !is_commented {
-        return with_whole_characters(text);
+        return decode_surrogate_pairs(text);
     }
     let mut fences = 0;
     let mut begun = false;
@@ -38,11 +38,11 @@ pub fn as_meant(text: &str) -> Cow<'_, str> {
         if is_content { line } else { "" }
     });
     let kept = kept.collect::<Vec<_>>().join("\n");
-    Cow::Owned(with_whole_characters(&kept).into_owned())
+    Cow::Owned(decode_surrogate_pairs(&kept).into_owned())
 }
 
 /// Decodes surrogate pairs. JSON writes characters beyond U+FFFF as two escapes, which YAML does not accept.
-fn with_whole_characters(text: &str) -> Cow<'_, str> {
+fn decode_surrogate_pairs(text: &str) -> Cow<'_, str> {
     let is_json = text.trim_start().starts_with(['{', '[']);
     if !is_json || !(text.contains("\\ud") || text.contains("\\uD")) {
         return Cow::Borrowed(text);
@@ -68,16 +68,16 @@ fn with_whole_characters(text: &str) -> Cow<'_, str> {
 
 #[test]
 fn code_fences_and_leading_comments_are_removed() {
-    assert_eq!(as_meant("```yaml\na: 1\n```\nmore"), "\na: 1\n\n");
-    assert_eq!(as_meant("// today\n[1]\n// end"), "\n[1]\n// end");
-    assert_eq!(as_meant("a: 1\n```\n"), "a: 1\n```\n");
+    assert_eq!(without_copy_artefacts("```yaml\na: 1\n```\nmore"), "\na: 1\n\n");
+    assert_eq!(without_copy_artefacts("// today\n[1]\n// end"), "\n[1]\n// end");
+    assert_eq!(without_copy_artefacts("a: 1\n```\n"), "a: 1\n```\n");
 }
 
 #[test]
 fn pairs_of_escapes_are_one_character() {
     let text = r#"{"a": "\ud83d\udc69 \u00fc \\ud83d\udc69 \n"}"#;
-    assert_eq!(with_whole_characters(text), "{\"a\": \"\u{1f469} \\u00fc \\\\ud83d\\udc69 \\n\"}");
-    assert_eq!(with_whole_characters("echo '\\ud83d\\udc69'"), "echo '\\ud83d\\udc69'");
+    assert_eq!(decode_surrogate_pairs(text), "{\"a\": \"\u{1f469} \\u00fc \\\\ud83d\\udc69 \\n\"}");
+    assert_eq!(decode_surrogate_pairs("echo '\\ud83d\\udc69'"), "echo '\\ud83d\\udc69'");
 }
 
 /// Substitutes template values such as `{{ .Values.latency }}`, matched by their full name or its last component.

@@ -9,16 +9,16 @@ use super::units::{percent, seconds};
 
 /// An assertion in an experiment, with its line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Wish {
+pub struct ImportedAssertion {
     /// Line on which it is declared.
     pub line: usize,
     /// The assertion.
-    pub what: Wished,
+    pub what: AssertionKind,
 }
 
 /// An imported assertion.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Wished {
+pub enum AssertionKind {
     /// A bound on a measurement.
     Check(Check),
     /// No acknowledged record is lost, even if the configuration allows it.
@@ -50,11 +50,16 @@ const LOSSES: &[&str] = &["consisten", "data_loss", "lost_records", "message_los
 ///
 /// # Errors
 /// The metric is not simulated or the threshold is invalid. The result is then unknown, not failed.
-pub(super) fn wish(metric: &str, threshold: &str, severity: Severity, line: usize) -> Result<Wish, String> {
+pub(super) fn wish(
+    metric: &str,
+    threshold: &str,
+    severity: Severity,
+    line: usize,
+) -> Result<ImportedAssertion, String> {
     let name = metric.to_lowercase();
     let names = |words: &[&str]| words.iter().any(|word| name.contains(word));
     if names(LOSSES) {
-        return Ok(Wish { line, what: Wished::NoLoss });
+        return Ok(ImportedAssertion { line, what: AssertionKind::NoLoss });
     }
     let what = METRICS.iter().find(|(words, _)| names(words)).map(|(_, what)| *what);
     let what =
@@ -77,19 +82,19 @@ pub(super) fn wish(metric: &str, threshold: &str, severity: Severity, line: usiz
         _ => Bound::exactly(value),
     };
     let check = Check { severity, ..Check::new(what, bound).named(metric) };
-    Ok(Wish { line, what: Wished::Check(check) })
+    Ok(ImportedAssertion { line, what: AssertionKind::Check(check) })
 }
 
 /// The simulated equivalent of a probe, and how it differs.
-pub(super) struct Looked {
+pub(super) struct ProbeCheck {
     pub check: Check,
     pub difference: Option<&'static str>,
 }
 
 /// Converts a command or query that probes a cluster to an assertion. `tolerance` is its expected result, if any.
-pub(super) fn looked(command: &str, tolerance: Option<u64>) -> Option<Looked> {
+pub(super) fn probe_check(command: &str, tolerance: Option<u64>) -> Option<ProbeCheck> {
     let gauge =
-        |gauge, value| Looked { check: Check::new(Measure::Gauge(gauge), Bound::exactly(value)), difference: None };
+        |gauge, value| ProbeCheck { check: Check::new(Measure::Gauge(gauge), Bound::exactly(value)), difference: None };
     let lower = command.to_lowercase();
     let any = |words: &[&str]| words.iter().any(|word| lower.contains(word));
     // The last keywords are function names in Kafka extension packages.
@@ -115,15 +120,15 @@ pub(super) fn looked(command: &str, tolerance: Option<u64>) -> Option<Looked> {
     any(&writes).then(|| {
         let bound = Bound { min: SERVED.ppm().into(), max: u64::MAX };
         let check = Check { over: PROBE, ..Check::new(Measure::Level(Level::Availability), bound) };
-        Looked { check, difference: Some("measured as the write availability of the simulated clients") }
+        ProbeCheck { check, difference: Some("measured as the write availability of the simulated clients") }
     })
 }
 
 #[test]
 fn thresholds_are_bounds_of_what_is_measured() {
     let wish = |metric, threshold| match wish(metric, threshold, Severity::Critical, 1)?.what {
-        Wished::Check(check) => Ok((check.what, check.bound)),
-        Wished::NoLoss => Err("no loss".to_owned()),
+        AssertionKind::Check(check) => Ok((check.what, check.bound)),
+        AssertionKind::NoLoss => Err("no loss".to_owned()),
     };
     let expected = (Measure::Total(Total::FailoverTime), Bound { min: 0, max: 30_000_000_000 });
     assert_eq!(wish("leader_election_time", "< 30s"), Ok(expected));
@@ -138,11 +143,14 @@ fn thresholds_are_bounds_of_what_is_measured() {
 
 #[test]
 fn probes_map_to_simulated_measurements() {
-    let what = |command| looked(command, None).map(|looked| looked.check.what);
+    let what = |command| probe_check(command, None).map(|probe_check| probe_check.check.what);
     assert_eq!(what("zookeeper-shell.sh zk1 get /controller"), Some(Measure::Gauge(Gauge::Controllers)));
     assert_eq!(what("nc -z broker1 9092"), Some(Measure::Level(Level::Availability)));
     assert_eq!(what("curl http://shop/health"), None);
     let query = "query=sum(kafka_controller_kafkacontroller_offlinepartitionscount)";
-    let looked = looked(query, Some(2)).unwrap().check;
-    assert!(matches!(looked.what, Measure::Gauge(Gauge::Metric(_))) && looked.bound == Bound::exactly(2), "{looked:?}");
+    let probe_check = probe_check(query, Some(2)).unwrap().check;
+    assert!(
+        matches!(probe_check.what, Measure::Gauge(Gauge::Metric(_))) && probe_check.bound == Bound::exactly(2),
+        "{probe_check:?}"
+    );
 }

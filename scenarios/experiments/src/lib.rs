@@ -3,10 +3,9 @@
 //! Each tool has its own reader, which produces an [`Experiment`]: the outcome of each line, and faults whose targets
 //! still have the names used in the file. [`onto`] resolves those names in a cluster and builds a schedule.
 
+mod action;
 mod blade;
-mod called;
 mod chaos_mesh;
-mod deed;
 pub mod document;
 mod expected;
 pub mod export;
@@ -15,23 +14,24 @@ mod netem;
 mod place;
 mod ports;
 mod pumba;
+mod role_names;
 mod runbook;
 mod shell;
 mod step;
+mod targets;
 mod timeline;
 mod toolkit;
 mod toxiproxy;
 mod units;
-mod whom;
 
 use std::collections::BTreeMap;
 use std::fmt;
 
-pub use expected::{Wish, Wished};
+pub use expected::{AssertionKind, ImportedAssertion};
 pub use place::{Line, Placed, onto};
-pub use step::{Experiment, HERE, Hit, Pick, Remark, Severity, Step, Verdict, Whom};
-pub use toolkit::{Activity, Asks, Outline, outlined};
-pub use whom::Question;
+pub use step::{Experiment, HERE, Hit, Pick, Remark, Severity, Step, TargetSelector, Verdict};
+pub use targets::Question;
+pub use toolkit::{Activity, HypothesisStrategy, Outline, outlined};
 
 /// Maximum length of a source line in a report, in characters.
 const MAX_WORDS: usize = 100;
@@ -83,12 +83,12 @@ impl fmt::Display for Problem {
 
 /// Detects the tool for which a file was written. Returns `None` if the file is not an experiment.
 pub fn recognise(file: &str, text: &str) -> Option<Tool> {
-    let text = &*document::as_meant(text);
+    let text = &*document::without_copy_artefacts(text);
     let objects = [
-        (Tool::ChaosMesh, chaos_mesh::is_mine(text)),
-        (Tool::ChaosBlade, blade::is_mine(text)),
-        (Tool::Litmus, litmus::is_mine(text)),
-        (Tool::Runbook, runbook::is_mine(text)),
+        (Tool::ChaosMesh, chaos_mesh::matches_format(text)),
+        (Tool::ChaosBlade, blade::matches_format(text)),
+        (Tool::Litmus, litmus::matches_format(text)),
+        (Tool::Runbook, runbook::matches_format(text)),
     ];
     if let Some((tool, _)) = objects.into_iter().find(|(_, is_its)| *is_its && !shell::has_shebang(text)) {
         return Some(tool);
@@ -100,7 +100,8 @@ pub fn recognise(file: &str, text: &str) -> Option<Tool> {
             return text.contains("steady-state-hypothesis").then_some(Tool::ChaosToolkit);
         };
         let first = documents.first()?;
-        let tools = [(Tool::Toxiproxy, toxiproxy::is_mine(first)), (Tool::ChaosToolkit, toolkit::is_mine(first))];
+        let tools =
+            [(Tool::Toxiproxy, toxiproxy::matches_format(first)), (Tool::ChaosToolkit, toolkit::matches_format(first))];
         return tools.into_iter().find(|(_, is_its)| *is_its).map(|(tool, _)| tool);
     }
     let has_ending = |endings: &[&str]| endings.iter().any(|end| file.to_lowercase().ends_with(end));
@@ -121,7 +122,7 @@ pub fn containers_started(script: &str) -> (Vec<(usize, Vec<String>)>, usize) {
 /// The file as a whole cannot be read. Errors in individual lines are recorded in their steps.
 pub fn read(tool: Tool, text: &str, given: &Given) -> Result<Experiment, Problem> {
     tracing::debug!(?tool, bytes = text.len(), "reading an experiment");
-    let text = &*document::as_meant(text);
+    let text = &*document::without_copy_artefacts(text);
     match tool {
         Tool::Shell => {
             let lines: Vec<(usize, &str)> = (1..).zip(text.lines()).collect();
@@ -144,6 +145,12 @@ fn shortened(text: &str) -> String {
         None => text,
     }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{
+    AssertionKind as Wished, HypothesisStrategy as Asks, ImportedAssertion as Wish, TargetSelector as Whom,
+};
 
 #[cfg(test)]
 mod tests;

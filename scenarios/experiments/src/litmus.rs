@@ -10,9 +10,9 @@ use faultline_scenario::yaml::node::Node;
 use faultline_types::id::HostId;
 use faultline_types::time::Span;
 
-use super::deed::{Deed, MEMORY};
+use super::action::{MEMORY, ToolAction};
 use super::document::{self, Source, items};
-use super::step::{Experiment, Hit, NO_HOST, NO_PROCESS, Pick, Severity, Verdict, Whom};
+use super::step::{Experiment, Hit, NO_HOST, NO_PROCESS, Pick, Severity, TargetSelector, Verdict};
 use super::timeline::Effect;
 use super::units::{milliseconds, percent, seconds, tc_rate};
 use super::{Given, Problem, ports};
@@ -156,7 +156,7 @@ const MAX_ROUNDS: u64 = 100;
 const GRACE: Span = Span::from_secs(30);
 
 /// Whether the text contains Litmus resources.
-pub(super) fn is_mine(text: &str) -> bool {
+pub(super) fn matches_format(text: &str) -> bool {
     text.contains("litmuschaos.io/")
 }
 
@@ -305,7 +305,12 @@ fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usiz
 }
 
 /// Translates an experiment. `declared` lists all its variables, including those without a value.
-fn deed(name: &str, label: &str, values: &BTreeMap<&str, &str>, declared: &[&str]) -> Result<Deed, (Severity, String)> {
+fn deed(
+    name: &str,
+    label: &str,
+    values: &BTreeMap<&str, &str>,
+    declared: &[&str],
+) -> Result<ToolAction, (Severity, String)> {
     let wrong = |text: String| (Severity::Error, text);
     if !EXPERIMENTS.contains(&name) {
         // Hubs have custom experiments, so only a near match suggests a typo.
@@ -328,13 +333,13 @@ fn deed(name: &str, label: &str, values: &BTreeMap<&str, &str>, declared: &[&str
             .collect()
     };
     // `TARGETS` in newer versions: `deployment:default:[app=kafka]`, separated by `;`.
-    let label = values.get("TARGETS").and_then(|targets| told(targets)).unwrap_or_else(|| label.to_owned());
+    let label = values.get("TARGETS").and_then(|targets| first_target(targets)).unwrap_or_else(|| label.to_owned());
     let label = label.as_str();
-    let mut whom = Whom { names: names("TARGET_PODS", "pod/"), ..Whom::default() };
+    let mut whom = TargetSelector { names: names("TARGET_PODS", "pod/"), ..TargetSelector::default() };
     let pods_given = !whom.names.is_empty();
     if name.starts_with("node-") || name.ends_with("service-kill") {
         whom.names = [names("TARGET_NODE", "node/"), names("TARGET_NODES", "node/")].concat();
-    } else if is_of_a_cloud(name) {
+    } else if is_cloud_experiment(name) {
         whom.names = MACHINES.iter().flat_map(|key| names(key, "")).collect();
         if whom.names.is_empty() {
             let empty: Vec<&str> = MACHINES.iter().copied().filter(|key| declared.contains(key)).collect();
@@ -349,10 +354,10 @@ fn deed(name: &str, label: &str, values: &BTreeMap<&str, &str>, declared: &[&str
         };
     }
     if name == "kafka-broker-pod-failure" {
-        whom = Whom {
+        whom = TargetSelector {
             names: vec![values.get("KAFKA_BROKER").map_or("kafka".to_owned(), |pod| format!("pod/{pod}"))],
             pick: Pick::Some(1),
-            ..Whom::default()
+            ..TargetSelector::default()
         };
     }
     let share = |key: &str| Correlated {
@@ -382,7 +387,7 @@ fn deed(name: &str, label: &str, values: &BTreeMap<&str, &str>, declared: &[&str
                 ..Netem::default()
             }
         }
-        "pod-dns-error" | "pod-dns-spoof" => return names_lost(name, whom, values),
+        "pod-dns-error" | "pod-dns-spoof" => return dns_fault(name, whom, values),
         _ => return other(name, whom, values),
     };
     let mut ports = Ports::default();
@@ -393,28 +398,36 @@ fn deed(name: &str, label: &str, values: &BTreeMap<&str, &str>, declared: &[&str
     }
     let peers = [names("DESTINATION_IPS", ""), names("DESTINATION_HOSTS", "")].concat();
     let route = Route { ports, ..Route::default() };
-    Ok(Deed::on(Fault::Impair { route, netem }, whom, Whom { names: peers, ..Whom::default() }))
+    Ok(ToolAction::on(
+        Fault::Impair { route, netem },
+        whom,
+        TargetSelector { names: peers, ..TargetSelector::default() },
+    ))
 }
 
 /// Returns the labels or names in the first `KIND:NAMESPACE:[LABELS OR NAMES]`.
-fn told(targets: &str) -> Option<String> {
+fn first_target(targets: &str) -> Option<String> {
     let within = targets.split(';').next()?.rsplit_once(':')?.1.trim().trim_matches(['[', ']']);
     (!within.is_empty()).then(|| within.to_owned())
 }
 
 /// Translates a DNS experiment, whose names look like `["kafka-1"]` or `{"kafka-1": "elsewhere"}`.
-fn names_lost(name: &str, whom: Whom, values: &BTreeMap<&str, &str>) -> Result<Deed, (Severity, String)> {
+fn dns_fault(
+    name: &str,
+    whom: TargetSelector,
+    values: &BTreeMap<&str, &str>,
+) -> Result<ToolAction, (Severity, String)> {
     let text = ["TARGET_HOSTNAMES", "SPOOF_MAP"].iter().find_map(|key| values.get(key)).copied().unwrap_or_default();
     let entries = text.trim_matches(['[', ']', '{', '}']).split(',');
     let hosts =
         entries.map(|entry| entry.split(':').next().unwrap_or_default().trim_matches([' ', '"', '\'']).to_owned());
-    let toward = Whom { names: hosts.filter(|host| !host.is_empty()).collect(), ..Whom::default() };
+    let toward = TargetSelector { names: hosts.filter(|host| !host.is_empty()).collect(), ..TargetSelector::default() };
     let answer = if name == "pod-dns-error" { DnsAnswer::Error } else { DnsAnswer::Stale };
-    Ok(Deed::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, whom, toward))
+    Ok(ToolAction::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, whom, toward))
 }
 
 /// Whether the experiment targets cloud instances or their disks.
-fn is_of_a_cloud(name: &str) -> bool {
+fn is_cloud_experiment(name: &str) -> bool {
     name.contains("instance-stop")
         || name.contains("disk-loss")
         || name.contains("vm-poweroff")
@@ -422,39 +435,41 @@ fn is_of_a_cloud(name: &str) -> bool {
         || name.starts_with("ebs-")
 }
 
-fn other(name: &str, whom: Whom, values: &BTreeMap<&str, &str>) -> Result<Deed, (Severity, String)> {
+fn other(name: &str, whom: TargetSelector, values: &BTreeMap<&str, &str>) -> Result<ToolAction, (Severity, String)> {
     let busy = || Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
     let crash = Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Torn };
     Ok(match name {
         "pod-delete" | "k8-pod-delete" | "container-kill" | "kafka-broker-pod-failure" => {
             let forced = values.get("FORCE").map_or(!name.ends_with("pod-delete"), |force| *force == "true");
             let deed = match forced || name == "container-kill" {
-                true => Deed::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO),
-                false => Deed::one(Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO }, whom)
+                true => ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO),
+                false => ToolAction::one(Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO }, whom)
                     .lasting(GRACE),
             };
             deed.differs("Litmus waits for all pods to recover after each round")
         }
         "pod-network-partition" => {
             let route = Route { both_ways: true, ..Route::default() };
-            Deed::one(Fault::cut(route), whom)
+            ToolAction::one(Fault::cut(route), whom)
                 .differs("open connections are cut too, although some network plug-ins keep them")
         }
         "disk-fill" => {
-            Deed::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is filled completely")
+            ToolAction::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is filled completely")
         }
         "pod-cpu-hog" | "pod-cpu-hog-exec" | "node-cpu-hog" => {
-            Deed::one(busy(), whom).differs("CPU load is simulated as 1ms of extra processing time per event")
+            ToolAction::one(busy(), whom).differs("CPU load is simulated as 1ms of extra processing time per event")
         }
-        "node-drain" | "node-taint" => Deed::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(30) }, whom),
-        "node-restart" | "node-poweroff" => Deed::one(crash, whom),
+        "node-drain" | "node-taint" => {
+            ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(30) }, whom)
+        }
+        "node-restart" | "node-poweroff" => ToolAction::one(crash, whom),
         // Containers exit together with their daemon.
-        "docker-service-kill" => Deed::one(Fault::Kill { process: NO_PROCESS }, whom),
-        "pod-io-stress" | "node-io-stress" => Deed::busy_disk(whom),
+        "docker-service-kill" => ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom),
+        "pod-io-stress" | "node-io-stress" => ToolAction::busy_disk(whom),
         name if name.contains("disk-loss") || name.starts_with("ebs-loss") => {
-            Deed::one(Fault::StallDisk { host: NO_HOST }, whom).differs("all I/O on the detached disk hangs")
+            ToolAction::one(Fault::StallDisk { host: NO_HOST }, whom).differs("all I/O on the detached disk hangs")
         }
-        name if is_of_a_cloud(name) => Deed::one(crash, whom),
+        name if is_cloud_experiment(name) => ToolAction::one(crash, whom),
         name => return Err((Severity::Notice, format!("`{name}` is not simulated"))),
     })
 }

@@ -30,9 +30,9 @@ const OPTIONS: &[&str] = &[
 const OPEN: &str = "nothing says what";
 
 /// A rate at or above this adds no delay.
-const UNNOTICED: u64 = 100_000_000_000;
+const UNLIMITED_RATE: u64 = 100_000_000_000;
 /// A queue limit at or above this drops no packets.
-const ENDLESS: u32 = 100_000;
+const UNLIMITED_QUEUE: u32 = 100_000;
 
 /// A parsed qdisc, with remarks on it and the ways in which the simulation differs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -104,11 +104,11 @@ pub(super) fn read(words: &[String]) -> Result<Read, String> {
         netem.distribution = self::distribution(&name, netem)?;
     }
     // A huge rate only serves to keep packets in order, and a huge limit means no limit.
-    if netem.rate.is_some_and(|rate| rate >= UNNOTICED) {
+    if netem.rate.is_some_and(|rate| rate >= UNLIMITED_RATE) {
         (netem.rate, netem.keep_order) = (None, netem.jitter != Span::ZERO);
     }
-    netem.limit = netem.limit.filter(|limit| *limit < ENDLESS);
-    words.read.judge();
+    netem.limit = netem.limit.filter(|limit| *limit < UNLIMITED_QUEUE);
+    words.read.add_caveats();
     Ok(words.read)
 }
 
@@ -310,7 +310,7 @@ fn share_of(text: &str) -> Result<Share, String> {
 
 impl Read {
     /// Adds remarks on settings that behave differently from what most users expect.
-    fn judge(&mut self) {
+    fn add_caveats(&mut self) {
         let Self { netem, remarks, .. } = self;
         let mut warn = |text: String| remarks.push(Remark { severity: Severity::Warning, text });
         if let Loss::Random(loss) = netem.loss

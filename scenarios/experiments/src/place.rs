@@ -11,9 +11,9 @@ use faultline_scenario::units::{Share, show_span};
 use faultline_types::time::Span;
 
 use super::Given;
-use super::expected::Wished;
-use super::step::{Experiment, Hit, Pick, Step, Verdict, Whom};
-use super::whom::{Cast, Question};
+use super::expected::AssertionKind;
+use super::step::{Experiment, Hit, Pick, Step, TargetSelector, Verdict};
+use super::targets::{Question, TargetResolver};
 
 /// Minimum time that a run continues after the last fault starts.
 const AFTERWARDS: Span = Span::from_secs(60);
@@ -46,11 +46,11 @@ pub struct Line {
 /// Every target that cannot be resolved, each once.
 pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Result<Placed, Vec<(usize, Question)>> {
     let names = experiment.hits.iter().flat_map(|hit| hit.whom.names.iter().chain(&hit.toward.names));
-    let cast = Cast::new(scenario, &given.targets).among(names);
+    let resolver = TargetResolver::new(scenario, &given.targets).among(names);
     let ends = experiment.hits.iter().map(|hit| hit.until.unwrap_or(hit.at + AFTERWARDS));
     let looks = experiment.wishes.iter().filter_map(|wish| match &wish.what {
-        Wished::Check(check) => check.until,
-        Wished::NoLoss => None,
+        AssertionKind::Check(check) => check.until,
+        AssertionKind::NoLoss => None,
     });
     let end = ends.chain(looks).max().unwrap_or_default().max(scenario.phases.faults).max(experiment.lasts);
     let hits = both_ways(&experiment.hits);
@@ -59,10 +59,11 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
     let mut idle = BTreeMap::new();
     let deployment = scenario.deployment();
     let is_within_a_host = |planned: &Planned| {
-        planned.choice.is_none() && planned.fault.route().is_some_and(|route| route.joins_nobody(scenario, &deployment))
+        planned.choice.is_none()
+            && planned.fault.route().is_some_and(|route| route.is_self_route(scenario, &deployment))
     };
     for hit in &hits {
-        match planned(hit, &cast, end) {
+        match planned(hit, &resolver, end) {
             Ok(planned) if planned.iter().all(is_within_a_host) => {
                 let why = if planned.is_empty() { "it has no target" } else { "both ends are the same host" };
                 idle.insert((hit.line, hit.words.as_str()), why);
@@ -94,8 +95,8 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
     let own_checks = std::mem::take(&mut scenario.expect.checks);
     for wish in &experiment.wishes {
         match &wish.what {
-            Wished::Check(check) => scenario.expect.checks.push(check.clone()),
-            Wished::NoLoss => scenario.expect.permitted_losses = Some(0),
+            AssertionKind::Check(check) => scenario.expect.checks.push(check.clone()),
+            AssertionKind::NoLoss => scenario.expect.permitted_losses = Some(0),
         }
     }
     scenario.expect.checks.extend(own_checks);
@@ -112,14 +113,14 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
             let text = format!("skipped: {} ({why} in this cluster)", step.words);
             return Some(Line { line: step.line, text, is_taken: false });
         }
-        told(step, own, &scenario)
+        describe_step(step, own, &scenario)
     };
     let lines = experiment.steps.iter().filter_map(line).collect();
-    let assumed = cast.assumed.take().into_iter().chain(dropped).collect();
+    let assumed = resolver.assumed.take().into_iter().chain(dropped).collect();
     Ok(Placed { scenario, lines, assumed })
 }
 
-fn told(step: &Step, faults: &[&Planned], scenario: &Scenario) -> Option<Line> {
+fn describe_step(step: &Step, faults: &[&Planned], scenario: &Scenario) -> Option<Line> {
     let text = |planned: &&Planned| {
         let (at, until) = (show_span(planned.at), show_span(planned.end()));
         let when = if at == until { format!("at {at}") } else { format!("{at} to {until}") };
@@ -144,7 +145,7 @@ fn told(step: &Step, faults: &[&Planned], scenario: &Scenario) -> Option<Line> {
 }
 
 /// Resolves a hit to one fault per process or host.
-fn planned(hit: &Hit, cast: &Cast<'_>, end: Span) -> Result<Vec<Planned>, Question> {
+fn planned(hit: &Hit, resolver: &TargetResolver<'_>, end: Span) -> Result<Vec<Planned>, Question> {
     let until = hit.until.unwrap_or(end).max(hit.at);
     // A 100% packet loss is a cut.
     let fault = match &hit.fault {
@@ -169,30 +170,30 @@ fn planned(hit: &Hit, cast: &Cast<'_>, end: Span) -> Result<Vec<Planned>, Questi
         None => (0..count).map(|index| Planned { fault: faults(index), ..one.clone() }).collect(),
     };
     if let Fault::Dns { .. } = hit.fault {
-        return names(hit, cast, &one);
+        return names(hit, resolver, &one);
     }
     if hit.fault.process().is_some() {
-        let processes = leading(hit.whom.pick, cast.processes(&hit.whom)?);
+        let processes = leading(hit.whom.pick, resolver.processes(&hit.whom)?);
         let any = any(hit.whom.pick, &processes);
         let choice = any.map(|any| Choice::Processes { any, every: Span::ZERO });
         return Ok(several(processes.len(), &|index| fault.with_process(processes[index]), choice));
     }
     if hit.fault.host().is_some() {
-        let hosts = leading(hit.whom.pick, cast.hosts(&hit.whom)?);
+        let hosts = leading(hit.whom.pick, resolver.hosts(&hit.whom)?);
         let choice = any(hit.whom.pick, &hosts).map(|any| Choice::Hosts { any, every: Span::ZERO });
         return Ok(several(hosts.len(), &|index| fault.with_host(hosts[index]), choice));
     }
     if hit.fault.route().is_none() {
         return Ok(vec![one]);
     }
-    let (from, to) = (cast.places(&hit.whom)?, cast.places(&hit.toward)?);
+    let (from, to) = (resolver.places(&hit.whom)?, resolver.places(&hit.toward)?);
     let (mut from, mut to) = (leading(hit.whom.pick, from), leading(hit.toward.pick, to));
-    let left_out = |whom: &Whom, found: &[Place]| found.is_empty() && !whom.names.is_empty();
+    let left_out = |whom: &TargetSelector, found: &[Place]| found.is_empty() && !whom.names.is_empty();
     if left_out(&hit.whom, &from) || left_out(&hit.toward, &to) {
         return Ok(Vec::new());
     }
     if from.is_empty() {
-        from = cast.everywhere();
+        from = resolver.everywhere();
         // With all hosts as senders, no other hosts remain as receivers.
         if to.is_empty() {
             to.clone_from(&from);
@@ -204,7 +205,7 @@ fn planned(hit: &Hit, cast: &Cast<'_>, end: Span) -> Result<Vec<Planned>, Questi
         if from.iter().any(|place| !to.contains(place)) {
             from.retain(|place| !to.contains(place));
         }
-        cast.assume("assumed: where both ends are random, the seed selects only the sender".to_owned());
+        resolver.assume("assumed: where both ends are random, the seed selects only the sender".to_owned());
     }
     let choice = match (any(hit.whom.pick, &from), any(hit.toward.pick, &to)) {
         (Some(from), _) => Some(Choice::From(from)),
@@ -215,12 +216,12 @@ fn planned(hit: &Hit, cast: &Cast<'_>, end: Span) -> Result<Vec<Planned>, Questi
 }
 
 /// Returns one DNS fault for each pair of querying host and queried host.
-fn names(hit: &Hit, cast: &Cast<'_>, one: &Planned) -> Result<Vec<Planned>, Question> {
+fn names(hit: &Hit, resolver: &TargetResolver<'_>, one: &Planned) -> Result<Vec<Planned>, Question> {
     let Fault::Dns { answer, .. } = hit.fault else { return Ok(Vec::new()) };
     let mut faults = Vec::new();
-    for name in cast.hosts(&hit.toward)? {
+    for name in resolver.hosts(&hit.toward)? {
         let HostSelector::Host(name) = name else { continue };
-        for host in cast.hosts(&hit.whom)?.into_iter().filter(|host| *host != HostSelector::Host(name)) {
+        for host in resolver.hosts(&hit.whom)?.into_iter().filter(|host| *host != HostSelector::Host(name)) {
             faults.push(Planned { fault: Fault::Dns { host, name, answer }, ..one.clone() });
         }
     }

@@ -6,11 +6,11 @@ use faultline_scenario::netem::{Correlated, Distribution, Loss, Netem};
 use faultline_scenario::units::Share;
 use faultline_types::time::Span;
 
+use super::action::ToolAction;
 use super::blade::Flags;
-use super::deed::Deed;
 use super::netem::unknown;
 use super::ports;
-use super::step::{NO_PROCESS, Pick, Severity, Whom};
+use super::step::{NO_PROCESS, Pick, Severity, TargetSelector};
 use super::units::{fraction, milliseconds, percent, seconds, tc_rate};
 
 /// Options without a value.
@@ -91,7 +91,7 @@ fn typed(words: &[String]) -> Result<Typed<'_>, (Severity, String)> {
 ///
 /// # Errors
 /// The severity and the reason if the tool rejects the command or the action is not simulated.
-pub(super) fn run(words: &[String]) -> Result<Deed, (Severity, String)> {
+pub(super) fn run(words: &[String]) -> Result<ToolAction, (Severity, String)> {
     let Typed { flags, command, shape, names } = typed(words)?;
     flags.values().try_for_each(|value| unknown(value)).map_err(|text| (Severity::Notice, text))?;
     let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).map(String::as_str);
@@ -105,7 +105,7 @@ pub(super) fn run(words: &[String]) -> Result<Deed, (Severity, String)> {
     };
     let pick = if get(&["random", "r"]).is_some() { Pick::Some(1) } else { Pick::All };
     let names: Vec<String> = names.iter().map(plain).filter(|name: &String| !name.is_empty()).collect();
-    let whom = Whom { names, program: None, pick };
+    let whom = TargetSelector { names, program: None, pick };
     let span = |names: &[&str]| match get(names) {
         None => Ok(None),
         Some(text) => {
@@ -125,25 +125,27 @@ pub(super) fn run(words: &[String]) -> Result<Deed, (Severity, String)> {
                 "SIGSTOP" => Fault::Pause { process: NO_PROCESS },
                 other => return Err((Severity::Notice, format!("{other} does not stop a server"))),
             };
-            Deed::one(fault, whom)
+            ToolAction::one(fault, whom)
         }
         "stop" | "restart" => {
             let grace = span(&["time", "t"])?.unwrap_or(Span::from_secs(5));
             let back = command == "restart" || get(&["restart"]).is_some();
             let delay = if back { duration?.unwrap_or(Span::from_secs(10)) } else { Span::ZERO };
             match back {
-                true => Deed::one(Fault::Restart { process: NO_PROCESS, grace, delay }, whom).lasting(grace + delay),
-                false => Deed::one(Fault::Stop { process: NO_PROCESS, grace }, whom),
+                true => {
+                    ToolAction::one(Fault::Restart { process: NO_PROCESS, grace, delay }, whom).lasting(grace + delay)
+                }
+                false => ToolAction::one(Fault::Stop { process: NO_PROCESS, grace }, whom),
             }
         }
-        "rm" => Deed::one(Fault::LoseDisk { process: NO_PROCESS }, whom),
+        "rm" => ToolAction::one(Fault::LoseDisk { process: NO_PROCESS }, whom),
         "pause" => match duration? {
-            Some(duration) => Deed::one(Fault::Pause { process: NO_PROCESS }, whom).lasting(duration),
+            Some(duration) => ToolAction::one(Fault::Pause { process: NO_PROCESS }, whom).lasting(duration),
             None => return Err((Severity::Error, "`pumba pause` needs `--duration`".to_owned())),
         },
         "stress" => {
             let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
-            let deed = Deed::one(fault, whom).lasting(duration?.unwrap_or(Span::from_secs(60)));
+            let deed = ToolAction::one(fault, whom).lasting(duration?.unwrap_or(Span::from_secs(60)));
             deed.differs("CPU load is simulated as 1ms of extra processing time per event")
         }
         "exec" | "" => {
@@ -159,7 +161,7 @@ pub(super) fn run(words: &[String]) -> Result<Deed, (Severity, String)> {
     Ok(deed)
 }
 
-fn packets(flags: &Flags, command: &str, shape: &str, whom: Whom) -> Result<Deed, (Severity, String)> {
+fn packets(flags: &Flags, command: &str, shape: &str, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
     let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).map(String::as_str);
     let wrong = |text: String| (Severity::Error, text);
     let share = |names: &[&str], otherwise: u32| match get(names) {
@@ -187,7 +189,11 @@ fn packets(flags: &Flags, command: &str, shape: &str, whom: Whom) -> Result<Deed
         };
         let fault =
             if share == Share::ALL { Fault::cut(route) } else { Fault::Impair { route, netem: Netem::loss(share) } };
-        return Ok(Deed::on(fault, Whom { names: peers(&["source", "s"]), ..Whom::default() }, whom));
+        return Ok(ToolAction::on(
+            fault,
+            TargetSelector { names: peers(&["source", "s"]), ..TargetSelector::default() },
+            whom,
+        ));
     }
     let correlated = || -> Result<Correlated, (Severity, String)> {
         Ok(Correlated { share: share(&["percent", "p"], 0)?, correlation: share(&["correlation", "c"], 0)? })
@@ -240,8 +246,8 @@ fn packets(flags: &Flags, command: &str, shape: &str, whom: Whom) -> Result<Deed
     }
     // After `delay`, `-t` is a time.
     let target: &[&str] = if shape == "delay" { &["target"] } else { &["target", "t"] };
-    let toward = Whom { names: peers(target), ..Whom::default() };
-    let deed = Deed::on(Fault::Impair { route, netem }, whom, toward);
+    let toward = TargetSelector { names: peers(target), ..TargetSelector::default() };
+    let deed = ToolAction::on(Fault::Impair { route, netem }, whom, toward);
     Ok(match remark {
         Some(text) => deed.remark(Severity::Notice, text),
         None => deed,

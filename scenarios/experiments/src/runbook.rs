@@ -11,11 +11,11 @@ use faultline_scenario::units::show_span;
 use faultline_scenario::yaml::node::{Node, Position, Value};
 use faultline_types::time::Span;
 
-use super::deed::Deed;
+use super::action::ToolAction;
 use super::document::{self, Source};
-use super::expected::{self, Wish, Wished};
+use super::expected::{self, AssertionKind, ImportedAssertion};
 use super::shell::Shell;
-use super::step::{Experiment, HERE, NO_PROCESS, ONE_OF, Pick, Severity as Told, Verdict, Whom};
+use super::step::{Experiment, HERE, NO_PROCESS, ONE_OF, Pick, Severity as RemarkSeverity, TargetSelector, Verdict};
 use super::units::{percent, seconds};
 use super::{Given, Problem};
 
@@ -39,22 +39,22 @@ const COMMANDS: &[&str] = &[
     "service",
 ];
 /// Keywords of actions that only observe, notify or select.
-const LOOKS: &[&str] =
+const PASSIVE_ACTIONS: &[&str] =
     &["check", "verify", "validate", "monitor", "test", "notify", "backup", "select", "alert", "report"];
 /// Keywords of the sections that end the drill.
 const ENDS: &[&str] = &["rollback", "recover", "cleanup", "restore"];
 /// Duration of a fault for which the drill gives none.
-const UNTOLD: Span = Span::from_secs(60);
+const DEFAULT_DURATION: Span = Span::from_secs(60);
 
 /// Whether the text looks like such a drill.
-pub(super) fn is_mine(text: &str) -> bool {
+pub(super) fn matches_format(text: &str) -> bool {
     text.contains("fault_injection") || text.contains("chaos_workflow:")
 }
 
 struct Reading<'a> {
     source: Source<'a>,
     shell: Shell,
-    wishes: Vec<Wish>,
+    wishes: Vec<ImportedAssertion>,
     /// Default target of steps that specify none.
     target: String,
     /// Whether the current steps roll the drill back.
@@ -73,16 +73,16 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
         reading.look(&document);
     }
     let Reading { mut source, shell, wishes, .. } = reading;
-    doubt(&mut source, &wishes);
+    warn_of_conflicting_thresholds(&mut source, &wishes);
     let Experiment { steps, hits, lasts, .. } = shell.finish();
     Ok(Experiment { title, steps: [source.steps, steps].concat(), hits, wishes, lasts }.tidy())
 }
 
 /// Warns if one threshold is inconsistent with another.
-fn doubt(source: &mut Source<'_>, wishes: &[Wish]) {
+fn warn_of_conflicting_thresholds(source: &mut Source<'_>, wishes: &[ImportedAssertion]) {
     let most = |total: Total| {
         wishes.iter().find_map(|wish| match &wish.what {
-            Wished::Check(check) if check.what == Measure::Total(total) => Some((wish.line, check.bound.max)),
+            AssertionKind::Check(check) if check.what == Measure::Total(total) => Some((wish.line, check.bound.max)),
             _ => None,
         })
     };
@@ -191,16 +191,15 @@ impl Reading<'_> {
             return;
         }
         let words = step.text("name").unwrap_or(&action);
-        let only_looks = LOOKS.iter().any(|word| action.contains(word));
+        let only_looks = PASSIVE_ACTIONS.iter().any(|word| action.contains(word));
         let fault = if only_looks || self.ends { None } else { fault(step.get("config"), &action, &target) };
         if let Some((fault, whom)) = fault {
             let happens_once = matches!(fault, Fault::Kill { .. }) && !action.contains("failure");
-            let lasts = if happens_once { Span::ZERO } else { length.unwrap_or(UNTOLD) };
-            let deed = Deed::one(fault, whom).lasting(lasts);
+            let lasts = if happens_once { Span::ZERO } else { length.unwrap_or(DEFAULT_DURATION) };
+            let deed = ToolAction::one(fault, whom).lasting(lasts);
             let deed = match (happens_once, length) {
-                (true, Some(_)) => {
-                    deed.remark(Told::Warning, format!("`duration` has no effect here: `{action}` happens once"))
-                }
+                (true, Some(_)) => deed
+                    .remark(RemarkSeverity::Warning, format!("`duration` has no effect here: `{action}` happens once")),
                 (false, None) => deed.differs("no duration is specified; assuming 1 min"),
                 _ => deed,
             };
@@ -231,7 +230,7 @@ impl Reading<'_> {
 
 /// Recognises a fault such as `{delay: 500ms, jitter: 100ms}`, `{loss: 30%}`, `{action: pod-kill, selector: ...}` or
 /// `network_isolation`.
-fn fault(config: Option<&Node>, action: &str, target: &str) -> Option<(Fault, Whom)> {
+fn fault(config: Option<&Node>, action: &str, target: &str) -> Option<(Fault, TargetSelector)> {
     let text = |name: &str| config.and_then(|config| config.text(name));
     let span = |name: &str| text(name).and_then(seconds).unwrap_or_default();
     let share = |name: &str| text(name).and_then(percent).unwrap_or_default();
@@ -244,7 +243,7 @@ fn fault(config: Option<&Node>, action: &str, target: &str) -> Option<(Fault, Wh
         Some("fixed-percent") => Pick::Percent(number),
         _ => Pick::All,
     };
-    let whom = Whom { names: vec![selector.unwrap_or(target).to_owned()], program: None, pick };
+    let whom = TargetSelector { names: vec![selector.unwrap_or(target).to_owned()], program: None, pick };
     if action == "pod-kill" || action == "pod-failure" {
         return Some((Fault::Kill { process: NO_PROCESS }, whom));
     }

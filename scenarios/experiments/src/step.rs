@@ -6,7 +6,7 @@ use faultline_scenario::fault::{Fault, HostSelector, ProcessSelector};
 use faultline_types::id::HostId;
 use faultline_types::time::Span;
 
-use super::expected::Wish;
+use super::expected::ImportedAssertion;
 
 /// Maximum number of steps on one line to compare. A single-line file has thousands.
 const MAX_OF_LINE: usize = 100;
@@ -38,7 +38,7 @@ pub struct Experiment {
     /// The faults, with their times.
     pub hits: Vec<Hit>,
     /// The assertions about the cluster.
-    pub wishes: Vec<Wish>,
+    pub wishes: Vec<ImportedAssertion>,
     /// Minimum duration of the experiment.
     pub lasts: Span,
 }
@@ -131,14 +131,14 @@ pub struct Hit {
     /// The fault. Its own selectors are placeholders.
     pub fault: Fault,
     /// The target, or the sender for a network fault.
-    pub whom: Whom,
+    pub whom: TargetSelector,
     /// The receiver of a network fault. Without names, all other hosts.
-    pub toward: Whom,
+    pub toward: TargetSelector,
 }
 
 /// An unresolved fault target, as named in the file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Whom {
+pub struct TargetSelector {
     /// Hosts, containers, `pod/NAME`, `node/NAME`, addresses, or labels such as `app=kafka,zone=a`. Empty means all.
     pub names: Vec<String>,
     /// The program to target on them, identified by any word of its command line.
@@ -163,7 +163,7 @@ pub enum Pick {
     FirstPercent(u32),
 }
 
-impl Whom {
+impl TargetSelector {
     /// Selects all matches of a name.
     pub fn named(name: impl Into<String>) -> Self {
         Self { names: vec![name.into()], ..Self::default() }

@@ -31,7 +31,7 @@ fn examples() -> Vec<Example<'static>> {
 }
 
 /// Returns all output for a file, and the resulting scenario.
-fn told(Example { file, given, text, .. }: &Example<'_>, cluster: &Scenario) -> String {
+fn output(Example { file, given, text, .. }: &Example<'_>, cluster: &Scenario) -> String {
     let Some(tool) = recognise(file, text) else { return "nobody's file".to_owned() };
     let experiment = read(tool, text, given).unwrap_or_else(|problem| panic!("{problem}\n{text}"));
     let placed = match onto(&experiment, cluster, given) {
@@ -58,10 +58,10 @@ fn examples_are_imported_or_skipped_with_a_reason() {
     let examples = examples();
     assert!(examples.len() > 50, "{}", examples.len());
     for example in &examples {
-        let told = told(example, &cluster);
-        let missing: Vec<&&str> = example.expected.iter().filter(|part| !told.contains(**part)).collect();
+        let output = output(example, &cluster);
+        let missing: Vec<&&str> = example.expected.iter().filter(|part| !output.contains(**part)).collect();
         if !missing.is_empty() || example.expected.is_empty() {
-            let said = told.lines().filter(|line| !line.starts_with(' ') || line.contains("- {"));
+            let said = output.lines().filter(|line| !line.starts_with(' ') || line.contains("- {"));
             let said = said.collect::<Vec<_>>().join("\n  ");
             wrong.push(format!("{}: {missing:?} is missing in\n  {said}", example.shows));
         }

@@ -9,20 +9,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_scenario::fault::Fault;
 use faultline_types::time::Span;
 
-use super::step::{FIRST_OF, Hit, ONE_OF, Pick, Whom};
+use super::step::{FIRST_OF, Hit, ONE_OF, Pick, TargetSelector};
 
 /// Maximum number of faults in an experiment. Several may become one in the schedule, such as two one-way cuts.
 pub(super) const MAX_HITS: usize = 50_000;
 
 /// Assumed duration of a fault that is undone with no wait in between, since whatever ran meanwhile is not imported.
-const MEANWHILE: Span = Span::from_secs(60);
+const ASSUMED_DURATION: Span = Span::from_secs(60);
 
 /// One effect of a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Effect {
     pub fault: Fault,
-    pub whom: Whom,
-    pub toward: Whom,
+    pub whom: TargetSelector,
+    pub toward: TargetSelector,
 }
 
 /// The faults of an experiment so far.
@@ -104,7 +104,7 @@ impl Timeline {
 
     /// Assumes a wait, so that a fault that just started lasts a while.
     pub(super) fn meanwhile(&mut self) {
-        self.wait(MEANWHILE);
+        self.wait(ASSUMED_DURATION);
         self.assumed = true;
     }
 
@@ -142,7 +142,7 @@ impl Timeline {
     }
 
     /// Whether this fault has been applied to this target, now or earlier.
-    pub(super) fn has_been(&self, fault: &Fault, whom: &Whom) -> bool {
+    pub(super) fn has_been(&self, fault: &Fault, whom: &TargetSelector) -> bool {
         self.hits.iter().any(|hit| hit.fault == *fault && hit.whom == *whom)
     }
 

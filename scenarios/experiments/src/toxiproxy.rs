@@ -8,11 +8,11 @@ use faultline_scenario::netem::Netem;
 use faultline_scenario::yaml::node::Node;
 use faultline_types::time::Span;
 
+use super::action::ToolAction;
 use super::blade::flags;
-use super::called::is_kafkas;
-use super::deed::Deed;
 use super::document::{self, Source, items};
-use super::step::{Experiment, Hit, Severity, Verdict, Whom};
+use super::role_names::is_server_name;
+use super::step::{Experiment, Hit, Severity, TargetSelector, Verdict};
 use super::{Given, Problem, ports};
 
 const TYPES: &[&str] = &["latency", "bandwidth", "slow_close", "timeout", "reset_peer", "slicer", "limit_data"];
@@ -20,7 +20,7 @@ const TYPES: &[&str] = &["latency", "bandwidth", "slow_close", "timeout", "reset
 /// Returns the server behind a proxy: its own name, or its upstream host if only that looks like a server.
 pub(super) fn server(proxy: &str, upstream: &str) -> String {
     let (host, _) = upstream.rsplit_once(':').unwrap_or((upstream, ""));
-    if !is_kafkas(proxy) && is_kafkas(host) { host.to_owned() } else { proxy.to_owned() }
+    if !is_server_name(proxy) && is_server_name(host) { host.to_owned() } else { proxy.to_owned() }
 }
 
 /// Translates a toxic. `attribute` looks up its attributes.
@@ -32,8 +32,8 @@ pub(super) fn toxic(
     upstream: bool,
     proxy: &str,
     attribute: impl Fn(&str) -> Option<u64>,
-) -> Result<Deed, (Severity, String)> {
-    let server = Whom::named(proxy);
+) -> Result<ToolAction, (Severity, String)> {
+    let server = TargetSelector::named(proxy);
     let mut ports = Vec::new();
     // A proxy covers one port, which is inferred from the kind of server in its name.
     let port =
@@ -43,7 +43,11 @@ pub(super) fn toxic(
         if upstream { Ports { dst: ports, ..Ports::default() } } else { Ports { src: ports, ..Ports::default() } };
     let route = Route { ports, ..Route::default() };
     let on = |fault| {
-        if upstream { Deed::on(fault, Whom::default(), server.clone()) } else { Deed::one(fault, server.clone()) }
+        if upstream {
+            ToolAction::on(fault, TargetSelector::default(), server.clone())
+        } else {
+            ToolAction::one(fault, server.clone())
+        }
     };
     let ms = |name| Span::from_ms(attribute(name).unwrap_or(0).min(1_000_000_000));
     match kind {
@@ -74,17 +78,17 @@ pub(super) fn toxic(
 }
 
 /// Translates a disabled proxy, which refuses new connections and closes existing ones.
-pub(super) fn down(proxy: &str) -> Deed {
+pub(super) fn down(proxy: &str) -> ToolAction {
     let port = if proxy.to_lowercase().contains("zoo") || proxy.to_lowercase().starts_with("zk") { 2181 } else { 9092 };
     let route =
         Route { ports: ports::both(vec![faultline_types::id::Port(port)]), both_ways: true, ..Route::default() };
-    Deed::one(Fault::Cut { route, mode: Mode::Reset }, Whom::named(proxy))
+    ToolAction::one(Fault::Cut { route, mode: Mode::Reset }, TargetSelector::named(proxy))
 }
 
 /// A parsed `toxiproxy-cli` command.
 pub(super) enum Command {
     /// Adds the named toxic, or disables a proxy.
-    Begin(String, Deed),
+    Begin(String, ToolAction),
     /// Removes the named toxic or, without a name, all toxics of the proxy.
     End(String),
     /// Disables or enables a proxy.
@@ -137,7 +141,7 @@ pub(super) fn command(words: &[String]) -> Result<Command, (Severity, String)> {
 }
 
 /// Whether a document is a list of proxies.
-pub(super) fn is_mine(document: &Node) -> bool {
+pub(super) fn matches_format(document: &Node) -> bool {
     let first = items(Some(document)).first();
     first.is_some_and(|proxy| proxy.get("upstream").is_some() && proxy.get("listen").is_some())
 }

@@ -82,7 +82,7 @@ fn equivalent(key: &str, value: &str) -> Option<String> {
         // `ZooKeeperServer.getSnapCount`.
         "snapCount" if number? < 2 => "2",
         // `FileTxnLog` syncs unless the value is exactly `no`, so `false` syncs too.
-        "forceSync" if !super::source::is_open_number(value) || value == "NO" => "yes",
+        "forceSync" if !super::source::is_number_placeholder(value) || value == "NO" => "yes",
         _ => return None,
     };
     Some(same.to_owned())

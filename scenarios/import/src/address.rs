@@ -25,7 +25,11 @@ impl Endpoint {
 /// Normalises a host name to lower case. A wildcard address or a placeholder becomes the empty string.
 pub(super) fn normal(host: &str) -> String {
     let host = host.trim().trim_end_matches('.').to_ascii_lowercase();
-    if matches!(host.as_str(), "0.0.0.0" | "::" | "*") || super::source::is_open(&host) { String::new() } else { host }
+    if matches!(host.as_str(), "0.0.0.0" | "::" | "*") || super::source::has_placeholder(&host) {
+        String::new()
+    } else {
+        host
+    }
 }
 
 /// Whether the host name is a loopback name or address.

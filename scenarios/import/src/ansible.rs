@@ -12,7 +12,7 @@ use super::ansible_files::Loaded;
 use super::brokers::is_modelled;
 use super::images::Image;
 use super::inventory::{Host, Inventory, Variables};
-use super::played::Played;
+use super::playbook_files::TaskResults;
 use super::properties::Property;
 use super::release::Named;
 use super::setup::{self, Origin, Stored, Text, paths, shell};
@@ -83,19 +83,20 @@ pub(super) fn read(
     let mut found = Findings::default();
     let mut loaded = Loaded::read(files, beside, &mut found);
     let follows = follows && files.descriptions.is_empty();
-    let played = if follows { Played::new(&mut loaded, files, beside, &mut found) } else { Played::default() };
+    let played =
+        if follows { TaskResults::new(&mut loaded, files, beside, &mut found) } else { TaskResults::default() };
     if played.brokers.is_empty() && !(are_templates && loaded.is_deployment(!files.brokers.is_empty())) {
         findings.errors.extend(found.errors.into_iter().filter(|_| are_templates));
         return None;
     }
     loaded.tell(findings);
-    findings.take_over(found);
-    let seen_by = |templates: &[File<'_>]| {
+    findings.merge_errors_and_assumptions(found);
+    let for_roles = |templates: &[File<'_>]| {
         let paths: Vec<&str> = templates.iter().map(|(file, _)| *file).collect();
-        Deployment { templates: *files, ..Deployment::seen_by(&loaded, &paths) }
+        Deployment { templates: *files, ..Deployment::for_roles(&loaded, &paths) }
     };
-    let brokers = seen_by(files.brokers).brokers(&played, findings);
-    let ensemble = seen_by(files.ensembles).ensemble(&brokers, &played, findings);
+    let brokers = for_roles(files.brokers).brokers(&played, findings);
+    let ensemble = for_roles(files.ensembles).ensemble(&brokers, &played, findings);
     for (text, origin) in loaded.limits().take() {
         findings.assume(Place { file: &origin.file, line: origin.line }, text);
     }
@@ -109,7 +110,7 @@ impl Deployment<'_> {
     }
 
     /// Creates the deployment with the variables visible to the roles of these files.
-    pub(super) fn seen_by(loaded: &Loaded, of_roles: &[&str]) -> Self {
+    pub(super) fn for_roles(loaded: &Loaded, of_roles: &[&str]) -> Self {
         let (mut inventory, files) = (loaded.inventory.clone(), loaded.variables_for(of_roles));
         let (mut defaults, mut others) = (loaded.directories.clone(), Variables::new());
         for (path, variables) in files {
@@ -264,7 +265,7 @@ impl Deployment<'_> {
         hosts
     }
 
-    fn brokers(&self, played: &Played, findings: &mut Findings) -> Vec<Source> {
+    fn brokers(&self, played: &TaskResults, findings: &mut Findings) -> Vec<Source> {
         let shared = self.shared();
         let templates = self.templates.brokers;
         let on = |host: &str, source: Source| {
@@ -288,7 +289,7 @@ impl Deployment<'_> {
                     sources.extend(own.iter().map(|file| on(host, self.source(&file.text, findings))));
                 }
                 Some(template) => sources.push(on(host, self.filled(template, &self.context(host, &shared), findings))),
-                None => sources.push(on(host, self.told(host, role, index, findings))),
+                None => sources.push(on(host, self.from_variables(host, role, index, findings))),
             }
         }
         sources
@@ -380,7 +381,7 @@ impl Deployment<'_> {
     }
 
     /// Builds the configuration of a broker without a template, from variables named like broker properties.
-    fn told(&self, host: &str, role: Role, index: usize, findings: &mut Findings) -> Source {
+    fn from_variables(&self, host: &str, role: Role, index: usize, findings: &mut Findings) -> Source {
         let place = self.inventory.hosts.iter().find(|it| it.name == host);
         let (file, line) = place.map_or(("", 1), |host| (host.file.as_str(), host.line));
         let variables = &self.known[host];
@@ -451,7 +452,7 @@ impl Deployment<'_> {
         Source::new(file, line, properties)
     }
 
-    fn ensemble(&self, brokers: &[Source], played: &Played, findings: &mut Findings) -> Vec<Source> {
+    fn ensemble(&self, brokers: &[Source], played: &TaskResults, findings: &mut Findings) -> Vec<Source> {
         if self.templates.ensembles.is_empty() && brokers.iter().all(kraft::is_kraft) {
             return Vec::new();
         }
@@ -562,8 +563,8 @@ impl Deployment<'_> {
 fn ensembles<'a>(servers: &[&'a str], brokers: &[Source]) -> Vec<Vec<&'a str>> {
     let listed_by = |broker: &Source| -> Vec<&'a str> {
         let connect = broker.value("zookeeper.connect").unwrap_or_default();
-        let is_told = |server: &&&str| connect.split([',', '/']).any(|one| split_host(one.trim()).0 == **server);
-        servers.iter().filter(is_told).copied().collect()
+        let is_listed = |server: &&&str| connect.split([',', '/']).any(|one| split_host(one.trim()).0 == **server);
+        servers.iter().filter(is_listed).copied().collect()
     };
     let lists: Vec<Vec<&str>> = brokers.iter().map(listed_by).collect();
     let mut distinct = lists.clone();
@@ -598,7 +599,7 @@ fn is_of_broker(name: &str) -> bool {
 fn role(name: &str) -> Option<Role> {
     let name = name.to_lowercase();
     let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
-    if programs::is_around_kafka(&name) {
+    if programs::is_kafka_companion(&name) {
         return None;
     }
     if has(&["zookeeper", "zk", "zoo"]) {
@@ -636,8 +637,8 @@ fn facts(host: &str) -> Variables {
 fn aliases(known: &BTreeMap<String, Variables>) -> BTreeMap<String, String> {
     // Entries with the same SSH address and port are one machine, listed once per service.
     let machine = |host: &'_ String| {
-        let way = way_to(&known[host]);
-        let first = known.iter().find(|(_, other)| way.is_some() && way_to(other) == way);
+        let way = ssh_target(&known[host]);
+        let first = known.iter().find(|(_, other)| way.is_some() && ssh_target(other) == way);
         first.map_or(host, |(name, _)| name).clone()
     };
     let machines: BTreeMap<String, String> = known.keys().map(|host| (host.clone(), machine(host))).collect();
@@ -661,7 +662,7 @@ fn aliases(known: &BTreeMap<String, Variables>) -> BTreeMap<String, String> {
 }
 
 /// Returns the address and port that Ansible connects to, if the inventory gives a real IP address.
-fn way_to(variables: &Variables) -> Option<(&str, Option<&Value>)> {
+fn ssh_target(variables: &Variables) -> Option<(&str, Option<&Value>)> {
     let address = ADDRESSES.iter().find_map(|name| variables.get(*name)?.as_str())?;
     let port = ["ansible_port", "ansible_ssh_port"].iter().find_map(|name| variables.get(*name));
     // Different machines may share a placeholder such as `x.x.x.x`.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_experiments::document::as_meant;
+use faultline_experiments::document::without_copy_artefacts;
 use faultline_scenario::limits::Limits;
 use faultline_scenario::yaml::node::{self, Node, Value as Held};
 
@@ -67,7 +67,7 @@ pub(super) const CONTROL_NODE: &str = "/control-node/";
 
 /// Returns the directory of a file as the value of a variable.
 pub(super) fn directory(file: &str) -> minijinja::Value {
-    format!("{CONTROL_NODE}{}", project::beside_of(file, ".")).into()
+    format!("{CONTROL_NODE}{}", project::sibling_path(file, ".")).into()
 }
 
 impl Loaded {
@@ -81,7 +81,7 @@ impl Loaded {
                 inventories.push(*file);
                 continue;
             }
-            match node::documents(&as_meant(text)) {
+            match node::documents(&without_copy_artefacts(text)) {
                 Ok(documents) if documents.iter().any(inventory::is_yaml) => {
                     documents.iter().for_each(|document| loaded.inventory.add_yaml(file, document));
                     inventories.push(*file);
@@ -183,7 +183,7 @@ impl Loaded {
 
 /// Resolves `name` relative to the file `of`.
 pub(super) fn path(of: &str, name: &str) -> String {
-    project::normal(&project::beside_of(of, name))
+    project::normal(&project::sibling_path(of, name))
 }
 
 /// Parses a YAML file. Returns no documents if it is missing or is not YAML (encrypted by Ansible Vault, for example).

@@ -6,7 +6,7 @@ use faultline_types::kafka::release::KafkaRelease;
 use faultline_types::options::{OptionError, OptionValue};
 
 use super::address::{self, Endpoint};
-use super::source::{Source, is_open, is_open_number, parts};
+use super::source::{Source, has_placeholder, is_number_placeholder, parts};
 use super::{Findings, Place, Version, accepted, kraft, release};
 
 /// A parsed `server.properties`.
@@ -39,7 +39,7 @@ pub(super) const CLIENT_PORT: u16 = 2181;
 /// Default broker port.
 const BROKER_PORT: u16 = 9092;
 /// Properties that the importer handles itself, because `BrokerConfig` does not have them.
-const READ_APART: &[&str] = &[
+const HANDLED_BY_IMPORTER: &[&str] = &[
     "broker.id",
     "node.id",
     "zookeeper.connect",
@@ -125,7 +125,7 @@ impl BrokerFile {
     pub(super) fn fill_in_id(&mut self) {
         let key = if self.source.option("broker.id").is_none() { "node.id" } else { "broker.id" };
         let placeholder = self.source.option(key).map(|id| id.value.trim().to_owned());
-        let Some(placeholder) = placeholder.filter(|id| is_open_number(id)) else { return };
+        let Some(placeholder) = placeholder.filter(|id| is_number_placeholder(id)) else { return };
         let id = self.config.broker_id.to_string();
         let mut is_named = false;
         for property in &mut self.source.properties {
@@ -144,7 +144,8 @@ impl BrokerFile {
 
     /// Whether the id or the host name is a placeholder, which the deployment fills in per broker.
     pub(super) fn is_template(&self) -> bool {
-        self.id == Id::Open || ENDPOINTS.iter().filter_map(|key| self.source.option(key)).any(|p| is_open(&p.value))
+        self.id == Id::Open
+            || ENDPOINTS.iter().filter_map(|key| self.source.option(key)).any(|p| has_placeholder(&p.value))
     }
 }
 
@@ -182,18 +183,18 @@ pub(super) fn modelled_protocol(text: &str) -> &str {
 
 fn apply(place: Place<'_>, key: &str, value: &str, config: &mut BrokerConfig, findings: &mut Findings) {
     match key {
-        _ if READ_APART.contains(&key) => {}
-        _ if is_open(value) && is_modelled(key) => {
+        _ if HANDLED_BY_IMPORTER.contains(&key) => {}
+        _ if has_placeholder(value) && is_modelled(key) => {
             findings.filled_in(place, key);
         }
         PROTOCOL => findings.applied(place, config.set(key, modelled_protocol(value)), (key, value), []),
         _ => {
             let result = accepted::set(place, (key, value), |value| config.set(key, value), findings);
-            if matches!(result, Err(OptionError::Invalid { .. })) && is_open_number(value) {
+            if matches!(result, Err(OptionError::Invalid { .. })) && is_number_placeholder(value) {
                 return findings.filled_in(place, key);
             }
             let names = BrokerConfig::table();
-            let names = names.iter().map(|option| option.name).chain(READ_APART.iter().copied());
+            let names = names.iter().map(|option| option.name).chain(HANDLED_BY_IMPORTER.iter().copied());
             findings.applied(place, result, (key, value), names);
         }
     }
@@ -220,7 +221,7 @@ pub(super) fn is_modelled(key: &str) -> bool {
 fn read_id(source: &Source, findings: &mut Findings) -> Id {
     let key = if source.option("broker.id").is_none() { "node.id" } else { "broker.id" };
     let Some(property) = source.option(key) else { return generated(source, findings) };
-    if is_open_number(&property.value) {
+    if is_number_placeholder(&property.value) {
         return Id::Open;
     }
     match i32::parse(&property.value) {
@@ -254,7 +255,7 @@ pub(super) fn read_connect(source: &Source, findings: &mut Findings) -> Vec<Endp
         findings.error(place, "missing required configuration `zookeeper.connect`, which has no default value");
         return Vec::new();
     };
-    if is_open(&property.value) {
+    if has_placeholder(&property.value) {
         findings.assume(place, "`zookeeper.connect` is a placeholder; using all ZooKeeper servers");
         return Vec::new();
     }
@@ -293,14 +294,14 @@ fn read_endpoint(source: &Source, findings: &mut Findings) -> Endpoint {
             .map(|text| text.split_once("://").unwrap_or(("", text)))
             .collect();
         let named = listeners.iter().find(|(listener, _)| listener.eq_ignore_ascii_case(name));
-        if named.is_none() && explicit.is_some() && chosen.is_none() && !is_open(&property.value) {
+        if named.is_none() && explicit.is_some() && chosen.is_none() && !has_placeholder(&property.value) {
             let names: Vec<&str> = listeners.iter().map(|(name, _)| *name).collect();
             let message = format!("`inter.broker.listener.name`: `{name}` is not among `{key}`: {}", names.join(", "));
             findings.error(source.place("inter.broker.listener.name"), message);
         }
         let Some((_, address)) = named.or(listeners.first()) else { continue };
         let Some(endpoint) = Endpoint::parse(address, BROKER_PORT)
-            .or_else(|| address.trim_matches(':').split(':').any(is_open_number).then(Endpoint::default))
+            .or_else(|| address.trim_matches(':').split(':').any(is_number_placeholder).then(Endpoint::default))
         else {
             findings.invalid(source.place(key), key, address, "NAME://host:port");
             continue;

@@ -37,7 +37,7 @@ impl Built {
     /// Returns the base image, if it is a Kafka or ZooKeeper image.
     pub(super) fn base(&self) -> Option<Image> {
         let base = Image::new(self.file.base.clone());
-        (base.is_kafka() || base.is_apaches() || base.is_zookeeper()).then_some(base)
+        (base.is_kafka() || base.is_apache_kafka() || base.is_zookeeper()).then_some(base)
     }
 
     /// Returns the local name and the contents of the file at `path` in the image.

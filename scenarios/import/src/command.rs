@@ -1,7 +1,7 @@
 //! Analyses a container's command: the program that it starts and the settings that its shell applies.
 
 use super::variables::{self, fill};
-use super::written::MOST;
+use super::written::MAX_PROPERTIES;
 
 /// Programs that start a server, wherever they appear in a command.
 const SERVERS: &[&str] = &[
@@ -56,7 +56,8 @@ pub(super) fn is_shell(command: &str) -> bool {
 
 /// Returns the names and values given with `--override`.
 pub(super) fn overrides(command: &str) -> impl Iterator<Item = (String, String)> {
-    let options = command.split("--override").skip(1).take(MOST).filter_map(|rest| rest.split_whitespace().next());
+    let options =
+        command.split("--override").skip(1).take(MAX_PROPERTIES).filter_map(|rest| rest.split_whitespace().next());
     let unquoted = |text: &str| text.trim_matches(['"', '\'']).to_owned();
     options.filter_map(|option| option.split_once('=')).map(move |(key, value)| (unquoted(key), unquoted(value)))
 }
@@ -68,7 +69,7 @@ pub(super) fn assign(environment: &mut Vec<(String, String, usize)>, command: &s
     };
     let mut known = variables::of(environment);
     let assignments = words(command).into_iter().filter_map(|word| word.trim_end_matches(';').split_once('='));
-    for (name, value) in assignments.filter(|(name, _)| is_variable(name)).take(MOST) {
+    for (name, value) in assignments.filter(|(name, _)| is_variable(name)).take(MAX_PROPERTIES) {
         let value = fill(value.trim_matches(['"', '\'']), &known);
         known.insert(name.to_owned(), value.clone());
         environment.push((name.to_owned(), value, line));
@@ -100,7 +101,7 @@ pub(super) fn added(value: &str) -> usize {
 }
 
 /// Returns the offset that a script adds to the ordinal to get the node id: `NODE_ID=$((ORDINAL + 1))`.
-pub(super) fn added_by(script: &str) -> usize {
+pub(super) fn ordinal_offset_in_script(script: &str) -> usize {
     let sums = script.match_indices("_ID=$(").filter_map(|(at, _)| {
         let value = &script[at + "_ID=".len()..];
         let value = &value[..value.find('\n').unwrap_or(value.len())];
@@ -114,5 +115,8 @@ fn a_node_id_may_be_offset_from_the_pod_ordinal() {
     for (value, more) in [("$((${HOSTNAME##*-}+1))", 1), ("$(expr $ORDINAL + 3 + 1)", 4), ("${HOSTNAME##*-}", 0)] {
         assert_eq!(added(value), more, "{value}");
     }
-    assert_eq!(added_by("CLUSTER_ID=$(cat id)\nNODE_ID=$((POD_ORDINAL + 3 + 1))\nsed -i s/WORD/$NODE_ID/ x"), 4);
+    assert_eq!(
+        ordinal_offset_in_script("CLUSTER_ID=$(cat id)\nNODE_ID=$((POD_ORDINAL + 3 + 1))\nsed -i s/WORD/$NODE_ID/ x"),
+        4
+    );
 }

@@ -6,8 +6,8 @@ use faultline_scenario::yaml::node::{Key, Node, Value};
 
 use super::built::Built;
 use super::command;
-use super::container::{Container, Mounted, Replicas, settle, sources};
-use super::copies::{Copier, Other};
+use super::container::{Container, Mounted, Replicas, assign_property_files, sources};
+use super::copies::{Other, Replicator};
 use super::describe::Lines;
 use super::images::Image;
 use super::project::{Part, Project};
@@ -37,14 +37,14 @@ pub(super) fn read(
     own: &[File<'_>],
     beside: Beside<'_>,
     findings: &mut Findings,
-) -> (Vec<Source>, Vec<Source>, Vec<Copier>, Lines) {
+) -> (Vec<Source>, Vec<Source>, Vec<Replicator>, Lines) {
     let project = Project::load(files, beside, findings);
     let mut variables: Variables = [("PWD".to_owned(), ".".to_owned())].into();
     variables.extend(beside(".env").iter().flat_map(|text| variables::read(text)));
     let mut reader = Reader { project: &project, variables, beside, findings };
     let mut containers: Vec<(Container, bool)> = Vec::new();
     let mut aliases: BTreeMap<String, String> = BTreeMap::new();
-    let mut copiers = Vec::new();
+    let mut replicators = Vec::new();
     for part in project.parts.iter().filter(|part| part.runs) {
         for (key, node) in services(&part.node).map_or(&[][..], Node::entries) {
             if containers.iter().any(|(container, _)| container.name == key.name) {
@@ -60,7 +60,7 @@ pub(super) fn read(
                 aliases.insert(fill(alias, &reader.variables), key.name.clone());
             }
             let container = reader.service(&key.name, key.at.line, &layers);
-            copiers.extend(reader.copier(&layers, &container));
+            replicators.extend(reader.replicator(&layers, &container));
             containers.push((container, layers.iter().any(|node| node.get("profiles").is_some())));
         }
     }
@@ -69,12 +69,12 @@ pub(super) fn read(
         containers.retain(|(_, is_optional)| !is_optional);
     }
     let mut containers: Vec<Container> = containers.into_iter().map(|(container, _)| container).collect();
-    for copier in &mut copiers {
-        copier.rename(&aliases);
+    for replicator in &mut replicators {
+        replicator.rename(&aliases);
     }
-    settle(&mut containers, own, findings);
+    assign_property_files(&mut containers, own, findings);
     let (brokers, servers) = sources(&containers, &aliases, findings);
-    (brokers, servers, copiers, project.lines)
+    (brokers, servers, replicators, project.lines)
 }
 
 /// Returns the value of `field` from the first layer that sets it.
@@ -91,7 +91,7 @@ fn network_aliases<'a>(layers: &[&'a Node]) -> Vec<&'a str> {
 }
 
 /// Directory in which the `apache/kafka` image, and images derived from it, look for user configuration.
-const APACHES_CONFIG: &str = "/mnt/shared/config";
+const APACHE_CONFIG_DIR: &str = "/mnt/shared/config";
 /// File names that identify a broker or ZooKeeper configuration in any directory.
 const CONFIGURATIONS: &[&str] = &["/server.properties", "/zoo.cfg", "/zookeeper.properties"];
 
@@ -291,7 +291,7 @@ impl<'a> Reader<'a, '_> {
             for name in names.iter().filter(|name| !name.is_empty()) {
                 let Some((name, text)) = self.on_host(name, line) else { continue };
                 if let Some(mounted) = Mounted::read(line, name, &text, self.findings) {
-                    return Some(Mounted { merges: to == APACHES_CONFIG, ..mounted });
+                    return Some(Mounted { merges: to == APACHE_CONFIG_DIR, ..mounted });
                 }
             }
         }
@@ -334,7 +334,7 @@ impl<'a> Reader<'a, '_> {
     }
 
     /// Returns the service's replication setup, if it mirrors between clusters.
-    fn copier(&self, layers: &[&Node], container: &Container) -> Option<Copier> {
+    fn replicator(&self, layers: &[&Node], container: &Container) -> Option<Replicator> {
         let words: Vec<&str> =
             container.command.split([' ', '\n', '"', '\'']).filter(|word| !word.is_empty()).collect();
         let servers = |text: &str| -> Vec<String> { text.split(',').map(|server| server.trim().to_owned()).collect() };
@@ -342,7 +342,7 @@ impl<'a> Reader<'a, '_> {
         if let Some(path) = behind("connect-mirror-maker") {
             let (name, text) = self.inside(layers, path)?;
             let source = Source::read(&name, &text, &mut Findings::default());
-            return (kind_as_written(&name, &text) == Some(Kind::MirrorMaker)).then_some(Copier::Found(source));
+            return (kind_as_written(&name, &text) == Some(Kind::MirrorMaker)).then_some(Replicator::Found(source));
         }
         let of_file = |option: &str| {
             let (name, text) = self.inside(layers, behind(option)?)?;
@@ -352,7 +352,7 @@ impl<'a> Reader<'a, '_> {
         let variable =
             |name: &str| container.environment.iter().find(|(other, ..)| other == name).map(|(_, value, _)| value);
         let is_called = |word: &str| container.name.contains(word) || container.image.program().contains(word);
-        let is_copier = ["replicator", "mirror"].into_iter().any(is_called)
+        let is_replicator = ["replicator", "mirror"].into_iter().any(is_called)
             || words.iter().any(|word| word.ends_with("mirror-maker"));
         let other = || Other {
             name: container.name.clone(),
@@ -363,7 +363,7 @@ impl<'a> Reader<'a, '_> {
                 .or_else(|| variable("CONNECT_BOOTSTRAP_SERVERS").map(|text| servers(text)))
                 .unwrap_or_default(),
         };
-        is_copier.then(|| Copier::Other(other()))
+        is_replicator.then(|| Replicator::Other(other()))
     }
 }
 

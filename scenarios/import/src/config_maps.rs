@@ -5,7 +5,7 @@ use faultline_scenario::yaml::node::{self, Node, Value};
 use super::compose::words;
 use super::container::Mounted;
 use super::describe::Document;
-use super::project::beside_of;
+use super::project::sibling_path;
 use super::{Beside, Findings, Place, variables};
 
 /// Names of the kustomization file next to the manifests.
@@ -135,7 +135,7 @@ fn made(map: &Node, first: &str, beside: Beside<'_>) -> Option<ConfigMap> {
     let mut entries = Vec::new();
     for named in items(map, "files").iter().filter_map(Node::scalar) {
         let (key, path) = named.split_once('=').unwrap_or((named.rsplit('/').next().unwrap_or_default(), named));
-        let file = beside_of(first, path);
+        let file = sibling_path(first, path);
         entries.extend(beside(path).map(|text| Entry { key: key.to_owned(), text, file, line: 1 }));
     }
     let mut set = |text: &str| {

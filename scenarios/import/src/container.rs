@@ -13,7 +13,7 @@ use super::properties::Property;
 use super::release::Named;
 use super::scheduling::{self, Constraints, Set, Site};
 use super::several::File;
-use super::source::{Source, is_open, with_variables};
+use super::source::{Source, has_placeholder, with_variables};
 use super::{Findings, Kind, MAX_REPLICAS, Place, kind, kind_as_written, kraft, programs, project, variables, written};
 
 /// A container, or a set of identical replicas.
@@ -109,7 +109,7 @@ impl Mounted {
 const FIRST_WITHOUT_ZOOKEEPER: &str = "3.3.0";
 
 /// Names after `KAFKA_` of variables that configure the JVM or the image, not the broker.
-const NO_OPTIONS: &[&str] = &[
+const NON_BROKER_VARIABLES: &[&str] = &[
     "HEAP_OPTS",
     "OPTS",
     "JMX_",
@@ -136,8 +136,8 @@ const NO_OPTIONS: &[&str] = &[
     "BASE_DIR",
     "DATA_DIR",
 ];
-/// Like `NO_OPTIONS`, for variables that start with `ZOOKEEPER_`, `ZOO_` or `ZK_`.
-const NO_SERVER_OPTIONS: &[&str] = &[
+/// Like `NON_BROKER_VARIABLES`, for variables that start with `ZOOKEEPER_`, `ZOO_` or `ZK_`.
+const NON_ZOOKEEPER_VARIABLES: &[&str] = &[
     "SERVER_ID",
     "MY_ID",
     "SERVERS",
@@ -164,11 +164,11 @@ const NO_SERVER_OPTIONS: &[&str] = &[
 ];
 
 /// Error for a property file that configures none of the containers.
-pub(super) const IN_VAIN: &str = "the brokers and ZooKeeper servers have their settings in the other files, so this property file would be \
+pub(super) const UNUSED_PROPERTY_FILE: &str = "the brokers and ZooKeeper servers have their settings in the other files, so this property file would be \
      unused; leave it out";
 
 /// Assigns property files to the containers whose settings are inside their image or in a missing ConfigMap.
-pub(super) fn settle(containers: &mut [Container], files: &[File<'_>], findings: &mut Findings) {
+pub(super) fn assign_property_files(containers: &mut [Container], files: &[File<'_>], findings: &mut Findings) {
     for of in [Kind::Broker, Kind::Ensemble] {
         let is_mounted = |name: &str| {
             let mut mounted = containers.iter().filter_map(|container| container.mounted.as_ref());
@@ -183,7 +183,7 @@ pub(super) fn settle(containers: &mut [Container], files: &[File<'_>], findings:
         };
         let mut open: Vec<&mut Container> = containers.iter_mut().filter(|container| takes(container)).collect();
         if let (Some((file, _)), true) = (files.first(), open.is_empty()) {
-            findings.error(Place { file, line: 1 }, IN_VAIN);
+            findings.error(Place { file, line: 1 }, UNUSED_PROPERTY_FILE);
         }
         // A script passed together with a property file edits that file before the server starts.
         let has_file = files.iter().any(|(_, text)| !written::is_script(text));
@@ -220,7 +220,7 @@ pub(super) fn sources(
                 let (machine, site) = (Some(name).filter(|_| !container.on_host), sites[ordinal].clone());
                 let mut source = Source { machine, site, ..source.clone() };
                 // A script can only read the rack from the node on which the pod runs.
-                if source.option("broker.rack").is_some_and(|rack| is_open(&rack.value)) {
+                if source.option("broker.rack").is_some_and(|rack| has_placeholder(&rack.value)) {
                     source.set_rack_to_site();
                 }
                 if matches!(container.replicas, Replicas::Ordinals(_)) {
@@ -232,12 +232,14 @@ pub(super) fn sources(
                         && container.mounted.is_some();
                     let is_id = |p: &&mut Property| {
                         matches!(p.key.as_str(), "broker.id" | "node.id")
-                            && (is_replaced || is_open(&p.value) || is_word(&p.value))
+                            && (is_replaced || has_placeholder(&p.value) || is_word(&p.value))
                     };
                     let ids = source.properties.iter_mut().filter(is_id);
-                    let added = |value: &str| match is_open(value) {
+                    let added = |value: &str| match has_placeholder(value) {
                         true => command::added(value),
-                        false => command::added_by(&format!("{}\n{}", container.prepared, container.command)),
+                        false => {
+                            command::ordinal_offset_in_script(&format!("{}\n{}", container.prepared, container.command))
+                        }
                     };
                     ids.for_each(|id| id.value = (ordinal + added(&id.value)).to_string());
                 }
@@ -256,11 +258,11 @@ pub(super) fn sources(
     {
         // With a single ZooKeeper server, the placeholder can only mean that server.
         let connects = brokers.iter_mut().flat_map(|broker| &mut broker.properties);
-        let open = connects.filter(|property| property.key == "zookeeper.connect" && is_open(&property.value));
+        let open = connects.filter(|property| property.key == "zookeeper.connect" && has_placeholder(&property.value));
         open.for_each(|property| property.value.clone_from(&server.name));
     }
     if brokers.is_empty() {
-        brokers = unsettled(containers, findings);
+        brokers = brokers_without_settings(containers, findings);
     }
     if brokers.is_empty() {
         let is_candidate = |container: &&Container| container.is_called(&["kafka", "broker"]) && !container.is_tool();
@@ -315,7 +317,7 @@ fn sites(
 }
 
 /// Returns the brokers whose settings are all inside their image. Used only if no other container is a broker.
-fn unsettled(containers: &[Container], findings: &mut Findings) -> Vec<Source> {
+fn brokers_without_settings(containers: &[Container], findings: &mut Findings) -> Vec<Source> {
     let zookeeper: Vec<&str> = containers
         .iter()
         .filter(|container| container.is_zookeeper())
@@ -406,7 +408,7 @@ impl Container {
 
     /// Whether it has a custom image, and both the image and container names suggest a broker.
     fn is_named_broker(&self) -> bool {
-        self.image.is_own() && programs::is_broker(self.image.program()) && !programs::is_around_kafka(&self.name)
+        self.image.is_own() && programs::is_broker(self.image.program()) && !programs::is_kafka_companion(&self.name)
     }
 
     /// Reads a whole `server.properties` from an environment variable, as some custom images allow.
@@ -429,7 +431,7 @@ impl Container {
 
     /// Ignores mounted files that a Confluent image regenerates from its variables, unless the command starts the
     /// server directly.
-    pub(super) fn forget_what_is_written_anew(&mut self) {
+    pub(super) fn drop_regenerated_config(&mut self) {
         let is_started_by_hand = self.command.contains("server-start");
         if self.image.is_confluent() && !is_started_by_hand && (self.connects() || self.is_kraft()) {
             (self.mounted, self.missing) = (None, None);
@@ -444,7 +446,7 @@ impl Container {
     pub(super) fn is_tool(&self) -> bool {
         let listens = |(name, value, _): &(String, String, usize)| {
             // The images refuse to start without this variable, but accept any value.
-            let is_address = value.contains("://") || is_open(value);
+            let is_address = value.contains("://") || has_placeholder(value);
             name.contains("LISTENERS") && is_address || name.contains("ADVERTISED_HOST")
         };
         let is_tool = command::runs_tool(&self.command) || command::is_shell(&self.command) || self.replaces_entry;
@@ -455,8 +457,11 @@ impl Container {
         let place = Place { file: &self.file, line: self.line };
         let (Replicas::FromOne(count) | Replicas::Ordinals(count)) = self.replicas;
         findings.replicas(place, count);
-        if [&self.prepared, &self.command].iter().any(|script| script.matches('=').count() > written::MOST) {
-            findings.limit(place, format_args!("only the first {} assignments of a command are read", written::MOST));
+        if [&self.prepared, &self.command].iter().any(|script| script.matches('=').count() > written::MAX_PROPERTIES) {
+            findings.limit(
+                place,
+                format_args!("only the first {} assignments of a command are read", written::MAX_PROPERTIES),
+            );
         }
     }
 
@@ -485,7 +490,7 @@ impl Container {
             "KAFKA_KRAFT_CLUSTER_ID",
         ];
         let own = ["KAFKA_CFG_NODE_ID", "NODE_ID", "NODE_ROLE"];
-        let is_shipped = self.image.is_apaches() || self.image.is_kafka() && self.has(&own);
+        let is_shipped = self.image.is_apache_kafka() || self.image.is_kafka() && self.has(&own);
         (self.has(&quorum) || is_shipped || self.is_own_kraft()) && !self.connects()
     }
 
@@ -521,12 +526,12 @@ impl Container {
 
     /// Whether it is a companion program. Those may also connect to ZooKeeper, but only a broker has an id or
     /// listeners.
-    fn is_around_kafka(&self) -> bool {
+    fn is_kafka_companion(&self) -> bool {
         let is_of_broker = |(name, ..): &(String, String, usize)| {
             let option = name.trim_start_matches("KAFKA_").trim_start_matches("CFG_");
             ["BROKER_ID", "NODE_ID", "LISTENERS", "ADVERTISED_"].iter().any(|start| option.starts_with(start))
         };
-        [self.image.program(), &self.name].into_iter().any(programs::is_around_kafka)
+        [self.image.program(), &self.name].into_iter().any(programs::is_kafka_companion)
             && self.mounted.is_none()
             && !command::starts_server(&self.command)
             && !self.environment.iter().any(is_of_broker)
@@ -534,7 +539,7 @@ impl Container {
 
     pub(super) fn is_broker(&self) -> bool {
         let is_mounted = self.mounted.as_ref().is_some_and(|mounted| mounted.kind == Kind::Broker);
-        let is_other = self.is_tool() || self.is_around_kafka() || command::starts_zookeeper_alone(&self.command);
+        let is_other = self.is_tool() || self.is_kafka_companion() || command::starts_zookeeper_alone(&self.command);
         // One `env_file` may serve all containers.
         let is_server = self.image.is_zookeeper() && !self.command.contains("kafka-server-start");
         (self.connects() || self.is_kraft() || is_mounted) && !is_other && !is_server
@@ -567,7 +572,7 @@ impl Container {
         let mut source = mounted.source.clone();
         if self.image.is_own() {
             let variables = variables::of(&self.environment);
-            let open = source.properties.iter_mut().filter(|property| is_open(&property.value));
+            let open = source.properties.iter_mut().filter(|property| has_placeholder(&property.value));
             open.for_each(|property| property.value = with_variables(&property.value, &variables));
         }
         source
@@ -617,8 +622,8 @@ impl Container {
             let name =
                 name.strip_prefix("KAFKA_CFG_").or_else(|| name.strip_prefix("KAFKA_")).or(plain(name)).or_else(own)?;
             let key = name.to_lowercase().replace("___", "-").replace("__", "\0").replace('_', ".").replace('\0', "_");
-            let is_option =
-                !NO_OPTIONS.iter().any(|other| name.starts_with(other)) || NotSimulated::of(&key, value).is_some();
+            let is_option = !NON_BROKER_VARIABLES.iter().any(|other| name.starts_with(other))
+                || NotSimulated::of(&key, value).is_some();
             is_option.then(|| Property { line: *line, key, value: value.clone() })
         };
         let mut properties: Vec<Property> = self.environment.iter().filter_map(option).collect();
@@ -712,7 +717,7 @@ impl Container {
             if name == "SERVERS" {
                 let listed = value.split([' ', ',', ';']).filter(|part| part.contains(':'));
                 properties.extend((1..).zip(listed).map(|(id, text)| server_line(id, text, *line)));
-            } else if !NO_SERVER_OPTIONS.iter().any(|other| name.starts_with(other)) {
+            } else if !NON_ZOOKEEPER_VARIABLES.iter().any(|other| name.starts_with(other)) {
                 properties.push(property(&camel_case(name), value, *line));
             }
         }

@@ -15,7 +15,7 @@ const BROKER_PORT: u16 = 9092;
 const ORIGINS: &[&str] = &["source", "src", "origin", "primary", "active", "main", "prod", "production"];
 
 /// A process that replicates records from one cluster to another.
-pub(super) enum Copier {
+pub(super) enum Replicator {
     /// A MirrorMaker 2 configuration that the user passed explicitly.
     Told(Source),
     /// A MirrorMaker 2 configuration that other files refer to.
@@ -100,7 +100,7 @@ impl Copy {
         if works {
             findings.assume(Place { file: &self.file, line: self.line }, self.text.clone());
         }
-        findings.left_out(wrong);
+        findings.merge_optional(wrong);
         works.then_some(mirror)
     }
 }
@@ -163,7 +163,7 @@ fn answers(broker: &Source, server: &str) -> bool {
         || told.any(|text| is_same(&normal(split_host(text.trim().rsplit("://").next().unwrap_or_default()).0), host))
 }
 
-impl Copier {
+impl Replicator {
     /// Replaces host aliases with service names.
     pub(super) fn rename(&mut self, aliases: &std::collections::BTreeMap<String, String>) {
         let renamed = |text: &mut String| *text = super::container::rename(text, aliases);

@@ -2,7 +2,7 @@
 
 use faultline_scenario::yaml::node::{self, Node, Value};
 
-use super::copies::Copier;
+use super::copies::Replicator;
 use super::fields::Fields;
 use super::project::normal;
 use super::separate::{self, Group};
@@ -28,7 +28,7 @@ pub(super) struct Document<'a> {
 #[derive(Default)]
 pub(super) struct Read {
     pub(super) groups: Vec<Group>,
-    pub(super) copiers: Vec<Copier>,
+    pub(super) replicators: Vec<Replicator>,
     pub(super) lines: Lines,
 }
 
@@ -85,7 +85,7 @@ pub(super) fn read(
     let has = |is_it: fn(&Node) -> bool| documents.iter().any(|document| is_it(&document.node));
     let runs_containers = has(compose::is_compose) || has(kubernetes::is_workload);
     if let (Some((file, _)), false) = (own.first(), runs_containers) {
-        findings.error(Place { file, line: 1 }, container::IN_VAIN);
+        findings.error(Place { file, line: 1 }, container::UNUSED_PROPERTY_FILE);
         return Read::default();
     }
     let first = files.first().map_or("", |(file, _)| file);
@@ -98,10 +98,15 @@ pub(super) fn read(
     let has = |is_it: fn(&Node) -> bool| documents.iter().any(|document| is_it(&document.node));
     let read = if has(strimzi::is_kafka) {
         let groups = strimzi::read(&documents, fields, findings);
-        Read { groups, copiers: strimzi::copiers(&documents, fields), ..Read::default() }
-    } else if has(strimzi::is_copier) {
-        let told = |copier: Copier| if let Copier::Found(source) = copier { Copier::Told(source) } else { copier };
-        Read { copiers: strimzi::copiers(&documents, fields).into_iter().map(told).collect(), ..Read::default() }
+        Read { groups, replicators: strimzi::replicators(&documents, fields), ..Read::default() }
+    } else if has(strimzi::is_replicator) {
+        let told = |replicator: Replicator| {
+            if let Replicator::Found(source) = replicator { Replicator::Told(source) } else { replicator }
+        };
+        Read {
+            replicators: strimzi::replicators(&documents, fields).into_iter().map(told).collect(),
+            ..Read::default()
+        }
     } else if has(confluent::is_its) {
         Read { groups: confluent::read(&documents, fields, findings), ..Read::default() }
     } else if has(helm::is_values)
@@ -109,9 +114,9 @@ pub(super) fn read(
     {
         Read { groups: vec![helm::read(&Document { file: first, node }, beside, findings)], lines, ..Read::default() }
     } else if has(compose::is_compose) {
-        let (brokers, ensemble, copiers, lines) = compose::read(files, own, beside, findings);
-        let groups = separate::clusters(brokers, ensemble, !copiers.is_empty() || are_several, findings);
-        Read { groups, copiers, lines }
+        let (brokers, ensemble, replicators, lines) = compose::read(files, own, beside, findings);
+        let groups = separate::clusters(brokers, ensemble, !replicators.is_empty() || are_several, findings);
+        Read { groups, replicators, lines }
     } else if has(kubernetes::is_workload) {
         let (brokers, ensemble) = kubernetes::read(&documents, own, beside, findings);
         Read { groups: separate::clusters(brokers, ensemble, are_several, findings), ..Read::default() }

@@ -23,7 +23,7 @@ impl Directory {
         }
         let Some(first) = brokers.first().filter(|_| !zoo.is_damaged) else { return Self::default() };
         let place = first.source.place("zookeeper.connect");
-        tell_chroots(brokers, findings);
+        report_chroots(brokers, findings);
         // If each broker lists one server and there is one ZooKeeper file, all names refer to that server.
         let is_alone = zoo.files == 1 && brokers.iter().all(|broker| broker.connect.len() == 1);
         if zoo.servers.is_empty() {
@@ -42,7 +42,7 @@ impl Directory {
             endpoints.retain(|endpoint| !is_local(&endpoint.host));
         }
         let mut directory = Self::default();
-        let mut strangers = Vec::new();
+        let mut unmatched = Vec::new();
         for (index, endpoint) in endpoints.iter().enumerate() {
             let before = endpoints[..index].iter().filter(|other| other.host == endpoint.host).count();
             match zoo.named(endpoint, before) {
@@ -50,10 +50,10 @@ impl Directory {
                     let answers = check_port(endpoint, server, brokers, zoo, findings);
                     directory.0.push((endpoint.clone(), if answers { vec![server] } else { Vec::new() }));
                 }
-                None => strangers.push(endpoint.clone()),
+                None => unmatched.push(endpoint.clone()),
             }
         }
-        directory.introduce(&strangers, place, zoo, findings);
+        directory.match_unknown_entries(&unmatched, place, zoo, findings);
         for (index, server) in zoo.servers.iter_mut().enumerate().filter(|(_, server)| server.host.is_empty()) {
             let named = directory.0.iter().find(|(_, servers)| *servers == [index]);
             server.host = named.map_or_else(|| format!("zk{}", server.id), |(endpoint, _)| endpoint.host.clone());
@@ -62,29 +62,35 @@ impl Directory {
     }
 
     /// Matches unknown entries to the servers that no entry refers to, either one to one or one entry to all.
-    fn introduce(&mut self, strangers: &[Endpoint], place: Place<'_>, zoo: &ZooCfg, findings: &mut Findings) {
+    fn match_unknown_entries(
+        &mut self,
+        unmatched: &[Endpoint],
+        place: Place<'_>,
+        zoo: &ZooCfg,
+        findings: &mut Findings,
+    ) {
         let free: Vec<usize> =
             (0..zoo.servers.len()).filter(|server| !self.0.iter().any(|(_, named)| named.contains(server))).collect();
         let names = |hosts: &mut dyn Iterator<Item = &str>| {
             hosts.map(|host| format!("`{host}`")).collect::<Vec<_>>().join(", ")
         };
-        let called = names(&mut strangers.iter().map(|stranger| stranger.host.as_str()));
-        match strangers {
+        let called = names(&mut unmatched.iter().map(|stranger| stranger.host.as_str()));
+        match unmatched {
             [] => {}
             _ if zoo.servers.len() == 1 && !self.0.is_empty() && zoo.files == 1 => {
                 let host = &zoo.servers[0].host;
                 findings.assume(place, format!("{called} in `zookeeper.connect` is another name for `{host}`"));
-                self.0.extend(strangers.iter().cloned().map(|stranger| (stranger, vec![0])));
+                self.0.extend(unmatched.iter().cloned().map(|stranger| (stranger, vec![0])));
             }
             [service] if self.0.is_empty() && free.len() > 1 => {
                 findings.assume(place, format!("{called} resolves to all {} ZooKeeper servers", free.len()));
                 self.0.push((service.clone(), free));
             }
-            _ if !free.is_empty() && strangers.len() <= free.len() => {
+            _ if !free.is_empty() && unmatched.len() <= free.len() => {
                 let hosts = names(
                     &mut free
                         .iter()
-                        .take(strangers.len())
+                        .take(unmatched.len())
                         .map(|server| zoo.servers[*server].host.as_str())
                         .filter(|host| !host.is_empty()),
                 );
@@ -97,7 +103,7 @@ impl Directory {
                         ),
                     );
                 }
-                self.0.extend(strangers.iter().cloned().zip(free.into_iter().map(|server| vec![server])));
+                self.0.extend(unmatched.iter().cloned().zip(free.into_iter().map(|server| vec![server])));
             }
             _ if !self.0.is_empty() => {
                 findings.assume(
@@ -160,7 +166,7 @@ impl ZooCfg {
 }
 
 /// Reports brokers with different chroots. They would not see each other, which is usually a mistake.
-fn tell_chroots(brokers: &[BrokerFile], findings: &mut Findings) {
+fn report_chroots(brokers: &[BrokerFile], findings: &mut Findings) {
     let mut chroots = brokers.iter().filter_map(|broker| {
         let connect = broker.source.value("zookeeper.connect")?;
         Some((broker, connect.find('/').map_or("/", |at| &connect[at..])))

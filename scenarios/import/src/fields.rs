@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use faultline_scenario::yaml::node::{Node, Value};
 
 use super::properties::Property;
-use super::source::is_open;
+use super::source::has_placeholder;
 use super::{Findings, NotModelled, Place};
 
 /// Replica count to use when it is a placeholder.
@@ -113,7 +113,7 @@ impl Fields {
     /// Returns the number of pods in the field `key`, and reports a placeholder or a number above the limit.
     pub(super) fn replicas(&self, file: &str, node: &Node, key: &str, findings: &mut Findings) -> Option<usize> {
         let place = Place { file, line: self.enter(node, &[key])?.at.line };
-        if self.parsed(node, &[key], |text| is_open(text).then_some(())).is_some() {
+        if self.parsed(node, &[key], |text| has_placeholder(text).then_some(())).is_some() {
             findings.assume(place, format!("`{key}` is a placeholder; using {USUAL_REPLICAS}"));
             return Some(USUAL_REPLICAS);
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Findings;
 use super::address::{is_local, split_host};
-use super::source::{Source, is_open};
+use super::source::{Source, has_placeholder};
 
 /// Co-locates each broker with the ZooKeeper server whose file is in the same directory, even if their host names
 /// differ. The server takes the broker's host name.
@@ -54,6 +54,6 @@ fn own(sources: &[Source]) -> Option<Vec<String>> {
 fn host(broker: &Source) -> Option<String> {
     let listeners = ["advertised.listeners", "listeners"].into_iter().filter_map(|key| broker.value(key));
     let hosts = listeners.filter_map(|list| Some(split_host(list.split(',').next()?.split_once("://")?.1).0));
-    let known = |host: &&str| !host.is_empty() && !is_local(host) && !is_open(host) && *host != "0.0.0.0";
+    let known = |host: &&str| !host.is_empty() && !is_local(host) && !has_placeholder(host) && *host != "0.0.0.0";
     hosts.into_iter().find(known).map(str::to_owned)
 }

@@ -2,7 +2,7 @@
 
 use faultline_scenario::yaml::node::{self, Node};
 
-use super::project::beside_of;
+use super::project::sibling_path;
 use super::release::Named;
 use super::{Beside, Findings, Place};
 
@@ -29,7 +29,7 @@ pub(super) fn major(file: &str, beside: Beside<'_>, findings: &mut Findings) -> 
         let version = charts.find(is_kafka)?.get("version")?;
         // `26.8.5`, `26.x.x`, `~26.8` and `^26` fix the major version; `>=26` does not.
         let major = version.scalar()?.trim_start_matches(['~', '^', '=', 'v', ' ']).split('.').next()?.parse().ok()?;
-        let place = Place { file: &beside_of(file, name), line: version.at.line };
+        let place = Place { file: &sibling_path(file, name), line: version.at.line };
         findings.assume(place, format!("the values and defaults are those of version {major} of Bitnami's chart"));
         Some(major)
     })

@@ -5,7 +5,7 @@ use faultline_scenario::yaml::node::{self, Node, Value};
 
 use super::Beside;
 use super::describe::Lines;
-use super::project::beside_of;
+use super::project::sibling_path;
 use super::several::File;
 
 /// Merges the files' values over those of the subcharts in `charts/`. Later files take precedence. Lines are numbered
@@ -25,7 +25,7 @@ pub(super) fn together(files: &[File<'_>], beside: Beside<'_>) -> Option<(Node, 
             entries.iter_mut().filter(|(key, _)| key.name.ends_with("kafka") || key.name.ends_with("zookeeper"))
         {
             let path = format!("charts/{}/values.yaml", key.name);
-            if let Some(below) = beside(&path).and_then(|text| read(beside_of(files[0].0, &path), &text)) {
+            if let Some(below) = beside(&path).and_then(|text| read(sibling_path(files[0].0, &path), &text)) {
                 *own = merged(below, own.clone(), "");
             }
         }

@@ -81,7 +81,7 @@ const DEBEZIUM: &[(&str, &str, &str)] = &[
 ];
 
 /// Images that run both a broker and a ZooKeeper server, according to their Dockerfiles.
-const WHOLE: &[(&str, &str)] = &[
+const ALL_IN_ONE: &[(&str, &str)] = &[
     ("spotify", "kafka"),
     ("landoop", "fast-data-dev"),
     ("lensesio", "fast-data-dev"),
@@ -122,7 +122,7 @@ impl Image {
 
     /// Whether the image also runs a ZooKeeper server.
     pub(super) fn has_zookeeper(&self) -> bool {
-        WHOLE.iter().any(|(owner, program)| self.is_of(owner) && self.program() == *program)
+        ALL_IN_ONE.iter().any(|(owner, program)| self.is_of(owner) && self.program() == *program)
     }
 
     /// Whether the image runs a complete cluster.
@@ -131,7 +131,7 @@ impl Image {
     }
 
     /// Whether it is the official Apache Kafka image, which has no ZooKeeper mode.
-    pub(super) fn is_apaches(&self) -> bool {
+    pub(super) fn is_apache_kafka(&self) -> bool {
         self.is_of("apache") && matches!(self.program(), "kafka" | "kafka-native")
     }
 

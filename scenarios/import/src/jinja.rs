@@ -72,7 +72,7 @@ pub(super) fn environment() -> Environment<'static> {
     environment.add_filter("regex_search", |text: &Value, written: &str| -> Result<String, Error> {
         Ok(pattern(text, written)?.expand(&text.to_string(), "\\0").map_err(too_expensive)?.unwrap_or_default())
     });
-    environment.add_function("growing", || Value::from_object(Growing::default()));
+    environment.add_function("growing", || Value::from_object(MutableList::default()));
     environment.set_unknown_method_callback(|state, value, method, args| {
         let text = |index: usize| args.get(index).map(ToString::to_string).unwrap_or_default();
         let filtered = |name: &str, state: &mut State<'_, '_>| {
@@ -140,15 +140,15 @@ fn pattern(text: &Value, written: &str) -> Result<Pattern, Error> {
 
 /// A mutable list, for `{% set all = [] %}` followed by `all.append(one)`.
 #[derive(Debug, Default)]
-struct Growing(Mutex<Vec<Value>>);
+struct MutableList(Mutex<Vec<Value>>);
 
-impl Growing {
+impl MutableList {
     fn items(&self) -> Vec<Value> {
         self.0.lock().map(|items| items.clone()).unwrap_or_default()
     }
 }
 
-impl Object for Growing {
+impl Object for MutableList {
     fn repr(self: &Arc<Self>) -> ObjectRepr {
         ObjectRepr::Seq
     }
@@ -181,7 +181,7 @@ pub(super) fn with_includes<'a>(files: &[File<'a>], beside: Beside<'_>) -> Vec<(
         let mut text = (*text).to_owned();
         for _ in 0..MAX_INCLUDES {
             let Some((statement, path)) = included(&text) else { break };
-            let inner = beside(&project::normal(&project::beside_of(file, &path))).unwrap_or_default();
+            let inner = beside(&project::normal(&project::sibling_path(file, &path))).unwrap_or_default();
             text = text.replacen(&statement, &inner, 1);
         }
         (*file, text)
@@ -246,7 +246,7 @@ pub(super) fn fill(
                     );
                 }
                 let line = lines.get_mut(error.line()?.checked_sub(1)?)?;
-                let left = left_open(line).filter(|left| left != line)?;
+                let left = without_unknowns(line).filter(|left| left != line)?;
                 *line = left;
             }
         }
@@ -298,11 +298,11 @@ fn unmarked(filled: &str) -> (String, Vec<usize>) {
 
 /// Rewrites a line that cannot be evaluated. It is kept verbatim or, if it opens or closes a block, loses its
 /// expression.
-fn left_open(line: &str) -> Option<String> {
+fn without_unknowns(line: &str) -> Option<String> {
     if line.contains("{% raw %}") {
         return None;
     }
-    if is_whole(line) {
+    if has_balanced_blocks(line) {
         // The empty expression stops `trim_blocks` from removing the newline.
         return Some(format!("{{% raw %}}{line}{{% endraw %}}{{{{ '' }}}}"));
     }
@@ -329,7 +329,7 @@ fn left_open(line: &str) -> Option<String> {
 }
 
 /// Whether the line's blocks are balanced: it closes all blocks that it opens, and no others.
-fn is_whole(line: &str) -> bool {
+fn has_balanced_blocks(line: &str) -> bool {
     let mut depth = 0_usize;
     for statement in line.split("{%").skip(1) {
         let word = statement.trim_start_matches(['-', '+']).split_whitespace().next().unwrap_or_default();

@@ -10,7 +10,7 @@ use faultline_types::kafka::release::KafkaRelease;
 
 use super::brokers::{BrokerFile, Id};
 use super::kraft_options::Options;
-use super::source::{Source, is_open};
+use super::source::{Source, has_placeholder};
 use super::voters::Voters;
 use super::zoo_cfg::ZooCfg;
 use super::{Answers, AnyKafka, Findings, ImportError, ImportedCluster, Version, kraft_options, machines, place};
@@ -21,7 +21,7 @@ const MIGRATION: &str = "zookeeper.metadata.migration.enable";
 /// The first version with KRaft mode.
 const FIRST: &str = "2.8.0";
 /// Properties that the importer handles itself or that do not affect the simulation.
-const READ_APART: &[&str] =
+const HANDLED_BY_IMPORTER: &[&str] =
     &["controller.quorum.voters", "controller.quorum.bootstrap.servers", "controller.listener.names"];
 
 /// Whether a file configures a KRaft node.
@@ -49,7 +49,7 @@ pub(super) fn before_kraft(mut sources: Vec<Source>, answers: &Answers, findings
 
 /// Whether a property applies only in KRaft mode.
 pub(super) fn reads(key: &str) -> bool {
-    READ_APART.contains(&key) || QuorumConfig::table().iter().any(|option| option.name == key)
+    HANDLED_BY_IMPORTER.contains(&key) || QuorumConfig::table().iter().any(|option| option.name == key)
 }
 
 /// Whether the node is a broker, and whether it is a controller.
@@ -106,7 +106,7 @@ pub(super) fn import(
         return Err(findings.errors);
     }
     let mut zoo = ZooCfg::of_controllers(voters.listed());
-    let files = super::multiply(brokers, &zoo, answers.brokers, &mut findings);
+    let files = super::add_missing_brokers(brokers, &zoo, answers.brokers, &mut findings);
     let taken: Vec<i32> = alone.iter().filter_map(given).chain(voters.listed().iter().map(|v| v.id as i32)).collect();
     let files = super::number(files, &taken, &mut findings);
     zoo.servers = voters.controllers(&files, &alone, &mut findings);
@@ -163,7 +163,7 @@ fn check(source: &Source, findings: &mut Findings) {
         return findings.error(source.place(ROLES), "`process.roles` is missing, while other nodes have it");
     };
     let place = source.place(ROLES);
-    if is_open(&property.value) {
+    if has_placeholder(&property.value) {
         findings.assume(place, "`process.roles` is a placeholder; the node is both broker and controller");
     } else if let Some(word) =
         property.value.split(',').map(str::trim).find(|word| !matches!(*word, "broker" | "controller"))

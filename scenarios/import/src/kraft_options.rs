@@ -9,7 +9,7 @@ use faultline_types::options::OptionError;
 
 use super::brokers::BrokerFile;
 use super::kraft::roles;
-use super::source::is_open_number;
+use super::source::is_number_placeholder;
 use super::{Findings, accepted};
 
 /// Defaults of new topics, which brokers and controllers apply to different requests.
@@ -28,7 +28,9 @@ impl<'a> Node<'a> {
             let Some(value) = file.source.value(option.name) else { continue };
             let place = file.source.place(option.name);
             match accepted::set(place, (option.name, value), |value| quorum.set(option.name, value), findings) {
-                Err(OptionError::Invalid { .. }) if is_open_number(value) => findings.filled_in(place, option.name),
+                Err(OptionError::Invalid { .. }) if is_number_placeholder(value) => {
+                    findings.filled_in(place, option.name)
+                }
                 result => findings.applied(place, result, (option.name, value), []),
             }
         }

@@ -196,6 +196,6 @@ spec: {kafka: {version: 4.0.0, config: {min.insync.replicas: 2}}}
         let imported = imported.unwrap_or_else(|errors| panic!("{text}: {errors:?}"));
         assert_eq!((shape(&imported).as_str(), controllers(&imported).as_str()), (expected, quorum), "{text}");
         assert_eq!(imported.cluster.kafka.version, version);
-        assert!(imported.scenario("imported").is_sound(), "{text}");
+        assert!(imported.scenario("imported").round_trips(), "{text}");
     }
 }

@@ -6,11 +6,11 @@ use faultline_scenario::yaml::node::Node;
 
 use super::compose::words;
 use super::config_maps::{ConfigMaps, items};
-use super::container::{Container, Replicas, settle, sources};
+use super::container::{Container, Replicas, assign_property_files, sources};
 use super::describe::Document;
 use super::fields::Fields;
 use super::images::Image;
-use super::project::beside_of;
+use super::project::sibling_path;
 use super::scheduling::Constraints;
 use super::several::File;
 use super::source::Source;
@@ -53,7 +53,7 @@ pub(super) fn read(
         for container in items(pod, "containers") {
             let mut environment = environment(container, &maps);
             let command = [words(container, "command"), words(container, "args")].join(" ");
-            let mut command = referred(&command, &variables::of(&environment));
+            let mut command = expand_references(&command, &variables::of(&environment));
             let prepared = maps.scripts(pod, &mut command);
             command::assign(&mut environment, &command, container.at.line);
             let mut container = Container {
@@ -74,15 +74,15 @@ pub(super) fn read(
                 constraints: Constraints::read(document.file, pod, &fields),
                 region: None,
             };
-            container.forget_what_is_written_anew();
+            container.drop_regenerated_config();
             container.read_variables(findings);
             containers.push(container);
             pods.push((pod, resources::namespace(node)));
         }
     }
-    let made = if own.is_empty() { made_by_hand(&containers, beside, findings) } else { Vec::new() };
+    let made = if own.is_empty() { config_map_sources(&containers, beside, findings) } else { Vec::new() };
     let made: Vec<File<'_>> = made.iter().map(|(file, text)| (file.as_str(), text.as_str())).collect();
-    settle(&mut containers, if own.is_empty() { &made } else { own }, findings);
+    assign_property_files(&mut containers, if own.is_empty() { &made } else { own }, findings);
     let of_brokers = containers.iter().zip(&pods).filter(|(container, _)| container.is_broker());
     let namespaces: BTreeSet<&str> =
         of_brokers.map(|(_, (_, namespace))| *namespace).filter(|it| !it.is_empty()).collect();
@@ -100,7 +100,7 @@ pub(super) fn read(
 }
 
 /// Finds the source files, such as `config/server.properties`, of ConfigMaps that are in no manifest.
-fn made_by_hand(containers: &[Container], beside: Beside<'_>, findings: &mut Findings) -> Vec<(String, String)> {
+fn config_map_sources(containers: &[Container], beside: Beside<'_>, findings: &mut Findings) -> Vec<(String, String)> {
     let mut made = Vec::new();
     for (of, names) in
         [(Kind::Broker, &["server.properties"][..]), (Kind::Ensemble, &["zoo.cfg", "zookeeper.properties"])]
@@ -113,7 +113,7 @@ fn made_by_hand(containers: &[Container], beside: Beside<'_>, findings: &mut Fin
         let Some((path, text)) = paths.find_map(|path| beside(&path).map(|text| (path, text))) else { continue };
         let place = Place { file: &container.file, line: container.line };
         findings.assume(place, format!("the ConfigMap `{map}` is built from `{path}`"));
-        made.push((beside_of(&container.file, &path), text));
+        made.push((sibling_path(&container.file, &path), text));
     }
     made
 }
@@ -140,7 +140,7 @@ fn environment(container: &Node, maps: &ConfigMaps) -> Vec<(String, String, usiz
             let key = variable.get("valueFrom")?.get("configMapKeyRef")?;
             maps.text(key.text("name")?, key.text("key")?)
         };
-        let value = variable.text("value").map(|value| referred(value, &known));
+        let value = variable.text("value").map(|value| expand_references(value, &known));
         let value = value.or_else(|| of_map().map(str::to_owned)).unwrap_or_else(|| format!("${{{name}}}"));
         known.insert(name.to_owned(), value.clone());
         variables.retain(|(other, ..)| other != name);
@@ -150,7 +150,7 @@ fn environment(container: &Node, maps: &ConfigMaps) -> Vec<(String, String, usiz
 }
 
 /// Expands `$(NAME)` references as Kubernetes does. Undefined references stay unchanged.
-fn referred(text: &str, variables: &Variables) -> String {
+fn expand_references(text: &str, variables: &Variables) -> String {
     let (mut filled, mut rest) = (String::new(), text);
     while let Some((before, after)) = rest.split_once("$(") {
         let end = after.bytes().take(MAX_NAME).position(|byte| byte == b')');

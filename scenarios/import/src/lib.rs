@@ -39,7 +39,7 @@ mod msk;
 mod node_pools;
 mod place;
 mod placeholders;
-mod played;
+mod playbook_files;
 mod plays;
 mod programs;
 mod project;
@@ -75,7 +75,7 @@ pub use clients::clients;
 pub use describe::FILE_MARK;
 use ensemble::Directory;
 use faultline_experiments::containers_started;
-use faultline_experiments::document::as_meant;
+use faultline_experiments::document::without_copy_artefacts;
 use faultline_scenario::NotSimulated;
 use faultline_scenario::cluster::{Broker, Cluster, FIXED, Kafka, ZooKeeper, ZooKeeperServer};
 use faultline_scenario::limits;
@@ -231,7 +231,7 @@ pub enum Kind {
 
 /// Properties of companion programs that have `listeners` or `zookeeper.connect` like a broker: old consumers, Kafka
 /// Connect workers, schema registries and proxies.
-const AROUND_KAFKA: &[&str] = &["bootstrap.servers", "group.id", "key.converter", "kafkastore.", "ksql."];
+const COMPANION_PROPERTIES: &[&str] = &["bootstrap.servers", "group.id", "key.converter", "kafkastore.", "ksql."];
 
 /// Whether a file has a YAML extension.
 pub fn is_yaml(file: &str) -> bool {
@@ -272,7 +272,7 @@ fn kind_as_written(file: &str, text: &str) -> Option<Kind> {
         return Some(Kind::Description);
     }
     if is_yaml(file) && !inventory::is_ini_in_disguise(text) {
-        let is_of_ansible = describe::is_unknown(&as_meant(text), ansible_files::is_its);
+        let is_of_ansible = describe::is_unknown(&without_copy_artefacts(text), ansible_files::is_its);
         return Some(if is_of_ansible { Kind::Deployment } else { Kind::Description });
     }
     if scripts::as_description(text).is_some() {
@@ -300,7 +300,7 @@ fn kind_of_options(file: &str, text: &str) -> Option<Kind> {
     } else if is_of_servers {
         Some(Kind::Ensemble)
     } else if has(&["broker.id", "log.dirs", "process.roles"])
-        || has(&["zookeeper.connect", "listeners"]) && !has(AROUND_KAFKA) && !is_of_tools()
+        || has(&["zookeeper.connect", "listeners"]) && !has(COMPANION_PROPERTIES) && !is_of_tools()
     {
         Some(Kind::Broker)
     } else if has(&["server.", "dataDir", "clientPort", "tickTime"]) {
@@ -309,7 +309,7 @@ fn kind_of_options(file: &str, text: &str) -> Option<Kind> {
         // All of its content may come from includes or variables.
         Some(Kind::Broker)
     } else {
-        clients::is_of_clients(has).then_some(Kind::Client)
+        clients::is_client_file(has).then_some(Kind::Client)
     }
 }
 
@@ -336,7 +336,7 @@ fn import(
         findings.error(Place { file, line: 1 }, "no server.properties file was given");
     }
     if answers.kafka.is_none() {
-        release::tell_mixed(&brokers, &mut findings);
+        release::report_mixed_versions(&brokers, &mut findings);
     }
     let runs = answers
         .kafka
@@ -379,7 +379,7 @@ fn import(
         zoo.assume_sample(broker, &mut findings);
     }
     let files = brokers.into_iter().map(|source| BrokerFile::read(source, kafka, &mut findings)).collect();
-    let files = number(multiply(files, &zoo, answers.brokers, &mut findings), &[], &mut findings);
+    let files = number(add_missing_brokers(files, &zoo, answers.brokers, &mut findings), &[], &mut findings);
     let (topology, mut cluster) = assemble(files, &mut zoo, answers, &mut findings);
     if let Some(release) = kafka.and_then(Version::release) {
         let kafka = &mut cluster.kafka;
@@ -393,7 +393,12 @@ fn import(
 }
 
 /// Adds copies of the last broker until there are enough, since one file may serve for all brokers.
-fn multiply(mut files: Vec<BrokerFile>, zoo: &ZooCfg, wished: Option<u16>, findings: &mut Findings) -> Vec<BrokerFile> {
+fn add_missing_brokers(
+    mut files: Vec<BrokerFile>,
+    zoo: &ZooCfg,
+    wished: Option<u16>,
+    findings: &mut Findings,
+) -> Vec<BrokerFile> {
     let Some(last) = files.last().cloned() else { return files };
     let replicas = BrokerFile::brokers_needed;
     let asked = files.iter().map(replicas).max().unwrap_or(1).max(if files.len() == 1 { last.replicas() } else { 1 });
@@ -581,7 +586,7 @@ impl Findings {
         cluster: Cluster,
         answers: &Answers,
     ) -> Result<ImportedCluster, Vec<ImportError>> {
-        let filled_in = self.told_filled_in();
+        let filled_in = self.placeholder_remark();
         let Self { mut errors, not_modelled, not_simulated, mut assumptions, refusals, .. } = self;
         assumptions.splice(0..0, filled_in);
         errors.sort();
@@ -594,13 +599,13 @@ impl Findings {
     }
 
     /// Adds the errors and assumptions of `other`.
-    fn take_over(&mut self, other: Self) {
+    fn merge_errors_and_assumptions(&mut self, other: Self) {
         self.errors.extend(other.errors);
         self.assumptions.extend(other.assumptions);
     }
 
     /// Adds the findings about an optional mirror. Its errors become notes that it is skipped.
-    fn left_out(&mut self, other: Self) {
+    fn merge_optional(&mut self, other: Self) {
         self.not_modelled.extend(other.not_modelled);
         self.not_simulated.extend(other.not_simulated);
         self.assumptions.extend(other.assumptions);
@@ -661,7 +666,7 @@ impl Findings {
     }
 
     /// Returns one remark that lists all placeholder properties.
-    fn told_filled_in(&self) -> Option<Assumption> {
+    fn placeholder_remark(&self) -> Option<Assumption> {
         let (file, line, _) = self.filled_in.first()?;
         let names: Vec<String> = self.filled_in.iter().map(|(.., key)| format!("`{key}`")).collect();
         let rest = if names.len() == 1 {

@@ -3,7 +3,7 @@
 use super::{Answers, Files, clusters};
 
 /// Returns the start-up warnings for a cluster, which is imported regardless.
-fn told(files: &Files<'_>) -> Vec<String> {
+fn warnings(files: &Files<'_>) -> Vec<String> {
     let imported = clusters(files, &|_| None, &Answers::default()).unwrap();
     let remarks = imported.clusters[0].1.remarks();
     remarks
@@ -48,8 +48,8 @@ fn invalid_listeners_are_reported_first() {
         ),
     ] {
         let text = format!("{lines}\n{rest}");
-        let told = told(&Files { brokers: &[("f", &text)], ..Files::default() }).concat();
-        assert!(told.starts_with(expected) && told.is_empty() == expected.is_empty(), "{lines}: {told}");
+        let warnings = warnings(&Files { brokers: &[("f", &text)], ..Files::default() }).concat();
+        assert!(warnings.starts_with(expected) && warnings.is_empty() == expected.is_empty(), "{lines}: {warnings}");
     }
 }
 
@@ -66,7 +66,7 @@ fn settings_that_an_image_may_add_are_not_reported() {
             format!("KAFKA_ZOOKEEPER_CONNECT: z, KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://k:1,OUT://k:2'{more}");
         let text = format!("services:\n  k:\n    image: {image}\n    environment: {{{environment}}}\n");
         assert_eq!(
-            told(&Files { descriptions: &[("c.yml", &text)], ..Files::default() }).len(),
+            warnings(&Files { descriptions: &[("c.yml", &text)], ..Files::default() }).len(),
             expected,
             "{image}{more}"
         );

@@ -4,7 +4,7 @@
 //! and only certain ones are reported.
 
 use super::address::split_host;
-use super::source::{Source, is_open};
+use super::source::{Source, has_placeholder};
 use super::{Findings, kraft};
 
 /// How completely a source determines the configuration that the process starts with.
@@ -51,7 +51,9 @@ struct Node<'a> {
 
 /// Reports the first problem that would stop Kafka from starting.
 pub(super) fn check(source: &Source, findings: &mut Findings) {
-    if source.known == Known::Roughly || source.option("process.roles").is_some_and(|roles| is_open(&roles.value)) {
+    if source.known == Known::Roughly
+        || source.option("process.roles").is_some_and(|roles| has_placeholder(&roles.value))
+    {
         return;
     }
     let node = Node::new(source);
@@ -74,7 +76,8 @@ fn read(source: &Source, key: &str) -> Option<Vec<Listener>> {
     let listener = |text: &str| {
         let (name, address) = text.split_once("://")?;
         let port = address.rsplit_once(':')?.1.parse().ok()?;
-        let is_name = name.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '_' | '-')) && !is_open(name);
+        let is_name =
+            name.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '_' | '-')) && !has_placeholder(name);
         is_name.then(|| Listener { name: name.to_uppercase(), host: split_host(address).0.to_owned(), port })
     };
     parts(&source.option(key)?.value).map(listener).collect::<Option<Vec<_>>>().filter(|list| !list.is_empty())

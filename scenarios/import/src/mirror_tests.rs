@@ -28,7 +28,7 @@ fn the_file_alone_is_enough() {
     let brokers = |id| scenario.seen_from(id).cluster.kafka.brokers.len();
     assert_eq!([ClusterId(0), ClusterId(1)].map(brokers), [3, 2]);
     assert_eq!(scenario.topology.sites, ["a", "b"]);
-    assert!(scenario.is_sound(), "{}", scenario.to_yaml());
+    assert!(scenario.round_trips(), "{}", scenario.to_yaml());
     let said = |text: &str| assert!(remarks.iter().any(|remark| remark.contains(text)), "{text}: {remarks:?}");
     said("mirroring everything");
     said("MirrorMaker runs in b, next to cluster b");
@@ -205,5 +205,5 @@ fn min_insync_replicas_above_the_replication_factor_is_refused_only_before_3_7()
     assert!(import("3.6.2").unwrap_err()[0].message.contains("before Kafka 3.7 nothing could be written"));
     let (scenario, _) = import("3.7.0").unwrap();
     assert_eq!(scenario.mirrors[0].config.producer.retry_backoff_max_ms, Some(1_000));
-    assert!(scenario.is_sound(), "{}", scenario.to_yaml());
+    assert!(scenario.round_trips(), "{}", scenario.to_yaml());
 }

@@ -6,12 +6,12 @@ use hcl::edit::structure::Block;
 
 use super::fields::Fields;
 use super::managed::{self, Member, Server};
-use super::project::{beside_of, normal};
+use super::project::{normal, sibling_path};
 use super::properties::{self, Property};
 use super::release::Named;
 use super::scheduling::{Basis, Site};
 use super::separate::Group;
-use super::source::{Source, is_open};
+use super::source::{Source, has_placeholder};
 use super::terraform::{File, Module};
 use super::{Beside, Findings, Place, describe, resources, several, zones};
 
@@ -28,7 +28,7 @@ const FIRST_CONTROLLER: usize = 10_001;
 pub(super) fn read(named: &[several::File<'_>], beside: Beside<'_>, findings: &mut Findings) -> Vec<Group> {
     let files: Vec<File> = named.iter().filter_map(|(name, text)| File::parse(name, text, findings)).collect();
     let Some((first, _)) = named.first().filter(|_| files.len() == named.len()) else { return Vec::new() };
-    let directory = |file: &File| beside_of(&file.name, "");
+    let directory = |file: &File| sibling_path(&file.name, "");
     let mut directories: Vec<String> = files.iter().map(directory).collect();
     directories.sort();
     directories.dedup();
@@ -114,7 +114,7 @@ struct Cluster<'a> {
 impl Cluster<'_> {
     fn read(&self, label: &str, module: &mut Module<'_>, findings: &mut Findings) -> Option<Group> {
         let Self { place, node, fields } = *self;
-        let name = fields.text(node, &["cluster_name"]).filter(|name| !is_open(name)).unwrap_or(label);
+        let name = fields.text(node, &["cluster_name"]).filter(|name| !has_placeholder(name)).unwrap_or(label);
         let name = name.to_lowercase().replace(|c: char| !c.is_ascii_alphanumeric(), "-");
         let (count, zones) = self.layout(module, findings)?;
         // `3.6.0`, `2.4.1.1`, `3.7.x`, `2.8.2.tiered`, `3.9.x.kraft`.
@@ -171,11 +171,11 @@ impl Cluster<'_> {
         fields.take(node, &["broker_node_group_info", "az_distribution"]);
         let text = given.scalar().unwrap_or(given.kind());
         let count = text.trim().parse::<usize>().ok().filter(|count| *count > 0);
-        if count.is_none() && !is_open(text) && !text.starts_with("${") {
+        if count.is_none() && !has_placeholder(text) && !text.starts_with("${") {
             findings.invalid(at(given), COUNT, text, "a positive whole number");
             return None;
         }
-        let zones = if subnets.scalar().is_some_and(is_open) {
+        let zones = if subnets.scalar().is_some_and(has_placeholder) {
             let zones = if count.is_some_and(|count| count % 3 != 0 && count % 2 == 0) { 2 } else { 3 };
             findings.assume(at(subnets), format!("`client_subnets` is not a literal list; using {zones} zones"));
             zones
@@ -200,7 +200,7 @@ impl Cluster<'_> {
             let (file, block) = module.referenced("aws_subnet", subnet.scalar()?)?;
             let subnet = module.block(file, block);
             let name = subnet.text("availability_zone").or(subnet.text("availability_zone_id"))?;
-            (!is_open(name)).then(|| Site { name: name.to_owned(), basis: Basis::Chosen })
+            (!has_placeholder(name)).then(|| Site { name: name.to_owned(), basis: Basis::Chosen })
         };
         let named: Option<Vec<Site>> = subnets.items().iter().map(&mut zone).collect();
         let are_distinct = |sites: &Vec<Site>| (1..sites.len()).all(|index| !sites[..index].contains(&sites[index]));
@@ -217,7 +217,7 @@ impl Cluster<'_> {
         let instance = fields.text(node, &["broker_node_group_info", "instance_type"]).unwrap_or_default();
         let is_express = instance.starts_with("express.");
         let is_tiered =
-            fields.parsed(node, &["storage_mode"], |mode| (!is_open(mode)).then_some(mode)) == Some("TIERED");
+            fields.parsed(node, &["storage_mode"], |mode| (!has_placeholder(mode)).then_some(mode)) == Some("TIERED");
         if is_tiered {
             findings.unsimulated(place, NotSimulated::new("storage_mode", "tiered storage"));
         }

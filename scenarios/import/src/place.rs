@@ -60,7 +60,7 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
         let site = find_or_add_site(&site, &mut sites, &mut topology);
         hosts.push(host_in(site, machine, &mut parts, &mut topology));
     }
-    tell_shared(brokers, &hosts, &topology, findings);
+    report_shared_hosts(brokers, &hosts, &topology, findings);
     let mut servers = Vec::new();
     let broker_sites = topology.sites.len();
     let by_name = (answers.sites == Sites::Rack).then(|| voter_sites::read(&server_machines, &topology));
@@ -218,7 +218,7 @@ fn report_renamed(racks: &[String], topology: &Topology, brokers: &[BrokerFile],
 }
 
 /// Reports brokers that share a host, since they lose power together.
-fn tell_shared(brokers: &[BrokerFile], hosts: &[HostId], topology: &Topology, findings: &mut Findings) {
+fn report_shared_hosts(brokers: &[BrokerFile], hosts: &[HostId], topology: &Topology, findings: &mut Findings) {
     for host in topology.host_ids() {
         let on: Vec<&BrokerFile> = brokers.iter().zip(hosts).filter(|(_, at)| **at == host).map(|(b, _)| b).collect();
         if on.len() > 1 {

@@ -14,7 +14,7 @@ use super::tasks::{self, Task};
 /// Maximum nesting depth of playbooks, roles, blocks and includes.
 const MAX_DEPTH: usize = 12;
 /// Maximum number of times that all variables are re-expanded, which is slow with thousands of them.
-const MAX_RENEWALS: usize = 48;
+const MAX_RELOADS: usize = 48;
 
 /// The context that the tasks of a play, role or block inherit.
 #[derive(Clone, Default)]
@@ -55,7 +55,7 @@ impl Scope {
 }
 
 /// Interpreter for playbooks.
-pub(super) struct Player<'a, 'm> {
+pub(super) struct PlaybookRunner<'a, 'm> {
     pub(super) loaded: &'a mut Loaded,
     pub(super) machines: &'a mut Machines<'m>,
     /// The files that the user passed.
@@ -64,26 +64,27 @@ pub(super) struct Player<'a, 'm> {
     pub(super) deployment: Deployment<'static>,
     /// Whether facts or files were added since the variables were last expanded.
     pub(super) is_stale: bool,
-    seen_by: Option<String>,
+    for_roles: Option<String>,
     renewals: usize,
 }
 
-impl<'a, 'm> Player<'a, 'm> {
+impl<'a, 'm> PlaybookRunner<'a, 'm> {
     pub(super) fn new(loaded: &'a mut Loaded, machines: &'a mut Machines<'m>, files: &'a Files<'a>) -> Self {
-        let deployment = Deployment::seen_by(loaded, &[]);
-        Self { loaded, machines, files, deployment, is_stale: false, seen_by: None, renewals: 0 }
+        let deployment = Deployment::for_roles(loaded, &[]);
+        Self { loaded, machines, files, deployment, is_stale: false, for_roles: None, renewals: 0 }
     }
 
     /// Reloads the variables for the scope's role if they are stale.
-    pub(super) fn renew(&mut self, scope: &Scope) {
-        let is_due = self.is_stale || self.seen_by != scope.role;
-        if is_due && self.renewals == MAX_RENEWALS {
+    pub(super) fn reload_variables(&mut self, scope: &Scope) {
+        let is_due = self.is_stale || self.for_roles != scope.role;
+        if is_due && self.renewals == MAX_RELOADS {
             let origin = Origin::new(scope.role.as_deref().unwrap_or("playbook"), 1);
-            let what = format_args!("variables are reloaded {MAX_RENEWALS} times; later roles may see stale values");
+            let what = format_args!("variables are reloaded {MAX_RELOADS} times; later roles may see stale values");
             self.loaded.limits().reach(origin, what);
         } else if is_due {
-            self.deployment = Deployment::seen_by(self.loaded, &scope.role.as_deref().into_iter().collect::<Vec<_>>());
-            (self.is_stale, self.seen_by, self.renewals) = (false, scope.role.clone(), self.renewals + 1);
+            self.deployment =
+                Deployment::for_roles(self.loaded, &scope.role.as_deref().into_iter().collect::<Vec<_>>());
+            (self.is_stale, self.for_roles, self.renewals) = (false, scope.role.clone(), self.renewals + 1);
         }
     }
 
@@ -98,7 +99,7 @@ impl<'a, 'm> Player<'a, 'm> {
 
     /// Loads the first of these files that exists.
     pub(super) fn load(&mut self, places: &[String]) -> Option<(String, Vec<Node>)> {
-        let (file, text) = places.iter().find_map(|place| self.machines.lying_at(place, &Origin::default()))?;
+        let (file, text) = places.iter().find_map(|place| self.machines.project_file(place, &Origin::default()))?;
         let documents = node::documents(&text).unwrap_or_else(|(at, why)| {
             self.machines.remark(&Origin::new(&file, at.line), format!("skipping this file: {why}"));
             Vec::new()
@@ -112,12 +113,12 @@ impl<'a, 'm> Player<'a, 'm> {
             let role = file.contains("tasks/").then(|| file.to_owned());
             self.is_stale |= role.as_ref().is_some_and(|role| self.loaded.add_role(role, self.machines.beside));
             let scope = Scope { role, ..Scope::of(self.deployment.nodes(), file) };
-            self.renew(&scope);
+            self.reload_variables(&scope);
             return self.tasks(file, document, &scope);
         }
         for play in document.items() {
             let origin = Origin::new(file, play.at.line);
-            if !self.machines.goes_on(&origin) {
+            if !self.machines.count_step(&origin) {
                 return;
             }
             match tasks::module(play, &["import_playbook", "include"]).and_then(|(_, name)| name.scalar()) {
@@ -145,7 +146,7 @@ impl<'a, 'm> Player<'a, 'm> {
             self.is_stale |= self.loaded.add_role(&role, self.machines.beside);
         }
         self.is_stale |= self.loaded.add_play(file, play, self.machines.beside);
-        self.renew(&scope);
+        self.reload_variables(&scope);
         let mut patterns = Vec::new();
         play.get("hosts").into_iter().for_each(|hosts| hosts.scalars(&mut patterns));
         scope.hosts = self.hosts(&patterns.join(","));
@@ -230,7 +231,7 @@ impl<'a, 'm> Player<'a, 'm> {
     /// Runs the role whose main task file is `main`, starting from the file `from` if that is given.
     pub(super) fn role_at(&mut self, main: &str, from: Option<&str>, scope: &Scope) {
         let origin = Origin::new(main, 1);
-        if scope.hosts.is_empty() || self.is_too_deep(scope.depth, &origin) || !self.machines.goes_on(&origin) {
+        if scope.hosts.is_empty() || self.is_too_deep(scope.depth, &origin) || !self.machines.count_step(&origin) {
             return;
         }
         let inner = Scope { role: Some(main.to_owned()), depth: scope.depth + 1, ..scope.clone() };
@@ -239,7 +240,7 @@ impl<'a, 'm> Player<'a, 'm> {
             let needed = documents.iter().filter_map(|it| it.get("dependencies")).flat_map(Node::items);
             needed.for_each(|entry| self.listed_role(&file, entry, &inner));
         }
-        self.renew(&inner);
+        self.reload_variables(&inner);
         let places = ["", ".yml", ".yaml"].map(|end| path(main, &format!("{}{end}", from.unwrap_or("main"))));
         if let Some((file, documents)) = self.load(&places) {
             documents.iter().for_each(|tasks| self.tasks(&file, tasks, &inner));
@@ -251,7 +252,7 @@ impl<'a, 'm> Player<'a, 'm> {
             let task = Task { origin: Origin::new(file, node.at.line), node };
             let mut tags = Vec::new();
             node.get("tags").into_iter().for_each(|node| node.scalars(&mut tags));
-            if scope.hosts.is_empty() || tags.contains(&"never") || !self.machines.goes_on(&task.origin) {
+            if scope.hosts.is_empty() || tags.contains(&"never") || !self.machines.count_step(&task.origin) {
                 continue;
             }
             if node.get("block").is_some() {
@@ -303,7 +304,7 @@ impl<'a, 'm> Player<'a, 'm> {
         for ((_, name, from), inner) in runs {
             if module.ends_with("role") {
                 self.role(&name, from.as_deref(), &task.origin, &inner);
-                self.renew(scope);
+                self.reload_variables(scope);
             } else if let Some((file, documents)) = self.load(&scope.places(&task.origin.file, "tasks", &name)) {
                 documents.iter().for_each(|tasks| self.tasks(&file, tasks, &inner));
             } else {

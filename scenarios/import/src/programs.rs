@@ -36,7 +36,7 @@ const OTHER_CONTAINERS: &[&str] = &[
 ];
 
 /// Whether the name is that of a companion program, such as `kafka-connect` or `kafka_exporter`.
-pub(super) fn is_around_kafka(name: &str) -> bool {
+pub(super) fn is_kafka_companion(name: &str) -> bool {
     words(name).iter().any(|word| OTHERS.iter().any(|other| word.starts_with(other)))
 }
 
@@ -45,7 +45,7 @@ pub(super) fn is_broker(name: &str) -> bool {
     let words = words(name);
     let is_other = |word: &String| OTHER_CONTAINERS.iter().any(|other| word.starts_with(other));
     let is_its = |word: &String| matches!(word.trim_end_matches(|c: char| c.is_ascii_digit()), "kafka" | "broker");
-    words.iter().any(is_its) && !words.iter().any(is_other) && !is_around_kafka(name)
+    words.iter().any(is_its) && !words.iter().any(is_other) && !is_kafka_companion(name)
 }
 
 fn words(name: &str) -> Vec<String> {

@@ -51,7 +51,7 @@ impl Project {
                 Place { file: first, line: 1 },
                 format!("`{name}` in the same directory is merged in, as Docker Compose does"),
             );
-            project.add(name, &beside_of(first, name), &text, true, findings);
+            project.add(name, &sibling_path(first, name), &text, true, findings);
         }
         let mut next = 0;
         while next < project.parts.len() {
@@ -65,7 +65,7 @@ impl Project {
                     break;
                 }
                 match beside(&path) {
-                    Some(text) => project.add(&path, &beside_of(first, &path), &text, runs, findings),
+                    Some(text) => project.add(&path, &sibling_path(first, &path), &text, runs, findings),
                     None => {
                         let file = project.name().to_owned();
                         findings.assume(Place { file: &file, line }, format!("`{path}` cannot be read; skipping it"));
@@ -159,7 +159,7 @@ fn plain(path: &str) -> &str {
 }
 
 /// Resolves `path` relative to the directory of `first`, in the form the user would write.
-pub(super) fn beside_of(first: &str, path: &str) -> String {
+pub(super) fn sibling_path(first: &str, path: &str) -> String {
     if path.starts_with('/') {
         return path.to_owned();
     }

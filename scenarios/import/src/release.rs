@@ -62,7 +62,7 @@ pub(super) fn is_since(release: impl fmt::Display, first: &str) -> bool {
 }
 
 /// Reports mixed versions. All simulated brokers run the first broker's version.
-pub(super) fn tell_mixed(brokers: &[Source], findings: &mut Findings) {
+pub(super) fn report_mixed_versions(brokers: &[Source], findings: &mut Findings) {
     let mut named = brokers.iter().filter_map(|source| Some((source, source.release.as_ref()?.release)));
     let Some((_, first)) = named.next() else { return };
     if let Some((source, other)) = named.find(|(_, other)| *other != first) {

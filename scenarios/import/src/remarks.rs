@@ -33,7 +33,7 @@ pub fn is_detail(remark: &str) -> bool {
 impl Findings {
     /// Returns the remarks about files of clients or of MirrorMaker, one line each.
     pub(super) fn remarks(&self) -> Vec<String> {
-        let mut remarks = slips(&self.not_modelled);
+        let mut remarks = likely_typos(&self.not_modelled);
         remarks.extend(not_simulated(&self.not_simulated));
         remarks.extend(assumed(&self.assumptions));
         remarks.extend(ignored(&self.not_modelled, &self.not_simulated));
@@ -46,7 +46,7 @@ impl ImportedCluster {
     /// unsimulated features, differences between brokers, assumptions, and finally the details (see [`is_detail`]).
     pub fn remarks(&self) -> Vec<String> {
         let mut remarks = self.refused();
-        remarks.extend(slips(&self.not_modelled));
+        remarks.extend(likely_typos(&self.not_modelled));
         remarks.extend(not_simulated(&self.not_simulated));
         let (first, further) = not_imported(&self.assumptions);
         remarks.extend(first);
@@ -150,9 +150,9 @@ impl ImportedCluster {
     }
 }
 
-fn slips(not_modelled: &[NotModelled]) -> Vec<String> {
-    let slips = not_modelled.iter().filter(|found| found.nearest.is_some());
-    once_each(slips, |slip| (&slip.option, &slip.file)).map(|(slip, more)| format!("{slip}{more}")).collect()
+fn likely_typos(not_modelled: &[NotModelled]) -> Vec<String> {
+    let likely_typos = not_modelled.iter().filter(|found| found.nearest.is_some());
+    once_each(likely_typos, |slip| (&slip.option, &slip.file)).map(|(slip, more)| format!("{slip}{more}")).collect()
 }
 
 fn not_simulated(all: &[NotSimulatedAt]) -> Vec<String> {

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use faultline_scenario::yaml::node::Node;
 
 use super::fields::Fields;
-use super::source::is_open;
+use super::source::has_placeholder;
 use super::{Findings, Place, zones};
 
 /// Zones that pods are spread over where no file names them: most cloud regions have three.
@@ -91,7 +91,7 @@ impl Constraints {
         let terms = terms.chain(apart(REQUIRED).map(|term| (term, true)));
         let preferred = apart(PREFERRED).filter_map(|item| weighted(item, "podAffinityTerm", fields));
         for (term, is_exclusive) in terms.chain(preferred.map(|term| (term, false))) {
-            let Some(label) = term.text("topologyKey").filter(|label| !is_open(label)) else { continue };
+            let Some(label) = term.text("topologyKey").filter(|label| !has_placeholder(label)) else { continue };
             // Pods are also spread over instance types and the like. Such a term stays unread, and is reported.
             if domain(label).is_none() && !label.ends_with("hostname") {
                 continue;
@@ -124,7 +124,7 @@ impl Constraints {
     /// Confines the pods to nodes whose `label` is one of `sites`. Returns whether that says anything about sites.
     pub(super) fn confine(&mut self, place: Place<'_>, label: &str, sites: &[&str]) -> bool {
         let Some(domain) = domain(label) else { return false };
-        if sites.is_empty() || sites.iter().any(|site| site.is_empty() || is_open(site)) {
+        if sites.is_empty() || sites.iter().any(|site| site.is_empty() || has_placeholder(site)) {
             return false;
         }
         if self.allowed.is_empty() || self.are_regions && domain > 0 {

@@ -69,7 +69,7 @@ fn as_compose(text: &str) -> Option<String> {
     let is_server = |(_, _, service): &(usize, String, Value)| {
         let image = Image::new(service["image"].as_str().unwrap_or_default().to_owned());
         let is_own = image.is_own() && programs::is_broker(image.program());
-        image.is_kafka() || image.is_apaches() || image.is_zookeeper() || image.is_whole() || is_own
+        image.is_kafka() || image.is_apache_kafka() || image.is_zookeeper() || image.is_whole() || is_own
     };
     services.iter().any(is_server).then_some(compose)
 }

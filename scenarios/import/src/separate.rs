@@ -17,9 +17,9 @@ pub(super) struct Group {
 }
 
 /// Disjoint sets: members of the same set have the same number.
-struct Parts(Vec<usize>);
+struct DisjointSets(Vec<usize>);
 
-impl Parts {
+impl DisjointSets {
     fn join(&mut self, a: usize, b: usize) {
         let (low, high) = (self.0[a].min(self.0[b]), self.0[a].max(self.0[b]));
         self.0.iter_mut().filter(|part| **part == high).for_each(|part| *part = low);
@@ -37,7 +37,7 @@ pub(super) fn clusters(
     are_several: bool,
     findings: &mut Findings,
 ) -> Vec<Group> {
-    let lists: Vec<Vec<Endpoint>> = brokers.iter().map(meeting_points).collect();
+    let lists: Vec<Vec<Endpoint>> = brokers.iter().map(bootstrap_endpoints).collect();
     let is_odd =
         |index: &usize| lists[*index].len() > 1 && lists.iter().filter(|list| **list == lists[*index]).count() == 1;
     let mut suspects: Vec<usize> = (0..brokers.len()).filter(is_odd).collect();
@@ -74,7 +74,7 @@ pub(super) fn clusters(
 /// ensemble. Brokers may also list different servers of an ensemble that no file describes, so they stay in one cluster
 /// unless there is evidence of several. `are_several` is such evidence: something replicates between clusters.
 fn connected(brokers: Vec<Source>, ensemble: Vec<Source>, are_several: bool) -> Vec<Group> {
-    let lists: Vec<Vec<Endpoint>> = brokers.iter().map(meeting_points).collect();
+    let lists: Vec<Vec<Endpoint>> = brokers.iter().map(bootstrap_endpoints).collect();
     let mut distinct: Vec<&[Endpoint]> = Vec::new();
     let number =
         |list: &'_ Vec<Endpoint>, distinct: &[&[Endpoint]]| distinct.iter().position(|known| *known == &list[..]);
@@ -84,7 +84,7 @@ fn connected(brokers: Vec<Source>, ensemble: Vec<Source>, are_several: bool) -> 
         }
     }
     // The set members are the distinct lists, followed by the servers.
-    let mut parts = Parts((0..distinct.len() + ensemble.len()).collect());
+    let mut parts = DisjointSets((0..distinct.len() + ensemble.len()).collect());
     let member = |server: usize| distinct.len() + server;
     for (a, list) in distinct.iter().enumerate() {
         for (b, other) in distinct[..a].iter().enumerate() {
@@ -145,7 +145,7 @@ fn ids_clash(brokers: &[Source], parts: &[usize]) -> bool {
 }
 
 /// Returns the ZooKeeper servers or controllers through which a broker finds its cluster.
-fn meeting_points(broker: &Source) -> Vec<Endpoint> {
+fn bootstrap_endpoints(broker: &Source) -> Vec<Endpoint> {
     // Errors in the list are reported when the broker is parsed.
     let mut list = if kraft::is_kraft(broker) {
         let listed = voters::listed(broker).or(broker.value("controller.quorum.bootstrap.servers"));

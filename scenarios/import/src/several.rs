@@ -3,12 +3,12 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use faultline_experiments::document::as_meant;
+use faultline_experiments::document::without_copy_artefacts;
 use faultline_scenario::netem::Netem;
 use faultline_scenario::scenario::Scenario;
 use faultline_scenario::yaml::node;
 
-use super::copies::{Copier, Copy};
+use super::copies::{Copy, Replicator};
 use super::describe::{self, Read};
 use super::mirror_maker::{self, Flows};
 use super::scheduling::Basis;
@@ -94,15 +94,17 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
         files.descriptions.iter().map(|(file, text)| (*file, as_description(file, text, &mut findings))).collect();
     let descriptions: Vec<File<'_>> = descriptions.iter().map(|(file, text)| (*file, &**text)).collect();
     let files = &Files { descriptions: &descriptions, ..*files };
-    let mut copiers: Vec<Copier> = sources(files.mirror_makers, &mut findings).into_iter().map(Copier::Told).collect();
-    let are_several = !copiers.is_empty();
+    let mut replicators: Vec<Replicator> =
+        sources(files.mirror_makers, &mut findings).into_iter().map(Replicator::Told).collect();
+    let are_several = !replicators.is_empty();
     let first = files.descriptions.first().map_or("", |(file, _)| file);
-    let of_first = |name: &str| beside(&project::beside_of(first, name));
+    let of_first = |name: &str| beside(&project::sibling_path(first, name));
     let deployed = ansible::read(files, beside, follows, &mut findings);
     let has_scripts = follows && files.descriptions.is_empty();
     let deployed = deployed.or_else(|| has_scripts.then(|| setup::read(files, beside, &mut findings)).flatten());
-    let is_lonely = deployed.is_none() && files.brokers.is_empty() && files.descriptions.is_empty() && !are_several;
-    if let Some((file, _)) = files.deployments.first().filter(|_| is_lonely) {
+    let has_only_inventory =
+        deployed.is_none() && files.brokers.is_empty() && files.descriptions.is_empty() && !are_several;
+    if let Some((file, _)) = files.deployments.first().filter(|_| has_only_inventory) {
         let is_playbook = files.deployments.iter().any(|(_, text)| ansible_files::is_playbook(text));
         let what = "no task in these files writes a `server.properties`: also pass the inventory and the templates";
         findings.error(Place { file, line: 1 }, if is_playbook { what } else { describe::EXPECTED });
@@ -113,7 +115,7 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
         let (line, why) = node::documents(text).err().map_or_else(other, |(at, why)| (at.line, why));
         findings.assume(Place { file, line }, format!("skipping this file: {why}"));
     }
-    let Read { groups, copiers: found, lines } = if let Some((brokers, ensemble)) = deployed {
+    let Read { groups, replicators: found, lines } = if let Some((brokers, ensemble)) = deployed {
         Read { groups: separate::clusters(brokers, ensemble, are_several, &mut findings), ..Read::default() }
     } else if files.descriptions.is_empty() {
         let (mut brokers, mut ensemble) =
@@ -153,12 +155,12 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
         let descriptions: Vec<File<'_>> = files.descriptions.iter().chain(changes).copied().collect();
         describe::read(&descriptions, &own, are_several, &of_first, &mut findings)
     };
-    copiers.extend(found);
-    let is_in_vain =
-        !files.descriptions.is_empty() && copiers.is_empty() && groups.iter().all(|group| group.brokers.is_empty());
-    let mut imported = match is_in_vain {
+    replicators.extend(found);
+    let is_empty_import =
+        !files.descriptions.is_empty() && replicators.is_empty() && groups.iter().all(|group| group.brokers.is_empty());
+    let mut imported = match is_empty_import {
         true => Err(findings.errors),
-        false => assemble(groups, copiers, files.descriptions.is_empty(), answers, findings),
+        false => assemble(groups, replicators, files.descriptions.is_empty(), answers, findings),
     };
     // Map positions in concatenated files back to the original files.
     match &mut imported {
@@ -184,8 +186,8 @@ fn as_description<'a>(file: &str, text: &'a str, findings: &mut Findings) -> Cow
         return Cow::Borrowed(text);
     }
     let started = if is_yaml(file) { None } else { scripts::as_description(text) };
-    let text = started.map_or_else(|| as_meant(text), Cow::Owned);
-    placeholders::left_open(file, &text, findings).map_or(text, Cow::Owned)
+    let text = started.map_or_else(|| without_copy_artefacts(text), Cow::Owned);
+    placeholders::with_placeholders(file, &text, findings).map_or(text, Cow::Owned)
 }
 
 /// Prefixes the zones that the files do not name with their cluster, since nothing says that clusters share them.
@@ -209,7 +211,7 @@ fn sources(files: &[File<'_>], findings: &mut Findings) -> Vec<Source> {
 /// Builds a cluster from each group and resolves the flows between them.
 fn assemble(
     groups: Vec<Group>,
-    copiers: Vec<Copier>,
+    replicators: Vec<Replicator>,
     has_own_files: bool,
     answers: &Answers,
     mut findings: Findings,
@@ -218,18 +220,18 @@ fn assemble(
     let mut own: Vec<(String, Group)> = names.into_iter().zip(groups).collect();
     let mut parts: Vec<(String, Group)> = Vec::new();
     let (mut flows, mut others) = (Vec::new(), Vec::new());
-    for copier in copiers {
-        let (source, is_told) = match copier {
-            Copier::Told(source) => (source, true),
-            Copier::Found(source) => (source, false),
-            Copier::Other(other) => {
+    for replicator in replicators {
+        let (source, is_told) = match replicator {
+            Replicator::Told(source) => (source, true),
+            Replicator::Found(source) => (source, false),
+            Replicator::Other(other) => {
                 others.push(other);
                 continue;
             }
         };
         // Kafka ships an example file in its `config` directory.
         let is_shipped = source.file.ends_with("connect-mirror-maker.properties") && own.len() == 1;
-        if has_own_files && is_shipped && parts.is_empty() && !mirror_maker::names_any(&source, &own) {
+        if has_own_files && is_shipped && parts.is_empty() && !mirror_maker::refers_to_any(&source, &own) {
             findings.assume(source.place("clusters"), "skipping this file: none of its clusters matches the brokers");
             continue;
         }
@@ -240,7 +242,7 @@ fn assemble(
         } else if is_told {
             return Err(found.errors);
         }
-        findings.left_out(found);
+        findings.merge_optional(found);
     }
     if has_own_files && !flows.is_empty() {
         // Every broker file that was passed must belong to one of the clusters.
@@ -268,7 +270,7 @@ fn assemble(
     if !errors.is_empty() {
         return Err(errors);
     }
-    let between = Netem::delay(answers.wan_delay.unwrap_or(mirror_maker::BETWEEN));
+    let between = Netem::delay(answers.wan_delay.unwrap_or(mirror_maker::CROSS_CLUSTER_DELAY));
     Ok(Imported { clusters, flows, copies, findings: Findings::default(), between })
 }
 
@@ -282,9 +284,9 @@ impl Imported {
         if let [(_, cluster)] = &clusters[..] {
             return Ok((cluster.scenario(name), cluster.remarks()));
         }
-        let (mut parts, mut said) = (Vec::new(), Vec::new());
+        let (mut parts, mut remark_lines) = (Vec::new(), Vec::new());
         for (cluster_name, cluster) in &clusters {
-            said.extend(cluster.remarks());
+            remark_lines.extend(cluster.remarks());
             let mut part = cluster.scenario(name);
             // A cluster without racks still gets a site of its own.
             if part.topology.sites.len() == 1 && part.topology.host(cluster_name).is_none() {
@@ -310,12 +312,12 @@ impl Imported {
         }
         let names: Vec<&str> = clusters.iter().map(|(name, _)| name.as_str()).collect();
         let copied = if scenario.mirrors.is_empty() { "; nothing is mirrored between them" } else { "" };
-        said.insert(0, format!("the files describe {} clusters: {}{copied}", names.len(), names.join(", ")));
-        said.extend(findings.remarks());
+        remark_lines.insert(0, format!("the files describe {} clusters: {}{copied}", names.len(), names.join(", ")));
+        remark_lines.extend(findings.remarks());
         scenario.add_not_simulated(findings.not_simulated.into_iter().map(|found| found.what));
         // Remarks that apply to several clusters are printed once.
         let mut once = BTreeSet::new();
-        said.retain(|remark| once.insert(remark.clone()));
-        Ok((scenario, said))
+        remark_lines.retain(|remark| once.insert(remark.clone()));
+        Ok((scenario, remark_lines))
     }
 }

@@ -34,7 +34,7 @@ fn shape(scenario: &Scenario) -> String {
     format!("{} | {}", clusters.join("; "), mirrors.join(" "))
 }
 
-fn said(remarks: &[String], text: &str) {
+fn assert_remark(remarks: &[String], text: &str) {
     assert!(remarks.iter().any(|remark| remark.contains(text)), "{text}: {remarks:#?}");
 }
 
@@ -84,7 +84,7 @@ fn brokers_with_ensembles_of_their_own_are_clusters_of_their_own() {
     let (scenario, remarks) = read(&[("c.yaml", &both)], &[]).unwrap();
     assert_eq!(shape(&scenario), "east in east: 1@kafka-east; west in west: 2@kafka-west | ");
     assert_eq!(scenario.cluster.zookeeper.config.tick_time, 1500);
-    said(&remarks, "2 clusters: east, west; nothing is mirrored");
+    assert_remark(&remarks, "2 clusters: east, west; nothing is mirrored");
     let worker = |side: &str| {
         format!(
             "  connect-{side}: {{image: 'confluentinc/cp-enterprise-replicator:7.3.2', environment: {{CONNECT_BOOTSTRAP_SERVERS: 'kafka-{side}:9092'}}}}\n"
@@ -92,7 +92,10 @@ fn brokers_with_ensembles_of_their_own_are_clusters_of_their_own() {
     };
     let (scenario, remarks) = read(&[("c.yaml", &format!("{both}{}{}", worker("west"), worker("east")))], &[]).unwrap();
     assert!(shape(&scenario).ends_with(" | east-west west-east"), "{}", shape(&scenario));
-    said(&remarks, "c.yaml:6: simulating `connect-west` as a MirrorMaker 2 flow of all topics from east to west");
+    assert_remark(
+        &remarks,
+        "c.yaml:6: simulating `connect-west` as a MirrorMaker 2 flow of all topics from east to west",
+    );
 }
 
 #[test]
@@ -113,7 +116,7 @@ fn mirror_makers_own_file_may_be_mounted_or_named() {
     let (scenario, remarks) =
         read(&[("c.yaml", &file)], &[("mm2.properties", &mm2.replace("factor = 1", "factor = 2"))]).unwrap();
     assert!(scenario.mirrors.is_empty());
-    said(&remarks, "mm2.properties:5: skipping this mirror: `replication.factor` is 2");
+    assert_remark(&remarks, "mm2.properties:5: skipping this mirror: `replication.factor` is 2");
 }
 
 #[test]
@@ -154,7 +157,7 @@ fn the_files_of_a_project_are_put_together_as_docker_does_it() {
     // Docker finds the override file itself unless the files are given explicitly.
     let alone = read(&[("x/docker-compose.yml", base)], &lie).unwrap();
     let named = read(&[("x/docker-compose.override.yml", change), ("x/docker-compose.yml", base)], &lie).unwrap();
-    said(&alone.1, "`docker-compose.override.yml` in the same directory is merged in");
+    assert_remark(&alone.1, "`docker-compose.override.yml` in the same directory is merged in");
     for (scenario, _) in [&alone, &named] {
         let [broker] = &scenario.cluster.kafka.brokers[..] else { panic!("{:?}", scenario.cluster.kafka.brokers) };
         assert_eq!((broker.config.broker_id, broker.config.num_partitions), (7, 5));

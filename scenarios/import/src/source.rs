@@ -47,8 +47,8 @@ impl Source {
     pub(super) fn read(file: &str, text: &str, findings: &mut Findings) -> Self {
         let (mut properties, errors) = properties::read(file, &written::as_file(text));
         findings.errors.extend(errors);
-        if let Some(last) = properties.get(written::MOST - 1).filter(|_| written::is_script(text)) {
-            let what = format_args!("only the first {} options that a script writes are read", written::MOST);
+        if let Some(last) = properties.get(written::MAX_PROPERTIES - 1).filter(|_| written::is_script(text)) {
+            let what = format_args!("only the first {} options that a script writes are read", written::MAX_PROPERTIES);
             findings.limit(Place { file, line: last.line }, what);
         }
         // Drop a template's loops and conditions, and properties whose name is a placeholder.
@@ -110,7 +110,9 @@ impl Source {
 
     /// Returns the property's value, unless it is empty or a placeholder.
     pub(super) fn value(&self, key: &str) -> Option<&str> {
-        self.option(key).map(|property| property.value.trim()).filter(|value| !value.is_empty() && !is_open(value))
+        self.option(key)
+            .map(|property| property.value.trim())
+            .filter(|value| !value.is_empty() && !has_placeholder(value))
     }
 
     /// Returns the property's position, or the last line if it is not set.
@@ -135,7 +137,7 @@ const PLACEHOLDERS: &[(&str, &str)] = &[
 ];
 
 /// Whether a value contains a placeholder: `${ID}`, `{{ id }}`, `<%= id %>`, `$ID`, `<id>`.
-pub(super) fn is_open(value: &str) -> bool {
+pub(super) fn has_placeholder(value: &str) -> bool {
     let marked = |(begin, end): &(&str, &str)| {
         let inner = value.split_once(begin).and_then(|(_, rest)| rest.trim_start_matches(begin).split_once(end));
         inner.is_some_and(|(inner, _)| inner.chars().any(|c| c.is_ascii_alphabetic()))
@@ -177,10 +179,10 @@ pub(super) fn parts(list: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Like `is_open` for a numeric value, where an upper-case word is a placeholder too.
-pub(super) fn is_open_number(value: &str) -> bool {
+/// Like `has_placeholder` for a numeric value, where an upper-case word is a placeholder too.
+pub(super) fn is_number_placeholder(value: &str) -> bool {
     let value = value.trim();
-    is_open(value) || value.len() > 1 && value.chars().all(|c| c.is_ascii_uppercase() || matches!(c, '_' | '-'))
+    has_placeholder(value) || value.len() > 1 && value.chars().all(|c| c.is_ascii_uppercase() || matches!(c, '_' | '-'))
 }
 
 #[test]
@@ -201,10 +203,10 @@ fn placeholders_are_known_from_values() {
         "[??]",
         "[your host]:9092",
     ] {
-        assert!(is_open(open), "{open}");
+        assert!(has_placeholder(open), "{open}");
     }
     for value in ["", "1", "PLAINTEXT://kafka1:9092", "a@b", "[fe80::1]:9092", "5$", "/var/lib/kafka_1"] {
-        assert!(!is_open(value), "{value}");
+        assert!(!has_placeholder(value), "{value}");
     }
-    assert!(is_open_number("BROKER_ID") && !is_open_number("1") && !is_open_number("many"));
+    assert!(is_number_placeholder("BROKER_ID") && !is_number_placeholder("1") && !is_number_placeholder("many"));
 }

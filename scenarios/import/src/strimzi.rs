@@ -6,7 +6,7 @@ use faultline_scenario::NotSimulated;
 use faultline_scenario::yaml::node::{Node, Value};
 use faultline_types::kafka::release::KafkaRelease;
 
-use super::copies::Copier;
+use super::copies::Replicator;
 use super::describe::Document;
 use super::fields::Fields;
 use super::images::Image;
@@ -59,18 +59,18 @@ pub(super) fn read(documents: &[Document<'_>], fields: &Fields, findings: &mut F
 }
 
 /// Whether a document is a `KafkaMirrorMaker2` resource.
-pub(super) fn is_copier(document: &Node) -> bool {
+pub(super) fn is_replicator(document: &Node) -> bool {
     document.text("kind") == Some("KafkaMirrorMaker2")
 }
 
 /// Converts `KafkaMirrorMaker2` resources to MirrorMaker properties.
-pub(super) fn copiers(documents: &[Document<'_>], fields: &Fields) -> Vec<Copier> {
-    let resources = documents.iter().filter(|document| is_copier(&document.node));
-    resources.inspect(|document| mark_copier(&document.node, fields)).map(copier).collect()
+pub(super) fn replicators(documents: &[Document<'_>], fields: &Fields) -> Vec<Replicator> {
+    let resources = documents.iter().filter(|document| is_replicator(&document.node));
+    resources.inspect(|document| mark_replicator(&document.node, fields)).map(replicator).collect()
 }
 
-/// Marks the fields that [`copier`] reads.
-fn mark_copier(resource: &Node, fields: &Fields) {
+/// Marks the fields that [`replicator`] reads.
+fn mark_replicator(resource: &Node, fields: &Fields) {
     let mirrors = fields.items(resource, &["spec", "mirrors"]);
     let inline =
         mirrors.iter().filter_map(|mirror| mirror.get("source")).chain(fields.enter(resource, &["spec", "target"]));
@@ -90,7 +90,7 @@ fn mark_copier(resource: &Node, fields: &Fields) {
     }
 }
 
-fn copier(Document { file, node }: &Document<'_>) -> Copier {
+fn replicator(Document { file, node }: &Document<'_>) -> Replicator {
     let line = node.at.line;
     let mut properties: Vec<Property> = Vec::new();
     let mut aliases: Vec<String> = Vec::new();
@@ -133,7 +133,7 @@ fn copier(Document { file, node }: &Document<'_>) -> Copier {
         }
     }
     properties.insert(0, property("clusters", aliases.join(","), line));
-    Copier::Found(Source::new(file, line, properties))
+    Replicator::Found(Source::new(file, line, properties))
 }
 
 /// Returns the cluster of one resource, unless an error is reported.

@@ -7,7 +7,7 @@ use minijinja::value::ValueKind;
 
 use super::ansible::resolved;
 use super::inventory::{self, Variables};
-use super::plays::{Player, Scope};
+use super::plays::{PlaybookRunner, Scope};
 use super::setup::modules::{self, Arguments, EDITORS};
 use super::setup::{Origin, Text, paths, shell};
 use super::{Kind, jinja};
@@ -51,7 +51,7 @@ pub(super) fn followed(task: &Node) -> Option<(&'static str, &Node)> {
     [EDITORS, COMMANDS, OTHERS].into_iter().find_map(|names| module(task, names))
 }
 
-impl Player<'_, '_> {
+impl PlaybookRunner<'_, '_> {
     /// Returns a host's variables, overridden by the task's own.
     pub(super) fn context(&self, host: &str, own: &Variables, shared: &Variables) -> Value {
         let mut all = self.deployment.variables(host, shared);
@@ -164,7 +164,7 @@ impl Player<'_, '_> {
     pub(super) fn task(&mut self, task: &Task<'_>, scope: &Scope) {
         let Some((module, given)) = followed(task.node) else { return };
         if EDITORS.contains(&module) || module == "template" {
-            self.renew(scope);
+            self.reload_variables(scope);
         }
         let shared = self.deployment.shared();
         for host in &scope.hosts {
@@ -178,7 +178,7 @@ impl Player<'_, '_> {
                 continue;
             };
             for variables in rounds {
-                if !self.machines.goes_on(&task.origin) {
+                if !self.machines.count_step(&task.origin) {
                     return;
                 }
                 let context = self.context(host, &variables, &shared);
@@ -194,7 +194,7 @@ impl Player<'_, '_> {
     fn call(&mut self, call: &Call<'_>) {
         let Call { task, scope, host, module, given, context } = call;
         let arguments = self.arguments(task, given, context);
-        arguments.0.values().for_each(|value| self.machines.hear(value));
+        arguments.0.values().for_each(|value| self.machines.detect_version(value));
         let (origin, path) = (&task.origin, arguments.path());
         match *module {
             "set_fact" => {

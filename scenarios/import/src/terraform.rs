@@ -8,7 +8,7 @@ use hcl::edit::structure::{Block, Body, Structure};
 use hcl::edit::template::Element;
 use hcl::edit::{Decorated, Span};
 
-use super::project::{beside_of, normal};
+use super::project::{normal, sibling_path};
 use super::{Beside, Findings, Place};
 
 /// Maximum file size in bytes.
@@ -197,7 +197,7 @@ impl<'a> Module<'a> {
     fn included(&mut self, file: &'a File, expression: &'a Expression, depth: usize) -> Option<(String, String)> {
         let call = expression.as_func_call().filter(|call| call.name.name.as_str() == "file")?;
         let path = self.evaluate(file, call.args.get(0)?, depth + 1);
-        let path = normal(&beside_of(&file.name, &path.scalar()?.replace("${path.module}", ".")));
+        let path = normal(&sibling_path(&file.name, &path.scalar()?.replace("${path.module}", ".")));
         let text = (self.beside)(&path)?;
         Some((path, text))
     }

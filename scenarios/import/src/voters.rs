@@ -3,7 +3,7 @@
 use super::address::Endpoint;
 use super::brokers::{BrokerFile, Id};
 use super::kraft::roles;
-use super::source::{Source, is_open};
+use super::source::{Source, has_placeholder};
 use super::zoo_cfg::Server;
 use super::{Findings, Place};
 
@@ -28,7 +28,7 @@ impl Voters {
             let place = node.source.place(VOTERS);
             let voters = entries(text).filter_map(|entry| voter(entry, place, findings)).collect::<Vec<_>>();
             let (file, line) = (place.file.to_owned(), place.line);
-            introduce(&voters, nodes, Place { file: &file, line }, findings);
+            match_voters_to_nodes(&voters, nodes, Place { file: &file, line }, findings);
             return Self::Listed(voters);
         }
         if let Some(node) = nodes.iter().find(|node| node.source.value(BOOTSTRAP).is_some()) {
@@ -43,8 +43,9 @@ impl Voters {
             return Self::Reached(reached);
         }
         if let Some(node) = nodes.first() {
-            let open =
-                [VOTERS, BOOTSTRAP].into_iter().find(|key| node.source.option(key).is_some_and(|p| is_open(&p.value)));
+            let open = [VOTERS, BOOTSTRAP]
+                .into_iter()
+                .find(|key| node.source.option(key).is_some_and(|p| has_placeholder(&p.value)));
             match open {
                 Some(key) => findings.assume(
                     node.source.place(key),
@@ -139,8 +140,8 @@ pub(super) fn listed(source: &Source) -> Option<&str> {
     let list = source.option(VOTERS).map(|property| property.value.trim()).filter(|list| !list.is_empty())?;
     let is_number = |id: &str| !id.is_empty() && id.bytes().all(|byte| byte.is_ascii_digit());
     let is_filled_in = |entry: &str| match entry.split_once('@') {
-        Some((id, address)) if is_number(id) => is_open(address),
-        _ => is_open(entry),
+        Some((id, address)) if is_number(id) => has_placeholder(address),
+        _ => has_placeholder(entry),
     };
     (!entries(list).any(is_filled_in)).then_some(list)
 }
@@ -167,7 +168,7 @@ fn server(id: i32, host: String, place: Place<'_>) -> Server {
 }
 
 /// Matches each voter to a node. In a cluster of combined nodes, voters without a file copy an existing node.
-fn introduce(voters: &[Server], nodes: &mut Vec<BrokerFile>, place: Place<'_>, findings: &mut Findings) {
+fn match_voters_to_nodes(voters: &[Server], nodes: &mut Vec<BrokerFile>, place: Place<'_>, findings: &mut Findings) {
     let ids = || voters.iter().map(|voter| voter.id.to_string()).collect::<Vec<_>>().join(", ");
     for node in nodes.iter() {
         let (Id::Given(id), (_, controls)) = (node.id, roles(&node.source)) else { continue };

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::variables::{self, Variables};
 
 /// Maximum number of properties per script.
-pub(super) const MOST: usize = 1_000;
+pub(super) const MAX_PROPERTIES: usize = 1_000;
 
 /// ZooKeeper properties, whose names have no dots.
 const OF_ZOOKEEPER: &[&str] = &["tickTime", "initLimit", "syncLimit", "clientPort", "dataDir"];
@@ -25,7 +25,7 @@ pub(super) fn is_of_zookeeper(key: &str) -> bool {
 fn constants(script: &str) -> Variables {
     let is_plain = |value: &String| !value.is_empty() && !value.contains(['$', '`', '(', ' ', ';']);
     let mut values: BTreeMap<String, Option<String>> = BTreeMap::new();
-    for (name, value) in variables::read(script).take(MOST) {
+    for (name, value) in variables::read(script).take(MAX_PROPERTIES) {
         // `ID+=1`, `let ID=ID+1` and `[ -z "$ID" ] && ID=1` make it non-constant.
         let own = name.rsplit([' ', '(']).next().unwrap_or_default().trim_end_matches('+');
         let value = Some(value).filter(|value| own == name && is_plain(value));
@@ -89,7 +89,7 @@ fn find(script: &str) -> Vec<(usize, String, String)> {
             continue;
         }
         all.push((at, key.to_owned(), value.trim().replace("\\/", "/")));
-        if all.len() == MOST {
+        if all.len() == MAX_PROPERTIES {
             break;
         }
     }

@@ -9,7 +9,7 @@ use faultline_types::zk::release::ZooKeeperRelease;
 use super::address::{self, split_host};
 use super::properties::Property;
 use super::scheduling::Site;
-use super::source::{Source, is_open_number};
+use super::source::{Source, is_number_placeholder};
 use super::{Findings, Place, accepted};
 
 /// The parsed files of an ensemble.
@@ -166,7 +166,7 @@ impl ZooCfg {
 
     fn client_port(&mut self, property: &Property, place: Place<'_>, findings: &mut Findings) {
         match property.value.trim() {
-            value if is_open_number(value) => {}
+            value if is_number_placeholder(value) => {}
             value => match value.parse() {
                 Ok(port) => self.client_ports.push(port),
                 Err(_) => findings.invalid(place, &property.key, value, "a port from 0 to 65535"),
@@ -191,7 +191,7 @@ impl ZooCfg {
                     result => result,
                 };
                 match known {
-                    Err(OptionError::Invalid { .. }) if is_open_number(value) => {
+                    Err(OptionError::Invalid { .. }) if is_number_placeholder(value) => {
                         findings.filled_in(place, key);
                     }
                     result => {
@@ -230,7 +230,8 @@ fn server(id: &str, property: &Property, place: Place<'_>, findings: &mut Findin
     let first = quorum.split('|').next().unwrap_or_default();
     let (host, rest) = split_host(first);
     let parts: Vec<&str> = rest.split(':').collect();
-    let ports = parts.iter().take(2).filter(|port| port.trim().parse::<u16>().is_ok() || is_open_number(port)).count();
+    let ports =
+        parts.iter().take(2).filter(|port| port.trim().parse::<u16>().is_ok() || is_number_placeholder(port)).count();
     if host.is_empty() || ports != 2 || parts.len() > 3 {
         findings.invalid(place, &property.key, value, "host:quorum-port:election-port, such as zk1:2888:3888");
         return None;

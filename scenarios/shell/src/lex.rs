@@ -56,8 +56,8 @@ pub fn tokens_with_files(text: &str, line: usize) -> Result<Vec<Token>, LexError
     read(text, line, true)
 }
 
-fn read(text: &str, line: usize, tells_files: bool) -> Result<Vec<Token>, LexError> {
-    let mut lexer = Lexer { line, tells_files, ..Lexer::new(text) };
+fn read(text: &str, line: usize, keeps_redirections: bool) -> Result<Vec<Token>, LexError> {
+    let mut lexer = Lexer { line, keeps_redirections, ..Lexer::new(text) };
     lexer.run()?;
     Ok(lexer.tokens)
 }
@@ -82,7 +82,7 @@ struct Lexer {
     tokens: Vec<Token>,
     /// Pending here-documents: the delimiter of each, and the index of the token that receives its text.
     heredocs: Vec<(String, usize)>,
-    tells_files: bool,
+    keeps_redirections: bool,
     /// Whether the position is inside `[[ ... ]]`, where operators are words.
     in_test: bool,
 }
@@ -223,7 +223,7 @@ impl Lexer {
         let target = self.tokens.split_off(count);
         let sign = |text: &str| Token { line, kind: Kind::Word(vec![Part::Text(text.to_owned(), false)]) };
         match (first, signs) {
-            (Some('<'), 1) if self.tells_files && !target.is_empty() => {
+            (Some('<'), 1) if self.keeps_redirections && !target.is_empty() => {
                 self.tokens.push(sign(READS));
                 self.tokens.extend(target);
             }
@@ -241,7 +241,7 @@ impl Lexer {
             }
             (Some('>'), _) => {
                 self.tokens.push(sign(">"));
-                self.tokens.extend((self.tells_files && signs == 2).then(|| sign(APPENDS)));
+                self.tokens.extend((self.keeps_redirections && signs == 2).then(|| sign(APPENDS)));
                 self.tokens.extend(target);
             }
             _ => {}

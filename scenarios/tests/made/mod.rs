@@ -5,7 +5,7 @@ use std::path::Path;
 
 /// Asserts that the text between `<!-- NAME -->` and `<!-- end of NAME -->` on a page equals `made`. With
 /// `MAKE_DOCS=1`, updates the page instead.
-pub(crate) fn is_made(page: &str, name: &str, made: &str) {
+pub(crate) fn assert_generated(page: &str, name: &str, made: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs").join(page);
     let text = fs::read_to_string(&path).expect("a page is text");
     let (begin, end) = (format!("<!-- {name} -->\n"), format!("<!-- end of {name} -->"));

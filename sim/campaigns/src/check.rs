@@ -83,8 +83,8 @@ pub struct Failure {
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { scenario, seed, law, what, replay, page } = self;
-        writeln!(f, "{scenario}, seed {seed}: {law}")?;
+        let Self { scenario, seed, law: invariant, what, replay, page } = self;
+        writeln!(f, "{scenario}, seed {seed}: {invariant}")?;
         f.write_str(what)?;
         for (name, file) in [("replay file", replay), ("HTML report", page)] {
             match file {
@@ -168,7 +168,7 @@ impl Check {
         }
         let jobs = self.jobs.unwrap_or_else(|| thread::available_parallelism().map_or(1, usize::from));
         let seed = first_failure(&scenario, self.seeds, jobs);
-        Ok(seed.and_then(|seed| failure(scenario, seed, &self.folder.unwrap_or_else(own_folder))))
+        Ok(seed.and_then(|seed| failure(scenario, seed, &self.folder.unwrap_or_else(default_output_dir))))
     }
 
     /// Executes the runs and asserts that all pass.
@@ -220,7 +220,7 @@ fn failure(scenario: Arc<Scenario>, seed: u64, folder: &Path) -> Option<Failure>
         checkpoints.push(checkpoint);
         ControlFlow::Continue(())
     });
-    let (law, ..) = finished.judgement.first_broken(finished.outcome.ended)?;
+    let (invariant, ..) = finished.judgement.first_broken(finished.outcome.ended)?;
     let page = collector.finish(&finished);
     let name = &plan.scenario.name;
     let file = |extension: &str| folder.join(format!("{name}-{seed}.{extension}"));
@@ -238,12 +238,12 @@ fn failure(scenario: Arc<Scenario>, seed: u64, folder: &Path) -> Option<Failure>
             Command { what: "Explain the failure", text: format!("sim {}", quoted(["explain", &flt])) },
             Command { what: "Shrink it to a minimal failure", text: format!("sim {}", quoted(["shrink", &flt])) },
         ],
-        ..page::look_into(page, &plan, plan.begin())
+        ..page::add_details(page, &plan, plan.begin())
     };
     Some(Failure {
         scenario: name.clone(),
         seed,
-        law,
+        law: invariant,
         what: page.verdict.clone(),
         replay: written(file("flt"), faultline_record::file::write(&file("flt"), &record)),
         page: written(file("html"), faultline_record::file::write_whole(&file("html"), page::html(&page).as_bytes())),
@@ -252,7 +252,7 @@ fn failure(scenario: Arc<Scenario>, seed: u64, folder: &Path) -> Option<Failure>
 
 /// Returns `faultline` in the running test's target directory, which cargo marks with `CACHEDIR.TAG`, or else the
 /// current directory.
-fn own_folder() -> PathBuf {
+fn default_output_dir() -> PathBuf {
     let program = env::current_exe().unwrap_or_default();
     let target = program.ancestors().find(|folder| folder.join("CACHEDIR.TAG").is_file());
     target.map(|target| target.join("faultline")).unwrap_or_default()

@@ -1,6 +1,6 @@
 //! Paired comparison of scenarios that run with the same seeds: mean differences and their confidence intervals.
 
-use faultline_analysis::verdict::judge::Judgement;
+use faultline_analysis::verdict::checker::CheckResults;
 use faultline_report::report::answer::{Answer, Metrics};
 use faultline_run::run::Run;
 use faultline_scenario::Scenario;
@@ -20,10 +20,10 @@ struct Metric {
     label: &'static str,
     /// Value of `metric` in JSON. Scripts match on it, so it keeps its first wording.
     metric: &'static str,
-    value: fn(&Answer, &Judgement) -> f64,
+    value: fn(&Answer, &CheckResults) -> f64,
 }
 
-const fn metric(id: &'static str, label: &'static str, value: fn(&Answer, &Judgement) -> f64) -> Metric {
+const fn metric(id: &'static str, label: &'static str, value: fn(&Answer, &CheckResults) -> f64) -> Metric {
     Metric { id, label, metric: label, value }
 }
 

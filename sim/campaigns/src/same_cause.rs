@@ -7,8 +7,8 @@ use std::convert::Infallible;
 use std::ops::ControlFlow;
 
 use faultline_analysis::impact::{Cause, Recorder, Symptom};
-use faultline_analysis::verdict::judge::{acks, min_isr};
-use faultline_record::record::{BrokenLaw, Checkpoint, Outcome};
+use faultline_analysis::verdict::checker::{acks, min_isr};
+use faultline_record::record::{Checkpoint, Outcome, RecordedViolation};
 use faultline_record::subject::Subject;
 use faultline_run::run::{Run, Simulator};
 use faultline_scenario::expect::Total;
@@ -26,7 +26,7 @@ type Durability = (String, u16, u32, Acks);
 
 impl SameCause {
     /// Preserves the main cause of `violation` in this run, if it is an expectation on loss or availability.
-    pub fn of(scenario: &Scenario, seeds: Seeds, schedule: &Schedule, violation: &BrokenLaw) -> Self {
+    pub fn of(scenario: &Scenario, seeds: Seeds, schedule: &Schedule, violation: &RecordedViolation) -> Self {
         let cause = symptom(violation).and_then(|symptom| {
             let (_, causes) = run(scenario, seeds, schedule, &mut |_| ControlFlow::Continue(()));
             causes.into_iter().find(|cause| cause.explains == symptom)
@@ -67,7 +67,7 @@ impl Subject for SameCause {
 }
 
 /// Returns the symptom that a failed expectation limits.
-fn symptom(violation: &BrokenLaw) -> Option<Symptom> {
+fn symptom(violation: &RecordedViolation) -> Option<Symptom> {
     let is_about = |word: &str| violation.law.rsplit('.').next() == Some(word);
     let outages =
         [Total::LongestOutage, Total::Unavailability, Total::FailoverTime, Total::Acknowledged].map(Total::word);

@@ -20,9 +20,10 @@ use super::fidelity::FidelityArgs;
 use super::fuzz::args::FuzzArgs;
 use super::gate::GateArgs;
 use super::import::ImportArgs;
-use super::laws::LawsArgs;
+use super::invariants::InvariantsArgs;
 use super::odds::OddsArgs;
 use super::outcomes::OutcomesArgs;
+use super::print::OutputFlags;
 use super::replay::ReplayArgs;
 use super::report::ReportArgs;
 use super::scenarios::ScenariosCommand;
@@ -30,7 +31,6 @@ use super::set::SetArgs;
 use super::shell::{CompletionsArgs, ManArgs};
 use super::shrink::ShrinkArgs;
 use super::survey::SurveyArgs;
-use super::tell::OutputFlags;
 
 /// Faultline: a deterministic network-partition simulator for Kafka.
 ///
@@ -105,7 +105,7 @@ pub enum Command {
     Export(ExportArgs),
     /// List the invariants that every run is checked against, with their sources, or describe one in detail.
     #[command(name = "invariants", alias = "laws")]
-    Laws(LawsArgs),
+    Laws(InvariantsArgs),
     /// Run a scenario's fault schedule on real hosts.
     #[command(subcommand)]
     Bridge(BridgeCommand),
@@ -191,6 +191,6 @@ impl RunFlags {
 pub enum Format {
     /// Human-readable text.
     Text,
-    /// JSON Lines, described in `docs/json-lines.md`.
+    /// JSON Lines, described in `docs/reference/json-lines.md`.
     Json,
 }

@@ -12,25 +12,25 @@ use faultline_scenario::schedule::Schedule;
 use faultline_types::observation::Observed;
 use rayon::prelude::*;
 
-use super::sign_of_life::SignOfLife;
+use super::progress_line::ProgressLine;
 pub(super) use super::signal::interruptible;
 use super::{Exit, Failure, output};
 use faultline_run::run::{Finished, Run};
 
 /// Maximum number of threads, unless there are more cores. More gain nothing, and the system may refuse them. Results
 /// do not depend on the thread count.
-const MOST_THREADS: usize = 256;
+const MAX_THREADS: usize = 256;
 
 /// Returns the number of threads for `--jobs`; 0 means one per core.
 pub(super) fn threads(jobs: usize) -> usize {
     let cores = std::thread::available_parallelism().map_or(1, NonZero::get);
-    if jobs == 0 { cores } else { jobs.min(cores.max(MOST_THREADS)) }
+    if jobs == 0 { cores } else { jobs.min(cores.max(MAX_THREADS)) }
 }
 
 /// A long-running batch of runs. It shows progress, and stops with partial results on Ctrl-C or SIGTERM.
 pub(super) struct Work {
     jobs: usize,
-    progress: SignOfLife,
+    progress: ProgressLine,
     stop: Arc<AtomicBool>,
 }
 
@@ -40,7 +40,7 @@ impl Work {
     /// # Errors
     /// The signal handlers cannot be installed.
     pub(super) fn new(total: u64, jobs: usize) -> Result<Self, Failure> {
-        Ok(Self { jobs: threads(jobs), progress: SignOfLife::new(total, "runs"), stop: interruptible()? })
+        Ok(Self { jobs: threads(jobs), progress: ProgressLine::new(total, "runs"), stop: interruptible()? })
     }
 
     /// Announces `count` runs beyond those that are done, for work whose total grows.
@@ -75,7 +75,7 @@ impl Work {
         let is_interrupted = self.is_interrupted();
         let how_far = self.progress.end();
         is_interrupted.then(|| {
-            output::say(format_args!("interrupted after {how_far}"));
+            output::print_stderr(format_args!("interrupted after {how_far}"));
             Exit::Interrupted
         })
     }
@@ -89,5 +89,5 @@ pub(super) fn watch(scenario: &Scenario, seed: u64, watcher: &mut impl FnMut(&Ob
 
 /// Returns the id and description of each invariant that a run violated.
 pub(super) fn broken(finished: &Finished) -> impl Iterator<Item = (&'static str, &str)> {
-    finished.judgement.broken().map(|(law, violation)| (law, violation.what.as_str()))
+    finished.judgement.broken().map(|(invariant, violation)| (invariant, violation.what.as_str()))
 }

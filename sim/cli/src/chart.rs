@@ -26,7 +26,7 @@ const NO_HELM: &str = "a Helm chart must be rendered first: install `helm`, or p
 /// A file cannot be read, or `helm` rejects a chart.
 pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)>, Failure> {
     let named = paths.clone();
-    paths.retain(|path| !is_brought_along(path, &named));
+    paths.retain(|path| !is_subchart(path, &named));
     let mut charts: Vec<PathBuf> = Vec::new();
     for chart in paths.iter().filter_map(|path| chart_of(path)) {
         if !charts.contains(&chart) {
@@ -43,7 +43,7 @@ pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)
         }
         // Values files inside another chart belong to that chart.
         let is_its = |path: &&PathBuf| !is_same(path, &own) && chart_of(path).is_none_or(|of| is_same(&of, chart));
-        match fill_in(chart, values.iter().filter(is_its))? {
+        match render_chart(chart, values.iter().filter(is_its))? {
             Some(filled) => manifests.push(filled),
             None if others.contains(chart) => return Err(Failure::Input(format!("{}: {NO_HELM}", chart.display()))),
             None => return Ok(Vec::new()),
@@ -59,7 +59,7 @@ pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)
 }
 
 /// Returns whether `path` belongs to a subchart of another named chart, whose values take precedence.
-fn is_brought_along(path: &Path, named: &[PathBuf]) -> bool {
+fn is_subchart(path: &Path, named: &[PathBuf]) -> bool {
     let above = path.ancestors().skip(1).filter(|folder| folder.ends_with("charts")).filter_map(Path::parent).map(here);
     let mut ways = above
         .filter(|chart| is_whole(chart) && (is_own(chart) || is_known(&chart.join(VALUES))))
@@ -132,7 +132,10 @@ fn is_own(chart: &Path) -> bool {
 }
 
 /// Runs `helm template` and returns the command line and its output, or `None` if `helm` is not installed.
-fn fill_in<'a>(chart: &Path, values: impl Iterator<Item = &'a PathBuf>) -> Result<Option<(String, String)>, Failure> {
+fn render_chart<'a>(
+    chart: &Path,
+    values: impl Iterator<Item = &'a PathBuf>,
+) -> Result<Option<(String, String)>, Failure> {
     let bad = |why: String| Failure::Input(format!("{}: {why}", chart.display()));
     let mut words = vec!["template".to_owned()];
     words.extend(release(chart));

@@ -12,7 +12,7 @@ use faultline_scenario::units::{parse_span, show_span};
 use faultline_types::time::Span;
 use faultline_types::zk::release::ZooKeeperRelease;
 
-use super::experiment::{self, OntoArgs};
+use super::experiment::{self, ExperimentArgs};
 use super::{Failure, chart, input};
 
 /// Longest start-up time that `--broker-start-up` accepts.
@@ -60,7 +60,7 @@ pub struct ClusterArgs {
     pub broker_start_up: Option<(Span, Span)>,
     /// Flags that apply when another tool's experiment is given instead of a scenario.
     #[command(flatten)]
-    pub onto: OntoArgs,
+    pub onto: ExperimentArgs,
 }
 
 fn kafka_version(text: &str) -> Result<Version<AnyKafka>, String> {
@@ -286,7 +286,7 @@ impl ClusterArgs {
 }
 
 /// Returns whether a file is commonly found in a configuration directory, so that `conf/*` matches it too.
-fn lies_beside(path: &Path) -> bool {
+fn is_auxiliary_file(path: &Path) -> bool {
     let endings = ["properties", "conf", "xml", "xsl", "md", "service", "jks", "p12", "pem", "crt", "key"];
     let names = ["myid", "Dockerfile", "Vagrantfile", "ansible.cfg", "java.env", "README", "LICENSE"];
     path.extension().is_some_and(|own| endings.iter().any(|ending| own == *ending))
@@ -327,7 +327,7 @@ impl Files {
         // Java reads property files as ISO 8859-1; YAML and HCL are Unicode.
         let is_unicode = import::is_yaml(&name) || import::is_terraform(&name);
         let text = if is_unicode { input::read(path)? } else { input::read_properties(path)? };
-        if name.ends_with(".env") && !lies_beside(path) {
+        if name.ends_with(".env") && !is_auxiliary_file(path) {
             self.variables.get_or_insert_default().extend([&text, "\n"]);
             return Ok(());
         }
@@ -344,7 +344,7 @@ impl Files {
                 let what = "expected a server.properties, a zoo.cfg, a docker-compose file, Kubernetes manifests, a \
                      Terraform file, or a chaos experiment that `sim import` supports";
                 let is_empty = text.trim().is_empty();
-                if !is_empty && lies_beside(path) {
+                if !is_empty && is_auxiliary_file(path) {
                     self.others.push((name, what.to_owned()));
                     return Ok(());
                 }

@@ -82,10 +82,10 @@ fn list(out: &mut impl Write) -> Result<Exit, Failure> {
     table.head(out)?;
     for defect in Defect::ALL {
         let facts = defect.facts();
-        let law = facts.laws.first().copied().unwrap_or_default();
+        let invariant = facts.laws.first().copied().unwrap_or_default();
         let scenarios = scenarios_about(*defect)?.join(", ");
         let mark = facts.mark.map_or_else(|| "-".to_owned(), |mark| mark.to_string());
-        table.row(&[facts.id, &mark, facts.word, facts.ticket, law, facts.fixed_in, &scenarios], out)?;
+        table.row(&[facts.id, &mark, facts.word, facts.ticket, invariant, facts.fixed_in, &scenarios], out)?;
     }
     Ok(Exit::Clean)
 }
@@ -121,9 +121,9 @@ impl Finding {
 }
 
 /// Returns whether `seed` violates the given invariant in the scenario.
-fn breaks(scenario: &Scenario, law: &str, seed: u64) -> bool {
+fn breaks(scenario: &Scenario, invariant: &str, seed: u64) -> bool {
     let finished = campaign::watch(scenario, seed, &mut |_| {});
-    campaign::broken(&finished).any(|(name, _)| name == law)
+    campaign::broken(&finished).any(|(name, _)| name == invariant)
 }
 
 /// Returns the default seed: the first that reproduces the scenario's known bug if only some seeds do, otherwise 0.
@@ -141,8 +141,8 @@ pub(super) fn first_schedule(scenario: &Scenario) -> u64 {
     if is_one { 0 } else { first_seed(scenario) }
 }
 
-fn examine(scenario: &Scenario, law: &str, within: u64, seeds: (u64, u64), work: &Work) -> Finding {
-    let hits = work.map(0..within, |seed| breaks(scenario, law, seed));
+fn examine(scenario: &Scenario, invariant: &str, within: u64, seeds: (u64, u64), work: &Work) -> Finding {
+    let hits = work.map(0..within, |seed| breaks(scenario, invariant, seed));
     let first = hits.iter().find(|(_, hit)| **hit).map(|(seed, _)| *seed);
     let repaired = scenario.repaired();
     let wrong = work.map(seeds.0..seeds.1, |seed| {

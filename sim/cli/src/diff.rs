@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use std::io::Write;
 
 use clap::Args;
-use faultline_analysis::story::many;
-use faultline_analysis::story::timeline::Line;
+use faultline_analysis::timeline::builder::Line;
+use faultline_analysis::timeline::many;
 use faultline_report::report::outcome::{Report, Reporter};
 use faultline_report::report::text::{self, moment};
 use faultline_report::report::verdict;
@@ -17,10 +17,10 @@ use faultline_types::time::Instant;
 use super::args::Format;
 use super::plan::{self, Plan};
 use super::set::{self, SetArgs};
-use super::{Exit, Failure, output, tell};
+use super::{Exit, Failure, output, print};
 
 /// Lines of each timeline that are printed; further ones are counted.
-const MOST: usize = 12;
+const MAX_LINES: usize = 12;
 
 /// Arguments of `sim diff`.
 #[derive(Debug, Args)]
@@ -50,7 +50,7 @@ pub(super) fn diff(args: &DiffArgs) -> Result<Exit, Failure> {
     } else if !first_difference(&one, &other, &mut out)? {
         return Ok(Exit::Clean);
     }
-    let ((first, end), (second, other_end)) = (told(&one), told(&other));
+    let ((first, end), (second, other_end)) = (timeline_and_verdict(&one), timeline_and_verdict(&other));
     let same = first.iter().zip(&second).take_while(|(a, b)| a.topic == b.topic && a.text == b.text).count();
     let next = [(&first, &one), (&second, &other)].map(|(lines, plan)| Some(lines.get(same)?.at - start(plan)));
     match next.into_iter().flatten().min() {
@@ -60,11 +60,11 @@ pub(super) fn diff(args: &DiffArgs) -> Result<Exit, Failure> {
     for (name, lines, end, plan) in [("first", first, end, &one), ("second", second, other_end, &other)] {
         let what = if same == 0 { "" } else { ", from the first line that differs" };
         writeln!(out, "\nTimeline of the {name} run, {}{what}", title(plan))?;
-        for line in lines.iter().skip(same).take(MOST) {
+        for line in lines.iter().skip(same).take(MAX_LINES) {
             writeln!(out, "  {:>10}  {:<10} {}", moment(line.at, start(plan)), line.topic, line.text)?;
         }
-        if lines.len() > same + MOST {
-            writeln!(out, "  {:>10}  and {}", "", many((lines.len() - same - MOST) as u64, "more line"))?;
+        if lines.len() > same + MAX_LINES {
+            writeln!(out, "  {:>10}  and {}", "", many((lines.len() - same - MAX_LINES) as u64, "more line"))?;
         }
         write!(out, "{end}")?;
     }
@@ -113,9 +113,9 @@ fn run_of(typed: &str, set: &SetArgs) -> Result<Plan, Failure> {
     }
 }
 
-fn told(plan: &Plan) -> (Vec<Line>, String) {
+fn timeline_and_verdict(plan: &Plan) -> (Vec<Line>, String) {
     let mut reporter = Reporter::new(&plan.scenario);
-    let (finished, _) = tell::finish(plan.begin(), &mut reporter);
+    let (finished, _) = print::finish(plan.begin(), &mut reporter);
     let Report { answer, mut timeline } = reporter.finish(&finished);
     // Warm-ups always differ in timing and are irrelevant here.
     timeline.retain(|line| line.at >= finished.start);

@@ -22,7 +22,7 @@ const DEFAULT_CLUSTER: &str = "stretch-cluster";
 #[derive(Clone, Debug, Default, Args)]
 // A heading would otherwise extend to the flags that a command declares after these.
 #[command(next_help_heading = None::<&str>)]
-pub struct OntoArgs {
+pub struct ExperimentArgs {
     /// Built-in scenario or scenario file whose cluster the experiment runs on, unless you pass your own files.
     /// Default: stretch-cluster.
     #[arg(long, value_name = "SCENARIO", help_heading = "Experiments of other tools")]
@@ -81,7 +81,7 @@ pub(super) struct File {
 }
 
 /// An experiment applied to a cluster.
-pub(super) struct Onto {
+pub(super) struct AppliedExperiment {
     pub scenario: Scenario,
     /// Remarks about the cluster, and the import result of each line.
     pub remarks: Vec<String>,
@@ -103,7 +103,7 @@ impl File {
         let begins =
             |line: &str| ["topology:", "cluster:", "clusters:", "base:"].iter().any(|key| line.starts_with(key));
         let tool = if text.lines().any(begins) { None } else { experiments::recognise(named, &text) };
-        if let (Some(_), Some(what)) = (tool, input::emptiness(&text)) {
+        if let (Some(_), Some(what)) = (tool, input::empty_file_error(&text)) {
             return Err(Failure::Input(format!("{named}: {what}")));
         }
         Ok(tool.map(|tool| Self { name: named.to_owned(), text, tool }))
@@ -130,7 +130,7 @@ pub(super) fn separate(files: &[String]) -> Result<(Vec<File>, Vec<String>), Fai
                 continue;
             }
             let text = if import::is_yaml(&name) { input::read(&path)? } else { input::read_properties(&path)? };
-            if let (Some(what), 1) = (input::emptiness(&text), files.len()) {
+            if let (Some(what), 1) = (input::empty_file_error(&text), files.len()) {
                 return Err(Failure::Input(format!("{name}: {what}")));
             }
             match experiments::recognise(&name, &text).filter(|_| !import::is_setup(&name, &text)) {
@@ -145,7 +145,7 @@ pub(super) fn separate(files: &[String]) -> Result<(Vec<File>, Vec<String>), Fai
     Ok((experiments, others))
 }
 
-impl OntoArgs {
+impl ExperimentArgs {
     /// Returns the variable values and target mappings from the command line.
     pub(super) fn given(&self) -> Given {
         let map = |pairs: &[(String, String)]| pairs.iter().cloned().collect::<BTreeMap<_, _>>();
@@ -246,7 +246,12 @@ impl CheckArgs {
 ///
 /// # Errors
 /// The experiment cannot be read, or it names an unknown target.
-pub(super) fn place(name: &str, file: &File, cluster: &ClusterArgs, others: &[String]) -> Result<Onto, Failure> {
+pub(super) fn place(
+    name: &str,
+    file: &File,
+    cluster: &ClusterArgs,
+    others: &[String],
+) -> Result<AppliedExperiment, Failure> {
     let (base, mut remarks) = match cluster.scenario(name, others)? {
         Some(own) => own,
         None => (input::scenario(cluster.onto.on.as_deref().unwrap_or(DEFAULT_CLUSTER))?, Vec::new()),
@@ -254,7 +259,7 @@ pub(super) fn place(name: &str, file: &File, cluster: &ClusterArgs, others: &[St
     let given = cluster.onto.given();
     let experiment = read(file, &given).map_err(Failure::Input)?;
     let placed = experiments::onto(&experiment, &base, &given)
-        .map_err(|questions| Failure::Input(asked(file, &questions, &base)))?;
+        .map_err(|questions| Failure::Input(unknown_targets_message(file, &questions, &base)))?;
     remarks.extend(placed.assumed.iter().map(|text| format!("{}: {text}", file.name)));
     let mut differences = remarks.clone();
     let mut taken = 0;
@@ -274,7 +279,7 @@ pub(super) fn place(name: &str, file: &File, cluster: &ClusterArgs, others: &[St
         remarks.extend(told);
     }
     let import = command(["import", &file.name]);
-    let imported = faultline_analysis::story::many(taken as u64, "line");
+    let imported = faultline_analysis::timeline::many(taken as u64, "line");
     differences.push(format!("{}: {imported} imported exactly; `{import}` lists each line", file.name));
     let mut scenario = placed.scenario;
     name.clone_into(&mut scenario.name);
@@ -284,7 +289,7 @@ pub(super) fn place(name: &str, file: &File, cluster: &ClusterArgs, others: &[St
         remarks.push(format!("{}: the experiment has no effect on this cluster", file.name));
         return Err(Failure::Input(remarks.join("\n")));
     }
-    Ok(Onto { scenario, remarks, differences })
+    Ok(AppliedExperiment { scenario, remarks, differences })
 }
 
 fn read(file: &File, given: &Given) -> Result<Experiment, String> {
@@ -292,7 +297,7 @@ fn read(file: &File, given: &Given) -> Result<Experiment, String> {
     experiments::read(file.tool, &file.text, &given).map_err(|problem| format!("{}:{problem}", file.name))
 }
 
-fn asked(file: &File, questions: &[(usize, Question)], base: &Scenario) -> String {
+fn unknown_targets_message(file: &File, questions: &[(usize, Question)], base: &Scenario) -> String {
     let mut lines: Vec<String> = Vec::new();
     for (line, Question { name, why }) in questions {
         let why = if why.is_empty() { "nothing in this cluster has that name".to_owned() } else { why.clone() };
@@ -315,3 +320,7 @@ pub(super) const UNNAMED: &str = "imported";
 pub(super) fn name_of(path: &Path) -> Option<String> {
     name::of_file(&path.to_string_lossy())
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::ExperimentArgs as OntoArgs;

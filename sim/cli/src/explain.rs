@@ -7,18 +7,18 @@ use std::ops::ControlFlow;
 
 use clap::Args;
 use faultline_analysis::impact::{Cause, CauseId, Symptom};
-use faultline_analysis::story::event::{Event, ProcessChange};
-use faultline_analysis::story::names::Names;
-use faultline_analysis::story::record::{Affected, Tracer};
-use faultline_analysis::story::timeline::Line;
-use faultline_invariants::Law;
-use faultline_record::record::BrokenLaw;
+use faultline_analysis::timeline::builder::Line;
+use faultline_analysis::timeline::event::{Event, ProcessChange};
+use faultline_analysis::timeline::names::Names;
+use faultline_analysis::timeline::record::{Affected, Tracer};
+use faultline_invariants::Invariant;
+use faultline_record::record::RecordedViolation;
 use faultline_report::report::answer::{Answer, Status};
 use faultline_report::report::command::command;
 use faultline_report::report::outcome::{Report, Reporter};
 use faultline_report::report::text::{self, moment};
 use faultline_report::report::{verdict, violations};
-use faultline_report::travel::cause::{self, Breach, Link};
+use faultline_report::travel::cause::{self, ExplainedViolation, Link};
 use faultline_run::run::Run;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
@@ -32,12 +32,12 @@ use super::changes::Changes;
 use super::cluster::ClusterArgs;
 use super::cut::CutArgs;
 use super::plan::{self, Plan};
-use super::repeat::Again;
+use super::repeat::RepeatCommand;
 use super::set::SetArgs;
-use super::{Exit, Failure, defects, output, tell};
+use super::{Exit, Failure, defects, output, print};
 
 /// Maximum number of faults to remove one by one. For longer schedules, use `sim shrink`.
-const MOST_FAULTS: usize = 64;
+const MAX_FAULTS: usize = 64;
 
 /// Arguments of `sim explain`.
 #[derive(Debug, Args)]
@@ -75,7 +75,7 @@ pub struct ExplainArgs {
 pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     let (plan, page) = choose(args)?;
     let mut reporter = Reporter::new(&plan.scenario);
-    let (finished, _) = tell::finish(plan.begin(), &mut reporter);
+    let (finished, _) = print::finish(plan.begin(), &mut reporter);
     let Report { mut answer, timeline } = reporter.finish(&finished);
     if answer.status == Status::Pass {
         let (name, headline) = (&plan.scenario.name, answer.headline());
@@ -85,7 +85,7 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
         )));
     }
     let violation = finished.outcome.violation.as_ref();
-    let invariant = violation.and_then(|violation| Some((Law::named(&violation.law)?, violation)));
+    let invariant = violation.and_then(|violation| Some((Invariant::named(&violation.law)?, violation)));
     if let Some((_, violation)) = invariant {
         confirm_defects(&plan, violation, &mut answer);
     }
@@ -93,7 +93,7 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     write!(out, "{}", verdict::causes(&answer, false))?;
     let mut head = String::new();
     verdict::rows(&mut head, "Verdict", [verdict::headline(&answer)]);
-    verdict::rows(&mut head, "Invariant", invariant.map(|(law, _)| law.says().to_owned()));
+    verdict::rows(&mut head, "Invariant", invariant.map(|(invariant, _)| invariant.description().to_owned()));
     verdict::rows(&mut head, "Run", [format!("{} (seed {})", plan.scenario.name, plan.seeds)]);
     write!(out, "{head}")?;
     // A stall that merely accompanies a violation would distract from it.
@@ -123,16 +123,16 @@ fn choose(args: &ExplainArgs) -> Result<(Plan, String), Failure> {
     }
     let mut chosen = args.cluster.choose_with_wan(args.run.as_deref(), "stretch-cluster", args.cut.cut.is_some())?;
     let mut scenario = args.cut.apply(chosen.scenario, &mut chosen.remarks)?;
-    chosen.remarks.iter().for_each(output::say);
+    chosen.remarks.iter().for_each(output::print_stderr);
     plan::change(&mut scenario, &args.changes)?;
     plan::check_memory(&scenario, 1, 1)?;
     let faults = args.seed.unwrap_or_else(|| defects::first_seed(&scenario));
     let seeds = Seeds { start_up: args.start_up_seed.unwrap_or(faults), faults };
-    Ok((Plan::new(scenario, seeds), Again::run(&chosen.words).page().with(&seeds.flags())))
+    Ok((Plan::new(scenario, seeds), RepeatCommand::run(&chosen.words).page().with(&seeds.flags())))
 }
 
 /// Repeats the run with each suspected bug fixed, and names those whose fix removes the violation.
-fn confirm_defects(plan: &Plan, violation: &BrokenLaw, answer: &mut Answer) {
+fn confirm_defects(plan: &Plan, violation: &RecordedViolation, answer: &mut Answer) {
     let is_culprit =
         |defect: &Defect| !violates(&plan.scenario.repaired_of(*defect), plan.seeds, &plan.schedule, &violation.law);
     let culprits: Vec<Defect> =
@@ -156,7 +156,7 @@ fn confirm_defects(plan: &Plan, violation: &BrokenLaw, answer: &mut Answer) {
 fn follow(plan: &Plan, record: Affected, timeline: &[Line]) -> String {
     let (deployment, start) = (plan.scenario.deployment(), Instant::ZERO + plan.scenario.phases.warm_up);
     let mut tracer = Tracer::new(record, &deployment);
-    tell::finish(plan.begin(), &mut |seen: &Observed| tracer.observe(seen));
+    print::finish(plan.begin(), &mut |seen: &Observed| tracer.observe(seen));
     let trace = tracer.finish();
     let (Some((first, ..)), Some((last, ..))) = (trace.steps.first(), trace.steps.last()) else { return String::new() };
     let is_context = |line: &&Line| match &line.event {
@@ -188,12 +188,12 @@ fn follow(plan: &Plan, record: Affected, timeline: &[Line]) -> String {
 }
 
 /// Returns the chain of inputs that led to a violation, since the first fault.
-fn chain(plan: &Plan, violation: &BrokenLaw) -> Vec<Link> {
+fn chain(plan: &Plan, violation: &RecordedViolation) -> Vec<Link> {
     let mut run = plan.begin();
     let first = plan.schedule.faults.iter().map(|timed| run.start() + timed.at).min();
     let until = first.map_or(run.start(), |first| first.min(violation.at));
     run.advance_to(until, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
-    cause::of_breach(run, Breach::Law)
+    cause::of_violation(run, ExplainedViolation::Law)
 }
 
 /// The faults that the outcome depends on.
@@ -205,7 +205,7 @@ struct Needed {
 }
 
 /// Returns whether the violation, or else the worst effect, also occurs with another schedule.
-fn persists(plan: &Plan, schedule: &Schedule, violation: Option<&BrokenLaw>, answer: &Answer) -> bool {
+fn persists(plan: &Plan, schedule: &Schedule, violation: Option<&RecordedViolation>, answer: &Answer) -> bool {
     if let Some(violation) = violation {
         return violates(&plan.scenario, plan.seeds, schedule, &violation.law);
     }
@@ -226,7 +226,7 @@ fn needed(
     jobs: usize,
 ) -> Result<(Option<Needed>, Option<Exit>), Failure> {
     let faults = &plan.schedule.faults;
-    if faults.len() > MOST_FAULTS {
+    if faults.len() > MAX_FAULTS {
         return Ok((None, None));
     }
     let work = Work::new(faults.len() as u64, jobs)?;
@@ -267,7 +267,13 @@ fn faults(plan: &Plan, needed: &Option<Needed>) -> String {
 }
 
 /// Formats the causal chain from the first necessary fault onwards, merged with the timeline.
-fn events(plan: &Plan, needed: &Option<Needed>, chain: &[Link], lines: &[Line], violation: &BrokenLaw) -> String {
+fn events(
+    plan: &Plan,
+    needed: &Option<Needed>,
+    chain: &[Link],
+    lines: &[Line],
+    violation: &RecordedViolation,
+) -> String {
     let start = Instant::ZERO + plan.scenario.phases.warm_up;
     let counts = |place: &usize| needed.as_ref().is_none_or(|needed| !needed.is_enough || needed.each.contains(place));
     let faults = || plan.schedule.faults.iter().enumerate().filter(|(place, _)| counts(place)).map(|(_, timed)| timed);

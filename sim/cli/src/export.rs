@@ -115,7 +115,7 @@ pub(super) fn export(args: &ExportArgs) -> Result<Exit, Failure> {
             .map_err(|error| Failure::Input(error.to_string()))?,
         None => write!(output::stdout(), "{}", exported.text)?,
     }
-    exported.notes.iter().for_each(output::say);
+    exported.notes.iter().for_each(output::print_stderr);
     let missing = exported.notes.iter().any(|note| note.missing);
     Ok(if missing && !args.allow_missing { Exit::Broken } else { Exit::Clean })
 }

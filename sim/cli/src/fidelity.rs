@@ -87,7 +87,7 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
     let cases = systems.values().map(BTreeMap::len).sum::<usize>();
     let work = Work::new(cases as u64 * (args.seeds.1 - args.seeds.0), args.jobs)?;
     let mut failed = Vec::new();
-    let passed_over = suite.skipped.len();
+    let skipped_count = suite.skipped.len();
     for (system, cases) in &systems {
         if work.is_interrupted() {
             break;
@@ -99,12 +99,12 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
             failed.push(system.to_string());
         }
     }
-    if passed_over > 0 && args.format == Format::Text {
+    if skipped_count > 0 && args.format == Format::Text {
         let runs: usize = suite.cases.values().map(Vec::len).sum();
         writeln!(
             out,
-            "{passed_over} of {} measured runs skipped; see the first lines for the reasons",
-            runs + passed_over
+            "{skipped_count} of {} measured runs skipped; see the first lines for the reasons",
+            runs + skipped_count
         )?;
     }
     if systems.len() > 1 && args.format == Format::Text && !work.is_interrupted() {
@@ -185,17 +185,17 @@ fn simulated(cases: &Cases<'_>, seeds: (u64, u64), work: &Work) -> (Vec<CaseRuns
         .iter()
         .flat_map(|(case, runs)| (seeds.0..seeds.1).map(move |seed| (*case, &runs[seed as usize % runs.len()], seed)))
         .collect();
-    let told = work.map(0..tasks.len() as u64, |task| {
+    let outcomes = work.map(0..tasks.len() as u64, |task| {
         let (_, run, seed) = tasks[task as usize];
         run.simulate(seed).map_err(|what| format!("seed {seed}: {what}"))
     });
-    let mut told = told.into_iter().map(|(task, told)| (tasks[task as usize].0, told)).peekable();
+    let mut outcomes = outcomes.into_iter().map(|(task, outcomes)| (tasks[task as usize].0, outcomes)).peekable();
     let (mut all, mut reports) = (Vec::new(), Vec::new());
     for (case, runs) in cases {
         let real = runs.iter().map(MeasuredRun::measures).collect::<Vec<_>>();
         let (mut simulated, mut failures) = (Vec::new(), Vec::new());
-        while let Some((_, told)) = told.next_if(|(of, _)| of == case) {
-            match told {
+        while let Some((_, outcomes)) = outcomes.next_if(|(of, _)| of == case) {
+            match outcomes {
                 Ok(measures) => simulated.push(measures),
                 Err(what) => failures.push(what),
             }

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use clap::Args;
 use faultline_campaigns::fuzz::case::{Forks, Guarded};
-use faultline_campaigns::fuzz::hunt::{Catch, Hunt, Limits};
+use faultline_campaigns::fuzz::hunt::{FirstFailure, Hunt, Limits};
 use faultline_campaigns::fuzz::spec::{Spec, Strategy};
-use faultline_invariants::Law;
+use faultline_invariants::Invariant;
 use faultline_record::record::Record;
 use faultline_record::shrink::{Budget, Case, Shrunk, Size, Target, shrink};
 use faultline_report::interval::wilson;
@@ -71,7 +71,7 @@ pub struct HuntArgs {
 }
 
 /// Distance between the first seeds of campaigns, so that they share none.
-const APART: u64 = 1 << 32;
+const SEED_STRIDE: u64 = 1 << 32;
 
 /// Searches for each bug and prints the table. Ctrl-C stops it with the results so far.
 ///
@@ -112,7 +112,10 @@ pub(super) fn hunt(args: &HuntArgs) -> Result<Exit, Failure> {
         }
         if hunter.is_interrupted() {
             let last = if is_whole { String::new() } else { format!("; the search for {defect} is incomplete") };
-            output::say(format_args!("interrupted after {} of {total} searches{last}", done + usize::from(is_whole)));
+            output::print_stderr(format_args!(
+                "interrupted after {} of {total} searches{last}",
+                done + usize::from(is_whole)
+            ));
             return Ok(Exit::Interrupted);
         }
     }
@@ -141,11 +144,12 @@ fn defects(args: &HuntArgs) -> Result<Vec<Defect>, Failure> {
 
 /// Adds to `known` the invariants that are violated only by bugs that `defect` implies. A run that stopped at one of
 /// them might never reach the bug that is searched for.
-fn overshadowing(defect: Defect, known: &mut Vec<Law>) {
+fn tolerate_implied_violations(defect: Defect, known: &mut Vec<Invariant>) {
     let implied = Defects::NONE.with(defect).iter().filter(|other| *other != defect);
     for name in implied.flat_map(|other| other.facts().laws) {
-        let law = Law::named(name).filter(|law| !known.contains(law) && !defect.facts().laws.contains(name));
-        known.extend(law);
+        let invariant = Invariant::named(name)
+            .filter(|invariant| !known.contains(invariant) && !defect.facts().laws.contains(name));
+        known.extend(invariant);
     }
 }
 
@@ -184,7 +188,7 @@ impl<'a> Hunter<'a> {
         let mut scenario =
             self.args.set.apply(fuzz::base(self.args.scenario.as_deref(), &[word], &self.args.changes)?)?;
         plan::check_memory(&scenario, self.args.within, self.jobs)?;
-        overshadowing(defect, &mut scenario.expect.known_breaches);
+        tolerate_implied_violations(defect, &mut scenario.expect.known_breaches);
         let spec = Spec {
             build: faultline_report::build_identity(),
             name: scenario.name.clone(),
@@ -192,7 +196,7 @@ impl<'a> Hunter<'a> {
             profile: self.profile,
             configuration: Configuration::Drawn,
             strategy,
-            from: campaign * APART,
+            from: campaign * SEED_STRIDE,
             to: None,
             shard: (1, 1),
         };
@@ -211,7 +215,7 @@ impl<'a> Hunter<'a> {
             faultline_campaigns::fuzz::hunt::hunt((&spec, &swarm), (&Forks, &defect), limits, threads, &mut show);
         if hunt.panics > 0 {
             let panics = hunt.panics;
-            output::say(format_args!(
+            output::print_stderr(format_args!(
                 "{defect}: {panics} of the runs panicked; `sim fuzz --defect {defect}` shows them"
             ));
         }
@@ -228,7 +232,7 @@ impl<'a> Hunter<'a> {
     }
 
     /// Shrinks a failure and stores its recordings.
-    fn keep(&self, defect: Defect, first: &Catch) -> Result<Option<Small>, Failure> {
+    fn keep(&self, defect: Defect, first: &FirstFailure) -> Result<Option<ShrinkResult>, Failure> {
         let folder = self.args.out.as_deref();
         if let Some(folder) = folder {
             write(&folder.join(format!("{defect}.flt")), &first.record)?;
@@ -248,7 +252,12 @@ impl<'a> Hunter<'a> {
         if let Some(folder) = folder {
             write(&folder.join(format!("{defect}.min.flt")), &recorded(&shrunk))?;
         }
-        Ok(Some(Small { before, after: Size::of(&shrunk.case.scenario), minimal: shrunk.minimal.is_some(), took }))
+        Ok(Some(ShrinkResult {
+            before,
+            after: Size::of(&shrunk.case.scenario),
+            minimal: shrunk.minimal.is_some(),
+            took,
+        }))
     }
 }
 
@@ -277,7 +286,7 @@ fn recorded(shrunk: &Shrunk) -> Record {
 }
 
 /// Result of shrinking a failure.
-struct Small {
+struct ShrinkResult {
     before: Size,
     after: Size,
     minimal: bool,
@@ -296,7 +305,7 @@ struct Row<'a> {
     defect: Defect,
     hunt: &'a Hunt,
     took: Duration,
-    shrunk: Option<Small>,
+    shrunk: Option<ShrinkResult>,
 }
 
 impl Row<'_> {
@@ -327,7 +336,7 @@ impl Row<'_> {
         let share = 100.0 * *failures as f64 / (*schedules).max(1) as f64;
         let shrunk = match &self.shrunk {
             None => Default::default(),
-            Some(Small { before, after, minimal, took }) => [
+            Some(ShrinkResult { before, after, minimal, took }) => [
                 format!("{}->{}", before.faults, after.faults),
                 format!("{}->{}", before.hosts, after.hosts),
                 format!("{:.1} s{}", took.as_secs_f64(), if *minimal { "" } else { ", not minimal" }),

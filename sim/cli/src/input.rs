@@ -53,9 +53,9 @@ pub(super) fn scenario_in_release(name_or_path: &str, name: &str, release: &str)
         Some(file) => format!("./{}", file.to_string_lossy()),
         None => name_or_path.to_owned(),
     };
-    let said = |text: &str| serde_json::Value::from(text).to_string();
+    let quote = |text: &str| serde_json::Value::from(text).to_string();
     let text =
-        format!("name: {}\nbase: {}\ncluster: {{kafka: {{version: {}}}}}\n", said(name), said(&base), said(release));
+        format!("name: {}\nbase: {}\ncluster: {{kafka: {{version: {}}}}}\n", quote(name), quote(&base), quote(release));
     let why = |errors: Vec<ScenarioError>| errors.into_iter().map(|error| error.message).collect::<Vec<_>>().join("; ");
     base::parse(path, &text).map_err(why)
 }
@@ -94,7 +94,7 @@ pub(super) fn schedule(what: &str, seed: Option<u64>, set: &SetArgs) -> Result<(
 }
 
 /// Returns an error message if the text has no content.
-pub(super) fn emptiness(text: &str) -> Option<&'static str> {
+pub(super) fn empty_file_error(text: &str) -> Option<&'static str> {
     let nothing = ["", "---", "...", "{}", "[]"];
     let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
     let rest: Vec<&str> = lines.filter(|line| !nothing.contains(line)).collect();

@@ -24,14 +24,16 @@ pub mod gate;
 pub mod hunt;
 pub mod import;
 mod input;
+mod invariants;
 mod journal;
-mod laws;
 mod logging;
 pub mod odds;
 pub mod outcomes;
 mod output;
 mod paint;
 mod plan;
+pub mod print;
+mod progress_line;
 mod recording;
 mod repeat;
 pub mod replay;
@@ -42,13 +44,11 @@ mod scripts;
 pub mod set;
 pub mod shell;
 pub mod shrink;
-mod sign_of_life;
 mod signal;
 mod stopwatch;
 pub mod survey;
 mod table;
 mod tally;
-pub mod tell;
 mod travel;
 mod wrap;
 
@@ -77,7 +77,7 @@ pub enum Exit {
 impl Exit {
     /// Reports failures to write additional outputs. They set the exit status only if it was otherwise clean, so they
     /// never hide a violation.
-    fn despite(self, failures: impl IntoIterator<Item = Failure>) -> Self {
+    fn with_output_errors(self, failures: impl IntoIterator<Item = Failure>) -> Self {
         failures.into_iter().fold(self, |exit, failure| {
             let otherwise = failure.tell();
             if exit == Self::Clean { otherwise } else { exit }
@@ -105,11 +105,11 @@ impl Failure {
     fn tell(&self) -> Exit {
         match self {
             Self::Input(what) => {
-                output::say(what);
+                output::print_stderr(what);
                 Exit::BadInput
             }
             Self::Internal(error) => {
-                output::say(format_args!("internal error: {error:#}"));
+                output::print_stderr(format_args!("internal error: {error:#}"));
                 Exit::Internal
             }
         }
@@ -154,7 +154,7 @@ pub fn main() -> ExitCode {
         Some(Command::Fidelity(args)) => fidelity::fidelity(&args),
         Some(Command::Import(args)) => import::import(&args),
         Some(Command::Export(args)) => export::export(&args),
-        Some(Command::Laws(args)) => laws::laws(&args),
+        Some(Command::Laws(args)) => invariants::invariants(&args),
         Some(Command::Bridge(command)) => bridge::bridge(&command),
         Some(Command::Scenarios(command)) => scenarios::scenarios(&command),
         Some(Command::Defects(command)) => defects::defects(&command),
@@ -165,12 +165,16 @@ pub fn main() -> ExitCode {
         Ok(Ok(exit)) => exit,
         Ok(Err(failure)) => failure.tell(),
         Err(_panic) => {
-            output::say(
+            output::print_stderr(
                 "internal error: this is a bug in Faultline; please report it with the message above and the \
                  command line",
             );
             Exit::Internal
         }
     };
-    exit.despite(output::lost().map(|error| Failure::Input(format!("standard output: {error}")))).into()
+    exit.with_output_errors(output::lost().map(|error| Failure::Input(format!("standard output: {error}")))).into()
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::print as tell;

@@ -15,7 +15,7 @@ pub(crate) fn init() {
             // A program that embeds the command line keeps the subscriber that it has installed.
             let _ = tracing_subscriber::registry().with(lines).with(targets).try_init();
         }
-        Err(error) => output::say(format_args!(
+        Err(error) => output::print_stderr(format_args!(
             "warning: ignoring RUST_LOG: {error}; valid values include `debug` and `faultline_bridge=trace`"
         )),
     }

@@ -39,7 +39,7 @@ pub struct OddsArgs {
 /// Width of the plot in columns.
 const WIDTH: usize = 50;
 /// Maximum number of timeline lines to show.
-const MOST: usize = 30;
+const MAX_LINES: usize = 30;
 
 /// Estimates the probability of the violation at several points of a failing run.
 ///
@@ -135,13 +135,13 @@ fn jump_words(jump: &Jump, odds: &Odds) -> String {
         percent(&jump.to),
         if jump.is_significant { "" } else { ", which may be chance; raise --futures to be sure" }
     );
-    for line in jump.story.iter().take(MOST) {
+    for line in jump.story.iter().take(MAX_LINES) {
         let _ = writeln!(out, "  {:>14}  {:<10} {}", show(line.at), line.topic, line.text);
     }
     match jump.story.len() {
         0 => out.push_str("  the timeline has no entry in this interval; `sim replay FILE --step` shows every event\n"),
-        all if all > MOST => {
-            let _ = writeln!(out, "  and {} more", all - MOST);
+        all if all > MAX_LINES => {
+            let _ = writeln!(out, "  and {} more", all - MAX_LINES);
         }
         _ => {}
     }

@@ -76,11 +76,11 @@ pub(super) fn lost() -> Option<&'static io::Error> {
 pub(super) fn page(path: Option<&Path>, html: impl FnOnce() -> String) -> Result<(), Failure> {
     let Some(path) = path else { return Ok(()) };
     faultline_record::file::write_whole(path, html().as_bytes()).map_err(|error| Failure::Input(error.to_string()))?;
-    say(format_args!("Wrote {}", path.display()));
+    print_stderr(format_args!("Wrote {}", path.display()));
     Ok(())
 }
 
 /// Prints a line to standard error, ignoring write errors.
-pub(super) fn say(line: impl Display) {
+pub(super) fn print_stderr(line: impl Display) {
     let _ = writeln!(io::stderr(), "{line}");
 }

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use faultline_campaigns::fuzz::memory;
-use faultline_invariants::Law;
+use faultline_invariants::Invariant;
 use faultline_record::shrink::Size;
 use faultline_scenario::schedule::Planned;
 use faultline_scenario::units::{expected_span, show_span};
@@ -134,12 +134,12 @@ fn change_cluster(scenario: &mut Scenario, changes: &Changes) -> Result<(), Fail
         workload.records_per_second = positive("rate", rate)?;
     }
     for word in &changes.known_breaches {
-        let law = Law::named(word).ok_or_else(|| {
-            let hint = faultline_scenario::nearest::hint(word, Law::ALL.iter().map(|law| law.name()));
+        let invariant = Invariant::named(word).ok_or_else(|| {
+            let hint = faultline_scenario::nearest::hint(word, Invariant::ALL.iter().map(|invariant| invariant.name()));
             Failure::Input(format!("--known-breach {word}: unknown invariant{hint}; `sim invariants` lists them all"))
         })?;
         let known = &mut scenario.expect.known_breaches;
-        known.extend((!known.contains(&law)).then_some(law));
+        known.extend((!known.contains(&invariant)).then_some(invariant));
     }
     Ok(())
 }

@@ -9,18 +9,23 @@ use super::plan::Plan;
 use super::{Exit, Failure};
 
 /// Result of writing the replay file: its path, or `None` if none was needed.
-pub(super) type Kept = Result<Option<String>, Failure>;
+pub(super) type RecordingResult = Result<Option<String>, Failure>;
 
 /// Writes a replay file if one was requested or the run failed.
 ///
 /// # Errors
 /// The file cannot be written. The caller should still report the run, and then get the exit status from [`exit`].
-pub(super) fn keep(plan: &Plan, wanted: Option<&Path>, finished: &Finished, checkpoints: Vec<Checkpoint>) -> Kept {
+pub(super) fn keep(
+    plan: &Plan,
+    wanted: Option<&Path>,
+    finished: &Finished,
+    checkpoints: Vec<Checkpoint>,
+) -> RecordingResult {
     if wanted.is_none() && finished.judgement.is_clean() {
         return Ok(None);
     }
     let record = plan.record(finished, checkpoints);
-    let path = wanted.map_or_else(|| own_name(&record), Path::to_owned);
+    let path = wanted.map_or_else(|| default_file_name(&record), Path::to_owned);
     faultline_record::file::write(&path, &record)
         .map_err(|error| Failure::Input(format!("the replay file was not saved: {error}")))?;
     Ok(Some(path.display().to_string()))
@@ -28,7 +33,7 @@ pub(super) fn keep(plan: &Plan, wanted: Option<&Path>, finished: &Finished, chec
 
 /// Returns the default name of a replay file: scenario and seed. If a different run already has that name (with other
 /// options, for example), the fingerprint is appended.
-pub(super) fn own_name(record: &Record) -> PathBuf {
+pub(super) fn default_file_name(record: &Record) -> PathBuf {
     let stem = format!("{}-{}", record.scenario.name, record.seeds.faults);
     let path = PathBuf::from(format!("{stem}.flt"));
     let fingerprint = record.outcome.fingerprint;
@@ -38,7 +43,7 @@ pub(super) fn own_name(record: &Record) -> PathBuf {
 }
 
 /// Returns the exit status. A violation takes precedence over a failure to write the replay file.
-pub(super) fn exit(finished: &Finished, kept: Kept) -> Exit {
+pub(super) fn exit(finished: &Finished, kept: RecordingResult) -> Exit {
     let verdict = if finished.judgement.is_clean() { Exit::Clean } else { Exit::Broken };
-    verdict.despite(kept.err())
+    verdict.with_output_errors(kept.err())
 }

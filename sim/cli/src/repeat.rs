@@ -7,7 +7,7 @@ use faultline_report::report::command::command;
 use super::args::{Cli, RunFlags};
 use super::gate::GateArgs;
 use super::input::STANDARD_INPUT;
-use super::tell::OutputFlags;
+use super::print::OutputFlags;
 
 /// Returns the options of `T` that were given on the command line, except those in `all_but`. New options are picked up
 /// automatically.
@@ -33,9 +33,9 @@ pub(super) fn options<T: Args>(all_but: &[&str]) -> Vec<String> {
 
 /// A command that repeats a run, without its seed flags.
 #[derive(Debug)]
-pub(super) struct Again(Vec<String>);
+pub(super) struct RepeatCommand(Vec<String>);
 
-impl Again {
+impl RepeatCommand {
     /// Creates a command from the arguments after the program name.
     pub(super) fn new(words: Vec<String>) -> Self {
         Self(words)

@@ -126,7 +126,7 @@ fn words(file: &str, record: &Record, verdict: &Verdict) -> String {
                 out.push_str(&format!("every event     {}\n", command(["replay", file, "--step"])));
                 out.push_str(&format!("probability     {}\n", command(["odds", file])));
             }
-            if law(outcome) != law(&record.outcome) {
+            if invariant(outcome) != invariant(&record.outcome) {
                 out.push_str(&format!(
                     "The invariants have changed; the recorded result was: {}\n",
                     ending(record, &record.outcome)
@@ -138,7 +138,7 @@ fn words(file: &str, record: &Record, verdict: &Verdict) -> String {
     out
 }
 
-fn law(outcome: &Outcome) -> Option<&str> {
+fn invariant(outcome: &Outcome) -> Option<&str> {
     outcome.violation.as_ref().map(|broken| broken.law.as_str())
 }
 
@@ -212,18 +212,18 @@ fn line(record: &Record, verdict: &Verdict) -> serde_json::Value {
             "same": true,
             "checkpoints": checkpoints,
             "fingerprint": format!("{:016x}", outcome.fingerprint),
-            "violation": law(outcome),
+            "violation": invariant(outcome),
             "recorded_by": record.build,
-            "recorded_violation": law(&record.outcome),
+            "recorded_violation": invariant(&record.outcome),
         }),
         Verdict::Diverged(divergence) => json!({
             "type": "replay",
             "same": false,
             "agreed_until_ns": divergence.agreed_until,
             "agreed_events": divergence.agreed_events,
-            "violation": law(&divergence.outcome),
+            "violation": invariant(&divergence.outcome),
             "recorded_by": record.build,
-            "recorded_violation": law(&record.outcome),
+            "recorded_violation": invariant(&record.outcome),
         }),
     }
 }

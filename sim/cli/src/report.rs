@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
-use faultline_analysis::story::names::Names;
+use faultline_analysis::timeline::names::Names;
 use faultline_engine::kernel::Observer;
 use faultline_report::page::export::{self, OpenMetrics};
 use faultline_report::page::{self, Collector, Command};
@@ -17,8 +17,8 @@ use super::changes::Changes;
 use super::cluster::ClusterArgs;
 use super::cut::CutArgs;
 use super::plan::{self, Plan};
-use super::repeat::Again;
-use super::{Exit, Failure, defects, input, output, tell};
+use super::repeat::RepeatCommand;
+use super::{Exit, Failure, defects, input, output, print};
 
 const DEFAULT_SCENARIO: &str = "stretch-cluster";
 
@@ -94,13 +94,13 @@ pub(super) fn report(args: &ReportArgs) -> Result<Exit, Failure> {
     let mut collector = Collector::new(&plan.scenario, run.deployment(), plan.seeds).with_schedule(&plan.schedule);
     let names = run.deployment().processes.iter().map(|process| process.name.clone());
     let mut metrics = OpenMetrics::new(Names::new(names));
-    let (finished, _) = tell::finish(run, &mut |seen: &Observed| {
+    let (finished, _) = print::finish(run, &mut |seen: &Observed| {
         collector.observe(seen);
         metrics.observe(seen);
     });
     let page = page::Page { commands, ..collector.finish(&finished) };
     let page = match args.kind {
-        Kind::Page => page::look_into(page, &plan, begin()),
+        Kind::Page => page::add_details(page, &plan, begin()),
         Kind::Trace | Kind::Csv | Kind::Openmetrics => page,
     };
     let own = || PathBuf::from(format!("{}-{}.{}", plan.scenario.name, plan.seeds.faults, args.kind.extension()));
@@ -138,13 +138,13 @@ fn recorded(args: &ReportArgs, path: &Path) -> Result<(Plan, Vec<Command>), Fail
 fn planned(args: &ReportArgs) -> Result<(Plan, Vec<Command>), Failure> {
     let mut chosen = args.cluster.choose_with_wan(args.run.as_deref(), DEFAULT_SCENARIO, args.cut.cut.is_some())?;
     let mut scenario = args.cut.apply(chosen.scenario, &mut chosen.remarks)?;
-    chosen.remarks.iter().for_each(output::say);
+    chosen.remarks.iter().for_each(output::print_stderr);
     plan::change(&mut scenario, &args.changes)?;
     plan::check_memory(&scenario, 1, 1)?;
     let faults = args.seed.unwrap_or_else(|| defects::first_seed(&scenario));
     let seeds = Seeds { start_up: args.start_up_seed.unwrap_or(faults), faults };
     let plan = Plan::new(scenario, seeds);
-    let again = Again::run(&chosen.words);
+    let again = RepeatCommand::run(&chosen.words);
     let commands = vec![
         Command { what: "Print the report as text", text: again.with(&seeds.flags()) },
         Command {

@@ -7,8 +7,8 @@ use faultline_report::report::parts::Parts;
 use super::args::{Format, RunArgs};
 use super::journal::Journal;
 use super::plan::{self, Plan};
-use super::repeat::Again;
-use super::tell::{self, Ended};
+use super::print::{self, Ended};
+use super::repeat::RepeatCommand;
 use super::{Exit, Failure, advice, doctor, output};
 
 const DEFAULT_SCENARIO: &str = "stretch-cluster";
@@ -29,7 +29,7 @@ pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
     match args.flags.output.format {
         _ if args.flags.output.quiet => {}
         Format::Text => chosen.tell(&mut notes)?,
-        Format::Json => chosen.remarks.iter().for_each(output::say),
+        Format::Json => chosen.remarks.iter().for_each(output::print_stderr),
     }
     plan::change(&mut scenario, &args.flags.changes)?;
     plan::check_memory(&scenario, 1, 1)?;
@@ -43,10 +43,14 @@ pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
         return doctor::check(&plan, &args.flags, &mut out);
     }
     let Ended { exit, finished, answer } = match args.flags.output.format {
-        Format::Text => {
-            tell::people(&plan, &Again::run(&chosen.words), &String::from_utf8_lossy(&notes), &args.flags, &mut out)?
-        }
-        Format::Json => tell::programs(&plan, &args.flags, out)?,
+        Format::Text => print::print_text(
+            &plan,
+            &RepeatCommand::run(&chosen.words),
+            &String::from_utf8_lossy(&notes),
+            &args.flags,
+            &mut out,
+        )?,
+        Format::Json => print::print_json(&plan, &args.flags, out)?,
     };
     let journal = journal.map_or(Ok(()), |journal| journal.write(&finished));
     let result = args.flags.result.as_deref().map_or(Ok(()), |path| {
@@ -55,5 +59,5 @@ pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
         let text = if is_json { format!("{:#}\n", parts.json()) } else { parts.text() };
         faultline_record::file::write_whole(path, text.as_bytes()).map_err(|error| Failure::Input(error.to_string()))
     });
-    Ok(exit.despite([journal, result].into_iter().filter_map(Result::err)))
+    Ok(exit.with_output_errors([journal, result].into_iter().filter_map(Result::err)))
 }

@@ -68,7 +68,7 @@ pub(super) fn scenarios(command: &ScenariosCommand) -> Result<Exit, Failure> {
         ScenariosCommand::Show { name, set } => write!(out, "{}", set.apply(input::scenario(name)?)?.to_yaml())?,
         ScenariosCommand::Settings(args) => {
             let chosen = args.cluster.choose(args.scenario.as_deref(), "stretch-cluster")?;
-            chosen.remarks.iter().for_each(output::say);
+            chosen.remarks.iter().for_each(output::print_stderr);
             chosen.scenario.setting_values().iter().try_for_each(|(key, value)| writeln!(out, "{key}={value}"))?;
         }
         ScenariosCommand::Schema => writeln!(out, "{:#}", faultline_scenario::schema::schema())?,

@@ -43,7 +43,7 @@ impl SetArgs {
             return Ok(scenario);
         }
         let changed = with_settings(&scenario, "--set", &self.set)?;
-        output::say(describe(&scenario, &changed));
+        output::print_stderr(describe(&scenario, &changed));
         Ok(changed)
     }
 
@@ -146,7 +146,7 @@ impl ClusterArgs {
         }
         let mut remarks = Vec::new();
         let changed = self.apply_overrides(&scenario.clone(), scenario, &self.flags(), false, &mut remarks)?;
-        remarks.iter().for_each(output::say);
+        remarks.iter().for_each(output::print_stderr);
         Ok(changed)
     }
 

@@ -11,11 +11,11 @@ use std::time::Duration;
 use clap::Args;
 use clap::builder::ArgPredicate;
 use faultline_analysis::impact::Cause;
-use faultline_analysis::story::{about, many};
+use faultline_analysis::timeline::{about, many};
 use faultline_campaigns::fuzz::case::Guarded;
 use faultline_campaigns::same_cause::SameCause;
 use faultline_record::file::{FileError, write_whole};
-use faultline_record::record::{BrokenLaw, Record};
+use faultline_record::record::{Record, RecordedViolation};
 use faultline_record::shrink::{Budget, Case, Shrunk, Size, Target, Watcher};
 use faultline_record::subject::Subject;
 use faultline_report::report::command::{command, quoted};
@@ -92,9 +92,9 @@ const SUBJECT: Guarded<Simulator> = Guarded(Simulator);
 pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
     let began = Stopwatch::start();
     let budget = budget(args)?;
-    let given = Given::read(args)?;
+    let given = ShrinkInput::read(args)?;
     let out = given.out(args)?;
-    if !given.case.scenario.is_sound() {
+    if !given.case.scenario.round_trips() {
         let text = given.case.scenario.to_yaml();
         let errors = Scenario::parse("its scenario", &text).err().unwrap_or_default();
         let errors: Vec<String> = errors.iter().map(ToString::to_string).collect();
@@ -104,9 +104,9 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
     let Ok(outcome) =
         SUBJECT.run(&given.case.scenario, given.case.seeds, &schedule(&given.case), &mut |_| ControlFlow::Continue(()));
     let broken = outcome.violation;
-    let is_meant = |broken: &&BrokenLaw| given.law.as_ref().is_none_or(|law| broken.law == *law);
+    let is_meant = |broken: &&RecordedViolation| given.law.as_ref().is_none_or(|invariant| broken.law == *invariant);
     let Some(broken) = broken.as_ref().filter(is_meant) else {
-        output::say(given.complaint(broken.as_ref()));
+        output::print_stderr(given.complaint(broken.as_ref()));
         return Ok(Exit::Broken);
     };
     let target = Target {
@@ -140,7 +140,7 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
         .map(|_| SameCause::of(&shrunk.case.scenario, case.seeds, &schedule(&shrunk.case), &shrunk.broken));
     let cause = cause.and_then(|subject| subject.cause().cloned());
     let cause = cause.or_else(|| known_defect(&shrunk.broken.law, shrunk.broken.at, shrunk.case.scenario.defects()));
-    let told = Told { given: &given, shrunk: &shrunk, cause, files: &files, took: began.elapsed() };
+    let told = ShrinkReport { given: &given, shrunk: &shrunk, cause, files: &files, took: began.elapsed() };
     let mut stdout = output::stdout();
     match args.format {
         Format::Text => write!(stdout, "{}", told.text())?,
@@ -158,7 +158,7 @@ fn budget(args: &ShrinkArgs) -> Result<Option<Duration>, Failure> {
 }
 
 /// The failing run to shrink.
-struct Given {
+struct ShrinkInput {
     case: Case,
     /// The invariant that was violated according to the replay file.
     law: Option<String>,
@@ -170,7 +170,7 @@ struct Given {
     stem: PathBuf,
 }
 
-impl Given {
+impl ShrinkInput {
     fn read(args: &ShrinkArgs) -> Result<Self, Failure> {
         if let Some(name) = &args.scenario {
             let mut scenario = args.set.apply(input::scenario(name)?)?;
@@ -218,13 +218,15 @@ impl Given {
         Ok(out)
     }
 
-    fn complaint(&self, instead: Option<&BrokenLaw>) -> String {
+    fn complaint(&self, instead: Option<&RecordedViolation>) -> String {
         let found = match instead {
             Some(broken) => format!("it violates {}", when(broken, &self.case.scenario)),
             None => "no invariant or expectation failed".to_owned(),
         };
         let mut text = match &self.law {
-            Some(law) => format!("{}: the recorded run violated {law}, but with this build {found}", self.what),
+            Some(invariant) => {
+                format!("{}: the recorded run violated {invariant}, but with this build {found}", self.what)
+            }
             None => format!("{}: nothing to shrink: {found}", self.what),
         };
         let here = faultline_report::build_identity();
@@ -236,11 +238,11 @@ impl Given {
 }
 
 /// Formats a violation as `R-ACK-RULE at +7.006 s`, counted from the end of the warm-up as in other reports.
-fn when(violation: &BrokenLaw, scenario: &Scenario) -> String {
-    format!("{} at {}", faultline_invariants::Law::label_of(&violation.law), since_warm_up(violation, scenario))
+fn when(violation: &RecordedViolation, scenario: &Scenario) -> String {
+    format!("{} at {}", faultline_invariants::Invariant::label_of(&violation.law), since_warm_up(violation, scenario))
 }
 
-fn since_warm_up(violation: &BrokenLaw, scenario: &Scenario) -> String {
+fn since_warm_up(violation: &RecordedViolation, scenario: &Scenario) -> String {
     format!("{} s", moment(violation.at, Instant::ZERO + scenario.phases.warm_up))
 }
 
@@ -272,7 +274,7 @@ impl Progress {
         if self.is_terminal {
             self.bar.println(line);
         } else {
-            output::say(line);
+            output::print_stderr(line);
         }
     }
 }
@@ -308,7 +310,7 @@ struct Files {
 }
 
 /// Runs the smallest case again to record its checkpoints, and writes both files.
-fn write_files(given: &Given, shrunk: &Shrunk, out: &Path) -> Result<Files, Failure> {
+fn write_files(given: &ShrinkInput, shrunk: &Shrunk, out: &Path) -> Result<Files, Failure> {
     let mut scenario = shrunk.case.scenario.clone();
     let name = &given.case.scenario.name;
     if !name.ends_with("-min") {
@@ -341,7 +343,7 @@ fn path(file: &Path) -> String {
 }
 
 /// Returns the header comment of the scenario file.
-fn head(given: &Given, shrunk: &Shrunk, files: &Files) -> String {
+fn head(given: &ShrinkInput, shrunk: &Shrunk, files: &Files) -> String {
     let mut out = format!("# Shrunk by `sim shrink` from {}.\n", given.what);
     let _ = writeln!(out, "# Violates {}:", when(&shrunk.broken, &shrunk.case.scenario));
     for line in shrunk.broken.what.lines() {
@@ -380,15 +382,15 @@ fn qualities(shrunk: &Shrunk) -> Vec<String> {
 }
 
 /// The final report.
-struct Told<'a> {
-    given: &'a Given,
+struct ShrinkReport<'a> {
+    given: &'a ShrinkInput,
     shrunk: &'a Shrunk,
     cause: Option<Cause>,
     files: &'a Files,
     took: Duration,
 }
 
-impl Told<'_> {
+impl ShrinkReport<'_> {
     /// Returns the sizes before and after shrinking. The labels are also JSON keys.
     fn figures(&self) -> Vec<(&'static str, [String; 2])> {
         let sizes = [Size::of(&self.given.case.scenario), Size::of(&self.shrunk.case.scenario)];
@@ -431,8 +433,8 @@ impl Told<'_> {
         for fault in &schedule(&shrunk.case).faults {
             let _ = writeln!(out, "  {}", text::fault(fault, after));
         }
-        let BrokenLaw { law, at, what } = &shrunk.broken;
-        let _ = writeln!(out, "\nFAIL  {}", violated(law, *at, Instant::ZERO + after.phases.warm_up, what));
+        let RecordedViolation { law: invariant, at, what } = &shrunk.broken;
+        let _ = writeln!(out, "\nFAIL  {}", violated(invariant, *at, Instant::ZERO + after.phases.warm_up, what));
         faultline_report::report::verdict::rows(&mut out, "Cause", self.cause.iter().map(|cause| cause.text.clone()));
         for line in qualities(shrunk) {
             let _ = writeln!(out, "{line}");

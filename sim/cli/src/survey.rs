@@ -6,7 +6,7 @@ use std::ops::ControlFlow;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use clap::Args;
-use faultline_campaigns::fuzz::campaign::{self, News};
+use faultline_campaigns::fuzz::campaign::{self, CampaignEvent};
 use faultline_campaigns::fuzz::case::Runner;
 use faultline_campaigns::fuzz::measured::Measured;
 use faultline_campaigns::fuzz::spec::{Spec, Strategy};
@@ -23,7 +23,7 @@ use super::fuzz::args::Outputs;
 use super::fuzz::repeat::Repeat;
 use super::fuzz::session::Session;
 use super::gate::GateArgs;
-use super::repeat::Again;
+use super::repeat::RepeatCommand;
 use super::{Exit, Failure, campaign as threads, output, plan};
 
 /// Arguments of `sim survey`.
@@ -126,8 +126,8 @@ pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
     let mut chosen =
         args.cluster.choose_with_wan(args.scenario.as_deref(), "stretch-cluster", args.cut.cut.is_some())?;
     let mut scenario = args.cut.apply(chosen.scenario, &mut chosen.remarks)?;
-    chosen.remarks.iter().for_each(output::say);
-    let again = Again::run(&chosen.words);
+    chosen.remarks.iter().for_each(output::print_stderr);
+    let again = RepeatCommand::run(&chosen.words);
     plan::change(&mut scenario, &args.changes)?;
     let jobs = threads::threads(args.jobs);
     plan::check_memory(&scenario, args.seeds.1 - args.seeds.0, jobs)?;
@@ -149,11 +149,11 @@ pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
     let surveyor = Measured { inner: Surveyor { queue: args.queue, judged: Mutex::default() }, enabled: true };
     let ran =
         campaign::run(&spec, &swarm, &surveyor, jobs, &|seed| done.binary_search(&seed).is_ok(), &stop, &mut |news| {
-            session.borrow_mut().on_news(news, &stop)
+            session.borrow_mut().on_progress(news, &stop)
         });
-    let ran = ran.and_then(|()| session.borrow_mut().on_news(News::Tick, &stop));
+    let ran = ran.and_then(|()| session.borrow_mut().on_progress(CampaignEvent::Tick, &stop));
     let repeat = Repeat::Run(again);
     let checks = if args.laws { surveyor.inner.text() } else { String::new() };
     let verdict = session.into_inner().finish(&args.outputs, &spec, &repeat, &checks)?;
-    Ok(verdict.despite(ran.err()))
+    Ok(verdict.with_output_errors(ran.err()))
 }

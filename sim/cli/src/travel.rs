@@ -2,7 +2,7 @@
 
 use std::io::{self, BufRead, IsTerminal, Write};
 
-use faultline_analysis::story::apart::Story;
+use faultline_analysis::timeline::per_cluster::RunTimeline;
 use faultline_engine::kernel::trace::What;
 use faultline_record::record::Record;
 use faultline_report::report::board::moment;
@@ -17,7 +17,7 @@ use super::changes::length;
 use super::{Exit, Failure};
 
 /// Number of upcoming events to show.
-const AHEAD: usize = 8;
+const LOOKAHEAD: usize = 8;
 
 /// Parses a time relative to the end of the warm-up; a minus sign means before it.
 ///
@@ -105,7 +105,7 @@ pub(super) fn until(record: &Record, until: &str, out: &mut impl Write) -> Resul
     let run = run_of(record);
     let start = run.start();
     let until = parse_moment(until, start).map_err(flag("--until"))?;
-    let mut story = Story::new(run.deployment());
+    let mut story = RunTimeline::new(run.deployment());
     let mut head = Head::new(run);
     let mut check = Check::new(record);
     head.advance_to(until, &mut |seen: &Observed| story.observe(seen), &mut |checkpoint| check.pass(checkpoint));
@@ -144,7 +144,7 @@ fn state(head: &Head, out: &mut impl Write) -> io::Result<()> {
 }
 
 fn ahead(tape: &Tape, out: &mut impl Write) -> io::Result<()> {
-    let next = tape.ahead(AHEAD, |noted| !matches!(noted.what, What::Effect(_)));
+    let next = tape.ahead(LOOKAHEAD, |noted| !matches!(noted.what, What::Effect(_)));
     writeln!(out, "{}", if next.is_empty() { "no more events" } else { "next" })?;
     tell(tape.head(), &next, out)
 }

@@ -9,7 +9,7 @@ use textwrap::{Options, WordSplitter};
 use super::paint::painted;
 
 /// Minimum terminal width for wrapping. Narrower output is left as it is.
-const LEAST: usize = 40;
+const MIN_WIDTH: usize = 40;
 
 /// A writer that wraps lines at word boundaries. Commands are not wrapped, so that they can be pasted; nor are tables
 /// and plots.
@@ -26,7 +26,7 @@ pub(super) struct Wrapped<W: Write> {
 
 impl<W: Write> Wrapped<W> {
     pub(super) fn new(to: W, width: Option<usize>, colours: bool) -> Self {
-        let width = width.filter(|width| *width >= LEAST);
+        let width = width.filter(|width| *width >= MIN_WIDTH);
         Self { to, width, colours, line: Vec::new(), program: format!("{} ", program()) }
     }
 

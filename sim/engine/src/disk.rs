@@ -135,7 +135,7 @@ pub(crate) struct Disk {
     /// Requests in progress, in order of completion.
     waiting: VecDeque<Request>,
     /// Generation of the queue. Completions that were scheduled in an earlier generation are ignored.
-    round: u32,
+    generation: u32,
     parked: Vec<Request>,
     random: Random,
 }
@@ -150,7 +150,7 @@ impl Disk {
             busy_until: Instant::ZERO,
             last_end: Instant::ZERO,
             waiting: VecDeque::new(),
-            round: 0,
+            generation: 0,
             parked: Vec::new(),
             random: Random::new(seed, Purpose::Disk, stream),
         }
@@ -199,13 +199,13 @@ impl Disk {
             }
         }
         self.last_end = self.last_end.max(end);
-        (self.last_end, self.round)
+        (self.last_end, self.generation)
     }
 
     /// Removes the next request to complete, unless the completion was scheduled in an earlier generation than the
     /// current one.
-    pub(crate) fn next_done(&mut self, round: u32) -> Option<Request> {
-        if round == self.round { self.waiting.pop_front() } else { None }
+    pub(crate) fn next_done(&mut self, generation: u32) -> Option<Request> {
+        if generation == self.generation { self.waiting.pop_front() } else { None }
     }
 
     /// Returns the result of a request that completes now. If the disk is stalled, parks the request and returns
@@ -252,7 +252,7 @@ impl Disk {
 
     /// Cancels and returns all requests in progress.
     fn forget(&mut self, now: Instant) -> VecDeque<Request> {
-        self.round += 1;
+        self.generation += 1;
         (self.busy_until, self.last_end) = (now, now);
         std::mem::take(&mut self.waiting)
     }

@@ -157,7 +157,7 @@ fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, proce
                 jitter: Span::ZERO,
                 record_size: workload.record_size,
                 start_after: until_traffic(workload) + lag,
-                client: u64::from(*ordinal) | home(scenario),
+                client: u64::from(*ordinal) | origin_bits(scenario),
                 defects: defects(scenario),
             }))
         }
@@ -184,7 +184,7 @@ fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, proce
 }
 
 /// Returns the id bits that distinguish this cluster's producers when records of several clusters share a topic.
-fn home(scenario: &Scenario) -> u64 {
+fn origin_bits(scenario: &Scenario) -> u64 {
     let meet = scenario.mirrors.iter().any(Mirror::keeps_names);
     if meet { u64::from(scenario.cluster_id.0) << ValueId::BITS_OF_CLUSTER } else { 0 }
 }

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Once;
 
-use faultline_record::record::{BrokenLaw, Checkpoint, Outcome};
+use faultline_record::record::{Checkpoint, Outcome, RecordedViolation};
 use faultline_types::time::Instant;
 
 /// Used in place of an invariant id when a run panicked.
@@ -23,7 +23,7 @@ impl Panicked {
     /// Returns the outcome of a run that panicked after the checkpoint `last`. It is the same on every repetition.
     pub fn outcome(&self, last: Option<Checkpoint>) -> Outcome {
         let last = last.unwrap_or(Checkpoint { at: Instant::ZERO, events: 0, fingerprint: 0 });
-        let violation = BrokenLaw { law: PANIC.to_owned(), at: last.at, what: self.to_string() };
+        let violation = RecordedViolation { law: PANIC.to_owned(), at: last.at, what: self.to_string() };
         Outcome { ended: last.at, events: last.events, fingerprint: last.fingerprint, violation: Some(violation) }
     }
 }

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use faultline_analysis::story::apart::Apart;
-use faultline_analysis::story::roles::Roles;
-use faultline_analysis::verdict::judge::{Judgement, Jury};
-use faultline_analysis::verdict::mirrors::{MirrorJury, MirrorVerdict};
-use faultline_analysis::verdict::together::{together, with_mirrors};
+use faultline_analysis::timeline::per_cluster::PerCluster;
+use faultline_analysis::timeline::roles::Roles;
+use faultline_analysis::verdict::checker::{CheckResults, RunChecker};
+use faultline_analysis::verdict::combined::{together, with_mirrors};
+use faultline_analysis::verdict::mirrors::{MirrorRunChecker, MirrorVerdict};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::fault::ProcessSelector;
@@ -23,14 +23,14 @@ pub(crate) struct Member {
     /// The deployment as seen from this cluster.
     pub(crate) deployment: Arc<Deployment>,
     pub(crate) roles: Roles,
-    pub(crate) jury: Jury,
+    pub(crate) run_checker: RunChecker,
 }
 
 /// The clusters of a run (at least one), indexed by [`ClusterId`], and the mirrors between them.
 #[derive(Clone, Debug)]
 pub(crate) struct Members {
-    clusters: Apart<Member>,
-    mirrors: Vec<MirrorJury>,
+    clusters: PerCluster<Member>,
+    mirrors: Vec<MirrorRunChecker>,
     /// Whether the clusters' checkers receive observations.
     are_judged: bool,
 }
@@ -39,9 +39,9 @@ pub(crate) struct Members {
 #[derive(Clone, Debug)]
 pub(crate) struct Verdicts {
     /// The combined result.
-    pub(crate) whole: Judgement,
+    pub(crate) whole: CheckResults,
     /// The result of each named cluster.
-    pub(crate) clusters: Vec<(String, Judgement)>,
+    pub(crate) clusters: Vec<(String, CheckResults)>,
     pub(crate) mirrors: Vec<MirrorVerdict>,
 }
 
@@ -53,11 +53,11 @@ impl Members {
                 true => (scenario.clone(), deployment.clone()),
                 false => (Arc::new(scenario.seen_from(cluster)), Arc::new(deployment.seen_from(cluster))),
             };
-            let jury = Jury::new(&scenario, &deployment, start);
-            Member { scenario, deployment, roles: Roles::default(), jury }
+            let run_checker = RunChecker::new(&scenario, &deployment, start);
+            Member { scenario, deployment, roles: Roles::default(), run_checker }
         };
-        let mirrors = MirrorJury::all(scenario, deployment, start);
-        Self { clusters: Apart::new(deployment, member), mirrors, are_judged: true }
+        let mirrors = MirrorRunChecker::all(scenario, deployment, start);
+        Self { clusters: PerCluster::new(deployment, member), mirrors, are_judged: true }
     }
 
     pub(crate) fn all(&self) -> &[Member] {
@@ -71,19 +71,19 @@ impl Members {
 
     /// Registers the permanent faults of `schedule` with the checkers, which cannot tell them from their observations.
     pub(crate) fn set_schedule(&mut self, schedule: &Schedule) {
-        self.clusters.all_mut().iter_mut().for_each(|member| member.jury.set_schedule(schedule));
+        self.clusters.all_mut().iter_mut().for_each(|member| member.run_checker.set_schedule(schedule));
         self.mirrors.iter_mut().for_each(|mirror| mirror.set_schedule(schedule));
     }
 
     /// Disables invariant checking, for callers that need only times and record counts.
-    pub(crate) fn without_laws(&mut self) {
+    pub(crate) fn without_invariants(&mut self) {
         self.are_judged = false;
     }
 
     /// Passes an observation to the clusters and mirrors that it concerns.
     pub(crate) fn observe(&mut self, seen: &Observed) {
-        let are_judged = self.are_judged;
-        self.clusters.show(seen, |member, seen| member.observe(seen, are_judged));
+        let are_checked = self.are_judged;
+        self.clusters.show(seen, |member, seen| member.observe(seen, are_checked));
         self.mirrors.iter_mut().for_each(|mirror| mirror.observe(seen));
     }
 }
@@ -92,18 +92,18 @@ impl Members {
 impl Members {
     /// Marks the end of the warm-up.
     pub(crate) fn faults_begin(&mut self, now: Instant) {
-        self.clusters.all_mut().iter_mut().for_each(|member| member.jury.faults_begin(now));
+        self.clusters.all_mut().iter_mut().for_each(|member| member.run_checker.faults_begin(now));
     }
 
     /// Marks the end of all faults.
-    pub(crate) fn quiet_begins(&mut self, now: Instant) {
-        self.clusters.all_mut().iter_mut().for_each(|member| member.jury.quiet_begins(now));
-        self.mirrors.iter_mut().for_each(|mirror| mirror.quiet_begins(now));
+    pub(crate) fn recovery_begins(&mut self, now: Instant) {
+        self.clusters.all_mut().iter_mut().for_each(|member| member.run_checker.recovery_begins(now));
+        self.mirrors.iter_mut().for_each(|mirror| mirror.recovery_begins(now));
     }
 
     /// Marks a manual intervention by an operator.
     pub(crate) fn intervene(&mut self, now: Instant) {
-        self.clusters.all_mut().iter_mut().for_each(|member| member.jury.intervene(now));
+        self.clusters.all_mut().iter_mut().for_each(|member| member.run_checker.intervene(now));
     }
 
     /// Samples recovery. Call about once a second while faults may be active.
@@ -111,7 +111,7 @@ impl Members {
         if !self.are_judged {
             return;
         }
-        self.clusters.all_mut().iter_mut().for_each(|member| member.jury.look_for_recovery(now));
+        self.clusters.all_mut().iter_mut().for_each(|member| member.run_checker.look_for_recovery(now));
     }
 
     /// Samples mirror lag. Call about once a second after the warm-up.
@@ -121,44 +121,49 @@ impl Members {
 
     /// Returns whether every acknowledged record has reached all of its mirror targets.
     pub(crate) fn have_mirrored_all(&self) -> bool {
-        self.mirrors.iter().all(MirrorJury::has_everything)
+        self.mirrors.iter().all(MirrorRunChecker::has_everything)
     }
 
     /// Like [`Self::have_mirrored_all`], for the mirrors into one cluster.
     pub(crate) fn have_mirrored_all_into(&self, cluster: ClusterId) -> bool {
-        self.mirrors.iter().filter(|mirror| mirror.target() == cluster).all(MirrorJury::has_everything)
+        self.mirrors.iter().filter(|mirror| mirror.target() == cluster).all(MirrorRunChecker::has_everything)
     }
 
     /// Marks the time at which producers stop sending.
     pub(crate) fn producers_stop(&mut self, now: Instant) {
-        self.clusters.all_mut().iter_mut().for_each(|member| member.jury.producers_stop(now));
+        self.clusters.all_mut().iter_mut().for_each(|member| member.run_checker.producers_stop(now));
     }
 
     /// Returns whether mirrors have caught up and, in every cluster, all liveness invariants have held long enough or
     /// passed their deadline.
     pub(crate) fn is_settled(&mut self, now: Instant) -> bool {
         // Do not short-circuit: every checker must be polled.
-        let settled =
-            self.clusters.all_mut().iter_mut().filter_map(|member| member.jury.is_settled(now).then_some(())).count();
+        let settled = self
+            .clusters
+            .all_mut()
+            .iter_mut()
+            .filter_map(|member| member.run_checker.is_settled(now).then_some(()))
+            .count();
         settled == self.clusters.all().len() && self.mirrors.iter().all(|mirror| mirror.is_settled(now))
     }
 
     /// Returns whether a liveness invariant started waiting after `since`.
     pub(crate) fn waits_since(&mut self, since: Instant, now: Instant) -> bool {
         let members = self.clusters.all_mut().iter_mut();
-        members.flat_map(|member| member.jury.waits(now)).any(|wait| wait.since > since)
+        members.flat_map(|member| member.run_checker.waits(now)).any(|wait| wait.since > since)
     }
 
     /// Returns whether an invariant has already been violated.
     pub(crate) fn is_broken(&self) -> bool {
-        self.clusters.all().iter().any(|member| member.jury.is_broken())
-            || self.mirrors.iter().any(MirrorJury::is_broken)
+        self.clusters.all().iter().any(|member| member.run_checker.is_broken())
+            || self.mirrors.iter().any(MirrorRunChecker::is_broken)
     }
 
     /// Returns the final results.
     pub(crate) fn finish(self, now: Instant, ended_early: bool) -> Verdicts {
-        let judge = |member: Member| (member.scenario.cluster_name.clone(), member.jury.finish(now, ended_early));
-        let mut clusters: Vec<_> = self.clusters.into_all().into_iter().map(judge).collect();
+        let checker =
+            |member: Member| (member.scenario.cluster_name.clone(), member.run_checker.finish(now, ended_early));
+        let mut clusters: Vec<_> = self.clusters.into_all().into_iter().map(checker).collect();
         // A named cluster is one of several, although the others may have been removed.
         if clusters[0].0.is_empty() {
             return Verdicts { whole: clusters.remove(0).1, clusters: Vec::new(), mirrors: Vec::new() };
@@ -174,10 +179,10 @@ impl Member {
         self.roles.resolve(selector, &self.deployment)
     }
 
-    fn observe(&mut self, seen: &Observed, is_judged: bool) {
+    fn observe(&mut self, seen: &Observed, is_checked: bool) {
         self.roles.observe(seen);
-        if is_judged {
-            self.jury.observe(seen);
+        if is_checked {
+            self.run_checker.observe(seen);
         }
     }
 }

@@ -9,11 +9,11 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use faultline_analysis::verdict::judge::Judgement;
+use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::mirrors::MirrorVerdict;
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::{Observer, Simulation};
-use faultline_record::record::{BrokenLaw, Checkpoint, Outcome};
+use faultline_record::record::{Checkpoint, Outcome, RecordedViolation};
 use faultline_record::subject::Subject;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::schedule::Schedule;
@@ -28,7 +28,7 @@ use crate::member::{Members, Verdicts};
 use crate::monitor::Monitors;
 
 /// Interval between checkpoints, and between checks of the liveness invariants.
-const BEAT: Span = Span::from_secs(1);
+const CHECKPOINT_INTERVAL: Span = Span::from_secs(1);
 /// Time limit of the final read: many times a batch's retry back-off plus a fetch's long poll.
 const LAST_READ: Span = Span::from_secs(20);
 
@@ -52,9 +52,9 @@ pub struct Run {
     rekey: Option<u64>,
     phase: Phase,
     /// Time at which the phase ends, or at which its end is next checked.
-    look: Instant,
+    next_phase_check: Instant,
     /// Time of the next checkpoint.
-    beat: Instant,
+    next_checkpoint: Instant,
     /// Whether every event due by now has run. False between two events of the same instant.
     is_complete: bool,
     faults_end: Instant,
@@ -92,9 +92,9 @@ pub struct Finished {
     /// The outcome for the replay file: where the run would have ended without continuing past violations.
     pub recorded: Outcome,
     /// Results of the invariants and expectations.
-    pub judgement: Judgement,
+    pub judgement: CheckResults,
     /// The same for each cluster, with its name, if there are several.
-    pub clusters: Vec<(String, Judgement)>,
+    pub clusters: Vec<(String, CheckResults)>,
     /// Results of the mirrors between clusters.
     pub mirrors: Vec<MirrorVerdict>,
     /// End of the warm-up.
@@ -105,9 +105,10 @@ pub struct Finished {
     pub delivered: u64,
 }
 
-fn outcome(end: Checkpoint, judgement: &Judgement) -> Outcome {
+fn outcome(end: Checkpoint, judgement: &CheckResults) -> Outcome {
     let Checkpoint { at: ended, events, fingerprint } = end;
-    let violation = judgement.first_broken(ended).map(|(law, at, what)| BrokenLaw { law, at, what });
+    let violation =
+        judgement.first_broken(ended).map(|(invariant, at, what)| RecordedViolation { law: invariant, at, what });
     Outcome { ended, events, fingerprint, violation }
 }
 
@@ -153,8 +154,8 @@ impl Run {
             start_up_seed: seeds.start_up,
             rekey: seeds.rekeyed(),
             phase: Phase::StartUp,
-            look: start,
-            beat: Instant::ZERO + BEAT,
+            next_phase_check: start,
+            next_checkpoint: Instant::ZERO + CHECKPOINT_INTERVAL,
             is_complete: true,
             faults_end,
             beyond_violations: false,
@@ -203,8 +204,8 @@ impl Run {
 
     /// Disables the clusters' invariant checks, which take a tenth of the run time. The result says nothing about them.
     #[must_use]
-    pub fn without_laws(mut self) -> Self {
-        self.clusters.without_laws();
+    pub fn without_invariants(mut self) -> Self {
+        self.clusters.without_invariants();
         self.beyond_violations = true;
         self
     }
@@ -218,8 +219,8 @@ impl Run {
         let injector = Injector::new(schedule, self.start());
         assert!(injector.next().is_none_or(|next| next >= self.now()), "the schedule must not start in the past");
         let faults_end = injector.end().max(self.start() + self.scenario.phases.faults);
-        let look = if self.phase == Phase::Faults { faults_end } else { self.look };
-        let mut run = Self { injector, faults_end, look, ..self.clone() };
+        let next_phase_check = if self.phase == Phase::Faults { faults_end } else { self.next_phase_check };
+        let mut run = Self { injector, faults_end, next_phase_check, ..self.clone() };
         run.clusters.set_schedule(schedule);
         run
     }
@@ -340,7 +341,7 @@ impl Run {
         watcher: &mut dyn Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> bool {
-        let waits = self.now() >= self.look && self.now() >= limit;
+        let waits = self.now() >= self.next_phase_check && self.now() >= limit;
         if self.is_complete && (waits || !self.enter_phase(watcher)) {
             return false;
         }
@@ -367,15 +368,19 @@ impl Run {
     fn due(&self) -> Instant {
         let fault = if self.phase == Phase::StartUp { None } else { self.injector.next() };
         let scrapes = self.monitors.iter().map(Monitors::next);
-        [Some(self.look), fault].into_iter().chain(scrapes).flatten().fold(self.beat, Instant::min)
+        [Some(self.next_phase_check), fault]
+            .into_iter()
+            .chain(scrapes)
+            .flatten()
+            .fold(self.next_checkpoint, Instant::min)
     }
 
     /// Executes the actions that are due now.
     fn act(&mut self, watcher: &mut dyn Observer, on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>) {
         self.inject();
         self.monitors.iter_mut().for_each(|monitors| monitors.act(&mut self.sim));
-        if self.now() >= self.beat {
-            self.beat = self.now() + BEAT;
+        if self.now() >= self.next_checkpoint {
+            self.next_checkpoint = self.now() + CHECKPOINT_INTERVAL;
             if self.phase == Phase::Faults {
                 self.clusters.look_for_recovery(self.now());
             }
@@ -407,7 +412,7 @@ impl Run {
 
     /// Enters the phase that begins now. Returns false if the run is over.
     fn enter_phase(&mut self, watcher: &mut dyn Observer) -> bool {
-        while !self.is_over() && self.now() >= self.look {
+        while !self.is_over() && self.now() >= self.next_phase_check {
             match self.phase {
                 Phase::StartUp => self.begin_faults(),
                 Phase::Faults => self.begin_quiet(),
@@ -419,7 +424,7 @@ impl Run {
                 {
                     self.phase = Phase::Over { early: false };
                 }
-                Phase::Quiet | Phase::LastRead { .. } => self.look = self.now() + BEAT,
+                Phase::Quiet | Phase::LastRead { .. } => self.next_phase_check = self.now() + CHECKPOINT_INTERVAL,
                 Phase::Over { .. } => {}
             }
             self.show(watcher);
@@ -432,15 +437,15 @@ impl Run {
         if let Some(seed) = self.rekey.take() {
             self.sim.rekey(seed);
         }
-        (self.phase, self.look) = (Phase::Faults, self.faults_end);
+        (self.phase, self.next_phase_check) = (Phase::Faults, self.faults_end);
         self.inject();
     }
 
     fn begin_quiet(&mut self) {
         let now = self.now();
         self.roll_back();
-        self.clusters.quiet_begins(now);
-        (self.phase, self.look) = (Phase::Quiet, now + BEAT);
+        self.clusters.recovery_begins(now);
+        (self.phase, self.next_phase_check) = (Phase::Quiet, now + CHECKPOINT_INTERVAL);
     }
 
     /// Executes the scenario's `rollback` steps at the end of the fault phase.
@@ -479,7 +484,10 @@ impl Run {
     }
 
     fn survivors(&self) -> impl Iterator<Item = &Process> {
-        self.deployment.processes.iter().filter(|process| !self.clusters.of(process.cluster).jury.is_lost(process.id))
+        self.deployment
+            .processes
+            .iter()
+            .filter(|process| !self.clusters.of(process.cluster).run_checker.is_lost(process.id))
     }
 
     fn writers_drained(&self) -> bool {
@@ -495,7 +503,8 @@ impl Run {
         let behind = |process: &Process, partition: &TopicPartition| {
             let Node::Consumer(consumer) = self.sim.process(process.id) else { return false };
             let position = consumer.position(*partition).unwrap_or(0);
-            consumer.reads(*partition) && self.clusters.of(process.cluster).jury.acknowledged_end(*partition) > position
+            consumer.reads(*partition)
+                && self.clusters.of(process.cluster).run_checker.acknowledged_end(*partition) > position
         };
         self.survivors().all(|process| match &process.kind {
             ProcessKind::Consumer { partitions, .. } => !partitions.iter().any(|p| behind(process, p)),
@@ -518,7 +527,7 @@ impl Subject for Simulator {
         schedule: &Schedule,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> Result<Outcome, Self::Error> {
-        let mut nobody = |_: &Observed| {};
-        Ok(Run::new(scenario.clone(), seeds, schedule).finish(&mut nobody, on_checkpoint).outcome)
+        let mut ignore = |_: &Observed| {};
+        Ok(Run::new(scenario.clone(), seeds, schedule).finish(&mut ignore, on_checkpoint).outcome)
     }
 }

@@ -74,7 +74,7 @@ fn the_renamed_invariant_keeps_its_id() {
         let file =
             format!("base: stretch-cluster\nexpect: {{known_breaches: [{name}]}}\ndemonstrates: {{law: {name}}}");
         let scenario = Scenario::parse("mine.yaml", &file).unwrap();
-        assert_eq!(scenario.expect.known_breaches, [models::laws::Law::ExactlyOnce]);
+        assert_eq!(scenario.expect.known_breaches, [models::invariants::Invariant::ExactlyOnce]);
         assert_eq!(scenario.demonstrates.unwrap().law, "I-EXACTLY-ONCE");
     }
     let run = ["run", "--duration", "1s", "--format", "json", "--no-observations", "--known-breach", "I-EXACTLY-ONCE"];

@@ -290,7 +290,7 @@ fn check(label: &str, output: &Output, scenario: &str) -> Value {
         FIGURES.into_iter().zip([outage, lost, failed, duplicates, skipped, split_brain]).collect();
     assert_eq!(reported[..], recomputed, "{label}: reported (left) and recomputed (right)");
 
-    let is_violated = run.lines("law").any(|law| law["outcome"] == "broken")
+    let is_violated = run.lines("law").any(|invariant| invariant["outcome"] == "broken")
         || run.lines("expectation").any(|it| it["met"] == false && it["severity"] == "critical");
     let is_degraded =
         outage > 30 * SECOND || lost + failed + skipped + split_brain > 0 || summary["recovered"] == false;

@@ -51,15 +51,15 @@ fn hidden_commands_and_flags_are_still_accepted() {
 #[test]
 fn each_command_of_step_is_understood() {
     let folder = folder_with(&["tiny.yaml"]);
-    let (status, said) = run(folder.path(), &["run", "tiny.yaml", "--record", "tiny.flt", "-q"]);
-    assert_eq!(status, Some(0), "{said}");
+    let (status, printed) = run(folder.path(), &["run", "tiny.yaml", "--record", "tiny.flt", "-q"]);
+    assert_eq!(status, Some(0), "{printed}");
     let mut step = sim(folder.path(), &["replay", "tiny.flt", "--step"]);
     let mut step =
         step.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the binary runs");
     let typed = b"n\nn 9\nb\nb 2\no\np\n+100ms\n-1s\n@3s\n/leader\n?up\ns\nstate\na\nh\nhelp\n\nquit\n";
     step.stdin.take().expect("it is piped").write_all(typed).expect("it reads");
     let output = step.wait_with_output().expect("the process exits");
-    let said = super::text(&output);
-    assert_eq!(output.status.code(), Some(0), "{said}");
-    assert!(said.contains("At +3.000s") && !said.contains("no such command"), "{said}");
+    let printed = super::text(&output);
+    assert_eq!(output.status.code(), Some(0), "{printed}");
+    assert!(printed.contains("At +3.000s") && !printed.contains("no such command"), "{printed}");
 }

@@ -14,7 +14,7 @@ fn lines(folder: &Path, typed: &str) -> Vec<Value> {
 }
 
 /// Asserts that a value has all `fields`, each a name or a path such as `what/kind`.
-fn has(value: &Value, fields: &str) {
+fn assert_has_fields(value: &Value, fields: &str) {
     for field in fields.split(' ') {
         assert!(value.pointer(&format!("/{field}")).is_some(), "`{field}` is missing in {value}");
     }
@@ -40,14 +40,14 @@ fn a_run_has_its_lines_and_fields() {
         ("end", "at events fingerprint exit replay"),
     ];
     for (of, fields) in fields {
-        has(first(&run, of), fields);
+        assert_has_fields(first(&run, of), fields);
     }
     let end = first(&run, "end");
     assert_eq!((&end["exit"], &end["replay"]), (&1.into(), &"lossy-1.flt".into()));
     assert!(run.iter().any(|line| line["type"] == "expectation" && line["met"] == false));
     let broken = lines(folder.path(), "run no-min-isr --format json --no-observations");
-    let law = broken.iter().find(|line| line["outcome"] == "broken").expect("an invariant is violated");
-    has(law, "law judged permitted at what state");
+    let invariant = broken.iter().find(|line| line["outcome"] == "broken").expect("an invariant is violated");
+    assert_has_fields(invariant, "law judged permitted at what state");
 }
 
 #[test]
@@ -56,16 +56,19 @@ fn replay_odds_and_shrink_have_their_fields() {
     let ask = |typed: &str| lines(folder.path(), typed);
     ask("run lossy.yaml --seed 1 -q --record lossy.flt --format json");
     let replay = ask("replay lossy.flt --format json");
-    has(first(&replay, "replay"), "same checkpoints fingerprint violation");
+    assert_has_fields(first(&replay, "replay"), "same checkpoints fingerprint violation");
     let odds = ask("odds lossy.flt --futures 2 --moments 2 --refine 0 --jobs 1 --format json");
-    has(first(&odds, "moment"), "at futures broke broke_another low_ppm high_ppm");
-    has(first(&odds, "odds"), "law broken_at start jump");
+    assert_has_fields(first(&odds, "moment"), "at futures broke broke_another low_ppm high_ppm");
+    assert_has_fields(first(&odds, "odds"), "law broken_at start jump");
     let shrunk = ask("shrink lossy.flt --runs 4 --format json");
-    has(first(&shrunk, "shrunk"), "law at_ns what figures runs wasted seconds one_minimal cut robust other_seeds");
-    has(first(&shrunk, "shrunk"), "record scenario");
+    assert_has_fields(
+        first(&shrunk, "shrunk"),
+        "law at_ns what figures runs wasted seconds one_minimal cut robust other_seeds",
+    );
+    assert_has_fields(first(&shrunk, "shrunk"), "record scenario");
     let twice = ask("run tiny.yaml --check-determinism --format json");
     assert_eq!(first(&twice, "determinism")["same"], true);
-    has(&twice[0], "difference");
+    assert_has_fields(&twice[0], "difference");
 }
 
 #[test]
@@ -75,9 +78,12 @@ fn a_measured_case_has_its_fields() {
     std::fs::write(folder.path().join("measured.jsonl"), measured).expect("a file can be written");
     let judged = lines(folder.path(), "fidelity --data measured.jsonl --seeds 2 --format json");
     let case = judged.iter().find(|line| line.get("case").is_some()).expect("the case is reported");
-    has(case, "case real_runs simulated_runs findings/0/metric findings/0/real findings/0/simulated findings/0/agree");
-    has(case, "findings/0/remark findings/0/p");
-    has(judged.last().expect("the last line has the chance statistics"), "mean high");
+    assert_has_fields(
+        case,
+        "case real_runs simulated_runs findings/0/metric findings/0/real findings/0/simulated findings/0/agree",
+    );
+    assert_has_fields(case, "findings/0/remark findings/0/p");
+    assert_has_fields(judged.last().expect("the last line has the chance statistics"), "mean high");
 }
 
 #[test]
@@ -88,13 +94,16 @@ fn a_campaign_has_its_summary_and_files() {
     assert_eq!(campaign.expect("the binary runs").status.code(), Some(1), "one of the seeds violates the invariant");
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap_or_else(|e| panic!("{name}: {e}"));
     let summary: Value = serde_json::from_str(&read("f.json")).expect("it is JSON");
-    has(
+    assert_has_fields(
         &summary,
         "type build scenario profile configuration strategy seeds shard interrupted schedules failures panics",
     );
-    has(&summary, "inputs virtual_ns fingerprint reached run_now/schedules_per_second run_now/peak_memory_bytes");
+    assert_has_fields(
+        &summary,
+        "inputs virtual_ns fingerprint reached run_now/schedules_per_second run_now/peak_memory_bytes",
+    );
     let group = &summary["groups"][0];
-    has(group, "law signature smallest_seed faults at_ns what replay repeat schedules");
+    assert_has_fields(group, "law signature smallest_seed faults at_ns what replay repeat schedules");
     assert!(read("f.xml").contains("<testsuite"));
     assert!(!read("out/results.jsonl").is_empty());
     let replay = group["replay"].as_str().expect("a failure has a replay file");

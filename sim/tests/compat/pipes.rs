@@ -8,11 +8,11 @@ use std::process::Command;
 use super::{folder_with, run, sim, text};
 
 /// Runs a command that writes to the named pipe `pipe`, and saves the pipe's output in the file `came`.
-fn through_pipe(folder: &Path, args: &[&str], came: &str) {
+fn run_into_pipe(folder: &Path, args: &[&str], received: &str) {
     let pipe = folder.join("pipe");
     assert!(Command::new("mkfifo").arg(&pipe).status().expect("the Unix tool runs").success());
-    let came = File::create(folder.join(came)).expect("the file can be created");
-    let mut reader = Command::new("cat").arg(&pipe).stdout(came).spawn().expect("the Unix tool runs");
+    let received = File::create(folder.join(received)).expect("the file can be created");
+    let mut reader = Command::new("cat").arg(&pipe).stdout(received).spawn().expect("the Unix tool runs");
     let output = sim(folder, args).output().expect("the binary runs");
     let kind = std::fs::metadata(&pipe).expect("it is still there").file_type();
     if !output.status.success() || !kind.is_fifo() {
@@ -25,9 +25,9 @@ fn through_pipe(folder: &Path, args: &[&str], came: &str) {
 #[test]
 fn a_replay_file_can_be_written_to_a_pipe() {
     let folder = folder_with(&["tiny.yaml"]);
-    through_pipe(folder.path(), &["run", "tiny.yaml", "--record", "pipe"], "came.flt");
-    let (status, said) = run(folder.path(), &["replay", "came.flt"]);
-    assert_eq!(status, Some(0), "{said}");
+    run_into_pipe(folder.path(), &["run", "tiny.yaml", "--record", "pipe"], "came.flt");
+    let (status, printed) = run(folder.path(), &["replay", "came.flt"]);
+    assert_eq!(status, Some(0), "{printed}");
 }
 
 #[test]
@@ -36,7 +36,7 @@ fn an_imported_cluster_can_be_written_to_a_pipe() {
     let settings = "broker.id=1\nlisteners=PLAINTEXT://kafka1:9092\nzookeeper.connect=zk1:2181\n";
     std::fs::write(folder.path().join("server.properties"), settings).expect("the file can be written");
     std::fs::write(folder.path().join("zoo.cfg"), "clientPort=2181\ndataDir=/data\n").expect("the file can be written");
-    through_pipe(folder.path(), &["import", "server.properties", "zoo.cfg", "-o", "pipe"], "came.yaml");
-    let (status, said) = run(folder.path(), &["scenarios", "check", "came.yaml"]);
-    assert_eq!(status, Some(0), "{said}");
+    run_into_pipe(folder.path(), &["import", "server.properties", "zoo.cfg", "-o", "pipe"], "came.yaml");
+    let (status, printed) = run(folder.path(), &["scenarios", "check", "came.yaml"]);
+    assert_eq!(status, Some(0), "{printed}");
 }

@@ -34,9 +34,9 @@ fn every_command_keeps_its_exit_status() {
         ("scenarios check lossy-1.flt", 2, "lossy-1.flt"),
     ];
     for (typed, expected, part) in table {
-        let (status, said) = run(folder.path(), &typed.split(' ').collect::<Vec<_>>());
-        assert_eq!(status, Some(*expected), "sim {typed}\n{said}");
-        assert!(said.contains(part), "sim {typed}: `{part}` is missing in:\n{said}");
+        let (status, printed) = run(folder.path(), &typed.split(' ').collect::<Vec<_>>());
+        assert_eq!(status, Some(*expected), "sim {typed}\n{printed}");
+        assert!(printed.contains(part), "sim {typed}: `{part}` is missing in:\n{printed}");
     }
 }
 
@@ -88,18 +88,18 @@ fn an_interrupted_command_prints_its_partial_results() {
     ] {
         let mut work = super::sim(folder.path(), &typed.split(' ').collect::<Vec<_>>());
         let mut work = work.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the binary runs");
-        let mut said = String::new();
+        let mut printed = String::new();
         let mut out = BufReader::new(work.stdout.take().expect("it is piped"));
         // The first line shows that the work has started.
-        while said.trim().is_empty() {
-            assert!(out.read_line(&mut said).expect("it is UTF-8") > 0, "{typed}: exited before the signal");
+        while printed.trim().is_empty() {
+            assert!(out.read_line(&mut printed).expect("it is UTF-8") > 0, "{typed}: exited before the signal");
         }
         send("-INT", &work);
-        out.read_to_string(&mut said).expect("it is UTF-8");
+        out.read_to_string(&mut printed).expect("it is UTF-8");
         let ended = work.wait_with_output().expect("the process exits");
         let errors = String::from_utf8_lossy(&ended.stderr);
         assert_eq!(ended.status.code(), Some(130), "{typed}: {errors}");
         assert!(errors.contains("interrupted after "), "{typed}: {errors}");
-        assert!(said.contains(part), "{typed}: {said}");
+        assert!(printed.contains(part), "{typed}: {printed}");
     }
 }

@@ -7,14 +7,17 @@ use super::{data, folder_with, run};
 /// Replay files of format 3: the recorded result is reported, and the scenario runs on the current models.
 #[test]
 fn old_replay_files_open_and_report_their_recorded_result() {
-    for (name, law) in [("held", "null"), ("not-met", "expect.permitted_losses"), ("broken", "R-CANDIDATE-COMPLETE")] {
+    for (name, invariant) in
+        [("held", "null"), ("not-met", "expect.permitted_losses"), ("broken", "R-CANDIDATE-COMPLETE")]
+    {
         let path = data("recorded").join(name).with_extension("flt").display().to_string();
-        let (status, said) = run(folder_with(&[]).path(), &["replay", &path, "--format", "json"]);
-        assert!(matches!(status, Some(0 | 1 | 3)), "{name}: a verdict, never a refusal: {status:?} {said}");
-        let told: serde_json::Value = serde_json::from_str(&said).unwrap_or_else(|error| panic!("{error}: {said}"));
-        assert!(told["same"].is_boolean(), "{said}");
-        assert_eq!(told["recorded_violation"].as_str().unwrap_or("null"), law);
-        assert!(told["recorded_by"].as_str().is_some_and(|build| build.starts_with("faultline 0.1.0")), "{said}");
+        let (status, printed) = run(folder_with(&[]).path(), &["replay", &path, "--format", "json"]);
+        assert!(matches!(status, Some(0 | 1 | 3)), "{name}: a verdict, never a refusal: {status:?} {printed}");
+        let told: serde_json::Value =
+            serde_json::from_str(&printed).unwrap_or_else(|error| panic!("{error}: {printed}"));
+        assert!(told["same"].is_boolean(), "{printed}");
+        assert_eq!(told["recorded_violation"].as_str().unwrap_or("null"), invariant);
+        assert!(told["recorded_by"].as_str().is_some_and(|build| build.starts_with("faultline 0.1.0")), "{printed}");
     }
 }
 
@@ -43,9 +46,9 @@ fn an_old_campaign_resumes() {
     write("out/campaign.json", campaign.to_string());
     write("out/results.jsonl", result(0, serde_json::Value::Null) + &result(1, failure));
     let typed = "fuzz --scenario tiny.yaml --keep-configuration --profile wan --seeds 0..3 --out out";
-    let (status, said) = run(folder.path(), &typed.split(' ').collect::<Vec<_>>());
-    assert_eq!(status, Some(1), "stored failures count: {said}");
+    let (status, printed) = run(folder.path(), &typed.split(' ').collect::<Vec<_>>());
+    assert_eq!(status, Some(1), "stored failures count: {printed}");
     for part in ["out was started by build faultline 0.1.0", "1 run now", "a record of 0.1.0"] {
-        assert!(said.contains(part), "`{part}` is missing in:\n{said}");
+        assert!(printed.contains(part), "`{part}` is missing in:\n{printed}");
     }
 }

@@ -28,10 +28,10 @@ fn a_failing_run_is_fully_reported_when_its_replay_file_cannot_be_written() {
     block(folder.path(), "lossy-1.flt");
     for format in ["text", "json"] {
         let run = sim(folder.path(), &[&LOSSY[..], &["--format", format]].concat()).output().expect("the binary runs");
-        let said = text(&run);
-        assert_eq!(run.status.code(), Some(1), "{said}");
+        let printed = text(&run);
+        assert_eq!(run.status.code(), Some(1), "{printed}");
         for part in ["permitted_losses", "fingerprint", "the replay file was not saved: lossy-1.flt: "] {
-            assert!(said.contains(part), "`{part}` is missing in:\n{said}");
+            assert!(printed.contains(part), "`{part}` is missing in:\n{printed}");
         }
     }
     assert_eq!(names(folder.path()), ["lossy-1.flt", "lossy.yaml"], "no partial file is left");
@@ -43,9 +43,9 @@ fn an_unwritable_requested_file_fails_an_otherwise_passing_run() {
     copy("tiny.yaml", folder.path());
     block(folder.path(), "wanted.flt");
     let run = sim(folder.path(), &["run", "tiny.yaml", "--record", "wanted.flt"]).output().expect("the binary runs");
-    let said = text(&run);
-    assert_eq!(run.status.code(), Some(2), "{said}");
-    assert!(said.contains("PASS  ") && said.contains("wanted.flt: "), "{said}");
+    let printed = text(&run);
+    assert_eq!(run.status.code(), Some(2), "{printed}");
+    assert!(printed.contains("PASS  ") && printed.contains("wanted.flt: "), "{printed}");
 }
 
 #[test]

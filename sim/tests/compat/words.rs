@@ -5,17 +5,17 @@ use super::{data, folder_with, missing, run};
 #[test]
 fn each_word_and_option_of_a_scenario_file_is_understood() {
     let folder = folder_with(&["words.yaml", "options.yaml"]);
-    let (status, said) = run(folder.path(), &["scenarios", "check", "words.yaml", "options.yaml"]);
-    assert_eq!(status, Some(0), "{said}");
+    let (status, printed) = run(folder.path(), &["scenarios", "check", "words.yaml", "options.yaml"]);
+    assert_eq!(status, Some(0), "{printed}");
 }
 
 #[test]
 fn every_name_is_still_there() {
     for (list, names) in [("laws", "laws"), ("defects list", "defects"), ("scenarios list", "scenarios")] {
         let names = std::fs::read_to_string(data("names").join(names).with_extension("txt")).expect("it can be read");
-        let (status, said) = run(folder_with(&[]).path(), &list.split(' ').collect::<Vec<_>>());
-        assert_eq!(status, Some(0), "{said}");
-        assert_eq!(missing(names.split_whitespace(), &said), [""; 0], "`sim {list}` lacks these");
+        let (status, printed) = run(folder_with(&[]).path(), &list.split(' ').collect::<Vec<_>>());
+        assert_eq!(status, Some(0), "{printed}");
+        assert_eq!(missing(names.split_whitespace(), &printed), [""; 0], "`sim {list}` lacks these");
     }
 }
 
@@ -27,6 +27,6 @@ fn a_printed_scenario_can_be_parsed_again() {
     assert_eq!(status, Some(0), "{shown}");
     assert!(shown.starts_with("name: stretch-cluster\n"), "{shown}");
     std::fs::write(folder.path().join("mine.yaml"), shown).expect("a file can be written");
-    let (status, said) = run(folder.path(), &["scenarios", "check", "mine.yaml"]);
-    assert_eq!(status, Some(0), "{said}");
+    let (status, printed) = run(folder.path(), &["scenarios", "check", "mine.yaml"]);
+    assert_eq!(status, Some(0), "{printed}");
 }

@@ -6,7 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
-/** Writes entries of a history, as `docs/histories.md` describes them, to standard output. */
+/** Writes entries of a history, as `docs/reference/histories.md` describes them, to standard output. */
 final class History {
   private static final PrintStream OUT =
       new PrintStream(new BufferedOutputStream(System.out, 1 << 16), false, StandardCharsets.UTF_8);

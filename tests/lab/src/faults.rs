@@ -51,7 +51,7 @@ impl Steps {
 }
 
 /// Returns the host that a DNS answer resolves to, if any.
-pub(crate) fn leads_to(answer: DnsAnswer) -> Option<HostId> {
+pub(crate) fn resolved_host(answer: DnsAnswer) -> Option<HostId> {
     if let DnsAnswer::Host(host) = answer { Some(host) } else { None }
 }
 

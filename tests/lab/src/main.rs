@@ -50,20 +50,20 @@ fn main() -> ExitCode {
     match run(&Args::parse()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            say(&format!("{error:#}"));
+            report(&format!("{error:#}"));
             ExitCode::FAILURE
         }
     }
 }
 
 /// Prints a progress or error message.
-fn say(line: &str) {
+fn report(line: &str) {
     // A closed standard error cannot be reported anywhere.
     let _ = writeln!(std::io::stderr(), "lab: {line}");
 }
 
 fn run(args: &Args) -> Result<()> {
-    let scenario = as_it_runs(read(&args.scenario)?)?;
+    let scenario = with_lab_versions(read(&args.scenario)?)?;
     if let Some(inventory) = &args.serve {
         return serve::serve(&scenario, inventory, args);
     }
@@ -86,7 +86,7 @@ fn read(name: &str) -> Result<Scenario> {
 }
 
 /// Gives the scenario the lab's server versions and their known bugs, so that a comparison simulates what really ran.
-fn as_it_runs(mut scenario: Scenario) -> Result<Scenario> {
+fn with_lab_versions(mut scenario: Scenario) -> Result<Scenario> {
     if !scenario.others.is_empty() || !scenario.cluster.has_kafka() {
         bail!("`{}`: the lab supports only a single Kafka cluster with ZooKeeper", scenario.name);
     }

@@ -14,7 +14,7 @@ use replay::bridge::inventory::{Inside, Inventory, RealHost, Way};
 use scenarios::Scenario;
 use scenarios::topology::SiteId;
 
-use crate::say;
+use crate::report;
 
 /// Prefix of every namespace.
 pub(crate) const PREFIX: &str = "faultline-lab-";
@@ -36,7 +36,7 @@ struct Host {
 }
 
 /// Returns the namespace of a host.
-fn of_host(host: HostId) -> String {
+fn host_namespace(host: HostId) -> String {
     format!("{PREFIX}h{}", host.0)
 }
 
@@ -57,7 +57,7 @@ impl Network {
         for host in topology.host_ids() {
             network.resolve(host, Some)?;
         }
-        for namespace in network.sites.iter().cloned().chain(topology.host_ids().map(of_host)) {
+        for namespace in network.sites.iter().cloned().chain(topology.host_ids().map(host_namespace)) {
             ip(&format!("netns add {namespace}"))?;
             ip(&format!("-n {namespace} link set lo up"))?;
         }
@@ -76,7 +76,7 @@ impl Network {
     pub(crate) fn inventory(&self) -> Inventory {
         let host = |((host, name), id): ((&Host, &String), HostId)| RealHost {
             name: name.clone(),
-            way: Way { ssh: None, inside: Inside::Netns(of_host(id)) },
+            way: Way { ssh: None, inside: Inside::Netns(host_namespace(id)) },
             addresses: host.address.parse().into_iter().collect(),
             interface: "eth0".to_owned(),
             disk: None,
@@ -96,7 +96,7 @@ impl Network {
     /// Makes each host name resolve on `host` as `answer` specifies. Names come from a hosts file; there is no DNS
     /// server.
     pub(crate) fn resolve(&self, host: HostId, answer: impl Fn(HostId) -> Option<HostId>) -> Result<()> {
-        let folder = PathBuf::from("/etc/netns").join(of_host(host));
+        let folder = PathBuf::from("/etc/netns").join(host_namespace(host));
         fs::create_dir_all(&folder).with_context(|| folder.display().to_string())?;
         let mut names = "127.0.0.1 localhost\n".to_owned();
         for (other, name) in (0..).map(HostId).zip(&self.names) {
@@ -113,7 +113,8 @@ impl Network {
     /// Links a host to its site's router, so that a rule on the router can isolate it.
     fn connect(&self, host: HostId) -> Result<()> {
         let Host { site, address } = &self.hosts[usize::from(host.0)];
-        let (router, namespace, line) = (&self.sites[usize::from(site.0)], of_host(host), format!("h{}", host.0));
+        let (router, namespace, line) =
+            (&self.sites[usize::from(site.0)], host_namespace(host), format!("h{}", host.0));
         ip(&format!("-n {router} link add {line} type veth peer name eth0 netns {namespace}"))?;
         ip(&format!("-n {router} addr add {GATEWAY}/32 dev {line}"))?;
         ip(&format!("-n {router} link set {line} up"))?;
@@ -137,8 +138,10 @@ impl Network {
         if delay > Span::ZERO && !(delays(here) && delays(there)) {
             ip(&format!("-n {here} link del {line}"))?;
             if !delay_by_wire(&line, [here, there], delay, work)? {
-                say("this kernel lacks sch_netem, and vde's wirefilter is not installed: links between sites \
-                     have no delay");
+                report(
+                    "this kernel lacks sch_netem, and vde's wirefilter is not installed: links between sites \
+                     have no delay",
+                );
                 ip(&format!("-n {here} link add {line} type veth peer name {line} netns {there}"))?;
             }
         }
@@ -156,7 +159,7 @@ impl Network {
     /// Returns a command that runs inside a host.
     pub(crate) fn command(&self, host: HostId, program: &str) -> Command {
         let mut command = Command::new("ip");
-        command.args(["netns", "exec", &of_host(host), program]);
+        command.args(["netns", "exec", &host_namespace(host), program]);
         command
     }
 
@@ -217,18 +220,18 @@ fn delay_by_wire(line: &str, ends: [&String; 2], delay: Span, work: &Path) -> Re
 }
 
 fn ip(arguments: &str) -> Result<()> {
-    carry_out(Command::new("ip").args(arguments.split(' ')))
+    run_checked(Command::new("ip").args(arguments.split(' ')))
 }
 
 fn inside(namespace: &str, command: &str) -> Result<()> {
-    carry_out(Command::new("ip").args(["netns", "exec", namespace]).args(command.split(' ')))
+    run_checked(Command::new("ip").args(["netns", "exec", namespace]).args(command.split(' ')))
 }
 
 fn nft(namespace: &str, rules: &str) -> Result<()> {
-    carry_out(Command::new("ip").args(["netns", "exec", namespace, "nft", rules]))
+    run_checked(Command::new("ip").args(["netns", "exec", namespace, "nft", rules]))
 }
 
-fn carry_out(command: &mut Command) -> Result<()> {
+fn run_checked(command: &mut Command) -> Result<()> {
     let done = command.stdin(Stdio::null()).output().with_context(|| format!("{command:?}"))?;
     if !done.status.success() {
         bail!("{command:?}: {}", String::from_utf8_lossy(&done.stderr).trim());

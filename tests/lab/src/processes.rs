@@ -42,9 +42,9 @@ impl Processes {
     }
 
     /// Sends SIGSTOP, or SIGCONT to resume. Returns false if the process is not running.
-    pub(crate) fn pause(&self, process: ProcessId, goes_on: bool) -> Result<bool> {
+    pub(crate) fn pause(&self, process: ProcessId, resume: bool) -> Result<bool> {
         let Some(child) = self.running.get(&process) else { return Ok(false) };
-        let signal = if goes_on { "-CONT" } else { "-STOP" };
+        let signal = if resume { "-CONT" } else { "-STOP" };
         let done = Command::new("kill").args([signal, &child.id().to_string()]).status().context("kill")?;
         if !done.success() {
             bail!("kill {signal} {}: {done}", child.id());

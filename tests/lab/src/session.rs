@@ -17,7 +17,7 @@ use replay::bridge::observe::history::{Clock, Entry, FORMAT, Header, Phase, RUN,
 use replay::bridge::observe::record::{Record, now_us};
 use replay::bridge::observe::tasks;
 use replay::bridge::observe::watch::{Lead, Line, Observers, Watch};
-use replay::story::scope;
+use replay::timeline::scope;
 use scenarios::Scenario;
 use scenarios::deployment::{Deployment, ProcessKind};
 use scenarios::fault::Fault;
@@ -27,7 +27,7 @@ use crate::faults::{self, Step, Steps};
 use crate::network::Network;
 use crate::processes::Processes;
 use crate::servers::{Servers, java, log};
-use crate::{Args, KAFKA, ZOOKEEPER, say};
+use crate::{Args, KAFKA, ZOOKEEPER, report};
 
 /// Time limit for starting a cluster on a busy machine.
 const START: Duration = Duration::from_secs(300);
@@ -80,15 +80,15 @@ pub(crate) fn run(scenario: &Scenario, schedule: &Schedule, out: &Path, args: &A
         servers: &servers,
     };
     session.start()?;
-    session.strike()?;
+    session.run_faults()?;
     let began = Instant::now();
     let unmet = session.recover()?;
     if unmet.is_none() {
-        say(&format!("recovery confirmed {} s after the faults", began.elapsed().as_secs()));
+        report(&format!("recovery confirmed {} s after the faults", began.elapsed().as_secs()));
     }
     session.read_all()?;
     let entries = session.watch.record.finish()?;
-    say(&format!("wrote {entries} entries to {}; `sim bridge judge` checks them", out.display()));
+    report(&format!("wrote {entries} entries to {}; `sim bridge judge` checks them", out.display()));
     match unmet {
         Some(wait) => bail!("the cluster did not recover: {wait}"),
         None => Ok(()),
@@ -103,11 +103,11 @@ impl Lead for Session<'_> {
     /// Records the observers' reports and supervises the servers.
     fn tick(&mut self) -> io::Result<()> {
         self.watch.listen(Instant::now() + TICK)?;
-        self.look_after_servers().map_err(|error| io::Error::other(format!("{error:#}")))
+        self.supervise().map_err(|error| io::Error::other(format!("{error:#}")))
     }
 
     fn progress(&mut self, text: &str) {
-        say(text);
+        report(text);
     }
 }
 
@@ -130,12 +130,12 @@ impl Session<'_> {
             self.observe(host)?;
         }
         self.until_sound(START)?;
-        say(&format!("the warm-up ended {} s after the start", began.elapsed().as_secs()));
+        report(&format!("the warm-up ended {} s after the start", began.elapsed().as_secs()));
         Ok(())
     }
 
     /// Runs the fault phase.
-    fn strike(&mut self) -> Result<()> {
+    fn run_faults(&mut self) -> Result<()> {
         self.watch.record.enter(Phase::Faults)?;
         let start = Instant::now();
         let mut steps = Steps::new(self.schedule, start);
@@ -156,13 +156,13 @@ impl Session<'_> {
         let begins = step == Step::Begin(index);
         if begins {
             let (scope, text) = scope::of(&timed.fault, self.scenario, self.deployment, self.watch.record.roles());
-            say(&format!("{} begins: {text}", timed.id));
+            report(&format!("{} begins: {text}", timed.id));
             let kind = timed.fault.kind().to_owned();
             self.watch.record.see(RUN, Saw::FaultBegins { fault: timed.id.0, kind, text })?;
             self.servers.network.cut(timed.id.0, &scope.links)?;
             self.hit.insert(index, scope);
         } else {
-            say(&format!("{} ends", timed.id));
+            report(&format!("{} ends", timed.id));
             self.servers.network.heal(timed.id.0, self.hit.get(&index).map_or(&[], |scope| &scope.links))?;
         }
         match &timed.fault {
@@ -177,13 +177,13 @@ impl Session<'_> {
                     .roles()
                     .host(*host, self.deployment)
                     .context("the host of the DNS fault is unknown")?;
-                let lie = |other: HostId| if other == *name { faults::leads_to(*answer) } else { Some(other) };
+                let lie = |other: HostId| if other == *name { faults::resolved_host(*answer) } else { Some(other) };
                 self.servers.network.resolve(host, |other| if begins { lie(other) } else { Some(other) })?;
             }
             _ => {}
         }
         for process in self.hit.get(&index).map_or_else(Vec::new, |scope| scope.processes.clone()) {
-            self.strike_process(&timed.fault, process, begins)?;
+            self.apply_to_process(&timed.fault, process, begins)?;
         }
         if !begins {
             self.watch.record.see(RUN, Saw::FaultEnds { fault: timed.id.0 })?;
@@ -191,7 +191,7 @@ impl Session<'_> {
         Ok(())
     }
 
-    fn strike_process(&mut self, fault: &Fault, process: ProcessId, begins: bool) -> Result<()> {
+    fn apply_to_process(&mut self, fault: &Fault, process: ProcessId, begins: bool) -> Result<()> {
         let seen = match (fault, begins) {
             (Fault::Kill { .. }, true) => self.processes.kill(process)?.then_some(Saw::Killed),
             (Fault::Kill { .. }, false) => return self.start_server(process),
@@ -206,10 +206,10 @@ impl Session<'_> {
     }
 
     /// Records servers that have exited, and restarts those that are due.
-    fn look_after_servers(&mut self) -> Result<()> {
+    fn supervise(&mut self) -> Result<()> {
         for (process, saw) in self.processes.ended()? {
             let name = self.deployment.name(process);
-            say(&format!("{name} exited; see its log for the reason"));
+            report(&format!("{name} exited; see its log for the reason"));
             self.watch.record.see(name, saw)?;
         }
         self.processes.due().into_iter().try_for_each(|process| self.start_server(process))
@@ -229,7 +229,7 @@ impl Session<'_> {
         let said = child.stderr.take().context("the server's standard error is not piped")?;
         let mut log = log(&self.servers.work.join(name))?;
         let name = name.to_owned();
-        let lines: Sender<Line> = self.watch.observers.ear();
+        let lines: Sender<Line> = self.watch.observers.sender();
         thread::spawn(move || {
             for line in BufReader::new(said).lines().map_while(Result::ok) {
                 if let Some(epoch) = line.split_once(EPOCH).and_then(|(_, rest)| rest.split(' ').next()?.parse().ok()) {

@@ -45,15 +45,21 @@ impl MetadataCache {
 
     /// Returns whether the request has an older state of some partition than the cache. That happens when the kernel
     /// delivers it late, on a connection that the controller has already closed.
-    pub fn is_overtaken(&self, request: &UpdateMetadataRequest) -> bool {
-        request.partitions.iter().any(|told| {
-            self.partitions.get(told.partition).is_some_and(|known| {
+    pub fn is_stale_update(&self, request: &UpdateMetadataRequest) -> bool {
+        request.partitions.iter().any(|incoming| {
+            self.partitions.get(incoming.partition).is_some_and(|known| {
                 let version = |leadership: &PartitionLeadership| {
                     (leadership.state.leader_epoch, leadership.state.partition_epoch)
                 };
-                version(told) < version(known)
+                version(incoming) < version(known)
             })
         })
+    }
+
+    /// Former name of [`Self::is_stale_update`].
+    #[doc(hidden)]
+    pub fn is_overtaken(&self, request: &UpdateMetadataRequest) -> bool {
+        self.is_stale_update(request)
     }
 
     /// The controller named by the last update.

@@ -1,7 +1,7 @@
 //! J-CONSUME-COUNT: how often a consumer re-reads records. Re-reads are legal after a rebalance or an offset reset, so
 //! they are only counted and reported.
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, consume-counts";
 
@@ -20,9 +20,10 @@ impl ConsumeCount {
     }
 
     /// Adds the counts to the invariant's report.
-    pub(crate) fn finish(&self, ledger: &mut Ledger) {
-        ledger.judged(Law::ConsumeCount, self.read);
+    pub(crate) fn finish(&self, check_log: &mut CheckLog) {
+        check_log.record_checks(Invariant::ConsumeCount, self.read);
         let Self { read, again } = self;
-        ledger.figure(Law::ConsumeCount, format!("records read: {read}; re-read by the same consumer: {again}"));
+        check_log
+            .figure(Invariant::ConsumeCount, format!("records read: {read}; re-read by the same consumer: {again}"));
     }
 }

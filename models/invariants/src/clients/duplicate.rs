@@ -2,26 +2,26 @@
 
 use faultline_types::id::ValueId;
 
-use crate::ledger::{Law, Ledger, Permit};
+use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
 use crate::views::records::Placement;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, duplicate; KIP-98";
 
 /// Checks a sighting of `value` at `offset`. The caller counts the check.
-pub(crate) fn judge(
+pub(crate) fn check(
     partition: usize,
     (value, offset): (ValueId, u64),
     placement: Placement,
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     let Some(elsewhere) = placement.elsewhere else { return };
     let permit = match placement.value.idempotent {
         false => Some(Permit::NotIdempotent),
-        true => views.gate.log(partition, elsewhere.min(offset)),
+        true => views.preconditions.log(partition, elsewhere.min(offset)),
     };
-    ledger.breach(Law::Duplicate, permit, views.at, views.process, || {
+    check_log.record_violation(Invariant::Duplicate, permit, views.at, views.process, || {
         let name = views.roster.name(partition);
         (
             format!("{value} is duplicated in {name}, at offsets {elsewhere} and {offset}"),

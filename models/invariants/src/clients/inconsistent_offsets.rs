@@ -2,30 +2,33 @@
 
 use faultline_types::id::ValueId;
 
-use crate::ledger::{Law, Ledger, Permit};
+use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
 use crate::views::records::Placement;
-use crate::views::records::Standing;
+use crate::views::records::Sighting;
 use crate::views::records::Witness;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, inconsistent-offsets";
 
 /// Checks a sighting of `now` at `offset`. The caller counts the check.
-pub(crate) fn judge(
+pub(crate) fn check(
     partition: usize,
-    now: Standing,
+    now: Sighting,
     offset: u64,
     placement: Placement,
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     let Some(before) = placement.before.filter(|before| before.value != now.value) else { return };
     // A record that only the leader has is not guaranteed, unless it was seen below a high watermark.
     let committed = views.logs.committed(partition).value(offset);
-    let single = |witness: Standing| witness.by == Witness::Leader && committed != Some(witness.value);
-    let permit =
-        if single(before) || single(now) { Some(Permit::AcksLeader) } else { views.gate.log(partition, offset) };
-    ledger.breach(Law::InconsistentOffsets, permit, views.at, views.process, || {
+    let single = |witness: Sighting| witness.by == Witness::Leader && committed != Some(witness.value);
+    let permit = if single(before) || single(now) {
+        Some(Permit::AcksLeader)
+    } else {
+        views.preconditions.log(partition, offset)
+    };
+    check_log.record_violation(Invariant::InconsistentOffsets, permit, views.at, views.process, || {
         let (first, second): (ValueId, ValueId) = (before.value, now.value);
         let what = format!("offset {offset} of {} changed from {first} to {second}", views.roster.name(partition));
         (

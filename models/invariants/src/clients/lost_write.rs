@@ -5,24 +5,23 @@
 //! elected leader did not have it. Records acknowledged from that epoch on are guaranteed (KIP-106, KIP-101). Epochs
 //! are compared, not times, because a deposed leader with a stale ISR can still acknowledge writes.
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 use crate::views::records::Records;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, lost-write; precondition: KIP-106, KIP-903, KIP-966";
 
 /// Checks a partition's complete history. Values with an unknown offset are left to J-UNSEEN.
-pub(crate) fn judge(partition: usize, records: &Records, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn check(partition: usize, records: &Records, views: Views<'_>, check_log: &mut CheckLog) {
     for (id, value, ack) in records.acknowledged() {
         let Some(offset) = ack.offset.filter(|offset| *offset < records.read_to) else { continue };
-        ledger.judged(Law::LostWrite, 1);
-        if value.read || records.is_passed_over(offset) || views.logs.committed(partition).is_deleted(id, Some(offset))
-        {
+        check_log.record_checks(Invariant::LostWrite, 1);
+        if value.read || records.is_skipped(offset) || views.logs.committed(partition).is_deleted(id, Some(offset)) {
             continue;
         }
         let committed = views.logs.committed(partition).value(offset) == Some(id);
-        let permit = views.gate.record(partition, Some(offset), ack.acks, (value.acked_in, ack.at), committed);
-        ledger.breach(Law::LostWrite, permit, views.at, ack.by, || {
+        let permit = views.preconditions.record(partition, Some(offset), ack.acks, (value.acked_in, ack.at), committed);
+        check_log.record_violation(Invariant::LostWrite, permit, views.at, ack.by, || {
             let name = views.roster.name(partition);
             let what =
                 format!("{id}, acknowledged at offset {offset} of {name} at {}, was never read", views.moment(ack.at));

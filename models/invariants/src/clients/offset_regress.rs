@@ -2,7 +2,7 @@
 //! polled or acknowledged with `acks=all`. A deposed leader may be stale and is not checked. A new leader whose high
 //! watermark has not reached the start of its epoch must return an error.
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "KIP-207";
@@ -26,23 +26,29 @@ impl OffsetRegress {
         (offset, epoch): (u64, i32),
         known: u64,
         views: Views<'_>,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
         let floor = self.ends[partition].max(known);
         self.ends[partition] = floor.max(offset);
         if !views.is_current(partition, epoch) {
             return;
         }
-        ledger.judged(Law::OffsetRegress, 1);
+        check_log.record_checks(Invariant::OffsetRegress, 1);
         if offset < floor {
-            ledger.breach(Law::OffsetRegress, views.gate.log(partition, offset), views.at, views.process, || {
-                let name = views.roster.name(partition);
-                let what = format!(
-                    "the end offset of {name} went back to {offset} after {floor} had been reported, read or \
+            check_log.record_violation(
+                Invariant::OffsetRegress,
+                views.preconditions.log(partition, offset),
+                views.at,
+                views.process,
+                || {
+                    let name = views.roster.name(partition);
+                    let what = format!(
+                        "the end offset of {name} went back to {offset} after {floor} had been reported, read or \
                          acknowledged"
-                );
-                (what, views.partition_state(partition))
-            });
+                    );
+                    (what, views.partition_state(partition))
+                },
+            );
         }
     }
 }

@@ -2,24 +2,24 @@
 
 use faultline_types::id::ValueId;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 use crate::views::records::Value;
 
 pub(crate) const SOURCE: &str = "own; Jepsen's version log presumes it";
 
 /// Checks a poll of `id` at `offset`. The caller counts the check.
-pub(crate) fn judge(
+pub(crate) fn check(
     partition: usize,
     (id, offset): (ValueId, u64),
     value: Value,
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     if value.sent {
         return;
     }
-    ledger.breach(Law::Phantom, None, views.at, views.process, || {
+    check_log.record_violation(Invariant::Phantom, None, views.at, views.process, || {
         let what = format!("{id}, polled at offset {offset} of {}, was never sent", views.roster.name(partition));
         (what, views.partition_state(partition))
     });

@@ -7,7 +7,7 @@
 
 use faultline_types::time::{Instant, Span};
 
-use crate::ledger::{Law, Ledger, Permit};
+use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
 use crate::views::records::Ack;
 use crate::views::records::Value;
@@ -15,18 +15,18 @@ use crate::views::records::Value;
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, realtime-lag; linearisability of a partition";
 
 /// Checks an acknowledgement.
-pub(crate) fn on_ack(partition: usize, value: Value, ack: Ack, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn on_ack(partition: usize, value: Value, ack: Ack, views: Views<'_>, check_log: &mut CheckLog) {
     let Some(offset) = ack.offset else { return };
-    ledger.judged(Law::RealtimeOrder, 1);
+    check_log.record_checks(Invariant::RealtimeOrder, 1);
     if offset >= value.floor {
         return;
     }
     let permit = if ack.acks < faultline_types::kafka::config::Acks::All {
         Some(Permit::AcksLeader)
     } else {
-        views.gate.log(partition, offset)
+        views.preconditions.log(partition, offset)
     };
-    ledger.breach(Law::RealtimeOrder, permit, views.at, views.process, || {
+    check_log.record_violation(Invariant::RealtimeOrder, permit, views.at, views.process, || {
         let (name, floor) = (views.roster.name(partition), value.floor);
         let what = format!(
             "a record in {name} got offset {offset}, although offsets up to {floor} were acknowledged before it was \
@@ -73,10 +73,11 @@ impl RealtimeLag {
     }
 
     /// Adds the lag to the invariant's report.
-    pub(crate) fn finish(&self, ledger: &mut Ledger) {
-        ledger.judged(Law::RealtimeLag, self.polls);
+    pub(crate) fn finish(&self, check_log: &mut CheckLog) {
+        check_log.record_checks(Invariant::RealtimeLag, self.polls);
         let (longest, most) = self.figures();
-        ledger.figure(Law::RealtimeLag, format!("time from acknowledgement to read: max {longest}, p99 {most}"));
+        check_log
+            .figure(Invariant::RealtimeLag, format!("time from acknowledgement to read: max {longest}, p99 {most}"));
     }
 }
 

@@ -3,7 +3,7 @@
 
 use faultline_types::time::Instant;
 
-use crate::ledger::{Law, Ledger, Permit};
+use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
 use crate::views::records::Records;
 
@@ -11,16 +11,16 @@ pub(crate) const SOURCE: &str = "Jepsen tests/kafka, nonmonotonic-send; KAFKA-31
 
 /// Checks a partition's complete history. A producer's value ids increase in send order. An indeterminate send uses the
 /// offset at which it was read.
-pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, check_log: &mut CheckLog) {
     let mut last = None;
     for (id, value) in records.sent() {
         let (acked, read) = (value.ack.and_then(|ack| ack.offset), value.seen.filter(|_| value.read));
-        let Some(offset) = acked.or(read).filter(|offset| records.stands_at(id, *offset)) else { continue };
+        let Some(offset) = acked.or(read).filter(|offset| records.is_at(id, *offset)) else { continue };
         let before = last.replace((id, offset, *value));
         let Some((other, behind, earlier)) = before.filter(|(.., earlier)| earlier.sender == value.sender) else {
             continue;
         };
-        ledger.judged(Law::NonmonotonicSend, 1);
+        check_log.record_checks(Invariant::NonmonotonicSend, 1);
         if behind < offset {
             continue;
         }
@@ -28,11 +28,11 @@ pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, ledg
         // may still arrive, because the kernel keeps sending the buffer of a closed connection. That allows reordering
         // only if it was abandoned before the next one was answered; otherwise both were in flight at once.
         let given_up = |before: Instant| earlier.ack.is_none() && earlier.resolved.is_some_and(|at| at <= before);
-        let in_line = value.ack.filter(|_| acked.is_some() && value.single_file);
+        let in_line = value.ack.filter(|_| acked.is_some() && value.one_in_flight);
         let sure = value.idempotent || in_line.is_some_and(|ack| !given_up(ack.at));
-        let permit = if sure { views.gate.log(partition, offset) } else { Some(Permit::NotIdempotent) };
+        let permit = if sure { views.preconditions.log(partition, offset) } else { Some(Permit::NotIdempotent) };
         let process = value.sender.map_or(views.process, |(process, _)| process);
-        ledger.breach(Law::NonmonotonicSend, permit, views.at, process, || {
+        check_log.record_violation(Invariant::NonmonotonicSend, permit, views.at, process, || {
             let name = views.roster.name(partition);
             let process = views.roster.process_name(process);
             let what = format!(

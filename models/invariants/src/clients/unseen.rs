@@ -3,7 +3,7 @@
 
 use faultline_types::time::Span;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 use crate::views::records::Records;
 
@@ -11,21 +11,21 @@ pub(crate) const SOURCE: &str = "Jepsen tests/kafka, unseen (final polls); preco
 
 /// Checks a partition's complete history. Returns whether a consumer reached the end; if none did, the liveness
 /// invariants report the missing final read.
-pub(crate) fn judge(partition: usize, records: &Records, views: Views<'_>, ledger: &mut Ledger) -> bool {
+pub(crate) fn check(partition: usize, records: &Records, views: Views<'_>, check_log: &mut CheckLog) -> bool {
     let Some((end, told)) = records.caught_up() else { return false };
     for (id, value, ack) in records.acknowledged() {
         let below_end = ack.offset.is_some_and(|offset| offset < end);
-        if !below_end && ack.at + QUESTION > told {
+        if !below_end && ack.at + END_OFFSET_MAX_AGE > told {
             continue;
         }
-        ledger.judged(Law::Unseen, 1);
-        let passed_over = ack.offset.is_some_and(|offset| records.is_passed_over(offset));
-        if value.read || passed_over || views.logs.committed(partition).is_deleted(id, ack.offset) {
+        check_log.record_checks(Invariant::Unseen, 1);
+        let skipped = ack.offset.is_some_and(|offset| records.is_skipped(offset));
+        if value.read || skipped || views.logs.committed(partition).is_deleted(id, ack.offset) {
             continue;
         }
         let committed = ack.offset.and_then(|offset| views.logs.committed(partition).value(offset)) == Some(id);
-        let permit = views.gate.record(partition, ack.offset, ack.acks, (value.acked_in, ack.at), committed);
-        ledger.breach(Law::Unseen, permit, views.at, ack.by, || {
+        let permit = views.preconditions.record(partition, ack.offset, ack.acks, (value.acked_in, ack.at), committed);
+        check_log.record_violation(Invariant::Unseen, permit, views.at, ack.by, || {
             let name = views.roster.name(partition);
             let what = format!(
                 "{id} in {name}, acknowledged at {}, is missing from a read to the end of the log",
@@ -41,4 +41,4 @@ pub(crate) fn judge(partition: usize, records: &Records, views: Views<'_>, ledge
 }
 
 /// Maximum age of an end offset when the consumer receives it: the consumer's `request.timeout.ms`.
-const QUESTION: Span = Span::from_secs(30);
+const END_OFFSET_MAX_AGE: Span = Span::from_secs(30);

@@ -7,10 +7,10 @@ use faultline_types::kafka::config::Acks;
 use faultline_types::observation::Observation;
 use faultline_types::time::Instant;
 
+use crate::check_log::{CheckLog, Invariant};
+use crate::format;
 use crate::groups::GroupPartition;
-use crate::ledger::{Law, Ledger};
 use crate::views::Views;
-use crate::words;
 
 pub(crate) const SOURCE: &str =
     "KAFKA-10614, KAFKA-8069, KAFKA-13636; precondition: as for acks=all, on the offsets topic";
@@ -54,7 +54,7 @@ struct Accepted {
 }
 
 impl CommitDurable {
-    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         match what {
             Observation::Commit { group, generation, offsets } => {
                 for (partition, offset) in offsets.iter() {
@@ -81,7 +81,7 @@ impl CommitDurable {
                 for (of, served) in offsets.iter() {
                     if let Some(committed) = self.positions.get(&(group.clone(), *of)) {
                         let answer = (*of, *served, *leader_epoch);
-                        committed.judge(&group.0, *partition, answer, views, ledger);
+                        committed.check(&group.0, *partition, answer, views, check_log);
                     }
                 }
             }
@@ -117,25 +117,25 @@ impl Committed {
         self.accepted = Some(accepted);
     }
 
-    fn judge(
+    fn check(
         &self,
         group: &str,
         home: TopicPartition,
         (of, served, leader_epoch): (TopicPartition, Option<u64>, i32),
         views: Views<'_>,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
         // A deposed coordinator that does not know it yet serves stale offsets from memory. Kafka does not prevent
         // this.
         let Some(accepted) = self.accepted.filter(|accepted| leader_epoch >= accepted.leader_epoch) else { return };
-        ledger.judged(Law::CommitDurable, 1);
+        check_log.record_checks(Invariant::CommitDurable, 1);
         let sound = |offset| offset == accepted.offset || self.attempts.iter().any(|attempt| attempt.offset == offset);
         if served.is_some_and(sound) {
             return;
         }
         let permit = views.roster.partition(home).and_then(|index| {
             let committed = views.logs.committed(index).true_hw() > accepted.at_offset;
-            views.gate.record(
+            views.preconditions.record(
                 index,
                 Some(accepted.at_offset),
                 Acks::All,
@@ -143,9 +143,9 @@ impl Committed {
                 committed,
             )
         });
-        ledger.breach(Law::CommitDurable, permit, views.at, views.process, || {
+        check_log.record_violation(Invariant::CommitDurable, permit, views.at, views.process, || {
             let Accepted { offset, at, by, at_offset, .. } = accepted;
-            let (told, at, by) = (words::or_none(served), views.moment(at), views.roster.process_name(by));
+            let (told, at, by) = (format::or_none(served), views.moment(at), views.roster.process_name(by));
             let what = format!(
                 "group {group}: the coordinator returned committed offset {told} for {of}, but {offset} was \
                  acknowledged at {at}"

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use faultline_types::id::Group;
 use faultline_types::time::Instant;
 
-use crate::facts::Roster;
+use crate::config::Roster;
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, final polls";
@@ -36,7 +36,7 @@ impl Consume {
         }
     }
 
-    pub(super) fn quiet_begins(&mut self, now: Instant) {
+    pub(super) fn recovery_begins(&mut self, now: Instant) {
         self.targets = Some((now, self.acknowledged.clone()));
     }
 

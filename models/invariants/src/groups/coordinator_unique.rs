@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::observation::Observation;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "own; follows from R-ONE-LEADER-PER-EPOCH";
@@ -17,12 +17,12 @@ pub(super) struct CoordinatorUnique {
 }
 
 impl CoordinatorUnique {
-    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         let Observation::CommitAccepted { partition, leader_epoch, group, .. } = what else { return };
-        ledger.judged(Law::CoordinatorUnique, 1);
+        check_log.record_checks(Invariant::CoordinatorUnique, 1);
         let first = *self.coordinators.entry((*partition, *leader_epoch)).or_insert(views.process);
         if first != views.process {
-            ledger.breach(Law::CoordinatorUnique, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::CoordinatorUnique, None, views.at, views.process, || {
                 let first = views.roster.process_name(first);
                 let what = format!("{partition}: both {first} and {} acknowledged commits", views.who());
                 (what, format!("leader epoch {leader_epoch}, group {group}"))

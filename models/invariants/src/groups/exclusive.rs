@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use faultline_types::id::{Group, MemberId, TopicPartition};
 use faultline_types::observation::Observation;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "own; KIP-429 (eager and cooperative rebalancing)";
@@ -25,15 +25,15 @@ struct Owners {
 }
 
 impl Exclusive {
-    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         match what {
             Observation::GroupAssigned { group, generation, assignment } => {
                 for (member, partitions) in assignment.iter() {
-                    self.assign(group, *generation, *member, partitions, views, ledger);
+                    self.assign(group, *generation, *member, partitions, views, check_log);
                 }
             }
             Observation::Assigned { group, generation, member, partitions } => {
-                self.assign(group, *generation, *member, partitions, views, ledger);
+                self.assign(group, *generation, *member, partitions, views, check_log);
             }
             _ => {}
         }
@@ -46,7 +46,7 @@ impl Exclusive {
         member: MemberId,
         partitions: &[TopicPartition],
         views: Views<'_>,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
         let home = views.roster.partition(views.roster.facts.offsets_partition(group));
         let known = self.groups.entry(group.clone()).or_default();
@@ -58,14 +58,14 @@ impl Exclusive {
             *known = Owners { generation, written_to, owners: BTreeMap::new() };
         }
         for partition in partitions {
-            ledger.judged(Law::Exclusive, 1);
+            check_log.record_checks(Invariant::Exclusive, 1);
             let owner = *known.owners.entry(*partition).or_insert(member);
             if owner == member {
                 continue;
             }
             // Generations are stored in the offsets topic. If that record can be lost, the generation id can be reused.
-            let permit = home.and_then(|home| views.gate.log(home, known.written_to.saturating_sub(1)));
-            ledger.breach(Law::Exclusive, permit, views.at, views.process, || {
+            let permit = home.and_then(|home| views.preconditions.log(home, known.written_to.saturating_sub(1)));
+            check_log.record_violation(Invariant::Exclusive, permit, views.at, views.process, || {
                 let what = format!("group {group}: {partition} is assigned to both {owner} and {member}");
                 (what, format!("both in generation {generation}"))
             });

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_types::id::{Group, MemberId, ProcessId, TopicPartition};
 use faultline_types::observation::Observation;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "KIP-345, KIP-848; GroupCoordinator.validateCurrentMember";
@@ -24,7 +24,7 @@ struct Known {
 }
 
 impl GenerationFence {
-    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         match what {
             Observation::GroupState { partition, group, generation, .. } => {
                 let fresh = || Known { partition: *partition, generation: 0, removed: BTreeSet::new() };
@@ -42,11 +42,11 @@ impl GenerationFence {
             }
             Observation::MemberHeard { group, member, generation, .. } => {
                 let Some(known) = self.groups.get(&(views.process, group.clone())) else { return };
-                ledger.judged(Law::GenerationFence, 1);
+                check_log.record_checks(Invariant::GenerationFence, 1);
                 if *generation == known.generation && !known.removed.contains(member) {
                     return;
                 }
-                ledger.breach(Law::GenerationFence, None, views.at, views.process, || {
+                check_log.record_violation(Invariant::GenerationFence, None, views.at, views.process, || {
                     let what = format!(
                         "group {group}: the coordinator accepted a request from stale member {member} of generation \
                          {generation}"

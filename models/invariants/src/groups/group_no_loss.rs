@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use faultline_types::id::Group;
 use faultline_types::observation::Observation;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "own; process, then commit";
@@ -53,16 +53,16 @@ impl Ranges {
 }
 
 impl GroupNoLoss {
-    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         let Observation::CommitAccepted { group, member, offsets, .. } = what else { return };
         for (partition, offset) in offsets.iter() {
             let Some(index) = views.roster.partition(*partition) else { continue };
-            ledger.judged(Law::GroupNoLoss, 1);
+            check_log.record_checks(Invariant::GroupNoLoss, 1);
             let gap = self.read.get(group).and_then(|read| read.get(index)).map_or(0, Ranges::first_gap);
             if gap >= *offset {
                 continue;
             }
-            ledger.breach(Law::GroupNoLoss, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::GroupNoLoss, None, views.at, views.process, || {
                 let what =
                     format!("group {group} committed offset {offset} for {partition}, but no member read offset {gap}");
                 (what, format!("committed by {member}; {}", views.partition_state(index)))

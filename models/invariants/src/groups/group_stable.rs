@@ -16,9 +16,9 @@ pub(crate) const SOURCE: &str = "KAFKA-12890, KAFKA-9307";
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupStable {
     /// The group's state on each broker that has it loaded.
-    groups: BTreeMap<(Group, ProcessId), Seen>,
+    groups: BTreeMap<(Group, ProcessId), GroupView>,
     offsets_partitions: BTreeMap<TopicPartition, Coordinators>,
-    shares: BTreeMap<ProcessId, Share>,
+    assignments: BTreeMap<ProcessId, MemberAssignment>,
 }
 
 /// The brokers that have an offsets partition loaded.
@@ -27,7 +27,7 @@ struct Coordinators {
     /// The partition's latest leader epoch.
     newest: i32,
     /// The leader in that epoch, and the epoch since which it has led without interruption.
-    reign: Option<(ProcessId, i32)>,
+    term: Option<(ProcessId, i32)>,
     /// The latest epoch in which each broker led it. A leader that stays leader in a new epoch does not reload:
     /// `ReplicaManager.becomeLeaderOrFollower` calls `onLeadershipChange` only for partitions that it did not already
     /// lead.
@@ -35,7 +35,7 @@ struct Coordinators {
 }
 
 #[derive(Clone, Debug)]
-struct Seen {
+struct GroupView {
     /// The group's offsets partition.
     partition: TopicPartition,
     state: GroupState,
@@ -44,7 +44,7 @@ struct Seen {
 }
 
 #[derive(Clone, Debug)]
-struct Share {
+struct MemberAssignment {
     generation: i32,
     partitions: Arc<[TopicPartition]>,
     since: Instant,
@@ -58,7 +58,7 @@ impl GroupStable {
                 coordinators.newest = coordinators.newest.max(*leader_epoch);
                 // Its leadership may have been renewed in a new epoch while it was loading.
                 let goes_on =
-                    coordinators.reign.is_some_and(|(who, from)| who == views.process && from <= *leader_epoch);
+                    coordinators.term.is_some_and(|(who, from)| who == views.process && from <= *leader_epoch);
                 let epoch = if goes_on { coordinators.newest } else { *leader_epoch };
                 coordinators.loaded.insert(views.process, epoch);
             }
@@ -69,12 +69,13 @@ impl GroupStable {
                 self.groups.retain(|(_, process), seen| *process != views.process || seen.partition != *partition);
             }
             Observation::GroupState { partition, group, state, generation, .. } => {
-                let seen = Seen { partition: *partition, state: *state, generation: *generation, since: views.at };
+                let seen = GroupView { partition: *partition, state: *state, generation: *generation, since: views.at };
                 self.groups.insert((group.clone(), views.process), seen);
             }
             Observation::Assigned { generation, partitions, .. } => {
-                let share = Share { generation: *generation, partitions: Arc::clone(partitions), since: views.at };
-                self.shares.insert(views.process, share);
+                let assignment =
+                    MemberAssignment { generation: *generation, partitions: Arc::clone(partitions), since: views.at };
+                self.assignments.insert(views.process, assignment);
             }
             Observation::Revoked { .. } => self.lose(views.process, views.at),
             _ => {}
@@ -84,10 +85,10 @@ impl GroupStable {
     /// Records a new leader of an offsets partition.
     pub(super) fn on_leader(&mut self, partition: TopicPartition, leader_epoch: i32, process: ProcessId) {
         let coordinators = self.offsets_partitions.entry(partition).or_default();
-        if leader_epoch > coordinators.newest || coordinators.reign.is_none() {
+        if leader_epoch > coordinators.newest || coordinators.term.is_none() {
             coordinators.newest = coordinators.newest.max(leader_epoch);
-            let same = coordinators.reign.filter(|(who, _)| *who == process);
-            coordinators.reign = same.or(Some((process, leader_epoch)));
+            let same = coordinators.term.filter(|(who, _)| *who == process);
+            coordinators.term = same.or(Some((process, leader_epoch)));
         }
         if let Some(epoch) = coordinators.loaded.get_mut(&process) {
             *epoch = leader_epoch.max(*epoch);
@@ -96,8 +97,8 @@ impl GroupStable {
 
     /// Returns the group's state on the latest coordinator. A deposed coordinator that does not know it yet expires the
     /// members that have moved to the new one, in a generation that is never stored.
-    fn seen(&self, group: &Group) -> Option<&Seen> {
-        let is_newest = |process: ProcessId, seen: &Seen| {
+    fn seen(&self, group: &Group) -> Option<&GroupView> {
+        let is_newest = |process: ProcessId, seen: &GroupView| {
             self.offsets_partitions.get(&seen.partition).is_none_or(|coordinators| {
                 coordinators.loaded.get(&process).is_some_and(|epoch| *epoch >= coordinators.newest)
             })
@@ -112,13 +113,13 @@ impl GroupStable {
         for coordinators in self.offsets_partitions.values_mut() {
             coordinators.loaded.remove(&process);
         }
-        if self.shares.contains_key(&process) {
+        if self.assignments.contains_key(&process) {
             self.lose(process, at);
         }
     }
 
     fn lose(&mut self, process: ProcessId, at: Instant) {
-        self.shares.insert(process, Share { generation: -1, partitions: Arc::default(), since: at });
+        self.assignments.insert(process, MemberAssignment { generation: -1, partitions: Arc::default(), since: at });
     }
 
     /// Returns the longest-pending condition and when it began.
@@ -142,14 +143,15 @@ impl GroupStable {
                 }
                 let mut given = BTreeSet::new();
                 for process in members() {
-                    let share = self.shares.get(process);
-                    let Some(share) = share.filter(|share| share.generation == seen.generation) else {
-                        let since = share.map_or(Instant::ZERO, |share| share.since);
+                    let assignment = self.assignments.get(process);
+                    let Some(assignment) = assignment.filter(|assignment| assignment.generation == seen.generation)
+                    else {
+                        let since = assignment.map_or(Instant::ZERO, |assignment| assignment.since);
                         let who = views.roster.process_name(*process);
                         let text = format!("{who} has no assignment in group {group}, generation {}", seen.generation);
                         return Some((since, text));
                     };
-                    given.extend(share.partitions.iter().copied());
+                    given.extend(assignment.partitions.iter().copied());
                 }
                 let all = views.roster.facts.partitions.iter().map(|facts| facts.partition);
                 let orphan = all

@@ -11,7 +11,7 @@ use faultline_types::id::{Group, MemberId, ProcessId};
 use faultline_types::observation::{Observation, RemovalReason};
 use faultline_types::time::{Instant, Span};
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "KAFKA-10284; GroupCoordinator.onExpireHeartbeat, DelayedHeartbeat";
@@ -22,23 +22,27 @@ const RESOLUTION: Span = Span::from_ms(1);
 /// The time of each member's last contact with each coordinator, on the coordinator's clock.
 #[derive(Clone, Debug, Default)]
 pub(super) struct MemberFencing {
-    heard: BTreeMap<(ProcessId, Group, MemberId), Instant>,
+    last_contact: BTreeMap<(ProcessId, Group, MemberId), Instant>,
 }
 
 impl MemberFencing {
-    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         match what {
             Observation::MemberHeard { group, member, clock, .. } => {
-                self.heard.insert((views.process, group.clone(), *member), *clock);
+                self.last_contact.insert((views.process, group.clone(), *member), *clock);
             }
             Observation::MemberRemoved { group, member, reason, clock } => {
-                let heard = self.heard.remove(&(views.process, group.clone(), *member));
+                let last_contact = self.last_contact.remove(&(views.process, group.clone(), *member));
                 let timeout = views.roster.facts.group(group).map(|facts| facts.session_timeout);
                 let (RemovalReason::SessionTimeout, Some(timeout)) = (*reason, timeout) else { return };
-                ledger.judged(Law::MemberFencing, 1);
-                let Some(heard) = heard.filter(|heard| *clock - *heard + RESOLUTION <= timeout) else { return };
-                ledger.breach(Law::MemberFencing, None, views.at, views.process, || {
-                    let silent = *clock - heard;
+                check_log.record_checks(Invariant::MemberFencing, 1);
+                let Some(last_contact) =
+                    last_contact.filter(|last_contact| *clock - *last_contact + RESOLUTION <= timeout)
+                else {
+                    return;
+                };
+                check_log.record_violation(Invariant::MemberFencing, None, views.at, views.process, || {
+                    let silent = *clock - last_contact;
                     let what = format!("group {group}: member {member} was expired before its session timed out");
                     (
                         what,
@@ -51,6 +55,6 @@ impl MemberFencing {
     }
 
     pub(super) fn forget(&mut self, process: ProcessId) {
-        self.heard.retain(|(coordinator, ..), _| *coordinator != process);
+        self.last_contact.retain(|(coordinator, ..), _| *coordinator != process);
     }
 }

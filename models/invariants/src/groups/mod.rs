@@ -1,4 +1,4 @@
-//! Invariants on consumer groups and committed offsets (section 7 of the catalogue). [`GroupLaws`] passes every group
+//! Invariants on consumer groups and committed offsets (section 7 of the catalogue). [`GroupInvariants`] passes every group
 //! observation to each of them.
 
 pub(super) mod commit_durable;
@@ -23,8 +23,8 @@ use self::member_fencing::MemberFencing;
 use self::no_silent_skip::NoSilentSkip;
 pub(crate) use self::no_silent_skip::Read;
 use self::overlap_bound::OverlapBound;
-use crate::facts::Roster;
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
+use crate::config::Roster;
 use crate::views::Views;
 use faultline_types::id::{Group, ProcessId, Topic, TopicPartition};
 use faultline_types::observation::Observation;
@@ -32,7 +32,7 @@ use faultline_types::time::Instant;
 
 /// All consumer group invariants.
 #[derive(Clone, Debug)]
-pub(super) struct GroupLaws {
+pub(super) struct GroupInvariants {
     /// The group that each process subscribed with.
     groups: Vec<Option<Group>>,
     commit_durable: CommitDurable,
@@ -47,7 +47,7 @@ pub(super) struct GroupLaws {
     consume: Consume,
 }
 
-impl GroupLaws {
+impl GroupInvariants {
     pub(super) fn new(roster: &Roster) -> Self {
         Self {
             groups: vec![None; roster.facts.processes.len()],
@@ -70,31 +70,31 @@ impl GroupLaws {
     }
 
     /// Handles a group observation.
-    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         if let Observation::Subscribe { group, .. } = what
             && let Some(slot) = self.groups.get_mut(usize::from(views.process.0))
         {
             *slot = Some(group.clone());
         }
-        self.commit_durable.observe(what, views, ledger);
-        self.generation_fence.observe(what, views, ledger);
-        self.exclusive.observe(what, views, ledger);
-        self.overlap_bound.observe(what, views, ledger);
+        self.commit_durable.observe(what, views, check_log);
+        self.generation_fence.observe(what, views, check_log);
+        self.exclusive.observe(what, views, check_log);
+        self.overlap_bound.observe(what, views, check_log);
         self.no_silent_skip.observe(what, views);
-        self.coordinator_unique.observe(what, views, ledger);
-        self.member_fencing.observe(what, views, ledger);
-        self.group_no_loss.observe(what, views, ledger);
+        self.coordinator_unique.observe(what, views, check_log);
+        self.member_fencing.observe(what, views, check_log);
+        self.group_no_loss.observe(what, views, check_log);
         self.group_stable.observe(what, views);
     }
 
     /// Handles a poll by any consumer from the partition with this index.
-    pub(super) fn on_poll(&mut self, partition: usize, read: Read<'_>, views: Views<'_>, ledger: &mut Ledger) {
-        let told = self.no_silent_skip.on_poll(partition, read, views, ledger);
+    pub(super) fn on_poll(&mut self, partition: usize, read: Read<'_>, views: Views<'_>, check_log: &mut CheckLog) {
+        let told = self.no_silent_skip.on_poll(partition, read, views, check_log);
         let Some(group) = self.groups.get(usize::from(views.process.0)).and_then(Option::as_ref) else { return };
         let (base_offset, end) = (read.base_offset, read.end());
         let name = views.roster.name(partition);
         self.group_no_loss.on_poll(group, partition, told.unwrap_or(base_offset).min(base_offset), end);
-        self.overlap_bound.on_poll(group, name, views, ledger);
+        self.overlap_bound.on_poll(group, name, views, check_log);
         self.consume.on_poll(group, partition, end);
     }
 
@@ -128,13 +128,13 @@ impl GroupLaws {
     }
 
     /// Marks the start of the recovery phase.
-    pub(super) fn quiet_begins(&mut self, now: Instant) {
-        self.consume.quiet_begins(now);
+    pub(super) fn recovery_begins(&mut self, now: Instant) {
+        self.consume.recovery_begins(now);
     }
 
     /// Returns the longest-pending condition of each liveness invariant, and when it began.
-    pub(super) fn oldest(&self, views: Views<'_>) -> [(Law, Option<(Instant, String)>); 2] {
-        [(Law::GroupStable, self.group_stable.oldest(views)), (Law::Consume, self.consume.oldest(views))]
+    pub(super) fn oldest(&self, views: Views<'_>) -> [(Invariant, Option<(Instant, String)>); 2] {
+        [(Invariant::GroupStable, self.group_stable.oldest(views)), (Invariant::Consume, self.consume.oldest(views))]
     }
 }
 

@@ -6,8 +6,8 @@
 use faultline_types::id::{BrokerId, ProcessId, ValueId};
 use faultline_types::observation::Observation;
 
-use crate::facts::Roster;
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
+use crate::config::Roster;
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "KIP-320, KAFKA-7747";
@@ -104,15 +104,15 @@ impl NoSilentSkip {
         partition: usize,
         read: Read<'_>,
         views: Views<'_>,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) -> Option<u64> {
         let position = self.position(views.process, partition)?;
         let next = Position { next: Some(read.end()), last: read.values.last().copied() };
         let before = std::mem::replace(position, next);
         let (expected, offset) = (before.next?, read.base_offset);
-        ledger.judged(Law::NoSilentSkip, 1);
+        check_log.record_checks(Invariant::NoSilentSkip, 1);
         if offset > expected {
-            ledger.breach(Law::NoSilentSkip, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::NoSilentSkip, None, views.at, views.process, || {
                 let name = views.roster.name(partition);
                 let what = format!("{name}: the consumer silently skipped from offset {expected} to {offset}");
                 (what, views.partition_state(partition))
@@ -123,7 +123,7 @@ impl NoSilentSkip {
             && offset == expected
             && last != stands
         {
-            ledger.breach(Law::NoSilentSkip, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::NoSilentSkip, None, views.at, views.process, || {
                 let name = views.roster.name(partition);
                 let what = format!(
                     "{name}: the consumer continued at offset {offset} after reading {last}, but the preceding \

@@ -7,7 +7,7 @@ use faultline_types::id::{Group, ProcessId, TopicPartition};
 use faultline_types::observation::Observation;
 use faultline_types::time::Instant;
 
-use crate::ledger::{Law, Ledger, Permit};
+use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "own; KafkaConsumer.poll continues while the coordinator is unknown";
@@ -27,7 +27,7 @@ struct Holders {
 }
 
 impl OverlapBound {
-    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         match what {
             Observation::Assigned { group, partitions, .. } => {
                 let of_group = self.holders.entry(group.clone()).or_default();
@@ -35,7 +35,7 @@ impl OverlapBound {
                     let fresh = Holders { newest: views.process, since: views.at, older: Vec::new(), reported: false };
                     let holders = of_group.entry(*partition).or_insert_with(|| fresh.clone());
                     if holders.newest != views.process {
-                        ledger.judged(Law::OverlapBound, 1);
+                        check_log.record_checks(Invariant::OverlapBound, 1);
                         holders.older.push(holders.newest);
                         (holders.newest, holders.since, holders.reported) = (fresh.newest, fresh.since, false);
                     }
@@ -55,7 +55,13 @@ impl OverlapBound {
     }
 
     /// Checks a poll by a member.
-    pub(super) fn on_poll(&mut self, group: &Group, partition: TopicPartition, views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn on_poll(
+        &mut self,
+        group: &Group,
+        partition: TopicPartition,
+        views: Views<'_>,
+        check_log: &mut CheckLog,
+    ) {
         let Some(holders) = self.holders.get_mut(group).and_then(|of_group| of_group.get_mut(&partition)) else {
             return;
         };
@@ -66,7 +72,9 @@ impl OverlapBound {
         if views.at - holders.since > facts.session_timeout {
             holders.reported = true;
             let permit = Some(Permit::AtLeastOnce);
-            ledger.breach(Law::OverlapBound, permit, views.at, views.process, || (String::new(), String::new()));
+            check_log.record_violation(Invariant::OverlapBound, permit, views.at, views.process, || {
+                (String::new(), String::new())
+            });
         }
     }
 

@@ -3,9 +3,9 @@
 
 use faultline_types::observation::Observation;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
+use crate::format;
 use crate::views::Views;
-use crate::words;
 
 pub(crate) const SOURCE: &str = "KIP-380, KAFKA-16952; Vanlightly/kafka-tlaplus, incarnation guard";
 
@@ -26,37 +26,44 @@ impl BrokerEpoch {
     }
 
     /// Checks a registration before it is added to the views.
-    pub(crate) fn on_registered(&mut self, broker: usize, broker_epoch: i64, views: Views<'_>, ledger: &mut Ledger) {
-        ledger.judged(Law::BrokerEpoch, 1);
+    pub(crate) fn on_registered(
+        &mut self,
+        broker: usize,
+        broker_epoch: i64,
+        views: Views<'_>,
+        check_log: &mut CheckLog,
+    ) {
+        check_log.record_checks(Invariant::BrokerEpoch, 1);
         let known = views.processes.broker_epoch(broker);
         if known.is_some_and(|known| broker_epoch < known) || self.former[broker].is_some_and(|it| broker_epoch <= it) {
             let former = self.former[broker].max(known);
-            ledger.breach(Law::BrokerEpoch, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::BrokerEpoch, None, views.at, views.process, || {
                 let id = views.roster.brokers[broker].0;
-                let what = format!("broker {id} registered with epoch {broker_epoch} after {}", words::or_none(former));
-                (what, format!("the metadata has epoch {}", words::or_none(views.store.broker_epoch(broker))))
+                let what =
+                    format!("broker {id} registered with epoch {broker_epoch} after {}", format::or_none(former));
+                (what, format!("the metadata has epoch {}", format::or_none(views.store.broker_epoch(broker))))
             });
         }
     }
 
     /// Checks a controller request that a broker applied.
-    pub(crate) fn on_request(&self, broker: usize, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+    pub(crate) fn on_request(&self, broker: usize, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         let Observation::ControlRequest { request, controller, broker_epoch, applied: true, .. } = what else { return };
         if *broker_epoch == UNCHECKED {
             return;
         }
-        ledger.judged(Law::BrokerEpoch, 1);
+        check_log.record_checks(Invariant::BrokerEpoch, 1);
         let known = views.processes.broker_epoch(broker);
         let stale = known.is_some_and(|known| *broker_epoch < known)
             || self.former[broker].is_some_and(|former| *broker_epoch <= former);
         if stale {
-            ledger.breach(Law::BrokerEpoch, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::BrokerEpoch, None, views.at, views.process, || {
                 let id = views.roster.brokers[broker].0;
                 let what = format!(
                     "broker {id} applied {request:?} from controller {controller} with stale broker epoch \
                          {broker_epoch}"
                 );
-                let (known, former) = (words::or_none(known), words::or_none(self.former[broker]));
+                let (known, former) = (format::or_none(known), format::or_none(self.former[broker]));
                 (what, format!("current broker epoch {known}, previous {former}"))
             });
         }

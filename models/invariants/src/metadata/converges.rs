@@ -7,7 +7,7 @@
 use faultline_types::observation::ServedState;
 use faultline_types::time::{Instant, Span};
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, EventuallyMetadataConverges";
@@ -67,10 +67,10 @@ impl Converges {
     }
 
     /// Adds the measurement to the report of C-VIEW-STALENESS.
-    pub(crate) fn finish(&self, ledger: &mut Ledger) {
+    pub(crate) fn finish(&self, check_log: &mut CheckLog) {
         let told = self.served.iter().filter(|served| served.partition_epoch.is_some()).count();
-        ledger.judged(Law::ViewStaleness, told as u64);
-        ledger.figure(Law::ViewStaleness, format!("brokers served stale metadata for up to {}", self.stalest));
+        check_log.record_checks(Invariant::ViewStaleness, told as u64);
+        check_log.figure(Invariant::ViewStaleness, format!("brokers served stale metadata for up to {}", self.stalest));
     }
 
     /// Returns the longest-pending condition and when it began.

@@ -8,9 +8,9 @@ use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::shared_vec::SharedVec;
 use faultline_types::time::{Instant, Span};
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
+use crate::format;
 use crate::views::Views;
-use crate::words;
 
 pub(crate) const SOURCE: &str =
     "KAFKA-12686, KAFKA-14154; Vanlightly/kafka-tlaplus, AlterPartitionEpochEventuallyReachedOrZero";
@@ -37,31 +37,31 @@ impl IsrChanges {
         partition: usize,
         (version, isr): (i32, &Arc<[BrokerId]>),
         views: Views<'_>,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
-        ledger.judged(Law::SuccessMeansStored, 1);
+        check_log.record_checks(Invariant::SuccessMeansStored, 1);
         let stored = self.stored[partition].iter().rfind(|(stored, _)| *stored == version).map(|(_, isr)| isr);
         if stored == Some(isr) {
             return;
         }
-        ledger.breach(Law::SuccessMeansStored, None, views.at, views.process, || {
+        check_log.record_violation(Invariant::SuccessMeansStored, None, views.at, views.process, || {
             let name = views.roster.name(partition);
             let what = format!(
                 "{} got a success response for ISR [{}] of {name} at version {version}, which was not stored",
                 views.who(),
-                words::list(isr.iter())
+                format::list(isr.iter())
             );
-            let stored = words::or_none(stored.map(|isr| words::list(isr.iter())));
+            let stored = format::or_none(stored.map(|isr| format::list(isr.iter())));
             (what, format!("stored at that version: {stored}; {}", views.partition_state(partition)))
         });
     }
 }
 
 /// Checks a leader's ISR change request. `first` is false if it already has one in flight.
-pub(crate) fn on_change(partition: usize, first: bool, views: Views<'_>, ledger: &mut Ledger) {
-    ledger.judged(Law::OneInflightIsrChange, 1);
+pub(crate) fn on_change(partition: usize, first: bool, views: Views<'_>, check_log: &mut CheckLog) {
+    check_log.record_checks(Invariant::OneInflightIsrChange, 1);
     if !first {
-        ledger.breach(Law::OneInflightIsrChange, None, views.at, views.process, || {
+        check_log.record_violation(Invariant::OneInflightIsrChange, None, views.at, views.process, || {
             let name = views.roster.name(partition);
             let what = format!("{} requested an ISR change for {name} while another was in flight", views.who());
             (what, views.partition_state(partition))
@@ -71,19 +71,19 @@ pub(crate) fn on_change(partition: usize, first: bool, views: Views<'_>, ledger:
 
 /// Returns the oldest ISR change that has been in flight since before the faults ended, or for unusually long.
 pub(crate) fn oldest(quiet: Option<Instant>, views: Views<'_>) -> Option<(Instant, String)> {
-    let under_way = (0..views.roster.facts.partitions.len()).flat_map(|partition| {
+    let in_flight = (0..views.roster.facts.partitions.len()).flat_map(|partition| {
         let of = views
             .leaders
-            .reigning(partition)
+            .acting(partition)
             .filter(move |(broker, _)| !views.roster.is_lost(views.roster.brokers[*broker].1));
-        of.filter_map(move |(broker, reign)| Some((reign.changing_since?, broker, partition)))
+        of.filter_map(move |(broker, term)| Some((term.changing_since?, broker, partition)))
     });
-    let is_late = |since: Instant| Some(since) < quiet || views.at - since > PATIENCE;
-    let (since, broker, partition) = under_way.filter(|(since, ..)| is_late(*since)).min()?;
+    let is_late = |since: Instant| Some(since) < quiet || views.at - since > RESPONSE_LIMIT;
+    let (since, broker, partition) = in_flight.filter(|(since, ..)| is_late(*since)).min()?;
     let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
     let state = views.partition_state(partition);
     Some((since, format!("broker {id} is waiting for the controller's response to an ISR change for {name}: {state}")))
 }
 
 /// Generous limit for a response, which takes a few sequential ZooKeeper writes.
-const PATIENCE: Span = Span::from_secs(10);
+const RESPONSE_LIMIT: Span = Span::from_secs(10);

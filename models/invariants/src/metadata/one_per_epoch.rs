@@ -2,9 +2,9 @@
 
 use faultline_types::id::ProcessId;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
+use crate::format;
 use crate::views::Views;
-use crate::words;
 
 pub(crate) const SOURCE: &str = "KAFKA-532, KAFKA-1096";
 
@@ -16,19 +16,19 @@ pub(crate) struct OnePerEpoch {
 
 impl OnePerEpoch {
     /// Checks a `ControllerBegin` or a `ControllerActed`. Acting in an epoch counts as claiming it.
-    pub(crate) fn on_claim(&mut self, epoch: i32, incarnation: u32, views: Views<'_>, ledger: &mut Ledger) {
-        ledger.judged(Law::OnePerEpoch, 1);
+    pub(crate) fn on_claim(&mut self, epoch: i32, incarnation: u32, views: Views<'_>, check_log: &mut CheckLog) {
+        check_log.record_checks(Invariant::OnePerEpoch, 1);
         let process = views.process;
         match self.claims.iter().rev().find(|(e, ..)| *e == epoch) {
             None => self.claims.push((epoch, process, incarnation)),
             Some((_, other, life)) if (*other, *life) != (process, incarnation) => {
-                ledger.breach(Law::OnePerEpoch, None, views.at, process, || {
+                check_log.record_violation(Invariant::OnePerEpoch, None, views.at, process, || {
                     let (process, other) = (views.who(), views.roster.process_name(*other));
                     let what = format!("{process} is controller in epoch {epoch}, which {other} has already claimed");
                     let claims = self.claims.iter().map(|(epoch, process, life)| {
                         format!("epoch {epoch} by {} (incarnation {life})", views.roster.process_name(*process))
                     });
-                    (what, format!("incarnations {incarnation} and {life}; all claims: {}", words::list(claims)))
+                    (what, format!("incarnations {incarnation} and {life}; all claims: {}", format::list(claims)))
                 });
             }
             Some(_) => {}

@@ -3,9 +3,9 @@
 
 use faultline_types::observation::ServedState;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
+use crate::format;
 use crate::views::Views;
-use crate::words;
 
 pub(crate) const SOURCE: &str = "KAFKA-5310";
 
@@ -28,7 +28,7 @@ impl Reload {
     }
 
     /// Checks the states that the controller of `epoch` has loaded.
-    pub(crate) fn on_loaded(&self, epoch: i32, states: &[ServedState], views: Views<'_>, ledger: &mut Ledger) {
+    pub(crate) fn on_loaded(&self, epoch: i32, states: &[ServedState], views: Views<'_>, check_log: &mut CheckLog) {
         let Some((_, versions)) = self.elections.iter().rfind(|(elected, _)| *elected == epoch) else { return };
         let mut known = vec![None; versions.len()];
         for state in states {
@@ -37,15 +37,17 @@ impl Reload {
             }
         }
         for (partition, (at_election, known)) in versions.iter().zip(known).enumerate() {
-            ledger.judged(Law::ReloadOnElection, 1);
+            check_log.record_checks(Invariant::ReloadOnElection, 1);
             if known >= *at_election {
                 continue;
             }
-            ledger.breach(Law::ReloadOnElection, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::ReloadOnElection, None, views.at, views.process, || {
                 let name = views.roster.name(partition);
-                let what =
-                    format!("the controller of epoch {epoch} loaded stale version {} of {name}", words::or_none(known));
-                let stored = words::or_none(*at_election);
+                let what = format!(
+                    "the controller of epoch {epoch} loaded stale version {} of {name}",
+                    format::or_none(known)
+                );
+                let stored = format::or_none(*at_election);
                 (what, format!("version {stored} was stored at its election; {}", views.partition_state(partition)))
             });
         }

@@ -3,13 +3,13 @@
 
 use faultline_types::observation::Observation;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "KIP-380, KIP-570";
 
 /// Checks an applied `ControlRequest`.
-pub(crate) fn judge(what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn check(what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
     let Observation::ControlRequest {
         request,
         controller,
@@ -22,12 +22,12 @@ pub(crate) fn judge(what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
     else {
         return;
     };
-    ledger.judged(Law::StaleRequestRejected, 1);
+    check_log.record_checks(Invariant::StaleRequestRejected, 1);
     let stale_broker = *broker_epoch != UNCHECKED && broker_epoch < known_broker_epoch;
     if !stale_broker && controller_epoch >= known_controller_epoch {
         return;
     }
-    ledger.breach(Law::StaleRequestRejected, None, views.at, views.process, || {
+    check_log.record_violation(Invariant::StaleRequestRejected, None, views.at, views.process, || {
         let what = format!("a stale {request:?} from controller {controller} was applied");
         let state = format!(
             "broker epoch {broker_epoch} (current: {known_broker_epoch}), controller epoch {controller_epoch} \

@@ -9,10 +9,10 @@
 
 use faultline_types::kafka::protocol::LeaderAndIsr;
 
-use crate::ledger::{Law, Ledger, Permit};
+use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
-use crate::views::gate::is_unclean;
-use crate::views::store::Reserve;
+use crate::views::preconditions::is_unclean;
+use crate::views::store::EligibleLeaders;
 
 pub(crate) const SOURCE: &str = "hachikuji/kafka-specification; KIP-380, KIP-497, KIP-966; KAFKA-13173";
 
@@ -24,11 +24,11 @@ pub(crate) struct Transitions {
 
 impl Transitions {
     /// Checks a new stored controller epoch.
-    pub(crate) fn on_controller_epoch(&mut self, views: Views<'_>, ledger: &mut Ledger) {
+    pub(crate) fn on_controller_epoch(&mut self, views: Views<'_>, check_log: &mut CheckLog) {
         let Some(epoch) = views.store.controller_epoch() else { return };
-        ledger.judged(Law::EpochMonotonic, 1);
+        check_log.record_checks(Invariant::EpochMonotonic, 1);
         if let Some(before) = self.controller_epoch.replace(epoch).filter(|before| *before > epoch) {
-            ledger.breach(Law::EpochMonotonic, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::EpochMonotonic, None, views.at, views.process, || {
                 (format!("the stored controller epoch went back to {epoch} from {before}"), views.history.summary())
             });
         }
@@ -36,17 +36,17 @@ impl Transitions {
 }
 
 /// Checks a partition's new stored state.
-pub(crate) fn judge(
+pub(crate) fn check(
     partition: usize,
-    (before, reserve): (Option<&LeaderAndIsr>, &Reserve),
+    (before, reserve): (Option<&LeaderAndIsr>, &EligibleLeaders),
     now: &LeaderAndIsr,
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     // A recreated partition starts at version 0.
     let Some(before) = before.filter(|_| now.partition_epoch > 0) else { return };
-    let mut breach = |law, permit, what: &str| {
-        ledger.breach(law, permit, views.at, views.process, || {
+    let mut record_violation = |invariant, permit, what: &str| {
+        check_log.record_violation(invariant, permit, views.at, views.process, || {
             let isr = |state: &LeaderAndIsr| state.isr.iter().map(|id| id.0).collect::<Vec<_>>();
             let show = |s: &LeaderAndIsr| {
                 let leader = s.leader.map_or(-1, |id| id.0);
@@ -58,11 +58,11 @@ pub(crate) fn judge(
         });
     };
     if now.leader_epoch < before.leader_epoch || now.partition_epoch != before.partition_epoch + 1 {
-        breach(Law::EpochMonotonic, None, "an epoch decreased or a version was skipped");
+        record_violation(Invariant::EpochMonotonic, None, "an epoch decreased or a version was skipped");
     }
     let elected = now.leader_epoch > before.leader_epoch;
     if !elected && now.leader != before.leader {
-        breach(Law::IsrChangeCas, None, "the leader changed within its epoch");
+        record_violation(Invariant::IsrChangeCas, None, "the leader changed within its epoch");
     }
     if is_unclean(Some(before), reserve, now) {
         let permit = if views.roster.facts.unclean_election {
@@ -71,13 +71,13 @@ pub(crate) fn judge(
             // The same record may also remove a replica that restarted without its latest records.
             (reserve.last_known_leader == now.leader).then_some(Permit::LastKnownLeader)
         };
-        breach(Law::NoElectOutside, permit, "the new leader was not in the ISR");
+        record_violation(Invariant::NoElectOutside, permit, "the new leader was not in the ISR");
     }
     let back = |id| !before.isr.contains(id) && now.leader != Some(*id);
     if elected && now.isr.iter().any(back) {
-        breach(Law::AtomicBatch, None, "a new leader epoch restored a replica to the ISR");
+        record_violation(Invariant::AtomicBatch, None, "a new leader epoch restored a replica to the ISR");
     }
-    ledger.judged(Law::EpochMonotonic, 1);
-    ledger.judged(if elected { Law::AtomicBatch } else { Law::IsrChangeCas }, 1);
-    ledger.judged(Law::NoElectOutside, u64::from(elected && now.leader.is_some()));
+    check_log.record_checks(Invariant::EpochMonotonic, 1);
+    check_log.record_checks(if elected { Invariant::AtomicBatch } else { Invariant::IsrChangeCas }, 1);
+    check_log.record_checks(Invariant::NoElectOutside, u64::from(elected && now.leader.is_some()));
 }

@@ -3,21 +3,21 @@
 
 use faultline_types::observation::Observation;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "KAFKA-6082, KAFKA-3083";
 
 /// Checks a `ControllerEffect` or an applied `ControlRequest`.
-pub(crate) fn judge(what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn check(what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
     match what {
         Observation::ControllerEffect { epoch, path, zxid } => {
             // The effect is observed when the response arrives, but its position in the transaction order is what
             // counts.
             let Some(stored) = views.store.controller_epoch_before(zxid.0) else { return };
-            ledger.judged(Law::ZombieNoEffect, 1);
+            check_log.record_checks(Invariant::ZombieNoEffect, 1);
             if stored > *epoch {
-                ledger.breach(Law::ZombieNoEffect, None, views.at, views.process, || {
+                check_log.record_violation(Invariant::ZombieNoEffect, None, views.at, views.process, || {
                     let what = format!("a write from stale controller epoch {epoch} to {path} was accepted");
                     (what, format!("transaction {zxid}; epoch {stored} was stored before it"))
                 });
@@ -31,9 +31,9 @@ pub(crate) fn judge(what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
             applied: true,
             ..
         } => {
-            ledger.judged(Law::ZombieNoEffect, 1);
+            check_log.record_checks(Invariant::ZombieNoEffect, 1);
             if controller_epoch < known_controller_epoch {
-                ledger.breach(Law::ZombieNoEffect, None, views.at, views.process, || {
+                check_log.record_violation(Invariant::ZombieNoEffect, None, views.at, views.process, || {
                     let what = format!(
                         "{request:?} from controller {controller} with stale epoch {controller_epoch} was \
                              applied"

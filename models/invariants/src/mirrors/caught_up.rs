@@ -4,20 +4,20 @@ use faultline_types::id::ProcessId;
 use faultline_types::time::{Instant, Span};
 
 use super::Lag;
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 
 pub(crate) const SOURCE: &str = "own; KIP-382";
 
 /// Maximum lag of a healthy mirror: one long-polling fetch plus a retry or two on either side.
-pub(super) const PATIENCE: Span = Span::from_secs(5);
+pub(super) const MAX_HEALTHY_LAG: Span = Span::from_secs(5);
 
-pub(super) fn finish(lag: Lag, quiet: Option<Instant>, now: Instant, why: &str, ledger: &mut Ledger) {
+pub(super) fn finish(lag: Lag, quiet: Option<Instant>, now: Instant, why: &str, check_log: &mut CheckLog) {
     let Some(quiet) = quiet else {
-        return ledger.not_judged(Law::MirrorCaughtUp, "the run had no recovery phase");
+        return check_log.not_checked(Invariant::MirrorCaughtUp, "the run had no recovery phase");
     };
-    ledger.judged(Law::MirrorCaughtUp, 1);
-    if lag.age > PATIENCE {
-        ledger.breach(Law::MirrorCaughtUp, None, now, ProcessId(0), || {
+    check_log.record_checks(Invariant::MirrorCaughtUp, 1);
+    if lag.age > MAX_HEALTHY_LAG {
+        check_log.record_violation(Invariant::MirrorCaughtUp, None, now, ProcessId(0), || {
             let Lag { records, age } = lag;
             let what = format!("the target is missing records: {records}, the oldest acknowledged {age} ago; {why}");
             (what, format!("the last fault ended {} ago", now - quiet))

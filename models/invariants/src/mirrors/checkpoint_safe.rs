@@ -14,9 +14,9 @@ use faultline_types::id::{Group, ProcessId, TopicPartition};
 use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
 
-use super::copies::Copies;
-use crate::ledger::{Law, Ledger, Permit};
-use crate::words;
+use super::copies::MirroredPartition;
+use crate::check_log::{CheckLog, Invariant, Permit};
+use crate::format;
 
 pub(crate) const SOURCE: &str = "KAFKA-12468, KAFKA-10048, KAFKA-12635, KAFKA-13659, KAFKA-15905";
 
@@ -31,16 +31,16 @@ pub(super) struct Checkpoint {
 
 /// Checks a newly written checkpoint.
 pub(super) fn on_checkpoint(
-    copies: &Copies,
+    copies: &MirroredPartition,
     (group, name): (&Group, TopicPartition),
     (before, new): (Option<Checkpoint>, Checkpoint),
     seen: &Observed,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     let Checkpoint { upstream, downstream, .. } = new;
-    ledger.judged(Law::CheckpointInLog, 1);
+    check_log.record_checks(Invariant::CheckpointInLog, 1);
     if downstream > copies.end() {
-        ledger.breach(Law::CheckpointInLog, permit(copies), seen.at, seen.process, || {
+        check_log.record_violation(Invariant::CheckpointInLog, permit(copies), seen.at, seen.process, || {
             let what = format!(
                 "group {group} would resume at offset {downstream} in the remote topic of {name}, beyond its end"
             );
@@ -48,10 +48,10 @@ pub(super) fn on_checkpoint(
         });
     }
     let Some(before) = before else { return };
-    ledger.judged(Law::CheckpointMonotonic, 1);
+    check_log.record_checks(Invariant::CheckpointMonotonic, 1);
     let is_lost = copies.lost().is_some_and(|(at, end)| at >= before.at && end < before.downstream);
     if downstream < before.downstream && upstream >= before.upstream && !is_lost {
-        ledger.breach(Law::CheckpointMonotonic, None, seen.at, seen.process, || {
+        check_log.record_violation(Invariant::CheckpointMonotonic, None, seen.at, seen.process, || {
             let what = format!(
                 "the checkpoint of group {group} in {name} went back from {} to {downstream}",
                 before.downstream
@@ -61,21 +61,21 @@ pub(super) fn on_checkpoint(
     }
 }
 
-fn permit(copies: &Copies) -> Option<Permit> {
+fn permit(copies: &MirroredPartition) -> Option<Permit> {
     copies.lost().map(|_| Permit::LossyTarget)
 }
 
 /// Checks a group that starts reading a remote topic at its translated offset.
 pub(super) fn on_fail_over(
-    copies: &Copies,
+    copies: &MirroredPartition,
     (group, name): (&Group, TopicPartition),
     (upstream, downstream): (u64, u64),
     seen: &Observed,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
-    ledger.judged(Law::CheckpointSafe, 1);
-    if let Some((skipped, copy)) = copies.passed_by(upstream, downstream) {
-        ledger.breach(Law::CheckpointSafe, permit(copies), seen.at, seen.process, || {
+    check_log.record_checks(Invariant::CheckpointSafe, 1);
+    if let Some((skipped, copy)) = copies.first_skipped(upstream, downstream) {
+        check_log.record_violation(Invariant::CheckpointSafe, permit(copies), seen.at, seen.process, || {
             let why = match copies.repeats() {
                 true => "a restarted mirror task had not caught up when it last synced the group's offset",
                 false => "the mirror had not synced an offset for the group",
@@ -91,26 +91,29 @@ pub(super) fn on_fail_over(
 
 /// Checks a group's last checkpoint at the end of the run.
 pub(super) fn finish(
-    copies: &Copies,
+    copies: &MirroredPartition,
     (group, name): (&Group, TopicPartition),
     last: Checkpoint,
     (now, start): (Instant, Instant),
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     // A source that has lost records reuses their offsets.
-    if !copies.is_whole() {
+    if !copies.is_complete() {
         return;
     }
-    ledger.judged(Law::CheckpointSafe, 1);
+    check_log.record_checks(Invariant::CheckpointSafe, 1);
     let Checkpoint { upstream, downstream, at } = last;
-    if let Some((skipped, copy)) = copies.passed_by(upstream, downstream) {
-        ledger.breach(Law::CheckpointSafe, permit(copies), now, ProcessId(0), || {
+    if let Some((skipped, copy)) = copies.first_skipped(upstream, downstream) {
+        check_log.record_violation(Invariant::CheckpointSafe, permit(copies), now, ProcessId(0), || {
             let what = format!(
                 "group {group} would resume at offset {downstream} in the remote topic of {name} and skip source \
                  offset {skipped}, which is only at remote offset {copy}: a restarted mirror task had not caught up \
                  when the group's offset was translated"
             );
-            (what, format!("translated at {}, when the group's source offset was {upstream}", words::moment(at, start)))
+            (
+                what,
+                format!("translated at {}, when the group's source offset was {upstream}", format::moment(at, start)),
+            )
         });
     }
 }

@@ -7,7 +7,7 @@ use faultline_types::time::Instant;
 
 /// Mirroring state of one source partition, by offset.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Copies {
+pub(super) struct MirroredPartition {
     /// Acknowledged records that the target lacks, with their acknowledgement times.
     missing: BTreeMap<u64, (ValueId, Instant)>,
     /// The same records by age, since the lag is sampled every second even during an hour-long outage.
@@ -15,7 +15,7 @@ pub(super) struct Copies {
     /// Source offsets that the target has, as inclusive ranges; nearly always a single range.
     copied: Vec<(u64, u64)>,
     /// The offset from which each worker may mirror duplicates.
-    goes_on: BTreeMap<ProcessId, u64>,
+    resume_offset: BTreeMap<ProcessId, u64>,
     /// Mapping from source to target offsets, in mirroring order.
     runs: Vec<Run>,
     /// The last time that the remote partition was seen truncated, and its end offset then.
@@ -37,7 +37,7 @@ struct Run {
     length: u64,
 }
 
-impl Copies {
+impl MirroredPartition {
     /// Records an acknowledgement to a producer at the source.
     pub(super) fn acknowledged(&mut self, offset: u64, value: ValueId, at: Instant) {
         if !self.has(offset) && offset >= self.unseen {
@@ -103,12 +103,12 @@ impl Copies {
 
     /// Sets the offset from which a worker continues.
     pub(super) fn begins(&mut self, worker: ProcessId, from: u64) {
-        self.goes_on.insert(worker, from);
+        self.resume_offset.insert(worker, from);
     }
 
     /// Returns the offset from which a worker continues.
-    pub(super) fn goes_on(&self, worker: ProcessId) -> u64 {
-        self.goes_on.get(&worker).copied().unwrap_or(0)
+    pub(super) fn resume_offset(&self, worker: ProcessId) -> u64 {
+        self.resume_offset.get(&worker).copied().unwrap_or(0)
     }
 
     /// Records that the target acknowledged a mirrored record. Returns false for a duplicate.
@@ -141,7 +141,7 @@ impl Copies {
     }
 
     /// Records that source offset `upstream` was mirrored to `downstream`.
-    pub(super) fn stands_at(&mut self, upstream: u64, downstream: u64, now: Instant) {
+    pub(super) fn mirrored_to(&mut self, upstream: u64, downstream: u64, now: Instant) {
         self.grows(downstream, now);
         match self.runs.last_mut() {
             Some(run) if (run.upstream + run.length, run.downstream + run.length) == (upstream, downstream) => {
@@ -162,7 +162,7 @@ impl Copies {
     }
 
     /// Returns whether every source record should be mirrored: the source lost none, and mirroring began at the first.
-    pub(super) fn is_whole(&self) -> bool {
+    pub(super) fn is_complete(&self) -> bool {
         self.unseen == 0
     }
 
@@ -173,7 +173,7 @@ impl Copies {
 
     /// Returns the source and target offsets of the first record from `upstream` on that a consumer misses if it starts
     /// at `downstream`.
-    pub(super) fn passed_by(&self, upstream: u64, downstream: u64) -> Option<(u64, u64)> {
+    pub(super) fn first_skipped(&self, upstream: u64, downstream: u64) -> Option<(u64, u64)> {
         // The half-open ranges of source offsets that such a consumer reads.
         let found: Vec<(u64, u64)> = self.runs.iter().filter_map(|run| run.from(downstream)).collect();
         let missed = |run: &Run| {
@@ -193,8 +193,8 @@ impl Copies {
         let [run] = self.runs.as_slice() else { return None };
         let end = run.upstream + run.length;
         let read = upstream.min(end);
-        let goes_on = run.upstream + downstream.saturating_sub(run.downstream);
-        Some((read.saturating_sub(goes_on), end - read))
+        let resume_offset = run.upstream + downstream.saturating_sub(run.downstream);
+        Some((read.saturating_sub(resume_offset), end - read))
     }
 
     /// Returns whether the target has the record at this source offset.
@@ -229,7 +229,7 @@ impl Run {
 
 #[test]
 fn the_oldest_missing_record_need_not_have_the_lowest_offset() {
-    let mut copies = Copies::default();
+    let mut copies = MirroredPartition::default();
     let at = |second| Instant::ZERO + faultline_types::time::Span::from_secs(second);
     for (offset, second) in [(0, 5), (1, 3), (2, 4), (3, 9)] {
         copies.acknowledged(offset, ValueId(offset), at(second));
@@ -247,27 +247,27 @@ fn the_oldest_missing_record_need_not_have_the_lowest_offset() {
 
 #[test]
 fn resuming_after_a_duplicate_skips_records_mirrored_only_once() {
-    let mut copies = Copies::default();
-    (0..100).for_each(|offset| copies.stands_at(offset, offset, Instant::ZERO));
-    assert_eq!((copies.passed_by(40, 40), copies.passed_by(40, 41), copies.end()), (None, Some((40, 40)), 100));
+    let mut copies = MirroredPartition::default();
+    (0..100).for_each(|offset| copies.mirrored_to(offset, offset, Instant::ZERO));
+    assert_eq!((copies.first_skipped(40, 40), copies.first_skipped(40, 41), copies.end()), (None, Some((40, 40)), 100));
     // A restarted task mirrors from offset 30 and has reached 50.
-    (30..50).for_each(|offset| copies.stands_at(offset, offset + 70, Instant::ZERO));
-    assert_eq!(copies.passed_by(45, 115), Some((50, 50)), "records from 50 on are only at earlier offsets");
-    (50..100).for_each(|offset| copies.stands_at(offset, offset + 70, Instant::ZERO));
-    assert_eq!(copies.passed_by(45, 115), None);
+    (30..50).for_each(|offset| copies.mirrored_to(offset, offset + 70, Instant::ZERO));
+    assert_eq!(copies.first_skipped(45, 115), Some((50, 50)), "records from 50 on are only at earlier offsets");
+    (50..100).for_each(|offset| copies.mirrored_to(offset, offset + 70, Instant::ZERO));
+    assert_eq!(copies.first_skipped(45, 115), None);
 }
 
 #[test]
 fn an_offset_reused_after_source_truncation_is_a_new_record() {
-    let (mut copies, worker) = (Copies::default(), ProcessId(1));
+    let (mut copies, worker) = (MirroredPartition::default(), ProcessId(1));
     for offset in 0..10 {
         copies.copied(worker, offset);
-        copies.stands_at(offset, offset, Instant::ZERO);
+        copies.mirrored_to(offset, offset, Instant::ZERO);
     }
     copies.acknowledged(10, ValueId(10), Instant::ZERO);
     assert_eq!([copies.source_ends_at(2, 7), copies.source_ends_at(1, 3)], [true, false]);
     assert_eq!((copies.copied.clone(), copies.behind().0), (vec![(0, 6)], 0), "a stale epoch is ignored");
-    assert_eq!((copies.passed_by(5, 8), copies.passed_by(7, 10), copies.end()), (Some((5, 5)), None, 10));
+    assert_eq!((copies.first_skipped(5, 8), copies.first_skipped(7, 10), copies.end()), (Some((5, 5)), None, 10));
     assert!(copies.copied(worker, 7));
     copies.acknowledged(8, ValueId(108), Instant::ZERO);
     copies.acknowledged(10, ValueId(110), Instant::ZERO);
@@ -276,7 +276,7 @@ fn an_offset_reused_after_source_truncation_is_a_new_record() {
 
 #[test]
 fn adjacent_ranges_of_mirrored_offsets_merge() {
-    let mut copies = Copies::default();
+    let mut copies = MirroredPartition::default();
     let worker = ProcessId(1);
     for (offset, first) in [(5, true), (7, true), (6, true), (6, false), (4, true), (9, true), (0, true), (8, true)] {
         assert_eq!(copies.copied(worker, offset), first, "{offset}");

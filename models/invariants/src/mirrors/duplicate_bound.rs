@@ -4,16 +4,22 @@
 use faultline_types::id::TopicPartition;
 use faultline_types::observation::Observed;
 
-use super::copies::Copies;
-use crate::ledger::{Law, Ledger};
+use super::copies::MirroredPartition;
+use crate::check_log::{CheckLog, Invariant};
 
 pub(crate) const SOURCE: &str = "own; KIP-382, KIP-618";
 
-pub(super) fn on_copy(copies: &Copies, name: TopicPartition, offset: u64, seen: &Observed, ledger: &mut Ledger) {
-    ledger.judged(Law::MirrorDuplicateBound, 1);
-    let from = copies.goes_on(seen.process);
+pub(super) fn on_copy(
+    copies: &MirroredPartition,
+    name: TopicPartition,
+    offset: u64,
+    seen: &Observed,
+    check_log: &mut CheckLog,
+) {
+    check_log.record_checks(Invariant::MirrorDuplicateBound, 1);
+    let from = copies.resume_offset(seen.process);
     if offset < from && copies.has(offset) {
-        ledger.breach(Law::MirrorDuplicateBound, None, seen.at, seen.process, || {
+        check_log.record_violation(Invariant::MirrorDuplicateBound, None, seen.at, seen.process, || {
             let what =
                 format!("offset {offset} of {name} was mirrored again by a worker that had resumed at offset {from}");
             (what, format!("the target has records up to {:?}", copies.newest()))

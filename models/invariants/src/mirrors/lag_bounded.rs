@@ -4,27 +4,27 @@
 use faultline_types::id::ProcessId;
 use faultline_types::time::Instant;
 
-use super::{Lag, MirrorFacts};
-use crate::ledger::{Law, Ledger};
-use crate::words;
+use super::{Lag, MirrorInfo};
+use crate::check_log::{CheckLog, Invariant};
+use crate::format;
 
 pub(crate) const SOURCE: &str = "own: the recovery point objective as a bound on replication lag";
 
-pub(super) fn look(facts: &MirrorFacts, lag: Lag, now: Instant, why: impl FnOnce() -> String, ledger: &mut Ledger) {
+pub(super) fn look(facts: &MirrorInfo, lag: Lag, now: Instant, why: impl FnOnce() -> String, check_log: &mut CheckLog) {
     if facts.most_records.is_none() && facts.longest.is_none() {
         return;
     }
-    ledger.judged(Law::LagBounded, 1);
+    check_log.record_checks(Invariant::LagBounded, 1);
     let Lag { records, age } = lag;
     let too_many = facts.most_records.filter(|most| records > *most).map(|most| format!("{most} records"));
     let too_old = facts.longest.filter(|longest| age > *longest).map(|longest| longest.to_string());
     if let Some(bound) = too_old.or(too_many) {
-        ledger.breach(Law::LagBounded, None, now, ProcessId(0), || {
+        check_log.record_violation(Invariant::LagBounded, None, now, ProcessId(0), || {
             let what = format!(
                 "mirroring lag is {records} records, the oldest acknowledged {age} ago (limit: {bound}); {}",
                 why()
             );
-            (what, format!("sampled at {}", words::moment(now, facts.start)))
+            (what, format!("sampled at {}", format::moment(now, facts.start)))
         });
     }
 }

@@ -21,15 +21,15 @@ use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
 use self::checkpoint_safe::Checkpoint;
-use self::copies::Copies;
-use self::reread_bound::{Positions, Whose};
-use super::ledger::{Law, LawReport, Ledger, Outcome};
-use super::sight::Sight;
-use super::words;
+use self::copies::MirroredPartition;
+use self::reread_bound::{GroupPartition, Positions};
+use super::check_log::{CheckLog, Invariant, InvariantReport, Outcome};
+use super::format;
+use super::visibility::Visibility;
 
 /// Description of a mirroring flow.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct MirrorFacts {
+pub struct MirrorInfo {
     /// The mirrored partitions, by their source names, in ascending order.
     pub partitions: Vec<TopicPartition>,
     /// Their remote partitions, in the same order.
@@ -47,7 +47,7 @@ pub struct MirrorFacts {
     /// Time allowed after the last fault for workers to resume their tasks and catch up.
     pub recovery: Span,
     /// Invariants with known violations.
-    pub known_breaches: Vec<Law>,
+    pub known_breaches: Vec<Invariant>,
     /// End of the warm-up. Lag is measured from here.
     pub start: Instant,
 }
@@ -97,16 +97,16 @@ impl Heartbeats {
 
 /// Source offsets of each value; a producer retry may have written it twice. `None` if the source has since lost the
 /// record and reused its offset.
-type Places = BTreeMap<ValueId, VecDeque<Option<u64>>>;
+type SourceOffsets = BTreeMap<ValueId, VecDeque<Option<u64>>>;
 
 /// Checks the invariants of one mirroring flow.
 #[derive(Clone, Debug)]
-pub struct MirrorJudge {
-    facts: MirrorFacts,
-    ledger: Ledger,
-    copies: Vec<Copies>,
+pub struct MirrorChecker {
+    facts: MirrorInfo,
+    check_log: CheckLog,
+    copies: Vec<MirroredPartition>,
     /// Records that a worker has read and the target has not acknowledged.
-    under_way: BTreeMap<(ProcessId, TopicPartition), Places>,
+    in_flight: BTreeMap<(ProcessId, TopicPartition), SourceOffsets>,
     /// The last checkpoint of each group in each partition.
     checkpoints: BTreeMap<(Group, usize), Checkpoint>,
     figures: MirrorFigures,
@@ -117,7 +117,7 @@ pub struct MirrorJudge {
     /// The group of each consumer in the target cluster.
     readers: BTreeMap<ProcessId, Group>,
     /// The remote partitions that each group has started to read.
-    gone_on: BTreeSet<Whose>,
+    failed_over: BTreeSet<GroupPartition>,
     /// The last time that the lag exceeded one second.
     behind: Instant,
     /// Records mirrored up to the last sample, and in the last sampling interval.
@@ -135,20 +135,20 @@ struct Progress {
     held_back_until: Option<Instant>,
 }
 
-impl MirrorJudge {
+impl MirrorChecker {
     /// Creates a checker for a flow that has not started.
-    pub fn new(facts: MirrorFacts) -> Self {
+    pub fn new(facts: MirrorInfo) -> Self {
         Self {
-            ledger: Ledger::new(&facts.known_breaches, Sight::all()),
-            copies: vec![Copies::default(); facts.partitions.len()],
-            under_way: BTreeMap::new(),
+            check_log: CheckLog::new(&facts.known_breaches, Visibility::all()),
+            copies: vec![MirroredPartition::default(); facts.partitions.len()],
+            in_flight: BTreeMap::new(),
             checkpoints: BTreeMap::new(),
             figures: MirrorFigures::default(),
             progress: Progress::default(),
             positions: Positions::default(),
             moved: BTreeSet::new(),
             readers: BTreeMap::new(),
-            gone_on: BTreeSet::new(),
+            failed_over: BTreeSet::new(),
             behind: facts.start,
             looked: (0, 0),
             quiet: None,
@@ -169,7 +169,7 @@ impl MirrorJudge {
             Observation::OffsetsServed { group, offsets, .. } => {
                 for (partition, offset) in offsets.iter() {
                     if let (Some(at), Some(offset)) = (number(&self.facts.partitions, *partition), offset) {
-                        self.positions.told((group.clone(), at), *offset, seen.at);
+                        self.positions.served((group.clone(), at), *offset, seen.at);
                     }
                 }
             }
@@ -181,7 +181,7 @@ impl MirrorJudge {
             &Observation::LeaderBegin { partition, leader_epoch, leo } => {
                 let Some(at) = number(&self.facts.partitions, partition) else { return };
                 if self.copies[at].source_ends_at(leader_epoch, leo) {
-                    let copies = self.under_way.iter_mut().filter(|((_, copy), _)| *copy == self.facts.copies[at]);
+                    let copies = self.in_flight.iter_mut().filter(|((_, copy), _)| *copy == self.facts.copies[at]);
                     for offset in copies.flat_map(|(_, records)| records.values_mut()).flatten() {
                         *offset = offset.filter(|offset| *offset < leo);
                     }
@@ -204,16 +204,16 @@ impl MirrorJudge {
             }
             Observation::Poll { partition, base_offset, .. } => {
                 let Some(at) = number(&self.facts.copies, *partition) else { return };
-                let Some(whose) = self.readers.get(&seen.process).map(|group| (group.clone(), at)) else { return };
-                if self.moved.contains(&whose.0) && self.gone_on.insert(whose.clone()) {
-                    let upstream = self.positions.of(&whose);
-                    let name = (&whose.0, self.facts.partitions[at]);
+                let Some(key) = self.readers.get(&seen.process).map(|group| (group.clone(), at)) else { return };
+                if self.moved.contains(&key.0) && self.failed_over.insert(key.clone()) {
+                    let upstream = self.positions.of(&key);
+                    let name = (&key.0, self.facts.partitions[at]);
                     checkpoint_safe::on_fail_over(
                         &self.copies[at],
                         name,
                         (upstream, *base_offset),
                         seen,
-                        &mut self.ledger,
+                        &mut self.check_log,
                     );
                 }
             }
@@ -232,7 +232,7 @@ impl MirrorJudge {
             Observation::MirrorBegins { partition, stored } => {
                 if let Some(at) = number(&self.facts.partitions, *partition) {
                     self.copies[at].begins(worker, stored.map_or(0, |last| last + 1));
-                    self.under_way.remove(&(worker, self.facts.copies[at]));
+                    self.in_flight.remove(&(worker, self.facts.copies[at]));
                 }
             }
             Observation::FirstPosition { partition, offset } => {
@@ -249,18 +249,18 @@ impl MirrorJudge {
             Observation::Poll { partition, base_offset, values, .. } => {
                 let Some(at) = number(&self.facts.partitions, *partition) else { return };
                 self.progress.read = Some(seen.at);
-                let under_way = self.under_way.entry((worker, self.facts.copies[at])).or_default();
+                let in_flight = self.in_flight.entry((worker, self.facts.copies[at])).or_default();
                 for (offset, value) in (*base_offset..).zip(values.iter()) {
                     self.copies[at].read(offset, *value);
-                    under_way.entry(*value).or_default().push_back(Some(offset));
+                    in_flight.entry(*value).or_default().push_back(Some(offset));
                 }
             }
             Observation::MirrorCheckpoint { group, partition, upstream, downstream } => {
                 let Some(at) = number(&self.facts.partitions, *partition) else { return };
                 let new = Checkpoint { upstream: *upstream, downstream: *downstream, at: seen.at };
                 let before = self.checkpoints.insert((group.clone(), at), new);
-                let whose = (group, *partition);
-                checkpoint_safe::on_checkpoint(&self.copies[at], whose, (before, new), seen, &mut self.ledger);
+                let key = (group, *partition);
+                checkpoint_safe::on_checkpoint(&self.copies[at], key, (before, new), seen, &mut self.check_log);
             }
             Observation::MirrorGroupSynced { group, refused: false } => {
                 self.moved.insert(group.clone());
@@ -269,10 +269,10 @@ impl MirrorJudge {
                 self.figures.heartbeats.end_silence(seen.at, self.facts.start);
                 self.figures.heartbeats.last = Some(seen.at);
             }
-            Observation::SendOk { partition, value, offset: stands_at, .. } => {
+            Observation::SendOk { partition, value, offset: mirrored_to, .. } => {
                 let Some(at) = number(&self.facts.copies, *partition) else { return };
                 self.progress.written = Some(seen.at);
-                let Some(records) = self.under_way.get_mut(&(worker, *partition)) else { return };
+                let Some(records) = self.in_flight.get_mut(&(worker, *partition)) else { return };
                 let Some(offsets) = records.get_mut(value) else { return };
                 let Some(offset) = offsets.pop_front() else { return };
                 if offsets.is_empty() {
@@ -280,16 +280,16 @@ impl MirrorJudge {
                 }
                 let (name, copies) = (self.facts.partitions[at], &mut self.copies[at]);
                 let Some(offset) = offset else {
-                    stands_at.iter().for_each(|stands_at| copies.grows(*stands_at, seen.at));
+                    mirrored_to.iter().for_each(|mirrored_to| copies.grows(*mirrored_to, seen.at));
                     return;
                 };
                 if let Some(target) = self.facts.keeps_names_in {
-                    no_loop::on_copy(target, name, *value, seen, &mut self.ledger);
+                    no_loop::on_copy(target, name, *value, seen, &mut self.check_log);
                 }
-                order::on_copy(copies, name, offset, seen, &mut self.ledger);
-                duplicate_bound::on_copy(copies, name, offset, seen, &mut self.ledger);
-                if let Some(stands_at) = stands_at {
-                    copies.stands_at(offset, *stands_at, seen.at);
+                order::on_copy(copies, name, offset, seen, &mut self.check_log);
+                duplicate_bound::on_copy(copies, name, offset, seen, &mut self.check_log);
+                if let Some(mirrored_to) = mirrored_to {
+                    copies.mirrored_to(offset, *mirrored_to, seen.at);
                 }
                 if copies.copied(worker, offset) {
                     self.figures.copied += 1;
@@ -314,26 +314,32 @@ impl MirrorJudge {
             self.positions.excuse_all();
         } else if now.since(self.behind) > reread_bound::STEADY {
             let known = (self.copies.as_slice(), &self.checkpoints);
-            self.positions.look(&self.facts, known, self.looked.1, now, &mut self.ledger);
+            self.positions.look(&self.facts, known, self.looked.1, now, &mut self.check_log);
         }
         let (progress, start) = (self.progress, self.facts.start);
-        lag_bounded::look(&self.facts, lag, now, || progress.words(now, start), &mut self.ledger);
+        lag_bounded::look(&self.facts, lag, now, || progress.words(now, start), &mut self.check_log);
     }
 
     /// Records that a permanent fault affects the source, the target or a worker, so that catching up cannot be
     /// required.
     pub fn on_permanent_fault(&mut self) {
-        self.ledger.set_waiver(Some(super::Permit::PermanentlyDegraded));
+        self.check_log.set_waiver(Some(super::Permit::PermanentlyDegraded));
     }
 
     /// Marks the end of the last fault.
-    pub fn quiet_begins(&mut self, now: Instant) {
+    pub fn recovery_begins(&mut self, now: Instant) {
         self.quiet.get_or_insert(now);
+    }
+
+    /// Former name of [`Self::recovery_begins`].
+    #[doc(hidden)]
+    pub fn quiet_begins(&mut self, now: Instant) {
+        self.recovery_begins(now);
     }
 
     /// Returns whether the lag is within that of a healthy mirror.
     pub fn is_caught_up(&self, now: Instant) -> bool {
-        self.lag(now).age <= caught_up::PATIENCE
+        self.lag(now).age <= caught_up::MAX_HEALTHY_LAG
     }
 
     /// Returns whether the target has every acknowledged record.
@@ -348,36 +354,36 @@ impl MirrorJudge {
 
     /// Returns whether an invariant was violated.
     pub fn is_broken(&self) -> bool {
-        self.ledger.first_violation().is_some()
+        self.check_log.first_violation().is_some()
     }
 
     /// Returns the invariant results and metrics for a run that ends at `now`. If `early`, the run was aborted and
     /// eventual properties are not checked.
-    pub fn finish(mut self, now: Instant, early: bool) -> (Vec<LawReport>, MirrorFigures) {
+    pub fn finish(mut self, now: Instant, early: bool) -> (Vec<InvariantReport>, MirrorFigures) {
         let why = self.progress.words(now, self.facts.start);
         self.figures.heartbeats.end_silence(now, self.facts.start);
         self.figures.missing = self.copies.iter().map(|copies| copies.behind().0).sum();
         for (name, copies) in self.facts.partitions.iter().zip(&self.copies) {
-            no_loss::finish(*name, copies, now, &mut self.ledger);
+            no_loss::finish(*name, copies, now, &mut self.check_log);
         }
         if early {
-            self.ledger.not_judged(Law::MirrorCaughtUp, "the run had no recovery phase");
+            self.check_log.not_checked(Invariant::MirrorCaughtUp, "the run had no recovery phase");
         } else {
             for ((group, at), last) in &self.checkpoints {
-                let whose = (group, self.facts.partitions[*at]);
-                checkpoint_safe::finish(&self.copies[*at], whose, *last, (now, self.facts.start), &mut self.ledger);
+                let key = (group, self.facts.partitions[*at]);
+                checkpoint_safe::finish(&self.copies[*at], key, *last, (now, self.facts.start), &mut self.check_log);
             }
-            caught_up::finish(self.lag(now), self.quiet, now, &why, &mut self.ledger);
+            caught_up::finish(self.lag(now), self.quiet, now, &why, &mut self.check_log);
         }
         if self.facts.most_records.is_none() && self.facts.longest.is_none() {
-            self.ledger.not_judged(Law::LagBounded, "the scenario sets no `lag` limit for the mirror");
+            self.check_log.not_checked(Invariant::LagBounded, "the scenario sets no `lag` limit for the mirror");
         }
-        let is_ours = |report: &LawReport| report.judged > 0 || !matches!(report.outcome, Outcome::NotExercised);
-        (self.ledger.reports().into_iter().filter(is_ours).collect(), self.figures)
+        let is_ours = |report: &InvariantReport| report.judged > 0 || !matches!(report.outcome, Outcome::NotExercised);
+        (self.check_log.reports().into_iter().filter(is_ours).collect(), self.figures)
     }
 
     fn lag(&self, now: Instant) -> Lag {
-        let behind = self.copies.iter().map(Copies::behind);
+        let behind = self.copies.iter().map(MirroredPartition::behind);
         let (records, oldest) = behind.fold((0, now), |(records, oldest), (more, since)| {
             (records + more, since.map_or(oldest, |since| since.min(oldest)))
         });
@@ -389,7 +395,7 @@ impl Progress {
     /// Describes the workers' latest activity.
     fn words(self, now: Instant, start: Instant) -> String {
         let Progress { read, written, tasks, held_back_until } = self;
-        let moment = |at| words::moment(at, start);
+        let moment = |at| format::moment(at, start);
         let last = |what: &str, at: Option<Instant>| match at {
             Some(at) => format!("last {what} at {}", moment(at)),
             None => format!("never {what}"),

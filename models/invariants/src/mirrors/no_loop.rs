@@ -4,14 +4,20 @@
 use faultline_types::id::{ClusterId, TopicPartition, ValueId};
 use faultline_types::observation::Observed;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 
 pub(crate) const SOURCE: &str = "KIP-382; KAFKA-9726, MirrorSourceConnector.isCycle";
 
-pub(super) fn on_copy(target: ClusterId, name: TopicPartition, value: ValueId, seen: &Observed, ledger: &mut Ledger) {
-    ledger.judged(Law::MirrorNoLoop, 1);
+pub(super) fn on_copy(
+    target: ClusterId,
+    name: TopicPartition,
+    value: ValueId,
+    seen: &Observed,
+    check_log: &mut CheckLog,
+) {
+    check_log.record_checks(Invariant::MirrorNoLoop, 1);
     if value.home() == target {
-        ledger.breach(Law::MirrorNoLoop, None, seen.at, seen.process, || {
+        check_log.record_violation(Invariant::MirrorNoLoop, None, seen.at, seen.process, || {
             let what = format!("a record of {name} was mirrored back to its original cluster");
             let why = "IdentityReplicationPolicy keeps topic names, so MirrorMaker 2 cannot detect cycles and two \
                        opposite flows mirror every record forever. Mirror each topic in one direction only (`topics`), \

@@ -10,10 +10,10 @@ use std::collections::BTreeMap;
 use faultline_types::id::{Group, ProcessId, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
-use super::MirrorFacts;
+use super::MirrorInfo;
 use super::checkpoint_safe::Checkpoint;
-use super::copies::Copies;
-use crate::ledger::{Law, Ledger};
+use super::copies::MirroredPartition;
+use crate::check_log::{CheckLog, Invariant};
 
 pub(crate) const SOURCE: &str = "KAFKA-14797, KAFKA-15202";
 
@@ -21,18 +21,18 @@ pub(crate) const SOURCE: &str = "KAFKA-14797, KAFKA-15202";
 pub(super) const STEADY: Span = Span::from_secs(20);
 
 /// A group and the index of a mirrored partition.
-pub(super) type Whose = (Group, usize);
+pub(super) type GroupPartition = (Group, usize);
 
 /// The groups' committed offsets at the source.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Positions {
-    committed: BTreeMap<Whose, u64>,
+    committed: BTreeMap<GroupPartition, u64>,
     /// Offsets awaiting translation.
-    due: BTreeMap<Whose, Position>,
+    due: BTreeMap<GroupPartition, Position>,
 }
 
 /// Maximum time from a coordinator's response until the checkpoint is written.
-const UNDER_WAY: Span = Span::from_secs(5);
+const CHECKPOINT_DELAY: Span = Span::from_secs(5);
 
 /// A committed offset, and its distance from the end of the mirrored records when it was fetched from a coordinator.
 #[derive(Clone, Copy, Debug)]
@@ -41,24 +41,24 @@ struct Position {
     behind: u64,
     at: Instant,
     /// The time at which a coordinator first served it.
-    told: Option<Instant>,
+    served: Option<Instant>,
 }
 
 impl Positions {
     /// Records a commit that a coordinator accepted.
-    pub(super) fn committed(&mut self, whose: Whose, offset: u64) {
-        self.committed.insert(whose, offset);
+    pub(super) fn committed(&mut self, key: GroupPartition, offset: u64) {
+        self.committed.insert(key, offset);
     }
 
     /// Returns a group's committed offset at the source, or 0.
-    pub(super) fn of(&self, whose: &Whose) -> u64 {
-        self.committed.get(whose).copied().unwrap_or(0)
+    pub(super) fn of(&self, key: &GroupPartition) -> u64 {
+        self.committed.get(key).copied().unwrap_or(0)
     }
 
     /// Records that a coordinator served a committed offset.
-    pub(super) fn told(&mut self, whose: Whose, offset: u64, now: Instant) {
-        if let Some(position) = self.due.get_mut(&whose).filter(|position| position.upstream <= offset) {
-            position.told.get_or_insert(now);
+    pub(super) fn served(&mut self, key: GroupPartition, offset: u64, now: Instant) {
+        if let Some(position) = self.due.get_mut(&key).filter(|position| position.upstream <= offset) {
+            position.served.get_or_insert(now);
         }
     }
 
@@ -71,60 +71,60 @@ impl Positions {
     /// flight.
     pub(super) fn look(
         &mut self,
-        facts: &MirrorFacts,
-        (all, checkpoints): (&[Copies], &BTreeMap<Whose, Checkpoint>),
+        facts: &MirrorInfo,
+        (all, checkpoints): (&[MirroredPartition], &BTreeMap<GroupPartition, Checkpoint>),
         recent: u64,
         now: Instant,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
-        for (whose, &upstream) in &self.committed {
-            let Some(checkpoint) = checkpoints.get(whose) else { continue };
-            let copies = &all[whose.1];
-            let Some(position) = self.due.get_mut(whose) else {
+        for (key, &upstream) in &self.committed {
+            let Some(checkpoint) = checkpoints.get(key) else { continue };
+            let copies = &all[key.1];
+            let Some(position) = self.due.get_mut(key) else {
                 if let Some((_, behind)) = copies.read_again(upstream, checkpoint.downstream) {
-                    self.due.insert(whose.clone(), Position { upstream, behind, at: now, told: None });
+                    self.due.insert(key.clone(), Position { upstream, behind, at: now, served: None });
                 }
                 continue;
             };
             // The precision of the translation depends on how much has been mirrored since, up to the time of
             // translation.
-            if position.told.is_none()
+            if position.served.is_none()
                 && let Some((_, behind)) = copies.read_again(position.upstream, checkpoint.downstream)
             {
                 position.behind = behind;
             }
-            let is_under_way = position.told.is_some_and(|told| now.since(told) < UNDER_WAY);
+            let is_under_way = position.served.is_some_and(|served| now.since(served) < CHECKPOINT_DELAY);
             if now.since(position.at) < facts.translated_within || is_under_way {
                 continue;
             }
-            if position.told.is_some() {
-                let name = facts.partitions[whose.1];
-                position.judge(copies, (&whose.0, name), checkpoint.downstream, (facts.lag_max, recent), now, ledger);
+            if position.served.is_some() {
+                let name = facts.partitions[key.1];
+                position.check(copies, (&key.0, name), checkpoint.downstream, (facts.lag_max, recent), now, check_log);
             }
-            self.due.remove(whose);
+            self.due.remove(key);
         }
     }
 }
 
 impl Position {
-    fn judge(
+    fn check(
         &self,
-        copies: &Copies,
+        copies: &MirroredPartition,
         (group, name): (&Group, TopicPartition),
-        goes_on: u64,
+        resume_offset: u64,
         (lag_max, recent): (u64, u64),
         now: Instant,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
-        let Some((again, _)) = copies.read_again(self.upstream, goes_on) else { return };
-        ledger.judged(Law::RereadBound, 1);
+        let Some((again, _)) = copies.read_again(self.upstream, resume_offset) else { return };
+        check_log.record_checks(Invariant::RereadBound, 1);
         let most = 2 * lag_max + 4 * self.behind + recent;
         if again > most {
-            ledger.breach(Law::RereadBound, None, now, ProcessId(0), || {
+            check_log.record_violation(Invariant::RereadBound, None, now, ProcessId(0), || {
                 let what =
                     format!("group {group} would re-read {again} records of {name} at the target (limit: {most})");
                 let state = format!(
-                    "it had read the source up to offset {} as of {} ago, and would resume at offset {goes_on}",
+                    "it had read the source up to offset {} as of {} ago, and would resume at offset {resume_offset}",
                     self.upstream,
                     now.since(self.at)
                 );

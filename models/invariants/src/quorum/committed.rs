@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use faultline_types::id::ProcessId;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str =
@@ -60,10 +60,10 @@ impl Committed {
     }
 
     /// Checks a voter that becomes leader in `epoch` with a log up to `end`.
-    pub(super) fn on_leader(&self, (epoch, end): (i32, u64), views: Views<'_>, ledger: &mut Ledger) {
-        ledger.judged(Law::MetadataComplete, 1);
+    pub(super) fn on_leader(&self, (epoch, end): (i32, u64), views: Views<'_>, check_log: &mut CheckLog) {
+        check_log.record_checks(Invariant::MetadataComplete, 1);
         if end < self.end {
-            ledger.breach(Law::MetadataComplete, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::MetadataComplete, None, views.at, views.process, || {
                 let what = format!(
                     "{} leads the metadata quorum in epoch {epoch}, but its log ends at offset {end}",
                     views.who()
@@ -74,11 +74,11 @@ impl Committed {
     }
 
     /// Checks a voter's truncation against its own high watermark.
-    pub(super) fn on_truncate(&mut self, (to, high_watermark): (u64, u64), views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn on_truncate(&mut self, (to, high_watermark): (u64, u64), views: Views<'_>, check_log: &mut CheckLog) {
         self.on_end(views.process, to);
-        ledger.judged(Law::MetadataTruncation, 1);
+        check_log.record_checks(Invariant::MetadataTruncation, 1);
         if to < high_watermark {
-            ledger.breach(Law::MetadataTruncation, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::MetadataTruncation, None, views.at, views.process, || {
                 let what = format!("{} truncated its metadata log to offset {to}", views.who());
                 (what, format!("its high watermark was {high_watermark}"))
             });
@@ -87,12 +87,18 @@ impl Committed {
 
     /// Checks a voter's new high watermark. `leads` is its epoch if it is the leader. A deposed leader may lag behind
     /// its successor.
-    pub(super) fn on_high_watermark(&mut self, value: u64, leads: Option<i32>, views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn on_high_watermark(
+        &mut self,
+        value: u64,
+        leads: Option<i32>,
+        views: Views<'_>,
+        check_log: &mut CheckLog,
+    ) {
         if let Some(epoch) = leads {
-            ledger.judged(Law::MetadataMonotonic, 1);
+            check_log.record_checks(Invariant::MetadataMonotonic, 1);
             self.epoch = self.epoch.max(epoch);
             if value < self.end && epoch == self.epoch {
-                ledger.breach(Law::MetadataMonotonic, None, views.at, views.process, || {
+                check_log.record_violation(Invariant::MetadataMonotonic, None, views.at, views.process, || {
                     let what = format!("{} moved the metadata high watermark back to {value}", views.who());
                     (what, format!("metadata was committed up to offset {}", self.end))
                 });
@@ -103,14 +109,14 @@ impl Committed {
         let new = log.digests.range(log.compared.min(value)..=value);
         let mut other = None;
         for (end, digest) in new {
-            ledger.judged(Law::MetadataStable, 1);
+            check_log.record_checks(Invariant::MetadataStable, 1);
             if *self.digests.entry(*end).or_insert(*digest) != *digest {
                 other.get_or_insert(*end);
             }
         }
         log.compared = log.compared.max(value);
         if let Some(end) = other {
-            ledger.breach(Law::MetadataStable, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::MetadataStable, None, views.at, views.process, || {
                 let what = format!(
                     "the committed metadata of {} differs from another voter's below offset {end}",
                     views.who()

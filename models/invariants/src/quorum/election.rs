@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use faultline_types::id::{BrokerId, ProcessId};
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
+use crate::format;
 use crate::views::Views;
-use crate::words;
 
 pub(crate) const SOURCE: &str =
     "Vanlightly/kafka-tlaplus, ElectionSafety; apache/kafka RaftEventSimulationTest, SingleLeader";
@@ -30,26 +30,26 @@ impl Elections {
     }
 
     /// Checks a voter that becomes leader in `epoch`.
-    pub(super) fn on_leader(&mut self, epoch: i32, views: Views<'_>, ledger: &mut Ledger) {
-        ledger.judged(Law::ElectionSafety, 1);
+    pub(super) fn on_leader(&mut self, epoch: i32, views: Views<'_>, check_log: &mut CheckLog) {
+        check_log.record_checks(Invariant::ElectionSafety, 1);
         let leader = *self.leaders.entry(epoch).or_insert(views.process);
         if leader != views.process {
-            ledger.breach(Law::ElectionSafety, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::ElectionSafety, None, views.at, views.process, || {
                 let other = views.roster.process_name(leader);
                 let what = format!("both {} and {other} lead the metadata quorum in epoch {epoch}", views.who());
                 let votes = self.votes.iter().filter(|((_, voted), _)| *voted == epoch);
                 let votes = votes.map(|((voter, _), to)| format!("{} for {to}", views.roster.process_name(*voter)));
-                (what, format!("votes in that epoch: {}", words::list(votes)))
+                (what, format!("votes in that epoch: {}", format::list(votes)))
             });
         }
     }
 
     /// Checks a vote.
-    pub(super) fn on_vote(&mut self, epoch: i32, candidate: BrokerId, views: Views<'_>, ledger: &mut Ledger) {
-        ledger.judged(Law::VoteOnce, 1);
+    pub(super) fn on_vote(&mut self, epoch: i32, candidate: BrokerId, views: Views<'_>, check_log: &mut CheckLog) {
+        check_log.record_checks(Invariant::VoteOnce, 1);
         let first = *self.votes.entry((views.process, epoch)).or_insert(candidate);
         if first != candidate {
-            ledger.breach(Law::VoteOnce, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::VoteOnce, None, views.at, views.process, || {
                 let what = format!("{} voted for {candidate} in epoch {epoch} after voting for {first}", views.who());
                 (what, format!("votes recorded: {}", self.votes.len()))
             });

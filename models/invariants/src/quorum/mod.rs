@@ -12,12 +12,12 @@ use faultline_types::observation::{Observation, QuorumRole};
 use self::committed::Committed;
 use self::election::Elections;
 use self::members::Members;
-use crate::ledger::Ledger;
+use crate::check_log::CheckLog;
 use crate::views::Views;
 
 /// State of the metadata quorum invariants.
 #[derive(Clone, Debug, Default)]
-pub(super) struct QuorumLaws {
+pub(super) struct QuorumInvariants {
     elections: Elections,
     committed: Committed,
     members: Members,
@@ -27,7 +27,7 @@ pub(super) struct QuorumLaws {
     is_forgetful: bool,
 }
 
-impl QuorumLaws {
+impl QuorumInvariants {
     /// Handles a lost disk. In a static quorum the voter then votes as if it had never run.
     pub(super) fn on_disk_lost(&mut self, process: ProcessId, node: Option<BrokerId>) {
         self.is_forgetful |= self.committed.forget(process) && !self.members.can_change();
@@ -78,17 +78,17 @@ impl QuorumLaws {
     }
 
     /// Checks an observation of a voter.
-    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+    pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         match *what {
             Observation::QuorumRole { role, epoch, end, .. } => {
                 self.committed.on_end(views.process, end);
                 if role == QuorumRole::Leader {
-                    self.elections.on_leader(epoch, views, ledger);
-                    self.committed.on_leader((epoch, end), views, ledger);
+                    self.elections.on_leader(epoch, views, check_log);
+                    self.committed.on_leader((epoch, end), views, check_log);
                 }
             }
             Observation::QuorumVote { epoch, candidate } => {
-                self.elections.on_vote(epoch, candidate, views, ledger);
+                self.elections.on_vote(epoch, candidate, views, check_log);
             }
             Observation::QuorumAppend { base_offset, records, digest, .. } => {
                 self.committed.on_end(views.process, base_offset);
@@ -98,10 +98,10 @@ impl QuorumLaws {
                 self.committed.on_snapshot(views.process, end, digest);
             }
             Observation::QuorumTruncate { to, high_watermark, .. } => {
-                self.committed.on_truncate((to, high_watermark), views, ledger);
+                self.committed.on_truncate((to, high_watermark), views, check_log);
             }
             Observation::QuorumHighWatermark { value, leads, epoch } => {
-                self.committed.on_high_watermark(value, leads.then_some(epoch), views, ledger);
+                self.committed.on_high_watermark(value, leads.then_some(epoch), views, check_log);
             }
             _ => {}
         }

@@ -2,7 +2,7 @@
 
 use faultline_types::time::{Instant, Span};
 
-use crate::facts::Facts;
+use crate::config::CheckerConfig;
 
 /// Tracks faults and derives the recovery bound from the longest continuous period with an active fault.
 #[derive(Clone, Debug, Default)]
@@ -42,7 +42,7 @@ impl Deadline {
     }
 
     /// Returns the time by which sessions have expired and ISRs have shrunk after the last permanent fault.
-    pub(crate) fn detection(&self, facts: &Facts) -> Instant {
+    pub(crate) fn detection(&self, facts: &CheckerConfig) -> Instant {
         // Leaders check for lagging followers every `replica.lag.time.max.ms` / 2.
         let isr = facts.replica_lag.scaled(3, 2);
         let session = facts.tick * u64::from(facts.sync_limit + 1) + facts.session_timeout;
@@ -50,11 +50,11 @@ impl Deadline {
     }
 
     /// Returns whether the recovery phase after a permanent fault has lasted long enough for elections and ISR changes.
-    pub(crate) fn is_failover_overdue(&self, facts: &Facts, now: Instant) -> bool {
+    pub(crate) fn is_failover_overdue(&self, facts: &CheckerConfig, now: Instant) -> bool {
         self.permanent.is_some() && self.quiet.is_some_and(|quiet| now > quiet + failover(facts))
     }
 
-    pub(crate) fn quiet_begins(&mut self, at: Instant) {
+    pub(crate) fn recovery_begins(&mut self, at: Instant) {
         if self.active > 0 {
             self.longest = self.longest.max(at - self.began);
         }
@@ -67,21 +67,21 @@ impl Deadline {
     }
 
     /// Returns the time since which no fault has been active, if the cluster must have recovered by now.
-    pub(crate) fn calm_since(&self, facts: &Facts, now: Instant) -> Option<Instant> {
+    pub(crate) fn calm_since(&self, facts: &CheckerConfig, now: Instant) -> Option<Instant> {
         let since = self.quiet.max(self.ended).unwrap_or(facts.start).max(facts.start);
         let calm = self.active == 0 || self.quiet.is_some();
         Some(since).filter(|since| calm && now > *since + bound(facts, self.longest))
     }
 
     /// `Tq + B`.
-    pub(crate) fn deadline(&self, facts: &Facts) -> Option<Instant> {
+    pub(crate) fn deadline(&self, facts: &CheckerConfig) -> Option<Instant> {
         Some(self.quiet? + bound(facts, self.longest))
     }
 }
 
 /// `B = B_link + B_zk + B_session + B_link + B_isr`, plus `B_group` where there are groups, after an outage of
 /// `outage`.
-fn bound(facts: &Facts, outage: Span) -> Span {
+fn bound(facts: &CheckerConfig, outage: Span) -> Span {
     let link = outage.min(LONGEST_RETRANSMISSION) + RECONNECT_BACKOFF;
     // A member may notice a lost coordinator only when its request times out; the rebalance then waits for all members.
     let group = facts.groups.iter().map(|group| group.session_timeout + group.rebalance_timeout).max();
@@ -89,7 +89,7 @@ fn bound(facts: &Facts, outage: Span) -> Span {
 }
 
 /// `B_zk + B_session + B_isr`.
-fn failover(facts: &Facts) -> Span {
+fn failover(facts: &CheckerConfig) -> Span {
     let zk = ELECTION_SETTLES + LONGEST_NOTIFICATION + facts.tick * u64::from(facts.init_limit);
     let session = facts.broker_start_up + facts.session_timeout + SESSION_CREATION;
     let isr = facts.replica_lag + FETCH_BACKOFF + BACKLOG;
@@ -117,7 +117,7 @@ fn overlapping_faults_count_as_one_outage() {
     deadline.fault_begins(at(60));
     deadline.fault_ends(at(61));
     assert_eq!(deadline.deadline(&facts), None);
-    deadline.quiet_begins(at(61));
+    deadline.recovery_begins(at(61));
     // 41 + (0.2 + 60 + 20) + (18 + 2) + 41 + (30 + 1 + 10)
     assert_eq!(deadline.deadline(&facts), Some(at(61) + Span::from_ms(223_200)));
     assert_eq!(bound(&facts, Span::from_secs(121)), bound(&facts, Span::from_secs(120)));

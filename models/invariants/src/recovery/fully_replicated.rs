@@ -5,7 +5,7 @@ use faultline_types::shared_vec::SharedVec;
 use faultline_types::time::Instant;
 
 use crate::views::records::Records;
-use crate::views::{Seen, Views};
+use crate::views::{ObservedState, Views};
 
 pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus";
 
@@ -44,7 +44,7 @@ impl FullyReplicated {
 
     /// Returns the replicas that lack committed records, each with its first missing offset.
     fn missing<'a>(&'a self, partition: usize, views: Views<'a>) -> impl Iterator<Item = (usize, u64)> + 'a {
-        let Seen { roster, store, logs, .. } = views.seen;
+        let ObservedState { roster, store, logs, .. } = views.seen;
         let stored = store.partition(partition).map(|state| &state.isr[..]);
         let replicas = store.replicas(partition).or(stored).unwrap_or_default().iter();
         let wanted = self.committed[partition].min(logs.committed(partition).true_hw());
@@ -52,7 +52,7 @@ impl FullyReplicated {
             let broker = roster.broker_number(*id).filter(|b| roster.wanted(roster.brokers[*b].1))?;
             let leo = logs.replica(broker, partition).leo();
             let lacks = leo < wanted || logs.agrees(broker, partition, wanted) == Some(false);
-            lacks.then(|| (broker, logs.parting(broker, partition).min(leo)))
+            lacks.then(|| (broker, logs.divergence_offset(broker, partition).min(leo)))
         })
     }
 }

@@ -38,6 +38,6 @@ fn is_offline(partition: usize, views: Views<'_>) -> bool {
     let Some(state) = views.store.partition(partition) else { return false };
     let number = |id| views.roster.broker_number(id).filter(|_| !views.roster.is_broker_lost(id));
     let electable = state.isr.iter().filter_map(|id| number(*id)).any(|broker| views.is_electable(partition, broker));
-    let leads = |broker| views.leaders.reign(broker, partition).is_some_and(|reign| reign.epoch == state.leader_epoch);
+    let leads = |broker| views.leaders.term(broker, partition).is_some_and(|term| term.epoch == state.leader_epoch);
     electable && !state.leader.and_then(number).is_some_and(leads)
 }

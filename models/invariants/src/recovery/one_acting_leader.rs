@@ -10,10 +10,10 @@ pub(crate) const SOURCE: &str = "own; Vanlightly/kafka-tlaplus";
 /// Returns the longest-pending condition. It began when the partition's newest leader took over.
 pub(crate) fn oldest(views: Views<'_>) -> Option<(Instant, String)> {
     let several = (0..views.roster.facts.partitions.len()).filter_map(|partition| {
-        let newest = views.leaders.reigning(partition).max_by_key(|(_, reign)| reign.epoch)?;
+        let newest = views.leaders.acting(partition).max_by_key(|(_, term)| term.epoch)?;
         let survives = |broker: usize| !views.roster.is_lost(views.roster.brokers[broker].1);
         let (older, _) =
-            views.leaders.reigning(partition).find(|(broker, _)| *broker != newest.0 && survives(*broker))?;
+            views.leaders.acting(partition).find(|(broker, _)| *broker != newest.0 && survives(*broker))?;
         Some((newest.1.since, partition, older))
     });
     let (since, partition, older) = several.min()?;

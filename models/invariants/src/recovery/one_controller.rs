@@ -4,8 +4,8 @@
 use faultline_types::id::ProcessId;
 use faultline_types::time::Instant;
 
+use crate::format;
 use crate::views::Views;
-use crate::words;
 
 pub(crate) const SOURCE: &str = "KAFKA-4229, KAFKA-13461, KAFKA-13104";
 
@@ -53,7 +53,7 @@ impl OneController {
         }
     }
 
-    pub(crate) fn quiet_begins(&mut self, views: Views<'_>) {
+    pub(crate) fn recovery_begins(&mut self, views: Views<'_>) {
         if views.roster.facts.controller_probe {
             self.acted = Some(Vec::new());
         }
@@ -78,7 +78,7 @@ impl OneController {
         let what = match wait {
             Wait::Nobody => format!("there is no active controller; {store} names {stored}"),
             Wait::Several => {
-                let active = words::list(self.active.iter().map(|process| name(*process)));
+                let active = format::list(self.active.iter().map(|process| name(*process)));
                 format!("{active} all claim to be the active controller; {store} names {stored}")
             }
             Wait::NotStored(process) => {

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use faultline_types::id::ProcessId;
 use faultline_types::time::Instant;
 
-use crate::facts::ProcessKind;
+use crate::config::ProcessKind;
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "own; Vanlightly/kafka-tlaplus, EventuallyWriteIsAcceptedOrRejected";
@@ -21,33 +21,33 @@ pub(crate) struct Produce {
     acknowledged: Vec<Option<Instant>>,
     /// Producers with no acknowledgement from a partition since a send to it failed, with the time of their next send
     /// to it.
-    shut_out: BTreeMap<(ProcessId, usize), Option<Instant>>,
+    failing: BTreeMap<(ProcessId, usize), Option<Instant>>,
     /// The time at which the producers stopped. No acknowledgements are expected after it.
     stopped: Option<Instant>,
 }
 
 impl Produce {
     pub(crate) fn new(partitions: usize) -> Self {
-        Self { acknowledged: vec![None; partitions], shut_out: BTreeMap::new(), stopped: None }
+        Self { acknowledged: vec![None; partitions], failing: BTreeMap::new(), stopped: None }
     }
 
     pub(crate) fn on_send(&mut self, producer: ProcessId, partition: usize, at: Instant) {
-        if let Some(since) = self.shut_out.get_mut(&(producer, partition)) {
+        if let Some(since) = self.failing.get_mut(&(producer, partition)) {
             since.get_or_insert(at);
         }
     }
 
     pub(crate) fn on_ack(&mut self, producer: ProcessId, partition: usize, at: Instant) {
         self.acknowledged[partition] = Some(at);
-        self.shut_out.remove(&(producer, partition));
+        self.failing.remove(&(producer, partition));
     }
 
-    pub(crate) fn on_given_up(&mut self, producer: ProcessId, partition: usize) {
-        self.shut_out.entry((producer, partition)).or_default();
+    pub(crate) fn on_unacknowledged(&mut self, producer: ProcessId, partition: usize) {
+        self.failing.entry((producer, partition)).or_default();
     }
 
     pub(crate) fn on_down(&mut self, process: ProcessId) {
-        self.shut_out.retain(|(producer, _), _| *producer != process);
+        self.failing.retain(|(producer, _), _| *producer != process);
     }
 
     pub(crate) fn producers_stop(&mut self, at: Instant) {
@@ -56,25 +56,25 @@ impl Produce {
 
     /// Returns the longest-pending condition. It began with the last acknowledgement.
     pub(crate) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
-        let patience = views.roster.facts.produce_interval? * INTERVALS;
+        let limit = views.roster.facts.produce_interval? * INTERVALS;
         if views.roster.are_all_lost(ProcessKind::Producer) {
             return None;
         }
         let now = self.stopped.map_or(views.at, |stopped| stopped.min(views.at));
-        let is_late = |last: Instant| last + patience < now;
+        let is_late = |last: Instant| last + limit < now;
         let late = self.acknowledged.iter().map(|last| last.unwrap_or(Instant::ZERO)).enumerate();
         // The workload does not write to internal topics.
         let probed = |partition: &usize| !views.roster.name(*partition).topic.is_internal();
         let late = late
             .filter(|(partition, last)| is_late(*last) && probed(partition))
             .map(|(partition, last)| (last, partition));
-        let shut_out = self.shut_out.iter().filter_map(|((producer, partition), since)| {
+        let failing = self.failing.iter().filter_map(|((producer, partition), since)| {
             let since =
                 since.filter(|since| is_late(*since) && probed(partition) && !views.roster.is_lost(*producer))?;
             Some((since, *partition, views.roster.process_name(*producer)))
         });
         let waits = late.min().map(|(since, partition)| (since, partition, "producers are waiting".to_owned()));
-        let waits = waits.into_iter().chain(shut_out.map(|(since, at, who)| (since, at, format!("{who} is waiting"))));
+        let waits = waits.into_iter().chain(failing.map(|(since, at, who)| (since, at, format!("{who} is waiting"))));
         let (since, partition, who) = waits.min()?;
         let name = views.roster.name(partition);
         let state = views.partition_state(partition);

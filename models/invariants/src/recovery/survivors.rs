@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 
 use faultline_types::id::{HostId, ProcessId};
 
-use crate::facts::{Facts, ProcessKind};
-use crate::ledger::{Law, Permit};
+use crate::check_log::{Invariant, Permit};
+use crate::config::{CheckerConfig, ProcessKind};
 use crate::views::Views;
 
 /// Effect of a permanent fault.
@@ -54,7 +54,7 @@ impl Survivors {
     }
 
     /// Determines the lost processes, given the current `voters` of the ensemble or metadata quorum.
-    pub(crate) fn assess(&self, facts: &Facts, voters: &[ProcessId]) -> Assessment {
+    pub(crate) fn assess(&self, facts: &CheckerConfig, voters: &[ProcessId]) -> Assessment {
         let host = |process: &ProcessId| facts.processes[usize::from(process.0)].host;
         let own = (0..).map(ProcessId).zip(&facts.processes).filter(|(_, it)| it.kind != ProcessKind::Elsewhere);
         let (mut lost, running): (BTreeSet<_>, BTreeSet<_>) =
@@ -107,12 +107,17 @@ pub(crate) fn has_stranded_partition(views: Views<'_>) -> bool {
 }
 
 /// Returns whether `permit`, a consequence of permanent faults, excuses a violation of `law`.
-pub(crate) fn waives(permit: Permit, law: Law) -> bool {
+pub(crate) fn waives(permit: Permit, invariant: Invariant) -> bool {
     match permit {
         Permit::TooFewSurvivingReplicas => matches!(
-            law,
-            Law::Produce | Law::IsrFull | Law::FullyReplicated | Law::NoOffline | Law::Consume | Law::GroupStable
+            invariant,
+            Invariant::Produce
+                | Invariant::IsrFull
+                | Invariant::FullyReplicated
+                | Invariant::NoOffline
+                | Invariant::Consume
+                | Invariant::GroupStable
         ),
-        _ => law == Law::ZkQuorum || law.needs_controllers(),
+        _ => invariant == Invariant::ZkQuorum || invariant.needs_controllers(),
     }
 }

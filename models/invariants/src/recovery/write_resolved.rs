@@ -1,27 +1,28 @@
 //! L-WRITE-RESOLVED: a running producer completes every send, with success or failure, within `max.block.ms` plus
 //! `delivery.timeout.ms`.
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 use crate::views::records::Records;
 
 pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, EventuallyWriteIsAcceptedOrRejected";
 
 /// Checks a partition's complete history.
-pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, ledger: &mut Ledger) {
-    let patience = views.roster.facts.delivery;
+pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, check_log: &mut CheckLog) {
+    let limit = views.roster.facts.delivery;
     for (id, value) in records.sent() {
-        let Some((process, life)) = value.sender else { continue };
-        let lives =
-            views.processes.is_up(process) && views.processes.life(process) == life && !views.roster.is_lost(process);
-        if value.resolved.is_none() && (!lives || views.at - value.sent_at <= patience) {
+        let Some((process, incarnation)) = value.sender else { continue };
+        let lives = views.processes.is_up(process)
+            && views.processes.incarnation(process) == incarnation
+            && !views.roster.is_lost(process);
+        if value.resolved.is_none() && (!lives || views.at - value.sent_at <= limit) {
             continue;
         }
-        ledger.judged(Law::WriteResolved, 1);
+        check_log.record_checks(Invariant::WriteResolved, 1);
         if value.resolved.is_some() {
             continue;
         }
-        ledger.breach(Law::WriteResolved, None, views.at, process, || {
+        check_log.record_violation(Invariant::WriteResolved, None, views.at, process, || {
             let name = views.roster.name(partition);
             let (who, since) = (views.roster.process_name(process), views.moment(value.sent_at));
             let what = format!("{who} has been waiting since {since} for the result of sending {id} to {name}");

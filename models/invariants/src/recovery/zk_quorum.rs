@@ -4,9 +4,9 @@
 use faultline_types::observation::ZkRole;
 use faultline_types::time::Instant;
 
-use crate::facts::ProcessKind;
+use crate::config::ProcessKind;
+use crate::format;
 use crate::views::Views;
-use crate::words;
 
 pub(crate) const SOURCE: &str = "ZOOKEEPER-1653, ZOOKEEPER-2247, ZOOKEEPER-1419";
 
@@ -53,7 +53,7 @@ impl ZkQuorum {
         self.write_since = None;
     }
 
-    pub(crate) fn quiet_begins(&mut self, views: Views<'_>) {
+    pub(crate) fn recovery_begins(&mut self, views: Views<'_>) {
         let facts = &views.roster.facts;
         self.write_since = (facts.controller_probe || facts.zookeeper_probe).then_some(views.at);
     }
@@ -76,7 +76,8 @@ impl ZkQuorum {
         let (role, epoch) = self.roles[server];
         let how = if views.processes.is_up(process) { "it is" } else { "it is down, last seen" };
         let leader = (0..servers.len()).filter(|other| self.roles[*other].0 == ZkRole::Leading);
-        let leaders = words::list(leader.map(|other| format!("{} in epoch {}", servers[other].0, self.roles[other].1)));
+        let leaders =
+            format::list(leader.map(|other| format!("{} in epoch {}", servers[other].0, self.roles[other].1)));
         let role = format!("{role:?}").to_lowercase();
         let what = format!("server {sid} is not serving under a single leader: {how} {role} in epoch {epoch}");
         Some((since, format!("{what}; leaders: {leaders}")))

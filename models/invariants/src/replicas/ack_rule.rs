@@ -4,13 +4,13 @@
 use faultline_types::kafka::config::Acks;
 use faultline_types::observation::Observation;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "own, from kafka.cluster.Partition.checkEnoughReplicasReachOffset";
 
 /// Checks an `Acknowledge`.
-pub(crate) fn judge(what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn check(what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
     let &Observation::Acknowledge {
         partition,
         base_offset,
@@ -23,12 +23,12 @@ pub(crate) fn judge(what: &Observation, views: Views<'_>, ledger: &mut Ledger) {
     else {
         return;
     };
-    ledger.judged(Law::AckRule, 1);
+    check_log.record_checks(Invariant::AckRule, 1);
     let end = base_offset + u64::from(records);
     if high_watermark >= end && maximal_isr >= min_isr {
         return;
     }
-    ledger.breach(Law::AckRule, None, views.at, views.process, || {
+    check_log.record_violation(Invariant::AckRule, None, views.at, views.process, || {
         let what = format!(
             "a write to {partition} at offsets {base_offset} to {end} was acknowledged prematurely with acks=all"
         );

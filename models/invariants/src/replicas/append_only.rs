@@ -4,7 +4,7 @@
 use faultline_types::id::ValueId;
 use faultline_types::observation::{ReplicaRole, TruncateReason};
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 use crate::views::epoch_logs::Comparison;
 
@@ -17,17 +17,17 @@ pub(crate) fn on_append(
     (base_offset, values): (u64, &[ValueId]),
     (epoch, role): (i32, ReplicaRole),
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
-    ledger.judged(Law::LeaderAppendOnly, 1);
+    check_log.record_checks(Invariant::LeaderAppendOnly, 1);
     let what = match role {
         ReplicaRole::Leader => {
-            let (leo, reign) = (views.logs.replica(broker, partition).leo(), views.leaders.reign(broker, partition));
-            if leo == base_offset && reign.is_some_and(|reign| reign.epoch == epoch) {
+            let (leo, term) = (views.logs.replica(broker, partition).leo(), views.leaders.term(broker, partition));
+            if leo == base_offset && term.is_some_and(|term| term.epoch == epoch) {
                 return;
             }
             let led =
-                reign.map_or_else(|| "is not the leader".to_owned(), |reign| format!("leads in epoch {}", reign.epoch));
+                term.map_or_else(|| "is not the leader".to_owned(), |term| format!("leads in epoch {}", term.epoch));
             format!("appended at offset {base_offset} in epoch {epoch}, but its log ends at {leo} and it {led}")
         }
         ReplicaRole::Follower => match views.epoch_logs.compare(partition, epoch, base_offset, values) {
@@ -41,8 +41,8 @@ pub(crate) fn on_append(
             }
         },
     };
-    let permit = views.gate.log(partition, base_offset);
-    ledger.breach(Law::LeaderAppendOnly, permit, views.at, views.process, || {
+    let permit = views.preconditions.log(partition, base_offset);
+    check_log.record_violation(Invariant::LeaderAppendOnly, permit, views.at, views.process, || {
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
         (format!("broker {id}, {role:?} of {name}, {what}"), views.partition_state(partition))
     });
@@ -54,14 +54,14 @@ pub(crate) fn on_truncate(
     (from, to): (u64, u64),
     (role, reason): (ReplicaRole, TruncateReason),
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     if from <= to || reason == TruncateReason::Recovery {
         return;
     }
-    ledger.judged(Law::LeaderAppendOnly, 1);
+    check_log.record_checks(Invariant::LeaderAppendOnly, 1);
     if role == ReplicaRole::Leader {
-        ledger.breach(Law::LeaderAppendOnly, None, views.at, views.process, || {
+        check_log.record_violation(Invariant::LeaderAppendOnly, None, views.at, views.process, || {
             let name = views.roster.name(partition);
             let what = format!("{}, leader of {name}, truncated its log from offset {from} to {to}", views.who());
             (what, format!("reason {reason:?}; {}", views.partition_state(partition)))

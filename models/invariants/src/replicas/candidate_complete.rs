@@ -6,47 +6,47 @@
 //! an earlier incarnation makes a broker a candidate only once a controller has confirmed it, by writing the state or
 //! by completing a failover that began after the registration.
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, LeaderCandidateCompleteness; precondition: KIP-903, KIP-966";
 
 /// Checks all candidates of a partition after `TrueHW` advanced or the stored state changed.
-pub(crate) fn judge_all(partition: usize, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn check_all(partition: usize, views: Views<'_>, check_log: &mut CheckLog) {
     let Some(state) = views.store.partition(partition) else { return };
     for id in state.isr.iter().chain(&views.store.reserve(partition).eligible) {
         if let Some(broker) = views.roster.broker_number(*id) {
-            judge_member(partition, broker, views, ledger);
+            check_member(partition, broker, views, check_log);
         }
     }
 }
 
 /// Checks one broker, if it is a candidate.
-pub(crate) fn judge(partition: usize, broker: usize, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn check(partition: usize, broker: usize, views: Views<'_>, check_log: &mut CheckLog) {
     let id = views.roster.brokers[broker].0;
     let is_eligible = || views.store.reserve(partition).eligible.contains(&id);
     if views.store.partition(partition).is_some_and(|state| state.isr.contains(&id)) || is_eligible() {
-        judge_member(partition, broker, views, ledger);
+        check_member(partition, broker, views, check_log);
     }
 }
 
-fn judge_member(partition: usize, broker: usize, views: Views<'_>, ledger: &mut Ledger) {
+fn check_member(partition: usize, broker: usize, views: Views<'_>, check_log: &mut CheckLog) {
     let (id, process) = views.roster.brokers[broker];
     if !views.is_electable(partition, broker) {
         return;
     }
     let (leo, true_hw) = (views.logs.replica(broker, partition).leo(), views.logs.committed(partition).true_hw());
     let Some(agrees) = views.logs.agrees(broker, partition, true_hw.min(leo)) else { return };
-    ledger.judged(Law::CandidateComplete, 1);
+    check_log.record_checks(Invariant::CandidateComplete, 1);
     if agrees && leo >= true_hw {
         return;
     }
-    let parting = views.logs.parting(broker, partition);
-    let permit = views.gate.log(partition, parting);
-    ledger.breach(Law::CandidateComplete, permit, views.at, process, || {
+    let divergence_offset = views.logs.divergence_offset(broker, partition);
+    let permit = views.preconditions.log(partition, divergence_offset);
+    check_log.record_violation(Invariant::CandidateComplete, permit, views.at, process, || {
         let name = views.roster.name(partition);
         let what = format!(
-            "broker {id} is electable for {name} but lacks the committed records from offset {parting} to \
+            "broker {id} is electable for {name} but lacks the committed records from offset {divergence_offset} to \
                  {true_hw}"
         );
         (what, views.partition_state(partition))

@@ -3,24 +3,36 @@
 
 use faultline_types::id::ValueId;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, ConsistentRead";
 
 /// Checks a poll.
-pub(crate) fn on_poll(partition: usize, base_offset: u64, values: &[ValueId], views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn on_poll(
+    partition: usize,
+    base_offset: u64,
+    values: &[ValueId],
+    views: Views<'_>,
+    check_log: &mut CheckLog,
+) {
     let committed = views.logs.committed(partition);
-    ledger.judged(Law::ConsistentRead, values.len() as u64);
+    check_log.record_checks(Invariant::ConsistentRead, values.len() as u64);
     for (offset, value) in (base_offset..).zip(values) {
         let Some(held) = committed.value(offset).filter(|held| held != value) else { continue };
-        ledger.breach(Law::ConsistentRead, views.gate.log(partition, offset), views.at, views.process, || {
-            let what = format!(
-                "{value} was read at offset {offset} of {}, but the leader has {held}",
-                views.roster.name(partition)
-            );
-            (what, views.partition_state(partition))
-        });
+        check_log.record_violation(
+            Invariant::ConsistentRead,
+            views.preconditions.log(partition, offset),
+            views.at,
+            views.process,
+            || {
+                let what = format!(
+                    "{value} was read at offset {offset} of {}, but the leader has {held}",
+                    views.roster.name(partition)
+                );
+                (what, views.partition_state(partition))
+            },
+        );
     }
 }
 
@@ -32,7 +44,7 @@ pub(crate) fn on_leader_begin(
     epoch: i32,
     read_to: u64,
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     if !views.is_current(partition, epoch) || !views.logs.counts(partition, epoch) {
         return;
@@ -40,15 +52,15 @@ pub(crate) fn on_leader_begin(
     let read_to = read_to.min(views.logs.committed(partition).true_hw());
     let leo = views.logs.replica(broker, partition).leo();
     let Some(agrees) = views.logs.agrees(broker, partition, read_to.min(leo)) else { return };
-    ledger.judged(Law::ConsistentRead, 1);
+    check_log.record_checks(Invariant::ConsistentRead, 1);
     if agrees && leo >= read_to {
         return;
     }
-    let parting = views.logs.parting(broker, partition);
-    ledger.breach(Law::ConsistentRead, views.gate.log(partition, parting), views.at, views.process, || {
+    let divergence_offset = views.logs.divergence_offset(broker, partition);
+    check_log.record_violation(Invariant::ConsistentRead, views.preconditions.log(partition, divergence_offset), views.at, views.process, || {
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
         let what = format!(
-            "broker {id} leads {name} in epoch {epoch} but lacks already consumed records from offset {parting} \
+            "broker {id} leads {name} in epoch {epoch} but lacks already consumed records from offset {divergence_offset} \
              to {read_to}"
         );
         (what, views.partition_state(partition))

@@ -4,9 +4,9 @@
 //! A real host's epoch cache cannot be observed, so this checks what the cache describes: the records' epochs and the
 //! offset that a new leader reports.
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
+use crate::format;
 use crate::views::Views;
-use crate::words;
 
 pub(crate) const SOURCE: &str = "KAFKA-7415, KAFKA-13790";
 
@@ -16,12 +16,12 @@ pub(crate) fn on_append(
     broker: usize,
     (base_offset, epoch): (u64, i32),
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
-    ledger.judged(Law::EpochCacheMonotonic, 1);
+    check_log.record_checks(Invariant::EpochCacheMonotonic, 1);
     if let Some(last) = views.logs.replica(broker, partition).last_epoch().filter(|last| *last > epoch) {
-        let permit = views.gate.log(partition, base_offset);
-        ledger.breach(Law::EpochCacheMonotonic, permit, views.at, views.process, || {
+        let permit = views.preconditions.log(partition, base_offset);
+        check_log.record_violation(Invariant::EpochCacheMonotonic, permit, views.at, views.process, || {
             let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
             let what =
                 format!("broker {id} appended epoch {epoch} at offset {base_offset} of {name} after epoch {last}");
@@ -36,20 +36,26 @@ pub(crate) fn on_leader_begin(
     broker: usize,
     (epoch, start): (i32, u64),
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     let replica = views.logs.replica(broker, partition);
-    ledger.judged(Law::EpochCacheMonotonic, 1);
+    check_log.record_checks(Invariant::EpochCacheMonotonic, 1);
     if start == replica.leo() && replica.last_epoch().is_none_or(|last| last <= epoch) {
         return;
     }
-    ledger.breach(Law::EpochCacheMonotonic, views.gate.log(partition, start), views.at, views.process, || {
-        let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
-        let (leo, last) = (replica.leo(), replica.last_epoch());
-        let what = format!(
-            "broker {id} starts epoch {epoch} of {name} at offset {start}, but its log ends at {leo} in epoch {}",
-            words::or_none(last)
-        );
-        (what, views.partition_state(partition))
-    });
+    check_log.record_violation(
+        Invariant::EpochCacheMonotonic,
+        views.preconditions.log(partition, start),
+        views.at,
+        views.process,
+        || {
+            let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+            let (leo, last) = (replica.leo(), replica.last_epoch());
+            let what = format!(
+                "broker {id} starts epoch {epoch} of {name} at offset {start}, but its log ends at {leo} in epoch {}",
+                format::or_none(last)
+            );
+            (what, views.partition_state(partition))
+        },
+    );
 }

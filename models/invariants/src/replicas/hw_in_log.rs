@@ -3,14 +3,14 @@
 use faultline_types::id::ProcessId;
 use faultline_types::time::Instant;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "KAFKA-9491, KAFKA-5634";
 
 /// A replica that truncated past its high watermark and has not yet reported a new one.
 #[derive(Clone, Copy, Debug)]
-struct Owing {
+struct PendingUpdate {
     at: Instant,
     process: ProcessId,
     broker: usize,
@@ -21,7 +21,7 @@ struct Owing {
 /// The high watermark update that is pending within the current step, if any.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct HwInLog {
-    owing: Option<Owing>,
+    pending: Option<PendingUpdate>,
 }
 
 impl HwInLog {
@@ -32,13 +32,13 @@ impl HwInLog {
         broker: usize,
         value: u64,
         views: Views<'_>,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
-        self.owing = self.owing.filter(|owing| (owing.broker, owing.partition) != (broker, partition));
+        self.pending = self.pending.filter(|pending| (pending.broker, pending.partition) != (broker, partition));
         let replica = views.logs.replica(broker, partition);
-        ledger.judged(Law::HwInLog, 1);
+        check_log.record_checks(Invariant::HwInLog, 1);
         if !(replica.log_start()..=replica.leo()).contains(&value) {
-            breach(partition, broker, value, views, ledger);
+            record_violation(partition, broker, value, views, check_log);
         }
     }
 
@@ -53,25 +53,26 @@ impl HwInLog {
         views: Views<'_>,
     ) {
         if !(start..=end).contains(&high_watermark) {
-            self.owing = Some(Owing { at: views.at, process: views.process, broker, partition, high_watermark });
+            self.pending =
+                Some(PendingUpdate { at: views.at, process: views.process, broker, partition, high_watermark });
         }
     }
 
     /// Returns whether an update is still pending from a step before `now`.
-    pub(crate) fn is_owed_before(&self, now: Instant) -> bool {
-        self.owing.is_some_and(|owing| owing.at < now)
+    pub(crate) fn is_pending_before(&self, now: Instant) -> bool {
+        self.pending.is_some_and(|pending| pending.at < now)
     }
 
     /// Reports an update that is still pending at the end of its step.
-    pub(crate) fn after_step(&mut self, views: Views<'_>, ledger: &mut Ledger) {
-        if let Some(Owing { at, process, broker, partition, high_watermark }) = self.owing.take() {
-            breach(partition, broker, high_watermark, Views { at, process, ..views }, ledger);
+    pub(crate) fn after_step(&mut self, views: Views<'_>, check_log: &mut CheckLog) {
+        if let Some(PendingUpdate { at, process, broker, partition, high_watermark }) = self.pending.take() {
+            record_violation(partition, broker, high_watermark, Views { at, process, ..views }, check_log);
         }
     }
 }
 
-fn breach(partition: usize, broker: usize, value: u64, views: Views<'_>, ledger: &mut Ledger) {
-    ledger.breach(Law::HwInLog, None, views.at, views.process, || {
+fn record_violation(partition: usize, broker: usize, value: u64, views: Views<'_>, check_log: &mut CheckLog) {
+    check_log.record_violation(Invariant::HwInLog, None, views.at, views.process, || {
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
         let replica = views.logs.replica(broker, partition);
         let (start, leo) = (replica.log_start(), replica.leo());

@@ -5,41 +5,42 @@
 //! its current registration. The weak form ignores a replica that lost records in a crash and has not recovered them,
 //! since the leader cannot know about that.
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "hachikuji/kafka-specification, WeakIsr and StrongIsr (Kip320)";
 
 /// Checks all members of a leader's ISR and the stored ISR, after either of them or the high watermark changed.
-pub(crate) fn judge_leader(partition: usize, leader: usize, views: Views<'_>, ledger: &mut Ledger) {
-    if views.leaders.reign(leader, partition).is_some() {
+pub(crate) fn check_leader(partition: usize, leader: usize, views: Views<'_>, check_log: &mut CheckLog) {
+    if views.leaders.term(leader, partition).is_some() {
         for member in (0..views.roster.brokers.len()).filter(|member| *member != leader) {
-            judge(partition, leader, member, views, ledger);
+            check(partition, leader, member, views, check_log);
         }
     }
 }
 
 /// Checks the members against every acting leader after the stored state changed.
-pub(crate) fn judge_all(partition: usize, views: Views<'_>, ledger: &mut Ledger) {
-    for (leader, _) in views.leaders.reigning(partition) {
-        judge_leader(partition, leader, views, ledger);
+pub(crate) fn check_all(partition: usize, views: Views<'_>, check_log: &mut CheckLog) {
+    for (leader, _) in views.leaders.acting(partition) {
+        check_leader(partition, leader, views, check_log);
     }
 }
 
 /// Checks one replica against every acting leader after it truncated.
-pub(crate) fn judge_member(partition: usize, member: usize, views: Views<'_>, ledger: &mut Ledger) {
-    for (leader, _) in views.leaders.reigning(partition).filter(|(leader, _)| *leader != member) {
-        judge(partition, leader, member, views, ledger);
+pub(crate) fn check_member(partition: usize, member: usize, views: Views<'_>, check_log: &mut CheckLog) {
+    for (leader, _) in views.leaders.acting(partition).filter(|(leader, _)| *leader != member) {
+        check(partition, leader, member, views, check_log);
     }
 }
 
-fn judge(partition: usize, leader: usize, member: usize, views: Views<'_>, ledger: &mut Ledger) {
+fn check(partition: usize, leader: usize, member: usize, views: Views<'_>, check_log: &mut CheckLog) {
     let (id, process) = views.roster.brokers[member];
-    let Some(reign) = views.leaders.reign(leader, partition) else { return };
-    if !views.logs.counts(partition, reign.epoch) {
+    let Some(term) = views.leaders.term(leader, partition) else { return };
+    if !views.logs.counts(partition, term.epoch) {
         return;
     }
-    let weak = reign.isr.contains(&id) && views.processes.is_up(process) && !views.gate.is_lossy(member, partition);
+    let weak =
+        term.isr.contains(&id) && views.processes.is_up(process) && !views.preconditions.is_lossy(member, partition);
     let stored = views.store.partition(partition);
     let strong = stored.is_some_and(|state| state.isr.contains(&id)) && views.is_electable(partition, member);
     if !weak && !strong {
@@ -52,21 +53,30 @@ fn judge(partition: usize, leader: usize, member: usize, views: Views<'_>, ledge
         return;
     }
     let holds = members.digest(high_watermark) == Some(wanted);
-    for law in [(weak, Law::WeakIsr), (strong, Law::StrongIsr)].into_iter().filter_map(|(is, law)| is.then_some(law)) {
-        ledger.judged(law, 1);
+    for invariant in [(weak, Invariant::WeakIsr), (strong, Invariant::StrongIsr)]
+        .into_iter()
+        .filter_map(|(is, invariant)| is.then_some(invariant))
+    {
+        check_log.record_checks(invariant, 1);
         if holds {
             continue;
         }
-        let parting = views.logs.parting(member, partition).min(members.leo());
-        ledger.breach(law, views.gate.log(partition, parting), views.at, process, || {
-            let (name, leader) = (views.roster.name(partition), views.roster.brokers[leader].0);
-            let whose = if law == Law::WeakIsr { "its" } else { "the stored" };
-            let what = format!(
-                "broker {leader} leads {name} in epoch {} with high watermark {high_watermark}, but broker {id} in \
+        let divergence_offset = views.logs.divergence_offset(member, partition).min(members.leo());
+        check_log.record_violation(
+            invariant,
+            views.preconditions.log(partition, divergence_offset),
+            views.at,
+            process,
+            || {
+                let (name, leader) = (views.roster.name(partition), views.roster.brokers[leader].0);
+                let whose = if invariant == Invariant::WeakIsr { "its" } else { "the stored" };
+                let what = format!(
+                    "broker {leader} leads {name} in epoch {} with high watermark {high_watermark}, but broker {id} in \
                  {whose} ISR lacks records below that offset",
-                reign.epoch
-            );
-            (what, views.partition_state(partition))
-        });
+                    term.epoch
+                );
+                (what, views.partition_state(partition))
+            },
+        );
     }
 }

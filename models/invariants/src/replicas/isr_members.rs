@@ -18,15 +18,15 @@ use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::shared_vec::SharedVec;
 use faultline_types::time::Instant;
 
-use crate::ledger::{Law, Ledger, Permit};
+use crate::check_log::{CheckLog, Invariant, Permit};
+use crate::format;
 use crate::views::Views;
-use crate::words;
 
 pub(crate) const SOURCE: &str =
     "Vanlightly/kafka-tlaplus, controller validity; KIP-841, KIP-966; precondition: KIP-497";
 
 /// A broker with an empty `ZkMetadataCache` considers every broker dead.
-const UNTOLD: Option<Instant> = Some(Instant::ZERO);
+const NO_METADATA: Option<Instant> = Some(Instant::ZERO);
 
 /// The time since which each broker has been unregistered, and which brokers know it.
 #[derive(Clone, Debug)]
@@ -36,9 +36,9 @@ pub(crate) struct IsrMembers {
     sessions_from: Instant,
     /// The time since which `UpdateMetadata` requests have omitted a broker, or `None` if the last one lists it.
     /// Indexed by recipient, then by the omitted broker.
-    told_since: Vec<Option<Instant>>,
+    known_dead_since: Vec<Option<Instant>>,
     /// Per partition, the members that a leader added without knowing that they were dead.
-    taken_in: SharedVec<Vec<BrokerId>>,
+    added_while_dead: SharedVec<Vec<BrokerId>>,
 }
 
 impl IsrMembers {
@@ -46,8 +46,8 @@ impl IsrMembers {
         Self {
             gone_since: vec![Some(Instant::ZERO); brokers],
             sessions_from: Instant::ZERO,
-            told_since: vec![UNTOLD; brokers * brokers],
-            taken_in: SharedVec::new(partitions),
+            known_dead_since: vec![NO_METADATA; brokers * brokers],
+            added_while_dead: SharedVec::new(partitions),
         }
     }
 
@@ -57,8 +57,8 @@ impl IsrMembers {
     }
 
     /// Records the live brokers in a broker's metadata.
-    pub(crate) fn on_told(&mut self, broker: usize, alive: &[BrokerId], views: Views<'_>) {
-        let told = self.told_since.chunks_exact_mut(views.roster.brokers.len()).nth(broker).into_iter().flatten();
+    pub(crate) fn on_alive_brokers(&mut self, broker: usize, alive: &[BrokerId], views: Views<'_>) {
+        let told = self.known_dead_since.chunks_exact_mut(views.roster.brokers.len()).nth(broker).into_iter().flatten();
         for (since, (id, _)) in told.zip(&views.roster.brokers) {
             *since = if alive.contains(id) { None } else { since.or(Some(views.at)) };
         }
@@ -67,7 +67,7 @@ impl IsrMembers {
     /// Clears the metadata of a broker that went down.
     pub(crate) fn on_down(&mut self, broker: usize) {
         let brokers = self.gone_since.len();
-        self.told_since[broker * brokers..][..brokers].fill(UNTOLD);
+        self.known_dead_since[broker * brokers..][..brokers].fill(NO_METADATA);
     }
 
     /// Handles a broker's registration being created or removed.
@@ -79,9 +79,9 @@ impl IsrMembers {
         }
         *gone = None;
         let id = views.roster.brokers[broker].0;
-        for partition in 0..self.taken_in.len() {
-            if self.taken_in[partition].contains(&id) {
-                self.taken_in[partition].retain(|member| *member != id);
+        for partition in 0..self.added_while_dead.len() {
+            if self.added_while_dead[partition].contains(&id) {
+                self.added_while_dead[partition].retain(|member| *member != id);
             }
         }
     }
@@ -93,30 +93,37 @@ impl IsrMembers {
         before: Option<&LeaderAndIsr>,
         now: &LeaderAndIsr,
         views: Views<'_>,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
         let replicas = views.store.replicas(partition);
-        ledger.judged(Law::IsrSubsetReplicas, 1);
-        ledger.judged(Law::NoFencedInIsr, 1);
+        check_log.record_checks(Invariant::IsrSubsetReplicas, 1);
+        check_log.record_checks(Invariant::NoFencedInIsr, 1);
         let foreign = |id| replicas.is_some_and(|replicas| !replicas.contains(id));
         // A state replaced by a later record of the same batch is never visible, and the view already has the later
         // one.
         let is_stored = || views.store.partition(partition).is_some_and(|it| it.partition_epoch == now.partition_epoch);
         let is_vacant = now.isr.is_empty() && is_stored() && views.store.reserve(partition).is_empty();
         if is_vacant || now.isr.iter().any(foreign) {
-            ledger.breach(Law::IsrSubsetReplicas, views.gate.states(partition), views.at, views.process, || {
-                let what = format!(
-                    "invalid ISR [{}] was stored for {}",
-                    words::list(now.isr.iter()),
-                    views.roster.name(partition)
-                );
-                let replicas = words::list(replicas.into_iter().flatten());
-                (what, format!("replicas {replicas}; {}", views.partition_state(partition)))
-            });
+            check_log.record_violation(
+                Invariant::IsrSubsetReplicas,
+                views.preconditions.states(partition),
+                views.at,
+                views.process,
+                || {
+                    let what = format!(
+                        "invalid ISR [{}] was stored for {}",
+                        format::list(now.isr.iter()),
+                        views.roster.name(partition)
+                    );
+                    let replicas = format::list(replicas.into_iter().flatten());
+                    (what, format!("replicas {replicas}; {}", views.partition_state(partition)))
+                },
+            );
         }
         let gone = |id: BrokerId| views.roster.broker_number(id).and_then(|broker| self.gone_since[broker]);
-        let untold = |id: &BrokerId| gone(*id).is_some() && self.is_taken_in(partition, *id, before, now, views);
-        let taken_in: Vec<BrokerId> = now.isr.iter().copied().filter(untold).collect();
+        let untold =
+            |id: &BrokerId| gone(*id).is_some() && self.was_added_while_dead(partition, *id, before, now, views);
+        let added_while_dead: Vec<BrokerId> = now.isr.iter().copied().filter(untold).collect();
         let bound = views.roster.facts.session_timeout + views.roster.facts.tick;
         let long_gone = |id: &BrokerId| gone(*id).is_some_and(|since| views.at - since.max(self.sessions_from) > bound);
         // In ZooKeeper mode the controller removes dead brokers' replicas one at a time (`ReplicaStateMachine.startup`,
@@ -126,10 +133,10 @@ impl IsrMembers {
         });
         // Prefer a violation that is not allowed.
         let long_gone = now.isr.iter().copied().filter(long_gone);
-        let worst = long_gone.min_by_key(|id| taken_in.contains(id));
+        let worst = long_gone.min_by_key(|id| added_while_dead.contains(id));
         if let Some(id) = worst.filter(|_| now.isr.len() > 1 && !only_removes) {
-            let permit = taken_in.contains(&id).then_some(Permit::LeaderWritesIsr);
-            ledger.breach(Law::NoFencedInIsr, permit, views.at, views.process, || {
+            let permit = added_while_dead.contains(&id).then_some(Permit::LeaderWritesIsr);
+            check_log.record_violation(Invariant::NoFencedInIsr, permit, views.at, views.process, || {
                 let what = format!(
                     "broker {id} is in a new ISR of {} although it has been unregistered for longer than a \
                          session timeout",
@@ -138,14 +145,14 @@ impl IsrMembers {
                 (what, views.partition_state(partition))
             });
         }
-        if taken_in != self.taken_in[partition] {
-            self.taken_in[partition] = taken_in;
+        if added_while_dead != self.added_while_dead[partition] {
+            self.added_while_dead[partition] = added_while_dead;
         }
     }
 
     /// Returns whether a dead broker was added, now or earlier, by a pre-KIP-497 leader (possibly itself) that did not
     /// know of its failure when it began the write.
-    fn is_taken_in(
+    fn was_added_while_dead(
         &self,
         partition: usize,
         id: BrokerId,
@@ -157,12 +164,12 @@ impl IsrMembers {
         let same_reign = (before.leader, before.leader_epoch) == (now.leader, now.leader_epoch);
         let writer = now.leader.filter(|leader| same_reign && views.roster.facts.isr_writers.contains(leader));
         if before.isr.contains(&id) && writer != Some(id) {
-            return self.taken_in[partition].contains(&id);
+            return self.added_while_dead[partition].contains(&id);
         }
         let numbers = writer.and_then(|leader| views.roster.broker_number(leader)).zip(views.roster.broker_number(id));
         numbers.is_some_and(|(leader, member)| {
-            let began = views.leaders.reign(leader, partition).and_then(|reign| reign.changing_since);
-            let told = self.told_since[leader * self.gone_since.len() + member];
+            let began = views.leaders.term(leader, partition).and_then(|term| term.changing_since);
+            let told = self.known_dead_since[leader * self.gone_since.len() + member];
             told.is_none_or(|told| began.is_none_or(|began| began < told))
         })
     }

@@ -2,19 +2,19 @@
 
 use faultline_types::kafka::protocol::LeaderAndIsr;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "hachikuji/kafka-specification, LeaderInIsr";
 
 /// Checks a new stored state.
-pub(crate) fn judge(partition: usize, now: &LeaderAndIsr, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn check(partition: usize, now: &LeaderAndIsr, views: Views<'_>, check_log: &mut CheckLog) {
     let Some(leader) = now.leader else { return };
-    ledger.judged(Law::LeaderInIsr, 1);
+    check_log.record_checks(Invariant::LeaderInIsr, 1);
     if now.isr.contains(&leader) {
         return;
     }
-    ledger.breach(Law::LeaderInIsr, None, views.at, views.process, || {
+    check_log.record_violation(Invariant::LeaderInIsr, None, views.at, views.process, || {
         let what = format!("leader {leader} of {} is not in the ISR", views.roster.name(partition));
         (what, views.partition_state(partition))
     });

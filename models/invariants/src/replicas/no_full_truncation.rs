@@ -2,7 +2,7 @@
 
 use faultline_types::observation::TruncateReason;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "KAFKA-2143";
@@ -13,16 +13,16 @@ pub(crate) fn on_truncate(
     (from, to): (u64, u64),
     reason: TruncateReason,
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     if reason == TruncateReason::Recovery {
         return;
     }
-    ledger.judged(Law::NoFullTruncation, 1);
+    check_log.record_checks(Invariant::NoFullTruncation, 1);
     if reason != TruncateReason::Full || from < to {
         return;
     }
-    ledger.breach(Law::NoFullTruncation, None, views.at, views.process, || {
+    check_log.record_violation(Invariant::NoFullTruncation, None, views.at, views.process, || {
         let name = views.roster.name(partition);
         let what = format!(
             "{} fully truncated its log of {name}, which ended at offset {from}; the leader's log starts at {to}",

@@ -4,7 +4,7 @@ use faultline_types::id::BrokerId;
 use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::shared_vec::SharedVec;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "own; KIP-101";
@@ -43,12 +43,12 @@ impl OneLeaderPerEpoch {
         broker: usize,
         epoch: i32,
         views: Views<'_>,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
         let Epochs { stored, begun } = &mut self.partitions[partition];
         let id = views.roster.brokers[broker].0;
         let (named, other) = (find(stored, epoch), find(begun, epoch));
-        ledger.judged(Law::OneLeaderPerEpoch, 1);
+        check_log.record_checks(Invariant::OneLeaderPerEpoch, 1);
         if other.is_none() {
             begun.push((epoch, id));
         }
@@ -57,11 +57,17 @@ impl OneLeaderPerEpoch {
             (Some(named), _) if named != id => (named, "is the stored leader of that epoch"),
             _ => return,
         };
-        ledger.breach(Law::OneLeaderPerEpoch, views.gate.states(partition), views.at, views.process, || {
-            let name = views.roster.name(partition);
-            let what = format!("broker {id} became leader of {name} in epoch {epoch}, but broker {rival} {how}");
-            (what, views.partition_state(partition))
-        });
+        check_log.record_violation(
+            Invariant::OneLeaderPerEpoch,
+            views.preconditions.states(partition),
+            views.at,
+            views.process,
+            || {
+                let name = views.roster.name(partition);
+                let what = format!("broker {id} became leader of {name} in epoch {epoch}, but broker {rival} {how}");
+                (what, views.partition_state(partition))
+            },
+        );
     }
 }
 

@@ -1,38 +1,44 @@
 //! R-QUORUM-SUPERSET: the current leader's maximal ISR includes both the stored ISR and its local ISR.
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
+use crate::format;
 use crate::views::Views;
-use crate::words;
 
 pub(crate) const SOURCE: &str =
     "Vanlightly/kafka-tlaplus, ReplicationQuorumSuperset; hachikuji/kafka-specification, ValidHighWatermark (AsyncIsr)";
 
 /// Checks the stored leader's ISR after it or the stored state changed.
-pub(crate) fn judge(partition: usize, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn check(partition: usize, views: Views<'_>, check_log: &mut CheckLog) {
     let Some(state) = views.store.partition(partition) else { return };
     let Some(broker) = state.leader.and_then(|leader| views.roster.broker_number(leader)) else { return };
-    let Some(reign) = views.leaders.reign(broker, partition).filter(|reign| reign.epoch == state.leader_epoch) else {
+    let Some(term) = views.leaders.term(broker, partition).filter(|term| term.epoch == state.leader_epoch) else {
         return;
     };
     // A new leader is observed before its ISR.
-    if reign.maximal_isr.is_empty() {
+    if term.maximal_isr.is_empty() {
         return;
     }
-    ledger.judged(Law::QuorumSuperset, 1);
-    let missing = state.isr.iter().chain(reign.isr.iter()).find(|id| !reign.maximal_isr.contains(id));
+    check_log.record_checks(Invariant::QuorumSuperset, 1);
+    let missing = state.isr.iter().chain(term.isr.iter()).find(|id| !term.maximal_isr.contains(id));
     if let Some(missing) = missing {
-        ledger.breach(Law::QuorumSuperset, views.gate.states(partition), views.at, views.process, || {
-            let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
-            let what =
-                format!("broker {id}, leader of {name}, does not wait for ISR member {missing} before committing");
-            (
-                what,
-                format!(
-                    "maximal ISR [{}]; {}",
-                    words::list(reign.maximal_isr.iter()),
-                    views.partition_state(partition)
-                ),
-            )
-        });
+        check_log.record_violation(
+            Invariant::QuorumSuperset,
+            views.preconditions.states(partition),
+            views.at,
+            views.process,
+            || {
+                let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+                let what =
+                    format!("broker {id}, leader of {name}, does not wait for ISR member {missing} before committing");
+                (
+                    what,
+                    format!(
+                        "maximal ISR [{}]; {}",
+                        format::list(term.maximal_isr.iter()),
+                        views.partition_state(partition)
+                    ),
+                )
+            },
+        );
     }
 }

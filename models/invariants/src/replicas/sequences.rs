@@ -5,7 +5,7 @@ use faultline_types::id::ProducerId;
 use faultline_types::kafka::protocol::ProducerMark;
 use faultline_types::shared_vec::SharedVec;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 use crate::views::epoch_logs::Batch;
 
@@ -29,22 +29,22 @@ impl Sequences {
         broker: usize,
         range: (u64, u64),
         views: Views<'_>,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
         let producers = &mut self.partitions[partition];
         let replica = views.logs.replica(broker, partition);
         views.epoch_logs.walk(partition, replica, range, |batch| {
             let Some(mark) = batch.producer else { return };
-            [Law::ExactlyOnce, Law::Order, Law::EpochOrder].iter().for_each(|law| ledger.judged(*law, 1));
-            let Some((law, expected)) = take(producers, mark, batch.records) else { return };
+            [Invariant::ExactlyOnce, Invariant::Order, Invariant::EpochOrder].iter().for_each(|invariant| check_log.record_checks(*invariant, 1));
+            let Some((invariant, expected)) = take(producers, mark, batch.records) else { return };
             // A batch that fills an earlier gap looks like a duplicate; search the log to distinguish them.
-            let law = if law == Law::ExactlyOnce && !stands_before(partition, broker, batch, mark, views) {
-                Law::Order
+            let invariant = if invariant == Invariant::ExactlyOnce && !has_earlier_copy(partition, broker, batch, mark, views) {
+                Invariant::Order
             } else {
-                law
+                invariant
             };
-            let permit = views.gate.log(partition, batch.base_offset);
-            ledger.breach(law, permit, views.at, views.process, || {
+            let permit = views.preconditions.log(partition, batch.base_offset);
+            check_log.record_violation(invariant, permit, views.at, views.process, || {
                 let ProducerMark { id, epoch, base_sequence } = mark;
                 let what = format!(
                     "offset {} of {} holds sequence {base_sequence} of producer {id} in epoch {epoch}, expected {expected}",
@@ -69,21 +69,21 @@ impl Sequences {
 }
 
 /// Advances the producer past this batch. On a violation, returns the invariant and the expected sequence number.
-fn take(producers: &mut Vec<(ProducerId, u16, u32)>, mark: ProducerMark, records: u32) -> Option<(Law, u32)> {
+fn take(producers: &mut Vec<(ProducerId, u16, u32)>, mark: ProducerMark, records: u32) -> Option<(Invariant, u32)> {
     let next = mark.base_sequence.wrapping_add(records) & LAST_SEQUENCE;
     let Some(entry) = producers.iter_mut().find(|(id, ..)| *id == mark.id) else {
         producers.push((mark.id, mark.epoch, next));
-        return (mark.base_sequence != 0).then_some((Law::Order, 0));
+        return (mark.base_sequence != 0).then_some((Invariant::Order, 0));
     };
     if mark.epoch < entry.1 {
-        return Some((Law::EpochOrder, entry.2));
+        return Some((Invariant::EpochOrder, entry.2));
     }
     let expected = if mark.epoch == entry.1 { entry.2 } else { 0 };
     if mark.base_sequence != expected && mark.epoch == entry.1 && is_behind(mark.base_sequence, expected) {
-        return Some((Law::ExactlyOnce, expected));
+        return Some((Invariant::ExactlyOnce, expected));
     }
     (entry.1, entry.2) = (mark.epoch, next);
-    (mark.base_sequence != expected).then_some((Law::Order, expected))
+    (mark.base_sequence != expected).then_some((Invariant::Order, expected))
 }
 
 /// Returns whether `sequence` precedes `expected`, allowing for wrap-around.
@@ -92,7 +92,7 @@ fn is_behind(sequence: u32, expected: u32) -> bool {
 }
 
 /// Returns whether an earlier batch of the same log contains this batch's first sequence number.
-fn stands_before(partition: usize, broker: usize, batch: &Batch, mark: ProducerMark, views: Views<'_>) -> bool {
+fn has_earlier_copy(partition: usize, broker: usize, batch: &Batch, mark: ProducerMark, views: Views<'_>) -> bool {
     let mut found = false;
     let before = (0, batch.base_offset);
     views.epoch_logs.walk(partition, views.logs.replica(broker, partition), before, |other| {

@@ -3,7 +3,7 @@
 
 use faultline_types::observation::ReplicaRole;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, monotonicity of the applied high watermark";
@@ -14,26 +14,32 @@ pub(crate) fn on_report(
     broker: usize,
     (value, epoch): (u64, i32),
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
-    let Some(reign) = views.leaders.reign(broker, partition).filter(|reign| reign.epoch == epoch) else { return };
+    let Some(term) = views.leaders.term(broker, partition).filter(|term| term.epoch == epoch) else { return };
     if !views.logs.counts(partition, epoch) {
         return;
     }
-    ledger.judged(Law::TrueHwMonotonic, 1);
+    check_log.record_checks(Invariant::TrueHwMonotonic, 1);
     let (before, true_hw) =
         (views.logs.replica(broker, partition).high_watermark, views.logs.committed(partition).true_hw());
-    let behind = value >= reign.start && value < true_hw && views.is_current(partition, epoch);
+    let behind = value >= term.start && value < true_hw && views.is_current(partition, epoch);
     if value < before || behind {
-        ledger.breach(Law::TrueHwMonotonic, views.gate.log(partition, value), views.at, views.process, || {
-            let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
-            let what = format!(
-                "broker {id}, leader of {name} from offset {}, reports stale high watermark {value} after \
+        check_log.record_violation(
+            Invariant::TrueHwMonotonic,
+            views.preconditions.log(partition, value),
+            views.at,
+            views.process,
+            || {
+                let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+                let what = format!(
+                    "broker {id}, leader of {name} from offset {}, reports stale high watermark {value} after \
                  {before}",
-                reign.start
-            );
-            (what, views.partition_state(partition))
-        });
+                    term.start
+                );
+                (what, views.partition_state(partition))
+            },
+        );
     }
 }
 
@@ -43,23 +49,29 @@ pub(crate) fn on_log_end(
     broker: usize,
     (leo, role): (u64, ReplicaRole),
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     let true_hw = views.logs.committed(partition).true_hw();
     if role != ReplicaRole::Leader {
         return;
     }
-    ledger.judged(Law::TrueHwMonotonic, 1);
+    check_log.record_checks(Invariant::TrueHwMonotonic, 1);
     if leo < true_hw {
-        ledger.breach(Law::TrueHwMonotonic, views.gate.log(partition, leo), views.at, views.process, || {
-            let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
-            (
-                format!(
-                    "the log of broker {id}, leader of {name}, ends at offset {leo}, below the highest committed \
+        check_log.record_violation(
+            Invariant::TrueHwMonotonic,
+            views.preconditions.log(partition, leo),
+            views.at,
+            views.process,
+            || {
+                let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+                (
+                    format!(
+                        "the log of broker {id}, leader of {name}, ends at offset {leo}, below the highest committed \
                      offset"
-                ),
-                views.partition_state(partition),
-            )
-        });
+                    ),
+                    views.partition_state(partition),
+                )
+            },
+        );
     }
 }

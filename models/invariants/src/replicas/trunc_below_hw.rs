@@ -3,25 +3,25 @@
 
 use faultline_types::observation::TruncateReason;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "KAFKA-7414, KAFKA-14704";
 
 /// Checks a truncation before it is applied.
-pub(crate) fn judge(
+pub(crate) fn check(
     partition: usize,
     broker: usize,
     (from, to): (u64, u64),
     reason: TruncateReason,
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
     // A full truncation follows a leader whose log starts later; recovery removes only what the crash lost.
     if from <= to || matches!(reason, TruncateReason::Full | TruncateReason::Recovery) {
         return;
     }
-    ledger.judged(Law::TruncBelowHw, 1);
+    check_log.record_checks(Invariant::TruncBelowHw, 1);
     let replica = views.logs.replica(broker, partition);
     let committed = views.logs.committed(partition);
     let removes_committed = to < committed.true_hw()
@@ -29,8 +29,8 @@ pub(crate) fn judge(
     if !removes_committed && to >= replica.high_watermark {
         return;
     }
-    let permit = views.gate.log(partition, to);
-    ledger.breach(Law::TruncBelowHw, permit, views.at, views.process, || {
+    let permit = views.preconditions.log(partition, to);
+    check_log.record_violation(Invariant::TruncBelowHw, permit, views.at, views.process, || {
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
         let what = if removes_committed {
             format!("broker {id} truncated {name} from offset {from} to {to}, but the record at {to} is committed")

@@ -7,7 +7,7 @@
 
 use faultline_types::kafka::protocol::LeaderAndIsr;
 
-use crate::ledger::{Law, Ledger, Permit};
+use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus; KIP-903, KIP-966";
@@ -55,11 +55,11 @@ impl UncleanExclusion {
         partition: usize,
         broker: usize,
         (before, after): (u64, u64),
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
         let Mark::Crashed { left, crossed } = self.mark(partition, broker) else { return };
         let now = if after == before || left { Mark::Clean } else { Mark::Unclean { crossed } };
-        ledger.judged(Law::UncleanExclusion, u64::from(after < before));
+        check_log.record_checks(Invariant::UncleanExclusion, u64::from(after < before));
         self.set(partition, broker, now);
     }
 
@@ -69,7 +69,7 @@ impl UncleanExclusion {
         partition: usize,
         now: &LeaderAndIsr,
         views: Views<'_>,
-        ledger: &mut Ledger,
+        check_log: &mut CheckLog,
     ) {
         if self.marked == 0 {
             return;
@@ -84,12 +84,12 @@ impl UncleanExclusion {
                 (Mark::Unclean { .. }, true) => Mark::Unclean { crossed: true },
             };
             self.set(partition, broker, mark);
-            self.judge(partition, broker, views, ledger);
+            self.check(partition, broker, views, check_log);
         }
     }
 
     /// Reports a replica that should have left the ISR but has become electable.
-    pub(crate) fn judge(&mut self, partition: usize, broker: usize, views: Views<'_>, ledger: &mut Ledger) {
+    pub(crate) fn check(&mut self, partition: usize, broker: usize, views: Views<'_>, check_log: &mut CheckLog) {
         let Mark::Unclean { crossed } = self.mark(partition, broker) else { return };
         let (id, process) = views.roster.brokers[broker];
         let Some(state) = views.store.partition(partition).filter(|state| state.isr.contains(&id)) else { return };
@@ -102,9 +102,9 @@ impl UncleanExclusion {
         } else if crossed && !views.roster.facts.checks_broker_epochs() {
             Some(Permit::IsrChangeAcrossRestart)
         } else {
-            views.gate.log(partition, views.logs.replica(broker, partition).leo())
+            views.preconditions.log(partition, views.logs.replica(broker, partition).leo())
         };
-        ledger.breach(Law::UncleanExclusion, permit, views.at, process, || {
+        check_log.record_violation(Invariant::UncleanExclusion, permit, views.at, process, || {
             let name = views.roster.name(partition);
             let what = format!("broker {id} lost records of {name} in a crash but stayed in the ISR");
             (what, views.partition_state(partition))

@@ -5,8 +5,8 @@ use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::Observation;
 
 use crate::tests::history::{History, P, facts};
-use crate::tests::{Law, Planted};
-use crate::{Facts, Sight};
+use crate::tests::{Case, Invariant};
+use crate::{CheckerConfig, Visibility};
 
 fn answer(h: &mut History, broker: u16, leader_epoch: i32, offset: u64) {
     h.broker(broker, Observation::EndOffsetAnswer { partition: P, leader_epoch, offset });
@@ -26,10 +26,10 @@ fn give_up(h: &mut History, value: u64) {
     h.see(6, Observation::SendUnknown { partition: P, value: ValueId(value), error });
 }
 
-pub(super) const STORIES: &[Planted] = &[
+pub(super) const CASES: &[Case] = &[
     // Records deleted by retention are not lost; unread records after the log start offset are.
     (
-        Law::LostWrite,
+        Invariant::LostWrite,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
             log_start(h, 1);
@@ -43,7 +43,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     // A consumer that starts at the end need not read earlier records, unless another one starts at the beginning.
     (
-        Law::LostWrite,
+        Invariant::LostWrite,
         |h| {
             h.see(6, Observation::Assign { partitions: [P].into() });
             h.see(7, Observation::Assign { partitions: [P].into() });
@@ -61,7 +61,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     // Retention deletes the consumer's position, so it resets to the end.
     (
-        Law::Unseen,
+        Invariant::Unseen,
         |h| {
             h.see(7, Observation::Assign { partitions: [P].into() });
             h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
@@ -77,7 +77,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::PollSkip,
+        Invariant::PollSkip,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
             h.poll(0, &[1]);
@@ -100,7 +100,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::NonmonotonicPoll,
+        Invariant::NonmonotonicPoll,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.poll(0, &[1, 2]);
@@ -114,7 +114,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::NonmonotonicSend,
+        Invariant::NonmonotonicSend,
         |h| {
             h.send(1);
             h.send(2);
@@ -131,7 +131,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::AbortedRead,
+        Invariant::AbortedRead,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1]);
             h.poll(0, &[1]);
@@ -145,7 +145,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::AbortedRead,
+        Invariant::AbortedRead,
         |h| {
             h.send(1);
             fail(h, 1);
@@ -161,7 +161,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::AckStable,
+        Invariant::AckStable,
         |h| {
             h.send(1);
             h.ok(1, Some(0));
@@ -173,7 +173,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::RealtimeOrder,
+        Invariant::RealtimeOrder,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[7, 8]);
             h.send(9);
@@ -190,7 +190,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::WriteResolved,
+        Invariant::WriteResolved,
         |h| {
             h.send(1);
             h.pass(181);
@@ -204,7 +204,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::OffsetRegress,
+        Invariant::OffsetRegress,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             answer(h, 1, 0, 1);
@@ -228,29 +228,29 @@ fn poll(offset: u64, value: u64) -> Observation {
 
 #[test]
 fn unobserved_state_is_left_out_of_violations() {
-    let told = |sight: Sight| {
-        let mut h = History::started(Facts { sight, ..facts() });
+    let told = |visibility: Visibility| {
+        let mut h = History::started(CheckerConfig { sight: visibility, ..facts() });
         h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
         h.poll(0, &[1]);
-        if sight.contains(Sight::PROCESSES) {
+        if visibility.contains(Visibility::PROCESSES) {
             h.down(3, false);
         }
         h.poll(0, &[2]);
-        h.judge.first_violation().expect("an offset has two values").state.clone()
+        h.checker.first_violation().expect("an offset has two values").state.clone()
     };
     let stored = "stored leader 1 epoch 0 isr [1, 2, 3]";
     let unknown = "replica offsets unknown";
-    let some = Sight::CLIENTS | Sight::TRANSACTIONS;
-    for (sight, expected) in [
+    let some = Visibility::CLIENTS | Visibility::TRANSACTIONS;
+    for (visibility, expected) in [
         (some, format!("{stored}, {unknown}")),
-        (some | Sight::PROCESSES, format!("{stored}, broker 3 down, {unknown}")),
+        (some | Visibility::PROCESSES, format!("{stored}, broker 3 down, {unknown}")),
         (
-            Sight::all(),
+            Visibility::all(),
             format!(
                 "committed up to offset 3, {stored}, broker 1 leo 3 hw 3, broker 2 leo 3 hw 3, broker 3 down leo 3 hw 3"
             ),
         ),
     ] {
-        assert_eq!(told(sight), expected);
+        assert_eq!(told(visibility), expected);
     }
 }

@@ -7,8 +7,8 @@ use faultline_types::observation::{GroupState, Observation, RemovalReason};
 use faultline_types::time::{Instant, Span};
 
 use crate::tests::history::{History, P, facts};
-use crate::tests::{Expect, Story, check};
-use crate::{Facts, GroupFacts, Law, Outcome, PartitionFacts};
+use crate::tests::{Expect, Script, check};
+use crate::{CheckerConfig, GroupInfo, Invariant, Outcome, PartitionInfo};
 
 const HOME: TopicPartition = TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition: 31 };
 const MEMBER: MemberId = MemberId(1);
@@ -19,14 +19,14 @@ fn group() -> Group {
 }
 
 /// Returns the standard test deployment with one group.
-pub(super) fn grouped() -> Facts {
-    let group = GroupFacts {
+pub(super) fn grouped() -> CheckerConfig {
+    let group = GroupInfo {
         group: group(),
         members: vec![ProcessId(7)],
         session_timeout: Span::from_secs(45),
         rebalance_timeout: Span::from_secs(300),
     };
-    Facts { groups: vec![group], ..facts() }
+    CheckerConfig { groups: vec![group], ..facts() }
 }
 
 impl History {
@@ -101,7 +101,7 @@ impl History {
     }
 
     /// Observes an unanswered commit, followed by `more` others, each one offset higher.
-    fn ask_in_vain(&mut self, offset: u64, more: u64) {
+    fn commit_unanswered(&mut self, offset: u64, more: u64) {
         (offset..=offset + more).for_each(|offset| self.ask_commit(offset));
     }
 
@@ -115,9 +115,9 @@ impl History {
 }
 
 /// Safety invariants, each with a violating history and a similar legal one.
-pub(super) const STORIES: &[(Law, Story, Story)] = &[
+pub(super) const CASES: &[(Invariant, Script, Script)] = &[
     (
-        Law::CommitDurable,
+        Invariant::CommitDurable,
         |h| {
             h.told(0, 9);
             h.subscribe();
@@ -143,7 +143,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::CommitDurable,
+        Invariant::CommitDurable,
         |h| {
             h.subscribe();
             h.told(0, 9);
@@ -155,14 +155,14 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // A commit older than an acknowledged one is never served, however many commits follow.
-        Law::CommitDurable,
+        Invariant::CommitDurable,
         |h| {
             h.subscribe();
             h.told(0, 9_999);
             h.ask_commit(5);
             h.ask_commit(6);
             h.accept(1, (1, 1), 6);
-            h.ask_in_vain(7, 500);
+            h.commit_unanswered(7, 500);
             h.serve_offsets(2, 2, Some(5));
         },
         // Any of the later commits may be served.
@@ -171,7 +171,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             h.told(0, 9_999);
             h.ask_commit(4);
             h.accept(1, (1, 0), 4);
-            h.ask_in_vain(5, 500);
+            h.commit_unanswered(5, 500);
             h.serve_offsets(2, 2, Some(5));
             h.serve_offsets(2, 2, Some(6));
             h.serve_offsets(2, 2, Some(505));
@@ -179,7 +179,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // Sent once and acknowledged, so it precedes another member's later commit.
-        Law::CommitDurable,
+        Invariant::CommitDurable,
         |h| {
             h.subscribe();
             h.told(0, 9);
@@ -203,7 +203,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // A commit of an older generation is never written after one of a newer generation.
-        Law::CommitDurable,
+        Invariant::CommitDurable,
         |h| {
             h.subscribe();
             h.told(0, 9);
@@ -222,7 +222,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::GenerationFence,
+        Invariant::GenerationFence,
         |h| {
             h.group_state(1, GroupState::Stable, 2);
             h.heard(1, 1);
@@ -236,7 +236,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::GenerationFence,
+        Invariant::GenerationFence,
         |h| {
             h.group_state(1, GroupState::Stable, 2);
             h.removed(1, RemovalReason::Left);
@@ -252,7 +252,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::Exclusive,
+        Invariant::Exclusive,
         |h| {
             h.assigned(7, MEMBER, 1);
             h.assigned(6, OTHER, 1);
@@ -264,7 +264,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::Exclusive,
+        Invariant::Exclusive,
         |h| {
             let share: Arc<[_]> = [P].into();
             let assignment = [(MEMBER, Arc::clone(&share)), (OTHER, share)].into();
@@ -276,7 +276,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::NoSilentSkip,
+        Invariant::NoSilentSkip,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
             h.subscribe();
@@ -294,7 +294,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // The member rejoins and starts beyond the committed offset that it fetched.
-        Law::NoSilentSkip,
+        Invariant::NoSilentSkip,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
             h.subscribe();
@@ -312,7 +312,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::CoordinatorUnique,
+        Invariant::CoordinatorUnique,
         |h| {
             h.accept(1, (1, 0), 0);
             h.accept(2, (1, 1), 0);
@@ -324,7 +324,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::MemberFencing,
+        Invariant::MemberFencing,
         |h| {
             h.heard(1, 1);
             h.pass(44);
@@ -341,7 +341,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // The timeout must have elapsed on the coordinator's clock, even if that is slow.
-        Law::MemberFencing,
+        Invariant::MemberFencing,
         |h| h.silent(1, 46, 44_999),
         // Sessions expire by the coordinator's clock, in whole milliseconds.
         |h| {
@@ -350,7 +350,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::GroupNoLoss,
+        Invariant::GroupNoLoss,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.subscribe();
@@ -373,9 +373,9 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
 
 #[test]
 fn each_group_invariant_fails_only_on_its_own_violation() {
-    for (law, bad, good) in STORIES {
-        check(&format!("{law} planted"), grouped(), bad, &Expect { broken: Some(*law), permitted: &[] });
-        check(&format!("{law} sound"), grouped(), good, &Expect { broken: None, permitted: &[] });
+    for (invariant, bad, good) in CASES {
+        check(&format!("{invariant} planted"), grouped(), bad, &Expect { broken: Some(*invariant), permitted: &[] });
+        check(&format!("{invariant} sound"), grouped(), good, &Expect { broken: None, permitted: &[] });
     }
 }
 
@@ -392,7 +392,7 @@ fn overlap(h: &mut History, seconds: u64) {
 
 #[test]
 fn a_long_overlap_is_reported_and_no_failure() {
-    let permitted: &[_] = &[(Law::OverlapBound, "kept processing a reassigned partition")];
+    let permitted: &[_] = &[(Invariant::OverlapBound, "kept processing a reassigned partition")];
     check("long", grouped(), |h| overlap(h, 46), &Expect { broken: None, permitted });
     check("short", grouped(), |h| overlap(h, 44), &Expect { broken: None, permitted: &[] });
 }
@@ -412,11 +412,15 @@ fn healed() -> History {
 }
 
 /// Each liveness invariant, with a history that leaves it unmet after the faults end and part of its message.
-const WAITS: &[(Law, Story, &str)] = &[
-    (Law::GroupStable, |h| h.group_state(1, GroupState::PreparingRebalance, 1), "is in state PreparingRebalance"),
-    (Law::GroupStable, |h| h.group_state(2, GroupState::Stable, 2), "has no assignment in group orders, generation 2"),
+const WAITS: &[(Invariant, Script, &str)] = &[
+    (Invariant::GroupStable, |h| h.group_state(1, GroupState::PreparingRebalance, 1), "is in state PreparingRebalance"),
     (
-        Law::GroupStable,
+        Invariant::GroupStable,
+        |h| h.group_state(2, GroupState::Stable, 2),
+        "has no assignment in group orders, generation 2",
+    ),
+    (
+        Invariant::GroupStable,
         |h| {
             h.group_state(1, GroupState::Stable, 2);
             h.see(7, Observation::Assigned { group: group(), member: MEMBER, generation: 2, partitions: [].into() });
@@ -426,21 +430,21 @@ const WAITS: &[(Law, Story, &str)] = &[
 ];
 
 /// The liveness invariants tested below.
-pub(super) const LIVENESS: &[Law] = &[Law::GroupStable, Law::Consume];
+pub(super) const LIVENESS: &[Invariant] = &[Invariant::GroupStable, Invariant::Consume];
 
 #[test]
 fn groups_are_waited_for() {
     let mut history = healed();
-    assert_eq!(history.judge.unmet(history.now()), []);
-    let reports = history.judge.finish(history.now());
-    for law in LIVENESS {
-        assert_eq!(reports[*law as usize].outcome, Outcome::Held);
+    assert_eq!(history.checker.unmet(history.now()), []);
+    let reports = history.checker.finish(history.now());
+    for invariant in LIVENESS {
+        assert_eq!(reports[*invariant as usize].outcome, Outcome::Held);
     }
-    for (law, story, words) in WAITS {
+    for (invariant, script, words) in WAITS {
         let mut history = healed();
-        story(&mut history);
-        let unmet = history.judge.unmet(history.now());
-        assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [*law], "{unmet:#?}");
+        script(&mut history);
+        let unmet = history.checker.unmet(history.now());
+        assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [*invariant], "{unmet:#?}");
         assert!(unmet[0].what.contains(words), "{unmet:#?}");
     }
     // A deposed coordinator that does not know it yet expires members that have moved to the new one.
@@ -449,10 +453,10 @@ fn groups_are_waited_for() {
     history.loaded(2, 4);
     history.group_state(2, GroupState::Stable, 1);
     history.group_state(1, GroupState::Empty, 2);
-    assert_eq!(history.judge.unmet(history.now()), []);
+    assert_eq!(history.checker.unmet(history.now()), []);
     history.group_state(2, GroupState::Empty, 2);
-    let unmet = history.judge.unmet(history.now());
-    assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [Law::GroupStable], "{unmet:#?}");
+    let unmet = history.checker.unmet(history.now());
+    assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [Invariant::GroupStable], "{unmet:#?}");
     // A coordinator's group state is void once it unloads, goes down, or is replaced by one without the group.
     for lost in
         [|h: &mut History| h.loaded(2, 4), |h: &mut History| h.unloaded(1, 3), |h: &mut History| h.down(1, false)]
@@ -460,14 +464,14 @@ fn groups_are_waited_for() {
         let mut history = healed();
         history.loaded(1, 3);
         history.group_state(1, GroupState::Stable, 1);
-        assert_eq!(history.judge.unmet(history.now()), []);
+        assert_eq!(history.checker.unmet(history.now()), []);
         lost(&mut history);
-        let unmet = history.judge.unmet(history.now());
+        let unmet = history.checker.unmet(history.now());
         assert!(unmet.iter().any(|unmet| unmet.what.contains("has no coordinator")), "{unmet:#?}");
         history.loaded(2, 4);
         history.group_state(2, GroupState::Stable, 1);
-        let unmet = history.judge.unmet(history.now());
-        assert!(unmet.iter().all(|unmet| unmet.law != Law::GroupStable), "{unmet:#?}");
+        let unmet = history.checker.unmet(history.now());
+        assert!(unmet.iter().all(|unmet| unmet.law != Invariant::GroupStable), "{unmet:#?}");
     }
     // A broker that never stepped down does not reload when it gets a newer epoch after another broker's.
     let mut history = healed();
@@ -477,20 +481,20 @@ fn groups_are_waited_for() {
     history.group_state(2, GroupState::Empty, 1);
     history.down(2, false);
     let waits = |history: &mut History| {
-        history.judge.unmet(history.now()).iter().any(|unmet| unmet.what.contains("has no coordinator"))
+        history.checker.unmet(history.now()).iter().any(|unmet| unmet.what.contains("has no coordinator"))
     };
     assert!(waits(&mut history), "broker 1 is deposed");
     history.broker(1, Observation::LeaderBegin { partition: HOME, leader_epoch: 5, leo: 0 });
     assert!(!waits(&mut history));
     // A load also covers an epoch that began while it ran, unless another broker led in between.
-    for (reigns, is_stable) in [(&[(1, 3), (1, 4)][..], true), (&[(1, 3), (2, 4), (1, 5)], false)] {
+    for (terms, is_stable) in [(&[(1, 3), (1, 4)][..], true), (&[(1, 3), (2, 4), (1, 5)], false)] {
         let mut history = healed();
-        for (broker, leader_epoch) in reigns {
+        for (broker, leader_epoch) in terms {
             history.broker(*broker, Observation::LeaderBegin { partition: HOME, leader_epoch: *leader_epoch, leo: 0 });
         }
         history.loaded(1, 3);
         history.group_state(1, GroupState::Stable, 1);
-        assert_eq!(waits(&mut history), !is_stable, "{reigns:?}");
+        assert_eq!(waits(&mut history), !is_stable, "{terms:?}");
     }
     // Only records acknowledged before the recovery phase must be read.
     let mut history = History::started(grouped());
@@ -500,16 +504,16 @@ fn groups_are_waited_for() {
     history.quiet();
     history.state(Some(1), 0, &[1, 2, 3]);
     history.write(&[1, 2, 3], 1, 0, &[2]);
-    let unmet = history.judge.unmet(history.now());
-    assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [Law::Consume], "{unmet:#?}");
+    let unmet = history.checker.unmet(history.now());
+    assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [Invariant::Consume], "{unmet:#?}");
 }
 
 /// Assigns a partition twice in one generation, after the last replica of the offsets partition lost its second record
 /// in a power failure. The generation was first seen after `after_records` records. Returns whether that is a
 /// violation, and the number of allowed violations.
 fn handed_out_again(after_records: usize) -> (bool, u64) {
-    let partitions = vec![PartitionFacts { partition: HOME, replication_factor: 3 }];
-    let mut h = History::started(Facts { partitions, ..grouped() });
+    let partitions = vec![PartitionInfo { partition: HOME, replication_factor: 3 }];
+    let mut h = History::started(CheckerConfig { partitions, ..grouped() });
     let told = |h: &mut History, member| {
         let assignment = [(member, [P].into())].into();
         h.broker(1, Observation::GroupAssigned { group: group(), generation: 1, assignment });
@@ -531,8 +535,8 @@ fn handed_out_again(after_records: usize) -> (bool, u64) {
     h.begin(1, 1);
     h.write(&[1], 1, 1, &[3]);
     told(&mut h, OTHER);
-    let reports = h.judge.finish(h.now());
-    let report = &reports[Law::Exclusive as usize];
+    let reports = h.checker.finish(h.now());
+    let report = &reports[Invariant::Exclusive as usize];
     (matches!(report.outcome, Outcome::Broken(_)), report.permitted)
 }
 

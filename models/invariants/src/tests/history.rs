@@ -13,21 +13,21 @@ use faultline_types::observation::{
 use faultline_types::time::{Instant, Span};
 use faultline_types::zk::protocol::{Txn, TxnBody};
 
-use crate::{Facts, Judge, PartitionFacts, ProcessFacts, ProcessKind, Sight};
+use crate::{CheckerConfig, InvariantChecker, PartitionInfo, ProcessInfo, ProcessKind, Visibility};
 
 /// The default partition of test histories.
 pub(crate) const P: TopicPartition = TopicPartition { topic: Topic(0), partition: 0 };
 
 /// Three servers (processes 0 to 2), three brokers 1 to 3 (processes 3 to 5), a producer (6) and a consumer (7); one
 /// partition on all brokers.
-pub(crate) fn facts() -> Facts {
+pub(crate) fn facts() -> CheckerConfig {
     let servers = (1..=3).map(|sid| ProcessKind::ZooKeeper(Sid(sid)));
     let brokers = (1..=3).map(|id| ProcessKind::Broker(BrokerId(id)));
     let kinds = servers.chain(brokers).chain([ProcessKind::Producer, ProcessKind::Consumer]);
-    Facts {
-        processes: kinds.map(|kind| ProcessFacts { kind, host: HostId(0), wanted: true }).collect(),
+    CheckerConfig {
+        processes: kinds.map(|kind| ProcessInfo { kind, host: HostId(0), wanted: true }).collect(),
         names: Vec::new(),
-        partitions: vec![PartitionFacts { partition: P, replication_factor: 3 }],
+        partitions: vec![PartitionInfo { partition: P, replication_factor: 3 }],
         groups: Vec::new(),
         offsets_partitions: 50,
         isr_writers: Vec::new(),
@@ -47,7 +47,7 @@ pub(crate) fn facts() -> Facts {
         controller_probe: true,
         zookeeper_probe: true,
         known_breaches: Vec::new(),
-        sight: Sight::all(),
+        sight: Visibility::all(),
         start: Instant::ZERO,
     }
 }
@@ -56,9 +56,9 @@ pub(crate) fn facts() -> Facts {
 pub(crate) struct History {
     /// The partition under test.
     partition: TopicPartition,
-    pub(crate) judge: Judge,
+    pub(crate) checker: InvariantChecker,
     now: Instant,
-    stands: bool,
+    is_time_frozen: bool,
     incarnations: [u32; 8],
     zxid: Zxid,
     digest: u64,
@@ -75,12 +75,12 @@ pub(crate) struct History {
 impl History {
     /// The cluster is up: server 3 leads in epoch 1, broker 1 is controller in epoch 1 and leads the partition in epoch
     /// 0.
-    pub(crate) fn started(facts: Facts) -> Self {
+    pub(crate) fn started(facts: CheckerConfig) -> Self {
         let mut history = Self {
             partition: facts.partitions[0].partition,
-            judge: Judge::new(facts),
+            checker: InvariantChecker::new(facts),
             now: Instant::ZERO,
-            stands: false,
+            is_time_frozen: false,
             incarnations: [1; 8],
             zxid: Zxid::new(1, 0),
             digest: 1,
@@ -103,9 +103,9 @@ impl History {
 
     /// Adds one observation of a process.
     pub(crate) fn see(&mut self, process: u16, what: Observation) {
-        self.now += if self.stands { Span::ZERO } else { Span::from_ms(1) };
+        self.now += if self.is_time_frozen { Span::ZERO } else { Span::from_ms(1) };
         let incarnation = self.incarnations[usize::from(process)];
-        self.judge.observe(&Observed { at: self.now, process: ProcessId(process), incarnation, what });
+        self.checker.observe(&Observed { at: self.now, process: ProcessId(process), incarnation, what });
     }
 
     /// Adds one observation of broker 1, 2 or 3.
@@ -114,11 +114,11 @@ impl History {
     }
 
     /// Adds all of the closure's observations at the same instant.
-    pub(crate) fn at_once(&mut self, story: impl FnOnce(&mut Self)) {
+    pub(crate) fn at_once(&mut self, script: impl FnOnce(&mut Self)) {
         self.now += Span::from_ms(1);
-        self.stands = true;
-        story(self);
-        self.stands = false;
+        self.is_time_frozen = true;
+        script(self);
+        self.is_time_frozen = false;
     }
 
     pub(crate) fn now(&self) -> Instant {
@@ -207,7 +207,7 @@ impl History {
     pub(crate) fn expire(&mut self, broker: u16) {
         let path = znode::broker_path(BrokerId(broker.into()));
         self.nodes.retain(|node| *node != path);
-        let (session, silent) = (SessionId(broker.into()), self.judge.facts().session_timeout);
+        let (session, silent) = (SessionId(broker.into()), self.checker.facts().session_timeout);
         self.see(2, Observation::ZkSessionExpiring { session, timeout: silent, silent });
         self.transact(u64::from(broker), TxnBody::CloseSession { ephemerals: vec![path] });
     }
@@ -284,7 +284,7 @@ impl History {
     }
 
     pub(crate) fn begin(&mut self, broker: u16, leader_epoch: i32) {
-        let leo = self.judge.logs().replica(usize::from(broker) - 1, 0).leo();
+        let leo = self.checker.logs().replica(usize::from(broker) - 1, 0).leo();
         self.leads[usize::from(broker)] = Some(leader_epoch);
         self.broker(broker, Observation::LeaderBegin { partition: self.partition, leader_epoch, leo });
     }
@@ -392,13 +392,13 @@ impl History {
     }
 
     pub(crate) fn send(&mut self, value: u64) {
-        let (acks, idempotent) = (self.judge.facts().acks, self.judge.facts().idempotence);
+        let (acks, idempotent) = (self.checker.facts().acks, self.checker.facts().idempotence);
         let value = ValueId(value);
         self.see(6, Observation::Send { partition: self.partition, value, acks, idempotent, max_in_flight: 5 });
     }
 
     pub(crate) fn ok(&mut self, value: u64, offset: Option<u64>) {
-        let acks = self.judge.facts().acks;
+        let acks = self.checker.facts().acks;
         self.see(
             6,
             Observation::SendOk { partition: self.partition, value: ValueId(value), offset, acks, latency: Span::ZERO },
@@ -425,7 +425,7 @@ impl History {
     }
 
     pub(crate) fn quiet(&mut self) {
-        self.judge.quiet_begins(self.now);
+        self.checker.recovery_begins(self.now);
         self.broker(1, Observation::ControllerActed { epoch: 1 });
     }
 }

@@ -6,16 +6,20 @@ use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::{DownCause, FaultScope, Observation, TruncateReason, ZkRole};
 use faultline_types::time::Span;
 
-use crate::tests::Story;
+use crate::tests::Script;
 use crate::tests::history::{History, facts};
-use crate::{Facts, Law, Outcome};
+use crate::{CheckerConfig, Invariant, Outcome};
 
 /// Each liveness invariant, with a history that leaves it unmet after the faults end and part of its message.
-const STORIES: &[(Law, Story, &str)] = &[
-    (Law::OneController, |h| h.broker(1, Observation::ActiveController { active: false }), "no active controller"),
-    (Law::OneController, |h| h.broker(2, Observation::ActiveController { active: true }), "all claim to be"),
+const CASES: &[(Invariant, Script, &str)] = &[
     (
-        Law::OneController,
+        Invariant::OneController,
+        |h| h.broker(1, Observation::ActiveController { active: false }),
+        "no active controller",
+    ),
+    (Invariant::OneController, |h| h.broker(2, Observation::ActiveController { active: true }), "all claim to be"),
+    (
+        Invariant::OneController,
         |h| {
             h.broker(1, Observation::ActiveController { active: false });
             h.broker(2, Observation::ActiveController { active: true });
@@ -23,7 +27,7 @@ const STORIES: &[(Law, Story, &str)] = &[
         "names broker 1",
     ),
     (
-        Law::OneController,
+        Invariant::OneController,
         |h| {
             // It resigned, then mistook its own id in `/controller` for an election win.
             h.broker(1, Observation::ActiveController { active: false });
@@ -32,7 +36,7 @@ const STORIES: &[(Law, Story, &str)] = &[
         "was never elected",
     ),
     (
-        Law::OneController,
+        Invariant::OneController,
         |h| {
             // Not the controller that has acted.
             h.broker(1, Observation::ActiveController { active: false });
@@ -40,9 +44,9 @@ const STORIES: &[(Law, Story, &str)] = &[
         },
         "has not acted",
     ),
-    (Law::AllRegistered, |h| h.expire(2), "has no registration"),
+    (Invariant::AllRegistered, |h| h.expire(2), "has no registration"),
     (
-        Law::AllRegistered,
+        Invariant::AllRegistered,
         |h| {
             h.down(3, false);
             h.broker(3, Observation::Up);
@@ -50,10 +54,10 @@ const STORIES: &[(Law, Story, &str)] = &[
         },
         "has not learned yet",
     ),
-    (Law::IsrFull, |h| h.state(Some(1), 0, &[1, 2]), "topic-0-0 (and 0 more)"),
-    (Law::MetadataConverges, |h| h.store(Some(1), 0, &[1, 2, 3]), "broker 1 has stale metadata for topic-0-0"),
+    (Invariant::IsrFull, |h| h.state(Some(1), 0, &[1, 2]), "topic-0-0 (and 0 more)"),
+    (Invariant::MetadataConverges, |h| h.store(Some(1), 0, &[1, 2, 3]), "broker 1 has stale metadata for topic-0-0"),
     (
-        Law::MetadataConverges,
+        Invariant::MetadataConverges,
         |h| {
             h.store(Some(1), 0, &[1, 2, 3]);
             (1..=3).for_each(|broker| h.serve(broker, Some(1), 0, &[1, 2]));
@@ -61,18 +65,18 @@ const STORIES: &[(Law, Story, &str)] = &[
         "but version",
     ),
     (
-        Law::OneActingLeader,
+        Invariant::OneActingLeader,
         |h| {
             h.begin(2, 1);
             h.state(Some(2), 1, &[1, 2, 3]);
         },
         "broker 1 is deposed",
     ),
-    (Law::NoOffline, |h| h.state(None, 1, &[1, 2, 3]), "topic-0-0 has no active leader"),
+    (Invariant::NoOffline, |h| h.state(None, 1, &[1, 2, 3]), "topic-0-0 has no active leader"),
     // The stored leader has not taken over.
-    (Law::NoOffline, |h| h.state(Some(2), 1, &[1, 2, 3]), "stored leader 2"),
+    (Invariant::NoOffline, |h| h.state(Some(2), 1, &[1, 2, 3]), "stored leader 2"),
     (
-        Law::IsrChangeResolved,
+        Invariant::IsrChangeResolved,
         |h| {
             let isr = faultline_types::kafka::znode::brokers(&[1, 2]);
             h.broker(1, Observation::IsrChange { partition: super::P, leader_epoch: 0, isr });
@@ -81,20 +85,20 @@ const STORIES: &[(Law, Story, &str)] = &[
         "broker 1 is waiting for the controller's response",
     ),
     (
-        Law::FullyReplicated,
+        Invariant::FullyReplicated,
         |h| {
             h.truncate(3, (1, 0), 0, TruncateReason::Recovery);
         },
         "broker 3 lacks the records of topic-0-0 from offset 0",
     ),
-    (Law::Produce, |h| h.pass(16), "acknowledgement from topic-0-0"),
-    (Law::ZkQuorum, |h| h.role(2, ZkRole::Looking, 1, Zxid::ZERO), "server 2 is not serving"),
-    (Law::ZkQuorum, |h| h.role(1, ZkRole::Leading, 2, Zxid::new(1, 99)), "it is following in epoch 1"),
+    (Invariant::Produce, |h| h.pass(16), "acknowledgement from topic-0-0"),
+    (Invariant::ZkQuorum, |h| h.role(2, ZkRole::Looking, 1, Zxid::ZERO), "server 2 is not serving"),
+    (Invariant::ZkQuorum, |h| h.role(1, ZkRole::Leading, 2, Zxid::new(1, 99)), "it is following in epoch 1"),
 ];
 
 /// Returns the invariants that this file violates on purpose.
-pub(super) fn planted() -> Vec<Law> {
-    STORIES.iter().map(|(law, ..)| *law).chain(CALM.iter().map(|(law, ..)| *law)).collect()
+pub(super) fn planted() -> Vec<Invariant> {
+    CASES.iter().map(|(invariant, ..)| *invariant).chain(CALM.iter().map(|(invariant, ..)| *invariant)).collect()
 }
 
 fn healed() -> History {
@@ -102,7 +106,7 @@ fn healed() -> History {
     history.quiet();
     history.state(Some(1), 0, &[1, 2, 3]);
     history.write(&[1, 2, 3], 0, 0, &[1]);
-    assert_eq!(history.judge.unmet(history.now()), []);
+    assert_eq!(history.checker.unmet(history.now()), []);
     history
 }
 
@@ -111,54 +115,54 @@ fn no_acknowledgements_are_expected_after_the_producers_stop() {
     for stopped in [false, true] {
         let mut history = healed();
         if stopped {
-            history.judge.producers_stop(history.now());
+            history.checker.producers_stop(history.now());
         }
         history.pass(16);
-        assert_eq!(history.judge.unmet(history.now()).is_empty(), stopped);
+        assert_eq!(history.checker.unmet(history.now()).is_empty(), stopped);
     }
 }
 
 #[test]
 fn each_liveness_law_waits_for_its_own_condition() {
     let history = healed();
-    for (law, story, words) in STORIES {
+    for (invariant, script, words) in CASES {
         let mut history = healed();
-        story(&mut history);
-        let unmet = history.judge.unmet(history.now());
-        assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [*law], "{unmet:#?}");
+        script(&mut history);
+        let unmet = history.checker.unmet(history.now());
+        assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [*invariant], "{unmet:#?}");
         assert!(unmet[0].what.contains(words) && unmet[0].since <= history.now(), "{unmet:#?}");
         history.pass(1);
-        let reports = history.judge.finish(history.now());
-        let report = &reports[*law as usize];
+        let reports = history.checker.finish(history.now());
+        let report = &reports[*invariant as usize];
         assert!(matches!(&report.outcome, Outcome::Broken(violation) if violation.what.contains(words)), "{report:#?}");
         assert!(report.longest_wait >= Some(Span::from_secs(1)));
     }
-    for (law, ..) in STORIES {
-        let reports = history.judge.finish(history.now());
-        assert_eq!(reports[*law as usize].outcome, Outcome::Held);
+    for (invariant, ..) in CASES {
+        let reports = history.checker.finish(history.now());
+        assert_eq!(reports[*invariant as usize].outcome, Outcome::Held);
     }
 }
 
 #[test]
 fn a_run_aborted_before_the_deadline_violates_no_liveness_invariant() {
-    for (law, story, _) in STORIES {
+    for (invariant, script, _) in CASES {
         let mut history = healed();
-        story(&mut history);
-        let outcome = |history: &History| history.judge.break_off(history.now())[*law as usize].outcome.clone();
-        assert!(matches!(outcome(&history), Outcome::NotJudged(_)), "{law}: {:?}", outcome(&history));
-        let deadline = history.judge.deadline().expect("the faults are over");
+        script(&mut history);
+        let outcome = |history: &History| history.checker.break_off(history.now())[*invariant as usize].outcome.clone();
+        assert!(matches!(outcome(&history), Outcome::NotJudged(_)), "{invariant}: {:?}", outcome(&history));
+        let deadline = history.checker.deadline().expect("the faults are over");
         history.pass((deadline - history.now()).as_ms() / 1_000 + 1);
-        assert!(matches!(outcome(&history), Outcome::Broken(_)), "{law}: {:?}", outcome(&history));
+        assert!(matches!(outcome(&history), Outcome::Broken(_)), "{invariant}: {:?}", outcome(&history));
     }
 }
 
 /// Each invariant, with an event that is forbidden long after the last fault and one that is allowed.
-const CALM: &[(Law, Story, Story)] = &[
-    (Law::NoChurn, |h| h.elect_controller(2, 2), |_| {}),
-    (Law::NoChurn, |h| h.zk_leader(2, 2, Zxid::new(1, 99)), |h| h.state(Some(1), 0, &[1, 2])),
-    (Law::NoChurn, |h| h.state(Some(2), 1, &[1, 2, 3]), |h| h.state(None, 1, &[1, 2, 3])),
+const CALM: &[(Invariant, Script, Script)] = &[
+    (Invariant::NoChurn, |h| h.elect_controller(2, 2), |_| {}),
+    (Invariant::NoChurn, |h| h.zk_leader(2, 2, Zxid::new(1, 99)), |h| h.state(Some(1), 0, &[1, 2])),
+    (Invariant::NoChurn, |h| h.state(Some(2), 1, &[1, 2, 3]), |h| h.state(None, 1, &[1, 2, 3])),
     (
-        Law::NoSpuriousFencing,
+        Invariant::NoSpuriousFencing,
         |h| h.expire(2),
         |h| {
             h.down(2, false);
@@ -169,21 +173,21 @@ const CALM: &[(Law, Story, Story)] = &[
 
 #[test]
 fn elections_and_fencing_after_the_deadline_are_violations() {
-    for (law, bad, good) in CALM {
-        for (story, stirs) in [(bad, true), (good, false)] {
+    for (invariant, bad, good) in CALM {
+        for (script, stirs) in [(bad, true), (good, false)] {
             let mut history = healed();
-            let deadline = history.judge.deadline().expect("the faults are over");
+            let deadline = history.checker.deadline().expect("the faults are over");
             history.pass((deadline - history.now()).as_ms() / 1_000 + 1);
-            story(&mut history);
-            let reports = history.judge.finish(history.now());
-            let outcome = &reports[*law as usize].outcome;
-            assert_eq!(matches!(outcome, Outcome::Broken(_)), stirs, "{law}: {outcome:?}");
-            assert_eq!(*outcome == Outcome::Held, !stirs, "{law}: {outcome:?}");
+            script(&mut history);
+            let reports = history.checker.finish(history.now());
+            let outcome = &reports[*invariant as usize].outcome;
+            assert_eq!(matches!(outcome, Outcome::Broken(_)), stirs, "{invariant}: {outcome:?}");
+            assert_eq!(*outcome == Outcome::Held, !stirs, "{invariant}: {outcome:?}");
         }
         // The same event is allowed before the deadline.
         let mut history = healed();
         bad(&mut history);
-        assert_eq!(history.judge.finish(history.now())[*law as usize].outcome, Outcome::NotExercised);
+        assert_eq!(history.checker.finish(history.now())[*invariant as usize].outcome, Outcome::NotExercised);
     }
 }
 
@@ -195,11 +199,13 @@ fn waits_are_measured_from_the_end_of_the_last_fault() {
     history.quiet();
     let quiet = history.now();
     history.pass(40);
-    assert!(history.judge.unmet(history.now()).iter().any(|unmet| unmet.law == Law::IsrFull && unmet.since < quiet));
+    assert!(
+        history.checker.unmet(history.now()).iter().any(|unmet| unmet.law == Invariant::IsrFull && unmet.since < quiet)
+    );
     history.state(Some(1), 0, &[1, 2, 3]);
     history.write(&[1, 2, 3], 0, 0, &[1]);
-    let reports = history.judge.finish(history.now());
-    let report = &reports[Law::IsrFull as usize];
+    let reports = history.checker.finish(history.now());
+    let report = &reports[Invariant::IsrFull as usize];
     assert_eq!(report.outcome, Outcome::Held);
     assert_eq!(report.longest_wait.map(|wait| wait.as_ms()), Some(40_001));
 }
@@ -213,36 +219,36 @@ fn a_server_that_should_stay_down_is_not_waited_for() {
     history.quiet();
     history.state(Some(1), 0, &[1, 2, 3]);
     history.write(&[1, 2, 3], 0, 0, &[1]);
-    assert_eq!(history.judge.unmet(history.now()), []);
+    assert_eq!(history.checker.unmet(history.now()), []);
 }
 
 #[test]
 fn writes_with_acks_0_are_not_waited_for() {
-    let mut history = History::started(Facts { acks: Acks::None, idempotence: false, ..facts() });
+    let mut history = History::started(CheckerConfig { acks: Acks::None, idempotence: false, ..facts() });
     history.quiet();
     history.state(Some(1), 0, &[1, 2, 3]);
-    assert_eq!(history.judge.unmet(history.now()), []);
-    let reports = history.judge.finish(history.now());
-    assert!(matches!(reports[Law::Produce as usize].outcome, Outcome::NotJudged(_)));
+    assert_eq!(history.checker.unmet(history.now()), []);
+    let reports = history.checker.finish(history.now());
+    assert!(matches!(reports[Invariant::Produce as usize].outcome, Outcome::NotJudged(_)));
 }
 
 #[test]
 fn no_acknowledgements_are_expected_without_producers() {
-    let mut history = History::started(Facts { produce_interval: None, ..facts() });
+    let mut history = History::started(CheckerConfig { produce_interval: None, ..facts() });
     history.quiet();
     history.pass(1_000);
-    assert!(history.judge.unmet(history.now()).iter().all(|wait| wait.law != Law::Produce));
-    let reports = history.judge.finish(history.now());
-    assert!(matches!(reports[Law::Produce as usize].outcome, Outcome::NotJudged(_)));
+    assert!(history.checker.unmet(history.now()).iter().all(|wait| wait.law != Invariant::Produce));
+    let reports = history.checker.finish(history.now());
+    assert!(matches!(reports[Invariant::Produce as usize].outcome, Outcome::NotJudged(_)));
 }
 
 #[test]
 fn the_acknowledgement_limit_scales_with_the_send_interval() {
     let waits = |seconds: u64| {
-        let mut history = History::started(Facts { produce_interval: Some(Span::from_secs(100)), ..facts() });
+        let mut history = History::started(CheckerConfig { produce_interval: Some(Span::from_secs(100)), ..facts() });
         history.quiet();
         history.pass(seconds);
-        history.judge.unmet(history.now()).iter().any(|wait| wait.law == Law::Produce)
+        history.checker.unmet(history.now()).iter().any(|wait| wait.law == Invariant::Produce)
     };
     assert_eq!([waits(200), waits(400)], [false, true]);
 }
@@ -259,7 +265,7 @@ fn a_failing_producer_is_reported_while_others_succeed() {
         history.pass(16);
         offset += 1;
         history.write(&[1, 2, 3], offset, 0, &[offset + 1]);
-        history.judge.unmet(history.now()).into_iter().map(|unmet| unmet.what).collect::<Vec<_>>()
+        history.checker.unmet(history.now()).into_iter().map(|unmet| unmet.what).collect::<Vec<_>>()
     };
     history.see(7, send(90));
     assert_eq!(waits(&mut history), [""; 0], "no send has failed");
@@ -281,8 +287,8 @@ fn the_deadline_counts_the_outage_that_was_seen() {
     history.see(0, begin);
     history.pass(40);
     history.see(0, Observation::FaultEnd { fault: FaultId(0) });
-    assert_eq!(history.judge.deadline(), None);
-    history.judge.quiet_begins(history.now());
-    let bound = history.judge.deadline().map(|deadline| deadline - history.now());
+    assert_eq!(history.checker.deadline(), None);
+    history.checker.recovery_begins(history.now());
+    let bound = history.checker.deadline().map(|deadline| deadline - history.now());
     assert_eq!(bound.map(|bound| bound.as_ms()), Some(223_202)); // The cut lasted a millisecond longer, counted twice.
 }

@@ -5,7 +5,7 @@ use faultline_types::kafka::znode;
 use faultline_types::observation::{Observation, ServedState};
 
 use crate::tests::history::{History, P};
-use crate::tests::{Law, Planted};
+use crate::tests::{Case, Invariant};
 
 fn ask(h: &mut History, leader_epoch: i32, isr: &[i32]) {
     h.broker(1, Observation::IsrChange { partition: P, leader_epoch, isr: znode::brokers(isr) });
@@ -21,10 +21,10 @@ fn load(h: &mut History, epoch: i32, partition_epoch: i32) {
     h.broker(2, Observation::ControllerLoaded { epoch, states: [state].into() });
 }
 
-pub(super) const STORIES: &[Planted] = &[
+pub(super) const CASES: &[Case] = &[
     (
         // After a restart, and before it learns its new epoch, it applies a request for its previous incarnation.
-        Law::BrokerEpoch,
+        Invariant::BrokerEpoch,
         |h| {
             h.down(2, false);
             h.broker(2, Observation::Up);
@@ -40,7 +40,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::EpochMonotonic,
+        Invariant::EpochMonotonic,
         |h| {
             h.elect_controller(2, 3);
             h.elect_controller(3, 2);
@@ -51,7 +51,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::EpochMonotonic,
+        Invariant::EpochMonotonic,
         |h| {
             h.state(Some(2), 2, &[1, 2, 3]);
             h.state(Some(2), 1, &[1, 2, 3]);
@@ -63,7 +63,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::IsrChangeCas,
+        Invariant::IsrChangeCas,
         |h| h.state(Some(2), 0, &[1, 2]),
         |h| {
             h.state(Some(1), 0, &[1, 2]);
@@ -71,7 +71,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::OneInflightIsrChange,
+        Invariant::OneInflightIsrChange,
         |h| {
             ask(h, 0, &[1, 2]);
             ask(h, 0, &[1, 3]);
@@ -86,7 +86,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::SuccessMeansStored,
+        Invariant::SuccessMeansStored,
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             answer(h, &[1, 3], Some(1));
@@ -99,7 +99,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::ReloadOnElection,
+        Invariant::ReloadOnElection,
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.elect_controller(2, 2);
@@ -114,7 +114,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::NoElectOutside,
+        Invariant::NoElectOutside,
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.state(Some(3), 1, &[3]);
@@ -126,7 +126,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::AtomicBatch,
+        Invariant::AtomicBatch,
         |h| {
             h.state(None, 1, &[2]);
             h.state(Some(2), 2, &[2, 3]);

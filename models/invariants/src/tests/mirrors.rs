@@ -7,7 +7,7 @@ use faultline_types::kafka::config::Acks;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
-use crate::{Law, MirrorFacts, MirrorFigures, MirrorJudge, Outcome};
+use crate::{Invariant, MirrorChecker, MirrorFigures, MirrorInfo, Outcome};
 
 const FROM: TopicPartition = TopicPartition { topic: Topic(0), partition: 0 };
 const PRODUCER: ProcessId = ProcessId(7);
@@ -15,21 +15,21 @@ const WORKER: ProcessId = ProcessId(9);
 const READER: ProcessId = ProcessId(11);
 
 /// The invariants that this file violates on purpose.
-pub(super) const PLANTED: &[Law] = &[
-    Law::LagBounded,
-    Law::MirrorNoLoss,
-    Law::MirrorOrder,
-    Law::MirrorDuplicateBound,
-    Law::MirrorNoLoop,
-    Law::MirrorCaughtUp,
-    Law::CheckpointSafe,
-    Law::CheckpointInLog,
-    Law::CheckpointMonotonic,
-    Law::RereadBound,
+pub(super) const PLANTED: &[Invariant] = &[
+    Invariant::LagBounded,
+    Invariant::MirrorNoLoss,
+    Invariant::MirrorOrder,
+    Invariant::MirrorDuplicateBound,
+    Invariant::MirrorNoLoop,
+    Invariant::MirrorCaughtUp,
+    Invariant::CheckpointSafe,
+    Invariant::CheckpointInLog,
+    Invariant::CheckpointMonotonic,
+    Invariant::RereadBound,
 ];
 
 struct Mirror {
-    judge: MirrorJudge,
+    checker: MirrorChecker,
     now: Instant,
     /// End offset of the remote partition.
     end: u64,
@@ -41,7 +41,7 @@ impl Mirror {
     }
 
     fn keeping_names(keeps_names_in: Option<ClusterId>) -> Self {
-        let facts = MirrorFacts {
+        let facts = MirrorInfo {
             partitions: vec![FROM],
             copies: vec![copy()],
             keeps_names_in,
@@ -53,7 +53,7 @@ impl Mirror {
             known_breaches: Vec::new(),
             start: Instant::ZERO,
         };
-        let mut mirror = Self { judge: MirrorJudge::new(facts), now: Instant::ZERO + Span::from_secs(1), end: 0 };
+        let mut mirror = Self { checker: MirrorChecker::new(facts), now: Instant::ZERO + Span::from_secs(1), end: 0 };
         mirror.begins(None);
         mirror
     }
@@ -65,7 +65,7 @@ impl Mirror {
     fn pass(&mut self, seconds: u64) {
         for _ in 0..seconds {
             self.now += Span::from_secs(1);
-            self.judge.look(self.now);
+            self.checker.look(self.now);
         }
     }
 
@@ -73,13 +73,13 @@ impl Mirror {
     fn acknowledged(&mut self, offsets: std::ops::Range<u64>) {
         for offset in offsets {
             let seen = self.seen(PRODUCER, ok(FROM, offset, offset));
-            self.judge.observe_source(&seen);
+            self.checker.observe_source(&seen);
         }
     }
 
     fn begins(&mut self, stored: Option<u64>) {
         let seen = self.seen(WORKER, Observation::MirrorBegins { partition: FROM, stored });
-        self.judge.observe_worker(&seen);
+        self.checker.observe_worker(&seen);
     }
 
     /// The worker reads the offsets in `read`, and the target acknowledges those in `written`, in that order.
@@ -87,10 +87,10 @@ impl Mirror {
         let values: Arc<[ValueId]> = read.clone().map(value).collect();
         let poll = Observation::Poll { partition: FROM, base_offset: read.start, values, replica: BrokerId(1) };
         let seen = self.seen(WORKER, poll);
-        self.judge.observe_worker(&seen);
+        self.checker.observe_worker(&seen);
         for offset in written {
             let seen = self.seen(WORKER, ok(copy(), *offset, self.end));
-            self.judge.observe_worker(&seen);
+            self.checker.observe_worker(&seen);
             self.end += 1;
         }
     }
@@ -104,7 +104,7 @@ impl Mirror {
             offsets: [(FROM, Some(upstream))].into(),
         };
         let seen = self.seen(PRODUCER, what);
-        self.judge.observe_source(&seen);
+        self.checker.observe_source(&seen);
     }
 
     /// The group commits `upstream` at the source.
@@ -119,7 +119,7 @@ impl Mirror {
             offsets: [(FROM, upstream)].into(),
         };
         let seen = self.seen(PRODUCER, what);
-        self.judge.observe_source(&seen);
+        self.checker.observe_source(&seen);
     }
 
     /// The worker writes a checkpoint that translates `upstream` to `downstream`.
@@ -127,26 +127,26 @@ impl Mirror {
         let what =
             Observation::MirrorCheckpoint { group: Group("orders".into()), partition: FROM, upstream, downstream };
         let seen = self.seen(WORKER, what);
-        self.judge.observe_worker(&seen);
+        self.checker.observe_worker(&seen);
     }
 
     /// The mirror syncs the group's offset, and a consumer at the target starts reading the remote topic.
     fn fails_over(&mut self, downstream: u64) {
         let group = Group("orders".into());
         let synced = self.seen(WORKER, Observation::MirrorGroupSynced { group: group.clone(), refused: false });
-        self.judge.observe_worker(&synced);
+        self.checker.observe_worker(&synced);
         let subscribe = self.seen(READER, Observation::Subscribe { group, topics: [copy().topic].into() });
-        self.judge.observe_reader(&subscribe);
+        self.checker.observe_reader(&subscribe);
         let values = [value(0)].into();
         let poll = Observation::Poll { partition: copy(), base_offset: downstream, values, replica: BrokerId(1) };
         let seen = self.seen(READER, poll);
-        self.judge.observe_reader(&seen);
+        self.checker.observe_reader(&seen);
     }
 
     /// Returns the violated invariants and the metrics.
-    fn finish(mut self, early: bool) -> (Vec<Law>, MirrorFigures) {
-        self.judge.quiet_begins(self.now);
-        let (reports, figures) = self.judge.finish(self.now, early);
+    fn finish(mut self, early: bool) -> (Vec<Invariant>, MirrorFigures) {
+        self.checker.recovery_begins(self.now);
+        let (reports, figures) = self.checker.finish(self.now, early);
         let broken = reports.iter().filter(|report| matches!(report.outcome, Outcome::Broken(_)));
         (broken.map(|report| report.law).collect(), figures)
     }
@@ -186,12 +186,12 @@ fn a_record_that_is_left_out_is_lost_and_one_that_comes_late_is_out_of_order() {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..4);
     mirror.copies(0..4, &[0, 2, 3]);
-    assert_eq!(mirror.finish(true).0, [Law::MirrorNoLoss]);
+    assert_eq!(mirror.finish(true).0, [Invariant::MirrorNoLoss]);
 
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..4);
     mirror.copies(0..4, &[0, 2, 1, 3]);
-    assert_eq!(mirror.finish(false).0, [Law::MirrorOrder]);
+    assert_eq!(mirror.finish(false).0, [Invariant::MirrorOrder]);
 }
 
 #[test]
@@ -199,10 +199,10 @@ fn records_that_the_source_lost_or_deleted_are_not_required() {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..6);
     let start = mirror.seen(PRODUCER, Observation::LogStart { partition: FROM, log_start: 2 });
-    mirror.judge.observe_source(&start);
+    mirror.checker.observe_source(&start);
     // Another record replaces the one acknowledged at offset 3.
     let other = mirror.seen(PRODUCER, ok(FROM, 99, 3));
-    mirror.judge.observe_source(&other);
+    mirror.checker.observe_source(&other);
     mirror.copies(2..6, &[2, 3, 4, 5]);
     assert_eq!(mirror.finish(false), (vec![], MirrorFigures { copied: 4, ..MirrorFigures::default() }));
 }
@@ -214,7 +214,7 @@ fn mirroring_records_below_the_committed_offset_violates_the_duplicate_bound() {
     mirror.copies(0..5, &[0, 1, 2, 3, 4]);
     mirror.begins(Some(4));
     mirror.copies(3..5, &[3, 4]);
-    assert_eq!(mirror.finish(false).0, [Law::MirrorDuplicateBound]);
+    assert_eq!(mirror.finish(false).0, [Invariant::MirrorDuplicateBound]);
 }
 
 #[test]
@@ -222,14 +222,14 @@ fn lag_is_bounded_in_records_and_in_time() {
     let mut many = Mirror::new();
     many.acknowledged(0..11);
     many.pass(1);
-    assert!(many.judge.is_broken());
+    assert!(many.checker.is_broken());
     let mut few = Mirror::new();
     few.acknowledged(0..10);
     few.pass(30);
-    assert!(!few.judge.is_broken(), "ten records for thirty seconds are allowed");
+    assert!(!few.checker.is_broken(), "ten records for thirty seconds are allowed");
     few.pass(1);
-    assert!(few.judge.is_broken());
-    assert_eq!(few.finish(true).0, [Law::LagBounded]);
+    assert!(few.checker.is_broken());
+    assert_eq!(few.finish(true).0, [Invariant::LagBounded]);
 }
 
 #[test]
@@ -237,17 +237,17 @@ fn a_mirror_catches_up_when_the_faults_are_over() {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..2);
     mirror.pass(6);
-    assert!(!mirror.judge.is_caught_up(mirror.now) && !mirror.judge.has_everything());
-    let late = Mirror { judge: mirror.judge.clone(), ..mirror };
-    assert_eq!(late.finish(false).0, [Law::MirrorCaughtUp]);
+    assert!(!mirror.checker.is_caught_up(mirror.now) && !mirror.checker.has_everything());
+    let late = Mirror { checker: mirror.checker.clone(), ..mirror };
+    assert_eq!(late.finish(false).0, [Invariant::MirrorCaughtUp]);
     mirror.copies(0..2, &[0, 1]);
-    assert!(mirror.judge.is_caught_up(mirror.now) && mirror.judge.has_everything());
+    assert!(mirror.checker.is_caught_up(mirror.now) && mirror.checker.has_everything());
     assert_eq!(mirror.finish(false).0, []);
 }
 
 /// Returns the invariants that these checkpoints violate, after 100 records were mirrored and the mirror has been idle
 /// for a while.
-fn broken_by(checkpoints: &[(u64, u64)]) -> Vec<Law> {
+fn broken_by(checkpoints: &[(u64, u64)]) -> Vec<Invariant> {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..100);
     mirror.copies(0..100, &(0..100).collect::<Vec<_>>());
@@ -265,9 +265,9 @@ fn broken_by(checkpoints: &[(u64, u64)]) -> Vec<Law> {
 #[test]
 fn a_checkpoint_skips_nothing_stays_in_the_log_and_rewinds_only_with_its_group() {
     assert_eq!(broken_by(&[(90, 88), (95, 95), (100, 100)]), []);
-    assert_eq!(broken_by(&[(90, 91)]), [Law::CheckpointSafe], "record 90 is skipped");
-    assert_eq!(broken_by(&[(101, 101)]), [Law::CheckpointInLog]);
-    assert_eq!(broken_by(&[(95, 95), (96, 94)]), [Law::CheckpointMonotonic]);
+    assert_eq!(broken_by(&[(90, 91)]), [Invariant::CheckpointSafe], "record 90 is skipped");
+    assert_eq!(broken_by(&[(101, 101)]), [Invariant::CheckpointInLog]);
+    assert_eq!(broken_by(&[(95, 95), (96, 94)]), [Invariant::CheckpointMonotonic]);
     assert_eq!(broken_by(&[(95, 95), (90, 90)]), [], "the group went back itself");
 }
 
@@ -275,7 +275,10 @@ fn a_checkpoint_skips_nothing_stays_in_the_log_and_rewinds_only_with_its_group()
 fn a_checkpoint_bounds_the_records_that_are_re_read() {
     // The limit is twice `offset.lag.max`, plus four times the distance from the end of the remote partition.
     assert_eq!([broken_by(&[(100, 96)]), broken_by(&[(98, 86)])], [vec![], vec![]]);
-    assert_eq!([broken_by(&[(100, 95)]), broken_by(&[(98, 85)])], [vec![Law::RereadBound], vec![Law::RereadBound]]);
+    assert_eq!(
+        [broken_by(&[(100, 95)]), broken_by(&[(98, 85)])],
+        [vec![Invariant::RereadBound], vec![Invariant::RereadBound]]
+    );
 }
 
 #[test]
@@ -295,7 +298,7 @@ fn a_mirror_translates_the_offset_that_the_coordinator_serves() {
         mirror.finish(false).0
     };
     assert_eq!(broken(50), [], "a deposed coordinator served a stale offset");
-    assert_eq!(broken(100), [Law::RereadBound]);
+    assert_eq!(broken(100), [Invariant::RereadBound]);
 }
 
 #[test]
@@ -311,7 +314,7 @@ fn a_group_that_fails_over_while_a_restarted_mirror_catches_up_skips_records() {
         mirror.fails_over(120);
         mirror.finish(true).0
     };
-    assert_eq!([broken(70), broken(100)], [vec![Law::CheckpointSafe], vec![]]);
+    assert_eq!([broken(70), broken(100)], [vec![Invariant::CheckpointSafe], vec![]]);
 }
 
 #[test]
@@ -319,7 +322,7 @@ fn a_mirror_that_begins_at_the_end_leaves_nothing_out() {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..5);
     let first = mirror.seen(WORKER, Observation::FirstPosition { partition: FROM, offset: 5 });
-    mirror.judge.observe_worker(&first);
+    mirror.checker.observe_worker(&first);
     mirror.acknowledged(5..8);
     mirror.copies(5..8, &[5, 6, 7]);
     let (broken, figures) = mirror.finish(false);
@@ -341,7 +344,7 @@ fn a_checkpoint_may_go_back_when_the_target_has_lost_copies() {
         mirror.checkpoint(12, 8);
         mirror.finish(false).0
     };
-    assert_eq!([broken(true), broken(false)], [vec![], vec![Law::CheckpointMonotonic]]);
+    assert_eq!([broken(true), broken(false)], [vec![], vec![Invariant::CheckpointMonotonic]]);
 }
 
 #[test]
@@ -362,7 +365,7 @@ fn a_checkpoint_into_records_that_the_target_lost_is_allowed() {
         mirror.pass(1);
         mirror.finish(false).0
     };
-    assert_eq!([broken(true), broken(false)], [vec![], vec![Law::CheckpointSafe, Law::CheckpointInLog]]);
+    assert_eq!([broken(true), broken(false)], [vec![], vec![Invariant::CheckpointSafe, Invariant::CheckpointInLog]]);
 }
 
 #[test]
@@ -372,7 +375,7 @@ fn records_that_the_source_loses_in_flight_cause_no_violation() {
     mirror.copies(0..10, &[0, 1, 2, 3, 4]);
     let leads = Observation::LeaderBegin { partition: FROM, leader_epoch: 1, leo: 0 };
     let leads = mirror.seen(PRODUCER, leads);
-    mirror.judge.observe_source(&leads);
+    mirror.checker.observe_source(&leads);
     // The acknowledgements of the old records arrive late.
     mirror.copies(0..0, &[5, 6, 7, 8, 9]);
     mirror.begins(None);
@@ -388,7 +391,7 @@ fn a_duplicate_in_the_source_is_copied_twice_in_order() {
     let values: Arc<[ValueId]> = [0, 1, 2, 1].map(value).into();
     let poll = Observation::Poll { partition: FROM, base_offset: 0, values, replica: BrokerId(1) };
     let seen = mirror.seen(WORKER, poll);
-    mirror.judge.observe_worker(&seen);
+    mirror.checker.observe_worker(&seen);
     mirror.copies(4..4, &[0, 1, 2, 1]);
     let (broken, figures) = mirror.finish(false);
     assert_eq!((broken, figures.copied, figures.duplicates), (vec![], 4, 0));
@@ -398,7 +401,7 @@ fn a_duplicate_in_the_source_is_copied_twice_in_order() {
 fn a_record_mirrored_to_its_original_cluster_is_a_loop() {
     // This history's producers belong to the first cluster.
     for (target, broken) in
-        [(None, vec![]), (Some(ClusterId(1)), vec![]), (Some(ClusterId(0)), vec![Law::MirrorNoLoop])]
+        [(None, vec![]), (Some(ClusterId(1)), vec![]), (Some(ClusterId(0)), vec![Invariant::MirrorNoLoop])]
     {
         let mut mirror = Mirror::keeping_names(target);
         mirror.acknowledged(0..3);

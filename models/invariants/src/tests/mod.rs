@@ -1,12 +1,12 @@
 //! Tests that every invariant fails on a violating history and passes on a similar legal one.
 
 mod clients;
-mod gates;
 mod groups;
 pub(super) mod history;
 mod liveness;
 mod metadata;
 mod mirrors;
+mod preconditions;
 mod quorum;
 mod replicas;
 mod store;
@@ -16,55 +16,62 @@ use faultline_types::id::{SessionId, Zxid};
 use faultline_types::kafka::config::Acks;
 use faultline_types::observation::{Observation, TruncateReason, ZkRole};
 
-use crate::{Facts, Law, LawReport, Outcome};
+use crate::{CheckerConfig, Invariant, InvariantReport, Outcome};
 use history::{History, P, create, facts};
 
 /// The expected result of a history: the first invariant violated, if any, and the allowed violations.
 pub(super) struct Expect {
-    pub(super) broken: Option<Law>,
-    pub(super) permitted: &'static [(Law, &'static str)],
+    pub(super) broken: Option<Invariant>,
+    pub(super) permitted: &'static [(Invariant, &'static str)],
 }
 
 /// Runs a history on a started cluster and asserts the expected result.
-pub(super) fn check(name: &str, facts: Facts, story: impl FnOnce(&mut History), expect: &Expect) {
-    assert_eq!(complaint(name, facts, story, expect), None);
+pub(super) fn check(name: &str, facts: CheckerConfig, script: impl FnOnce(&mut History), expect: &Expect) {
+    assert_eq!(unexpected_result(name, facts, script, expect), None);
 }
 
 /// Runs a history on a started cluster and describes any unexpected result.
-fn complaint(name: &str, facts: Facts, story: impl FnOnce(&mut History), expect: &Expect) -> Option<String> {
+fn unexpected_result(
+    name: &str,
+    facts: CheckerConfig,
+    script: impl FnOnce(&mut History),
+    expect: &Expect,
+) -> Option<String> {
     let mut history = History::started(facts);
-    story(&mut history);
-    let reports = history.judge.finish(history.now());
-    let first = history.judge.first_violation();
-    let broken: Vec<Law> = reports.iter().filter(|r| matches!(r.outcome, Outcome::Broken(_))).map(|r| r.law).collect();
-    let permitted: Vec<(Law, &[String])> =
+    script(&mut history);
+    let reports = history.checker.finish(history.now());
+    let first = history.checker.first_violation();
+    let broken: Vec<Invariant> =
+        reports.iter().filter(|r| matches!(r.outcome, Outcome::Broken(_))).map(|r| r.law).collect();
+    let permitted: Vec<(Invariant, &[String])> =
         reports.iter().filter(|report| report.permitted > 0).map(|report| (report.law, &report.notes[..])).collect();
     let as_broken = match expect.broken {
-        Some(law) => broken.contains(&law) && first.is_none_or(|first| first.law == law),
+        Some(invariant) => broken.contains(&invariant) && first.is_none_or(|first| first.law == invariant),
         None => broken.is_empty(),
     };
-    let is_permitted = |((law, notes), (expected, reason)): (&(Law, &[String]), &(Law, &str))| {
-        law == expected && notes.len() == 1 && notes[0].contains(reason)
+    let is_permitted = |((invariant, notes), (expected, reason)): (&(Invariant, &[String]), &(Invariant, &str))| {
+        invariant == expected && notes.len() == 1 && notes[0].contains(reason)
     };
     let as_permitted =
         permitted.len() == expect.permitted.len() && permitted.iter().zip(expect.permitted).all(is_permitted);
-    let wanted = expect.broken.map_or("none", Law::name);
+    let wanted = expect.broken.map_or("none", Invariant::name);
     (!as_broken || !as_permitted)
         .then(|| format!("{name}: {wanted} expected, broken {broken:?}, first {first:?}, permitted {permitted:?}"))
 }
 
 /// Invariants that only report a measurement and never fail.
-const REPORTED: &[Law] = &[Law::RealtimeLag, Law::ConsumeCount, Law::ViewStaleness, Law::OverlapBound];
+const REPORTED: &[Invariant] =
+    &[Invariant::RealtimeLag, Invariant::ConsumeCount, Invariant::ViewStaleness, Invariant::OverlapBound];
 
-type Story = fn(&mut History);
+type Script = fn(&mut History);
 
 /// An invariant, a history that violates it, and a similar legal one.
-type Planted = (Law, Story, Story);
+type Case = (Invariant, Script, Script);
 
 /// Cases for safety invariants. The submodules have more, by subject.
-const STORIES: &[Planted] = &[
+const CASES: &[Case] = &[
     (
-        Law::LostWrite,
+        Invariant::LostWrite,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
             h.poll(0, &[1]);
@@ -78,7 +85,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::Unseen,
+        Invariant::Unseen,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.pass(31);
@@ -94,7 +101,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::Duplicate,
+        Invariant::Duplicate,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.poll(0, &[1, 2, 1]);
@@ -107,7 +114,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::InconsistentOffsets,
+        Invariant::InconsistentOffsets,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.send(3);
@@ -120,7 +127,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::Phantom,
+        Invariant::Phantom,
         |h| h.poll(0, &[1]),
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1]);
@@ -128,7 +135,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::LeaderInIsr,
+        Invariant::LeaderInIsr,
         |h| h.state(Some(1), 1, &[2, 3]),
         |h| {
             h.state(None, 1, &[2, 3]);
@@ -136,7 +143,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::OneLeaderPerEpoch,
+        Invariant::OneLeaderPerEpoch,
         |h| h.begin(2, 0),
         |h| {
             h.state(Some(2), 1, &[1, 2, 3]);
@@ -145,7 +152,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::LogMatch,
+        Invariant::LogMatch,
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.write(&[1, 2], 0, 0, &[1, 2]);
@@ -163,7 +170,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::LeaderComplete,
+        Invariant::LeaderComplete,
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.write(&[1, 2], 0, 0, &[1, 2]);
@@ -189,7 +196,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::CandidateComplete,
+        Invariant::CandidateComplete,
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.write(&[1, 2], 0, 0, &[1, 2]);
@@ -208,7 +215,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::CandidateComplete,
+        Invariant::CandidateComplete,
         // A controller elected after the restart keeps the earlier incarnation's ISR membership.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
@@ -230,10 +237,10 @@ const STORIES: &[Planted] = &[
             h.broker(3, Observation::ControllerReady { epoch: 2 });
         },
     ),
-    (Law::AckRule, |h| h.acknowledge(Acks::All, 4, 2), |h| h.acknowledge(Acks::All, 5, 2)),
-    (Law::AckRule, |h| h.acknowledge(Acks::All, 5, 1), |h| h.acknowledge(Acks::Leader, 0, 1)),
+    (Invariant::AckRule, |h| h.acknowledge(Acks::All, 4, 2), |h| h.acknowledge(Acks::All, 5, 2)),
+    (Invariant::AckRule, |h| h.acknowledge(Acks::All, 5, 1), |h| h.acknowledge(Acks::Leader, 0, 1)),
     (
-        Law::TruncBelowHw,
+        Invariant::TruncBelowHw,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.truncate(3, (2, 1), 0, TruncateReason::DivergingEpoch);
@@ -249,7 +256,7 @@ const STORIES: &[Planted] = &[
     ),
     (
         // Below its own high watermark, though another log is committed there.
-        Law::TruncBelowHw,
+        Invariant::TruncBelowHw,
         |h| {
             h.append(3, 0, 0, &[1]);
             h.reports(3, 0, 1);
@@ -263,7 +270,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::OnePerEpoch,
+        Invariant::OnePerEpoch,
         |h| h.elect_controller(2, 1),
         |h| {
             h.broker(1, Observation::ControllerBegin { epoch: 1 });
@@ -271,7 +278,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::ZombieNoEffect,
+        Invariant::ZombieNoEffect,
         |h| {
             h.elect_controller(2, 2);
             let zxid = h.transact(101, create("/x", "", false));
@@ -285,11 +292,11 @@ const STORIES: &[Planted] = &[
             h.effect(2, 2, Zxid::new(1, 900));
         },
     ),
-    (Law::ZombieNoEffect, |h| h.request((1, 2), (7, 7), true), |h| h.request((1, 2), (7, 7), false)),
-    (Law::StaleRequestRejected, |h| h.request((1, 1), (6, 7), true), |h| h.request((1, 1), (8, 7), true)),
-    (Law::StaleRequestRejected, |h| h.request((1, 1), (0, 7), true), |h| h.request((2, 1), (-1, 7), true)),
+    (Invariant::ZombieNoEffect, |h| h.request((1, 2), (7, 7), true), |h| h.request((1, 2), (7, 7), false)),
+    (Invariant::StaleRequestRejected, |h| h.request((1, 1), (6, 7), true), |h| h.request((1, 1), (8, 7), true)),
+    (Invariant::StaleRequestRejected, |h| h.request((1, 1), (0, 7), true), |h| h.request((2, 1), (-1, 7), true)),
     (
-        Law::Prefix,
+        Invariant::Prefix,
         |h| {
             let txn = h.propose(101, create("/x", "", false));
             h.commit(&txn);
@@ -309,7 +316,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::LeaderCompleteness,
+        Invariant::LeaderCompleteness,
         |h| {
             let last = h.transact(101, create("/x", "", false));
             h.role(1, ZkRole::Leading, 2, Zxid(last.0 - 1));
@@ -323,7 +330,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::EphemeralGone,
+        Invariant::EphemeralGone,
         |h| {
             let (session, zxid) = (SessionId(1), Zxid::new(1, 9));
             h.see(0, Observation::ZkSessionClosed { session, zxid, left: 1 });
@@ -334,7 +341,7 @@ const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::EphemeralGone,
+        Invariant::EphemeralGone,
         |h| {
             h.expire(3);
             h.transact(3, create("/x", "", true));
@@ -348,30 +355,29 @@ const STORIES: &[Planted] = &[
 
 #[test]
 fn each_safety_invariant_fails_only_on_its_own_violation() {
-    let stories =
-        [STORIES, replicas::STORIES, clients::STORIES, metadata::STORIES, zookeeper::STORIES, quorum::STORIES].concat();
+    let stories = [CASES, replicas::CASES, clients::CASES, metadata::CASES, zookeeper::CASES, quorum::CASES].concat();
     let complaints: Vec<String> = stories
         .iter()
-        .flat_map(|(law, bad, good)| {
-            let fires = Expect { broken: Some(*law), permitted: &[] };
+        .flat_map(|(invariant, bad, good)| {
+            let fires = Expect { broken: Some(*invariant), permitted: &[] };
             let silent = Expect { broken: None, permitted: &[] };
-            let planted = complaint(&format!("{law} planted"), facts(), bad, &fires);
-            [planted, complaint(&format!("{law} sound"), facts(), good, &silent)]
+            let planted = unexpected_result(&format!("{invariant} planted"), facts(), bad, &fires);
+            [planted, unexpected_result(&format!("{invariant} sound"), facts(), good, &silent)]
         })
         .flatten()
         .collect();
     assert!(complaints.is_empty(), "{complaints:#?}");
     let elsewhere = [liveness::planted().as_slice(), REPORTED, groups::LIVENESS, mirrors::PLANTED].concat();
-    for law in Law::ALL.iter().filter(|law| !elsewhere.contains(law)) {
-        let stories = || stories.iter().chain(groups::STORIES);
-        assert!(stories().any(|(planted, ..)| planted == law), "{law} has no violating history");
+    for invariant in Invariant::ALL.iter().filter(|invariant| !elsewhere.contains(invariant)) {
+        let stories = || stories.iter().chain(groups::CASES);
+        assert!(stories().any(|(planted, ..)| planted == invariant), "{invariant} has no violating history");
     }
 }
 
 #[test]
 fn each_invariant_has_a_description_and_a_source() {
-    for law in Law::ALL {
-        assert!(!law.says().is_empty() && !law.source().is_empty(), "{law}");
+    for invariant in Invariant::ALL {
+        assert!(!invariant.description().is_empty() && !invariant.source().is_empty(), "{invariant}");
     }
 }
 
@@ -388,26 +394,26 @@ fn measurements_are_reported_and_never_fail() {
     history.store(Some(1), 0, &[1, 2]);
     history.pass(5);
     (1..=3).for_each(|broker| history.serve(broker, Some(1), 0, &[1, 2]));
-    let reports = history.judge.finish(history.now());
+    let reports = history.checker.finish(history.now());
     let words = [
-        (Law::RealtimeLag, "max 4.001 s"),
-        (Law::ConsumeCount, "records read: 4; re-read by the same consumer: 2"),
-        (Law::ViewStaleness, "up to 5.00"),
+        (Invariant::RealtimeLag, "max 4.001 s"),
+        (Invariant::ConsumeCount, "records read: 4; re-read by the same consumer: 2"),
+        (Invariant::ViewStaleness, "up to 5.00"),
     ];
-    for (law, words) in words {
-        let LawReport { notes, outcome, .. } = &reports[law as usize];
-        assert!(notes.len() == 1 && notes[0].contains(words) && *outcome == Outcome::Held, "{law}: {notes:?}");
+    for (invariant, words) in words {
+        let InvariantReport { notes, outcome, .. } = &reports[invariant as usize];
+        assert!(notes.len() == 1 && notes[0].contains(words) && *outcome == Outcome::Held, "{invariant}: {notes:?}");
     }
 }
 
 #[test]
 fn an_invariant_without_checks_is_not_reported_as_passed() {
     let history = History::started(facts());
-    let reports = history.judge.finish(history.now());
-    let outcome = |law: Law| reports[law as usize].outcome.clone();
-    assert_eq!(outcome(Law::TruncBelowHw), Outcome::NotExercised);
-    assert!(matches!(outcome(Law::Unseen), Outcome::NotJudged(_)));
-    assert!(matches!(outcome(Law::IsrFull), Outcome::NotJudged(_)));
-    assert_eq!(outcome(Law::LeaderInIsr), Outcome::Held);
-    assert_eq!(P, history.judge.facts().partitions[0].partition);
+    let reports = history.checker.finish(history.now());
+    let outcome = |invariant: Invariant| reports[invariant as usize].outcome.clone();
+    assert_eq!(outcome(Invariant::TruncBelowHw), Outcome::NotExercised);
+    assert!(matches!(outcome(Invariant::Unseen), Outcome::NotJudged(_)));
+    assert!(matches!(outcome(Invariant::IsrFull), Outcome::NotJudged(_)));
+    assert_eq!(outcome(Invariant::LeaderInIsr), Outcome::Held);
+    assert_eq!(P, history.checker.facts().partitions[0].partition);
 }

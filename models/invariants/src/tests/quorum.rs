@@ -9,9 +9,9 @@ use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::observation::{DownCause, Observation, Observed, QuorumRole, ReplicaRole};
 use faultline_types::time::{Instant, Span};
 
-use crate::tests::Story;
+use crate::tests::Script;
 use crate::tests::history::{History, P, facts};
-use crate::{Facts, Judge, Law, Outcome, ProcessKind};
+use crate::{CheckerConfig, Invariant, InvariantChecker, Outcome, ProcessKind};
 
 fn role(h: &mut History, voter: u16, role: QuorumRole, epoch: i32, end: u64) {
     h.see(voter, Observation::QuorumRole { role, epoch, leader: None, end });
@@ -33,9 +33,9 @@ fn commit(h: &mut History, voter: u16, value: u64, leads: bool) {
 }
 
 /// Each invariant, with a violating history and a similar legal one.
-pub(super) const STORIES: &[(Law, Story, Story)] = &[
+pub(super) const CASES: &[(Invariant, Script, Script)] = &[
     (
-        Law::ElectionSafety,
+        Invariant::ElectionSafety,
         |h| {
             role(h, 0, QuorumRole::Leader, 1, 0);
             role(h, 1, QuorumRole::Leader, 1, 0);
@@ -46,7 +46,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::VoteOnce,
+        Invariant::VoteOnce,
         |h| {
             vote(h, 0, 1, 101);
             vote(h, 0, 1, 102);
@@ -58,7 +58,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::MetadataStable,
+        Invariant::MetadataStable,
         |h| {
             append(h, &[0, 1], 1, 7);
             append(h, &[2], 1, 8);
@@ -80,7 +80,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::MetadataComplete,
+        Invariant::MetadataComplete,
         |h| {
             append(h, &[0, 1], 1, 7);
             commit(h, 0, 1, true);
@@ -93,7 +93,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::MetadataMonotonic,
+        Invariant::MetadataMonotonic,
         |h| {
             append(h, &[0, 1], 1, 7);
             append(h, &[0, 1], 2, 9);
@@ -110,7 +110,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::MetadataTruncation,
+        Invariant::MetadataTruncation,
         |h| h.see(2, Observation::QuorumTruncate { from: 3, to: 1, high_watermark: 2 }),
         |h| h.see(2, Observation::QuorumTruncate { from: 3, to: 2, high_watermark: 2 }),
     ),
@@ -123,19 +123,20 @@ fn a_snapshot_of_other_records_than_the_committed_ones_is_a_violation() {
     commit(&mut h, 0, 1, true);
     h.see(2, Observation::MetadataSnapshotLoaded { from: 0, end: 1, epoch: 1, digest: 8 });
     commit(&mut h, 2, 1, false);
-    let reports = h.judge.finish(h.now());
-    let report = reports.iter().find(|report| report.law == Law::MetadataStable).expect("every invariant has a report");
+    let reports = h.checker.finish(h.now());
+    let report =
+        reports.iter().find(|report| report.law == Invariant::MetadataStable).expect("every invariant has a report");
     assert!(matches!(report.outcome, Outcome::Broken(_)), "{report:?}");
 }
 
 #[test]
 fn records_become_partition_states_registrations_and_controllers() {
-    let mut facts: Facts = facts();
+    let mut facts: CheckerConfig = facts();
     (0..3).for_each(|voter| facts.processes[voter].kind = ProcessKind::Controller(BrokerId(101 + voter as i32)));
-    let mut judge = Judge::new(facts);
-    let tell = |judge: &mut Judge, process, base_offset, records: Vec<Record>| {
+    let mut checker = InvariantChecker::new(facts);
+    let tell = |checker: &mut InvariantChecker, process, base_offset, records: Vec<Record>| {
         let what = Observation::MetadataCommitted { base_offset, epoch: 3, records: records.into() };
-        judge.observe(&Observed { at: Instant::ZERO, process: ProcessId(process), incarnation: 1, what });
+        checker.observe(&Observed { at: Instant::ZERO, process: ProcessId(process), incarnation: 1, what });
     };
     let broker = BrokerId(2);
     let state = |leader: i32, partition_epoch| {
@@ -151,22 +152,22 @@ fn records_become_partition_states_registrations_and_controllers() {
     let registered =
         Record::RegisterBroker { broker, broker_epoch: 1, incarnation: 9, fenced: true, shutting_down: false };
     let change = |fenced| Record::BrokerChange { broker, broker_epoch: 1, fenced: Some(fenced), shutting_down: false };
-    tell(&mut judge, 0, 0, vec![Record::LeaderChange { leader: BrokerId(101) }]);
-    tell(&mut judge, 0, 1, vec![registered]);
-    assert_eq!(judge.store().broker_epoch(1), None, "a fenced broker is not electable");
+    tell(&mut checker, 0, 0, vec![Record::LeaderChange { leader: BrokerId(101) }]);
+    tell(&mut checker, 0, 1, vec![registered]);
+    assert_eq!(checker.store().broker_epoch(1), None, "a fenced broker is not electable");
     let replicas: Arc<[BrokerId]> = [BrokerId(1), broker].into();
     let created = Record::Partition { partition: P, replicas, state: state(1, 0) };
-    tell(&mut judge, 0, 2, vec![change(false), created]);
+    tell(&mut checker, 0, 2, vec![change(false), created]);
     // Another controller reports a subset of the same records.
-    tell(&mut judge, 1, 2, vec![change(false)]);
-    let store = judge.store();
+    tell(&mut checker, 1, 2, vec![change(false)]);
+    let store = checker.store();
     assert_eq!((store.controller(), store.controller_epoch()), (Some(BrokerId(101)), Some(3)));
     assert_eq!((store.broker_epoch(1), store.summary().registrations), (Some(1), 1));
     assert_eq!(store.partition(0).and_then(|state| state.leader), Some(BrokerId(1)));
     let changed =
         Record::PartitionChange { partition: P, state: state(2, 1), eligible: [].into(), last_known_leader: None };
-    tell(&mut judge, 1, 4, vec![changed, change(true)]);
-    let store = judge.store();
+    tell(&mut checker, 1, 4, vec![changed, change(true)]);
+    let store = checker.store();
     assert_eq!(store.partition(0).and_then(|state| state.leader), Some(broker));
     assert_eq!((store.broker_epoch(1), store.summary().sessions_expired), (None, 1));
 }
@@ -174,7 +175,7 @@ fn records_become_partition_states_registrations_and_controllers() {
 /// Elects broker 2 after the ISR shrank to broker 1 and then became empty, with these eligible leader replicas. Returns
 /// whether that is a violation, and the number of allowed violations.
 fn elected_beside_the_isr(eligible: &[i32], last_known_leader: Option<i32>) -> (bool, u64) {
-    let mut judge = Judge::new(facts());
+    let mut checker = InvariantChecker::new(facts());
     let ids = |ids: &[i32]| ids.iter().copied().map(BrokerId).collect::<Arc<[BrokerId]>>();
     let state = |leader: Option<i32>, isr: &[i32], epoch| {
         let (leader, isr) = (leader.map(BrokerId), ids(isr));
@@ -190,12 +191,13 @@ fn elected_beside_the_isr(eligible: &[i32], last_known_leader: Option<i32>) -> (
         change(state(Some(2), &[2], 2), &[], None),
     ];
     let what = Observation::MetadataCommitted { base_offset: 1, epoch: 1, records: records.into() };
-    judge.observe(&Observed { at: Instant::ZERO, process: ProcessId(0), incarnation: 1, what });
-    let reports = judge.finish(Instant::ZERO);
-    let report = |law| reports.iter().find(|report| report.law == law).expect("every invariant has a report");
-    let is_broken = |law| matches!(report(law).outcome, Outcome::Broken(_));
-    assert!(!is_broken(Law::IsrSubsetReplicas), "the same batch elects a leader");
-    (is_broken(Law::NoElectOutside), report(Law::NoElectOutside).permitted)
+    checker.observe(&Observed { at: Instant::ZERO, process: ProcessId(0), incarnation: 1, what });
+    let reports = checker.finish(Instant::ZERO);
+    let report =
+        |invariant| reports.iter().find(|report| report.law == invariant).expect("every invariant has a report");
+    let is_broken = |invariant| matches!(report(invariant).outcome, Outcome::Broken(_));
+    assert!(!is_broken(Invariant::IsrSubsetReplicas), "the same batch elects a leader");
+    (is_broken(Invariant::NoElectOutside), report(Invariant::NoElectOutside).permitted)
 }
 
 #[test]
@@ -209,10 +211,10 @@ fn an_eligible_leader_replica_may_be_elected() {
 /// Broker 3 lacks committed records. With unclean elections enabled, one batch unfences it and makes it the leader.
 #[test]
 fn unfencing_and_electing_a_broker_in_one_batch_is_an_unclean_election() {
-    let mut judge = Judge::new(Facts { unclean_election: true, ..facts() });
+    let mut checker = InvariantChecker::new(CheckerConfig { unclean_election: true, ..facts() });
     let mut see = |process: i32, what| {
         let process = ProcessId(process as u16);
-        judge.observe(&Observed { at: Instant::ZERO, process, incarnation: 1, what });
+        checker.observe(&Observed { at: Instant::ZERO, process, incarnation: 1, what });
     };
     let committed = |base_offset, records: &[Record]| Observation::MetadataCommitted {
         base_offset,
@@ -258,9 +260,9 @@ fn unfencing_and_electing_a_broker_in_one_batch_is_an_unclean_election() {
             ],
         ),
     );
-    let reports = judge.finish(Instant::ZERO);
+    let reports = checker.finish(Instant::ZERO);
     let report =
-        reports.iter().find(|report| report.law == Law::CandidateComplete).expect("every invariant has a report");
+        reports.iter().find(|report| report.law == Invariant::CandidateComplete).expect("every invariant has a report");
     assert!(report.permitted > 0 && !matches!(report.outcome, Outcome::Broken(_)), "{report:?}");
 }
 
@@ -271,9 +273,9 @@ fn led_without_what_is_committed(cause: DownCause) -> (bool, u64) {
     commit(&mut h, 0, 1, true);
     h.see(1, Observation::Down { lossy: true, cause });
     role(&mut h, 2, QuorumRole::Leader, 2, 0);
-    let reports = h.judge.finish(h.now());
+    let reports = h.checker.finish(h.now());
     let report =
-        reports.iter().find(|report| report.law == Law::MetadataComplete).expect("every invariant has a report");
+        reports.iter().find(|report| report.law == Invariant::MetadataComplete).expect("every invariant has a report");
     (matches!(report.outcome, Outcome::Broken(_)), report.permitted)
 }
 
@@ -286,17 +288,18 @@ fn disk_lost(voter: u16) -> (u16, Observation) {
 fn lacks_a_controller_after(events: impl IntoIterator<Item = (u16, Observation)>) -> bool {
     let mut facts = facts();
     (0..3).for_each(|voter| facts.processes[voter].kind = ProcessKind::Controller(BrokerId(101 + voter as i32)));
-    let mut judge = Judge::new(facts);
+    let mut checker = InvariantChecker::new(facts);
     let mut see = |seconds, process, what| {
         let at = Instant::ZERO + Span::from_secs(seconds);
-        judge.observe(&Observed { at, process: ProcessId(process), incarnation: 1, what });
+        checker.observe(&Observed { at, process: ProcessId(process), incarnation: 1, what });
     };
     (0..6).for_each(|process| see(0, process, Observation::Up));
     see(1, 0, beginning_of_the_log());
     events.into_iter().for_each(|(process, what)| see(2, process, what));
-    judge.quiet_begins(Instant::ZERO + Span::from_secs(3));
-    let reports = judge.finish(Instant::ZERO + Span::from_secs(1_000));
-    let report = reports.iter().find(|report| report.law == Law::OneController).expect("every invariant has a report");
+    checker.recovery_begins(Instant::ZERO + Span::from_secs(3));
+    let reports = checker.finish(Instant::ZERO + Span::from_secs(1_000));
+    let report =
+        reports.iter().find(|report| report.law == Invariant::OneController).expect("every invariant has a report");
     matches!(report.outcome, Outcome::Broken(_))
 }
 

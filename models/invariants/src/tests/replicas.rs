@@ -6,7 +6,7 @@ use faultline_types::kafka::znode::{self, TopicZnode};
 use faultline_types::observation::{Observation, ReplicaRole, TruncateReason};
 
 use crate::tests::history::{History, P, create};
-use crate::tests::{Law, Planted};
+use crate::tests::{Case, Invariant};
 
 /// A producer's batch is appended by all, the first broker leading, and committed.
 fn batch(h: &mut History, base_offset: u64, value: u64, (epoch, base_sequence): (u16, u32)) {
@@ -42,9 +42,9 @@ fn assign(h: &mut History) {
     h.transact(101, create(&znode::topic_path(P.topic), &znode::encode(&topic), false));
 }
 
-pub(super) const STORIES: &[Planted] = &[
+pub(super) const CASES: &[Case] = &[
     (
-        Law::LeaderAppendOnly,
+        Invariant::LeaderAppendOnly,
         |h| {
             h.append(1, 0, 0, &[1, 2]);
             cut(h, 1, 1, (ReplicaRole::Leader, TruncateReason::DivergingEpoch), 0);
@@ -56,7 +56,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (
         // The epoch's leader appended a different record at that offset.
-        Law::LeaderAppendOnly,
+        Invariant::LeaderAppendOnly,
         |h| {
             h.append(1, 0, 0, &[1]);
             h.append(2, 0, 0, &[2]);
@@ -71,7 +71,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (
         // The epoch's leader appended nothing at that offset.
-        Law::LeaderAppendOnly,
+        Invariant::LeaderAppendOnly,
         |h| {
             h.append(1, 0, 0, &[1]);
             h.append(2, 0, 0, &[1, 2]);
@@ -83,7 +83,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::WeakIsr,
+        Invariant::WeakIsr,
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.write(&[1, 2], 0, 0, &[1, 2]);
@@ -100,7 +100,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (
         // A follower that lacks records below a deposed leader's high watermark joins the new leader's ISR.
-        Law::StrongIsr,
+        Invariant::StrongIsr,
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.append(1, 0, 0, &[1]);
@@ -123,7 +123,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::ConsistentRead,
+        Invariant::ConsistentRead,
         |h| {
             h.send(1);
             h.send(2);
@@ -140,7 +140,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::CommittedReadOnly,
+        Invariant::CommittedReadOnly,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1]);
             h.send(2);
@@ -153,7 +153,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::TrueHwMonotonic,
+        Invariant::TrueHwMonotonic,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.high_watermark(&[1], 0, 1);
@@ -166,7 +166,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (
         // After it has led before.
-        Law::TrueHwMonotonic,
+        Invariant::TrueHwMonotonic,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.begin(1, 1);
@@ -183,7 +183,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::HwInLog,
+        Invariant::HwInLog,
         |h| {
             h.append(2, 0, 0, &[1]);
             h.reports(2, 0, 2);
@@ -195,7 +195,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (
         // Truncated below its high watermark without reporting a new one.
-        Law::HwInLog,
+        Invariant::HwInLog,
         |h| {
             h.append(1, 0, 0, &[1, 2]);
             h.append(2, 0, 0, &[1, 2]);
@@ -216,7 +216,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (
         // Behind the leader's high watermark.
-        Law::IsrJoinRule,
+        Invariant::IsrJoinRule,
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.write(&[1, 2], 0, 0, &[1, 2]);
@@ -230,7 +230,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (
         // Behind the start of the leader's epoch.
-        Law::IsrJoinRule,
+        Invariant::IsrJoinRule,
         |h| {
             h.append(1, 0, 0, &[1, 2]);
             h.begin(1, 1);
@@ -244,7 +244,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (
         // No committed record is lost, but the ISR membership belongs to the previous incarnation.
-        Law::UncleanExclusion,
+        Invariant::UncleanExclusion,
         |h| {
             lose_a_tail(h, |_| {});
             h.take_over(3, 2);
@@ -257,7 +257,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::NoFullTruncation,
+        Invariant::NoFullTruncation,
         |h| {
             h.append(2, 0, 5, &[1, 2]);
             cut(h, 2, 1, (ReplicaRole::Follower, TruncateReason::Full), 0);
@@ -273,7 +273,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::ZombieNoCommit,
+        Invariant::ZombieNoCommit,
         |h| {
             h.append(1, 0, 0, &[1, 2]);
             h.state(Some(2), 1, &[2, 3]);
@@ -292,7 +292,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::IsrSubsetReplicas,
+        Invariant::IsrSubsetReplicas,
         |h| {
             assign(h);
             h.state(Some(1), 0, &[1, 3]);
@@ -302,10 +302,10 @@ pub(super) const STORIES: &[Planted] = &[
             h.state(Some(1), 0, &[1, 2]);
         },
     ),
-    (Law::IsrSubsetReplicas, |h| h.state(None, 1, &[]), |h| h.state(None, 1, &[3])),
+    (Invariant::IsrSubsetReplicas, |h| h.state(None, 1, &[]), |h| h.state(None, 1, &[3])),
     (
         // The leader shrank its local ISR before the change was stored.
-        Law::QuorumSuperset,
+        Invariant::QuorumSuperset,
         |h| h.isr(1, 0, &[1, 2], &[1, 2]),
         |h| {
             h.isr(1, 0, &[1, 2, 3], &[1, 2, 3]);
@@ -319,7 +319,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::NoGlobalLoss,
+        Invariant::NoGlobalLoss,
         |h| {
             h.state(Some(1), 0, &[1]);
             h.write(&[1], 0, 0, &[1]);
@@ -336,7 +336,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::EpochCacheMonotonic,
+        Invariant::EpochCacheMonotonic,
         |h| {
             h.append(2, 0, 5, &[1]);
             h.append(2, 1, 4, &[2]);
@@ -349,14 +349,14 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (
         // Its epoch does not start at its log end offset.
-        Law::EpochCacheMonotonic,
+        Invariant::EpochCacheMonotonic,
         |h| {
             h.broker(2, Observation::LeaderBegin { partition: P, leader_epoch: 1, leo: 1 });
         },
         |h| h.begin(2, 1),
     ),
     (
-        Law::NoFencedInIsr,
+        Invariant::NoFencedInIsr,
         |h| {
             h.expire(3);
             h.pass(21);
@@ -375,7 +375,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::ExactlyOnce,
+        Invariant::ExactlyOnce,
         |h| {
             batch(h, 0, 1, (0, 0));
             batch(h, 1, 2, (0, 1));
@@ -391,7 +391,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (
         // Acknowledged, but not committed there.
-        Law::ExactlyOnce,
+        Invariant::ExactlyOnce,
         |h| {
             h.send(1);
             h.ok(1, Some(0));
@@ -401,7 +401,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::Order,
+        Invariant::Order,
         |h| {
             batch(h, 0, 1, (0, 0));
             batch(h, 1, 3, (0, 2));
@@ -418,7 +418,7 @@ pub(super) const STORIES: &[Planted] = &[
     ),
     (
         // The apparent duplicate is the missing batch.
-        Law::Order,
+        Invariant::Order,
         |h| {
             batch(h, 0, 1, (0, 1));
             batch(h, 1, 3, (0, 0));
@@ -429,7 +429,7 @@ pub(super) const STORIES: &[Planted] = &[
         },
     ),
     (
-        Law::EpochOrder,
+        Invariant::EpochOrder,
         |h| {
             batch(h, 0, 1, (1, 0));
             batch(h, 1, 2, (0, 0));

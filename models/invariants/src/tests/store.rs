@@ -10,7 +10,7 @@ use faultline_types::zk::protocol::{Txn, TxnBody};
 
 use crate::tests::history::{History, create, facts};
 use crate::views::zk_history::ZkHistory;
-use crate::{Coverage, Facts};
+use crate::{CheckerConfig, Coverage};
 
 fn txn(epoch: u32, counter: u32) -> Arc<Txn> {
     let body = TxnBody::Check { path: "/".into() };
@@ -53,7 +53,7 @@ fn applied_is_not_committed_and_dead_tails_stay_dead() {
 fn znodes_become_partition_states_registrations_and_controllers() {
     let mut history = History::started(facts());
     history.state(Some(2), 1, &[2, 3]);
-    let store = history.judge.store();
+    let store = history.checker.store();
     let state = store.partition(0).expect("the state was written");
     assert_eq!((state.leader, state.leader_epoch, state.partition_epoch), (Some(BrokerId(2)), 1, 1));
     assert_eq!(state.isr[..], [BrokerId(2), BrokerId(3)]);
@@ -65,29 +65,29 @@ fn znodes_become_partition_states_registrations_and_controllers() {
     // Deleted by its owner, and with the session of its owner.
     history.transact(9, TxnBody::Delete { path: znode::CONTROLLER.into() });
     history.expire(3);
-    assert_eq!(history.judge.store().controller(), None);
-    assert_eq!(history.judge.store().broker_epoch(2), None);
+    assert_eq!(history.checker.store().controller(), None);
+    assert_eq!(history.checker.store().broker_epoch(2), None);
 
     // A rejected write leaves no trace, and an uncommitted transaction is ignored.
     let uncounted = history.propose(1, create(&znode::broker_path(BrokerId(3)), "", true));
     history.apply(3, &uncounted);
-    assert_eq!(history.judge.store().broker_epoch(2), None);
+    assert_eq!(history.checker.store().broker_epoch(2), None);
     history.commit(&uncounted);
-    assert_eq!(history.judge.store().broker_epoch(2), Some(uncounted.zxid.0 as i64));
+    assert_eq!(history.checker.store().broker_epoch(2), Some(uncounted.zxid.0 as i64));
 }
 
 #[test]
 fn coverage_counts_after_start_up_only() {
     let start = Instant::ZERO + Span::from_secs(10);
-    let mut history = History::started(Facts { start, ..facts() });
+    let mut history = History::started(CheckerConfig { start, ..facts() });
     history.append(1, 0, 0, &[1]);
     history.truncate(1, (1, 0), 0, TruncateReason::DivergingEpoch);
-    assert_eq!(history.judge.coverage(), Coverage::default());
+    assert_eq!(history.checker.coverage(), Coverage::default());
     history.pass(10);
     history.truncate(1, (0, 0), 0, TruncateReason::DivergingEpoch);
     history.state(Some(1), 0, &[1, 2, 3]);
     history.role(2, ZkRole::Looking, 1, Zxid::ZERO);
-    assert_eq!(history.judge.coverage(), Coverage::default());
+    assert_eq!(history.checker.coverage(), Coverage::default());
 
     history.append(1, 0, 0, &[1]);
     history.truncate(1, (1, 0), 0, TruncateReason::DivergingEpoch);
@@ -99,6 +99,6 @@ fn coverage_counts_after_start_up_only() {
     let (partition, value) = (super::P, faultline_types::id::ValueId(5));
     let error = faultline_types::kafka::protocol::ErrorCode::RequestTimedOut;
     history.see(6, Observation::SendUnknown { partition, value, error });
-    let missing: Vec<_> = history.judge.coverage().flags().into_iter().filter(|(_, met)| !met).collect();
+    let missing: Vec<_> = history.checker.coverage().flags().into_iter().filter(|(_, met)| !met).collect();
     assert_eq!(missing, [("unclean election", false)]);
 }

@@ -7,8 +7,8 @@ use faultline_types::observation::{DownCause, Observation, ZkRole};
 use faultline_types::time::Span;
 use faultline_types::zk::protocol::{Txn, TxnBody, ZkError};
 
-use crate::Law;
-use crate::tests::Story;
+use crate::Invariant;
+use crate::tests::Script;
 use crate::tests::history::{History, create};
 
 /// Proposes and commits a transaction that no server has applied yet.
@@ -53,9 +53,9 @@ fn reply(h: &mut History, process: u16, session: u64, zxid: Zxid) {
 const Z: fn(u32) -> Zxid = |counter| Zxid::new(1, counter);
 
 /// Each invariant, with a violating history and a similar legal one.
-pub(super) const STORIES: &[(Law, Story, Story)] = &[
+pub(super) const CASES: &[(Invariant, Script, Script)] = &[
     (
-        Law::Leadership,
+        Invariant::Leadership,
         |h| h.role(1, ZkRole::Synchronizing, 1, Z(9)),
         // A leader reports its old epoch until a quorum has accepted a new one.
         |h| {
@@ -65,7 +65,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::Integrity,
+        Invariant::Integrity,
         |h| {
             let txn = proposed(h);
             let changed = Txn { session: SessionId(102), ..(*txn).clone() };
@@ -78,7 +78,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::Integrity,
+        Invariant::Integrity,
         |h| {
             let txn = proposed(h);
             deliver(h, &[1, 2, 3], &txn);
@@ -89,7 +89,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // Server 1 delivered the end of epoch 1, server 2 is the first to deliver the beginning of epoch 2.
-        Law::Agreement,
+        Invariant::Agreement,
         |h| {
             let last = proposed(h);
             deliver(h, &[1, 3], &last);
@@ -107,7 +107,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // The same, but another server has delivered both.
-        Law::TotalOrder,
+        Invariant::TotalOrder,
         |h| {
             let last = proposed(h);
             deliver(h, &[3], &last);
@@ -127,7 +127,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // Server 1 delivered a transaction that the next leader lacks, and continues.
-        Law::TotalOrder,
+        Invariant::TotalOrder,
         |h| {
             let last = proposed(h);
             deliver(h, &[1, 2, 3], &last);
@@ -149,7 +149,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::LocalPrimaryOrder,
+        Invariant::LocalPrimaryOrder,
         |h| {
             let (first, second) = (proposed(h), proposed(h));
             deliver(h, &[3], &first);
@@ -162,7 +162,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::LocalPrimaryOrder,
+        Invariant::LocalPrimaryOrder,
         |h| {
             let last = proposed(h);
             deliver(h, &[1, 2, 3], &last);
@@ -181,7 +181,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::GlobalPrimaryOrder,
+        Invariant::GlobalPrimaryOrder,
         |h| {
             let last = proposed(h);
             deliver(h, &[1, 2, 3], &last);
@@ -201,7 +201,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // Its log holds the last transaction, its tree does not.
-        Law::PrimaryIntegrity,
+        Invariant::PrimaryIntegrity,
         |h| {
             let last = proposed(h);
             deliver(h, &[2, 3], &last);
@@ -214,7 +214,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::AckDurable,
+        Invariant::AckDurable,
         |h| {
             log(h, 0, Z(8));
             ack(h, 0, Z(9));
@@ -229,7 +229,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // Only the process died: written transactions survive, queued ones do not.
-        Law::AckDurable,
+        Invariant::AckDurable,
         |h| {
             ack(h, 0, Z(9));
             crash(h, 0, DownCause::Killed);
@@ -242,7 +242,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::EpochAfterHistory,
+        Invariant::EpochAfterHistory,
         |h| {
             log(h, 0, Z(8));
             h.see(0, Observation::ZkEpochEntered { epoch: 2, history: Z(9) });
@@ -258,7 +258,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::CommittedMonotonic,
+        Invariant::CommittedMonotonic,
         |h| {
             let (first, second) = (proposed(h), proposed(h));
             deliver(h, &[1, 2], &first);
@@ -274,7 +274,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // A leader truncates a transaction of its own epoch at a server that has seen the commit.
-        Law::CommittedMonotonic,
+        Invariant::CommittedMonotonic,
         |h| {
             let (first, second) = (proposed(h), proposed(h));
             deliver(h, &[1, 2], &first);
@@ -290,7 +290,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::CommittedMonotonic,
+        Invariant::CommittedMonotonic,
         |h| {
             let first = h.propose(101, create("/a", "", false));
             let second = h.propose(101, create("/b", "", false));
@@ -304,22 +304,22 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::HonestZxid,
+        Invariant::HonestZxid,
         |h| h.see(0, Observation::ZkElection { vote: Z(8), applied: Z(8), logged: Z(9) }),
         |h| h.see(0, Observation::ZkElection { vote: Zxid::new(2, 0), applied: Z(9), logged: Z(9) }),
     ),
     (
-        Law::HonestZxid,
+        Invariant::HonestZxid,
         |h| h.see(0, Observation::ZkElection { vote: Z(9), applied: Z(8), logged: Z(8) }),
         |h| h.see(0, Observation::ZkElection { vote: Z(9), applied: Z(9), logged: Z(9) }),
     ),
     (
-        Law::LegalMessage,
+        Invariant::LegalMessage,
         |h| h.see(0, Observation::ZkIllegalMessage { what: "COMMIT of (1,3) while nothing is pending".into() }),
         |h| h.role(1, ZkRole::Following, 1, Z(9)),
     ),
     (
-        Law::ReplicasEqual,
+        Invariant::ReplicasEqual,
         |h| {
             let txn = proposed(h);
             h.apply(3, &txn);
@@ -334,7 +334,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
     ),
     (
         // Version 1 is x, but once it was y, in a transaction that the next leader did not have.
-        Law::VersionAgreement,
+        Invariant::VersionAgreement,
         |h| {
             let last = h.transact(101, create("/a", "", false));
             let dead = h.propose(101, set("/a", "y", 1));
@@ -352,9 +352,9 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
             h.transact(101, set("/a", "y", 1));
         },
     ),
-    (Law::SessionSafety, |h| expiring(h, 17), |h| expiring(h, 18)),
+    (Invariant::SessionSafety, |h| expiring(h, 17), |h| expiring(h, 18)),
     (
-        Law::SessionSafety,
+        Invariant::SessionSafety,
         |h| {
             h.expire(3);
             h.transact(3, create("/x", "", false));
@@ -367,7 +367,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::Cas,
+        Invariant::Cas,
         |h| {
             h.transact(101, create("/a", "", false));
             h.transact(101, set("/a", "x", 2));
@@ -379,7 +379,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::Cas,
+        Invariant::Cas,
         |h| {
             h.transact(101, create("/a", "", false));
             h.transact(102, create("/a", "", false));
@@ -391,7 +391,7 @@ pub(super) const STORIES: &[(Law, Story, Story)] = &[
         },
     ),
     (
-        Law::ReadSessionOrder,
+        Invariant::ReadSessionOrder,
         |h| {
             reply(h, 3, 1, Z(5));
             reply(h, 3, 1, Z(4));

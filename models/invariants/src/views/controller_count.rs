@@ -43,7 +43,7 @@ impl ControllerCount {
         }
     }
 
-    pub(crate) fn quiet_begins(&mut self, at: Instant) {
+    pub(crate) fn recovery_begins(&mut self, at: Instant) {
         self.count_to(at);
         self.quiet.get_or_insert(at.max(self.start));
     }
@@ -81,7 +81,7 @@ fn time_is_counted_by_number_of_active_controllers() {
     count.on_active(ProcessId(1), true, at(5));
     count.on_active(ProcessId(2), true, at(20));
     count.on_active(ProcessId(2), true, at(21));
-    count.quiet_begins(at(22));
+    count.recovery_begins(at(22));
     count.on_active(ProcessId(1), false, at(25));
     count.on_active(ProcessId(2), false, at(30));
     let (whole, quiet) = count.times(at(31));

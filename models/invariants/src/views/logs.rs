@@ -250,7 +250,7 @@ impl LogView {
 
     /// Returns the first offset at which a replica lacks or differs from the committed log, or `TrueHW` if there is
     /// none.
-    pub(crate) fn parting(&self, broker: usize, partition: usize) -> u64 {
+    pub(crate) fn divergence_offset(&self, broker: usize, partition: usize) -> u64 {
         let (replica, committed) = (self.replica(broker, partition), &self.committed[partition]);
         let agree = |index: usize, entry: Entry| {
             let offset = index as u64 + 1;
@@ -262,14 +262,14 @@ impl LogView {
     /// Adopts the log of the leader of `leader_epoch` as the committed log after an allowed loss. Returns the new
     /// `TrueHW`.
     pub(crate) fn rebase(&mut self, broker: usize, partition: usize, leader_epoch: i32) -> u64 {
-        let parting = self.parting(broker, partition);
-        self.committed[partition].entries.truncate(parting as usize);
+        let divergence_offset = self.divergence_offset(broker, partition);
+        self.committed[partition].entries.truncate(divergence_offset as usize);
         self.committed[partition].floor_epoch = leader_epoch;
         for index in (partition..self.replicas.len()).step_by(self.partitions) {
             let replica = &mut self.replicas[index];
-            replica.high_watermark = replica.high_watermark.min(parting);
+            replica.high_watermark = replica.high_watermark.min(divergence_offset);
         }
-        parting
+        divergence_offset
     }
 
     fn replica_mut(&mut self, broker: usize, partition: usize) -> &mut Replica {

@@ -2,10 +2,10 @@
 
 pub(super) mod controller_count;
 pub(super) mod epoch_logs;
-pub(super) mod gate;
 pub(super) mod leaders;
 pub(super) mod logs;
 pub(super) mod pages;
+pub(super) mod preconditions;
 pub(super) mod processes;
 pub(super) mod records;
 pub(super) mod sparse;
@@ -21,20 +21,20 @@ use std::sync::Arc;
 use faultline_types::id::ProcessId;
 use faultline_types::time::Instant;
 
-use crate::facts::Roster;
-use crate::sight::Sight;
+use crate::config::Roster;
+use crate::format;
 use crate::views::epoch_logs::EpochLogs;
-use crate::views::gate::Gate;
 use crate::views::leaders::LeaderView;
 use crate::views::logs::LogView;
+use crate::views::preconditions::Preconditions;
 use crate::views::processes::ProcessView;
 use crate::views::store::StoreView;
 use crate::views::zk_history::ZkHistory;
-use crate::words;
+use crate::visibility::Visibility;
 
 /// The cluster state reconstructed from the observations so far.
 #[derive(Clone, Debug)]
-pub(crate) struct Seen {
+pub(crate) struct ObservedState {
     pub(crate) roster: Arc<Roster>,
     pub(crate) processes: ProcessView,
     pub(crate) history: ZkHistory,
@@ -42,10 +42,10 @@ pub(crate) struct Seen {
     pub(crate) logs: LogView,
     pub(crate) leaders: LeaderView,
     pub(crate) epoch_logs: EpochLogs,
-    pub(crate) gate: Gate,
+    pub(crate) preconditions: Preconditions,
 }
 
-impl Seen {
+impl ObservedState {
     /// Creates the state before the first observation.
     pub(crate) fn new(roster: Arc<Roster>) -> Self {
         let (brokers, partitions) = (roster.brokers.len(), roster.facts.partitions.len());
@@ -56,7 +56,7 @@ impl Seen {
             logs: LogView::new(brokers, partitions),
             leaders: LeaderView::new(&roster),
             epoch_logs: EpochLogs::new(partitions),
-            gate: Gate::new(&roster),
+            preconditions: Preconditions::new(&roster),
             roster,
         }
     }
@@ -70,7 +70,7 @@ impl Seen {
 /// The shared state at one instant. Three words in size, so it is passed by value.
 #[derive(Clone, Copy)]
 pub(crate) struct Views<'a> {
-    pub(crate) seen: &'a Seen,
+    pub(crate) seen: &'a ObservedState,
     /// Global time, unaffected by any host's clock.
     pub(crate) at: Instant,
     /// The observed process.
@@ -78,9 +78,9 @@ pub(crate) struct Views<'a> {
 }
 
 impl Deref for Views<'_> {
-    type Target = Seen;
+    type Target = ObservedState;
 
-    fn deref(&self) -> &Seen {
+    fn deref(&self) -> &ObservedState {
         self.seen
     }
 }
@@ -93,7 +93,7 @@ impl Views<'_> {
 
     /// Formats a time as in reports.
     pub(crate) fn moment(&self, at: Instant) -> String {
-        words::moment(at, self.roster.facts.start)
+        format::moment(at, self.roster.facts.start)
     }
 
     /// Returns whether a broker is electable if it is in the ISR: it is running, it knows its current registration, and
@@ -103,7 +103,7 @@ impl Views<'_> {
         self.processes.is_up(self.roster.brokers[broker].1)
             && stored.is_some()
             && self.processes.broker_epoch(broker) == stored
-            && self.store.is_vouched_for(partition, broker)
+            && self.store.is_membership_current(partition, broker)
     }
 
     /// Returns whether no leader epoch later than `epoch` is stored for the partition.
@@ -113,11 +113,11 @@ impl Views<'_> {
 
     /// Describes a partition for a violation, as far as observed: the stored state, `TrueHW` and each log's end.
     pub(crate) fn partition_state(&self, partition: usize) -> String {
-        let sees_logs = self.roster.facts.sight.contains(Sight::REPLICAS);
+        let sees_logs = self.roster.facts.sight.contains(Visibility::REPLICAS);
         let mut parts = Vec::new();
         parts.extend(sees_logs.then(|| format!("committed up to offset {}", self.logs.committed(partition).true_hw())));
         parts.extend(self.store.partition(partition).map(|state| {
-            let (leader, isr) = (words::or_none(state.leader), words::list(state.isr.iter()));
+            let (leader, isr) = (format::or_none(state.leader), format::list(state.isr.iter()));
             format!("stored leader {leader} epoch {} isr [{isr}]", state.leader_epoch)
         }));
         for (broker, (id, process)) in self.roster.brokers.iter().enumerate() {
@@ -136,10 +136,10 @@ impl Views<'_> {
 
     fn log_state(&self, broker: usize, partition: usize) -> String {
         let replica = self.logs.replica(broker, partition);
-        let parting = self.logs.parting(broker, partition);
+        let divergence_offset = self.logs.divergence_offset(broker, partition);
         let mut text = format!("leo {} hw {}", replica.leo(), replica.high_watermark);
-        if parting < replica.leo().min(self.logs.committed(partition).true_hw()) {
-            text += &format!(" diverges from the committed log at offset {parting}");
+        if divergence_offset < replica.leo().min(self.logs.committed(partition).true_hw()) {
+            text += &format!(" diverges from the committed log at offset {divergence_offset}");
         }
         text
     }

@@ -3,8 +3,8 @@
 use faultline_types::id::ProcessId;
 use faultline_types::time::Instant;
 
-use crate::facts::Roster;
-use crate::sight::Sight;
+use crate::config::Roster;
+use crate::visibility::Visibility;
 
 /// Observed state of the processes.
 #[derive(Clone, Debug)]
@@ -20,7 +20,7 @@ impl ProcessView {
     pub(crate) fn new(roster: &Roster) -> Self {
         let processes = roster.facts.processes.len();
         // If starts and exits are not observed, assume that all processes are running.
-        let up = !roster.facts.sight.contains(Sight::PROCESSES);
+        let up = !roster.facts.sight.contains(Visibility::PROCESSES);
         Self {
             up: vec![up; processes],
             lives: vec![(0, Instant::ZERO); processes],
@@ -28,10 +28,10 @@ impl ProcessView {
         }
     }
 
-    pub(crate) fn on_up(&mut self, process: ProcessId, life: u32, at: Instant) {
+    pub(crate) fn on_up(&mut self, process: ProcessId, incarnation: u32, at: Instant) {
         let index = usize::from(process.0);
         if let (Some(up), Some(lives)) = (self.up.get_mut(index), self.lives.get_mut(index)) {
-            (*up, *lives) = (true, (life, at));
+            (*up, *lives) = (true, (incarnation, at));
         }
     }
 
@@ -54,8 +54,8 @@ impl ProcessView {
     }
 
     /// Returns the current or last incarnation of a process, starting at 1.
-    pub(crate) fn life(&self, process: ProcessId) -> u32 {
-        self.lives.get(usize::from(process.0)).map_or(0, |(life, _)| *life)
+    pub(crate) fn incarnation(&self, process: ProcessId) -> u32 {
+        self.lives.get(usize::from(process.0)).map_or(0, |(incarnation, _)| *incarnation)
     }
 
     /// Returns the start time of that incarnation.

@@ -5,7 +5,7 @@ use faultline_types::kafka::config::Acks;
 use faultline_types::shared_vec::SharedVec;
 use faultline_types::time::Instant;
 
-use crate::facts::Roster;
+use crate::config::Roster;
 use crate::views::pages::Pages;
 use crate::views::sparse::Sparse;
 
@@ -17,7 +17,7 @@ pub(crate) struct Value {
     /// Whether that producer was idempotent.
     pub(crate) idempotent: bool,
     /// Whether the producer allows only one request in flight.
-    pub(crate) single_file: bool,
+    pub(crate) one_in_flight: bool,
     /// Whether the send definitely failed.
     pub(crate) failed: bool,
     /// The time at which the send completed, with any outcome.
@@ -45,7 +45,7 @@ pub(crate) struct Sent {
     /// The producer process and its incarnation.
     pub(crate) sender: (ProcessId, u32),
     pub(crate) idempotent: bool,
-    pub(crate) single_file: bool,
+    pub(crate) one_in_flight: bool,
 }
 
 /// An acknowledgement.
@@ -59,7 +59,7 @@ pub(crate) struct Ack {
 
 /// The value seen at an offset, and how it was seen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Standing {
+pub(crate) struct Sighting {
     pub(crate) value: ValueId,
     pub(crate) by: Witness,
 }
@@ -90,7 +90,7 @@ impl Witness {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Placement {
     /// The value previously seen at that offset.
-    pub(crate) before: Option<Standing>,
+    pub(crate) before: Option<Sighting>,
     /// Another offset that still holds the same value.
     pub(crate) elsewhere: Option<u64>,
     /// The value's history.
@@ -102,7 +102,7 @@ pub(crate) struct Placement {
 pub(crate) struct Records {
     /// Sparse, because a partition gets only some of a producer's value ids.
     values: Sparse<Value>,
-    standing: Pages<Option<Standing>>,
+    by_offset: Pages<Option<Sighting>>,
     /// End offset of the furthest poll.
     pub(crate) read_to: u64,
     /// End offset of the records acknowledged with `acks=all`.
@@ -121,7 +121,7 @@ struct Reader {
     /// Whether it reached the position by polling rather than by a reset.
     by_poll: bool,
     /// Offset ranges that its configuration made it skip. `None` if it continues from its group's offset.
-    passed_over: Option<Vec<(u64, u64)>>,
+    skipped: Option<Vec<(u64, u64)>>,
     /// End offset of its furthest poll.
     furthest: u64,
 }
@@ -130,13 +130,13 @@ impl Records {
     /// Records a send.
     pub(crate) fn on_send(&mut self, value: ValueId, sent: Sent) {
         let entry = self.values.entry(value.0);
-        (entry.sent, entry.idempotent, entry.single_file) = (true, sent.idempotent, sent.single_file);
+        (entry.sent, entry.idempotent, entry.one_in_flight) = (true, sent.idempotent, sent.one_in_flight);
         (entry.sender, entry.sent_at, entry.floor) = (Some(sent.sender), sent.at, self.acked_to);
     }
 
     /// Records a send that is indeterminate or, if `failed`, definitely failed. Returns whether the value has been
     /// read.
-    pub(crate) fn on_given_up(&mut self, value: ValueId, at: Instant, failed: bool) -> bool {
+    pub(crate) fn on_unacknowledged(&mut self, value: ValueId, at: Instant, failed: bool) -> bool {
         let entry = self.values.entry(value.0);
         entry.resolved.get_or_insert(at);
         entry.failed = failed;
@@ -167,19 +167,19 @@ impl Records {
 
     /// Records that `value` was seen at `offset`.
     pub(crate) fn place(&mut self, value: ValueId, offset: u64, by: Witness) -> Placement {
-        let standing = self.standing.entry(offset);
-        let before = *standing;
+        let by_offset = self.by_offset.entry(offset);
+        let before = *by_offset;
         if before.is_none_or(|before| before.value != value || before.by == Witness::Leader) {
-            *standing = Some(Standing { value, by });
+            *by_offset = Some(Sighting { value, by });
         }
         let entry = self.values.entry(value.0);
         let seen = entry.seen.replace(offset);
         entry.read |= by == Witness::Poll;
-        let fate = *entry;
+        let record = *entry;
         let elsewhere = seen
             .filter(|seen| *seen != offset)
-            .filter(|seen| self.standing.get(*seen).is_some_and(|standing| standing.value == value));
-        Placement { before, elsewhere, value: fate }
+            .filter(|seen| self.by_offset.get(*seen).is_some_and(|by_offset| by_offset.value == value));
+        Placement { before, elsewhere, value: record }
     }
 
     /// Moves a consumer to `offset`, by a poll or a reset. Returns its previous position, if it reached that by
@@ -197,9 +197,9 @@ impl Records {
     /// Resets a consumer to `to` according to its configuration. It need not read `from..to`.
     pub(crate) fn reset(&mut self, consumer: ProcessId, from: u64, to: u64) {
         self.move_to(consumer, to, false);
-        let passed_over = self.reader(consumer).passed_over.get_or_insert_default();
+        let skipped = self.reader(consumer).skipped.get_or_insert_default();
         if from < to {
-            passed_over.push((from, to));
+            skipped.push((from, to));
         }
     }
 
@@ -210,8 +210,8 @@ impl Records {
     }
 
     /// Returns whether every consumer with a known start position skipped this offset.
-    pub(crate) fn is_passed_over(&self, offset: u64) -> bool {
-        let mut told = self.readers.iter().filter_map(|reader| reader.passed_over.as_ref()).peekable();
+    pub(crate) fn is_skipped(&self, offset: u64) -> bool {
+        let mut told = self.readers.iter().filter_map(|reader| reader.skipped.as_ref()).peekable();
         told.peek().is_some() && told.all(|spans| spans.iter().any(|(from, to)| (*from..*to).contains(&offset)))
     }
 
@@ -229,8 +229,8 @@ impl Records {
     }
 
     /// Returns whether `value` is the one last seen at `offset`.
-    pub(crate) fn stands_at(&self, value: ValueId, offset: u64) -> bool {
-        self.standing.get(offset).is_some_and(|standing| standing.value == value)
+    pub(crate) fn is_at(&self, value: ValueId, offset: u64) -> bool {
+        self.by_offset.get(offset).is_some_and(|by_offset| by_offset.value == value)
     }
 
     /// Values that were sent, in order of their ids.
@@ -246,7 +246,7 @@ impl Records {
 
 impl Reader {
     fn new(process: ProcessId) -> Self {
-        Self { process, offset: 0, by_poll: false, passed_over: None, furthest: 0 }
+        Self { process, offset: 0, by_poll: false, skipped: None, furthest: 0 }
     }
 }
 

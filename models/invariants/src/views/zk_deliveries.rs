@@ -33,12 +33,12 @@ struct Server {
 pub(crate) struct ZkDeliveries {
     servers: Vec<Server>,
     /// Whether any server has diverged. Consecutive deliveries need checking only then.
-    parted: bool,
+    diverged: bool,
 }
 
 impl ZkDeliveries {
     pub(crate) fn new(servers: usize) -> Self {
-        Self { servers: vec![Server::default(); servers], parted: false }
+        Self { servers: vec![Server::default(); servers], diverged: false }
     }
 
     /// Returns the last transaction that a server delivered.
@@ -49,7 +49,7 @@ impl ZkDeliveries {
     /// Returns a transaction that only one server, other than `server`, has delivered.
     pub(crate) fn other_alone(&self, server: usize) -> Option<Zxid> {
         let others = self.servers.iter().enumerate().filter(|(other, _)| *other != server);
-        others.filter(|_| self.parted).find_map(|(_, other)| other.alone)
+        others.filter(|_| self.diverged).find_map(|(_, other)| other.alone)
     }
 
     /// Records that a server delivers `zxid`. Call before `history` is updated.
@@ -57,7 +57,7 @@ impl ZkDeliveries {
         let state = &mut self.servers[server];
         let prev = std::mem::replace(&mut state.last, zxid);
         // A leader's zxids are consecutive, so nothing was skipped.
-        if !self.parted && zxid.counter() > 1 && prev.next() == zxid {
+        if !self.diverged && zxid.counter() > 1 && prev.next() == zxid {
             return Delivery { zxid, prev, known: false, lacks: None, alone: None };
         }
         let (before, known) = history.place(zxid);
@@ -67,7 +67,7 @@ impl ZkDeliveries {
             state.alone = Some(prev);
         }
         let Server { lacks, alone, .. } = *state;
-        self.parted |= lacks.is_some() || alone.is_some();
+        self.diverged |= lacks.is_some() || alone.is_some();
         Delivery { zxid, prev, known, lacks, alone }
     }
 

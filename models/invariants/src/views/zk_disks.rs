@@ -36,17 +36,17 @@ impl ZkDisk {
     /// Handles a truncation. Truncated transactions need no longer be durable.
     pub(crate) fn on_truncate(&mut self, zxid: Zxid) {
         self.durable = self.durable.min(zxid);
-        self.owe_no_more_than(zxid);
+        self.cap_acknowledged(zxid);
     }
 
     /// Handles a server that started with a log ending at `zxid`.
     pub(crate) fn on_loaded(&mut self, zxid: Zxid, durable: Zxid) {
         self.durable = durable;
-        self.owe_no_more_than(zxid);
+        self.cap_acknowledged(zxid);
     }
 
     /// Lowers the acknowledged zxids to `zxid`, so that a loss is reported only once.
-    pub(crate) fn owe_no_more_than(&mut self, zxid: Zxid) {
+    pub(crate) fn cap_acknowledged(&mut self, zxid: Zxid) {
         self.acknowledged = self.acknowledged.min(zxid);
         self.epoch.1 = self.epoch.1.min(zxid);
     }

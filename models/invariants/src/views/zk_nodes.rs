@@ -8,7 +8,7 @@ use faultline_types::zk::protocol::{Txn, TxnBody};
 
 /// A committed write that is inconsistent with the current state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Misfit {
+pub(crate) enum Mismatch {
     /// The leader validated it against a different state.
     Condition { path: Arc<str>, what: String },
     /// The same version had different data before.
@@ -42,11 +42,11 @@ pub(crate) struct ZkNodes {
 
 impl ZkNodes {
     /// Applies the next committed transaction. Returns how many conditions it checked.
-    pub(crate) fn apply(&mut self, txn: &Txn, out: &mut Vec<Misfit>) -> u64 {
+    pub(crate) fn apply(&mut self, txn: &Txn, out: &mut Vec<Mismatch>) -> u64 {
         self.apply_body(&txn.body, out)
     }
 
-    fn apply_body(&mut self, body: &TxnBody, out: &mut Vec<Misfit>) -> u64 {
+    fn apply_body(&mut self, body: &TxnBody, out: &mut Vec<Mismatch>) -> u64 {
         match body {
             TxnBody::Create { path, data, .. } => self.create(path, data, out),
             TxnBody::SetData { path, data, version } => self.set(path, data, *version, out),
@@ -55,7 +55,7 @@ impl ZkNodes {
                     .get_mut(path)
                     .is_some_and(|node| !std::mem::replace(&mut node.exists, false))
                 {
-                    out.push(misfit(path, "it was deleted, but did not exist".to_owned()));
+                    out.push(mismatch(path, "it was deleted, but did not exist".to_owned()));
                 }
                 1
             }
@@ -72,12 +72,12 @@ impl ZkNodes {
         }
     }
 
-    fn create(&mut self, path: &Arc<str>, data: &str, out: &mut Vec<Misfit>) -> u64 {
+    fn create(&mut self, path: &Arc<str>, data: &str, out: &mut Vec<Mismatch>) -> u64 {
         let contents = vec![Fingerprint::of(&data)];
         match Arc::make_mut(&mut self.nodes).get_mut(path) {
             Some(node) => {
                 if node.exists {
-                    out.push(misfit(path, "it was created, but already existed".to_owned()));
+                    out.push(mismatch(path, "it was created, but already existed".to_owned()));
                 }
                 *node = Znode { exists: true, first: 0, contents };
             }
@@ -88,7 +88,7 @@ impl ZkNodes {
         1
     }
 
-    fn set(&mut self, path: &Arc<str>, data: &str, version: i32, out: &mut Vec<Misfit>) -> u64 {
+    fn set(&mut self, path: &Arc<str>, data: &str, version: i32, out: &mut Vec<Mismatch>) -> u64 {
         let content = Fingerprint::of(&data);
         let Some(node) = Arc::make_mut(&mut self.nodes).get_mut(path) else {
             // Its creation was not observed, so start tracking it here.
@@ -98,12 +98,12 @@ impl ZkNodes {
         };
         let next = node.next_version();
         if !node.exists {
-            out.push(misfit(path, format!("version {version} was written, but it did not exist")));
+            out.push(mismatch(path, format!("version {version} was written, but it did not exist")));
         } else if version != next {
-            out.push(misfit(path, format!("version {version} was written, but the next version was {next}")));
+            out.push(mismatch(path, format!("version {version} was written, but the next version was {next}")));
         }
         if node.content(version).is_some_and(|known| known != content) {
-            out.push(Misfit::Content { path: Arc::clone(path), version });
+            out.push(Mismatch::Content { path: Arc::clone(path), version });
         }
         if version == next {
             node.contents.push(content);
@@ -114,12 +114,12 @@ impl ZkNodes {
     }
 
     /// Compares a transaction that will never be committed with the committed versions.
-    pub(crate) fn compare(&self, body: &TxnBody, out: &mut Vec<Misfit>) {
+    pub(crate) fn compare(&self, body: &TxnBody, out: &mut Vec<Mismatch>) {
         match body {
             TxnBody::SetData { path, data, version } => {
                 let known = self.nodes.get(path).and_then(|node| node.content(*version));
                 if known.is_some_and(|known| known != Fingerprint::of(&&**data)) {
-                    out.push(Misfit::Content { path: Arc::clone(path), version: *version });
+                    out.push(Mismatch::Content { path: Arc::clone(path), version: *version });
                 }
             }
             TxnBody::Multi(bodies) => bodies.iter().for_each(|body| self.compare(body, out)),
@@ -128,6 +128,6 @@ impl ZkNodes {
     }
 }
 
-fn misfit(path: &Arc<str>, what: String) -> Misfit {
-    Misfit::Condition { path: Arc::clone(path), what }
+fn mismatch(path: &Arc<str>, what: String) -> Mismatch {
+    Mismatch::Condition { path: Arc::clone(path), what }
 }

@@ -6,19 +6,19 @@
 
 use faultline_types::id::Zxid;
 
-use crate::ledger::{Law, Ledger, Permit};
+use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
 use crate::views::zk_disks::ZkDisk;
 
 pub(crate) const SOURCE: &str = "ZOOKEEPER-3911, ZOOKEEPER-4646; Remix (EuroSys '25), CommittedLogDurability";
 
 /// Checks a server crash that leaves its log up to `left`.
-pub(crate) fn judge(disk: &ZkDisk, left: Zxid, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn check(disk: &ZkDisk, left: Zxid, views: Views<'_>, check_log: &mut CheckLog) {
     let acknowledged = disk.acknowledged;
-    ledger.judged(Law::AckDurable, u64::from(acknowledged > Zxid::ZERO));
+    check_log.record_checks(Invariant::AckDurable, u64::from(acknowledged > Zxid::ZERO));
     if left < acknowledged {
         let permit = (!views.roster.facts.force_sync).then_some(Permit::NoForceSync);
-        ledger.breach(Law::AckDurable, permit, views.at, views.process, || {
+        check_log.record_violation(Invariant::AckDurable, permit, views.at, views.process, || {
             let what = format!(
                 "{} acknowledged up to {acknowledged}, but its log was durable only up to {left} when it crashed",
                 views.who()

@@ -2,18 +2,18 @@
 
 use faultline_types::id::Zxid;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 use crate::views::zk_deliveries::Delivery;
 
 pub(crate) const SOURCE: &str = "ZooKeeper's TLA+ specification, Agreement";
 
 /// Checks a delivery. `other_alone` is a transaction that only one other server has delivered.
-pub(crate) fn judge(delivery: &Delivery, other_alone: Option<Zxid>, views: Views<'_>, ledger: &mut Ledger) {
-    ledger.judged(Law::Agreement, 1);
+pub(crate) fn check(delivery: &Delivery, other_alone: Option<Zxid>, views: Views<'_>, check_log: &mut CheckLog) {
+    check_log.record_checks(Invariant::Agreement, 1);
     let Delivery { zxid, known, lacks, .. } = *delivery;
     let Some(missing) = lacks.or(other_alone).filter(|_| !known) else { return };
-    ledger.breach(Law::Agreement, None, views.at, views.process, || {
+    check_log.record_violation(Invariant::Agreement, None, views.at, views.process, || {
         let what =
             format!("{} is the first to deliver {zxid}, and lacks {missing}, which others delivered", views.who());
         (what, views.history.summary())

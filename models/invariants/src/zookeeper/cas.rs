@@ -3,18 +3,18 @@
 
 use faultline_types::id::Zxid;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
-use crate::views::zk_nodes::Misfit;
+use crate::views::zk_nodes::Mismatch;
 
 pub(crate) const SOURCE: &str = "ZooKeeper's guarantees, linearizable writes; PrepRequestProcessor.getRecordForPath";
 
 /// Checks a committed transaction against the current state.
-pub(crate) fn judge(zxid: Zxid, writes: u64, misfits: &[Misfit], views: Views<'_>, ledger: &mut Ledger) {
-    ledger.judged(Law::Cas, writes);
-    for misfit in misfits {
-        if let Misfit::Condition { path, what } = misfit {
-            ledger.breach(Law::Cas, None, views.at, views.process, || {
+pub(crate) fn check(zxid: Zxid, writes: u64, mismatches: &[Mismatch], views: Views<'_>, check_log: &mut CheckLog) {
+    check_log.record_checks(Invariant::Cas, writes);
+    for mismatch in mismatches {
+        if let Mismatch::Condition { path, what } = mismatch {
+            check_log.record_violation(Invariant::Cas, None, views.at, views.process, || {
                 (format!("{zxid} succeeded on {path}: {what}"), views.history.summary())
             });
         }

@@ -3,16 +3,16 @@
 
 use faultline_types::id::Zxid;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "Remix (EuroSys '25), CommittedLogMonotonicity";
 
 /// Checks a commit of `zxid` by the leader of `epoch`.
-pub(crate) fn on_commit(zxid: Zxid, epoch: u32, views: Views<'_>, ledger: &mut Ledger) {
-    ledger.judged(Law::CommittedMonotonic, 1);
+pub(crate) fn on_commit(zxid: Zxid, epoch: u32, views: Views<'_>, check_log: &mut CheckLog) {
+    check_log.record_checks(Invariant::CommittedMonotonic, 1);
     if let Some(last) = views.history.committed_in(epoch).filter(|last| zxid < *last) {
-        ledger.breach(Law::CommittedMonotonic, None, views.at, views.process, || {
+        check_log.record_violation(Invariant::CommittedMonotonic, None, views.at, views.process, || {
             (format!("{} committed {zxid} after {last}", views.who()), views.history.summary())
         });
     }
@@ -28,12 +28,12 @@ pub(crate) fn on_truncate(
     epoch: u32,
     delivered: Option<Zxid>,
     views: Views<'_>,
-    ledger: &mut Ledger,
+    check_log: &mut CheckLog,
 ) {
-    ledger.judged(Law::CommittedMonotonic, 1);
+    check_log.record_checks(Invariant::CommittedMonotonic, 1);
     let earlier = views.history.delivered_after(to).filter(|zxid| zxid.epoch() < epoch);
     if let Some(lost) = delivered.filter(|zxid| *zxid > to).or(earlier).filter(|zxid| *zxid <= from) {
-        ledger.breach(Law::CommittedMonotonic, None, views.at, views.process, || {
+        check_log.record_violation(Invariant::CommittedMonotonic, None, views.at, views.process, || {
             let what =
                 format!("{} truncated its log from {from} to {to}, removing committed transaction {lost}", views.who());
             (what, views.history.summary())

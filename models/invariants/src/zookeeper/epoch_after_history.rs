@@ -5,19 +5,19 @@
 
 use faultline_types::id::Zxid;
 
-use crate::ledger::{Law, Ledger, Permit};
+use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
 use crate::views::zk_disks::ZkDisk;
 
 pub(crate) const SOURCE: &str = "ZOOKEEPER-4643";
 
 /// Checks a server crash that leaves its log up to `left`.
-pub(crate) fn judge(disk: &ZkDisk, left: Zxid, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn check(disk: &ZkDisk, left: Zxid, views: Views<'_>, check_log: &mut CheckLog) {
     let (epoch, history) = disk.epoch;
-    ledger.judged(Law::EpochAfterHistory, u64::from(epoch > 0));
+    check_log.record_checks(Invariant::EpochAfterHistory, u64::from(epoch > 0));
     if left < history {
         let permit = (!views.roster.facts.force_sync).then_some(Permit::NoForceSync);
-        ledger.breach(Law::EpochAfterHistory, permit, views.at, views.process, || {
+        check_log.record_violation(Invariant::EpochAfterHistory, permit, views.at, views.process, || {
             let what = format!(
                 "{} persisted epoch {epoch}, whose history ends at {history}, but its log was durable only up \
                  to {left} when it crashed",

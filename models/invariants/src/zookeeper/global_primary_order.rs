@@ -1,17 +1,17 @@
 //! Z-GLOBAL-PRIMARY-ORDER: a ZooKeeper server delivers the transactions of an older epoch before those of a newer one.
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 use crate::views::zk_deliveries::Delivery;
 
 pub(crate) const SOURCE: &str = "ZooKeeper's TLA+ specification, GlobalPrimaryOrder";
 
 /// Checks a delivery.
-pub(crate) fn judge(delivery: &Delivery, views: Views<'_>, ledger: &mut Ledger) {
-    ledger.judged(Law::GlobalPrimaryOrder, 1);
+pub(crate) fn check(delivery: &Delivery, views: Views<'_>, check_log: &mut CheckLog) {
+    check_log.record_checks(Invariant::GlobalPrimaryOrder, 1);
     let Delivery { zxid, prev, .. } = *delivery;
     if zxid.epoch() < prev.epoch() {
-        ledger.breach(Law::GlobalPrimaryOrder, None, views.at, views.process, || {
+        check_log.record_violation(Invariant::GlobalPrimaryOrder, None, views.at, views.process, || {
             (format!("{} delivered {zxid} after {prev} of a newer epoch", views.who()), views.history.summary())
         });
     }

@@ -4,17 +4,17 @@
 
 use faultline_types::id::Zxid;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "ZOOKEEPER-2845, ZOOKEEPER-2355; Remix (EuroSys '25), ProcessConsistency";
 
 /// Checks a server that enters an election.
-pub(crate) fn judge(vote: Zxid, applied: Zxid, logged: Zxid, views: Views<'_>, ledger: &mut Ledger) {
-    ledger.judged(Law::HonestZxid, 1);
+pub(crate) fn check(vote: Zxid, applied: Zxid, logged: Zxid, views: Views<'_>, check_log: &mut CheckLog) {
+    check_log.record_checks(Invariant::HonestZxid, 1);
     let led = vote.counter() == 0 && vote > applied;
     if applied != logged || (vote != applied && !led) {
-        ledger.breach(Law::HonestZxid, None, views.at, views.process, || {
+        check_log.record_violation(Invariant::HonestZxid, None, views.at, views.process, || {
             let what = format!(
                 "{} voted with zxid {vote}, but its data tree is at {applied} and its log ends at {logged}",
                 views.who()

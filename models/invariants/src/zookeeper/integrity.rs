@@ -4,7 +4,7 @@ use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::Zxid;
 use faultline_types::zk::protocol::Txn;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 use crate::views::pages::Pages;
 
@@ -23,11 +23,11 @@ impl Integrity {
     }
 
     /// Checks a delivered transaction. One that matches another server's delivery need not be checked again.
-    pub(crate) fn judge(&self, txn: &Txn, views: Views<'_>, ledger: &mut Ledger) {
-        ledger.judged(Law::Integrity, 1);
+    pub(crate) fn check(&self, txn: &Txn, views: Views<'_>, check_log: &mut CheckLog) {
+        check_log.record_checks(Invariant::Integrity, 1);
         let proposed = self.proposed.get(txn.zxid.0);
         if proposed != Fingerprint::of(txn).max(1) {
-            ledger.breach(Law::Integrity, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::Integrity, None, views.at, views.process, || {
                 let how = if proposed == 0 {
                     "which was never proposed"
                 } else {

@@ -3,7 +3,7 @@
 
 use faultline_types::id::Zxid;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str =
@@ -11,11 +11,11 @@ pub(crate) const SOURCE: &str =
 
 /// Checks a leader of `epoch` that starts serving with a log up to `last`. Commits of later epochs are ignored: it may
 /// be an old leader whose acknowledgements were delayed.
-pub(crate) fn on_established(epoch: u32, last: Zxid, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn on_established(epoch: u32, last: Zxid, views: Views<'_>, check_log: &mut CheckLog) {
     let Some(committed) = views.history.committed_before(epoch) else { return };
-    ledger.judged(Law::LeaderCompleteness, 1);
+    check_log.record_checks(Invariant::LeaderCompleteness, 1);
     if last < committed {
-        ledger.breach(Law::LeaderCompleteness, None, views.at, views.process, || {
+        check_log.record_violation(Invariant::LeaderCompleteness, None, views.at, views.process, || {
             let what =
                 format!("{} leads in epoch {epoch} with a log up to {last}, but {committed} is committed", views.who());
             (what, views.history.summary())
@@ -24,11 +24,11 @@ pub(crate) fn on_established(epoch: u32, last: Zxid, views: Views<'_>, ledger: &
 }
 
 /// Checks a commit by a leader whose successor is already established.
-pub(crate) fn on_commit(zxid: Zxid, epoch: u32, views: Views<'_>, ledger: &mut Ledger) {
+pub(crate) fn on_commit(zxid: Zxid, epoch: u32, views: Views<'_>, check_log: &mut CheckLog) {
     let Some((later, last)) = views.history.established_after(epoch) else { return };
-    ledger.judged(Law::LeaderCompleteness, 1);
+    check_log.record_checks(Invariant::LeaderCompleteness, 1);
     if last < zxid {
-        ledger.breach(Law::LeaderCompleteness, None, views.at, views.process, || {
+        check_log.record_violation(Invariant::LeaderCompleteness, None, views.at, views.process, || {
             let what =
                 format!("{zxid} was committed in epoch {epoch}, but the leader of epoch {later} started at {last}");
             (what, views.history.summary())

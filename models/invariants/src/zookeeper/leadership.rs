@@ -2,7 +2,7 @@
 
 use faultline_types::id::ProcessId;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "ZooKeeper's TLA+ specification, Leadership1 and Leadership2; ZOOKEEPER-335";
@@ -21,14 +21,14 @@ impl Leadership {
     }
 
     /// Checks a server that leads in `epoch`, from the synchronisation phase on.
-    pub(crate) fn on_leading(&mut self, epoch: u32, views: Views<'_>, ledger: &mut Ledger) {
-        ledger.judged(Law::Leadership, 1);
+    pub(crate) fn on_leading(&mut self, epoch: u32, views: Views<'_>, check_log: &mut CheckLog) {
+        check_log.record_checks(Invariant::Leadership, 1);
         match self.leaders.binary_search_by_key(&epoch, |(e, _)| *e) {
             Err(index) => self.leaders.insert(index, (epoch, views.process)),
             Ok(index) => {
                 let leader = self.leaders[index].1;
                 if leader != views.process {
-                    ledger.breach(Law::Leadership, None, views.at, views.process, || {
+                    check_log.record_violation(Invariant::Leadership, None, views.at, views.process, || {
                         let leader = views.roster.process_name(leader);
                         let what = format!("both {} and {leader} led in epoch {epoch}", views.who());
                         (what, views.history.summary())

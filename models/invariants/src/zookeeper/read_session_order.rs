@@ -3,7 +3,7 @@
 
 use faultline_types::id::{SessionId, Zxid};
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "ZooKeeper's guarantees, sequential consistency; ZooKeeperServer.processConnectRequest";
@@ -19,8 +19,8 @@ pub(crate) struct ReadSessionOrder {
 
 impl ReadSessionOrder {
     /// Checks a reply with `zxid` to a session.
-    pub(crate) fn judge(&mut self, session: SessionId, zxid: Zxid, views: Views<'_>, ledger: &mut Ledger) {
-        ledger.judged(Law::ReadSessionOrder, 1);
+    pub(crate) fn check(&mut self, session: SessionId, zxid: Zxid, views: Views<'_>, check_log: &mut CheckLog) {
+        check_log.record_checks(Invariant::ReadSessionOrder, 1);
         if self.seen.get(self.hint).is_none_or(|(known, _)| *known != session) {
             self.hint = self.seen.binary_search_by_key(&session, |(known, _)| *known).unwrap_or_else(|index| {
                 self.seen.insert(index, (session, Zxid::ZERO));
@@ -29,7 +29,7 @@ impl ReadSessionOrder {
         }
         let (_, seen) = &mut self.seen[self.hint];
         if zxid < *seen {
-            ledger.breach(Law::ReadSessionOrder, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::ReadSessionOrder, None, views.at, views.process, || {
                 let what =
                     format!("a reply with zxid {} went to session {session}, which had already seen {seen}", zxid);
                 (what, views.history.summary())

@@ -2,7 +2,7 @@
 
 use faultline_types::id::Zxid;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 use crate::views::pages::Pages;
 
@@ -17,16 +17,16 @@ pub(crate) struct ReplicasEqual {
 
 impl ReplicasEqual {
     /// Checks the digest of a server's tree after `zxid`.
-    pub(crate) fn judge(&mut self, zxid: Zxid, tree: u64, views: Views<'_>, ledger: &mut Ledger) {
+    pub(crate) fn check(&mut self, zxid: Zxid, tree: u64, views: Views<'_>, check_log: &mut CheckLog) {
         let tree = tree.max(1);
         let known = self.trees.entry(zxid.0);
         if *known == 0 {
             *known = tree;
             return;
         }
-        ledger.judged(Law::ReplicasEqual, 1);
+        check_log.record_checks(Invariant::ReplicasEqual, 1);
         if *known != tree {
-            ledger.breach(Law::ReplicasEqual, None, views.at, views.process, || {
+            check_log.record_violation(Invariant::ReplicasEqual, None, views.at, views.process, || {
                 let what = format!("the data tree of {} after {zxid} differs from another server's", views.who());
                 (what, format!("digest {tree:016x}, expected {known:016x}; {}", views.history.summary()))
             });

@@ -5,16 +5,16 @@ use faultline_types::id::SessionId;
 use faultline_types::time::Span;
 use faultline_types::zk::protocol::{Txn, TxnBody};
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "ExpiryQueue, SessionTrackerImpl.checkSession; rule of this catalogue";
 
 /// Checks a leader's expiry of a session.
-pub(crate) fn on_expiring(session: SessionId, timeout: Span, silent: Span, views: Views<'_>, ledger: &mut Ledger) {
-    ledger.judged(Law::SessionSafety, 1);
+pub(crate) fn on_expiring(session: SessionId, timeout: Span, silent: Span, views: Views<'_>, check_log: &mut CheckLog) {
+    check_log.record_checks(Invariant::SessionSafety, 1);
     if silent < timeout {
-        ledger.breach(Law::SessionSafety, None, views.at, views.process, || {
+        check_log.record_violation(Invariant::SessionSafety, None, views.at, views.process, || {
             let what = format!("{} expired session {session} only {silent} after its last contact", views.who());
             (what, format!("its timeout is {timeout}"))
         });
@@ -22,10 +22,10 @@ pub(crate) fn on_expiring(session: SessionId, timeout: Span, silent: Span, views
 }
 
 /// Checks a committed transaction of an ended session. A rejected request is not a write.
-pub(crate) fn on_ended(txn: &Txn, views: Views<'_>, ledger: &mut Ledger) {
-    ledger.judged(Law::SessionSafety, 1);
+pub(crate) fn on_ended(txn: &Txn, views: Views<'_>, check_log: &mut CheckLog) {
+    check_log.record_checks(Invariant::SessionSafety, 1);
     if !matches!(txn.body, TxnBody::Error { .. } | TxnBody::CloseSession { .. }) {
-        ledger.breach(Law::SessionSafety, None, views.at, views.process, || {
+        check_log.record_violation(Invariant::SessionSafety, None, views.at, views.process, || {
             let what = format!("{} is a write by session {}, which had ended", txn.zxid, txn.session);
             (what, views.history.summary())
         });

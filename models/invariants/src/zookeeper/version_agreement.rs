@@ -2,18 +2,18 @@
 
 use faultline_types::id::Zxid;
 
-use crate::ledger::{Law, Ledger};
+use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
-use crate::views::zk_nodes::Misfit;
+use crate::views::zk_nodes::Mismatch;
 
 pub(crate) const SOURCE: &str = "ZOOKEEPER-3701";
 
 /// Checks a committed or merely delivered transaction against the committed versions.
-pub(crate) fn judge(zxid: Zxid, writes: u64, misfits: &[Misfit], views: Views<'_>, ledger: &mut Ledger) {
-    ledger.judged(Law::VersionAgreement, writes);
-    for misfit in misfits {
-        if let Misfit::Content { path, version } = misfit {
-            ledger.breach(Law::VersionAgreement, None, views.at, views.process, || {
+pub(crate) fn check(zxid: Zxid, writes: u64, mismatches: &[Mismatch], views: Views<'_>, check_log: &mut CheckLog) {
+    check_log.record_checks(Invariant::VersionAgreement, writes);
+    for mismatch in mismatches {
+        if let Mismatch::Content { path, version } = mismatch {
+            check_log.record_violation(Invariant::VersionAgreement, None, views.at, views.process, || {
                 let what = format!("{zxid} wrote different data for the existing version {version} of {path}");
                 (what, views.history.summary())
             });

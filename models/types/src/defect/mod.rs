@@ -45,7 +45,7 @@ impl fmt::Display for Mark {
 
 /// Public information about a known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Facts {
+pub struct DefectInfo {
     /// Id in the bug catalogue; ids that start with `X` are not in the catalogue.
     pub id: &'static str,
     /// The name used in scenario files.
@@ -139,8 +139,8 @@ impl Defects {
     /// depends on another, the real bug has other triggers as well.
     pub fn of_release(system: System, release: Release) -> Self {
         let has = |defect: &Defect| {
-            let Facts { system: whose, since, fixed_in, .. } = defect.facts();
-            *whose == system && since.is_none_or(|since| release.has(since)) && !release.has(fixed_in)
+            let DefectInfo { system: affected, since, fixed_in, .. } = defect.facts();
+            *affected == system && since.is_none_or(|since| release.has(since)) && !release.has(fixed_in)
         };
         // This flag preempts threads at the one instruction that matters, which is very rare in practice: it never
         // happened in 9,731 session expirations.
@@ -160,6 +160,10 @@ impl FromIterator<Defect> for Defects {
         defects.into_iter().fold(Self::NONE, Self::with)
     }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::DefectInfo as Facts;
 
 #[test]
 fn ids_and_words_are_unique() {

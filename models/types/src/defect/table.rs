@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Facts, Mark, System};
+use super::{DefectInfo, Mark, System};
 
 macro_rules! defects {
     (@mark) => { None };
@@ -12,7 +12,7 @@ macro_rules! defects {
     (@protocol) => { None };
     (@protocol $protocol:literal) => { Some($protocol) };
     ($($(#[doc = $doc:literal])+ $name:ident = $id:literal, $word:literal, $system:ident {
-        $(mark: $mark:ident,)? ticket: $ticket:literal, laws: $laws:expr, fixed_in: $fixed:literal
+        $(mark: $mark:ident,)? ticket: $ticket:literal, invariants: $invariants:expr, fixed_in: $fixed:literal
         $(, since: $since:literal)? $(, protocol: $protocol:literal)? $(, implies: [$($implied:ident),*])? $(,)?
     })*) => {
         /// A known bug. The model implements both the buggy and the fixed behaviour, and checks the flag where they
@@ -26,15 +26,15 @@ macro_rules! defects {
             pub const ALL: &[Self] = &[$(Self::$name),*];
 
             /// Returns the public information about the bug.
-            pub const fn facts(self) -> &'static Facts {
+            pub const fn facts(self) -> &'static DefectInfo {
                 match self {
-                    $(Self::$name => &Facts {
+                    $(Self::$name => &DefectInfo {
                         id: $id,
                         word: $word,
                         mark: defects!(@mark $($mark)?),
                         ticket: $ticket,
                         system: System::$system,
-                        laws: &$laws,
+                        laws: &$invariants,
                         fixed_in: $fixed,
                         since: defects!(@since $($since)?),
                         protocol: defects!(@protocol $($protocol)?),
@@ -49,126 +49,126 @@ macro_rules! defects {
 defects! {
     /// KAFKA-1211, KIP-101: a replica truncates to its own high watermark when it starts or becomes a follower.
     HwTruncation = "R01", "hw-truncation", Kafka {
-        mark: Easy, ticket: "KAFKA-1211, KIP-101", laws: ["R-TRUNC-BELOW-HW", "R-CANDIDATE-COMPLETE", "R-LEADER-COMPLETE", "J-LOST-WRITE"], fixed_in: "0.11.0.0",
+        mark: Easy, ticket: "KAFKA-1211, KIP-101", invariants: ["R-TRUNC-BELOW-HW", "R-CANDIDATE-COMPLETE", "R-LEADER-COMPLETE", "J-LOST-WRITE"], fixed_in: "0.11.0.0",
         protocol: "2.6",
     }
     /// KAFKA-6361, KIP-279: asked for the end offset of an epoch it does not know, a leader returns the start of the
     /// next larger epoch, and the follower asks only once.
     EpochQueryTooCoarse = "R03", "epoch-query-too-coarse", Kafka {
-        mark: Medium, ticket: "KAFKA-6361, KIP-279", laws: ["R-LOG-MATCH", "R-CANDIDATE-COMPLETE"], fixed_in: "2.0.0", since: "0.11.0.0",
+        mark: Medium, ticket: "KAFKA-6361, KIP-279", invariants: ["R-LOG-MATCH", "R-CANDIDATE-COMPLETE"], fixed_in: "2.0.0", since: "0.11.0.0",
         protocol: "2.6",
     }
     /// KAFKA-7415: a new leader adds its epoch to the leader epoch cache on its first append instead of on election.
     EpochNotStoredOnElection = "R04", "epoch-not-stored-on-election", Kafka {
-        mark: Hard, ticket: "KAFKA-7415", laws: ["R-TRUNC-BELOW-HW", "R-LOG-MATCH", "R-EPOCH-CACHE-MONOTONIC"], fixed_in: "2.0.1, 2.1.0", since: "0.11.0.0",
+        mark: Hard, ticket: "KAFKA-7415", invariants: ["R-TRUNC-BELOW-HW", "R-LOG-MATCH", "R-EPOCH-CACHE-MONOTONIC"], fixed_in: "2.0.1, 2.1.0", since: "0.11.0.0",
         protocol: "2.6",
     }
     /// KAFKA-7128: a follower joins the ISR on reaching the leader's high watermark, even if it has not reached the
     /// start offset of the leader's epoch.
     IsrJoinAtLaggingHw = "R05", "isr-join-at-lagging-hw", Kafka {
-        mark: Medium, ticket: "KAFKA-7128", laws: ["R-CANDIDATE-COMPLETE", "R-ISR-JOIN-RULE"], fixed_in: "2.0.1, 2.1.0",
+        mark: Medium, ticket: "KAFKA-7128", invariants: ["R-CANDIDATE-COMPLETE", "R-ISR-JOIN-RULE"], fixed_in: "2.0.1, 2.1.0",
     }
     /// KAFKA-7164: a follower that learns of a newer epoch with the same leader keeps fetching without truncating.
     SkipTruncationSameLeader = "R06", "skip-truncation-same-leader", Kafka {
-        mark: Medium, ticket: "KAFKA-7164", laws: ["R-LOG-MATCH"], fixed_in: "2.0.1, 2.1.0",
+        mark: Medium, ticket: "KAFKA-7164", invariants: ["R-LOG-MATCH"], fixed_in: "2.0.1, 2.1.0",
         protocol: "2.6",
         implies: [FetchWithoutEpoch],
     }
     /// KAFKA-7395, KIP-320: replica fetches and epoch queries carry no leader epoch, so stale ones are not fenced.
     FetchWithoutEpoch = "R07", "fetch-without-epoch", Kafka {
-        mark: Medium, ticket: "KAFKA-6880, KAFKA-7395, KIP-320", laws: ["R-LOG-MATCH", "R-STRONG-ISR"], fixed_in: "2.1.0",
+        mark: Medium, ticket: "KAFKA-6880, KAFKA-7395, KIP-320", invariants: ["R-LOG-MATCH", "R-STRONG-ISR"], fixed_in: "2.1.0",
         protocol: "2.6",
     }
     /// KAFKA-13141: a leader records the fetch offset as the follower's progress even when it responds with a diverging
     /// epoch.
     DivergingFetchCountsAsProgress = "R09", "diverging-fetch-counts-as-progress", Kafka {
-        mark: Easy, ticket: "KAFKA-13141", laws: ["R-CANDIDATE-COMPLETE", "J-LOST-WRITE", "R-ISR-JOIN-RULE"], fixed_in: "2.7.2, 2.8.1, 3.0.0", since: "2.8.0",
+        mark: Easy, ticket: "KAFKA-13141", invariants: ["R-CANDIDATE-COMPLETE", "J-LOST-WRITE", "R-ISR-JOIN-RULE"], fixed_in: "2.7.2, 2.8.1, 3.0.0", since: "2.8.0",
     }
     /// KAFKA-13207: a fetch response with a diverging epoch truncates the log even if the replica has since become
     /// leader.
     TruncateAfterRoleChange = "R10", "truncate-after-role-change", Kafka {
-        mark: Medium, ticket: "KAFKA-13207", laws: ["R-LEADER-APPEND-ONLY", "R-LEADER-COMPLETE"], fixed_in: "2.8.1, 3.0.0", since: "2.8.0",
+        mark: Medium, ticket: "KAFKA-13207", invariants: ["R-LEADER-APPEND-ONLY", "R-LEADER-COMPLETE"], fixed_in: "2.8.1, 3.0.0", since: "2.8.0",
     }
     /// KAFKA-14704: a follower applies the high watermark from a diverging-epoch response before it truncates.
     HwBeforeTruncation = "R11", "hw-before-truncation", Kafka {
-        mark: Medium, ticket: "KAFKA-14704", laws: ["R-LOG-MATCH", "R-TRUNC-BELOW-HW", "R-CONSISTENT-READ"], fixed_in: "3.4.1, 3.5.0", since: "2.8.0",
+        mark: Medium, ticket: "KAFKA-14704", invariants: ["R-LOG-MATCH", "R-TRUNC-BELOW-HW", "R-CONSISTENT-READ"], fixed_in: "3.4.1, 3.5.0", since: "2.8.0",
     }
     /// KAFKA-2334, KIP-207: a new leader answers ListOffsets with its high watermark before that has reached the start
     /// offset of its epoch.
     ListOffsetsNotMonotonic = "R12", "list-offsets-not-monotonic", Kafka {
-        mark: Easy, ticket: "KAFKA-2334, KIP-207", laws: ["J-OFFSET-REGRESS"], fixed_in: "2.2.0",
+        mark: Easy, ticket: "KAFKA-2334, KIP-207", invariants: ["J-OFFSET-REGRESS"], fixed_in: "2.2.0",
     }
     /// KAFKA-2143: a follower discards its whole log if its fetch was out of range and the leader's log end offset has
     /// since overtaken it.
     ResetToStartOnOutOfRange = "R14", "reset-to-start-on-out-of-range", Kafka {
-        mark: Medium, ticket: "KAFKA-2143", laws: ["R-NO-FULL-TRUNCATION"], fixed_in: "0.9.0.1, 0.10.0.0",
+        mark: Medium, ticket: "KAFKA-2143", invariants: ["R-NO-FULL-TRUNCATION"], fixed_in: "0.9.0.1, 0.10.0.0",
         protocol: "2.6",
         implies: [HwTruncation],
     }
     /// KAFKA-9491: a follower that restarts its log at the leader's log start offset keeps its old high watermark.
     StaleHwAfterFullTruncation = "R16", "stale-hw-after-full-truncation", Kafka {
-        mark: Hard, ticket: "KAFKA-9491", laws: ["R-HW-IN-LOG", "L-PRODUCE"], fixed_in: "2.4.1, 2.5.0", since: "2.4.0",
+        mark: Hard, ticket: "KAFKA-9491", invariants: ["R-HW-IN-LOG", "L-PRODUCE"], fixed_in: "2.4.1, 2.5.0", since: "2.4.0",
     }
     /// KAFKA-1028, the 2013 result: the controller elects a replica outside the ISR when no ISR member is alive,
     /// regardless of `unclean.leader.election.enable`.
     UncleanElectionDefault = "R17a", "unclean-election-default", Kafka {
-        mark: Easy, ticket: "KAFKA-1028; default changed by KIP-106", laws: ["R-CANDIDATE-COMPLETE", "R-LEADER-COMPLETE", "J-LOST-WRITE", "C-NO-ELECT-OUTSIDE"], fixed_in: "0.8.2.0 (setting), 0.11.0.0 (default)",
+        mark: Easy, ticket: "KAFKA-1028; default changed by KIP-106", invariants: ["R-CANDIDATE-COMPLETE", "R-LEADER-COMPLETE", "J-LOST-WRITE", "C-NO-ELECT-OUTSIDE"], fixed_in: "0.8.2.0 (setting), 0.11.0.0 (default)",
     }
     /// KAFKA-1555, the 2013 result: an ISR of one acknowledges `acks=all` writes, regardless of `min.insync.replicas`.
     NoMinIsr = "R17b", "no-min-isr", Kafka {
-        mark: Easy, ticket: "KAFKA-1555", laws: ["R-ACK-RULE", "J-LOST-WRITE"], fixed_in: "0.8.2.0",
+        mark: Easy, ticket: "KAFKA-1555", invariants: ["R-ACK-RULE", "J-LOST-WRITE"], fixed_in: "0.8.2.0",
     }
     /// KAFKA-2729: a leader whose ISR write hits a version conflict never refreshes its cached zkVersion. The cached
     /// version goes stale through a lost response (C02) or a write by a zombie controller (C03).
     CachedZkVersion = "C01", "cached-zk-version", Kafka {
-        mark: Easy, ticket: "KAFKA-2729, KAFKA-3042", laws: ["L-ISR-FULL", "L-PRODUCE", "L-METADATA-CONVERGES"], fixed_in: "1.1.0",
+        mark: Easy, ticket: "KAFKA-2729, KAFKA-3042", invariants: ["L-ISR-FULL", "L-PRODUCE", "L-METADATA-CONVERGES"], fixed_in: "1.1.0",
         protocol: "2.6",
         implies: [IsrWriteReplyLost],
     }
     /// KAFKA-1382: if an ISR write is applied but its response is lost, the leader mistakes the retry for a conflict.
     IsrWriteReplyLost = "C02", "isr-write-reply-lost", Kafka {
-        mark: Easy, ticket: "KAFKA-1382", laws: ["L-ISR-FULL"], fixed_in: "0.8.2.0",
+        mark: Easy, ticket: "KAFKA-1382", invariants: ["L-ISR-FULL"], fixed_in: "0.8.2.0",
         protocol: "2.6",
     }
     /// KAFKA-3083: a controller continues its current batch after its session has expired.
     SoftFailureLateIsrWrite = "C03", "soft-failure-late-isr-write", Kafka {
-        mark: Medium, ticket: "KAFKA-3083", laws: ["C-ZOMBIE-NO-EFFECT"], fixed_in: "1.1.0",
+        mark: Medium, ticket: "KAFKA-3083", invariants: ["C-ZOMBIE-NO-EFFECT"], fixed_in: "1.1.0",
         implies: [UnfencedControllerWrites],
     }
     /// KAFKA-6082: a controller's writes do not check the version of `/controller_epoch`.
     UnfencedControllerWrites = "C04", "unfenced-controller-writes", Kafka {
-        mark: Medium, ticket: "KAFKA-6082", laws: ["C-ZOMBIE-NO-EFFECT"], fixed_in: "2.1.0",
+        mark: Medium, ticket: "KAFKA-6082", invariants: ["C-ZOMBIE-NO-EFFECT"], fixed_in: "2.1.0",
     }
     /// KAFKA-1096: a former controller adopts every epoch that its watch on `/controller_epoch` reports.
     ZombieAdoptsNewEpoch = "C05", "zombie-adopts-new-epoch", Kafka {
-        mark: Medium, ticket: "KAFKA-1096", laws: ["C-ONE-PER-EPOCH"], fixed_in: "0.8.2.0",
+        mark: Medium, ticket: "KAFKA-1096", invariants: ["C-ONE-PER-EPOCH"], fixed_in: "0.8.2.0",
     }
     /// KAFKA-4447: events queued before a controller resigned are handled as if it were still the controller.
     ResignedControllerStillListens = "C07", "resigned-controller-still-listens", Kafka {
-        mark: Medium, ticket: "KAFKA-4447", laws: ["C-ZOMBIE-NO-EFFECT"], fixed_in: "0.10.2.0",
+        mark: Medium, ticket: "KAFKA-4447", invariants: ["C-ZOMBIE-NO-EFFECT"], fixed_in: "0.10.2.0",
         implies: [UnfencedControllerWrites],
     }
     /// KAFKA-4229: a broker resigns on every new session, even if that session has already won the controller election.
     ResignThenSeeOwnNode = "C08", "resign-then-see-own-node", Kafka {
-        mark: Medium, ticket: "KAFKA-4229", laws: ["L-ONE-CONTROLLER"], fixed_in: "0.10.2.0",
+        mark: Medium, ticket: "KAFKA-4229", invariants: ["L-ONE-CONTROLLER"], fixed_in: "0.10.2.0",
         implies: [InertController],
     }
     /// KAFKA-13461: a reinitialisation requested while the session is alive makes the controller resign but keeps the
     /// session.
     ResignOnAuthEvent = "C09", "resign-on-auth-event", Kafka {
-        mark: Easy, ticket: "KAFKA-13461", laws: ["L-ONE-CONTROLLER"], fixed_in: "3.0.1, 3.1.0", since: "2.8.0",
+        mark: Easy, ticket: "KAFKA-13461", invariants: ["L-ONE-CONTROLLER"], fixed_in: "3.0.1, 3.1.0", since: "2.8.0",
         implies: [InertController],
     }
     /// KAFKA-13461, KAFKA-13407: a broker that finds its own id in `/controller` considers itself the controller
     /// without running the failover. Faultline's fix: it deletes the znode if its session does not own it, and
     /// otherwise runs the failover.
     InertController = "X01", "inert-controller", Kafka {
-        ticket: "KAFKA-13461, KAFKA-13407", laws: ["L-ONE-CONTROLLER"], fixed_in: "never",
+        ticket: "KAFKA-13461, KAFKA-13407", invariants: ["L-ONE-CONTROLLER"], fixed_in: "never",
     }
     /// KAFKA-6879: deadlock on session expiry. The handler that must create the new session waits for the controller's
     /// event queue, whose first event waits for the session.
     SessionCallbackBlocksSession = "C10", "session-callback-blocks-session", Kafka {
-        mark: Easy, ticket: "KAFKA-6879, KAFKA-6517, KAFKA-4360", laws: ["L-ALL-REGISTERED", "L-ONE-CONTROLLER"], fixed_in: "1.1.1, 2.0.0", since: "1.1.0",
+        mark: Easy, ticket: "KAFKA-6879, KAFKA-6517, KAFKA-4360", invariants: ["L-ALL-REGISTERED", "L-ONE-CONTROLLER"], fixed_in: "1.1.1, 2.0.0", since: "1.1.0",
     }
     /// KAFKA-8532: the controller's event thread hangs on session expiry. `ClientCnxn.EventThread.queuePacket` checks
     /// whether the delivery thread has exited and then queues its packet without a lock, so a request made on the dead
@@ -176,41 +176,41 @@ defects! {
     /// never in 9,731 expirations; the flag loses one in three such responses. Faultline's fix: the event thread's
     /// waits end with the session they were made in.
     HungEventThread = "C25", "hung-event-thread", Kafka {
-        ticket: "KAFKA-8532", laws: ["L-ALL-REGISTERED", "L-ONE-CONTROLLER"], fixed_in: "never", since: "1.1.0",
+        ticket: "KAFKA-8532", invariants: ["L-ALL-REGISTERED", "L-ONE-CONTROLLER"], fixed_in: "never", since: "1.1.0",
     }
     /// KAFKA-1387: a broker that registers and finds a znode with its own data waits for that znode to disappear.
     WaitForOwnEphemeral = "C12", "wait-for-own-ephemeral", Kafka {
-        mark: Medium, ticket: "KAFKA-1387, KAFKA-992", laws: ["L-ALL-REGISTERED"], fixed_in: "0.9.0.0",
+        mark: Medium, ticket: "KAFKA-1387, KAFKA-992", invariants: ["L-ALL-REGISTERED"], fixed_in: "0.9.0.0",
     }
     /// KAFKA-6584, KAFKA-7165: a broker gives up registering if it finds the znode of its own previous session.
     RegistrationGivesUp = "C13", "registration-gives-up", Kafka {
-        mark: Easy, ticket: "KAFKA-6584, KAFKA-7165", laws: ["L-ALL-REGISTERED"], fixed_in: "2.2.0",
+        mark: Easy, ticket: "KAFKA-6584, KAFKA-7165", invariants: ["L-ALL-REGISTERED"], fixed_in: "2.2.0",
     }
     /// KAFKA-14845: after a lost ConnectResponse, a registering broker finds its own znode owned by an unknown session
     /// and gives up. Affects all versions in ZooKeeper mode.
     LostRegistration = "C14", "lost-registration", Kafka {
-        mark: Medium, ticket: "KAFKA-14845", laws: ["L-ALL-REGISTERED"], fixed_in: "never",
+        mark: Medium, ticket: "KAFKA-14845", invariants: ["L-ALL-REGISTERED"], fixed_in: "never",
     }
     /// No ticket: if registration gets NODEEXISTS and the znode disappears before it is read, the broker throws
     /// NullPointerException instead of retrying.
     RegistrationNullPointer = "C27", "registration-null-pointer", Kafka {
-        ticket: "CheckedEphemeral.getAfterNodeExists, no ticket", laws: ["L-ALL-REGISTERED"], fixed_in: "never", since: "2.2.0",
+        ticket: "CheckedEphemeral.getAfterNodeExists, no ticket", invariants: ["L-ALL-REGISTERED"], fixed_in: "never", since: "2.2.0",
     }
     /// KAFKA-7235, KIP-380: control requests carry no broker epoch, so a broker applies requests meant for an earlier
     /// incarnation.
     NoBrokerGeneration = "C15", "no-broker-generation", Kafka {
-        mark: Medium, ticket: "KAFKA-7235, KIP-380", laws: ["C-STALE-REQUEST-REJECTED", "L-ISR-FULL"], fixed_in: "2.2.0",
+        mark: Medium, ticket: "KAFKA-7235, KIP-380", invariants: ["C-STALE-REQUEST-REJECTED", "L-ISR-FULL"], fixed_in: "2.2.0",
     }
     /// KAFKA-12315: `ControllerMovedException` leaves the replica state machine's request batch permanently non-empty.
     PoisonedRequestBatch = "C26", "poisoned-request-batch", Kafka {
-        ticket: "KAFKA-12315", laws: ["L-ISR-FULL"], fixed_in: "never", since: "2.1.0",
+        ticket: "KAFKA-12315", invariants: ["L-ISR-FULL"], fixed_in: "never", since: "2.1.0",
     }
     /// No ticket: the controller's write for an AlterPartition is applied but its response is lost, and the ZooKeeper
     /// client's retry conflicts with the version it just wrote. The leader gets INVALID_UPDATE_VERSION and its ISR
     /// change stays pending forever. Found by reading `KafkaZkClient.updateLeaderAndIsr`; affects all versions in
     /// ZooKeeper mode. Faultline's fix: re-read the state, and report success if it is the requested one.
     OwnWriteTakenForConflict = "X05", "own-write-taken-for-conflict", Kafka {
-        ticket: "KafkaZkClient.updateLeaderAndIsr, no ticket", laws: ["L-ISR-FULL", "L-METADATA-CONVERGES"], fixed_in: "never", since: "2.7.0",
+        ticket: "KafkaZkClient.updateLeaderAndIsr, no ticket", invariants: ["L-ISR-FULL", "L-METADATA-CONVERGES"], fixed_in: "never", since: "2.7.0",
     }
     /// No ticket: an UpdateMetadata request that the controller timed out and resent on another connection is still
     /// delivered by TCP when the network partition heals, after later requests. The broker reverts to the old state and
@@ -218,7 +218,7 @@ defects! {
     /// all versions in ZooKeeper mode. Faultline's fix: drop a request with an older partition state than the cached
     /// one.
     LateUpdateMetadata = "X06", "late-update-metadata", Kafka {
-        ticket: "ZkMetadataCache.updateMetadata, no ticket", laws: ["L-METADATA-CONVERGES"], fixed_in: "never",
+        ticket: "ZkMetadataCache.updateMetadata, no ticket", invariants: ["L-METADATA-CONVERGES"], fixed_in: "never",
     }
     /// No ticket: `/controller` is deleted while a newly elected controller runs its failover. Creating the znode
     /// consumed the watch, which `processControllerChange` sets again only after the failover; it then finds no znode
@@ -226,7 +226,7 @@ defects! {
     /// starts. Found by fuzzing and confirmed in `KafkaController`; affects all versions in ZooKeeper mode. Faultline's
     /// fix: a broker that finds no controller starts an election.
     ControllerVacancyMissed = "X08", "controller-vacancy-missed", Kafka {
-        ticket: "KafkaController.processControllerChange, no ticket", laws: ["L-ONE-CONTROLLER"], fixed_in: "never", since: "1.1.0",
+        ticket: "KafkaController.processControllerChange, no ticket", invariants: ["L-ONE-CONTROLLER"], fixed_in: "never", since: "1.1.0",
     }
     /// KAFKA-20246, KIP-1242: connections do not verify the peer's identity. If a name resolved to another broker's
     /// address (through a DNS fault or a reassigned address), the connection is used for as long as it stays open: a
@@ -235,7 +235,7 @@ defects! {
     /// connections do not. Faultline's fix: every connection names the intended broker if it is known, and any other
     /// broker closes it.
     MisroutedConnection = "X09", "misrouted-connection", Kafka {
-        ticket: "KAFKA-20246, KIP-1242 (clients)", laws: ["L-ISR-FULL", "L-METADATA-CONVERGES"], fixed_in: "clients 4.4.0, brokers never",
+        ticket: "KAFKA-20246, KIP-1242 (clients)", invariants: ["L-ISR-FULL", "L-METADATA-CONVERGES"], fixed_in: "clients 4.4.0, brokers never",
     }
     /// No ticket: a consumer that validates its position with a new leader compares only the end offset in the
     /// response, not the epoch. If two consecutive unclean elections replaced the log with a longer one of older
@@ -243,7 +243,7 @@ defects! {
     /// `SubscriptionState.maybeCompleteValidation`, all versions since KIP-320 (2.3). Found by fuzzing. Faultline's
     /// fix: the consumer tracks the epochs it has read and rewinds as a follower does.
     ValidationByEndAlone = "X10", "validation-by-end-alone", Kafka {
-        ticket: "SubscriptionState.maybeCompleteValidation, no ticket", laws: ["G-NO-SILENT-SKIP"], fixed_in: "never", since: "2.3.0",
+        ticket: "SubscriptionState.maybeCompleteValidation, no ticket", invariants: ["G-NO-SILENT-SKIP"], fixed_in: "never", since: "2.3.0",
     }
     /// ZooKeeper mode has no counterpart of KIP-966's unclean-shutdown rule. A controller elected after a broker
     /// re-registered sees it as alive and leaves it in the ISRs of its previous incarnation, even if the restart lost
@@ -251,55 +251,55 @@ defects! {
     /// partition's state (mzxid), the new controller treats the broker as bounced, as `processBrokerChange` does on an
     /// active controller.
     UnnoticedRestart = "X02", "unnoticed-restart", Kafka {
-        ticket: "KIP-966 (unclean shutdown), no ticket in ZooKeeper mode", laws: ["R-LEADER-COMPLETE", "R-CANDIDATE-COMPLETE", "L-ISR-FULL"], fixed_in: "never",
+        ticket: "KIP-966 (unclean shutdown), no ticket in ZooKeeper mode", invariants: ["R-LEADER-COMPLETE", "R-CANDIDATE-COMPLETE", "L-ISR-FULL"], fixed_in: "never",
     }
     /// KAFKA-15510: a follower forgets `lastFetchedEpoch` after an empty response (3.6.x). There is no scenario for it,
     /// because no known history makes it violate an invariant (the reviewers of the fix, apache/kafka#14457, asked for
     /// one and got none). The empty response shows that the logs had not diverged; after it the leader's log only grows
     /// within the epoch, and a new epoch re-adds the partition with the epoch of its last record.
     ForgottenFetchedEpoch = "C28", "forgotten-fetched-epoch", Kafka {
-        ticket: "KAFKA-15510", laws: ["R-LOG-MATCH"], fixed_in: "3.7.0", since: "3.5.1, 3.6.0",
+        ticket: "KAFKA-15510", invariants: ["R-LOG-MATCH"], fixed_in: "3.7.0", since: "3.5.1, 3.6.0",
     }
     /// ZOOKEEPER-4643, -4646, -4785: the learner writes `currentEpoch` and acknowledges NEWLEADER before the
     /// synchronised transactions are on disk. 3.8.0 to 3.8.4.
     NewLeaderAckBeforeSync = "Z01", "new-leader-ack-before-sync", ZooKeeper {
-        mark: Medium, ticket: "ZOOKEEPER-4643, ZOOKEEPER-4646, ZOOKEEPER-4785", laws: ["Z-ACK-DURABLE", "Z-EPOCH-AFTER-HISTORY", "Z-LEADER-COMPLETENESS"], fixed_in: "3.8.5, 3.9.2",
+        mark: Medium, ticket: "ZOOKEEPER-4643, ZOOKEEPER-4646, ZOOKEEPER-4785", invariants: ["Z-ACK-DURABLE", "Z-EPOCH-AFTER-HISTORY", "Z-LEADER-COMPLETENESS"], fixed_in: "3.8.5, 3.9.2",
     }
     /// ZOOKEEPER-2355: a learner takes its last zxid from the DIFF header before the proposals have arrived.
     LastZxidFromDiffHeader = "Z03", "last-zxid-from-diff-header", ZooKeeper {
-        mark: Easy, ticket: "ZOOKEEPER-2355", laws: ["Z-HONEST-ZXID", "Z-REPLICAS-EQUAL", "Z-PREFIX", "Z-LOCAL-PRIMARY-ORDER", "Z-EPHEMERAL-GONE"], fixed_in: "3.4.11, 3.5.4, 3.6.0",
+        mark: Easy, ticket: "ZOOKEEPER-2355", invariants: ["Z-HONEST-ZXID", "Z-REPLICAS-EQUAL", "Z-PREFIX", "Z-LOCAL-PRIMARY-ORDER", "Z-EPHEMERAL-GONE"], fixed_in: "3.4.11, 3.5.4, 3.6.0",
     }
     /// ZOOKEEPER-2845: a server keeps its in-memory tree when it leaves a role, so the zxid it reports hides
     /// transactions on its disk.
     RetainedDatabase = "Z04", "retained-database", ZooKeeper {
-        mark: Medium, ticket: "ZOOKEEPER-2845", laws: ["Z-HONEST-ZXID", "Z-PREFIX"], fixed_in: "3.4.12, 3.5.4, 3.6.0", since: "3.4.10, 3.5.3, 3.6.0",
+        mark: Medium, ticket: "ZOOKEEPER-2845", invariants: ["Z-HONEST-ZXID", "Z-PREFIX"], fixed_in: "3.4.12, 3.5.4, 3.6.0", since: "3.4.10, 3.5.3, 3.6.0",
     }
     /// ZOOKEEPER-1653: a server that crashed between writing a new epoch's snapshot and writing `currentEpoch` can
     /// never start again.
     EpochFileMismatchRefusesStart = "Z07", "epoch-file-mismatch-refuses-start", ZooKeeper {
-        mark: Hard, ticket: "ZOOKEEPER-1653, ZOOKEEPER-2354", laws: ["L-ZK-QUORUM"], fixed_in: "3.4.6 only",
+        mark: Hard, ticket: "ZOOKEEPER-1653, ZOOKEEPER-2354", invariants: ["L-ZK-QUORUM"], fixed_in: "3.4.6 only",
     }
     /// ZOOKEEPER-4712: a learner's shutdown leaves its sync thread running, which logs queued proposals after the tree
     /// was fast-forwarded. All 3.8.x.
     SyncThreadSurvivesShutdown = "Z12", "sync-thread-survives-shutdown", ZooKeeper {
-        mark: Medium, ticket: "ZOOKEEPER-4712", laws: ["Z-PREFIX", "Z-REPLICAS-EQUAL", "Z-HONEST-ZXID"], fixed_in: "3.9.3", since: "3.5.10, 3.6.3, 3.7.0",
+        mark: Medium, ticket: "ZOOKEEPER-4712", invariants: ["Z-PREFIX", "Z-REPLICAS-EQUAL", "Z-HONEST-ZXID"], fixed_in: "3.9.3", since: "3.5.10, 3.6.3, 3.7.0",
     }
     /// ZOOKEEPER-4685: outstanding PROPOSALs precede NEWLEADER, and the learner's sync thread may acknowledge one
     /// before the main thread acknowledges NEWLEADER. The leader mistakes the first ACK for that of NEWLEADER. 3.8.0 to
     /// 3.8.4.
     AckOvertakesNewLeader = "Z16", "ack-overtakes-new-leader", ZooKeeper {
-        ticket: "ZOOKEEPER-4685", laws: ["L-ZK-QUORUM"], fixed_in: "3.8.5, 3.9.2", since: "3.5.9, 3.6.3, 3.7.0",
+        ticket: "ZOOKEEPER-4685", invariants: ["L-ZK-QUORUM"], fixed_in: "3.8.5, 3.9.2", since: "3.5.9, 3.6.3, 3.7.0",
     }
     /// ZOOKEEPER-4394: a COMMIT that arrives between NEWLEADER and UPTODATE, for a proposal sent before NEWLEADER,
     /// sends the learner back to LOOKING. All 3.8.x.
     CommitBeforeUpToDate = "X03", "commit-before-up-to-date", ZooKeeper {
-        ticket: "ZOOKEEPER-4394", laws: ["L-ZK-QUORUM"], fixed_in: "3.9.3", since: "3.5.9, 3.6.3, 3.7.0",
+        ticket: "ZOOKEEPER-4394", invariants: ["L-ZK-QUORUM"], fixed_in: "3.9.3", since: "3.5.9, 3.6.3, 3.7.0",
     }
     /// ZOOKEEPER-4508: a client that cannot reach any server never expires its session; only a server can report the
     /// expiry. The fixed client gives up after 4/3 of the session timeout without a connection. All 3.8.x. The flag
     /// applies only to ZooKeeper's own clients, since every Kafka version bundles an unfixed one.
     ClientNeverGivesUp = "X04", "client-never-gives-up", ZooKeeper {
-        ticket: "ZOOKEEPER-4508", laws: [], fixed_in: "3.9.3",
+        ticket: "ZOOKEEPER-4508", invariants: [], fixed_in: "3.9.3",
     }
     /// A server whose `acceptedEpoch` ran ahead cannot rejoin for as long as the others keep their leader. This happens
     /// if it was about to lead and the server that completed its quorum failed before writing the epoch.
@@ -307,22 +307,22 @@ defects! {
     /// it. Found by fuzzing; affects all versions. Faultline's fix: a leader steps down when a voter reports a newer
     /// epoch, so that the next epoch is higher.
     StrandedByAcceptedEpoch = "X07", "stranded-by-accepted-epoch", ZooKeeper {
-        ticket: "Learner.registerWithLeader, no ticket", laws: ["L-ZK-QUORUM"], fixed_in: "never",
+        ticket: "Learner.registerWithLeader, no ticket", invariants: ["L-ZK-QUORUM"], fixed_in: "never",
     }
     /// KAFKA-3197: the limit of one in-flight request applies per connection instead of per partition, so a retried
     /// batch can be appended after its successor.
     ReorderWithOneInFlight = "T01", "reorder-with-one-in-flight", Kafka {
-        mark: Easy, ticket: "KAFKA-3197", laws: ["J-NONMONOTONIC-SEND"], fixed_in: "0.10.0.0",
+        mark: Easy, ticket: "KAFKA-3197", invariants: ["J-NONMONOTONIC-SEND"], fixed_in: "0.10.0.0",
     }
     /// KAFKA-10614: a coordinator loads and unloads an offsets partition in the background without checking the leader
     /// epoch.
     UnorderedCoordinatorLoad = "G01", "unordered-coordinator-load", Kafka {
-        mark: Medium, ticket: "KAFKA-10614", laws: ["G-COMMIT-DURABLE"], fixed_in: "2.8.1, 3.0.0",
+        mark: Medium, ticket: "KAFKA-10614", invariants: ["G-COMMIT-DURABLE"], fixed_in: "2.8.1, 3.0.0",
     }
     /// KAFKA-7747, KIP-320: a consumer does not validate its position against the new leader's log after a leader
     /// change.
     ConsumerBlindToTruncation = "G04", "consumer-blind-to-truncation", Kafka {
-        mark: Easy, ticket: "KAFKA-7747, KIP-320", laws: ["J-LOST-WRITE", "G-NO-SILENT-SKIP"], fixed_in: "2.3.0",
+        mark: Easy, ticket: "KAFKA-7747, KIP-320", invariants: ["J-LOST-WRITE", "G-NO-SILENT-SKIP"], fixed_in: "2.3.0",
     }
     /// No ticket: a new partition's state znode is created but the response is lost, and the retry gets NODEEXISTS. The
     /// partition stays New, so its leader is never notified and no broker serves it until another controller is
@@ -330,60 +330,60 @@ defects! {
     /// client symptoms. Confirmed in `ZkPartitionStateMachine.initializeLeaderAndIsrForPartitions`; affects all
     /// versions in ZooKeeper mode. Faultline's fix: read the existing state and use it as the initial one.
     InitialStateReplyLost = "X11", "initial-state-reply-lost", Kafka {
-        ticket: "ZkPartitionStateMachine.initializeLeaderAndIsrForPartitions, no ticket", laws: ["L-METADATA-CONVERGES", "L-NO-OFFLINE"], fixed_in: "never",
+        ticket: "ZkPartitionStateMachine.initializeLeaderAndIsrForPartitions, no ticket", invariants: ["L-METADATA-CONVERGES", "L-NO-OFFLINE"], fixed_in: "never",
     }
     /// KAFKA-12468: a group's offset is translated linearly from the last offset sync, as if every later record had
     /// been mirrored at the same distance. The result can be past the end of the remote topic.
     LinearOffsetTranslation = "M02", "linear-offset-translation", Kafka {
-        mark: Easy, ticket: "KAFKA-12468, KAFKA-12566", laws: ["M-CHECKPOINT-IN-LOG", "M-CHECKPOINT-SAFE"], fixed_in: "3.4.1, 3.5.0",
+        mark: Easy, ticket: "KAFKA-12468, KAFKA-12566", invariants: ["M-CHECKPOINT-IN-LOG", "M-CHECKPOINT-SAFE"], fixed_in: "3.4.1, 3.5.0",
     }
     /// KAFKA-14797: an offset sync is emitted only when the distance between source and target offsets changes, which
     /// is sufficient only for [`Defect::LinearOffsetTranslation`].
     SyncIntervalMismatch = "M03", "sync-interval-mismatch", Kafka {
-        mark: Easy, ticket: "KAFKA-14797", laws: ["M-REREAD-BOUND"], fixed_in: "3.4.1, 3.5.0",
+        mark: Easy, ticket: "KAFKA-14797", invariants: ["M-REREAD-BOUND"], fixed_in: "3.4.1, 3.5.0",
     }
     /// KAFKA-2190, KAFKA-3965, KAFKA-4521, in MirrorMaker 1: source offsets are committed for consumed records whether
     /// or not they have reached the target.
     CommitBeforeFlush = "M08", "commit-before-flush", Kafka {
-        mark: Easy, ticket: "KAFKA-2190, KAFKA-3965, KAFKA-4521", laws: ["M-NO-LOSS"], fixed_in: "0.10.2.0",
+        mark: Easy, ticket: "KAFKA-2190, KAFKA-3965, KAFKA-4521", invariants: ["M-NO-LOSS"], fixed_in: "0.10.2.0",
     }
     /// KAFKA-12635: without an offset sync, a group's offset is written to the target untranslated, past the end of the
     /// remote topic.
     UntranslatedCheckpoint = "M04", "untranslated-checkpoint", Kafka {
-        mark: Easy, ticket: "KAFKA-12635", laws: ["M-CHECKPOINT-IN-LOG"], fixed_in: "3.3.0",
+        mark: Easy, ticket: "KAFKA-12635", invariants: ["M-CHECKPOINT-IN-LOG"], fixed_in: "3.3.0",
     }
     /// KAFKA-13659: a newly started checkpoint task translates with the offset syncs it has read so far, oldest first,
     /// and ignores earlier checkpoints, so group offsets move backwards.
     TranslateFromStaleSync = "M01", "translate-from-stale-sync", Kafka {
-        mark: Easy, ticket: "KAFKA-13659", laws: ["M-CHECKPOINT-MONOTONIC", "M-REREAD-BOUND"], fixed_in: "3.4.1, 3.5.0",
+        mark: Easy, ticket: "KAFKA-13659", invariants: ["M-CHECKPOINT-MONOTONIC", "M-REREAD-BOUND"], fixed_in: "3.4.1, 3.5.0",
     }
     /// KAFKA-10048: a group whose translated offset is the first record of a remote topic gets no checkpoint, and falls
     /// back to `auto.offset.reset`.
     ZeroOffsetNotCheckpointed = "M05", "zero-offset-not-checkpointed", Kafka {
-        mark: Easy, ticket: "KAFKA-10048", laws: ["M-CHECKPOINT-SAFE"], fixed_in: "2.7.0",
+        mark: Easy, ticket: "KAFKA-10048", invariants: ["M-CHECKPOINT-SAFE"], fixed_in: "2.7.0",
     }
     /// KAFKA-15905: a restarted checkpoint task keeps only the newest of the earlier offset syncs, so a lagging group's
     /// offset is not translated again until it passes that sync.
     RestartForgetsTranslation = "M06", "restart-forgets-translation", Kafka {
-        mark: Medium, ticket: "KAFKA-15905", laws: ["M-REREAD-BOUND"], fixed_in: "3.7.1, 3.8.0", since: "3.4.1, 3.5.0",
+        mark: Medium, ticket: "KAFKA-15905", invariants: ["M-REREAD-BOUND"], fixed_in: "3.7.1, 3.8.0", since: "3.4.1, 3.5.0",
     }
     /// KAFKA-14610, KAFKA-12558: at most ten offset syncs can be in flight. Further ones are dropped, and the next is
     /// scheduled as if they had been written.
     OffsetSyncDropped = "M07", "offset-sync-dropped", Kafka {
-        mark: Medium, ticket: "KAFKA-14610, KAFKA-12558", laws: ["M-REREAD-BOUND"], fixed_in: "3.4.1, 3.5.0",
+        mark: Medium, ticket: "KAFKA-14610, KAFKA-12558", invariants: ["M-REREAD-BOUND"], fixed_in: "3.4.1, 3.5.0",
     }
     /// KAFKA-15693: with `scheduled.rebalance.max.delay.ms` set to 0, a departed worker's tasks are withheld with a
     /// delay of zero. Workers read that as no scheduled rebalance, so the tasks stay unassigned until the group
     /// rebalances for another reason. Found by fuzzing.
     LostTasksForgotten = "X12", "lost-tasks-forgotten", Kafka {
-        ticket: "KAFKA-15693", laws: ["L-MM-CAUGHT-UP"], fixed_in: "3.5.2, 3.6.1, 3.7.0", since: "2.3.0",
+        ticket: "KAFKA-15693", invariants: ["L-MM-CAUGHT-UP"], fixed_in: "3.5.2, 3.6.1, 3.7.0", since: "2.3.0",
     }
     /// KAFKA-15591, also reported as KAFKA-14312 and KAFKA-19880: a leader accepts any first sequence number from an
     /// unknown idempotent producer, even on a log that has always been empty. If the first batch is rejected or lost
     /// and the second is accepted, retries of the first are out of order until the producer gives up on it. Found by
     /// fuzzing lossy links. The fix covers only empty logs: the same can still happen if another producer wrote first.
     FirstBatchOvertaken = "X13", "first-batch-overtaken", Kafka {
-        ticket: "KAFKA-15591, KAFKA-14312, KAFKA-19880", laws: ["I-ORDER"], fixed_in: "4.5.0", since: "2.5.0",
+        ticket: "KAFKA-15591, KAFKA-14312, KAFKA-19880", invariants: ["I-ORDER"], fixed_in: "4.5.0", since: "2.5.0",
     }
     /// No ticket: a batch that expires in flight on its first attempt leaves a gap in its partition's sequence numbers,
     /// which the producer ignores. If the next leader's log lacks the batch, all later batches are out of order and are
@@ -392,40 +392,40 @@ defects! {
     /// versions since KIP-91 (2.1). Faultline's fix: mark the sequences of every batch that expires in flight as
     /// unresolved, as is done for retried batches.
     ExpiredUnderWay = "X14", "expired-under-way", Kafka {
-        ticket: "Sender.failExpiredBatches, no ticket", laws: ["L-PRODUCE"], fixed_in: "never", since: "2.1.0",
+        ticket: "Sender.failExpiredBatches, no ticket", invariants: ["L-PRODUCE"], fixed_in: "never", since: "2.1.0",
     }
     /// KAFKA-13173, KRaft mode: brokers whose sessions expire together are fenced in one batch, each as if the others
     /// were still active. The change for the last broker puts the earlier ones back into the ISRs it leaves. A new
     /// controller starts a fresh session for every broker, so all brokers that were already down expire together.
     ConcurrentExpirations = "K08", "concurrent-expirations", Kafka {
-        ticket: "KAFKA-13173", laws: ["C-EPOCH-MONOTONIC", "C-ISR-CHANGE-CAS", "C-ATOMIC-BATCH"], fixed_in: "3.0.0", since: "2.8.0",
+        ticket: "KAFKA-13173", invariants: ["C-EPOCH-MONOTONIC", "C-ISR-CHANGE-CAS", "C-ATOMIC-BATCH"], fixed_in: "3.0.0", since: "2.8.0",
     }
     /// KAFKA-10527, KRaft mode: a voter that was leader when it crashed resumes leading in the same epoch. It has lost
     /// unflushed records that other voters hold, so two different records get the same offset and epoch.
     LeaderResumesSameEpoch = "K03", "leader-resumes-same-epoch", Kafka {
-        ticket: "KAFKA-10527", laws: ["C-ONE-PER-EPOCH", "K-COMMITTED-STABLE", "K-LEADER-COMPLETE"], fixed_in: "2.7.0",
+        ticket: "KAFKA-10527", invariants: ["C-ONE-PER-EPOCH", "K-COMMITTED-STABLE", "K-LEADER-COMPLETE"], fixed_in: "2.7.0",
     }
     /// KAFKA-10533, KRaft mode: voters acknowledge metadata records before flushing them.
     VouchedBeforeFlush = "K04", "vouched-before-flush", Kafka {
-        ticket: "KAFKA-10533", laws: ["K-LEADER-COMPLETE", "K-HW-MONOTONIC", "K-COMMITTED-STABLE"], fixed_in: "2.8.0",
+        ticket: "KAFKA-10533", invariants: ["K-LEADER-COMPLETE", "K-HW-MONOTONIC", "K-COMMITTED-STABLE"], fixed_in: "2.8.0",
     }
     /// KAFKA-12619, KRaft mode: a new leader commits records held by a majority before that majority has a record of
     /// its own epoch. A voter that lacks them can still be elected.
     CommitPreviousEpoch = "K05", "commit-previous-epoch", Kafka {
-        ticket: "KAFKA-12619", laws: ["K-LEADER-COMPLETE", "K-COMMITTED-STABLE"], fixed_in: "2.8.0",
+        ticket: "KAFKA-12619", invariants: ["K-LEADER-COMPLETE", "K-COMMITTED-STABLE"], fixed_in: "2.8.0",
     }
     /// KAFKA-13959, KRaft mode: a broker is unfenced only once it has read every committed record, rather than its own
     /// registration. A record is appended every half second and tells the broker only that the previous one is
     /// committed, so the broker never catches up.
     UnfenceNeedsLogEnd = "K12", "unfence-needs-log-end", Kafka {
-        ticket: "KAFKA-13959", laws: ["L-ALL-REGISTERED"], fixed_in: "3.3.0", since: "2.8.0",
+        ticket: "KAFKA-13959", invariants: ["L-ALL-REGISTERED"], fixed_in: "3.3.0", since: "2.8.0",
     }
     /// KAFKA-19354, KRaft mode: a broker that has not heard from the quorum leader for
     /// `controller.quorum.fetch.timeout.ms` fetches from `controller.quorum.bootstrap.servers`. They return the leader,
     /// but the broker keeps asking them. If the leader is not a bootstrap server, the broker gets no metadata until the
     /// next epoch. Also affects controllers that are not voters.
     LeaderFoundInVain = "K16", "leader-found-in-vain", Kafka {
-        ticket: "KAFKA-19354", laws: ["L-METADATA-CONVERGES"], fixed_in: "4.2.0", since: "2.8.0",
+        ticket: "KAFKA-19354", invariants: ["L-METADATA-CONVERGES"], fixed_in: "4.2.0", since: "2.8.0",
     }
     /// No ticket, KRaft mode: a broker has persisted the quorum leader's id, but a power loss erased its copy of the
     /// metadata log, which holds the voters and their endpoints. If the first controller it contacts after restarting
@@ -435,7 +435,7 @@ defects! {
     /// `KafkaRaftClient.maybeHandleCommonResponse`, all versions since KIP-853; found by fuzzing and seen on real
     /// brokers. Faultline's fix: follow the leader that responded.
     LeaderWithoutAddress = "X15", "leader-without-address", Kafka {
-        ticket: "KafkaRaftClient.maybeHandleCommonResponse, no ticket", laws: ["L-ALL-REGISTERED"], fixed_in: "never", since: "3.9.0",
+        ticket: "KafkaRaftClient.maybeHandleCommonResponse, no ticket", invariants: ["L-ALL-REGISTERED"], fixed_in: "never", since: "3.9.0",
     }
     /// No ticket, KRaft mode: a controller cannot restart if it lost an election to another candidate in the same epoch
     /// and was then removed from the voters. `quorum-state` records its vote for itself, so it resumes as a candidate,
@@ -443,13 +443,13 @@ defects! {
     /// In `QuorumState.initialize`, all versions since KIP-996. Found by comparing the models with the source.
     /// Faultline's fix: follow the winner.
     RemovedCandidate = "X16", "removed-candidate", Kafka {
-        ticket: "QuorumState.initialize, no ticket", laws: ["L-ALL-REGISTERED"], fixed_in: "never", since: "4.0.0",
+        ticket: "QuorumState.initialize, no ticket", invariants: ["L-ALL-REGISTERED"], fixed_in: "never", since: "4.0.0",
     }
     /// KAFKA-18991: a follower accepts a fetch response from an earlier leader epoch as long as the offset matches. If
     /// it was leader in between, the old records corrupt its leader epoch cache and it truncates committed records. If
     /// the response is FENCED_LEADER_EPOCH, fetching the partition is delayed by `replica.fetch.backoff.ms`. Found by
     /// fuzzing; the fixed versions are those whose `AbstractFetcherThread` compares the epochs.
     StaleFetchAnswer = "X17", "stale-fetch-answer", Kafka {
-        ticket: "KAFKA-18991", laws: ["R-CANDIDATE-COMPLETE", "R-TRUNC-BELOW-HW"], fixed_in: "3.9.1, 4.0.1, 4.1.0",
+        ticket: "KAFKA-18991", invariants: ["R-CANDIDATE-COMPLETE", "R-TRUNC-BELOW-HW"], fixed_in: "3.9.1, 4.0.1, 4.1.0",
     }
 }

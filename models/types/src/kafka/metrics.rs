@@ -13,7 +13,7 @@ use crate::time::Span;
 
 /// Aggregation of a metric across brokers on a dashboard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Together {
+pub enum Aggregation {
     /// The sum.
     Sum,
     /// The maximum.
@@ -41,8 +41,8 @@ macro_rules! metrics {
             }
 
             /// Returns how the metric is aggregated across brokers.
-            pub const fn together(self) -> Together {
-                match self { $(Self::$name => Together::$together,)* }
+            pub const fn together(self) -> Aggregation {
+                match self { $(Self::$name => Aggregation::$together,)* }
             }
         }
     };
@@ -141,3 +141,7 @@ impl Metrics {
         ctx.observe(Observation::Metric { metric, value, took: Some(took) });
     }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::Aggregation as Together;

@@ -25,7 +25,7 @@ pub const STRICT_MIN_ISR: &str = "3.7.0";
 
 /// Before KIP-601 only the kernel timed out a connection attempt, after two minutes. This is the largest value that the
 /// properties allow.
-const KERNELS: &str = "3600000";
+const NO_SETUP_TIMEOUT: &str = "3600000";
 
 /// Earlier `KafkaConfig.Defaults`, plus the `LogManager` expiry of producer ids, which used to match that of
 /// transactional ids.
@@ -37,16 +37,16 @@ const BROKER: &[ChangedDefault] = &[
     ("2.5.0", "zookeeper.session.timeout.ms", "6000"),
     ("2.5.0", "replica.lag.time.max.ms", "10000"),
     ("2.5.0", "message.max.bytes", "1000012"),
-    ("2.7.0", "socket.connection.setup.timeout.ms", KERNELS),
-    ("2.7.0", "socket.connection.setup.timeout.max.ms", KERNELS),
+    ("2.7.0", "socket.connection.setup.timeout.ms", NO_SETUP_TIMEOUT),
+    ("2.7.0", "socket.connection.setup.timeout.max.ms", NO_SETUP_TIMEOUT),
     ("3.4.0", "producer.id.expiration.ms", "604800000"),
 ];
 
 /// `ProducerConfig` of each release.
 const PRODUCER: &[ChangedDefault] = &[
     ("2.1.0", "retries", "0"),
-    ("2.7.0", "socket.connection.setup.timeout.ms", KERNELS),
-    ("2.7.0", "socket.connection.setup.timeout.max.ms", KERNELS),
+    ("2.7.0", "socket.connection.setup.timeout.ms", NO_SETUP_TIMEOUT),
+    ("2.7.0", "socket.connection.setup.timeout.max.ms", NO_SETUP_TIMEOUT),
     ("3.0.0", "acks", "1"),
     // KIP-679 made it the default in 3.0.0, where KAFKA-13598 left it off.
     ("3.0.1, 3.1.1, 3.2.0", "enable.idempotence", "false"),
@@ -57,8 +57,8 @@ const CONSUMER: &[ChangedDefault] = &[
     ("2.0.0", "request.timeout.ms", "305000"),
     // Before KIP-266 a synchronous commit was retried forever; this is the largest value that the property allows.
     ("2.0.0", "default.api.timeout.ms", "3600000"),
-    ("2.7.0", "socket.connection.setup.timeout.ms", KERNELS),
-    ("2.7.0", "socket.connection.setup.timeout.max.ms", KERNELS),
+    ("2.7.0", "socket.connection.setup.timeout.ms", NO_SETUP_TIMEOUT),
+    ("2.7.0", "socket.connection.setup.timeout.max.ms", NO_SETUP_TIMEOUT),
     ("3.0.0", "session.timeout.ms", "10000"),
 ];
 
@@ -74,7 +74,10 @@ const NEWER_CLIENTS: &[(&str, &str, &str)] = &[
 ];
 
 /// Applies the client defaults introduced up to `release`.
-pub(super) fn renew_client(release: Release, mut set: impl FnMut(&str, &str) -> Result<(), OptionError>) {
+pub(super) fn apply_newer_client_defaults(
+    release: Release,
+    mut set: impl FnMut(&str, &str) -> Result<(), OptionError>,
+) {
     for (_, option, default) in NEWER_CLIENTS.iter().filter(|(since, ..)| release.has(since)) {
         set(option, default).expect("a default is valid");
     }
@@ -182,7 +185,7 @@ impl KafkaRelease {
 
     /// Returns whether this version predates a broker property, whose value then only emulates the earlier behaviour.
     pub fn lacks(self, option: &str) -> bool {
-        BROKER.iter().any(|(since, name, before)| *name == option && *before == KERNELS && !self.0.has(since))
+        BROKER.iter().any(|(since, name, before)| *name == option && *before == NO_SETUP_TIMEOUT && !self.0.has(since))
     }
 
     /// Returns this version's default broker configuration.
@@ -199,7 +202,7 @@ impl KafkaRelease {
     pub fn producer(self) -> ProducerConfig {
         let mut config = ProducerConfig::default();
         self.0.restore(PRODUCER, |name, value| config.set(name, value));
-        renew_client(self.0, |name, value| config.set(name, value));
+        apply_newer_client_defaults(self.0, |name, value| config.set(name, value));
         config
     }
 
@@ -207,7 +210,7 @@ impl KafkaRelease {
     pub fn consumer(self) -> ConsumerConfig {
         let mut config = ConsumerConfig::default();
         self.0.restore(CONSUMER, |name, value| config.set(name, value));
-        renew_client(self.0, |name, value| config.set(name, value));
+        apply_newer_client_defaults(self.0, |name, value| config.set(name, value));
         config
     }
 }

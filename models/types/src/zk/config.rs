@@ -83,10 +83,10 @@ impl ZooKeeperConfig {
     }
 
     /// Returns the session timeout granted for a requested one (`ZooKeeperServer.processConnectRequest`).
-    pub fn negotiate(&self, wish: Span) -> Span {
+    pub fn negotiate(&self, requested: Span) -> Span {
         let low = self.min_session_timeout.map_or(self.tick() * 2, |ms| Span::from_ms(ms.into()));
         let high = self.max_session_timeout.map_or(self.tick() * 20, |ms| Span::from_ms(ms.into()));
-        wish.max(low).min(high.max(low))
+        requested.max(low).min(high.max(low))
     }
 }
 

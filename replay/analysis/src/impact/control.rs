@@ -205,7 +205,7 @@ fn failed_rebalance(group: &Group, in_sync: usize, state: &State) -> Cause {
     let text = format!(
         "The coordinator could not store the assignment of group {group}: its __consumer_offsets partition had {} within reach, \
          below min.insync.replicas={min_isr}.",
-        crate::story::many(in_sync as u64, "in-sync replica"),
+        crate::timeline::many(in_sync as u64, "in-sync replica"),
     );
     cause(CauseId::AssignmentNotStored, text)
         .with_fix("Keep min.insync.replicas below offsets.topic.replication.factor.")

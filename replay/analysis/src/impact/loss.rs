@@ -10,8 +10,8 @@ use faultline_types::time::Instant;
 use super::RecordLoss;
 use super::cause::{Cause, CauseId, Symptom};
 use super::state::State;
-use crate::story::about;
-use crate::verdict::losses::{Acknowledged, How, Loss, Losses};
+use crate::timeline::about;
+use crate::verdict::losses::{Acknowledged, Loss, LossKind, Losses};
 
 /// Leader changes at which acknowledged records went missing.
 #[derive(Clone, Debug, Default)]
@@ -72,7 +72,7 @@ impl LossCauses {
         };
         let lossy = self.lossy.entry(loss.partition).or_default();
         match lossy.last_mut() {
-            Some((last, until)) if *last == election && !matches!(loss.how, How::NewLeader(_)) => *until = seen.at,
+            Some((last, until)) if *last == election && !matches!(loss.how, LossKind::NewLeader(_)) => *until = seen.at,
             _ => lossy.push((election, seen.at)),
         }
     }

@@ -1,7 +1,7 @@
 //! The impact of a run on clients, and its causes. Every report renders this data and measures nothing itself.
 //!
 //! A [`Recorder`] reads observations only, so it serves simulated runs and real hosts alike. All figures count from the
-//! end of the warm-up. `docs/verdicts.md` defines them for users.
+//! end of the warm-up. `docs/reference/verdicts.md` defines them for users.
 
 mod blocked;
 mod cause;
@@ -23,8 +23,8 @@ pub use cause::{Cause, CauseId, Symptom};
 pub use recorder::Recorder;
 pub use writes::{Stalled, by_producer};
 
-use crate::story::errors::Errors;
-use crate::story::figures::Summary;
+use crate::timeline::errors::Errors;
+use crate::timeline::figures::Summary;
 
 /// Shortest wait that counts as a stall. A healthy cluster acknowledges and delivers faster.
 pub const STALL: Span = Span::from_secs(1);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use faultline_invariants::{Law, Outcome};
+use faultline_invariants::{Invariant, Outcome};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
@@ -22,19 +22,24 @@ use super::stall::{self, SAMPLE, Samples, absent};
 use super::state::State;
 use super::writes::Writes;
 use super::{Impact, Reader};
-use crate::story::apart::{Apart, combine};
-use crate::story::errors::{Errors, error_name};
-use crate::story::figures::Figures;
-use crate::verdict::judge::Judgement;
+use crate::timeline::errors::{Errors, error_name};
+use crate::timeline::figures::Figures;
+use crate::timeline::per_cluster::{PerCluster, combine};
+use crate::verdict::checker::CheckResults;
 
 /// Invariants that hold exactly if a stale controller, or a stale quorum behind it, changes nothing.
-const FENCING: [Law; 5] =
-    [Law::OnePerEpoch, Law::ZombieNoEffect, Law::StaleRequestRejected, Law::Leadership, Law::ElectionSafety];
+const FENCING: [Invariant; 5] = [
+    Invariant::OnePerEpoch,
+    Invariant::ZombieNoEffect,
+    Invariant::StaleRequestRejected,
+    Invariant::Leadership,
+    Invariant::ElectionSafety,
+];
 
 /// Measures the [`Impact`] of a run from its observations.
 #[derive(Clone, Debug)]
 pub struct Recorder {
-    clusters: Apart<Cluster>,
+    clusters: PerCluster<Cluster>,
     clients: Clients,
 }
 
@@ -78,7 +83,7 @@ impl Recorder {
                 state,
             }
         };
-        Self { clusters: Apart::new(&deployment, cluster), clients: Clients::new(scenario, &deployment, start) }
+        Self { clusters: PerCluster::new(&deployment, cluster), clients: Clients::new(scenario, &deployment, start) }
     }
 
     /// Handles an observation. Observations must arrive in time order.
@@ -89,7 +94,7 @@ impl Recorder {
 
     /// The impact of a run that ended at `now`. `clusters` holds the result of each named cluster, and is empty if
     /// there is only an unnamed one.
-    pub fn finish(self, now: Instant, judgement: &Judgement, clusters: &[(String, Judgement)]) -> Impact {
+    pub fn finish(self, now: Instant, judgement: &CheckResults, clusters: &[(String, CheckResults)]) -> Impact {
         let judgement_of = |index: usize| clusters.get(index).map_or(judgement, |(_, judgement)| judgement);
         let parts = self.clusters.into_all();
         let each: Vec<_> =
@@ -137,14 +142,15 @@ impl Recorder {
 }
 
 /// Whether stale controllers had no effect; `None` if that could not be checked.
-fn is_fenced(judgement: &Judgement) -> Option<bool> {
+fn is_fenced(judgement: &CheckResults) -> Option<bool> {
     let reports = || judgement.reports.iter().filter(|report| FENCING.contains(&report.law));
     if reports().any(|report| report.permitted > 0 || matches!(report.outcome, Outcome::Broken(_))) {
         return Some(false);
     }
-    let is_unchecked = |report: &&faultline_invariants::LawReport| matches!(report.outcome, Outcome::NotJudged(_));
-    let unchecked = |law| reports().filter(is_unchecked).any(|report| report.law == law);
-    (!unchecked(Law::ZombieNoEffect) || !unchecked(Law::ElectionSafety)).then_some(true)
+    let is_unchecked =
+        |report: &&faultline_invariants::InvariantReport| matches!(report.outcome, Outcome::NotJudged(_));
+    let unchecked = |invariant| reports().filter(is_unchecked).any(|report| report.law == invariant);
+    (!unchecked(Invariant::ZombieNoEffect) || !unchecked(Invariant::ElectionSafety)).then_some(true)
 }
 
 impl Cluster {

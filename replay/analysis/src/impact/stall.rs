@@ -9,7 +9,7 @@ use faultline_types::time::{Instant, Span};
 use super::cause::{Cause, CauseId, Symptom};
 use super::diagnosis::Reason;
 use super::state::{Absence, State};
-use crate::story::{about, many};
+use crate::timeline::{about, many};
 
 /// Interval between diagnoses. Every stall is sampled at least once.
 pub(super) const SAMPLE: Span = Span::from_ms(500);

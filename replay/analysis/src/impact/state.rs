@@ -11,8 +11,8 @@ use faultline_types::observation::{DownCause, FaultScope, Observation, Observed,
 use faultline_types::time::{Instant, Span};
 
 use super::Replication;
-use crate::story::faults::ActiveFaults;
-use crate::verdict::judge::min_isr;
+use crate::timeline::faults::ActiveFaults;
+use crate::verdict::checker::min_isr;
 
 /// Processes, connectivity, voters and partitions.
 #[derive(Clone, Debug)]

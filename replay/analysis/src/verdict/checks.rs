@@ -7,8 +7,8 @@ use faultline_scenario::expect::{Check, Measure, Total};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
-use super::answers::Answers;
 use super::expectations::{Met, shown};
+use super::send_window::SendWindow;
 
 /// A measured value; `None` if there is none.
 type Value = Option<u64>;
@@ -19,7 +19,7 @@ pub(super) struct Checks {
     all: Vec<Watched>,
     start: Instant,
     /// Kept only where levels are checked.
-    answers: Option<Answers>,
+    send_window: Option<SendWindow>,
     /// The next whole second at which levels are sampled.
     next: Instant,
     /// Whether the producers have stopped.
@@ -49,7 +49,7 @@ impl Checks {
         Self {
             all: checks.iter().map(watched).collect(),
             start,
-            answers: longest.map(Answers::new),
+            send_window: longest.map(SendWindow::new),
             next: start,
             is_over: false,
         }
@@ -57,12 +57,12 @@ impl Checks {
 
     /// Handles an observation.
     pub(super) fn observe(&mut self, seen: &Observed) {
-        if self.answers.is_none() || self.is_over {
+        if self.send_window.is_none() || self.is_over {
             return;
         }
         self.look(seen.at);
-        if let Some(answers) = &mut self.answers {
-            answers.observe(seen.at, &seen.what);
+        if let Some(send_window) = &mut self.send_window {
+            send_window.observe(seen.at, &seen.what);
         }
         if matches!(seen.what, Observation::LastRead) {
             self.levels(seen.at, &|_| None);
@@ -73,13 +73,13 @@ impl Checks {
     /// Samples the levels at every whole second before `now`.
     fn look(&mut self, now: Instant) {
         while self.next < now {
-            let Some(answers) = self.answers.take() else { return };
+            let Some(send_window) = self.send_window.take() else { return };
             let at = self.next;
             self.levels(at, &|check| match check.what {
-                Measure::Level(level) => answers.level(level, check.over, at),
+                Measure::Level(level) => send_window.level(level, check.over, at),
                 Measure::Gauge(_) | Measure::Total(_) => None,
             });
-            self.answers = Some(answers);
+            self.send_window = Some(send_window);
             self.next = at + Span::from_secs(1);
         }
     }

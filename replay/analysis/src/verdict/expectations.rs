@@ -7,7 +7,7 @@ use faultline_invariants::{ServiceLevels, StoreSummary};
 use faultline_scenario::Scenario;
 use faultline_scenario::expect::{Bound, Expect, Gauge, Measure, Severity, Total, Unit};
 use faultline_types::id::ProcessId;
-use faultline_types::kafka::metrics::{Metric, Together};
+use faultline_types::kafka::metrics::{Aggregation, Metric};
 use faultline_types::observation::{Observation, Observed, RemovalReason, ZkRole};
 use faultline_types::time::{Instant, Span};
 
@@ -131,7 +131,7 @@ impl Meter {
         if let Some(losses) = &mut self.losses {
             losses.observe(seen);
         }
-        if is_of_a_record(&seen.what) {
+        if is_per_record(&seen.what) {
             return;
         }
         self.checks.observe(seen);
@@ -321,8 +321,8 @@ impl Meter {
             Gauge::Metric(metric) => {
                 let all = self.metrics.iter().flatten().filter(|((of, _), _)| *of == metric).map(|(_, value)| *value);
                 match metric.together() {
-                    Together::Sum => all.sum(),
-                    Together::Max => all.max().unwrap_or(0),
+                    Aggregation::Sum => all.sum(),
+                    Aggregation::Max => all.max().unwrap_or(0),
                 }
             }
         }
@@ -415,7 +415,7 @@ fn met(section: &str, word: &str, bound: Bound, unit: Unit, value: u64, when: &s
 }
 
 /// Returns whether this is a per-record observation. They are two thirds of all observations, and no total counts them.
-fn is_of_a_record(what: &Observation) -> bool {
+fn is_per_record(what: &Observation) -> bool {
     matches!(
         what,
         Observation::Append { .. }

@@ -17,7 +17,7 @@ use faultline_types::shared_log::SharedLog;
 use faultline_types::time::Instant;
 use serde::Serialize;
 
-use crate::story::faults::ActiveFaults;
+use crate::timeline::faults::ActiveFaults;
 
 /// The replicas' logs and the acknowledged records.
 #[derive(Clone, Debug, Default)]
@@ -57,7 +57,7 @@ struct Partition {
     /// The record that consumers last read at each offset. Kept only where logs are not observed.
     read: BTreeMap<u64, ValueId>,
     /// Number of acknowledged records already reported as missing.
-    told: u64,
+    reported: u64,
 }
 
 /// A loss of acknowledged records.
@@ -68,12 +68,12 @@ pub struct Loss {
     /// Number of records.
     pub records: u64,
     /// The way in which they were lost.
-    pub how: How,
+    pub how: LossKind,
 }
 
 /// The way in which acknowledged records were lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum How {
+pub enum LossKind {
     /// This broker became leader without them.
     NewLeader(ProcessId),
     /// This deposed leader acknowledged them.
@@ -172,9 +172,9 @@ impl Losses {
         let holds = |offset: u64, value| log.and_then(|log| log.get(offset as usize)) == Some(value);
         let missing = known.acknowledged.iter().filter(|it| it.offset.is_some_and(|at| !holds(at, it.value)));
         let missing = if has_log { missing.count() as u64 } else { 0 };
-        let records = missing.saturating_sub(known.told);
-        known.told = missing;
-        (records > 0).then_some(Loss { partition, records, how: How::NewLeader(process) })
+        let records = missing.saturating_sub(known.reported);
+        known.reported = missing;
+        (records > 0).then_some(Loss { partition, records, how: LossKind::NewLeader(process) })
     }
 
     fn on_acknowledged(&mut self, partition: TopicPartition, value: ValueId, offset: u64) -> Option<Loss> {
@@ -184,9 +184,9 @@ impl Losses {
             return None;
         }
         let known = self.partitions.get_mut(&partition)?;
-        known.told += 1;
+        known.reported += 1;
         let by = known.acting.iter().find(|old| self.logs.get(&(partition, **old)).is_some_and(holds));
-        Some(Loss { partition, records: 1, how: by.map_or(How::Late, |old| How::OldLeader(*old)) })
+        Some(Loss { partition, records: 1, how: by.map_or(LossKind::Late, |old| LossKind::OldLeader(*old)) })
     }
 
     /// Returns the number of acknowledged records that the last leaders lack.
@@ -269,6 +269,10 @@ impl Losses {
     }
 }
 
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::LossKind as How;
+
 #[cfg(test)]
 mod tests {
     use std::sync::Arc;
@@ -336,9 +340,9 @@ mod tests {
         append(&mut losses, 1, 0, &[7, 8]);
         append(&mut losses, 2, 0, &[7]);
         assert_eq!([ok(7, 0), ok(8, 1)].map(|ok| see(&mut losses, 3, ok)), [None, None]);
-        assert_eq!(see(&mut losses, 2, begin(1)), loss(1, How::NewLeader(ProcessId(2))));
+        assert_eq!(see(&mut losses, 2, begin(1)), loss(1, LossKind::NewLeader(ProcessId(2))));
         append(&mut losses, 1, 2, &[9]);
-        assert_eq!(see(&mut losses, 3, ok(9, 2)), loss(1, How::OldLeader(ProcessId(1))));
+        assert_eq!(see(&mut losses, 3, ok(9, 2)), loss(1, LossKind::OldLeader(ProcessId(1))));
         assert_eq!(see(&mut losses, 2, begin(2)), None, "both were already reported");
         assert_eq!(losses.total(), Lost { records: 2, partitions: 1, worst: Some(PARTITION) });
     }

@@ -1,6 +1,6 @@
 //! Routes observations to each mirror's checker.
 
-use faultline_invariants::{LawReport, MirrorFacts, MirrorFigures, MirrorJudge, Outcome};
+use faultline_invariants::{InvariantReport, MirrorChecker, MirrorFigures, MirrorInfo, Outcome};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::mirror::Mirror;
@@ -12,7 +12,7 @@ use faultline_types::time::{Instant, Span};
 use super::permanent::PermanentFaults;
 
 /// Time allowed for fetching a group's offsets and writing a checkpoint.
-const UNDER_WAY: Span = Span::from_secs(10);
+const CHECKPOINT_DELAY: Span = Span::from_secs(10);
 /// Time allowed for workers to recover, in addition to the scheduled rebalance delay: two minutes of TCP
 /// retransmission, a rebalance, and the backlog.
 const RECOVERY: Span = Span::from_secs(240);
@@ -24,16 +24,16 @@ enum Part {
     Worker,
     /// A consumer in the target cluster.
     Reader,
-    Nobody,
+    Unrelated,
 }
 
 /// Checks one mirror.
 #[derive(Clone, Debug)]
-pub struct MirrorJury {
+pub struct MirrorRunChecker {
     name: String,
     target: ClusterId,
     parts: Vec<Part>,
-    judge: MirrorJudge,
+    checker: MirrorChecker,
     limit: Option<Span>,
     quiet: Option<Instant>,
     permanent: PermanentFaults,
@@ -45,25 +45,25 @@ pub struct MirrorVerdict {
     /// Its name, such as `west-east`.
     pub name: String,
     /// Reports of the invariants that were checked, or that state why they were not.
-    pub reports: Vec<LawReport>,
+    pub reports: Vec<InvariantReport>,
     /// The mirror's metrics.
     pub figures: MirrorFigures,
 }
 
-impl MirrorJury {
+impl MirrorRunChecker {
     /// Creates a checker for each mirror of a scenario whose warm-up ends at `start`.
     pub fn all(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Vec<Self> {
-        let jury = |(index, mirror): (usize, &Mirror)| {
+        let run_checker = |(index, mirror): (usize, &Mirror)| {
             let part = |process: &Process| match &process.kind {
                 ProcessKind::Mirror { mirror, .. } if *mirror == index => Part::Worker,
-                ProcessKind::Mirror { .. } => Part::Nobody,
+                ProcessKind::Mirror { .. } => Part::Unrelated,
                 _ if process.cluster == mirror.from => Part::Source,
                 ProcessKind::Consumer { .. } if process.cluster == mirror.to => Part::Reader,
-                _ => Part::Nobody,
+                _ => Part::Unrelated,
             };
             let (partitions, copies) = scenario.mirrored(mirror);
             let held_back = Span::from_ms(mirror.config.connect.scheduled_rebalance_max_delay_ms.into());
-            let facts = MirrorFacts {
+            let facts = MirrorInfo {
                 partitions,
                 copies,
                 keeps_names_in: mirror.config.connect.keeps_names().then_some(mirror.to),
@@ -71,7 +71,7 @@ impl MirrorJury {
                 longest: mirror.lag.time,
                 lag_max: mirror.config.connect.offset_lag_max,
                 translated_within: Span::from_secs(mirror.config.connect.emit_checkpoints_interval_seconds.into()) * 2
-                    + UNDER_WAY,
+                    + CHECKPOINT_DELAY,
                 recovery: held_back + RECOVERY,
                 known_breaches: scenario.expect.known_breaches.clone(),
                 start,
@@ -80,7 +80,7 @@ impl MirrorJury {
                 name: scenario.name_of_mirror(mirror),
                 target: mirror.to,
                 parts: deployment.processes.iter().map(part).collect(),
-                judge: MirrorJudge::new(facts),
+                checker: MirrorChecker::new(facts),
                 limit: scenario.phases.quiet_limit,
                 quiet: None,
                 permanent: PermanentFaults::new(deployment, |process| {
@@ -88,7 +88,7 @@ impl MirrorJury {
                 }),
             }
         };
-        scenario.mirrors.iter().enumerate().map(jury).collect()
+        scenario.mirrors.iter().enumerate().map(run_checker).collect()
     }
 
     /// Returns the target cluster.
@@ -104,48 +104,54 @@ impl MirrorJury {
     /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
         if self.permanent.begun(&seen.what).and_then(|(fault, scope)| self.permanent.damage(fault, scope)).is_some() {
-            self.judge.on_permanent_fault();
+            self.checker.on_permanent_fault();
         }
         let ProcessId(process) = seen.process;
         match self.parts.get(usize::from(process)) {
-            Some(Part::Source) => self.judge.observe_source(seen),
-            Some(Part::Worker) => self.judge.observe_worker(seen),
-            Some(Part::Reader) => self.judge.observe_reader(seen),
-            Some(Part::Nobody) | None => {}
+            Some(Part::Source) => self.checker.observe_source(seen),
+            Some(Part::Worker) => self.checker.observe_worker(seen),
+            Some(Part::Reader) => self.checker.observe_reader(seen),
+            Some(Part::Unrelated) | None => {}
         }
     }
 
     /// Samples the lag. Call about once a second.
     pub fn look(&mut self, now: Instant) {
-        self.judge.look(now);
+        self.checker.look(now);
     }
 
     /// Marks the end of the last fault.
-    pub fn quiet_begins(&mut self, now: Instant) {
+    pub fn recovery_begins(&mut self, now: Instant) {
         self.quiet = Some(now);
-        self.judge.quiet_begins(now);
+        self.checker.recovery_begins(now);
+    }
+
+    /// Former name of [`Self::recovery_begins`].
+    #[doc(hidden)]
+    pub fn quiet_begins(&mut self, now: Instant) {
+        self.recovery_begins(now);
     }
 
     /// Returns whether the mirror has caught up or its deadline has passed.
     pub fn is_settled(&self, now: Instant) -> bool {
         let limit = self.limit.and_then(|limit| Some(self.quiet? + limit));
-        let deadline = [self.judge.deadline(), limit].into_iter().flatten().min();
-        self.judge.is_caught_up(now) || deadline.is_some_and(|deadline| now > deadline)
+        let deadline = [self.checker.deadline(), limit].into_iter().flatten().min();
+        self.checker.is_caught_up(now) || deadline.is_some_and(|deadline| now > deadline)
     }
 
     /// Whether everything that was acknowledged at the source is at the target.
     pub fn has_everything(&self) -> bool {
-        self.judge.has_everything()
+        self.checker.has_everything()
     }
 
     /// Returns whether an invariant has been violated.
     pub fn is_broken(&self) -> bool {
-        self.judge.is_broken()
+        self.checker.is_broken()
     }
 
     /// Returns the results. `ended_early` is true if the run was aborted.
     pub fn finish(self, now: Instant, ended_early: bool) -> MirrorVerdict {
-        let (mut reports, figures) = self.judge.finish(now, ended_early);
+        let (mut reports, figures) = self.checker.finish(now, ended_early);
         for report in &mut reports {
             if let Outcome::Broken(violation) = &mut report.outcome {
                 violation.what = format!("{}: {}", self.name, violation.what);
@@ -154,3 +160,7 @@ impl MirrorJury {
         MirrorVerdict { name: self.name, reports, figures }
     }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::MirrorRunChecker as MirrorJury;

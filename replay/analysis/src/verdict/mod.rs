@@ -1,13 +1,17 @@
 //! The results of a run: invariants, expectations, lost records and recovery time. They are computed only from
 //! observations, whether simulated or real.
 
-mod answers;
+pub mod checker;
 mod checks;
+pub mod combined;
 pub mod expectations;
-pub mod judge;
 pub mod losses;
 pub mod mirrors;
 mod permanent;
 pub mod recovery;
+mod send_window;
 pub mod sends;
-pub mod together;
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{checker as judge, combined as together};

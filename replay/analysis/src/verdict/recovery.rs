@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_invariants::{Law, Unmet};
+use faultline_invariants::{Invariant, Unmet};
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
@@ -24,7 +24,7 @@ pub struct Watch {
     /// Time before which a permanent fault may still be undetected, so that recovery is not final.
     not_before: Instant,
     /// Liveness invariants that were unmet after the last fault, with the time at which each recovered.
-    back: BTreeMap<Law, Option<Instant>>,
+    back: BTreeMap<Invariant, Option<Instant>>,
 }
 
 /// The measured recovery.
@@ -37,7 +37,7 @@ pub struct Recovery {
     /// faults.
     pub took: Option<Span>,
     /// Recovery time of each invariant that was unmet at or after that time, slowest first.
-    pub back: Vec<(Law, Span)>,
+    pub back: Vec<(Invariant, Span)>,
 }
 
 impl Watch {
@@ -89,9 +89,15 @@ impl Watch {
     }
 
     /// Marks all faults as ended, even if their ends were not observed.
-    pub fn quiet_begins(&mut self, at: Instant) {
+    pub fn recovery_begins(&mut self, at: Instant) {
         self.active = 0;
         self.healed.get_or_insert(at);
+    }
+
+    /// Former name of [`Self::recovery_begins`].
+    #[doc(hidden)]
+    pub fn quiet_begins(&mut self, at: Instant) {
+        self.recovery_begins(at);
     }
 
     /// Returns whether recovery is pending, so that the liveness invariants need checking.
@@ -104,8 +110,8 @@ impl Watch {
         if !self.is_waiting() {
             return;
         }
-        for (law, back) in &mut self.back {
-            if back.is_none() && !unmet.iter().any(|wait| wait.law == *law) {
+        for (invariant, back) in &mut self.back {
+            if back.is_none() && !unmet.iter().any(|wait| wait.law == *invariant) {
                 *back = Some(now);
             }
         }
@@ -120,8 +126,9 @@ impl Watch {
     /// Returns the result. If the run is `complete`, conditions that hold at its end count as recovered.
     pub fn finish(&self, complete: bool) -> Recovery {
         let since = |at: Instant| at - self.healed.unwrap_or(at);
-        let mut back: Vec<_> = self.back.iter().filter_map(|(law, at)| Some((*law, since((*at)?)))).collect();
-        back.sort_by_key(|(law, took)| (std::cmp::Reverse(*took), *law));
+        let mut back: Vec<_> =
+            self.back.iter().filter_map(|(invariant, at)| Some((*invariant, since((*at)?)))).collect();
+        back.sort_by_key(|(invariant, took)| (std::cmp::Reverse(*took), *invariant));
         Recovery {
             healed: self.healed.filter(|_| self.any_fault),
             took: self.held_since.filter(|_| self.is_over || complete).map(since),
@@ -153,9 +160,9 @@ mod tests {
     }
 
     /// Checks once a second, with the given invariants unmet.
-    fn look(watch: &mut Watch, seconds: std::ops::Range<u64>, laws: &[Law]) {
-        let unmet = |law: &Law| Unmet { law: *law, what: String::new(), since: Instant::ZERO };
-        let unmet: Vec<_> = laws.iter().map(unmet).collect();
+    fn look(watch: &mut Watch, seconds: std::ops::Range<u64>, invariants: &[Invariant]) {
+        let unmet = |invariant: &Invariant| Unmet { law: *invariant, what: String::new(), since: Instant::ZERO };
+        let unmet: Vec<_> = invariants.iter().map(unmet).collect();
         seconds.for_each(|second| watch.look(at(second), &unmet));
     }
 
@@ -167,13 +174,13 @@ mod tests {
         end(&mut watch, 20);
         assert!(!watch.is_waiting(), "one fault is still in force");
         end(&mut watch, 30);
-        look(&mut watch, 30..33, &[Law::IsrFull, Law::Produce]);
-        look(&mut watch, 33..40, &[Law::IsrFull]);
+        look(&mut watch, 30..33, &[Invariant::IsrFull, Invariant::Produce]);
+        look(&mut watch, 33..40, &[Invariant::IsrFull]);
         look(&mut watch, 40..50, &[]);
-        watch.quiet_begins(at(100));
+        watch.recovery_begins(at(100));
         look(&mut watch, 100..110, &[]);
         let seconds = Span::from_secs;
-        let back = vec![(Law::IsrFull, seconds(10)), (Law::Produce, seconds(3))];
+        let back = vec![(Invariant::IsrFull, seconds(10)), (Invariant::Produce, seconds(3))];
         assert_eq!(watch.finish(false), Recovery { healed: Some(at(30)), took: Some(seconds(10)), back });
     }
 
@@ -183,7 +190,7 @@ mod tests {
         begin(&mut watch, 10);
         end(&mut watch, 20);
         look(&mut watch, 20..23, &[]);
-        look(&mut watch, 23..25, &[Law::Produce]);
+        look(&mut watch, 23..25, &[Invariant::Produce]);
         look(&mut watch, 25..28, &[]);
         assert_eq!(watch.finish(false).took, None, "three seconds prove nothing");
         look(&mut watch, 28..31, &[]);
@@ -195,7 +202,7 @@ mod tests {
     #[test]
     fn without_a_fault_there_is_nothing_to_recover_from() {
         let mut watch = Watch::new(HOLD);
-        watch.quiet_begins(at(60));
+        watch.recovery_begins(at(60));
         look(&mut watch, 60..70, &[]);
         assert_eq!(watch.finish(false), Recovery { took: Some(Span::ZERO), ..Recovery::default() });
     }

@@ -12,7 +12,7 @@ use crate::observe::tasks;
 
 /// How the hosts of a new inventory are reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Over {
+pub enum Transport {
     /// The system's ssh.
     Ssh,
     /// Containers on this machine.
@@ -24,13 +24,13 @@ pub enum Over {
 }
 
 /// Returns whether the inventory must say how to find this process, so that it can be stopped and paused.
-pub(super) fn is_found(process: &Process) -> bool {
+pub(super) fn needs_service(process: &Process) -> bool {
     process.is_server() || matches!(process.kind, ProcessKind::Mirror { .. })
 }
 
 /// Returns a template inventory for all hosts of a scenario, with placeholder addresses from a reserved range.
-pub fn draft(scenario: &Scenario, over: Over) -> String {
-    if over == Over::Kubernetes {
+pub fn draft(scenario: &Scenario, over: Transport) -> String {
+    if over == Transport::Kubernetes {
         return pods(scenario);
     }
     let mut out = format!(
@@ -44,7 +44,7 @@ pub fn draft(scenario: &Scenario, over: Over) -> String {
     for (id, host) in scenario.topology.host_ids().zip(&scenario.topology.hosts) {
         let site = usize::from(host.site.0);
         numbers[site] += 1;
-        let servers = deployment.on_host(id).filter(|process| is_found(process));
+        let servers = deployment.on_host(id).filter(|process| needs_service(process));
         let has_clients = clients.contains(&id);
         // Writing to a string cannot fail.
         let _ = write_host(&mut out, scenario, id, (site, numbers[site]), (over, has_clients), servers);
@@ -70,15 +70,15 @@ fn write_host<'a>(
     scenario: &Scenario,
     host: HostId,
     (site, number): (usize, usize),
-    (over, has_clients): (Over, bool),
+    (over, has_clients): (Transport, bool),
     servers: impl Iterator<Item = &'a Process>,
 ) -> std::fmt::Result {
     let name = scalar(scenario.topology.host_name(host));
     let way = match over {
-        Over::Ssh => "ssh",
-        Over::Containers(engine) => engine.command(),
-        Over::Netns => "netns",
-        Over::Kubernetes => "kubernetes",
+        Transport::Ssh => "ssh",
+        Transport::Containers(engine) => engine.command(),
+        Transport::Netns => "netns",
+        Transport::Kubernetes => "kubernetes",
     };
     // 198.18.0.0/15 is reserved for benchmarks (RFC 2544). Use 250 hosts per subnet and adjacent subnets per site.
     let subnet = (site % 50) * 5 + number / 250 % 5;
@@ -98,7 +98,7 @@ fn write_host<'a>(
     for server in servers {
         let name = scalar(&server.name);
         match over {
-            Over::Ssh => {
+            Transport::Ssh => {
                 let unit = match server.kind {
                     ProcessKind::ZooKeeper { .. } => "zookeeper",
                     ProcessKind::Mirror { .. } => "mirror-maker",
@@ -106,8 +106,8 @@ fn write_host<'a>(
                 };
                 writeln!(out, "      {name}: {{systemd: {unit}}}")?;
             }
-            Over::Containers(_) | Over::Kubernetes => writeln!(out, "      {name}: container")?,
-            Over::Netns => {
+            Transport::Containers(_) | Transport::Kubernetes => writeln!(out, "      {name}: container")?,
+            Transport::Netns => {
                 let start = format!("/srv/{}/start", server.name);
                 writeln!(out, "      {name}: {{pid_file: /run/{}.pid, start: {}}}", server.name, scalar(&start))?;
             }

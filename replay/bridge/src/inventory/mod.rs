@@ -2,8 +2,12 @@
 
 mod draft;
 
-pub use draft::{Over, draft};
+pub use draft::{Transport, draft};
 pub use faultline_hosts::inventory::*;
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::Transport as Over;
 
 #[cfg(test)]
 mod tests;

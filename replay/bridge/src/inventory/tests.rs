@@ -1,5 +1,5 @@
-use super::draft::is_found;
-use super::{Engine, Find, Inside, Inventory, Over, Service, Way, draft};
+use super::draft::needs_service;
+use super::{Engine, Find, HostAccess, Inside, Inventory, Service, Transport, draft};
 
 fn complaints(text: &str) -> Vec<String> {
     let errors = Inventory::parse("h.yaml", text).expect_err("the text is not valid");
@@ -10,19 +10,24 @@ fn complaints(text: &str) -> Vec<String> {
 fn a_draft_of_every_scenario_reads_back() {
     for entry in faultline_scenario::library::list().iter().chain(faultline_scenario::library::defects()) {
         let scenario = entry.scenario().expect("it is valid");
-        for over in [Over::Ssh, Over::Netns, Over::Containers(Engine::Docker), Over::Containers(Engine::Podman)] {
+        for over in [
+            Transport::Ssh,
+            Transport::Netns,
+            Transport::Containers(Engine::Docker),
+            Transport::Containers(Engine::Podman),
+        ] {
             let text = draft(&scenario, over);
             let inventory = Inventory::parse("h.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"));
             let names: Vec<&str> = inventory.hosts.iter().map(|host| host.name.as_str()).collect();
             let expected: Vec<&str> = scenario.topology.hosts.iter().map(|host| host.name.as_str()).collect();
             assert_eq!(names, expected);
             let deployment = scenario.deployment();
-            for server in deployment.processes.iter().filter(|process| is_found(process)) {
+            for server in deployment.processes.iter().filter(|process| needs_service(process)) {
                 let host = inventory.host(scenario.topology.host_name(server.host)).expect("every host is there");
                 assert!(host.service(&server.name).is_some(), "{} is missing in\n{text}", server.name);
             }
         }
-        let inventory = Inventory::parse("h.yaml", &draft(&scenario, Over::Kubernetes)).expect("it is valid");
+        let inventory = Inventory::parse("h.yaml", &draft(&scenario, Transport::Kubernetes)).expect("it is valid");
         assert_eq!((inventory.hosts.len(), inventory.pods.len()), (0, scenario.topology.hosts.len()));
     }
 }
@@ -35,7 +40,7 @@ fn a_host_is_a_machine_or_something_on_one() {
     let inventory = Inventory::parse("h.yaml", text).expect("it is valid");
     let [a, b] = &inventory.hosts[..] else { panic!("two hosts") };
     let inside = Inside::Container(Engine::Docker, "kafka-1".to_owned());
-    assert_eq!(a.way, Way { ssh: Some("ops@a.example".to_owned()), inside });
+    assert_eq!(a.way, HostAccess { ssh: Some("ops@a.example".to_owned()), inside });
     assert_eq!(
         (a.addresses.len(), a.port(faultline_types::ports::KAFKA_PORT), a.port(faultline_types::ports::ZK_CLIENT_PORT)),
         (2, 9192, 2181)

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_analysis::story::roles::Roles;
-use faultline_analysis::story::scope;
+use faultline_analysis::timeline::roles::Roles;
+use faultline_analysis::timeline::scope;
 use faultline_scenario::fault::Fault;
 use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_types::id::HostId;

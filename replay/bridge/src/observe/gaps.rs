@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_analysis::story::{about, many};
+use faultline_analysis::timeline::{about, many};
 use faultline_types::time::{Instant, Span};
 
 use super::history::{History, Phase, Saw};

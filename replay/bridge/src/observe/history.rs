@@ -1,11 +1,11 @@
 //! The history of a run on real hosts: a JSON Lines file that observers write and the checker reads.
 //!
 //! The first line is the [`Header`]; every other line is an [`Entry`]. Entries may be in any order, so the files of
-//! several observers can be concatenated. `docs/histories.md` describes the format for authors of observers.
+//! several observers can be concatenated. `docs/reference/histories.md` describes the format for authors of observers.
 
 use std::collections::BTreeMap;
 
-use faultline_invariants::Sight;
+use faultline_invariants::Visibility;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_types::id::{SessionId, Zxid};
@@ -63,7 +63,7 @@ pub struct Clock {
     pub apart_us: u64,
 }
 
-/// A kind of observation that the observers provide; see [`Sight`].
+/// A kind of observation that the observers provide; see [`Visibility`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Sees {
@@ -282,8 +282,14 @@ pub struct HistoryError {
 
 impl Header {
     /// Returns the kinds of observation that invariants can rely on.
-    pub fn sight(&self) -> Sight {
-        self.sees.iter().map(|sees| sees.sight()).collect()
+    pub fn visibility(&self) -> Visibility {
+        self.sees.iter().map(|sees| sees.visibility()).collect()
+    }
+
+    /// Former name of [`Self::visibility`].
+    #[doc(hidden)]
+    pub fn sight(&self) -> Visibility {
+        self.visibility()
     }
 }
 
@@ -295,13 +301,13 @@ impl Clock {
 }
 
 impl Sees {
-    fn sight(self) -> Sight {
+    fn visibility(self) -> Visibility {
         match self {
-            Self::Clients => Sight::CLIENTS,
-            Self::Znodes => Sight::ZNODES,
-            Self::Roles => Sight::ROLES,
-            Self::Brokers => Sight::BROKERS,
-            Self::Processes => Sight::PROCESSES,
+            Self::Clients => Visibility::CLIENTS,
+            Self::Znodes => Visibility::ZNODES,
+            Self::Roles => Visibility::ROLES,
+            Self::Brokers => Visibility::BROKERS,
+            Self::Processes => Visibility::PROCESSES,
         }
     }
 }

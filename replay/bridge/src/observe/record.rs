@@ -6,14 +6,14 @@ use std::fs::File;
 use std::io::{self, BufWriter, Write};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use faultline_analysis::story::roles::Roles;
+use faultline_analysis::timeline::roles::Roles;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_types::kafka::znode::BROKER_IDS;
 use faultline_types::observation::ZkRole;
 
 use super::history::{Entry, Header, Phase, RUN, Saw};
-use super::trial::{Bench, Trial};
+use super::trial::{HistoryChecker, PhasedChecker};
 
 /// Maximum delay of an entry. Entries are buffered for this long to merge several observers in time order.
 const LATE_US: u64 = 1_000_000;
@@ -22,7 +22,7 @@ const LATE_US: u64 = 1_000_000;
 #[derive(Debug)]
 pub struct Record {
     file: BufWriter<File>,
-    trial: Trial,
+    trial: HistoryChecker,
     roles: Roles,
     /// Entries not yet checked, by time and then by arrival.
     pending: BTreeMap<(u64, u64), Entry>,
@@ -42,7 +42,7 @@ impl Record {
     pub fn new(file: File, header: &Header, scenario: &Scenario, deployment: &Deployment) -> io::Result<Self> {
         let mut file = BufWriter::new(file);
         writeln!(file, "{}", serde_json::to_string(header)?)?;
-        let trial = Trial::new(header, scenario, deployment, faultline_types::time::Instant::ZERO);
+        let trial = HistoryChecker::new(header, scenario, deployment, faultline_types::time::Instant::ZERO);
         Ok(Self {
             file,
             trial,
@@ -115,7 +115,7 @@ impl Record {
     }
 
     /// Returns the checker, which runs one second behind.
-    pub fn bench(&mut self) -> &mut Bench {
+    pub fn bench(&mut self) -> &mut PhasedChecker {
         self.trial.bench()
     }
 

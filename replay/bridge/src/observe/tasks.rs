@@ -1,7 +1,7 @@
 //! Observers' tasks: one line for each client, server or store that an observer runs or watches.
 //!
 //! A line is a keyword followed by tab-separated `name=value` settings. Client properties start with a colon. An empty
-//! line ends the list. `docs/histories.md` describes the format for authors of observers.
+//! line ends the list. `docs/reference/histories.md` describes the format for authors of observers.
 
 use std::fmt::Write as _;
 use std::net::SocketAddr;
@@ -62,12 +62,12 @@ pub fn missing(scenario: &Scenario, deployment: &Deployment) -> Vec<String> {
         missing.push(format!("{name}: observers read the metadata from ZooKeeper and do not support KRaft mode"));
     }
     for Process { name, kind, .. } in &deployment.processes {
-        let is_strange = match kind {
+        let is_unsupported = match kind {
             ProcessKind::Session { .. } | ProcessKind::Mirror { .. } => true,
             ProcessKind::Consumer { group, .. } => group.is_some(),
             _ => false,
         };
-        if is_strange {
+        if is_unsupported {
             missing.push(format!(
                 "{name}: observers support only producers and consumers without a group; remove it from the \
                  scenario"
@@ -79,7 +79,7 @@ pub fn missing(scenario: &Scenario, deployment: &Deployment) -> Vec<String> {
 
 /// Returns the task list for a host's observer.
 pub fn of_host(host: HostId, scenario: &Scenario, deployment: &Deployment, inventory: &Inventory) -> String {
-    let stage = Stage { scenario, deployment, inventory };
+    let stage = TaskWriter { scenario, deployment, inventory };
     let mut out = String::new();
     // Writing to a string cannot fail.
     let _ = stage.servers(host, &mut out).and_then(|()| stage.clients(host, &mut out));
@@ -91,13 +91,13 @@ pub fn changed(values: &[(&'static str, String)], defaults: &[(&'static str, Str
     values.iter().filter(|value| !defaults.contains(value) && !value.1.is_empty()).cloned().collect()
 }
 
-struct Stage<'a> {
+struct TaskWriter<'a> {
     scenario: &'a Scenario,
     deployment: &'a Deployment,
     inventory: &'a Inventory,
 }
 
-impl Stage<'_> {
+impl TaskWriter<'_> {
     fn real(&self, host: HostId) -> Option<&RealHost> {
         self.inventory.host(self.scenario.topology.host_name(host))
     }

@@ -43,7 +43,7 @@ fn read(lines: &[Value]) -> Result<History, HistoryError> {
 fn observations(entries: &[Value]) -> Vec<Observed> {
     let lines: Vec<_> = std::iter::once(header()).chain(entries.iter().cloned()).collect();
     let mut seen = Vec::new();
-    read(&lines).expect("it is valid").judge(&mut |observed, source| {
+    read(&lines).expect("it is valid").check(&mut |observed, source| {
         if source == Source::Observers {
             seen.push(observed.clone());
         }
@@ -134,10 +134,10 @@ fn ensemble(during: &[Value]) -> (bool, usize) {
     lines.extend(phases.map(|(ms, phase)| entry(ms, "run", &json!({"phase": phase}))));
     lines.extend_from_slice(during);
     let mut elections = 0;
-    let verdict = read(&lines).expect("it is valid").judge(&mut |seen, _| {
+    let verdict = read(&lines).expect("it is valid").check(&mut |seen, _| {
         elections += usize::from(matches!(seen.what, Observation::ZkRole { role: ZkRole::Leading, .. }));
     });
-    (verdict.judgement.broken().any(|(law, _)| law == "L-ZK-QUORUM"), elections - 1)
+    (verdict.judgement.broken().any(|(invariant, _)| invariant == "L-ZK-QUORUM"), elections - 1)
 }
 
 #[test]
@@ -254,13 +254,13 @@ fn a_lost_record_is_found_and_unobservable_invariants_are_not_checked() {
             entry(40_000, "consumer-london-1", &json!({"end": {"partition": partition, "offset": 2}})),
         ]
     };
-    let judge = |read: &[u64]| self::read(&lines(read)).expect("it is valid").judge(&mut |_, _| {}).judgement;
-    assert_eq!(judge(&[1, 2]).broken().map(|(law, _)| law).collect::<Vec<_>>(), [""; 0]);
+    let judge = |read: &[u64]| self::read(&lines(read)).expect("it is valid").check(&mut |_, _| {}).judgement;
+    assert_eq!(judge(&[1, 2]).broken().map(|(invariant, _)| invariant).collect::<Vec<_>>(), [""; 0]);
     let judgement = judge(&[1, 1]);
-    let broken: Vec<_> = judgement.broken().map(|(law, _)| law).collect();
+    let broken: Vec<_> = judgement.broken().map(|(invariant, _)| invariant).collect();
     assert!(broken.contains(&"J-LOST-WRITE") || broken.contains(&"J-INCONSISTENT-OFFSETS"), "{broken:?}");
-    let unjudged = judgement.reports.iter().filter(|report| matches!(report.outcome, Outcome::NotJudged(_)));
-    assert!(unjudged.count() > 40, "replicas and the ensemble were not observed");
+    let unchecked = judgement.reports.iter().filter(|report| matches!(report.outcome, Outcome::NotJudged(_)));
+    assert!(unchecked.count() > 40, "replicas and the ensemble were not observed");
 }
 
 #[test]

@@ -35,7 +35,7 @@ struct Elected {
 
 /// The observations derived from an entry.
 #[derive(Clone, Debug, Default)]
-pub struct Told {
+pub struct Translated {
     /// Observations for the invariants.
     pub seen: Vec<Observed>,
     /// Leader and ISR observations synthesised from ZooKeeper, for timelines and metrics. They did not come from the
@@ -85,7 +85,7 @@ impl Translator {
     }
 
     /// Appends the observations for an entry: none if it has nothing new, several if more can be inferred.
-    pub fn translate(&mut self, entry: &Entry, out: &mut Told) {
+    pub fn translate(&mut self, entry: &Entry, out: &mut Translated) {
         let at = self.clock.instant(entry.at_us);
         let process = self.deployment.named(&entry.of).unwrap_or_default();
         for (server, role) in self.ensemble.take(at, process, &entry.saw) {
@@ -145,7 +145,7 @@ impl Translator {
         }
     }
 
-    fn see(&self, at: Instant, process: ProcessId, what: Observation, out: &mut Told) {
+    fn see(&self, at: Instant, process: ProcessId, what: Observation, out: &mut Translated) {
         out.seen.push(self.observed(at, process, what));
     }
 
@@ -154,7 +154,14 @@ impl Translator {
     }
 
     /// Infers observations from a znode's data.
-    fn conclude(&mut self, at: Instant, path: &str, data: Option<&str>, (zxid, version): (Zxid, i32), out: &mut Told) {
+    fn conclude(
+        &mut self,
+        at: Instant,
+        path: &str,
+        data: Option<&str>,
+        (zxid, version): (Zxid, i32),
+        out: &mut Translated,
+    ) {
         if path == znode::CONTROLLER {
             let content = data.and_then(znode::decode::<ControllerZnode>);
             self.controller = content.map(|content| (zxid, BrokerId(content.brokerid)));
@@ -165,7 +172,7 @@ impl Translator {
         } else if let Some(partition) = znode::parse_partition_state_path(path) {
             let Some(content) = data.and_then(znode::decode::<PartitionStateZnode>) else { return };
             let state = content.state(version);
-            out.retold.extend(self.retell(at, partition, &state));
+            out.retold.extend(self.synthesize(at, partition, &state));
             self.stored.insert(partition, ((state.leader, state.leader_epoch, state.isr), version));
             // A broker keeps serving its last reported state, which may now match the stored one.
             let first = (partition, ProcessId(0));
@@ -178,7 +185,7 @@ impl Translator {
     }
 
     /// Synthesises the leader's observations of a partition's new state.
-    fn retell(&self, at: Instant, partition: TopicPartition, state: &LeaderAndIsr) -> Vec<Observed> {
+    fn synthesize(&self, at: Instant, partition: TopicPartition, state: &LeaderAndIsr) -> Vec<Observed> {
         let Some(leader) = state.leader.and_then(|broker| self.deployment.broker(broker)) else { return Vec::new() };
         let LeaderAndIsr { leader_epoch, partition_epoch, .. } = *state;
         let is_new = self.stored.get(&partition).is_none_or(|((_, epoch, _), _)| *epoch != leader_epoch);
@@ -188,7 +195,7 @@ impl Translator {
         begins.into_iter().chain([has]).map(|what| self.observed(at, leader, what)).collect()
     }
 
-    fn look_for_election(&mut self, at: Instant, out: &mut Told) {
+    fn look_for_election(&mut self, at: Instant, out: &mut Translated) {
         let (Some((won, broker)), Some((counted, epoch))) = (self.controller, self.controller_epoch) else { return };
         let Some(process) = self.deployment.broker(broker).filter(|_| won == counted) else { return };
         self.elected = Some(Elected { process, epoch, denied: false });
@@ -282,3 +289,7 @@ fn same((leader, epoch, isr): &State, (other_leader, other_epoch, other_isr): &S
     };
     (leader, epoch) == (other_leader, other_epoch) && sorted(isr) == sorted(other_isr)
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::Translated as Told;

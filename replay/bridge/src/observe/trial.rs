@@ -2,8 +2,8 @@
 
 use std::hash::Hash;
 
-use faultline_analysis::verdict::judge::{Judgement, Jury};
-use faultline_invariants::{Sight, Unmet};
+use faultline_analysis::verdict::checker::{CheckResults, RunChecker};
+use faultline_invariants::{Unmet, Visibility};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_types::fingerprint::Fingerprint;
@@ -11,19 +11,19 @@ use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
 
 use super::history::{Entry, Header, History, Phase, Saw};
-use super::translate::{Told, Translator};
+use super::translate::{Translated, Translator};
 
 /// Interval between liveness checks.
-const BEAT: Span = Span::from_secs(1);
+const CHECK_INTERVAL: Span = Span::from_secs(1);
 
 /// Drives a checker with limited observations through the phases of a run.
 #[derive(Clone, Debug)]
-pub struct Bench {
-    jury: Jury,
+pub struct PhasedChecker {
+    run_checker: RunChecker,
     start: Instant,
     phase: Option<Phase>,
     /// Time of the next liveness check.
-    beat: Instant,
+    next_check: Instant,
     now: Instant,
     quiet: Option<Instant>,
     is_settled: bool,
@@ -31,12 +31,12 @@ pub struct Bench {
 
 /// Checks the history of a run on real hosts. Entries must arrive in time order.
 #[derive(Clone, Debug)]
-pub struct Trial {
+pub struct HistoryChecker {
     translator: Translator,
-    bench: Bench,
+    bench: PhasedChecker,
     observations: u64,
     fingerprint: Fingerprint,
-    told: Told,
+    translated: Translated,
 }
 
 /// The origin of an observation.
@@ -44,7 +44,7 @@ pub struct Trial {
 pub enum Source {
     /// Observed directly, and checked.
     Observers,
-    /// [Synthesised](Told::retold) from ZooKeeper, for reports only.
+    /// [Synthesised](Translated::retold) from ZooKeeper, for reports only.
     Store,
 }
 
@@ -52,7 +52,7 @@ pub enum Source {
 #[derive(Clone, Debug)]
 pub struct Verdict {
     /// Results of the invariants and expectations.
-    pub judgement: Judgement,
+    pub judgement: CheckResults,
     /// End of the warm-up.
     pub start: Instant,
     /// End of the last fault.
@@ -65,14 +65,14 @@ pub struct Verdict {
     pub fingerprint: u64,
 }
 
-impl Bench {
+impl PhasedChecker {
     /// Creates a checker for a run whose warm-up ends at `start`.
-    pub fn new(scenario: &Scenario, deployment: &Deployment, start: Instant, sight: Sight) -> Self {
+    pub fn new(scenario: &Scenario, deployment: &Deployment, start: Instant, visibility: Visibility) -> Self {
         Self {
-            jury: Jury::with_sight(scenario, deployment, start, sight),
+            run_checker: RunChecker::with_visibility(scenario, deployment, start, visibility),
             start,
             phase: None,
-            beat: start,
+            next_check: start,
             now: Instant::ZERO,
             quiet: None,
             is_settled: false,
@@ -82,18 +82,18 @@ impl Bench {
     /// Checks an observation. Observations must arrive in time order.
     pub fn observe(&mut self, seen: &Observed) {
         self.wait_until(seen.at);
-        self.jury.observe(seen);
+        self.run_checker.observe(seen);
     }
 
     /// Advances time to `now` without an observation.
     pub fn wait_until(&mut self, now: Instant) {
-        while self.beat <= now {
+        while self.next_check <= now {
             match self.phase {
-                Some(Phase::Faults) => self.jury.look_for_recovery(self.beat),
-                Some(Phase::Quiet) => self.is_settled = self.jury.is_settled(self.beat),
+                Some(Phase::Faults) => self.run_checker.look_for_recovery(self.next_check),
+                Some(Phase::Quiet) => self.is_settled = self.run_checker.is_settled(self.next_check),
                 _ => {}
             }
-            self.beat += BEAT;
+            self.next_check += CHECK_INTERVAL;
         }
         self.now = self.now.max(now);
     }
@@ -103,12 +103,12 @@ impl Bench {
         self.wait_until(at);
         self.phase = Some(phase);
         match phase {
-            Phase::Faults => self.jury.faults_begin(at),
+            Phase::Faults => self.run_checker.faults_begin(at),
             Phase::Quiet => {
                 self.quiet = Some(at);
-                self.jury.quiet_begins(at);
+                self.run_checker.recovery_begins(at);
             }
-            Phase::LastRead => self.jury.producers_stop(at),
+            Phase::LastRead => self.run_checker.producers_stop(at),
             Phase::End => {}
         }
     }
@@ -121,24 +121,24 @@ impl Bench {
 
     /// The conditions that liveness invariants are currently waiting for.
     pub fn waits(&mut self) -> Vec<Unmet> {
-        self.jury.waits(self.now)
+        self.run_checker.waits(self.now)
     }
 
     /// Returns the results. If the run stopped early, conditions that were not yet due are not checked.
-    pub fn finish(self) -> Judgement {
-        self.jury.finish(self.now, self.phase != Some(Phase::End))
+    pub fn finish(self) -> CheckResults {
+        self.run_checker.finish(self.now, self.phase != Some(Phase::End))
     }
 }
 
-impl Trial {
+impl HistoryChecker {
     /// Creates a checker for a history whose warm-up ends at `start`.
     pub fn new(header: &Header, scenario: &Scenario, deployment: &Deployment, start: Instant) -> Self {
         Self {
             translator: Translator::new(deployment, header.clock),
-            bench: Bench::new(scenario, deployment, start, header.sight()),
+            bench: PhasedChecker::new(scenario, deployment, start, header.visibility()),
             observations: 0,
             fingerprint: Fingerprint::default(),
-            told: Told::default(),
+            translated: Translated::default(),
         }
     }
 
@@ -147,14 +147,14 @@ impl Trial {
         if let Saw::Phase(phase) = entry.saw {
             self.bench.enter(phase, self.translator.clock().instant(entry.at_us));
         }
-        self.translator.translate(entry, &mut self.told);
-        for observed in self.told.seen.drain(..) {
+        self.translator.translate(entry, &mut self.translated);
+        for observed in self.translated.seen.drain(..) {
             self.bench.observe(&observed);
             watcher(&observed, Source::Observers);
             observed.hash(&mut self.fingerprint);
             self.observations += 1;
         }
-        self.told.retold.drain(..).for_each(|observed| watcher(&observed, Source::Store));
+        self.translated.retold.drain(..).for_each(|observed| watcher(&observed, Source::Store));
     }
 
     /// Advances time to `now_us`, in microseconds since the Unix epoch.
@@ -163,13 +163,13 @@ impl Trial {
     }
 
     /// Returns the underlying checker.
-    pub fn bench(&mut self) -> &mut Bench {
+    pub fn bench(&mut self) -> &mut PhasedChecker {
         &mut self.bench
     }
 
     /// Returns the result.
     pub fn finish(self) -> Verdict {
-        let Bench { start, quiet, now, .. } = self.bench;
+        let PhasedChecker { start, quiet, now, .. } = self.bench;
         Verdict {
             judgement: self.bench.finish(),
             start,
@@ -190,9 +190,19 @@ impl History {
     }
 
     /// Checks the history and passes each derived observation to `watcher`.
-    pub fn judge(&self, watcher: &mut impl FnMut(&Observed, Source)) -> Verdict {
-        let mut trial = Trial::new(&self.header, &self.scenario, &self.deployment, self.start());
+    pub fn check(&self, watcher: &mut impl FnMut(&Observed, Source)) -> Verdict {
+        let mut trial = HistoryChecker::new(&self.header, &self.scenario, &self.deployment, self.start());
         self.entries.iter().for_each(|entry| trial.take(entry, watcher));
         trial.finish()
     }
+
+    /// Former name of [`Self::check`].
+    #[doc(hidden)]
+    pub fn judge(&self, watcher: &mut impl FnMut(&Observed, Source)) -> Verdict {
+        self.check(watcher)
+    }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{HistoryChecker as Trial, PhasedChecker as Bench};

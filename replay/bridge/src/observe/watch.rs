@@ -27,7 +27,7 @@ const LAST_READ: Duration = Duration::from_secs(120);
 /// Time allowed for an observer to start.
 const START: Duration = Duration::from_secs(60);
 /// Number of clock probes per observer. The one with the shortest round trip is used.
-const CLOCK_QUESTIONS: usize = 5;
+const CLOCK_PROBES: usize = 5;
 /// Number of an observer's earlier stderr lines kept for error messages.
 const KEPT: usize = 5;
 
@@ -71,8 +71,14 @@ impl Default for Observers {
 
 impl Observers {
     /// Returns a sender through which other sources can add lines.
-    pub fn ear(&self) -> Sender<Line> {
+    pub fn sender(&self) -> Sender<Line> {
         self.lines.0.clone()
+    }
+
+    /// Former name of [`Self::sender`].
+    #[doc(hidden)]
+    pub fn ear(&self) -> Sender<Line> {
+        self.sender()
     }
 
     /// Starts a host's observer, which idles until it receives its tasks. Its standard error is also written to `log`.
@@ -102,7 +108,7 @@ impl Observers {
     }
 
     fn listen(&self, from: impl Read + Send + 'static, mut line: impl FnMut(String) -> Line + Send + 'static) {
-        let lines = self.ear();
+        let lines = self.sender();
         thread::spawn(move || {
             for text in BufReader::new(from).lines().map_while(Result::ok) {
                 if lines.send(line(text)).is_err() {
@@ -119,19 +125,19 @@ impl Observers {
     /// The observer does not respond.
     pub fn set_clock(&mut self, host: HostId) -> io::Result<u64> {
         let mut best: Option<(u64, i64)> = None;
-        for _ in 0..CLOCK_QUESTIONS {
+        for _ in 0..CLOCK_PROBES {
             let asked = now_us();
             self.tell(host, "clock")?;
             let there = self.clock(host)?;
-            let way = now_us().saturating_sub(asked);
-            let ahead = there as i64 - (asked + way / 2) as i64;
-            best = best.filter(|(least, _)| *least <= way).or(Some((way, ahead)));
+            let round_trip = now_us().saturating_sub(asked);
+            let ahead = there as i64 - (asked + round_trip / 2) as i64;
+            best = best.filter(|(least, _)| *least <= round_trip).or(Some((round_trip, ahead)));
         }
-        let (way, ahead) = best.unwrap_or_default();
+        let (round_trip, ahead) = best.unwrap_or_default();
         if let Some(observer) = self.all.iter_mut().find(|observer| observer.host == host) {
             observer.ahead_us = ahead;
         }
-        Ok(way / 2)
+        Ok(round_trip / 2)
     }
 
     fn clock(&mut self, host: HostId) -> io::Result<u64> {
@@ -146,10 +152,10 @@ impl Observers {
                 Ok(Line::Remark(by, line)) => self.keep(by, line),
                 Ok(_) => {}
                 Err(_) => {
-                    return Err(io::Error::other(format!("an observer did not respond{}", self.last_words(host))));
+                    return Err(io::Error::other(format!("an observer did not respond{}", self.stderr_tail(host))));
                 }
             }
-            self.look_after()?;
+            self.check_health()?;
         }
     }
 
@@ -163,7 +169,7 @@ impl Observers {
         };
         tracing::trace!(host = host.0, what, "sending to an observer");
         let told = writeln!(observer.orders, "{what}").and_then(|()| observer.orders.flush());
-        told.map_err(|_| io::Error::other(format!("an observer exited early{}", self.last_words(host))))
+        told.map_err(|_| io::Error::other(format!("an observer exited early{}", self.stderr_tail(host))))
     }
 
     /// Returns whether an observer has sent this control message.
@@ -172,7 +178,7 @@ impl Observers {
     }
 
     /// Processes incoming lines until the given time. Returns whether there were any.
-    fn hear(&mut self, until: Instant, record: &mut Record) -> io::Result<bool> {
+    fn receive(&mut self, until: Instant, record: &mut Record) -> io::Result<bool> {
         for count in 0_u64.. {
             match self.lines.1.recv_timeout(until.saturating_duration_since(Instant::now())) {
                 Ok(Line::Entry(host, text)) => {
@@ -200,7 +206,7 @@ impl Observers {
     }
 
     /// Collects stderr lines that may still be in the pipe after an exit.
-    fn hear_last_words(&mut self) {
+    fn drain_stderr(&mut self) {
         while let Ok(line) = self.lines.1.recv_timeout(Duration::from_millis(200)) {
             if let Line::Remark(host, line) = line {
                 self.keep(host, line);
@@ -208,7 +214,7 @@ impl Observers {
         }
     }
 
-    fn last_words(&self, host: HostId) -> String {
+    fn stderr_tail(&self, host: HostId) -> String {
         let observer = self.all.iter().find(|observer| observer.host == host);
         let lines: Vec<&str> =
             observer.iter().flat_map(|observer| observer.remarks.iter().rev()).map(String::as_str).collect();
@@ -219,13 +225,13 @@ impl Observers {
     ///
     /// # Errors
     /// One of them failed.
-    fn look_after(&mut self) -> io::Result<bool> {
+    fn check_health(&mut self) -> io::Result<bool> {
         let mut running = false;
         for index in 0..self.all.len() {
             match self.all[index].child.try_wait()? {
                 Some(status) if !status.success() => {
-                    self.hear_last_words();
-                    let words = self.last_words(self.all[index].host);
+                    self.drain_stderr();
+                    let words = self.stderr_tail(self.all[index].host);
                     return Err(io::Error::other(format!("an observer failed, {status}{words}")));
                 }
                 status => running |= status.is_none(),
@@ -251,8 +257,8 @@ impl Watch {
     /// # Errors
     /// An observer failed, or the history cannot be written.
     pub fn listen(&mut self, until: Instant) -> io::Result<bool> {
-        let heard = self.observers.hear(until, &mut self.record)?;
-        self.observers.look_after()?;
+        let heard = self.observers.receive(until, &mut self.record)?;
+        self.observers.check_health()?;
         self.record.look()?;
         Ok(heard)
     }
@@ -335,7 +341,7 @@ pub trait Lead {
         })?;
         hosts.iter().try_for_each(|host| self.watch().observers.tell(*host, "drain"))?;
         let deadline = Instant::now() + LAST_READ;
-        while !self.watch().observers.look_after()? {
+        while !self.watch().observers.check_health()? {
             if Instant::now() > deadline {
                 return Err(io::Error::other("the consumers did not finish the final read in time"));
             }

@@ -11,15 +11,15 @@ use faultline_scenario::units::Share;
 use faultline_types::id::Port;
 use faultline_types::time::Span;
 
-use super::{Deed, Plan, compile};
-use crate::inventory::{Inventory, Over, draft};
+use super::{HostAction, Plan, compile};
+use crate::inventory::{Inventory, Transport, draft};
 use crate::script::script;
 
 fn scenario(name: &str) -> Scenario {
     faultline_scenario::library::find(name).expect("it is in the library").scenario().expect("it is valid")
 }
 
-fn inventory(scenario: &Scenario, over: Over) -> Inventory {
+fn inventory(scenario: &Scenario, over: Transport) -> Inventory {
     Inventory::parse("h.yaml", &draft(scenario, over)).expect("a draft is valid")
 }
 
@@ -27,16 +27,17 @@ fn planned(faults: Vec<(u64, u64, Fault)>) -> Plan {
     let scenario = scenario("stretch-cluster");
     let span = Span::from_secs;
     let faults = faults.into_iter().map(|(at, length, fault)| Planned::new(span(at), span(length), fault));
-    compile(&scenario, &Schedule::new(faults.collect()), &inventory(&scenario, Over::Ssh)).expect("all hosts are there")
+    compile(&scenario, &Schedule::new(faults.collect()), &inventory(&scenario, Transport::Ssh))
+        .expect("all hosts are there")
 }
 
 /// Each step as `HOST AT..UNTIL DEED`.
 fn steps(plan: &Plan) -> Vec<String> {
     let steps = plan.hosts.iter().flat_map(|host| host.steps.iter().map(move |step| (&host.host.name, step)));
-    let text = |deed: &Deed| match deed {
-        Deed::Filter { rules, .. } => rules.join("; "),
-        Deed::Shape { netem, matches } => format!("{netem} for {}", matches.len()),
-        Deed::LoseRoutes { kind, to } => format!("{kind} {}", to.len()),
+    let text = |deed: &HostAction| match deed {
+        HostAction::Filter { rules, .. } => rules.join("; "),
+        HostAction::Shape { netem, matches } => format!("{netem} for {}", matches.len()),
+        HostAction::LoseRoutes { kind, to } => format!("{kind} {}", to.len()),
         other => format!("{other:?}"),
     };
     let line = |(host, step): (&String, &super::Step)| {
@@ -58,7 +59,7 @@ fn parses(script: &str) -> bool {
 fn every_built_in_scenario_has_a_plan_that_parses_or_says_why_not() {
     for entry in faultline_scenario::library::list().iter().chain(faultline_scenario::library::defects()) {
         let scenario = entry.scenario().expect("it is valid");
-        for (over, seed) in [(Over::Ssh, 0), (Over::Netns, 1)] {
+        for (over, seed) in [(Transport::Ssh, 0), (Transport::Netns, 1)] {
             let schedule = Schedule::draw(&scenario, seed);
             let plan = compile(&scenario, &schedule, &inventory(&scenario, over)).expect("all hosts are there");
             for fault in &schedule.faults {
@@ -160,7 +161,7 @@ fn in_kraft_mode_the_controller_is_no_broker() {
     let scenario = scenario("kraft-stretch-cluster");
     let pause = Planned::new(Span::ZERO, Span::from_secs(1), Fault::Pause { process: ProcessSelector::Controller });
     let plan =
-        compile(&scenario, &Schedule::new(vec![pause]), &inventory(&scenario, Over::Ssh)).expect("all are there");
+        compile(&scenario, &Schedule::new(vec![pause]), &inventory(&scenario, Transport::Ssh)).expect("all are there");
     let paused = plan.hosts.iter().flat_map(|host| &host.steps).flat_map(|step| &step.only_if);
     let paused: Vec<String> = paused.map(ToString::to_string).collect();
     assert_eq!(paused, [101, 102, 103].map(|id| format!("controller=controller{id}")));
@@ -169,7 +170,7 @@ fn in_kraft_mode_the_controller_is_no_broker() {
 #[test]
 fn pods_are_named_as_in_the_inventory() {
     let scenario = scenario("stretch-cluster");
-    let text = draft(&scenario, Over::Kubernetes).replace("kafka/app-lon", "clients/app=producer");
+    let text = draft(&scenario, Transport::Kubernetes).replace("kafka/app-lon", "clients/app=producer");
     let options = super::pods(&scenario, &Inventory::parse("h.yaml", &text).expect("it is valid"));
     let cut = Fault::cut(Route::between(Place::Site(SiteId(0)), Place::Site(SiteId(1))));
     let kill = Fault::Kill { process: ProcessSelector::Broker(faultline_types::id::BrokerId(3)) };
@@ -191,7 +192,8 @@ fn pods_are_named_as_in_the_inventory() {
 #[test]
 fn a_host_that_is_missing_is_named_with_the_nearest_one() {
     let scenario = scenario("stretch-cluster");
-    let text = draft(&scenario, Over::Ssh).replace("kafka1.lon:", "kafka1.lom:").replace("ssh: app.lon", "ssh: app");
+    let text =
+        draft(&scenario, Transport::Ssh).replace("kafka1.lon:", "kafka1.lom:").replace("ssh: app.lon", "ssh: app");
     let inventory = Inventory::parse("h.yaml", &text).expect("it is valid");
     let missing = compile(&scenario, &Schedule::default(), &inventory).expect_err("a host is missing");
     assert_eq!(missing, ["`kafka1.lon`, the host of broker1, is not in the inventory; did you mean `kafka1.lom`?"]);
@@ -203,7 +205,7 @@ fn user_input_is_never_executed() {
     let trap = folder.path().join("sprung");
     let evil = format!("'\"$(touch {0})`touch {0}`\n touch {0} #", trap.display());
     let scenario = scenario("stretch-cluster");
-    let mut inventory = inventory(&scenario, Over::Netns);
+    let mut inventory = inventory(&scenario, Transport::Netns);
     for host in &mut inventory.hosts {
         host.disk = Some(evil.clone());
         for (_, service) in &mut host.processes {

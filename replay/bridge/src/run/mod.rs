@@ -21,16 +21,16 @@ use super::plan::{Holder, Plan, Step};
 use super::script::{self, events};
 pub use observed::{Subject, is_observed, run_observed};
 pub use session::apart;
-use session::{Answer, Said, Session, What};
+use session::{Answer, HostOutput, Said, Session};
 
 /// Time without a keep-alive after which a host rolls everything back.
 pub const LEASE: Duration = Duration::from_secs(15);
 /// Interval between keep-alives.
-const SIGN_OF_LIFE: Duration = Duration::from_secs(3);
+const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(3);
 /// Timeout for a host's response.
-const PATIENCE: Duration = Duration::from_secs(12);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(12);
 /// Timeout for a host's preparation and for its rollback.
-const LONG_PATIENCE: Duration = Duration::from_secs(60);
+const LONG_RESPONSE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Interval between checks for Ctrl-C.
 const TICK: Duration = Duration::from_millis(100);
 
@@ -130,8 +130,8 @@ pub fn run(plan: &Plan, desk: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
     // Return without a rollback: any changes found belong to another run.
     hosts.check(desk).map_err(|trouble| vec![trouble])?;
     let mut troubles: Vec<Trouble> = Vec::new();
-    troubles.extend(hosts.carry_out(plan, desk).err());
-    troubles.extend(hosts.take_back(desk).err());
+    troubles.extend(hosts.execute(plan, desk).err());
+    troubles.extend(hosts.roll_back(desk).err());
     if troubles.is_empty() { Ok(()) } else { Err(troubles) }
 }
 
@@ -142,7 +142,7 @@ pub fn run(plan: &Plan, desk: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
 pub fn check(plan: &Plan, desk: &mut dyn Desk) -> Result<(), Trouble> {
     let scripts = plan.hosts.iter().map(|host| (&host.host, script::script(&plan.scenario, host))).collect();
     let mut hosts = Hosts::open(scripts).map_err(|error| Trouble::Failed(error.to_string()))?;
-    hosts.look_for_needs("check")?;
+    hosts.check_prerequisites("check")?;
     if desk.is_over() { Err(Trouble::Interrupted) } else { Ok(()) }
 }
 
@@ -151,9 +151,9 @@ pub fn check(plan: &Plan, desk: &mut dyn Desk) -> Result<(), Trouble> {
 /// # Errors
 /// Hosts on which changes may remain.
 pub fn clean(inventory: &Inventory, desk: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
-    let scripts = inventory.hosts.iter().map(|host| (host, script::sweeper(host))).collect();
+    let scripts = inventory.hosts.iter().map(|host| (host, script::cleanup_script(host))).collect();
     let mut hosts = Hosts::open(scripts).map_err(|error| vec![Trouble::Failed(error.to_string())])?;
-    hosts.take_back(desk).map_err(|trouble| vec![trouble])
+    hosts.roll_back(desk).map_err(|trouble| vec![trouble])
 }
 
 /// All hosts of a run.
@@ -180,7 +180,7 @@ impl Host<'_> {
     }
 
     /// Returns the host's last output, to explain a disconnect.
-    fn last_words(&self) -> String {
+    fn stderr_tail(&self) -> String {
         let words = self.remarks.iter().rev().take(3).rev().cloned().collect::<Vec<_>>().join("; ");
         if words.is_empty() { "the connection closed".to_owned() } else { words }
     }
@@ -206,8 +206,8 @@ impl<'a> Hosts<'a> {
     }
 
     /// Returns the next response, if one arrives within the timeout.
-    fn next(&mut self, patience: Duration) -> Option<Answered> {
-        let until = Instant::now() + patience;
+    fn next(&mut self, timeout: Duration) -> Option<Answered> {
+        let until = Instant::now() + timeout;
         loop {
             let said = match self.said.recv_timeout(until.saturating_duration_since(Instant::now())) {
                 Ok(said) => said,
@@ -215,12 +215,12 @@ impl<'a> Hosts<'a> {
             };
             let host = &mut self.hosts[said.host];
             match said.what {
-                What::Answer(answer) => {
+                HostOutput::Answer(answer) => {
                     let Some((_, given)) = host.open.pop_front() else { continue };
                     return Some(Answered { host: said.host, answer, given, at: Instant::now() });
                 }
-                What::Remark(line) => host.remarks.push(line),
-                What::Gone => {
+                HostOutput::Remark(line) => host.remarks.push(line),
+                HostOutput::Gone => {
                     host.is_gone = true;
                     return None;
                 }
@@ -229,10 +229,10 @@ impl<'a> Hosts<'a> {
     }
 
     /// Sends a command to all hosts and waits for the responses. Hosts that do not respond are marked as disconnected.
-    fn ask(&mut self, order: &str, patience: Duration) -> Vec<Answered> {
+    fn ask(&mut self, order: &str, timeout: Duration) -> Vec<Answered> {
         let asked = self.hosts.iter_mut().filter(|host| !host.is_gone);
         asked.for_each(|host| host.order(order));
-        let until = Instant::now() + patience;
+        let until = Instant::now() + timeout;
         let mut answers = Vec::new();
         while self.hosts.iter().any(|host| !host.is_gone && !host.open.is_empty()) && Instant::now() < until {
             // Responses to keep-alives may arrive in between.
@@ -246,23 +246,24 @@ impl<'a> Hosts<'a> {
 
     /// Checks each host's prerequisites, arms it and measures its clock.
     fn check(&mut self, desk: &mut dyn Desk) -> Result<(), Trouble> {
-        self.look_for_needs("check")?;
-        self.look_for_needs("arm")?;
-        for Answered { host, answer, given, at } in self.ask("clock", PATIENCE) {
+        self.check_prerequisites("check")?;
+        self.check_prerequisites("arm")?;
+        for Answered { host, answer, given, at } in self.ask("clock", RESPONSE_TIMEOUT) {
             let there: Option<i128> = answer.lines.first().and_then(|line| line.parse().ok());
-            let way = at - given;
-            let here = since_epoch().as_nanos() as i128 - at.elapsed().as_nanos() as i128 - way.as_nanos() as i128 / 2;
+            let round_trip = at - given;
+            let here =
+                since_epoch().as_nanos() as i128 - at.elapsed().as_nanos() as i128 - round_trip.as_nanos() as i128 / 2;
             let clock_ahead_ms =
-                there.map(|there| (((there - here) / 1_000_000) as i64, way.as_millis() as u64 / 2 + 1));
+                there.map(|there| (((there - here) / 1_000_000) as i64, round_trip.as_millis() as u64 / 2 + 1));
             desk.tell(&Event::Ready { host: self.hosts[host].real.name.clone(), clock_ahead_ms });
         }
         Ok(())
     }
 
     /// Sends a command that fails if a prerequisite is missing.
-    fn look_for_needs(&mut self, order: &str) -> Result<(), Trouble> {
+    fn check_prerequisites(&mut self, order: &str) -> Result<(), Trouble> {
         let mut missing = Vec::new();
-        for answered in self.ask(order, LONG_PATIENCE).into_iter().filter(|answered| !answered.answer.is_done) {
+        for answered in self.ask(order, LONG_RESPONSE_TIMEOUT).into_iter().filter(|answered| !answered.answer.is_done) {
             let name = &self.hosts[answered.host].real.name;
             missing.extend(answered.answer.lines.iter().map(|line| format!("{name}: {line}")));
         }
@@ -273,10 +274,10 @@ impl<'a> Hosts<'a> {
     /// Returns a message for each disconnected host.
     fn gone(&self) -> Vec<String> {
         let gone = self.hosts.iter().filter(|host| host.is_gone);
-        gone.map(|host| format!("{}: {}", host.real.name, host.last_words())).collect()
+        gone.map(|host| format!("{}: {}", host.real.name, host.stderr_tail())).collect()
     }
 
-    fn carry_out(&mut self, plan: &Plan, desk: &mut dyn Desk) -> Result<(), Trouble> {
+    fn execute(&mut self, plan: &Plan, desk: &mut dyn Desk) -> Result<(), Trouble> {
         let mut due: Vec<(Duration, usize, bool, usize)> = Vec::new();
         for (host, part) in plan.hosts.iter().enumerate() {
             let of_host = events(&part.steps).into_iter();
@@ -289,19 +290,19 @@ impl<'a> Hosts<'a> {
         let mut begun: BTreeSet<(usize, usize)> = BTreeSet::new();
         let start = Instant::now();
         desk.tell(&Event::Started { at: since_epoch().as_millis() as u64 });
-        let mut sign_of_life = start;
+        let mut last_keep_alive = start;
         loop {
             while let Some((_, host, is_begin, number)) = due.pop_front_if(|(at, ..)| *at <= start.elapsed()) {
                 let step = &plan.hosts[host].steps[number - 1];
                 if !is_begin && begun.remove(&(host, number)) {
                     self.hosts[host].order(format!("end {number}"));
-                } else if is_begin && step.only_if.iter().all(|holder| is_cast(step, holder, &mut cast, desk)) {
+                } else if is_begin && step.only_if.iter().all(|holder| holds_role(step, holder, &mut cast, desk)) {
                     begun.insert((host, number));
                     self.hosts[host].order(format!("begin {number}"));
                 }
             }
-            if sign_of_life.elapsed() >= SIGN_OF_LIFE {
-                sign_of_life = Instant::now();
+            if last_keep_alive.elapsed() >= KEEP_ALIVE_INTERVAL {
+                last_keep_alive = Instant::now();
                 self.hosts.iter_mut().for_each(|host| host.order("live"));
             }
             if due.is_empty() && self.hosts.iter().all(|host| host.open.is_empty()) {
@@ -311,7 +312,7 @@ impl<'a> Hosts<'a> {
             if let Some(answered) = self.next(next) {
                 self.note(plan, &answered, start, desk)?;
             }
-            self.look_after(desk)?;
+            self.check_health(desk)?;
         }
     }
 
@@ -344,7 +345,7 @@ impl<'a> Hosts<'a> {
     }
 
     /// Fails if the run was interrupted, or a host has disconnected or stopped responding.
-    fn look_after(&self, desk: &mut dyn Desk) -> Result<(), Trouble> {
+    fn check_health(&self, desk: &mut dyn Desk) -> Result<(), Trouble> {
         if desk.is_over() {
             return Err(Trouble::Interrupted);
         }
@@ -352,26 +353,26 @@ impl<'a> Hosts<'a> {
         if !gone.is_empty() {
             return Err(Trouble::Failed(format!("{}; the host rolls back its faults automatically", gone.join("\n"))));
         }
-        let late = |host: &&Host<'_>| host.open.front().is_some_and(|(_, given)| given.elapsed() > PATIENCE);
+        let late = |host: &&Host<'_>| host.open.front().is_some_and(|(_, given)| given.elapsed() > RESPONSE_TIMEOUT);
         match self.hosts.iter().find(late) {
             Some(host) => Err(Trouble::Failed(format!(
                 "{}: no response for {} s; the host rolls back its faults automatically when keep-alives stop",
                 host.real.name,
-                PATIENCE.as_secs()
+                RESPONSE_TIMEOUT.as_secs()
             ))),
             None => Ok(()),
         }
     }
 
     /// Rolls back every host and verifies that nothing remains.
-    fn take_back(&mut self, desk: &mut dyn Desk) -> Result<(), Trouble> {
+    fn roll_back(&mut self, desk: &mut dyn Desk) -> Result<(), Trouble> {
         let mut left: Vec<String> = Vec::new();
         let mut clean: Vec<usize> = Vec::new();
-        for Answered { host, answer, .. } in self.ask("undo", LONG_PATIENCE) {
+        for Answered { host, answer, .. } in self.ask("undo", LONG_RESPONSE_TIMEOUT) {
             let name = &self.hosts[host].real.name;
             if answer.is_done { clean.push(host) } else { left.push(format!("{name}: {}", answer.lines.join("; "))) }
         }
-        for Answered { host, answer, .. } in self.ask("left", PATIENCE) {
+        for Answered { host, answer, .. } in self.ask("left", RESPONSE_TIMEOUT) {
             let name = &self.hosts[host].real.name;
             match answer.lines.is_empty() {
                 true if clean.contains(&host) => desk.tell(&Event::Clean { host: name.clone() }),
@@ -394,7 +395,7 @@ impl Drop for Hosts<'_> {
     /// Waits briefly for the hosts to finish their rollback.
     fn drop(&mut self) {
         self.hosts.iter_mut().for_each(|host| host.session.close());
-        let until = Instant::now() + PATIENCE;
+        let until = Instant::now() + RESPONSE_TIMEOUT;
         while self.hosts.iter().any(|host| !host.is_gone) && Instant::now() < until {
             // Discard late responses.
             let _ = self.next(TICK);
@@ -403,7 +404,7 @@ impl Drop for Hosts<'_> {
 }
 
 /// Returns whether `holder` has its role. The role is resolved once per fault, so that all hosts agree.
-fn is_cast(
+fn holds_role(
     step: &Step,
     holder: &Holder,
     cast: &mut BTreeMap<(FaultId, String), Option<String>>,

@@ -18,7 +18,7 @@ use crate::observe::history::{Clock, FORMAT, Header, Phase, RUN, Releases, Saw, 
 use crate::observe::record::{Record, now_us};
 use crate::observe::tasks;
 use crate::observe::watch::{Lead, Observers, Watch};
-use crate::plan::{self, Deed, Plan};
+use crate::plan::{self, HostAction, Plan};
 
 /// Timeout for creating the topics, and again for the cluster to become healthy.
 const START: Duration = Duration::from_secs(300);
@@ -56,7 +56,8 @@ pub fn run_observed(subject: &Subject<'_>, history: File, desk: &mut dyn Desk) -
     for warning in tasks::unobserved_sites(subject.scenario, &deployment) {
         desk.remark(&format!("warning: {warning}"));
     }
-    let mut leader = Leader::new(subject, &deployment, &hosts, history, desk).map_err(|error| vec![trouble(&error)])?;
+    let mut leader =
+        ObservedRun::new(subject, &deployment, &hosts, history, desk).map_err(|error| vec![trouble(&error)])?;
     leader.begin(&hosts).map_err(|error| vec![trouble(&error)])?;
     let done = run(subject.plan, &mut leader);
     if let Some(error) = leader.failed.take() {
@@ -89,7 +90,7 @@ fn trouble(error: &io::Error) -> Trouble {
 }
 
 /// Drives the run through its phases and records the bridge's own actions in the history.
-struct Leader<'a> {
+struct ObservedRun<'a> {
     subject: &'a Subject<'a>,
     desk: &'a mut dyn Desk,
     deployment: &'a Deployment,
@@ -102,7 +103,7 @@ struct Leader<'a> {
     failed: Option<io::Error>,
 }
 
-impl<'a> Leader<'a> {
+impl<'a> ObservedRun<'a> {
     /// Starts the observers, which wait for their tasks.
     fn new(
         subject: &'a Subject<'a>,
@@ -214,13 +215,15 @@ impl<'a> Leader<'a> {
                 let plan = self.subject.plan.hosts.iter().find(|plan| plan.host.name == *host);
                 let deed = plan.and_then(|plan| plan.steps.get(step.checked_sub(1)?)).map(|step| &step.deed);
                 let seen = match (deed, is_begin) {
-                    (Some(Deed::Kill { process }), true) => Some((process, Saw::Killed)),
-                    (Some(Deed::Stop { process, .. }), true) => {
+                    (Some(HostAction::Kill { process }), true) => Some((process, Saw::Killed)),
+                    (Some(HostAction::Stop { process, .. }), true) => {
                         Some((process, Saw::Exited { why: "it was told to end".to_owned() }))
                     }
-                    (Some(Deed::Kill { process } | Deed::Stop { process, .. }), false) => Some((process, Saw::Started)),
-                    (Some(Deed::Pause { process }), true) => Some((process, Saw::Paused)),
-                    (Some(Deed::Pause { process }), false) => Some((process, Saw::Resumed)),
+                    (Some(HostAction::Kill { process } | HostAction::Stop { process, .. }), false) => {
+                        Some((process, Saw::Started))
+                    }
+                    (Some(HostAction::Pause { process }), true) => Some((process, Saw::Paused)),
+                    (Some(HostAction::Pause { process }), false) => Some((process, Saw::Resumed)),
                     _ => None,
                 };
                 seen.map_or(Ok(()), |(process, saw)| self.watch.record.see(process, saw))?;
@@ -250,7 +253,7 @@ impl<'a> Leader<'a> {
     }
 }
 
-impl Lead for Leader<'_> {
+impl Lead for ObservedRun<'_> {
     fn watch(&mut self) -> &mut Watch {
         &mut self.watch
     }
@@ -268,7 +271,7 @@ impl Lead for Leader<'_> {
     }
 }
 
-impl Desk for Leader<'_> {
+impl Desk for ObservedRun<'_> {
     /// Prefers a holder that the user named or that can be queried over the observed one.
     fn who_is(&mut self, role: &str) -> Option<String> {
         let seen = || {

@@ -5,7 +5,7 @@ use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::mpsc::Sender;
 use std::thread;
 
-use crate::inventory::{Inside, RealHost, Way};
+use crate::inventory::{HostAccess, Inside, RealHost};
 use crate::script::quoted;
 
 /// Marks the end of a script sent to a host. No script contains this line.
@@ -16,11 +16,11 @@ const END: &str = "# end of the script #";
 pub(super) struct Said {
     /// Its position in the plan.
     pub(super) host: usize,
-    pub(super) what: What,
+    pub(super) what: HostOutput,
 }
 
 #[derive(Debug)]
-pub(super) enum What {
+pub(super) enum HostOutput {
     /// The response to a command.
     Answer(Answer),
     /// Any other output, such as an ssh error.
@@ -57,14 +57,14 @@ impl Session {
         let answers = child.stdout.take().ok_or_else(|| io::Error::other("cannot open the shell's stdout"))?;
         let errors = child.stderr.take().ok_or_else(|| io::Error::other("cannot open the shell's stderr"))?;
         tracing::debug!(host = host.name, number, pid = child.id(), ssh = host.way.ssh, "started a shell");
-        listen(number, errors, to.clone(), What::Remark, None);
-        listen(number, answers, to.clone(), |line| answer(&line), Some(What::Gone));
+        listen(number, errors, to.clone(), HostOutput::Remark, None);
+        listen(number, answers, to.clone(), |line| answer(&line), Some(HostOutput::Gone));
         // A host that does not accept its script is reported as disconnected, with its output.
         let _ = write!(orders, "{script}\n{END}\n");
         Ok(Self { child, orders: Some(orders), number })
     }
 
-    /// Sends a command. A closed connection is reported by [`What::Gone`].
+    /// Sends a command. A closed connection is reported by [`HostOutput::Gone`].
     pub(super) fn order(&mut self, order: &str) {
         if let Some(orders) = &mut self.orders {
             tracing::debug!(number = self.number, order, "sending");
@@ -91,8 +91,8 @@ fn listen(
     host: usize,
     from: impl io::Read + Send + 'static,
     to: Sender<Said>,
-    what: impl Fn(String) -> What + Send + 'static,
-    last: Option<What>,
+    what: impl Fn(String) -> HostOutput + Send + 'static,
+    last: Option<HostOutput>,
 ) {
     thread::spawn(move || {
         for line in BufReader::new(from).split(b'\n').map_while(Result::ok) {
@@ -111,15 +111,15 @@ fn listen(
 }
 
 /// Parses a response such as `begin 3 0 LINE|LINE`: the command, its exit status and its output.
-fn answer(line: &str) -> What {
+fn answer(line: &str) -> HostOutput {
     let mut words = line.splitn(4, ' ');
     let (Some(verb), Some(step), Some(Ok(status))) = (words.next(), words.next(), words.next().map(str::parse::<u8>))
     else {
-        return What::Remark(line.to_owned());
+        return HostOutput::Remark(line.to_owned());
     };
     let order = if step == "-" { verb.to_owned() } else { format!("{verb} {step}") };
     let lines = words.next().unwrap_or_default().split('|').filter(|line| !line.is_empty()).map(str::to_owned);
-    What::Answer(Answer { order, is_done: status == 0, lines: lines.collect() })
+    HostOutput::Answer(Answer { order, is_done: status == 0, lines: lines.collect() })
 }
 
 /// Puts a command in its own process group, so that it survives Ctrl-C and can roll back.
@@ -139,7 +139,7 @@ fn command(host: &RealHost) -> Command {
         name = quoted(&host.name),
         end = quoted(END)
     );
-    let Way { ssh: Some(destination), .. } = &host.way else {
+    let HostAccess { ssh: Some(destination), .. } = &host.way else {
         let mut here = Command::new("sh");
         here.args(["-c", &serve]);
         return here;
@@ -194,7 +194,7 @@ fn responses_are_distinguished_from_other_output() {
         ("check - 1 no nft|no tc", answered("check", false, &["no nft", "no tc"])),
     ];
     for (line, expected) in table {
-        assert!(matches!(answer(line), What::Answer(found) if found == expected), "{line}");
+        assert!(matches!(answer(line), HostOutput::Answer(found) if found == expected), "{line}");
     }
-    assert!(matches!(answer("Welcome to Debian 12"), What::Remark(_)));
+    assert!(matches!(answer("Welcome to Debian 12"), HostOutput::Remark(_)));
 }

@@ -13,7 +13,7 @@ use faultline_types::id::BrokerId;
 use faultline_types::time::Span;
 
 use super::script;
-use crate::inventory::{Engine, Inventory, Over, draft};
+use crate::inventory::{Engine, Inventory, Transport, draft};
 use crate::plan::compile;
 
 /// Stub for a container engine with one container, and for every other program that would change this machine.
@@ -68,7 +68,7 @@ fn containers_are_ended_paused_and_started_by_their_engine() {
     let planned = faults.map(|fault| Planned::new(Span::ZERO, Span::from_secs(5), fault));
     let schedule = Schedule::new(planned.into());
     for engine in [Engine::Docker, Engine::Podman] {
-        let text = draft(&scenario, Over::Containers(engine));
+        let text = draft(&scenario, Transport::Containers(engine));
         let inventory = Inventory::parse("h.yaml", &text).expect("a draft is valid");
         let plan = compile(&scenario, &schedule, &inventory).expect("all hosts are there");
         let folder = tempfile::tempdir().expect("there is room");

@@ -32,13 +32,13 @@ pub use ddmin::ddmin;
 pub use robust::{Robustness, disturbed};
 pub use size::Size;
 
-use crate::record::{BrokenLaw, Record};
+use crate::record::{Record, RecordedViolation};
 use crate::subject::Subject;
-use trial::{Spent, Trials};
+use trial::{BudgetExhausted, Trials};
 
 /// Time by which a candidate may fail later than the current smallest case before its run is abandoned. The last pass
 /// has no limit.
-const PATIENCE: Span = Span::from_secs(30);
+const MAX_EXTRA_DELAY: Span = Span::from_secs(30);
 /// Number of other seeds with which the smallest case is finally tried.
 const OTHER_SEEDS: u64 = 10;
 
@@ -82,7 +82,7 @@ pub struct Target {
 }
 
 impl Target {
-    fn is_met(&self, broken: &BrokenLaw) -> bool {
+    fn is_met(&self, broken: &RecordedViolation) -> bool {
         broken.law == self.law && self.signature.as_ref().is_none_or(|signature| *signature == broken.signature())
     }
 }
@@ -120,9 +120,9 @@ pub struct Shrunk {
     /// The smallest case.
     pub case: Case,
     /// Its violation.
-    pub broken: BrokenLaw,
+    pub broken: RecordedViolation,
     /// The original case's violation.
-    pub original: BrokenLaw,
+    pub original: RecordedViolation,
     /// Runs that were needed. The same for any number of threads.
     pub runs: u64,
     /// Speculative runs that were discarded.
@@ -194,7 +194,7 @@ struct Shrinker<'a, S> {
     trials: Trials<'a, S>,
     watcher: &'a dyn Watcher,
     /// Failing cases, each smaller than the previous one.
-    trail: Vec<(Scenario, BrokenLaw)>,
+    trail: Vec<(Scenario, RecordedViolation)>,
     /// YAML of every accepted case, to prevent cycles.
     seen: BTreeSet<String>,
     minimal: Option<Minimal>,
@@ -202,7 +202,7 @@ struct Shrinker<'a, S> {
 }
 
 impl<S: Subject + Sync> Shrinker<'_, S> {
-    fn work(&mut self, seeds: Seeds) -> Result<(), Spent> {
+    fn work(&mut self, seeds: Seeds) -> Result<(), BudgetExhausted> {
         self.reach_fixpoint()?;
         self.make_robust()?;
         let others: Vec<Seeds> = (1..=OTHER_SEEDS).map(|step| Seeds::from(seeds.faults.wrapping_add(step))).collect();
@@ -214,7 +214,7 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
     }
 
     /// Repeats all passes until none makes progress, then tries every single removal without a time limit.
-    fn reach_fixpoint(&mut self) -> Result<(), Spent> {
+    fn reach_fixpoint(&mut self) -> Result<(), BudgetExhausted> {
         loop {
             while self.all_passes()? {}
             self.minimal = None;
@@ -234,20 +234,20 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         &self.trail.last().expect("the trail begins with the case given").0
     }
 
-    fn broken(&self) -> &BrokenLaw {
+    fn broken(&self) -> &RecordedViolation {
         &self.trail.last().expect("the trail begins with the case given").1
     }
 
     /// Makes a case the current smallest.
-    fn accept(&mut self, pass: &str, scenario: Scenario, broken: BrokenLaw) {
+    fn accept(&mut self, pass: &str, scenario: Scenario, broken: RecordedViolation) {
         self.seen.insert(scenario.to_yaml());
         self.watcher.found(pass, &Size::of(&scenario), self.trials.runs);
         self.trail.push((scenario, broken));
     }
 
     /// Accepts the first failing candidate and returns its index.
-    fn first(&mut self, pass: &str, candidates: &[Scenario]) -> Result<Option<usize>, Spent> {
-        self.trials.limit = self.broken().at + PATIENCE;
+    fn first(&mut self, pass: &str, candidates: &[Scenario]) -> Result<Option<usize>, BudgetExhausted> {
+        self.trials.limit = self.broken().at + MAX_EXTRA_DELAY;
         let Some(found) = self.trials.first(candidates)? else { return Ok(None) };
         self.accept(pass, found.scenario, found.broken);
         Ok(Some(found.index))
@@ -255,7 +255,11 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
 
     /// Repeatedly tries the candidates that `propose` derives from the current smallest case. After a success it
     /// continues at the same index of the new candidates. Returns whether it made progress.
-    fn pass(&mut self, name: &str, propose: impl Fn(&Scenario, &BrokenLaw) -> Vec<Scenario>) -> Result<bool, Spent> {
+    fn pass(
+        &mut self,
+        name: &str,
+        propose: impl Fn(&Scenario, &RecordedViolation) -> Vec<Scenario>,
+    ) -> Result<bool, BudgetExhausted> {
         let (mut position, mut any) = (0, false);
         loop {
             let mut candidates = propose(self.current(), self.broken());

@@ -6,15 +6,15 @@ use faultline_scenario::fault::ProcessSelector;
 use faultline_scenario::reduce::{Removal, Setting, round_values};
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
 
-use super::trial::Spent;
+use super::trial::BudgetExhausted;
 use super::{Minimal, Shrinker, ddmin};
 use crate::subject::Subject;
 
 impl<S: Subject + Sync> Shrinker<'_, S> {
     /// Runs every pass once. Returns whether any made progress.
-    pub(super) fn all_passes(&mut self) -> Result<bool, Spent> {
+    pub(super) fn all_passes(&mut self) -> Result<bool, BudgetExhausted> {
         let before = self.trail.len();
-        self.pass("faults after the violation", super::times::forget_the_future)?;
+        self.pass("faults after the violation", super::times::drop_after_violation)?;
         self.pass("clusters", |scenario, _| clusters(scenario))?;
         self.pass("traffic", |scenario, _| in_clusters(scenario, traffic))?;
         self.faults()?;
@@ -32,13 +32,13 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
     }
 
     /// Delta debugging over the faults.
-    fn faults(&mut self) -> Result<(), Spent> {
+    fn faults(&mut self) -> Result<(), BudgetExhausted> {
         let base = self.current().clone();
         self.minimize("faults", base.faults.clone(), |faults| Scenario { faults: faults.to_vec(), ..base.clone() })
     }
 
     /// Delta debugging over the settings that are not the default.
-    fn settings(&mut self) -> Result<(), Spent> {
+    fn settings(&mut self) -> Result<(), BudgetExhausted> {
         for cluster in self.current().cluster_ids() {
             let base = self.current().seen_from(cluster);
             let all = base.settings();
@@ -52,7 +52,7 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
     }
 
     /// Delta debugging over the clients.
-    fn clients(&mut self) -> Result<(), Spent> {
+    fn clients(&mut self) -> Result<(), BudgetExhausted> {
         let base = self.current().clone();
         let all: Vec<ProcessId> = clients(&base).collect();
         self.minimize("clients", all.clone(), |kept: &[ProcessId]| {
@@ -66,7 +66,7 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         pass: &str,
         mut items: Vec<T>,
         with: impl Fn(&[T]) -> Scenario,
-    ) -> Result<(), Spent> {
+    ) -> Result<(), BudgetExhausted> {
         ddmin(&mut items, |candidates| {
             let scenarios: Vec<Scenario> = candidates.iter().map(|items| with(items)).collect();
             self.first(pass, &scenarios)

@@ -6,7 +6,7 @@ use faultline_types::id::HostId;
 use faultline_types::time::{Instant, Span};
 
 use super::Shrinker;
-use super::trial::Spent;
+use super::trial::BudgetExhausted;
 use crate::subject::Subject;
 
 /// A case's robustness to perturbations.
@@ -53,7 +53,7 @@ fn with_readers(scenario: &Scenario, host: HostId) -> Vec<Scenario> {
 impl<S: Subject + Sync> Shrinker<'_, S> {
     /// If the smallest case is not robust, restarts from the smallest earlier case that is. If there is none, keeps the
     /// smallest.
-    pub(super) fn make_robust(&mut self) -> Result<(), Spent> {
+    pub(super) fn make_robust(&mut self) -> Result<(), BudgetExhausted> {
         self.trials.also_under(disturbed);
         self.trials.limit = Instant::MAX;
         let smallest_first: Vec<Scenario> = self.trail.iter().rev().map(|(scenario, _)| scenario.clone()).collect();

@@ -36,7 +36,7 @@ impl<P: Fn(&Scenario) -> bool + Sync> Subject for Fake<P> {
     ) -> Result<Outcome, Infallible> {
         self.runs.fetch_add(1, Ordering::Relaxed);
         let at = Instant::ZERO + scenario.phases.warm_up + schedule.end();
-        let broken = BrokenLaw { law: "X-LAW".to_owned(), at, what: "broken".to_owned() };
+        let broken = RecordedViolation { law: "X-LAW".to_owned(), at, what: "broken".to_owned() };
         let gone = on_checkpoint(Checkpoint { at, events: 1, fingerprint: 1 }).is_break();
         let violation = Some(broken).filter(|_| !gone && (self.breaks)(scenario));
         Ok(Outcome { ended: at, events: 1, fingerprint: 1, violation })
@@ -130,7 +130,7 @@ fn only_what_the_violation_needs_is_left() {
     let minimal = shrunk.minimal.expect("the last pass was made");
     assert_eq!((minimal.faults, minimal.hosts, minimal.clients), (3, size.hosts, 1));
     assert!(shrunk.robustness.is_some_and(|robustness| robustness.stands && robustness.seeds == (10, 10)));
-    assert!(shrunk.case.scenario.is_sound());
+    assert!(shrunk.case.scenario.round_trips());
 }
 
 #[test]

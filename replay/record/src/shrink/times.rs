@@ -5,8 +5,8 @@ use faultline_scenario::schedule::Planned;
 use faultline_types::time::{Instant, Span};
 
 use super::Shrinker;
-use super::trial::Spent;
-use crate::record::BrokenLaw;
+use super::trial::BudgetExhausted;
+use crate::record::RecordedViolation;
 use crate::subject::Subject;
 
 /// The shortest fault that is tried, and the finest round time.
@@ -19,7 +19,7 @@ const GRIDS: [Span; 5] =
 const SECOND: Span = Span::from_secs(1);
 
 /// Returns candidates without the faults that come after the violation.
-pub(super) fn forget_the_future(scenario: &Scenario, broken: &BrokenLaw) -> Vec<Scenario> {
+pub(super) fn drop_after_violation(scenario: &Scenario, broken: &RecordedViolation) -> Vec<Scenario> {
     let start = Instant::ZERO + scenario.phases.warm_up;
     if broken.at <= start {
         return vec![Scenario { faults: Vec::new(), ..scenario.clone() }];
@@ -36,7 +36,7 @@ pub(super) fn forget_the_future(scenario: &Scenario, broken: &BrokenLaw) -> Vec<
 }
 
 /// Returns candidates whose fault phase ends with the last fault, or at the violation.
-pub(super) fn horizon(scenario: &Scenario, broken: &BrokenLaw) -> Vec<Scenario> {
+pub(super) fn horizon(scenario: &Scenario, broken: &RecordedViolation) -> Vec<Scenario> {
     let last = scenario.faults.iter().map(Planned::last_event).max().unwrap_or(Span::ZERO);
     let start = Instant::ZERO + scenario.phases.warm_up;
     let breaks = if broken.at > start { broken.at - start } else { Span::ZERO };
@@ -128,7 +128,7 @@ fn ladder(span: Span) -> Vec<Span> {
 
 impl<S: Subject + Sync> Shrinker<'_, S> {
     /// Shortens each fault as far as the case still fails, by searching over round durations.
-    pub(super) fn durations(&mut self) -> Result<(), Spent> {
+    pub(super) fn durations(&mut self) -> Result<(), BudgetExhausted> {
         for index in 0..self.current().faults.len() {
             let (fault, phase) = (&self.current().faults[index], self.current().phases.faults);
             let mut rungs = ladder(if fault.is_permanent() { phase - fault.at } else { fault.duration });

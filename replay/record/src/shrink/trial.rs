@@ -13,13 +13,13 @@ use faultline_types::time::Instant;
 use rayon::prelude::*;
 
 use super::{Budget, Target, Watcher};
-use crate::record::BrokenLaw;
+use crate::record::RecordedViolation;
 use crate::subject::Subject;
 use crate::threads::with_threads;
 
 /// The budget is used up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Spent;
+pub(super) struct BudgetExhausted;
 
 /// Cache key of a candidate: its serialised scenario.
 type Key = Vec<u8>;
@@ -28,7 +28,7 @@ type Key = Vec<u8>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Known {
     /// It violated the target.
-    Breaks(BrokenLaw),
+    Breaks(RecordedViolation),
     /// It had not violated the target by this time; [`Instant::MAX`] means that it ran to the end.
     Holds(Instant),
 }
@@ -37,7 +37,7 @@ enum Known {
 #[derive(Clone, Debug)]
 struct Tried {
     /// Its violation, if any.
-    broken: Option<BrokenLaw>,
+    broken: Option<RecordedViolation>,
     /// The runs that this took, in order.
     runs: Vec<(Key, Known)>,
 }
@@ -50,7 +50,7 @@ pub(super) struct Found {
     /// The candidate.
     pub(super) scenario: Scenario,
     /// Its violation.
-    pub(super) broken: BrokenLaw,
+    pub(super) broken: RecordedViolation,
 }
 
 /// Runs candidates.
@@ -64,7 +64,7 @@ pub(super) struct Trials<'a, S> {
     /// Results of the runs that were needed.
     known: BTreeMap<Key, Known>,
     /// Results of speculative runs that have not been needed yet.
-    ahead: BTreeMap<Key, Known>,
+    speculative: BTreeMap<Key, Known>,
     /// Number of runs that were needed. The same for any number of threads.
     pub(super) runs: u64,
     /// Number of speculative runs.
@@ -82,7 +82,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
             watcher,
             disturb: None,
             known: BTreeMap::new(),
-            ahead: BTreeMap::new(),
+            speculative: BTreeMap::new(),
             runs: 0,
             wasted: 0,
             limit: Instant::MAX,
@@ -100,22 +100,22 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
     }
 
     /// Returns the first failing candidate. Skips candidates that are not valid scenarios.
-    pub(super) fn first(&mut self, candidates: &[Scenario]) -> Result<Option<Found>, Spent> {
+    pub(super) fn first(&mut self, candidates: &[Scenario]) -> Result<Option<Found>, BudgetExhausted> {
         let tried = self.try_all(candidates);
         let mut found = Ok(None);
         let mut needed = BTreeSet::new();
         for (index, scenario) in candidates.iter().enumerate() {
             let Some(tried) = tried.get(&index) else {
-                found = Err(Spent);
+                found = Err(BudgetExhausted);
                 break;
             };
             for (key, known) in &tried.runs {
                 if needed.insert(key.clone()) && self.known.get(key) != Some(known) {
                     if self.budget.runs.is_some_and(|runs| self.runs >= runs) {
-                        return Err(Spent);
+                        return Err(BudgetExhausted);
                     }
                     self.runs += 1;
-                    self.ahead.remove(key);
+                    self.speculative.remove(key);
                     self.known.insert(key.clone(), known.clone());
                 }
             }
@@ -125,7 +125,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
             }
         }
         for (key, known) in tried.into_values().flat_map(|tried| tried.runs) {
-            if !self.known.contains_key(&key) && self.ahead.insert(key, known).is_none() {
+            if !self.known.contains_key(&key) && self.speculative.insert(key, known).is_none() {
                 self.wasted += 1;
             }
         }
@@ -143,23 +143,23 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
     /// Tries candidates until all before the first success have been tried.
     fn try_all(&self, candidates: &[Scenario]) -> BTreeMap<usize, Tried> {
         let best = AtomicUsize::new(usize::MAX);
-        let beaten = |index: usize| best.load(Ordering::Relaxed) < index || self.budget.is_over();
+        let is_cancelled = |index: usize| best.load(Ordering::Relaxed) < index || self.budget.is_over();
         let attempt = |(index, candidate): (usize, &Scenario)| {
-            let tried = self.try_one(candidate, &|| beaten(index))?;
+            let tried = self.try_one(candidate, &|| is_cancelled(index))?;
             if tried.broken.is_some() {
                 best.fetch_min(index, Ordering::Relaxed);
             }
             Some((index, tried))
         };
         // `par_bridge` hands the candidates out in order, which keeps speculative runs to a minimum.
-        let pending = candidates.iter().enumerate().take_while(|(index, _)| !beaten(*index));
+        let pending = candidates.iter().enumerate().take_while(|(index, _)| !is_cancelled(*index));
         with_threads(self.budget.jobs.min(candidates.len()), || pending.par_bridge().filter_map(attempt).collect())
     }
 
     /// Tries a candidate and its perturbed copies until one passes. Returns `None` if it was cancelled.
-    fn try_one(&self, candidate: &Scenario, beaten: &dyn Fn() -> bool) -> Option<Tried> {
+    fn try_one(&self, candidate: &Scenario, is_cancelled: &dyn Fn() -> bool) -> Option<Tried> {
         let mut tried = Tried { broken: None, runs: Vec::new() };
-        if !candidate.is_sound() {
+        if !candidate.round_trips() {
             return Some(tried);
         }
         let mut first = None;
@@ -168,7 +168,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
             let key = key(&scenario);
             let known = match self.cached(&key) {
                 Some(known) => known,
-                None => self.run(&scenario, self.target.seeds, self.limit, beaten)?,
+                None => self.run(&scenario, self.target.seeds, self.limit, is_cancelled)?,
             };
             let broken = match &known {
                 Known::Breaks(broken) => Some(broken.clone()),
@@ -184,7 +184,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
 
     /// Returns the cached result, if it shows whether the scenario fails within the time limit.
     fn cached(&self, key: &Key) -> Option<Known> {
-        let known = self.known.get(key).or_else(|| self.ahead.get(key))?;
+        let known = self.known.get(key).or_else(|| self.speculative.get(key))?;
         match known {
             Known::Holds(until) if *until < self.limit => None,
             Known::Breaks(broken) if broken.at > self.limit => Some(Known::Holds(self.limit)),
@@ -193,12 +193,12 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
     }
 
     /// Runs a scenario. Returns `None` if the run was cancelled.
-    fn run(&self, scenario: &Scenario, seeds: Seeds, limit: Instant, beaten: &dyn Fn() -> bool) -> Option<Known> {
+    fn run(&self, scenario: &Scenario, seeds: Seeds, limit: Instant, is_cancelled: &dyn Fn() -> bool) -> Option<Known> {
         let schedule = Schedule::new(scenario.faults.clone());
         let (mut late, mut given_up) = (false, false);
         let outcome = self.subject.run(scenario, seeds, &schedule, &mut |checkpoint| {
             late = checkpoint.at > limit;
-            given_up = beaten();
+            given_up = is_cancelled();
             if late || given_up { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
         self.watcher.ran();

@@ -3,8 +3,8 @@
 use faultline_types::random::Random;
 use faultline_types::time::Span;
 
-use super::aim::Aim;
-use super::story::Story;
+use super::compound::CompoundFault;
+use super::targeting::Targeting;
 use super::{ChaosKind, ChaosProfile};
 use crate::choice::{Shape, server_hosts};
 use crate::deployment::{Process, ProcessKind};
@@ -53,22 +53,22 @@ impl ChaosProfile {
         &self,
         kind: ChaosKind,
         scenario: &Scenario,
-        aim: &Aim<'_>,
+        targeting: &Targeting<'_>,
         (at, duration): (Span, Span),
         random: &mut Random,
     ) -> Vec<Planned> {
-        let server = |random: &mut Random| aim.server(random);
-        let host = |random: &mut Random| HostSelector::Of(aim.server(random));
+        let server = |random: &mut Random| targeting.server(random);
+        let host = |random: &mut Random| HostSelector::Of(targeting.server(random));
         let on_wan = |netem, random: &mut Random| Fault::Impair { route: mostly_both_ways(scenario, random), netem };
         let split = |shapes: &[Shape], random: &mut Random| split(shapes, scenario, random);
-        let story = |random| Story::new(scenario, aim, at, random);
+        let story = |random| CompoundFault::new(scenario, targeting, at, random);
         let fault = match kind {
             ChaosKind::WanCut => Fault::cut(wan(scenario, true, random)),
             ChaosKind::OneWayCut => Fault::cut(wan(scenario, false, random)),
-            ChaosKind::Isolate => Fault::cut(isolation(scenario, aim, random)),
-            ChaosKind::PairCut => Fault::cut(pair(scenario, aim, random)),
-            ChaosKind::ZooKeeperCut => Fault::cut(to_ensemble(scenario, aim, random)),
-            ChaosKind::ClientCut => Fault::cut(to_clients(scenario, aim, random)),
+            ChaosKind::Isolate => Fault::cut(isolation(scenario, targeting, random)),
+            ChaosKind::PairCut => Fault::cut(pair(scenario, targeting, random)),
+            ChaosKind::ZooKeeperCut => Fault::cut(to_ensemble(scenario, targeting, random)),
+            ChaosKind::ClientCut => Fault::cut(to_clients(scenario, targeting, random)),
             ChaosKind::RejectingCut => {
                 let mode = *random.pick(&[Mode::Reset, Mode::Refuse, Mode::NewOnly]);
                 Fault::Cut { route: mostly_both_ways(scenario, random), mode }
@@ -92,9 +92,9 @@ impl ChaosProfile {
                 on_wan(Netem { rate: Some(rate), ..Netem::default() }, random)
             }
             ChaosKind::Slot => on_wan(Netem { slot: Some(slot(random)), ..Netem::default() }, random),
-            ChaosKind::ZooKeeperDelay => self.slow(to_ensemble(scenario, aim, random), random),
-            ChaosKind::HostDelay => self.slow(isolation(scenario, aim, random), random),
-            ChaosKind::PairDelay => self.slow(pair(scenario, aim, random), random),
+            ChaosKind::ZooKeeperDelay => self.slow(to_ensemble(scenario, targeting, random), random),
+            ChaosKind::HostDelay => self.slow(isolation(scenario, targeting, random), random),
+            ChaosKind::PairDelay => self.slow(pair(scenario, targeting, random), random),
             ChaosKind::MtuHole => {
                 let above = random.within(68, 1_499) as u32;
                 Fault::MtuHole { route: mostly_both_ways(scenario, random), above }
@@ -110,14 +110,14 @@ impl ChaosProfile {
             }
             ChaosKind::HostFlap => {
                 let (down, up) = (log_span(HOST_FLAP, random), log_span(HOST_FLAP, random));
-                Fault::Flap { route: isolation(scenario, aim, random), down, up }
+                Fault::Flap { route: isolation(scenario, targeting, random), down, up }
             }
             ChaosKind::RouteLost => {
                 let kind = *random.pick(&[LostRoute::Blackhole, LostRoute::Unreachable, LostRoute::Prohibit]);
                 Fault::RouteLost { route: mostly_both_ways(scenario, random), kind }
             }
             ChaosKind::Reset => Fault::ResetConnections(wan(scenario, true, random)),
-            ChaosKind::HostReset => return resets(scenario, aim, (at, duration), random),
+            ChaosKind::HostReset => return resets(scenario, targeting, (at, duration), random),
             ChaosKind::LinkDown => Fault::LinkDown { host: host(random) },
             ChaosKind::Dns => {
                 let servers = server_hosts(scenario);
@@ -159,13 +159,13 @@ impl ChaosProfile {
                 let delay = log_span(CPU, random);
                 Fault::Cpu { process: server(random), delay }
             }
-            ChaosKind::AuthFailed => Fault::AuthFailed { process: aim.broker(random) },
+            ChaosKind::AuthFailed => Fault::AuthFailed { process: targeting.broker(random) },
             ChaosKind::DeleteController => Fault::DeleteController,
-            ChaosKind::DamageIndexes => Fault::DamageIndexes { process: aim.broker(random) },
+            ChaosKind::DamageIndexes => Fault::DamageIndexes { process: targeting.broker(random) },
             // Raft assumes that voters keep their disks, so a cluster that loses its metadata reveals nothing about
             // Kafka.
             ChaosKind::LoseDisk if scenario.cluster.kafka.quorum.is_some() => {
-                Fault::LoseDisk { process: aim.broker(random) }
+                Fault::LoseDisk { process: targeting.broker(random) }
             }
             ChaosKind::LoseDisk => Fault::LoseDisk { process: server(random) },
             ChaosKind::ChangeVoters => return change_voters(scenario, (at, duration), random),
@@ -373,8 +373,8 @@ fn wan(scenario: &Scenario, both_ways: bool, random: &mut Random) -> Route {
 }
 
 /// Picks a route between one server's host and all other servers. Clients can still reach it, which creates a zombie.
-fn isolation(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
-    let victim = aim.server(random);
+fn isolation(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> Route {
+    let victim = targeting.server(random);
     let place = |host| Place::Host(HostSelector::Host(host));
     Route {
         from: vec![Place::Host(HostSelector::Of(victim))],
@@ -385,36 +385,36 @@ fn isolation(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
 }
 
 /// Picks a route between the hosts of two servers, so that no majority is lost.
-fn pair(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
-    let process = aim.server(random);
+fn pair(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> Route {
+    let process = targeting.server(random);
     let victim = HostSelector::Of(process);
     let own = victim.fixed(&scenario.deployment());
     let mut peers = server_hosts(scenario);
     peers.retain(|host| Some(*host) != own);
     // A single server has no peer, so the route matches nothing.
     let peer = peers.get(random.below(peers.len().max(1) as u64) as usize).map(|host| HostSelector::Host(*host));
-    let peer = aim.other_than(process, random).map(HostSelector::Of).or(peer);
+    let peer = targeting.other_than(process, random).map(HostSelector::Of).or(peer);
     let (from, to) = (Place::Host(victim), Place::Host(peer.unwrap_or(victim)));
     if random.chance(2, 3) { Route::between(from, to) } else { Route::one_way(from, to) }
 }
 
 /// Picks a route between a broker's host and all ZooKeeper servers or controllers.
-fn to_ensemble(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
-    let broker = Place::Host(HostSelector::Of(aim.broker(random)));
+fn to_ensemble(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> Route {
+    let broker = Place::Host(HostSelector::Of(targeting.broker(random)));
     let ensemble = scenario.ensemble().into_iter().map(|member| Place::Host(HostSelector::Host(member.host)));
-    some_ways(vec![broker], ensemble.collect(), random)
+    random_direction(vec![broker], ensemble.collect(), random)
 }
 
 /// Picks a route between a broker's host and the client hosts (those without servers).
-fn to_clients(scenario: &Scenario, aim: &Aim<'_>, random: &mut Random) -> Route {
-    let broker = Place::Host(HostSelector::Of(aim.broker(random)));
+fn to_clients(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> Route {
+    let broker = Place::Host(HostSelector::Of(targeting.broker(random)));
     let servers = server_hosts(scenario);
     let clients = scenario.topology.host_ids().filter(|host| !servers.contains(host));
-    some_ways(clients.map(|host| Place::Host(HostSelector::Host(host))).collect(), vec![broker], random)
+    random_direction(clients.map(|host| Place::Host(HostSelector::Host(host))).collect(), vec![broker], random)
 }
 
 /// Builds a route that is bidirectional or has a random direction.
-fn some_ways(from: Vec<Place>, to: Vec<Place>, random: &mut Random) -> Route {
+fn random_direction(from: Vec<Place>, to: Vec<Place>, random: &mut Random) -> Route {
     let both_ways = random.chance(1, 2);
     let (from, to) = if !both_ways && random.chance(1, 2) { (to, from) } else { (from, to) };
     Route { from, to, both_ways, ..Route::default() }
@@ -422,11 +422,16 @@ fn some_ways(from: Vec<Place>, to: Vec<Place>, random: &mut Random) -> Route {
 
 /// Resets a host's connections up to eight times, evenly spaced: either those to all servers, or a broker's connections
 /// to the metadata servers.
-fn resets(scenario: &Scenario, aim: &Aim<'_>, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
+fn resets(
+    scenario: &Scenario,
+    targeting: &Targeting<'_>,
+    (at, duration): (Span, Span),
+    random: &mut Random,
+) -> Vec<Planned> {
     let route = if random.chance(1, 2) && scenario.cluster.has_kafka() {
-        Route { both_ways: true, ..to_ensemble(scenario, aim, random) }
+        Route { both_ways: true, ..to_ensemble(scenario, targeting, random) }
     } else {
-        isolation(scenario, aim, random)
+        isolation(scenario, targeting, random)
     };
     let count = random.within(1, 8);
     let every = Span::from_ms((duration / count).as_ms().max(1));

@@ -6,10 +6,10 @@
 //! [victims](ChaosProfile::victims). Independent faults would hit the same broker three times within seconds only about
 //! once in a million runs.
 
-mod aim;
+mod compound;
 mod draw;
 mod kind;
-mod story;
+mod targeting;
 
 use faultline_types::random::{Purpose, Random};
 use faultline_types::time::Span;
@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 pub use kind::{ChaosKind, Group, Needs, Weights};
 
-use aim::Aim;
+use targeting::Targeting;
 
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
@@ -98,17 +98,17 @@ impl ChaosProfile {
 
     fn fault_of_cluster(&self, scenario: &Scenario, seed: u64, number: u64) -> Vec<Planned> {
         let mut random = Random::new(seed, Purpose::Schedule, number);
-        let aim = Aim::draw(self, scenario, seed);
-        let (mut at, duration) = self.window(aim.stretch, scenario, &mut random);
+        let targeting = Targeting::draw(self, scenario, seed);
+        let (mut at, duration) = self.window(targeting.stretch, scenario, &mut random);
         let linked = random.chance(1, 2);
         if linked && number > 1 {
-            let anchor = self.window(aim.stretch, scenario, &mut Random::new(seed, Purpose::Schedule, 1));
+            let anchor = self.window(targeting.stretch, scenario, &mut Random::new(seed, Purpose::Schedule, 1));
             at = self.after(anchor, scenario.phases.faults - duration, &mut random);
         }
         let (kinds, weights): (Vec<ChaosKind>, Vec<u64>) =
             self.weights.iter().map(|(kind, weight)| (kind, u64::from(weight))).unzip();
         let kind = kinds[random.weighted(&weights)];
-        self.draw_kind(kind, scenario, &aim, (at, duration), &mut random)
+        self.draw_kind(kind, scenario, &targeting, (at, duration), &mut random)
     }
 
     /// Picks a start time during or shortly after the anchor. With a window, it is close to the anchor's start or end.

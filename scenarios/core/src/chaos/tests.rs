@@ -153,9 +153,9 @@ fn a_compound_fault_has_all_its_parts_within_the_phase() {
         (DarkReturn, &["kill", "cut", "slow-disk", "host-crash"]),
     ];
     for (kind, parts) in parts {
-        let told = stories(kind);
+        let schedules = stories(kind);
         let mut seen = std::collections::BTreeSet::new();
-        for faults in &told {
+        for faults in &schedules {
             assert!(faults.len() > 1, "{kind:?}: {faults:?}");
             for planned in faults {
                 assert!(planned.duration > Span::ZERO && planned.end() <= Span::from_secs(120), "{planned:?}");
@@ -169,22 +169,23 @@ fn a_compound_fault_has_all_its_parts_within_the_phase() {
 #[test]
 fn a_broker_has_lost_its_session_when_its_return_is_disturbed() {
     let session = Span::from_secs(18);
-    let told = stories(super::ChaosKind::BadReturn);
-    let lost = told.iter().filter(|faults| faults[0].duration > session);
+    let schedules = stories(super::ChaosKind::BadReturn);
+    let lost = schedules.iter().filter(|faults| faults[0].duration > session);
     // A later fault hits its link.
     let disturbed =
         |faults: &&Vec<_>| faults.iter().any(|planned: &crate::schedule::Planned| planned.at >= faults[0].end());
-    assert!(lost.filter(disturbed).count() > told.len() / 2);
+    assert!(lost.filter(disturbed).count() > schedules.len() / 2);
 }
 
 #[test]
 fn few_compound_faults_are_cut_off_by_the_end_of_the_phase() {
     let phase = Span::from_secs(120);
     for kind in [super::ChaosKind::SeeSaw, super::ChaosKind::BadReturn, super::ChaosKind::DarkReturn] {
-        let told = stories(kind);
+        let schedules = stories(kind);
         // A fault at the very end of the phase was clamped to fit.
-        let cut_off = told.iter().filter(|faults| faults.iter().any(|planned| planned.at + Span::from_ms(1) >= phase));
-        assert!(cut_off.count() < told.len() / 5, "{kind:?}");
+        let cut_off =
+            schedules.iter().filter(|faults| faults.iter().any(|planned| planned.at + Span::from_ms(1) >= phase));
+        assert!(cut_off.count() < schedules.len() / 5, "{kind:?}");
     }
 }
 

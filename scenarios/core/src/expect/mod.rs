@@ -5,7 +5,7 @@ mod schedule;
 
 use std::fmt;
 
-use faultline_invariants::Law;
+use faultline_invariants::Invariant;
 use faultline_types::kafka::metrics::Metric;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
@@ -23,7 +23,7 @@ pub struct Expect {
     pub permitted_losses: Option<u64>,
     /// Invariants that are expected to be violated, without duplicates. Their violations count as allowed, and the run
     /// continues.
-    pub known_breaches: Vec<Law>,
+    pub known_breaches: Vec<Invariant>,
     /// The steady-state hypothesis. It must hold at the end of the warm-up, or the run is void.
     pub steady_state: Vec<(Gauge, Bound)>,
     /// Bounds that must hold at every instant after the warm-up.

@@ -294,12 +294,12 @@ macro_rules! faults {
                 }
             }
 
-            pub(super) fn said(&self, $names: &Names<'_>) -> String {
+            pub(super) fn describe(&self, $names: &Names<'_>) -> String {
                 match self { $(Self::$kind $({ $($field),+ })? $(($only))? => $says,)+ }
             }
 
             /// Returns the fault's fields in a scenario file, other than its target.
-            pub(crate) fn particulars(&self, $names: &Names<'_>) -> Written {
+            pub(crate) fn written_fields(&self, $names: &Names<'_>) -> Written {
                 match self { $(Self::$kind $({ $($field),+ })? $(($only))? => $writes,)+ }
             }
 

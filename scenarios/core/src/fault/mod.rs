@@ -98,7 +98,7 @@ impl Route {
     }
 
     /// Returns whether both ends are known, before the run, to be the same host.
-    pub fn joins_nobody(&self, scenario: &Scenario, deployment: &Deployment) -> bool {
+    pub fn is_self_route(&self, scenario: &Scenario, deployment: &Deployment) -> bool {
         let by_role = |place: &Place| matches!(place, Place::Host(host) if host.fixed(deployment).is_none());
         let fixed = !self.from.iter().chain(&self.to).any(by_role);
         fixed && self.pairs(scenario, |host| host.fixed(deployment)).is_empty()

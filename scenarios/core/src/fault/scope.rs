@@ -27,7 +27,7 @@ pub fn of(
     }
     let process = fault.process().and_then(&resolve);
     scope.processes.extend(process);
-    scope.processes.extend(process.and_then(|process| deployment.other_half(process)));
+    scope.processes.extend(process.and_then(|process| deployment.combined_peer(process)));
     let hit = fault.host().and_then(host);
     match fault {
         Fault::Cut { route, mode: Mode::Silent | Mode::Reset } | Fault::Flap { route, .. } => {

@@ -261,7 +261,7 @@ faults! {
         rounds: [],
         drawn: [Kill, KillMirror],
         "kill" ("signal": Value::Words(|| vec!["9", "KILL", "SIGKILL"])) Restart "Sends SIGKILL and keeps the process down"
-            => { given.takes_only("signal", &["9", "KILL", "SIGKILL"])?; Fault::Kill { process: given.process } };
+            => { given.accept_only("signal", &["9", "KILL", "SIGKILL"])?; Fault::Kill { process: given.process } };
     }
 
     /// Sends SIGTERM, like `systemctl stop`, and keeps the process down for the fault's duration. A broker hands over
@@ -524,7 +524,7 @@ faults! {
         "damage-indexes" or "damage-file" ("file": Value::Words(|| vec!["indexes"])) Free
             "Corrupts a broker's indexes: its next start reads all logs to rebuild them, even after a clean \
              shutdown"
-            => { given.takes_only("file", &["indexes"])?; Fault::DamageIndexes { process: given.process } };
+            => { given.accept_only("file", &["indexes"])?; Fault::DamageIndexes { process: given.process } };
     }
 
     /// Kills a broker, controller or ZooKeeper server, and restarts it at the end with the same id and an empty disk,

@@ -7,7 +7,7 @@ use crate::Scenario;
 use crate::chaos::{ChaosKind, ChaosProfile, Group, Needs};
 
 /// Parses an entry with these fields and returns all its errors as one string.
-fn said_of(kind: &Kind, fields: &str) -> String {
+fn errors_of(kind: &Kind, fields: &str) -> String {
     let scenario = Scenario::library("two-clusters").unwrap().seen_from(Default::default());
     let text = format!("{{at: 1s, fault: {}{fields}}}", kind.word);
     let errors = crate::yaml::read_fault(&scenario, &text).err().unwrap_or_default();
@@ -18,10 +18,10 @@ fn said_of(kind: &Kind, fields: &str) -> String {
 fn each_kind_reads_the_fields_that_its_row_lists() {
     for kind in Kind::ALL {
         for param in kind.params {
-            let said = said_of(kind, &format!(", {}: x", param.name));
+            let said = errors_of(kind, &format!(", {}: x", param.name));
             assert!(!said.contains(&format!("unknown field `{}`", param.name)), "{}: {said}", kind.word);
         }
-        let said = said_of(kind, ", nobody-asks: 1");
+        let said = errors_of(kind, ", nobody-asks: 1");
         let valid =
             said.lines().find_map(|line| line.split_once("unknown field `nobody-asks`")?.1.split_once("valid: "));
         // Errors omit long lists of valid fields.

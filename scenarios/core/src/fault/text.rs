@@ -58,7 +58,7 @@ impl Fault {
     /// Returns a one-line description, such as `cut london <-> frankfurt`.
     pub fn text(&self, scenario: &Scenario) -> String {
         let deployment = scenario.deployment();
-        self.said(&Names { scenario, deployment: &deployment })
+        self.describe(&Names { scenario, deployment: &deployment })
     }
 }
 

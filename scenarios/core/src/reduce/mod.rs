@@ -1,7 +1,7 @@
 //! Operations that shrinking uses to simplify a scenario while keeping it valid.
 //!
 //! [`removal`] removes hosts, processes and sites and renumbers the rest. [`named`] lists the processes that a fault
-//! names, [`simpler`] its simpler forms, and [`settings`] the non-default settings. [`Scenario::is_sound`] checks that
+//! names, [`simpler`] its simpler forms, and [`settings`] the non-default settings. [`Scenario::round_trips`] checks that
 //! the result can be written as a file.
 
 mod named;
@@ -13,7 +13,7 @@ pub use removal::Removal;
 pub use settings::Setting;
 pub use simpler::{round_spans, round_values};
 
-pub(crate) use removal::Moves;
+pub(crate) use removal::Renumbering;
 pub(crate) use simpler::only_process;
 
 use faultline_types::id::ClusterId;
@@ -25,9 +25,15 @@ use crate::scenario::Scenario;
 
 impl Scenario {
     /// Returns whether the scenario survives a round trip through a scenario file.
-    pub fn is_sound(&self) -> bool {
+    pub fn round_trips(&self) -> bool {
         Self::parse("a reduced scenario", &self.to_yaml())
             .is_ok_and(|read| read == self.seen_from(ClusterId::default()))
+    }
+
+    /// Former name of [`Self::round_trips`].
+    #[doc(hidden)]
+    pub fn is_sound(&self) -> bool {
+        self.round_trips()
     }
 }
 

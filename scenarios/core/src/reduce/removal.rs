@@ -44,7 +44,7 @@ impl Removal {
 
 /// Mapping from old ids to new ones; `None` for removed items.
 #[derive(Debug, Default)]
-pub(crate) struct Moves {
+pub(crate) struct Renumbering {
     pub(crate) sites: Vec<Option<SiteId>>,
     pub(crate) hosts: Vec<Option<HostId>>,
     pub(crate) processes: Vec<Option<ProcessId>>,
@@ -62,8 +62,8 @@ impl Scenario {
     #[must_use]
     pub fn without(&self, removal: &Removal) -> Option<Self> {
         let deployment = self.deployment();
-        let moves = |cluster| Moves::of(self, &deployment.seen_from(cluster), removal);
-        let moves: Vec<Moves> = self.cluster_ids().map(moves).collect();
+        let moves = |cluster| Renumbering::of(self, &deployment.seen_from(cluster), removal);
+        let moves: Vec<Renumbering> = self.cluster_ids().map(moves).collect();
         let of = |cluster: ClusterId| moves.get(usize::from(cluster.0));
         let mut alive = true;
         let mut scenario = self.without_clusters(&removal.clusters)?.in_each_cluster(|scenario| {
@@ -140,7 +140,7 @@ impl Scenario {
     }
 }
 
-impl Moves {
+impl Renumbering {
     fn of(scenario: &Scenario, deployment: &Deployment, removal: &Removal) -> Self {
         let is_gone = |process: &Process| {
             let admin = matches!(process.kind, ProcessKind::Admin);
@@ -213,9 +213,9 @@ impl Moves {
             of_kind.map(|process| self.processes[usize::from(process.id.0)].is_some()).collect::<Vec<_>>().into_iter()
         };
         let workload = &mut scenario.workload;
-        thin(&mut workload.producers, &mut stays(|kind| matches!(kind, ProcessKind::Producer { .. })));
-        thin(&mut workload.consumers, &mut stays(|kind| matches!(kind, ProcessKind::Consumer { .. })));
-        thin(&mut workload.sessions, &mut stays(|kind| matches!(kind, ProcessKind::Session { .. })));
+        retain_clients(&mut workload.producers, &mut stays(|kind| matches!(kind, ProcessKind::Producer { .. })));
+        retain_clients(&mut workload.consumers, &mut stays(|kind| matches!(kind, ProcessKind::Consumer { .. })));
+        retain_clients(&mut workload.sessions, &mut stays(|kind| matches!(kind, ProcessKind::Session { .. })));
         if workload.producers.is_empty() {
             workload.records_per_second = 0;
         }
@@ -380,7 +380,7 @@ fn number<T>(stays: impl Iterator<Item = bool>, id: impl Fn(u16) -> T) -> Vec<Op
 }
 
 /// Reduces each client group to its remaining clients.
-fn thin<C>(groups: &mut Vec<ClientGroup<C>>, stays: &mut impl Iterator<Item = bool>) {
+fn retain_clients<C>(groups: &mut Vec<ClientGroup<C>>, stays: &mut impl Iterator<Item = bool>) {
     groups.retain_mut(|group| {
         let left = stays.take(group.count.into()).filter(|stays| *stays).count();
         group.count = u16::try_from(left).unwrap_or(u16::MAX);
@@ -390,7 +390,7 @@ fn thin<C>(groups: &mut Vec<ClientGroup<C>>, stays: &mut impl Iterator<Item = bo
 
 impl Fault {
     /// Renumbers the fault's targets. Returns false if none is left.
-    pub(crate) fn relocate(&mut self, moves: &Moves) -> bool {
+    pub(crate) fn relocate(&mut self, moves: &Renumbering) -> bool {
         self.named_mut().into_iter().all(|named| match named {
             Named::Route(route) => route.relocate(moves),
             Named::Groups(groups) => {
@@ -415,7 +415,7 @@ impl Fault {
 }
 
 impl Route {
-    fn relocate(&mut self, moves: &Moves) -> bool {
+    fn relocate(&mut self, moves: &Renumbering) -> bool {
         let everybody_else = self.to.is_empty();
         for places in [&mut self.from, &mut self.to] {
             *places = places.iter().filter_map(|place| moves.place(*place)).collect();

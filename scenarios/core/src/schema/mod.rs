@@ -57,7 +57,7 @@ pub fn schema() -> Json {
         ("schedule", object([("faults", list(definition("fault"))), ("chaos", chaos())])),
         ("rollback", object([("restart", list(text("A process")))])),
         ("not_simulated", each(text("The feature that this setting enables in the real system"))),
-        ("demonstrates", object([("law", choice(laws())), ("within", whole())])),
+        ("demonstrates", object([("law", choice(invariants())), ("within", whole())])),
     ]);
     schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
     schema["title"] = json!("Faultline scenario");
@@ -221,8 +221,8 @@ fn mirror() -> Json {
     ])
 }
 
-fn laws() -> impl Iterator<Item = &'static str> {
-    crate::yaml::law_words().into_iter().map(|(word, _)| word)
+fn invariants() -> impl Iterator<Item = &'static str> {
+    crate::yaml::invariant_text().into_iter().map(|(word, _)| word)
 }
 
 fn expect() -> Json {
@@ -236,7 +236,8 @@ fn expect() -> Json {
     let own = [("name", text("The name of the check")), ("severity", severities)];
     let check = object(gauges.iter().cloned().chain(levels).chain(totals.iter().cloned()).chain(when).chain(own));
     let moments = ["steady_state", "throughout", "at_end"].map(|moment| (moment, object(gauges.iter().cloned())));
-    let others = [("permitted_losses", whole()), ("known_breaches", list(choice(laws()))), ("checks", list(check))];
+    let others =
+        [("permitted_losses", whole()), ("known_breaches", list(choice(invariants()))), ("checks", list(check))];
     object(moments.into_iter().chain(totals).chain(others))
 }
 

@@ -7,17 +7,17 @@ use crate::fault::{Param, Value};
 use crate::units::{self, Pattern};
 
 /// `null` removes a value inherited from the base.
-const NOTHING: &str = "null";
+const NULL: &str = "null";
 
 /// A map with these fields and no others.
 pub(super) fn object<N: Into<String>>(fields: impl IntoIterator<Item = (N, Json)>) -> Json {
     let properties: Map<String, Json> = fields.into_iter().map(|(name, value)| (name.into(), value)).collect();
-    json!({"type": ["object", NOTHING], "properties": properties, "additionalProperties": false})
+    json!({"type": ["object", NULL], "properties": properties, "additionalProperties": false})
 }
 
 /// A map with user-defined keys.
 pub(super) fn each(value: Json) -> Json {
-    json!({"type": ["object", NOTHING], "additionalProperties": value})
+    json!({"type": ["object", NULL], "additionalProperties": value})
 }
 
 /// A single value or a list.
@@ -27,7 +27,7 @@ pub(super) fn list(value: Json) -> Json {
 
 /// A single value. A name may look like a number.
 pub(super) fn text(description: &str) -> Json {
-    json!({"type": ["string", "number", NOTHING], "description": description})
+    json!({"type": ["string", "number", NULL], "description": description})
 }
 
 /// One of these words.
@@ -52,8 +52,7 @@ pub(super) fn yes_or_no() -> Json {
 /// `low..high`, or one value for both.
 pub(super) fn range(of: Value) -> Json {
     let one = of.pattern().unwrap_or_default();
-    let types =
-        if matches!(of, Value::Whole) { json!(["string", "integer", NOTHING]) } else { json!(["string", NOTHING]) };
+    let types = if matches!(of, Value::Whole) { json!(["string", "integer", NULL]) } else { json!(["string", NULL]) };
     json!({"type": types, "pattern": format!("^({one})( *\\.\\. *({one}))?$"), "description": "One value, or `low..high`"})
 }
 
@@ -66,7 +65,7 @@ pub(super) fn bound(unit: Unit) -> Json {
     };
     let one = value.pattern().unwrap_or_default();
     let pattern = format!("^((<=|>=) *)?({one})$|^({one})\\.\\. *({one})$");
-    let types = if unit == Unit::Count { json!(["string", "integer", NOTHING]) } else { json!(["string", NOTHING]) };
+    let types = if unit == Unit::Count { json!(["string", "integer", NULL]) } else { json!(["string", NULL]) };
     json!({"type": types, "pattern": pattern, "description": "A bound: `X`, `<= X`, `>= X` or `X..Y`"})
 }
 
@@ -105,7 +104,7 @@ impl Value {
     pub fn schema(self) -> Json {
         match self {
             Self::Spans => range(Self::Span),
-            Self::Whole => json!({"type": ["integer", "string", NOTHING], "pattern": "^-?[0-9_]+$"}),
+            Self::Whole => json!({"type": ["integer", "string", NULL], "pattern": "^-?[0-9_]+$"}),
             Self::YesNo => json!({"enum": [true, false, "true", "false", null]}),
             Self::Text => text("A path"),
             Self::Host => text("A host or a keyword"),
@@ -115,7 +114,7 @@ impl Value {
             Self::Either(values) => json!({"anyOf": values.iter().map(|value| value.schema()).collect::<Vec<_>>()}),
             _ => {
                 let (pattern, example) = (self.pattern().unwrap_or_default(), self.example().unwrap_or_default());
-                json!({"type": ["string", NOTHING], "pattern": format!("^({pattern})$"), "description": format!("Such as {example}")})
+                json!({"type": ["string", NULL], "pattern": format!("^({pattern})$"), "description": format!("Such as {example}")})
             }
         }
     }

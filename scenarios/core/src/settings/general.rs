@@ -21,7 +21,7 @@ pub(super) struct Field {
 }
 
 /// Settings of each cluster.
-pub(super) const OF_CLUSTER: &[Field] = &[
+pub(super) const CLUSTER_FIELDS: &[Field] = &[
     Field {
         keys: &["replication.factor", "replication_factor", "workload.replication_factor"],
         get: |it| of_kafka(it, it.workload.replication_factor),
@@ -129,7 +129,7 @@ macro_rules! count_field {
 }
 
 /// Settings that all clusters of a scenario share.
-pub(super) const OF_WORLD: &[Field] = &[
+pub(super) const SHARED_FIELDS: &[Field] = &[
     Field {
         keys: &["supervisor.restart"],
         get: |it| {

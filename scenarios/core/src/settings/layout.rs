@@ -54,7 +54,7 @@ fn link_key(topology: &Topology, link: &Link) -> String {
 }
 
 /// Returns the link delays, and whatever else distinguishes links and hosts from their defaults.
-pub(super) fn of_world(scenario: &Scenario) -> Vec<(String, String)> {
+pub(super) fn shared(scenario: &Scenario) -> Vec<(String, String)> {
     let topology = &scenario.topology;
     let delay = |link: &Link| show_span(link.netem.delay);
     let mut values = Vec::new();

@@ -18,7 +18,7 @@ mod options;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use self::differences::{Difference, differences};
-use self::general::{OF_CLUSTER, OF_WORLD};
+use self::general::{CLUSTER_FIELDS, SHARED_FIELDS};
 use self::options::Owner;
 use crate::nearest::hint;
 use crate::scenario::Scenario;
@@ -95,10 +95,12 @@ impl Scenario {
         for id in self.cluster_ids() {
             let one = self.seen_from(id);
             let prefix = if one.cluster_name.is_empty() { String::new() } else { format!("{}.", one.cluster_name) };
-            let own = general::values(OF_CLUSTER, &one).chain(options::values(&one)).chain(layout::of_cluster(&one));
+            let own =
+                general::values(CLUSTER_FIELDS, &one).chain(options::values(&one)).chain(layout::of_cluster(&one));
             values.extend(own.map(|(key, value)| (format!("{prefix}{key}"), value)));
         }
-        values.extend(general::values(OF_WORLD, self).chain(options::of_mirrors(self)).chain(layout::of_world(self)));
+        values
+            .extend(general::values(SHARED_FIELDS, self).chain(options::of_mirrors(self)).chain(layout::shared(self)));
         values
     }
 
@@ -109,8 +111,8 @@ impl Scenario {
 
     fn apply(&self, key: &str, value: &str) -> Result<Self, Refusal> {
         let mut changed = self.clone();
-        let of_world = general::set(OF_WORLD, &mut changed, key, value);
-        match or_else(of_world, || layout::set(&mut changed, key, value)) {
+        let shared = general::set(SHARED_FIELDS, &mut changed, key, value);
+        match or_else(shared, || layout::set(&mut changed, key, value)) {
             Err(Refusal::Unknown) => {}
             result => return result.map(|()| changed),
         }
@@ -133,7 +135,7 @@ impl Scenario {
             if only.is_some_and(|name| name != one.cluster_name) {
                 return Ok(());
             }
-            match or_else(general::set(OF_CLUSTER, one, key, value), || options::set(one, key, value)) {
+            match or_else(general::set(CLUSTER_FIELDS, one, key, value), || options::set(one, key, value)) {
                 Ok(()) => is_applied = true,
                 Err(why @ Refusal::NotApplicable(_)) => why_not = why,
                 Err(why) => return Err(why),

@@ -174,14 +174,14 @@ fn clients(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
     // Lag monitors poll log end offsets constantly.
     let ends = *random.pick(&[None, None, Some(2_000), Some(500)]);
     workload.end_offsets_every = ends.map(Span::from_ms);
-    let like = workload.producers.first().map(|group| group.config.clone()).unwrap_or_default();
+    let template = workload.producers.first().map(|group| group.config.clone()).unwrap_or_default();
     let producers = random.within(2, 4);
     let host = |random: &mut Random| *random.pick(&layout.clients);
     workload.producers = (0..producers)
-        .map(|_| ClientGroup { host: host(random), count: 1, group: None, config: producer(&like, random) })
+        .map(|_| ClientGroup { host: host(random), count: 1, group: None, config: producer(&template, random) })
         .collect();
-    let like = workload.consumers.first().map(|group| group.config.clone()).unwrap_or_default();
-    let earliest = ConsumerConfig { auto_offset_reset: OffsetReset::Earliest, ..like };
+    let template = workload.consumers.first().map(|group| group.config.clone()).unwrap_or_default();
+    let earliest = ConsumerConfig { auto_offset_reset: OffsetReset::Earliest, ..template };
     // One standalone consumer reads everything, whatever happens to the group.
     let alone = ClientGroup { host: host(random), count: 1, group: None, config: earliest.clone() };
     workload.consumers = vec![alone];
@@ -198,7 +198,7 @@ fn clients(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
     }
 }
 
-fn producer(like: &ProducerConfig, random: &mut Random) -> ProducerConfig {
+fn producer(template: &ProducerConfig, random: &mut Random) -> ProducerConfig {
     let idempotent = random.chance(1, 2);
     let in_flight = *random.pick(&[1, 1, 2, 5]);
     let (delivery, request) = *random.pick(&[(120_000, 30_000), (120_000, 30_000), (30_000, 10_000), (15_000, 5_000)]);
@@ -209,18 +209,18 @@ fn producer(like: &ProducerConfig, random: &mut Random) -> ProducerConfig {
         delivery_timeout_ms: delivery,
         request_timeout_ms: request,
         linger_ms: *random.pick(&[0, 0, 5, 50]),
-        ..like.clone()
+        ..template.clone()
     }
 }
 
 /// Generates a group member's configuration. Short timeouts expose more behaviour.
-fn member(like: ConsumerConfig, random: &mut Random) -> ConsumerConfig {
+fn member(template: ConsumerConfig, random: &mut Random) -> ConsumerConfig {
     ConsumerConfig {
         session_timeout_ms: *random.pick(&[45_000, 10_000, 6_000]),
         max_poll_interval_ms: *random.pick(&[60_000, 30_000]),
         enable_auto_commit: random.chance(1, 2),
         auto_commit_interval_ms: *random.pick(&[5_000, 1_000]),
-        ..like
+        ..template
     }
 }
 

@@ -12,7 +12,7 @@ use crate::units::Share;
 const STREAM: u64 = 0;
 
 /// Maximum number of compound faults in a world that has no other kinds.
-const MOST_STORIES: u32 = 3;
+const MAX_COMPOUND_FAULTS: u32 = 3;
 
 /// Returns all kinds in the profile that the scenario supports.
 pub(super) fn every_kind(profile: Profile, scenario: &Scenario) -> Weights {
@@ -78,9 +78,9 @@ pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosPr
     let short = profile == Profile::Flap;
     let most = random.log_uniform(if short { 4 } else { 3 }, if short { 30 } else { 24 }) as u32;
     // A compound fault already has several parts, and is easiest to understand on its own.
-    let told = on.iter().all(|(kind, _)| kind.groups().iter().any(|(group, _)| *group == Group::Stories));
+    let only_compound = on.iter().all(|(kind, _)| kind.groups().iter().any(|(group, _)| *group == Group::Stories));
     ChaosProfile {
-        faults: (1, if told { most.min(MOST_STORIES) } else { most }),
+        faults: (1, if only_compound { most.min(MAX_COMPOUND_FAULTS) } else { most }),
         lengths: lengths(short, scenario.phases.faults, random),
         loss: loss(random),
         delay: spread((Span::from_ms(20), Span::from_secs(8)), random),

@@ -44,7 +44,7 @@ pub(super) fn draw(scenario: &mut Scenario, brokers: usize, servers: usize, rand
     let client = host_of(client_host(scenario));
     let mut topology = with_sites(&base, sites);
     let shapes = [Shape::Even, Shape::Lopsided, Shape::Random];
-    let mut place = |topology: &mut Topology, like: Option<&Host>, name: &str, count: usize| -> Vec<HostId> {
+    let mut place = |topology: &mut Topology, template: Option<&Host>, name: &str, count: usize| -> Vec<HostId> {
         let shape = shapes[random.weighted(&[5, 3, 2])];
         // Most brokers and most metadata servers need not be in the same site.
         let first = random.below(sites as u64) as usize;
@@ -55,7 +55,7 @@ pub(super) fn draw(scenario: &mut Scenario, brokers: usize, servers: usize, rand
         };
         let hosts = (0..count).map(|number| {
             let site = SiteId(((first + site(number, random)) % sites) as u16);
-            add(topology, like, format!("{name}{}", number + 1), site)
+            add(topology, template, format!("{name}{}", number + 1), site)
         });
         hosts.collect()
     };
@@ -78,7 +78,7 @@ fn client_host(scenario: &Scenario) -> Option<HostId> {
 fn with_sites(base: &Topology, count: usize) -> Topology {
     let spare = SPARE_SITES.iter().map(|name| (*name).to_owned()).filter(|name| !base.sites.contains(name));
     let sites: Vec<String> = base.sites.iter().cloned().chain(spare).take(count).collect();
-    let like = base.links.first().map_or_else(|| Netem::delay(Span::from_ms(10)), |link| link.netem.clone());
+    let template = base.links.first().map_or_else(|| Netem::delay(Span::from_ms(10)), |link| link.netem.clone());
     let mut topology = Topology {
         sites,
         hosts: Vec::new(),
@@ -89,7 +89,7 @@ fn with_sites(base: &Topology, count: usize) -> Topology {
     for from in topology.site_ids() {
         for to in topology.site_ids().filter(|to| *to != from) {
             let known = base.links.iter().find(|link| (link.from, link.to) == (from, to));
-            let netem = known.map_or_else(|| like.clone(), |link| link.netem.clone());
+            let netem = known.map_or_else(|| template.clone(), |link| link.netem.clone());
             topology.links.push(Link { from, to, netem });
         }
     }
@@ -97,11 +97,11 @@ fn with_sites(base: &Topology, count: usize) -> Topology {
 }
 
 /// Adds a host with the same settings as `like`.
-fn add(topology: &mut Topology, like: Option<&Host>, name: String, site: SiteId) -> HostId {
+fn add(topology: &mut Topology, template: Option<&Host>, name: String, site: SiteId) -> HostId {
     let id = HostId(topology.hosts.len() as u16);
     let name = format!("{name}.{}", topology.site_name(site));
-    let host = match like {
-        Some(like) => Host { name, site, ..like.clone() },
+    let host = match template {
+        Some(template) => Host { name, site, ..template.clone() },
         None => {
             let (disk, clock, thread_delay) = (Default::default(), Default::default(), Host::THREAD_DELAY);
             Host { name, site, disk, clock, thread_delay, tcp: None }

@@ -34,7 +34,7 @@ use crate::seeds::Seeds;
 pub const SEEDS_PER_WORLD: u64 = 8;
 
 /// Offset between the world numbers of a scenario's clusters, so that each gets a different configuration.
-const WORLDS_OF_A_CLUSTER: u64 = 1 << 40;
+const CLUSTER_SEED_STRIDE: u64 = 1 << 40;
 
 /// The fault kinds that a swarm generates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -152,7 +152,7 @@ impl Swarm {
         });
         match self.configuration {
             Configuration::Drawn if scenario.others.is_empty() => configuration::draw(&mut scenario, world),
-            Configuration::Drawn => scenario = several(&scenario, world),
+            Configuration::Drawn => scenario = draw_clusters(&scenario, world),
             Configuration::Kept | Configuration::AsWritten => {}
         }
         scenario.description = format!("World {world} of the profile `{}` on {}.", self.profile.word(), self.base.name);
@@ -179,12 +179,12 @@ impl Swarm {
 }
 
 /// Generates each cluster's configuration independently, and merges the clusters into one scenario.
-fn several(base: &Scenario, world: u64) -> Scenario {
+fn draw_clusters(base: &Scenario, world: u64) -> Scenario {
     let one = |cluster: ClusterId| {
         let mut scenario = base.seen_from(cluster);
         scenario.others.clear();
         let name = std::mem::take(&mut scenario.cluster_name);
-        configuration::draw(&mut scenario, world + WORLDS_OF_A_CLUSTER * u64::from(cluster.0));
+        configuration::draw(&mut scenario, world + CLUSTER_SEED_STRIDE * u64::from(cluster.0));
         (name, scenario)
     };
     let between =

@@ -12,7 +12,7 @@ use crate::scenario::Scenario;
 use crate::schedule::{Planned, Schedule, Timed};
 
 /// Maximum number of faults; more would mask each other.
-const MOST_FAULTS: usize = 24;
+const MAX_FAULTS: usize = 24;
 /// Minimum time by which a fault is moved. The maximum is the length of the fault phase.
 const SHORTEST_MOVE: Span = Span::from_ms(20);
 /// Offset of an aligned fault from its event, equally likely before or after it.
@@ -66,7 +66,7 @@ pub fn mutate(parent: &Schedule, material: Material<'_>, random: &mut Random) ->
     if faults.is_empty() {
         add(&mut faults, material, random);
     }
-    faults.truncate(MOST_FAULTS);
+    faults.truncate(MAX_FAULTS);
     let phase = material.scenario.phases.faults;
     faults.iter_mut().for_each(|planned| fit(planned, phase));
     Schedule::new(faults)
@@ -133,7 +133,7 @@ fn add(faults: &mut Vec<Planned>, material: Material<'_>, random: &mut Random) {
             let scenario = seen_from(material.scenario, cluster);
             new.iter_mut().filter(|planned| !planned.names_by_cluster() || planned.cluster == cluster).for_each(
                 |planned| {
-                    (planned.fault, planned.cluster) = (aimed(&planned.fault, same, &scenario), cluster);
+                    (planned.fault, planned.cluster) = (with_target(&planned.fault, same, &scenario), cluster);
                 },
             );
         }
@@ -158,7 +158,7 @@ fn seen_from(scenario: &Scenario, cluster: ClusterId) -> Cow<'_, Scenario> {
 }
 
 /// Retargets the fault at `process` or its host, if that is a valid target for it.
-fn aimed(fault: &Fault, process: ProcessSelector, scenario: &Scenario) -> Fault {
+fn with_target(fault: &Fault, process: ProcessSelector, scenario: &Scenario) -> Fault {
     if is_of_a_broker(fault, scenario) && scenario.is_in_ensemble(process)
         || is_of_a_controller(fault) && !scenario.is_in_ensemble(process)
     {
@@ -227,7 +227,7 @@ fn retarget(fault: &Fault, scenario: &Scenario, random: &mut Random) -> Fault {
     }
     let target = *random.pick(&targets);
     if fault.process().is_some() || fault.host().is_some() {
-        aimed(fault, target, scenario)
+        with_target(fault, target, scenario)
     } else {
         fault.with_route(|route| match random.below(2) {
             0 => route.both_ways = !route.both_ways,

@@ -72,7 +72,7 @@ fn worlds_of_a_cluster_without_zookeeper_have_none() {
         let mut schedule = case.schedule;
         for _ in 0..6 {
             schedule = mutate::mutate(&schedule, material, &mut random);
-            assert!(schedule.written_into(&drawn).is_sound(), "world {world}: {schedule:?}");
+            assert!(schedule.written_into(&drawn).round_trips(), "world {world}: {schedule:?}");
         }
     }
     assert!(seen.len() >= 6, "{seen:?}");

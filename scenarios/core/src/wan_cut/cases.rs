@@ -2,7 +2,7 @@
 
 use faultline_types::time::Span;
 
-use super::{LENGTHS, Variant, light, name};
+use super::{LENGTHS, Variant, name, with_light_load};
 use crate::fault::Fault;
 use crate::scenario::Scenario;
 use crate::schedule::FOREVER;
@@ -81,7 +81,7 @@ impl Case {
         match &self.kind {
             Kind::TwoSites(variant) => variant.of(base, duration),
             Kind::Faults(label, faults) => {
-                let scenario = light(base).only_all(faults.clone(), duration);
+                let scenario = with_light_load(base).only_all(faults.clone(), duration);
                 Some(Scenario { name: name(label, duration), description: self.text.clone(), ..scenario })
             }
         }

@@ -156,7 +156,7 @@ impl Variant {
         if self.needs_zookeeper() && base.cluster.kafka.quorum.is_some() || self.needs_heal() && cut == FOREVER {
             return None;
         }
-        let mut scenario = light(base);
+        let mut scenario = with_light_load(base);
         scenario.name = name(self.word(), cut);
         scenario.description = self.text().to_owned();
         let sides = Sides::of(base)?;
@@ -315,7 +315,7 @@ fn article() -> Scenario {
 }
 
 /// Returns `base` with a light load and no expectations, since the table reports whatever happens.
-fn light(base: &Scenario) -> Scenario {
+fn with_light_load(base: &Scenario) -> Scenario {
     let mut scenario = base.clone();
     (scenario.expect, scenario.chaos, scenario.demonstrates) = (Expect::default(), None, None);
     scenario.workload.topics = scenario.workload.topics.min(2);
@@ -374,6 +374,6 @@ fn a_variant_that_does_not_fit_a_cluster_is_left_out() {
     let kraft = library::find("kraft-stretch-cluster").unwrap().scenario().unwrap();
     assert_eq!(fits(&kraft), 6);
     for variant in Variant::ALL {
-        assert!(variant.of(&kraft, LENGTHS[0]).is_none_or(|scenario| scenario.is_sound()), "{variant}");
+        assert!(variant.of(&kraft, LENGTHS[0]).is_none_or(|scenario| scenario.round_trips()), "{variant}");
     }
 }

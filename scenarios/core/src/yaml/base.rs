@@ -55,8 +55,8 @@ pub fn merged(base: Node, own: Node, name: &str) -> Node {
     };
     let inherited = inherited.clone();
     let Value::Map(own_entries) = own.value else { return base };
-    let is_said = |key: &Key| own_entries.iter().any(|(own, _)| own.name == key.name);
-    let mut entries: Vec<_> = inherited.iter().filter(|(key, _)| !is_said(key)).cloned().collect();
+    let is_overridden = |key: &Key| own_entries.iter().any(|(own, _)| own.name == key.name);
+    let mut entries: Vec<_> = inherited.iter().filter(|(key, _)| !is_overridden(key)).cloned().collect();
     for (key, node) in own_entries {
         match inherited.iter().find(|(other, _)| other.name == key.name) {
             Some(_) if node.scalar() == Some("") => {}

@@ -1,6 +1,6 @@
 //! Parser for the `expect:` section.
 
-use faultline_invariants::Law;
+use faultline_invariants::Invariant;
 use faultline_types::kafka::metrics::Metric;
 use faultline_types::time::Span;
 
@@ -13,7 +13,7 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Expect {
     let mut fields = item.fields();
     let mut expect = Expect {
         permitted_losses: fields.optional("permitted_losses").and_then(|losses| losses.integer(0..=u64::MAX)),
-        known_breaches: fields.optional("known_breaches").map(|item| laws(&item)).unwrap_or_default(),
+        known_breaches: fields.optional("known_breaches").map(|item| invariants(&item)).unwrap_or_default(),
         steady_state: gauges(&mut fields, "steady_state", topology),
         throughout: gauges(&mut fields, "throughout", topology),
         at_end: gauges(&mut fields, "at_end", topology),
@@ -29,23 +29,26 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Expect {
 }
 
 /// Every word that names an invariant. A renamed invariant has two: its label and its id.
-pub(crate) fn law_words() -> Vec<(&'static str, Law)> {
-    let mut words: Vec<_> = Law::ALL.iter().flat_map(|law| [(law.label(), *law), (law.name(), *law)]).collect();
+pub(crate) fn invariant_text() -> Vec<(&'static str, Invariant)> {
+    let mut words: Vec<_> = Invariant::ALL
+        .iter()
+        .flat_map(|invariant| [(invariant.label(), *invariant), (invariant.name(), *invariant)])
+        .collect();
     words.dedup();
     words
 }
 
 /// Reads a list of invariants, rejecting duplicates.
-fn laws(item: &Item<'_>) -> Vec<Law> {
-    let words = law_words();
-    let mut laws: Vec<Law> = Vec::new();
+fn invariants(item: &Item<'_>) -> Vec<Invariant> {
+    let words = invariant_text();
+    let mut invariants: Vec<Invariant> = Vec::new();
     for item in item.list() {
         match item.choice(&words) {
-            Some(law) if laws.contains(&law) => item.error(format!("{law} is listed twice")),
-            law => laws.extend(law),
+            Some(invariant) if invariants.contains(&invariant) => item.error(format!("{invariant} is listed twice")),
+            invariant => invariants.extend(invariant),
         }
     }
-    laws
+    invariants
 }
 
 fn checks(item: &Item<'_>, topology: &Topology) -> Vec<Check> {

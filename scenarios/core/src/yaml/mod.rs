@@ -23,7 +23,7 @@ use std::fmt;
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
 
-pub(crate) use expect::law_words;
+pub(crate) use expect::invariant_text;
 pub(crate) use faults::Given;
 pub use fields::{Fields, Item, unknown};
 pub use node::{Key, Node, Position, Value};

@@ -20,7 +20,7 @@ const INDENTATION: &str = "invalid indentation";
 /// The parser's error for a quoted scalar that continues in that column.
 const QUOTED: &str = "invalid indentation in quoted scalar";
 /// Indentation added to such a bracket; more than any key has.
-const ROOM: usize = 100;
+const BRACKET_INDENT: usize = 100;
 
 /// The non-breaking space.
 const NO_BREAK: char = '\u{a0}';
@@ -161,16 +161,16 @@ fn keep_last_keys(node: &mut Node) {
 fn build(text: &str) -> Result<Builder, SyntaxError> {
     let mut text = Cow::Borrowed(text);
     for _ in 0..MAX_TABS {
-        match build_as_it_is(&text) {
+        match build_strict(&text) {
             Err((at, message)) if message.ends_with(TAB) => match without_tab_before(&text, at) {
                 Some(better) => text = Cow::Owned(better),
                 None => return Err((at, message)),
             },
-            Err((at, message)) if message.ends_with(INDENTATION) => match with_room_before(&text, at) {
+            Err((at, message)) if message.ends_with(INDENTATION) => match indent_bracket(&text, at) {
                 Some(better) => text = Cow::Owned(better),
                 None => return Err((at, message)),
             },
-            Err((at, message)) if message.ends_with(QUOTED) => match with_room_in_quotes(&text, at) {
+            Err((at, message)) if message.ends_with(QUOTED) => match indent_quoted_bracket(&text, at) {
                 Some(better) => text = Cow::Owned(better),
                 None => return Err((at, message)),
             },
@@ -179,7 +179,7 @@ fn build(text: &str) -> Result<Builder, SyntaxError> {
             built => return built,
         }
     }
-    build_as_it_is(&text)
+    build_strict(&text)
 }
 
 /// Replaces the tabs before `at` with spaces, which preserves positions. YAML allows a tab after a colon, but the
@@ -192,21 +192,21 @@ fn without_tab_before(text: &str, at: Position) -> Option<String> {
 }
 
 /// Indents a closing bracket at the start of line `at`. YAML requires that indentation, but few parsers enforce it.
-fn with_room_before(text: &str, at: Position) -> Option<String> {
+fn indent_bracket(text: &str, at: Position) -> Option<String> {
     let start: usize = text.split_inclusive('\n').take(at.line - 1).map(str::len).sum();
     let line = text[start..].lines().next()?;
     let indentation = line.len() - line.trim_start().len();
-    let closes = line.trim_start().starts_with([']', '}']) && indentation < ROOM;
-    closes.then(|| format!("{}{}{}", &text[..start], " ".repeat(ROOM), &text[start..]))
+    let closes = line.trim_start().starts_with([']', '}']) && indentation < BRACKET_INDENT;
+    closes.then(|| format!("{}{}{}", &text[..start], " ".repeat(BRACKET_INDENT), &text[start..]))
 }
 
 /// Does the same for the bracket that closes single-quoted JSON starting on line `at`, as in Kubernetes annotations.
-fn with_room_in_quotes(text: &str, at: Position) -> Option<String> {
+fn indent_quoted_bracket(text: &str, at: Position) -> Option<String> {
     let closing = text.lines().skip(at.line).position(|line| line.contains('\''))?;
-    with_room_before(text, Position { line: at.line + closing + 1, column: 1 })
+    indent_bracket(text, Position { line: at.line + closing + 1, column: 1 })
 }
 
-fn build_as_it_is(text: &str) -> Result<Builder, SyntaxError> {
+fn build_strict(text: &str) -> Result<Builder, SyntaxError> {
     let mut builder = Builder::default();
     let mut parser = Parser::new_from_str(text);
     while let Some(event) = parser.next_event() {

@@ -12,11 +12,11 @@ use faultline_types::id::HostId;
 use faultline_types::time::Span;
 
 use self::known::{ACTIONS, COMMON, SHAPING};
-use super::called::is_kafkas;
-use super::deed::{Deed, MEMORY};
+use super::action::{MEMORY, ToolAction};
 use super::document::{self, Source, items, list};
 use super::netem::unknown;
-use super::step::{Experiment, Hit, NO_HOST, NO_PROCESS, Pick, Severity, Verdict, Whom};
+use super::role_names::is_server_name;
+use super::step::{Experiment, Hit, NO_HOST, NO_PROCESS, Pick, Severity, TargetSelector, Verdict};
 use super::units::{milliseconds, percent, seconds};
 use super::{Given, Problem, ports};
 
@@ -51,7 +51,7 @@ fn is_value(word: &str) -> bool {
 ///
 /// # Errors
 /// The severity and the reason if the tool rejects the command or the action is not simulated.
-pub(super) fn create(words: &[String], here: &str) -> Result<Deed, (Severity, String)> {
+pub(super) fn create(words: &[String], here: &str) -> Result<ToolAction, (Severity, String)> {
     let (flags, operands) = flags(words);
     let mut operands = operands.into_iter();
     let mut target = operands.next().unwrap_or_default();
@@ -68,7 +68,7 @@ pub(super) fn create(words: &[String], here: &str) -> Result<Deed, (Severity, St
     deed(target, action, &flags, whom)
 }
 
-fn whom(flags: &Flags, here: &str) -> Whom {
+fn whom(flags: &Flags, here: &str) -> TargetSelector {
     let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).filter(|value| !value.is_empty());
     let names: Vec<String> = match get(&["names", "container-name", "container-names", "container-id", "ssh-host"]) {
         Some(names) => names.split(',').map(str::to_owned).collect(),
@@ -85,10 +85,10 @@ fn whom(flags: &Flags, here: &str) -> Whom {
         (None, None) => Pick::All,
     };
     let names = if names.is_empty() { vec![here.to_owned()] } else { names };
-    Whom { names, program: None, pick }
+    TargetSelector { names, program: None, pick }
 }
 
-fn deed(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, String)> {
+fn deed(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
     let wrong = |text: String| Err((Severity::Error, text));
     let Some((_, _, own, shapes)) = ACTIONS.iter().find(|(t, a, ..)| *t == target && *a == action) else {
         let of_target: Vec<&str> = ACTIONS.iter().filter(|(t, ..)| *t == target).map(|(_, a, ..)| *a).collect();
@@ -134,15 +134,17 @@ fn deed(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (
         "process" => process(action, flags, whom),
         "systemd" => {
             let fault = Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) };
-            Ok(Deed::one(fault, Whom { program: flags.get("service").cloned(), ..whom }))
+            Ok(ToolAction::one(fault, TargetSelector { program: flags.get("service").cloned(), ..whom }))
         }
-        "pod" if action == "delete" => Ok(Deed::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO)),
-        "pod" if action == "fail" => Ok(Deed::one(Fault::Kill { process: NO_PROCESS }, whom)),
-        "container" => Ok(Deed::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO)),
+        "pod" if action == "delete" => {
+            Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO))
+        }
+        "pod" if action == "fail" => Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom)),
+        "container" => Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO)),
         _ => machine(target, action, flags, whom),
     };
     let deed = done?;
-    Ok(Deed { length: deed.length.or(length), ..deed })
+    Ok(ToolAction { length: deed.length.or(length), ..deed })
 }
 
 fn needed<'a>(flags: &'a Flags, name: &str) -> Result<&'a str, (Severity, String)> {
@@ -165,7 +167,7 @@ fn whole_ms(flags: &Flags, name: &str) -> Result<Span, (Severity, String)> {
         .ok_or_else(|| (Severity::Error, format!("`--{name} {text}`: expected whole milliseconds, without a unit")))
 }
 
-fn network(action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, String)> {
+fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
     let get = |name: &str| flags.get(name).map(String::as_str).filter(|value| !value.is_empty());
     let peers = |name: &str| -> Vec<String> {
         get(name).into_iter().flat_map(|text| text.split(',')).map(str::to_owned).collect()
@@ -188,21 +190,28 @@ fn network(action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, S
         if selectors.iter().all(|name| get(name).is_none()) {
             return Err((Severity::Error, format!("`network drop` needs one of --{}", selectors.join(", --"))));
         }
-        let peers = Whom { names: [peers("source-ip"), peers("destination-ip")].concat(), ..Whom::default() };
+        let peers = TargetSelector {
+            names: [peers("source-ip"), peers("destination-ip")].concat(),
+            ..TargetSelector::default()
+        };
         let route = Route { ports, both_ways: get("network-traffic").is_none(), ..Route::default() };
         let fault = Fault::Cut { route, mode: Mode::Silent };
         let incoming = get("network-traffic") == Some("in");
-        let deed = if incoming { Deed::on(fault, peers, whom) } else { Deed::on(fault, whom, peers) };
+        let deed = if incoming { ToolAction::on(fault, peers, whom) } else { ToolAction::on(fault, whom, peers) };
         let text = "its rules are appended to the existing ones, so they have no effect after an ACCEPT";
-        return Ok(Deed { differences, ..deed }.remark(Severity::Notice, text));
+        return Ok(ToolAction { differences, ..deed }.remark(Severity::Notice, text));
     }
     if matches!(action, "dns" | "dns_down") {
         let name = get("domain").unwrap_or_default();
-        if !is_kafkas(name) {
+        if !is_server_name(name) {
             return Err((Severity::Notice, format!("no process in a Kafka cluster looks up the name `{name}`")));
         }
         let answer = if action == "dns" { DnsAnswer::Stale } else { DnsAnswer::Error };
-        return Ok(Deed::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, whom, Whom::named(name)));
+        return Ok(ToolAction::on(
+            Fault::Dns { host: NO_HOST, name: HostId(0), answer },
+            whom,
+            TargetSelector::named(name),
+        ));
     }
     if action == "occupy" {
         return Err((Severity::Notice, "a port that a server already listens on cannot be occupied".to_owned()));
@@ -230,9 +239,9 @@ fn network(action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, S
             ..Netem::default()
         },
     };
-    let toward = Whom { names: peers("destination-ip"), ..Whom::default() };
+    let toward = TargetSelector { names: peers("destination-ip"), ..TargetSelector::default() };
     let excludes = get("exclude-ip").or(get("exclude-port")).is_some();
-    let mut deed = Deed::on(Fault::Impair { route: Route { ports, ..Route::default() }, netem }, whom, toward);
+    let mut deed = ToolAction::on(Fault::Impair { route: Route { ports, ..Route::default() }, netem }, whom, toward);
     deed.differences = differences;
     if excludes {
         let text = "with exclusions, the fault also affects ARP, so the host may become unreachable after a minute. Select \
@@ -242,7 +251,7 @@ fn network(action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, S
     Ok(deed)
 }
 
-fn process(action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, String)> {
+fn process(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
     let program = ["process", "process-cmd"].iter().find_map(|name| flags.get(*name)).cloned();
     let by_port =
         flags.get("local-port").map(|port| if port.starts_with("21") { "zookeeper" } else { "kafka" }.to_owned());
@@ -252,27 +261,29 @@ fn process(action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, S
             format!("`process {action}` needs one of --process, --process-cmd, --pid, --local-port"),
         ));
     }
-    let whom = Whom { program: program.or(by_port), ..whom };
+    let whom = TargetSelector { program: program.or(by_port), ..whom };
     if action == "stop" {
-        return Ok(Deed::one(Fault::Pause { process: NO_PROCESS }, whom));
+        return Ok(ToolAction::one(Fault::Pause { process: NO_PROCESS }, whom));
     }
     match flags.get("signal").map_or("9", String::as_str) {
-        "9" => Ok(Deed::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO)),
+        "9" => Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO)),
         "15" => {
-            Ok(Deed::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) }, whom).lasting(Span::ZERO))
+            Ok(ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) }, whom)
+                .lasting(Span::ZERO))
         }
         other => Err((Severity::Notice, format!("signal {other} does not stop a server"))),
     }
 }
 
-fn machine(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed, (Severity, String)> {
+fn machine(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
     match (target, action) {
         ("disk", "fill") => {
-            Ok(Deed::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is filled completely"))
+            Ok(ToolAction::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom)
+                .differs("the disk is filled completely"))
         }
         ("cpu", _) => {
             let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
-            Ok(Deed::one(fault, whom).differs("CPU load is simulated as 1ms of extra processing time per event"))
+            Ok(ToolAction::one(fault, whom).differs("CPU load is simulated as 1ms of extra processing time per event"))
         }
         ("time", _) => {
             let text = needed(flags, "offset")?;
@@ -280,9 +291,9 @@ fn machine(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed
             let ns =
                 ns.ok_or_else(|| (Severity::Error, format!("`--offset {text}`: expected a duration such as 5m30s")))?;
             let by_ns = if text.starts_with('-') { -ns } else { ns };
-            Ok(Deed::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom))
+            Ok(ToolAction::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom))
         }
-        ("disk", _) => Ok(Deed::busy_disk(whom)),
+        ("disk", _) => Ok(ToolAction::busy_disk(whom)),
         ("mem", _) => Err((Severity::Notice, MEMORY.to_owned())),
         ("strace", "delay") | ("pod", "IO") => {
             let text = needed(flags, if target == "pod" { "delay" } else { "time" })?;
@@ -292,7 +303,7 @@ fn machine(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed
                 flags.get("syscall-name").or_else(|| flags.get("method")).map(String::as_str).unwrap_or_default();
             let only = |meant: bool| if meant { delay } else { Span::ZERO };
             let (read, sync) = (only(!call.contains("write") && !call.contains("sync")), only(!call.contains("read")));
-            let mut deed = Deed::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
+            let mut deed = ToolAction::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
             if let Some(percent) = flags.get("percent").filter(|percent| *percent != "100") {
                 deed = deed.differs(format!("all calls are delayed, not {percent}%"));
             }
@@ -306,7 +317,7 @@ fn machine(target: &str, action: &str, flags: &Flags, whom: Whom) -> Result<Deed
 }
 
 /// Whether the text contains ChaosBlade resources.
-pub(super) fn is_mine(text: &str) -> bool {
+pub(super) fn matches_format(text: &str) -> bool {
     text.contains("chaosblade.io/")
 }
 

@@ -6,7 +6,7 @@ use faultline_scenario::yaml::node::Node;
 use faultline_types::time::Span;
 
 use super::{Refused, selector};
-use crate::deed::Deed;
+use crate::action::ToolAction;
 use crate::document::{Source, list};
 use crate::step::NO_HOST;
 use crate::units::{percent, seconds};
@@ -29,7 +29,7 @@ fn ops(methods: &[&str]) -> DiskOps {
 }
 
 /// Translates an `IOChaos` spec.
-pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
+pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<ToolAction, Refused> {
     let whom = selector::read(source, spec);
     if spec.get("volumePath").is_none() {
         source.wrong(spec.at, "`volumePath` is missing: the mount point of the volume, such as /var/lib/kafka");
@@ -42,7 +42,7 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
                 source.value(spec, "delay", "a duration such as \"100ms\"", seconds).ok_or("`delay` is missing")?;
             let only = |meant: bool| if meant { delay } else { Span::ZERO };
             let (read, sync) = (only(ops.read), only(ops.sync || ops.write));
-            let does = Deed::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
+            let does = ToolAction::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
             if share == Share::ALL { does } else { does.differs(format!("all operations are delayed, not {share}")) }
         }
         "fault" => {
@@ -67,7 +67,8 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
                 return Err("none of these calls can fail with this error".to_owned());
             }
             // Failing some of the writes is not distinguished from failing all.
-            let does = Deed::one(Fault::FailDisk { host: NO_HOST, dir: None, errno, ops, share: Share::ALL }, whom);
+            let does =
+                ToolAction::one(Fault::FailDisk { host: NO_HOST, dir: None, errno, ops, share: Share::ALL }, whom);
             if share == Share::ALL { does } else { does.differs(format!("all operations fail, not {share}")) }
         }
         "mistake" | "attrOverride" => {
@@ -84,10 +85,10 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
 }
 
 /// Translates a `BlockChaos` spec to a slow disk.
-pub(super) fn block(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refused> {
+pub(super) fn block(source: &mut Source<'_>, spec: &Node) -> Result<ToolAction, Refused> {
     let whom = selector::read(source, spec);
     let delay = spec.get("delay").ok_or("`delay` is missing")?;
     let latency =
         source.value(delay, "latency", "a duration such as \"100ms\"", seconds).ok_or("`latency` is missing")?;
-    Ok(Deed::one(Fault::SlowDisk { host: NO_HOST, read: latency, sync: latency }, whom))
+    Ok(ToolAction::one(Fault::SlowDisk { host: NO_HOST, read: latency, sync: latency }, whom))
 }

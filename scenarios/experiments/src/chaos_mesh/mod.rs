@@ -24,7 +24,7 @@ use super::{Given, Problem};
 const API: &str = "chaos-mesh.org/v1alpha1";
 
 /// Whether the text contains Chaos Mesh resources.
-pub(super) fn is_mine(text: &str) -> bool {
+pub(super) fn matches_format(text: &str) -> bool {
     // Another tool's experiment may embed such resources.
     let names = |line: &str| {
         line.trim_start().trim_start_matches('"').starts_with("apiVersion") && line.contains("chaos-mesh.org/")

@@ -8,9 +8,9 @@ use faultline_types::id::HostId;
 use faultline_types::time::Span;
 
 use super::{Refused, selector};
-use crate::deed::Deed;
+use crate::action::ToolAction;
 use crate::document::{Source, list};
-use crate::step::{NO_HOST, Whom};
+use crate::step::{NO_HOST, TargetSelector};
 use crate::units::{percent, tc_rate};
 
 pub(super) const FIELDS: &[&str] = &[
@@ -32,7 +32,7 @@ pub(super) const DNS_FIELDS: &[&str] = &["action", "patterns"];
 const ACTIONS: &[&str] = &["netem", "delay", "loss", "duplicate", "corrupt", "partition", "bandwidth", "rate"];
 
 /// Translates a `NetworkChaos` spec.
-pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
+pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<ToolAction, Refused> {
     if !ACTIONS.contains(&action) {
         let at = spec.get("action").map_or(spec.at, |node| node.at);
         let text = format!(
@@ -67,7 +67,8 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
         "partition" => Fault::cut(route),
         _ => Fault::Impair { route, netem: netem(source, spec, action)? },
     };
-    let does = if direction == "from" { Deed::on(fault, toward, whom) } else { Deed::on(fault, whom, toward) };
+    let does =
+        if direction == "from" { ToolAction::on(fault, toward, whom) } else { ToolAction::on(fault, whom, toward) };
     Ok(does)
 }
 
@@ -165,7 +166,7 @@ fn correlated(source: &mut Source<'_>, node: &Node, name: &str) -> Correlated {
 }
 
 /// Translates a `DNSChaos` spec: lookups fail or return a wrong address.
-pub(super) fn dns(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
+pub(super) fn dns(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<ToolAction, Refused> {
     let whom = selector::read(source, spec);
     let answer = match action {
         "error" => DnsAnswer::Error,
@@ -181,6 +182,6 @@ pub(super) fn dns(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<
         // `*` matches every name.
         names.clear();
     }
-    let toward = Whom { names, ..Whom::default() };
-    Ok(Deed::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, whom, toward))
+    let toward = TargetSelector { names, ..TargetSelector::default() };
+    Ok(ToolAction::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, whom, toward))
 }

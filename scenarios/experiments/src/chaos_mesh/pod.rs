@@ -5,7 +5,7 @@ use faultline_scenario::yaml::node::Node;
 use faultline_types::time::Span;
 
 use super::{Refused, selector};
-use crate::deed::{Deed, MEMORY};
+use crate::action::{MEMORY, ToolAction};
 use crate::document::Source;
 use crate::step::{NO_HOST, NO_PROCESS};
 use crate::units::seconds;
@@ -18,7 +18,7 @@ pub(super) const TIME_FIELDS: &[&str] = &["timeOffset", "clockIds"];
 const POD_GRACE: Span = Span::from_secs(30);
 
 /// Translates a `PodChaos` spec.
-pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<Deed, Refused> {
+pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<ToolAction, Refused> {
     let whom = selector::read(source, spec);
     let grace = source.value(spec, "gracePeriod", "whole seconds", |text| text.parse().ok().map(Span::from_secs));
     match (action, grace.unwrap_or_default()) {
@@ -26,14 +26,14 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
             if action == "container-kill" && spec.get("containerNames").is_none() {
                 source.wrong(spec.at, "`container-kill` needs `containerNames`");
             }
-            Ok(Deed::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO))
+            Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO))
         }
         ("pod-kill", grace) => {
             let fault = Fault::Restart { process: NO_PROCESS, grace, delay: Span::ZERO };
-            Ok(Deed::one(fault, whom).lasting(grace))
+            Ok(ToolAction::one(fault, whom).lasting(grace))
         }
         // Chaos Mesh replaces the image, and the kubelet stops a changed container gracefully (`computePodActions`).
-        ("pod-failure", _) => Ok(Deed::one(Fault::Stop { process: NO_PROCESS, grace: POD_GRACE }, whom)),
+        ("pod-failure", _) => Ok(ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: POD_GRACE }, whom)),
         (other, _) => {
             let known = ["pod-kill", "pod-failure", "container-kill"];
             let text = format!(
@@ -48,7 +48,7 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
 }
 
 /// Translates a `StressChaos` spec. Memory stress is not simulated.
-pub(super) fn stress(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refused> {
+pub(super) fn stress(source: &mut Source<'_>, spec: &Node) -> Result<ToolAction, Refused> {
     let whom = selector::read(source, spec);
     let stressors = spec.get("stressors");
     source.only(
@@ -60,13 +60,13 @@ pub(super) fn stress(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refus
         return Err(MEMORY.to_owned());
     }
     let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
-    let deed = Deed::one(fault, whom).differs("CPU load is simulated as 1ms of extra processing time per event");
+    let deed = ToolAction::one(fault, whom).differs("CPU load is simulated as 1ms of extra processing time per event");
     let has_memory = stressors.is_some_and(|stressors| stressors.get("memory").is_some());
     Ok(if has_memory { deed.differs("memory stress is not simulated") } else { deed })
 }
 
 /// Translates a `TimeChaos` spec.
-pub(super) fn time(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refused> {
+pub(super) fn time(source: &mut Source<'_>, spec: &Node) -> Result<ToolAction, Refused> {
     let whom = selector::read(source, spec);
     let offset = source.value(spec, "timeOffset", "a signed duration such as \"-10m\"", |text| {
         let ns = i64::try_from(seconds(text.trim_start_matches(['-', '+']))?.as_ns()).ok()?;
@@ -77,6 +77,6 @@ pub(super) fn time(source: &mut Source<'_>, spec: &Node) -> Result<Deed, Refused
     if !clocks.is_empty() && !clocks.contains(&"CLOCK_REALTIME") {
         return Err("only the wall clock can jump; `clock-drift` affects both clocks".to_owned());
     }
-    Ok(Deed::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom)
+    Ok(ToolAction::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom)
         .differs("the clock of the whole host jumps, not that of one container"))
 }

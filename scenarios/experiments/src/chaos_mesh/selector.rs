@@ -4,7 +4,7 @@ use faultline_scenario::nearest::nearest;
 use faultline_scenario::yaml::node::Node;
 
 use crate::document::{Source, items, list};
-use crate::step::{Pick, Whom};
+use crate::step::{Pick, TargetSelector};
 
 const FIELDS: &[&str] = &[
     "namespaces",
@@ -23,11 +23,11 @@ const FIELDS: &[&str] = &[
 const MAX_ALTERNATIVES: usize = 1_000;
 
 /// Returns the pods that `selector`, `mode` and `value` of `node` select.
-pub(super) fn read(source: &mut Source<'_>, node: &Node) -> Whom {
+pub(super) fn read(source: &mut Source<'_>, node: &Node) -> TargetSelector {
     let pick = pick(source, node);
     let Some(selector) = node.get("selector") else {
         source.wrong(node.at, "`selector` is missing, as in `selector: {labelSelectors: {app: kafka}}`");
-        return Whom { pick, ..Whom::default() };
+        return TargetSelector { pick, ..TargetSelector::default() };
     };
     source.only(selector, FIELDS, "`selector`");
     // A misspelt field is reported, and then used as intended.
@@ -74,7 +74,7 @@ pub(super) fn read(source: &mut Source<'_>, node: &Node) -> Whom {
     if names.is_empty() && FIELDS.iter().all(|name| field(name).is_none()) {
         source.warn(selector.at, "an empty selector matches every pod in the object's namespace");
     }
-    Whom { names, program: None, pick }
+    TargetSelector { names, program: None, pick }
 }
 
 fn pick(source: &mut Source<'_>, node: &Node) -> Pick {

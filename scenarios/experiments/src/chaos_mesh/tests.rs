@@ -142,7 +142,7 @@ fn infrastructure_resources_are_not_errors() {
         assert!(found.steps.iter().all(|step| step.remarks.is_empty()), "{found:?}");
     }
     let toolkit = r#"{"steady-state-hypothesis": {}, "x": {"apiVersion": "chaos-mesh.org/v1alpha1"}}"#;
-    assert!(!super::is_mine(toolkit));
+    assert!(!super::matches_format(toolkit));
 }
 
 #[test]

@@ -8,7 +8,7 @@ use faultline_types::id::HostId;
 use faultline_types::time::Span;
 
 use super::addresses::{self, Lookup};
-use super::deeds::{Does, ResolvedFault, ports};
+use super::resolved::{Does, ResolvedFault, ports};
 use super::timed::{Call, script};
 use super::{Writer, quoted};
 
@@ -19,7 +19,7 @@ const SYSTEMD_GRACE: Span = Span::from_secs(90);
 pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
     let mut calls = Vec::new();
     for (index, deed) in deeds.iter().enumerate() {
-        if writer.is_held(deed, &deeds[..index]) {
+        if writer.skip_if_overlapping(deed, &deeds[..index]) {
             continue;
         }
         let length = deed.end - deed.at;

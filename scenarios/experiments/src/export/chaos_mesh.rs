@@ -1,13 +1,14 @@
 //! Exports a Chaos Mesh workflow. All faults run in parallel, each after a pause until its start time.
 
-use faultline_hosts::pods::{Pods, quoted, selector, together};
+use faultline_hosts::pods::Pods;
 use faultline_scenario::fault::{Errno, Fault, Mode, Ports};
 use faultline_scenario::netem::{Correlated, Distribution, Loss, Netem};
 use faultline_scenario::units::Share;
 use faultline_types::id::HostId;
 use faultline_types::time::Span;
 
-use super::deeds::{Does, ResolvedFault, ports, products};
+use super::resolved::{Does, ResolvedFault, ports, products};
+use super::selector::{quoted, selector, together};
 use super::{Writer, tc, unit};
 
 /// Maximum length of a resource name.

@@ -9,8 +9,8 @@ use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
 use super::Writer;
-use super::deeds::{Does, ResolvedFault, products};
-use crate::step::{Experiment, Hit, Remark, Severity, Step, Verdict, Whom};
+use super::resolved::{Does, ResolvedFault, products};
+use crate::step::{Experiment, Hit, Remark, Severity, Step, TargetSelector, Verdict};
 use crate::timeline::MAX_HITS;
 use crate::{Problem, shortened};
 
@@ -100,6 +100,6 @@ fn hit(line: usize, json: &str) -> Result<Hit, String> {
     if !(has_victim || fault == Fault::DeleteController) || until < at || until > LATEST {
         return Err("no export contains this fault".to_owned());
     }
-    let whom = |names| Whom { names, ..Whom::default() };
+    let whom = |names| TargetSelector { names, ..TargetSelector::default() };
     Ok(Hit { line, words: shortened(&text), at, until: Some(until), fault, whom: whom(on), toward: whom(toward) })
 }

@@ -1,14 +1,15 @@
 //! Exports a fault schedule, with its rollback, for other chaos tools.
 //!
-//! [`deeds`] resolves a schedule to effects on individual hosts, and each tool's writer renders them. Faults that a
+//! [`resolved`] resolves a schedule to effects on individual hosts, and each tool's writer renders them. Faults that a
 //! tool cannot express are always reported.
 
 mod addresses;
 mod blade;
 mod chaos_mesh;
-mod deeds;
 pub(super) mod manifest;
 mod pumba;
+mod resolved;
+mod selector;
 mod shell;
 mod steps;
 mod tc;
@@ -22,10 +23,10 @@ use std::fmt;
 
 use faultline_types::time::Span;
 
-#[doc(hidden)]
-pub use deeds::ResolvedFault as Deed;
-pub use deeds::{Does, ResolvedFault, deeds};
 pub use faultline_hosts::pods::{By, Pods};
+#[doc(hidden)]
+pub use resolved::ResolvedFault as Deed;
+pub use resolved::{Does, ResolvedFault, deeds};
 pub(super) use toolkit::is_rollback;
 
 use faultline_hosts::script::{comment, quoted};
@@ -235,8 +236,8 @@ impl Writer<'_> {
 
     /// Skips a fault if an earlier one is still active on the same target, since rolling back either would end both.
     /// Returns whether it is skipped.
-    fn is_held(&mut self, deed: &ResolvedFault, before: &[ResolvedFault]) -> bool {
-        let overlaps = before.iter().any(|other| other.end >= deed.at && deeds::holds(other, deed));
+    fn skip_if_overlapping(&mut self, deed: &ResolvedFault, before: &[ResolvedFault]) -> bool {
+        let overlaps = before.iter().any(|other| other.end >= deed.at && resolved::holds(other, deed));
         if overlaps {
             self.missing(deed, "another fault is active on the same target, and rolling back either would end both");
         }

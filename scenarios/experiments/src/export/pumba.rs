@@ -7,7 +7,7 @@ use faultline_types::id::HostId;
 use faultline_types::time::Span;
 
 use super::addresses::{self, Lookup};
-use super::deeds::{Does, ResolvedFault, ports, products};
+use super::resolved::{Does, ResolvedFault, ports, products};
 use super::timed::{Call, script};
 use super::{Writer, quoted, tc};
 
@@ -15,7 +15,7 @@ use super::{Writer, quoted, tc};
 pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
     let mut calls = Vec::new();
     for (index, deed) in deeds.iter().enumerate() {
-        if writer.is_held(deed, &deeds[..index]) {
+        if writer.skip_if_overlapping(deed, &deeds[..index]) {
             continue;
         }
         let begins = Some(index);

@@ -6,7 +6,7 @@ use faultline_hosts::plan::address_variable;
 use faultline_hosts::script::{LIBRARY, comment, definitions};
 
 use super::addresses::{self, Lookup};
-use super::deeds::ResolvedFault;
+use super::resolved::ResolvedFault;
 use super::steps::{Part, parts};
 use super::{Writer, manifest, quoted};
 

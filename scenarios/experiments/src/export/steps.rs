@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_hosts::inventory::{Inside, Inventory, RealHost, Service, Way};
+use faultline_hosts::inventory::{HostAccess, Inside, Inventory, RealHost, Service};
 use faultline_hosts::plan::{self, Purpose};
 use faultline_hosts::script::{self, Action, Shell};
 use faultline_scenario::fault::{Fault, Ports};
@@ -14,7 +14,7 @@ use faultline_scenario::units::{Share, show_span};
 use faultline_types::id::{FaultId, HostId};
 use faultline_types::time::Span;
 
-use super::deeds::{Does, ResolvedFault, ports};
+use super::resolved::{Does, ResolvedFault, ports};
 use super::{Writer, unit};
 
 /// The steps that a host runs between two of its reboots. A reboot ends the host's script, so each part is sent
@@ -31,7 +31,7 @@ pub(super) struct Part {
 
 #[derive(Clone)]
 enum Work {
-    Planned(plan::Deed),
+    Planned(plan::HostAction),
     Freeze,
     DeleteController,
     /// `sync` makes the removal of a filler file durable first.
@@ -88,7 +88,7 @@ fn inventory(writer: &Writer<'_>) -> Inventory {
     let (topology, deployment) = (&writer.scenario.topology, writer.scenario.deployment());
     let host = |id: HostId| RealHost {
         name: topology.host_name(id).to_owned(),
-        way: Way { ssh: Some(writer.host(id)), inside: Inside::Machine },
+        way: HostAccess { ssh: Some(writer.host(id)), inside: Inside::Machine },
         addresses: Vec::new(),
         interface: "eth0".to_owned(),
         disk: Some(writer.settings.data_dir.clone()),
@@ -108,7 +108,7 @@ fn own_work(
     before: &[ResolvedFault],
     all: &[ResolvedFault],
 ) -> Option<(HostId, Work)> {
-    if writer.is_held(deed, before) {
+    if writer.skip_if_overlapping(deed, before) {
         return None;
     }
     match &deed.does {
@@ -157,7 +157,7 @@ fn for_bridge(writer: &mut Writer<'_>, deed: &ResolvedFault) -> Option<Timed> {
     let mut timed = writer.schedule.faults[deed.fault].clone();
     timed.id = FaultId(deed.fault as u32);
     if timed.is_permanent() {
-        timed.duration = super::deeds::rollback_time(writer.scenario, writer.schedule, &timed) - timed.at;
+        timed.duration = super::resolved::rollback_time(writer.scenario, writer.schedule, &timed) - timed.at;
     }
     match &deed.does {
         Does::Process { process, fault } => {
@@ -197,7 +197,7 @@ fn split(id: HostId, host: &RealHost, mut steps: Vec<Step>) -> Vec<Part> {
         let from = after_reboot.unwrap_or(Span::ZERO);
         let applies = |step: &&Step| {
             // The reboot has already restarted the process.
-            let is_restart = matches!(step.work, Work::Planned(plan::Deed::Stop { again: Some(_), .. }));
+            let is_restart = matches!(step.work, Work::Planned(plan::HostAction::Stop { again: Some(_), .. }));
             (step.at >= from || step.until > from && !is_restart) && reboot.is_none_or(|reboot| step.at < reboot.at)
         };
         let mut own: Vec<Step> =
@@ -206,11 +206,13 @@ fn split(id: HostId, host: &RealHost, mut steps: Vec<Step>) -> Vec<Part> {
             for step in &mut own {
                 // Files and the clock survive a reboot, but the record of how to roll them back does not. Everything
                 // else stays in force until the crash: a partition that healed just before it would change the outcome.
-                let survives =
-                    matches!(step.work, Work::Planned(plan::Deed::Fill { .. } | plan::Deed::MoveClock { .. }));
+                let survives = matches!(
+                    step.work,
+                    Work::Planned(plan::HostAction::Fill { .. } | plan::HostAction::MoveClock { .. })
+                );
                 step.until = step.until.min(if survives { reboot.at } else { reboot.at + Span::from_secs(1) });
             }
-            let sync = own.iter().any(|step| matches!(step.work, Work::Planned(plan::Deed::Fill { .. })));
+            let sync = own.iter().any(|step| matches!(step.work, Work::Planned(plan::HostAction::Fill { .. })));
             own.push(Step { until: reboot.at, work: Work::Reboot { sync }, ..reboot.clone() });
         }
         if !own.is_empty() {

@@ -63,7 +63,7 @@ fn meaning(deeds: &[ResolvedFault]) -> BTreeMap<String, Vec<(Span, Span)>> {
     for deed in deeds {
         match &deed.does {
             Does::Packets { pairs, fault } => {
-                let ports = super::deeds::ports(fault);
+                let ports = super::resolved::ports(fault);
                 // Ports on either side match, so each side and port may become a separate fault.
                 let src = ports.src.iter().map(|port| Ports { src: vec![*port], ..Ports::default() });
                 let dst = ports.dst.iter().map(|port| Ports { dst: vec![*port], ..Ports::default() });
@@ -109,7 +109,7 @@ fn called(scenario: &Scenario) -> (Options, Given) {
 }
 
 /// Returns the schedule without the faults that the export skips or approximates.
-fn sayable(target: Target, scenario: &Scenario, mut schedule: Schedule, options: &Options) -> Schedule {
+fn exactly_exportable(target: Target, scenario: &Scenario, mut schedule: Schedule, options: &Options) -> Schedule {
     loop {
         let told = write(target, scenario, &schedule, options).notes;
         // A script's own list of faults is exact, and a caveat about the tool changes nothing that is written.
@@ -128,12 +128,12 @@ fn sayable(target: Target, scenario: &Scenario, mut schedule: Schedule, options:
 }
 
 /// Exports and re-imports the schedule of `seed`. Returns the number of faults that round-trip, and the total.
-fn there_and_back(target: Target, file: &str, scenario: &Scenario, seed: u64) -> (usize, usize) {
+fn round_trip(target: Target, file: &str, scenario: &Scenario, seed: u64) -> (usize, usize) {
     let drawn = Schedule::draw(scenario, seed);
     let by_address = target == Target::ChaosBlade;
     let (options, given) = if by_address { called(scenario) } else { Default::default() };
     let timed = if by_address { in_seconds(drawn.clone()) } else { drawn.clone() };
-    let schedule = sayable(target, scenario, timed, &options);
+    let schedule = exactly_exportable(target, scenario, timed, &options);
     if schedule.faults.is_empty() {
         return (0, drawn.faults.len());
     }
@@ -166,13 +166,13 @@ fn there_and_back(target: Target, file: &str, scenario: &Scenario, seed: u64) ->
 }
 
 /// Asserts that at least `percent` of the faults round-trip. The others must have a note.
-fn comes_back(target: Target, file: &str, percent: usize) {
+fn assert_round_trips(target: Target, file: &str, percent: usize) {
     let scenario = cluster();
     #[expect(clippy::disallowed_methods, reason = "the number of seeds is set from outside")]
     let seeds = std::env::var("SEEDS").map_or(SEEDS, |seeds| seeds.parse().unwrap());
     let (mut back, mut all) = (0, 0);
     for seed in 0..seeds {
-        let (came, drawn) = there_and_back(target, file, &scenario, seed);
+        let (came, drawn) = round_trip(target, file, &scenario, seed);
         back += came;
         all += drawn;
     }
@@ -183,27 +183,27 @@ fn comes_back(target: Target, file: &str, percent: usize) {
 
 #[test]
 fn a_shell_export_round_trips() {
-    comes_back(Target::Shell, "x.sh", 40);
+    assert_round_trips(Target::Shell, "x.sh", 40);
 }
 
 #[test]
 fn a_chaos_mesh_export_round_trips() {
-    comes_back(Target::ChaosMesh, "x.yaml", 30);
+    assert_round_trips(Target::ChaosMesh, "x.yaml", 30);
 }
 
 #[test]
 fn a_chaos_toolkit_export_round_trips() {
-    comes_back(Target::ChaosToolkit, "x.json", 40);
+    assert_round_trips(Target::ChaosToolkit, "x.json", 40);
 }
 
 #[test]
 fn a_pumba_export_round_trips() {
-    comes_back(Target::Pumba, "x.sh", 30);
+    assert_round_trips(Target::Pumba, "x.sh", 30);
 }
 
 #[test]
 fn a_chaosblade_export_round_trips() {
-    comes_back(Target::ChaosBlade, "x.sh", 20);
+    assert_round_trips(Target::ChaosBlade, "x.sh", 20);
 }
 
 /// A proxy affects every client of one port, so Toxiproxy only approximates faults and none of them round-trips.

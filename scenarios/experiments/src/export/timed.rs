@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use faultline_types::time::Span;
 
 use super::addresses::{self, Lookup};
-use super::deeds::ResolvedFault;
+use super::resolved::ResolvedFault;
 use super::{Writer, seconds};
 
 /// A timed call of the tool. `begins` is the index of the effect that it starts, or `None` if it ends one.

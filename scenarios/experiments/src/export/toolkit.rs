@@ -3,7 +3,7 @@
 use faultline_types::id::HostId;
 use serde_json::{Value, json};
 
-use super::deeds::ResolvedFault;
+use super::resolved::ResolvedFault;
 use super::steps::parts;
 use super::{Writer, shell};
 

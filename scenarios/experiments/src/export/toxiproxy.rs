@@ -5,7 +5,7 @@ use faultline_scenario::netem::Netem;
 use faultline_types::time::Span;
 
 use super::addresses::Lookup;
-use super::deeds::{Does, ResolvedFault, ports, products};
+use super::resolved::{Does, ResolvedFault, ports, products};
 use super::timed::{Call, script};
 use super::{Writer, quoted};
 

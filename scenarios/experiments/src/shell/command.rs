@@ -50,17 +50,17 @@ impl Shell {
         let name = name.rsplit('/').next().unwrap_or(name);
         let rest = &words[1..];
         match name {
-            "sudo" | "doas" => self.behind_options(line, rest, &["-u", "-g", "-U", "-C", "-h", "-p"]),
+            "sudo" | "doas" => self.after_options(line, rest, &["-u", "-g", "-U", "-C", "-h", "-p"]),
             "nohup" | "time" | "exec" | "command" | "builtin" | "setsid" | "env" | "stdbuf" | "nice" | "ionice"
             | "chrt" | "flock" | "then" | "do" | "else" | "busybox" => {
-                self.behind_options(line, rest, &["-n", "-c", "-u"])
+                self.after_options(line, rest, &["-n", "-c", "-u"])
             }
             "timeout" => {
                 let at = rest.iter().position(|word| seconds(word).is_some()).map_or(rest.len(), |at| at + 1);
                 self.command(line, &rest[at..])
             }
             "bash" | "sh" | "zsh" | "ash" | "dash" => self.script(line, rest),
-            "source" | "." => self.read_in(line, rest),
+            "source" | "." => self.source_file(line, rest),
             "eval" => self.inner(line, &rest.join(" ")),
             "ssh" | "docker" | "podman" | "nerdctl" | "kubectl" | "oc" | "k" | "nsenter" | "ip" | "lxc-attach"
             | "vagrant"
@@ -121,7 +121,7 @@ impl Shell {
     }
 
     /// Runs the command that follows the options and variable assignments of a wrapper such as `sudo`.
-    fn behind_options(&mut self, line: usize, words: &[String], with_value: &[&str]) -> Result {
+    fn after_options(&mut self, line: usize, words: &[String], with_value: &[&str]) -> Result {
         let mut at = 0;
         while let Some(word) = words.get(at) {
             if with_value.contains(&word.as_str()) {
@@ -142,7 +142,7 @@ impl Shell {
 
     /// Runs `bash -c TEXT`, `bash <<END` or `bash FILE`.
     fn script(&mut self, line: usize, words: &[String]) -> Result {
-        if let Some(text) = behind(words, "<<") {
+        if let Some(text) = word_after(words, "<<") {
             return self.inner(line + 1, text);
         }
         let is_command = |word: &String| word.starts_with('-') && !word.starts_with("--") && word.ends_with('c');
@@ -166,7 +166,7 @@ impl Shell {
     fn elsewhere(&mut self, line: usize, place: Place, words: &[String]) -> Result {
         let before = std::mem::replace(&mut self.here, place.name);
         let rest = words.get(place.rest..).unwrap_or_default();
-        let done = match behind(rest, "<<").or_else(|| behind(words, "<<")) {
+        let done = match word_after(rest, "<<").or_else(|| word_after(words, "<<")) {
             Some(text) => self.inner(line + 1, text),
             // A quoted command line arrives as one word.
             None if rest.len() == 1 => self.inner(line, &rest[0]),
@@ -202,7 +202,7 @@ impl Shell {
 }
 
 /// Returns the word that follows `word`.
-pub(super) fn behind<'a>(words: &'a [String], word: &str) -> Option<&'a str> {
+pub(super) fn word_after<'a>(words: &'a [String], word: &str) -> Option<&'a str> {
     let at = words.iter().position(|other| other == word)?;
     words.get(at + 1).map(String::as_str)
 }
@@ -252,7 +252,7 @@ fn place(name: &str, words: &[String]) -> Option<Place> {
         "ssh" => {
             let at =
                 from(0, &["-i", "-p", "-o", "-l", "-F", "-J", "-L", "-R", "-D", "-b", "-c", "-E", "-m", "-S", "-W"])?;
-            let host = process::meant(words[at].rsplit('@').next().unwrap_or_default());
+            let host = process::resolve_target(words[at].rsplit('@').next().unwrap_or_default());
             let is_command = words.len() > at + 1;
             let rest = from(at + 1, &[]).unwrap_or(words.len());
             is_command.then_some(Place { name: host, rest })
@@ -268,7 +268,7 @@ fn place(name: &str, words: &[String]) -> Option<Place> {
                 _ => return None,
             };
             let at = from(start, &["-u", "--user", "-e", "--env", "-w", "--workdir"])?;
-            Some(Place { name: process::meant(&words[at]), rest: at + 1 })
+            Some(Place { name: process::resolve_target(&words[at]), rest: at + 1 })
         }
         "kubectl" | "oc" | "k" => {
             let at = from(0, &["-n", "--namespace", "--context", "--kubeconfig"])?;

@@ -3,10 +3,10 @@
 use faultline_scenario::fault::Fault;
 use faultline_types::time::Span;
 
-use super::command::{behind, operands, option};
+use super::command::{operands, option, word_after};
 use super::process::{down, signalled, up};
 use super::{Done, Refusal, Result, Shell};
-use crate::step::{NO_HOST, NO_PROCESS, Whom};
+use crate::step::{NO_HOST, NO_PROCESS, TargetSelector};
 use crate::timeline::Effect;
 use crate::units::seconds;
 
@@ -73,8 +73,8 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
         return if compose { Ok(Done::Aside) } else { Err(format!("`{name} {verb}` needs a container name").into()) };
     }
     for name in rest {
-        let whom = Whom::named(super::process::meant(&name));
-        let effect = |fault| Effect { fault, whom: whom.clone(), toward: Whom::default() };
+        let whom = TargetSelector::named(super::process::resolve_target(&name));
+        let effect = |fault| Effect { fault, whom: whom.clone(), toward: TargetSelector::default() };
         match verb {
             "pause" => {
                 signalled(shell, line, whom, "STOP", false)?;
@@ -102,11 +102,11 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
 /// Simulates `docker network disconnect NETWORK CONTAINER` and `connect`.
 fn network(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let (Some(verb), Some(container)) = (words.first(), words.get(2)) else { return Ok(Done::Aside) };
-    let whom = Whom::named(super::process::meant(container));
+    let whom = TargetSelector::named(super::process::resolve_target(container));
     let state = format!("link:{container}");
     match verb.as_str() {
         "disconnect" => {
-            let effect = Effect { fault: Fault::LinkDown { host: NO_HOST }, whom, toward: Whom::default() };
+            let effect = Effect { fault: Fault::LinkDown { host: NO_HOST }, whom, toward: TargetSelector::default() };
             shell.timeline.set(&state, vec![effect], line);
         }
         "connect" => shell.timeline.set(&state, Vec::new(), line),
@@ -154,7 +154,7 @@ fn helper(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let command = words.iter().position(|word| matches!(word.as_str(), "tc" | "iptables" | "ip"));
     let (Some(network), Some(command)) = (network, command) else { return Ok(Done::Aside) };
     let before = std::mem::replace(&mut shell.here, network.to_owned());
-    let done = match behind(words, "-c") {
+    let done = match word_after(words, "-c") {
         Some(text) => shell.run_text(text, line).map(|()| Done::Aside).map_err(Refusal::from),
         None => shell.command(line, &words[command..]),
     };

@@ -4,9 +4,9 @@ use faultline_scenario::fault::Fault;
 use faultline_scenario::units::show_size;
 use faultline_types::time::Span;
 
-use super::command::{behind, operands, option};
+use super::command::{operands, option, word_after};
 use super::{Done, Refusal, Result, Shell};
-use crate::step::{NO_HOST, NO_PROCESS, Severity, Whom};
+use crate::step::{NO_HOST, NO_PROCESS, Severity, TargetSelector};
 use crate::timeline::Effect;
 use crate::units::{seconds, size};
 
@@ -59,8 +59,8 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
             let freezes = words.iter().any(|word| word == "-f" || word == "--freeze");
             let effect = Effect {
                 fault: Fault::StallDisk { host: NO_HOST },
-                whom: Whom::named(&shell.here),
-                toward: Whom::default(),
+                whom: TargetSelector::named(&shell.here),
+                toward: TargetSelector::default(),
             };
             shell.timeline.set(&state, if freezes { vec![effect] } else { Vec::new() }, line);
             Ok(Done::Taken)
@@ -91,8 +91,8 @@ fn fill(shell: &mut Shell, line: usize, file: &str, length: &str) -> Result {
     }
     let effect = Effect {
         fault: Fault::FillDisk { host: NO_HOST, leave: leave.unwrap_or(0) },
-        whom: Whom::named(&shell.here),
-        toward: Whom::default(),
+        whom: TargetSelector::named(&shell.here),
+        toward: TargetSelector::default(),
     };
     let state = format!("file:{}:{file}", shell.here);
     shell.timeline.set(&state, vec![effect], line);
@@ -117,7 +117,7 @@ fn stress(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         faultline_scenario::units::show_span(BUSY)
     ));
     let fault = Fault::Cpu { process: NO_PROCESS, delay: BUSY };
-    let effect = Effect { fault, whom: Whom::named(&shell.here), toward: Whom::default() };
+    let effect = Effect { fault, whom: TargetSelector::named(&shell.here), toward: TargetSelector::default() };
     shell.timeline.once(effect, duration, line);
     shell.timeline.wait(duration);
     Ok(Done::Taken)
@@ -125,13 +125,13 @@ fn stress(shell: &mut Shell, line: usize, words: &[String]) -> Result {
 
 /// Simulates `echo "8:0 wbps=1048576" > /sys/fs/cgroup/.../io.max` and `echo b > /proc/sysrq-trigger`.
 fn write(shell: &mut Shell, line: usize, words: &[String]) -> Result {
-    let Some(file) = behind(words, ">") else { return Ok(Done::Aside) };
+    let Some(file) = word_after(words, ">") else { return Ok(Done::Aside) };
     let text = words.iter().take_while(|word| *word != ">").cloned().collect::<Vec<_>>().join(" ");
-    let here = Whom::named(&shell.here);
+    let here = TargetSelector::named(&shell.here);
     if file == "/proc/sysrq-trigger" && (text == "b" || text == "c" || text == "o") {
         let fault = Fault::HostCrash { host: NO_HOST, unsynced: faultline_scenario::fault::Unsynced::Torn };
         shell.differs("assuming that the host is back after 1 minute");
-        shell.timeline.once(Effect { fault, whom: here, toward: Whom::default() }, Span::from_secs(60), line);
+        shell.timeline.once(Effect { fault, whom: here, toward: TargetSelector::default() }, Span::from_secs(60), line);
         return Ok(Done::Taken);
     }
     if !file.ends_with("/io.max") {
@@ -154,7 +154,7 @@ fn write(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         Vec::new()
     } else {
         let fault = Fault::DiskRate { host: NO_HOST, read, write, iops };
-        vec![Effect { fault, whom: here, toward: Whom::default() }]
+        vec![Effect { fault, whom: here, toward: TargetSelector::default() }]
     };
     shell.timeline.set(&state, effects, line);
     Ok(Done::Taken)

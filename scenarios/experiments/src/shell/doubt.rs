@@ -28,7 +28,7 @@ impl Shell {
     }
 
     /// Warns about faults that are still active when a timed script ends.
-    pub(super) fn miss_the_end(&mut self) {
+    pub(super) fn warn_about_lasting_faults(&mut self) {
         if self.timeline.now == Span::ZERO {
             return;
         }

@@ -137,7 +137,7 @@ impl Shell {
     }
 
     /// Expands the known variables in a here-document, and leaves everything else as written.
-    pub(super) fn put_into(&mut self, text: &str) -> String {
+    pub(super) fn expand_known(&mut self, text: &str) -> String {
         let (mut expanded, mut rest) = (String::new(), text);
         while let Some((before, tail)) = rest.split_once('$').filter(|_| expanded.len() <= MAX_VALUE) {
             let braced = tail.strip_prefix('{').and_then(|inner| inner.split_once('}'));

@@ -5,7 +5,7 @@ use faultline_scenario::netem::Netem;
 use faultline_scenario::units::Share;
 
 use super::run::LimitLog;
-use crate::step::Whom;
+use crate::step::TargetSelector;
 use crate::timeline::Effect;
 
 /// Maximum depth of jumps between chains.
@@ -73,13 +73,13 @@ impl Filter {
     pub(super) fn effects(&self, here: &str, limits: &LimitLog) -> Vec<Effect> {
         let mut effects = Vec::new();
         for hook in ["INPUT", "OUTPUT", "FORWARD"] {
-            let mut reading = Reading {
+            let mut reading = Traversal {
                 filter: self,
                 here,
                 limits,
                 hook,
                 effects: &mut effects,
-                spared: Vec::new(),
+                accepted: Vec::new(),
                 over: false,
                 left: MAX_RULES,
             };
@@ -92,7 +92,7 @@ impl Filter {
     }
 }
 
-struct Reading<'a> {
+struct Traversal<'a> {
     filter: &'a Filter,
     here: &'a str,
     /// Receives the limits that are reached.
@@ -100,14 +100,14 @@ struct Reading<'a> {
     hook: &'a str,
     effects: &'a mut Vec<Effect>,
     /// The matches of earlier ACCEPT rules.
-    spared: Vec<&'a Matches>,
+    accepted: Vec<&'a Matches>,
     /// Whether a terminating rule has matched all packets.
     over: bool,
     /// Remaining number of rules to evaluate, since chains may jump to one another.
     left: usize,
 }
 
-impl<'a> Reading<'a> {
+impl<'a> Traversal<'a> {
     fn chain(&mut self, chain: &str, depth: usize) {
         let filter = self.filter;
         for rule in filter.rules.iter().filter(|rule| rule.chain == chain) {
@@ -124,7 +124,7 @@ impl<'a> Reading<'a> {
                 Verdict::Pass => {}
                 Verdict::Accept => {
                     self.over |= rule.matches == Matches::default();
-                    self.spared.push(&rule.matches);
+                    self.accepted.push(&rule.matches);
                 }
                 Verdict::Jump(chain) if depth < MAX_JUMPS => self.chain(chain, depth + 1),
                 Verdict::Jump(_) => {
@@ -139,15 +139,15 @@ impl<'a> Reading<'a> {
     }
 
     fn hit(&mut self, matches: &Matches, verdict: &Verdict) {
-        if self.spared.contains(&matches) {
+        if self.accepted.contains(&matches) {
             return;
         }
-        let spares_established = self.spared.iter().any(|spared| spared.established);
+        let spares_established = self.accepted.iter().any(|accepted| accepted.established);
         if matches.established && spares_established {
             return;
         }
-        let whom = |names: &[String]| Whom { names: names.to_vec(), ..Whom::default() };
-        let here = Whom::named(self.here);
+        let whom = |names: &[String]| TargetSelector { names: names.to_vec(), ..TargetSelector::default() };
+        let here = TargetSelector::named(self.here);
         let (from, to) = match self.hook {
             "INPUT" => (whom(&matches.source), here),
             "OUTPUT" => (here, whom(&matches.destination)),

@@ -14,7 +14,7 @@ const HARMLESS: &[&str] =
     &["LOG", "NFLOG", "MARK", "CONNMARK", "RETURN", "CLASSIFY", "TCPMSS", "COUNTER", "CT", "NOTRACK"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum What {
+enum Operation {
     Append,
     Insert,
     Delete,
@@ -83,9 +83,9 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
         }
         word @ ("-A" | "--append" | "-I" | "--insert" | "-D" | "--delete") => {
             let what = match word {
-                "-A" | "--append" => What::Append,
-                "-I" | "--insert" => What::Insert,
-                _ => What::Delete,
+                "-A" | "--append" => Operation::Append,
+                "-I" | "--insert" => Operation::Insert,
+                _ => Operation::Delete,
             };
             let chain = chain.ok_or_else(|| format!("`{word}` needs a chain, such as INPUT"))?;
             let mut rest = words[..action].to_vec();
@@ -118,11 +118,11 @@ fn change(
     shell: &mut Shell,
     filter: &mut Filter,
     line: usize,
-    what: What,
+    what: Operation,
     chain: String,
     words: &[String],
 ) -> Result<()> {
-    if what == What::Delete
+    if what == Operation::Delete
         && let [number] = words
         && let Ok(number) = number.parse::<usize>()
     {
@@ -136,14 +136,14 @@ fn change(
         }
         return Ok(());
     }
-    let words = if what == What::Insert && words.first().is_some_and(|word| word.parse::<u32>().is_ok()) {
+    let words = if what == Operation::Insert && words.first().is_some_and(|word| word.parse::<u32>().is_ok()) {
         &words[1..]
     } else {
         words
     };
     let (matches, verdict) = read(shell, words)?;
     let text = normal(words);
-    if what == What::Delete {
+    if what == Operation::Delete {
         match filter.find(&chain, &text) {
             Some(index) => drop(filter.rules.remove(index)),
             None => {
@@ -162,12 +162,12 @@ fn change(
         }
         return Ok(());
     }
-    judge(shell, filter, what, &chain, &matches, &verdict);
+    warn_about_rule(shell, filter, what, &chain, &matches, &verdict);
     if filter.find(&chain, &text).is_some() && verdict != Verdict::Pass {
         shell.remark_on_state(Severity::Warning, "the same rule already exists, and each `-D` removes only one copy");
     }
     let rule = Rule { chain, text, matches, verdict, line };
-    if what == What::Insert {
+    if what == Operation::Insert {
         filter.rules.insert(0, rule);
     } else {
         filter.rules.push(rule);
@@ -176,7 +176,14 @@ fn change(
 }
 
 /// Warns about common mistakes in a new rule.
-fn judge(shell: &mut Shell, filter: &Filter, what: What, chain: &str, matches: &Matches, verdict: &Verdict) {
+fn warn_about_rule(
+    shell: &mut Shell,
+    filter: &Filter,
+    what: Operation,
+    chain: &str,
+    matches: &Matches,
+    verdict: &Verdict,
+) {
     if !matches!(verdict, Verdict::Drop | Verdict::Reject | Verdict::Reset) {
         return;
     }
@@ -195,7 +202,7 @@ fn judge(shell: &mut Shell, filter: &Filter, what: What, chain: &str, matches: &
             && rule.verdict == Verdict::Accept
             && (rule.matches == *matches || rule.matches == Matches::default())
     });
-    if let (What::Append, Some(rule)) = (what, accepting) {
+    if let (Operation::Append, Some(rule)) = (what, accepting) {
         shell.warn(format!("this rule has no effect because it follows the ACCEPT on line {}; use `-I`", rule.line));
     }
 }

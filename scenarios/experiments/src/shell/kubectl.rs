@@ -6,8 +6,8 @@ use faultline_types::time::Span;
 use super::command::{operands, option};
 use super::process::{down, up};
 use super::{Done, Refusal, Result, Shell, manifest};
-use crate::called::is_kafkas;
-use crate::step::{NO_PROCESS, Whom};
+use crate::role_names::is_server_name;
+use crate::step::{NO_PROCESS, TargetSelector};
 use crate::timeline::Effect;
 use crate::units::seconds;
 
@@ -43,18 +43,18 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         "delete" => delete(shell, line, words, rest),
         "drain" => {
             let node = rest.first().ok_or("`kubectl drain` needs a node name")?;
-            let whom = Whom::named(format!("node/{node}"));
+            let whom = TargetSelector::named(format!("node/{node}"));
             let fault = Fault::Stop { process: NO_PROCESS, grace: GRACE };
             shell.differs(
                 "the pods stay down until `uncordon`, as if bound to the node's disk; other pods would be \
                  rescheduled",
             );
-            down(shell, line, Effect { fault, whom, toward: Whom::default() }, false);
+            down(shell, line, Effect { fault, whom, toward: TargetSelector::default() }, false);
             Ok(Done::Taken)
         }
         "uncordon" => {
             let node = rest.first().ok_or("`kubectl uncordon` needs a node name")?;
-            up(shell, line, &Whom::named(format!("node/{node}")));
+            up(shell, line, &TargetSelector::named(format!("node/{node}")));
             Ok(Done::Taken)
         }
         "cordon" | "taint" => Err(Refusal::unmodelled(
@@ -63,13 +63,13 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         )),
         "scale" => scale(shell, line, words, rest),
         "rollout" if rest.first() == Some(&"restart") => {
-            let whom = Whom::named(rest.get(1..).unwrap_or_default().join("/"));
+            let whom = TargetSelector::named(rest.get(1..).unwrap_or_default().join("/"));
             let fault = Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO };
             shell.differs(
                 "all pods restart at once rather than one by one; set `every: 1m` in the scenario file to \
                  stagger them",
             );
-            shell.timeline.once(Effect { fault, whom, toward: Whom::default() }, GRACE, line);
+            shell.timeline.once(Effect { fault, whom, toward: TargetSelector::default() }, GRACE, line);
             Ok(Done::Taken)
         }
         "apply" | "create" | "replace" => manifest::apply(shell, line, words),
@@ -87,11 +87,11 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
 }
 
 /// Returns the pods that a command selects, by name or by label.
-fn pods(words: &[String], names: &[&str]) -> Whom {
+fn pods(words: &[String], names: &[&str]) -> TargetSelector {
     if let Some(labels) = option(words, &["-l", "--selector"]) {
-        return Whom::named(labels);
+        return TargetSelector::named(labels);
     }
-    Whom { names: names.iter().map(|name| pod(name)).collect(), ..Whom::default() }
+    TargetSelector { names: names.iter().map(|name| pod(name)).collect(), ..TargetSelector::default() }
 }
 
 /// Returns the target name for a pod, given its name or the command that finds it.
@@ -135,12 +135,12 @@ fn delete(shell: &mut Shell, line: usize, words: &[String], rest: &[&str]) -> Re
     }
     // Such a command removes leftovers of an earlier run.
     let is_clean_up = words.iter().any(|word| word.starts_with("--ignore-not-found"));
-    let is_own = |name: &&str| shell.own_pods.contains(*name) || is_clean_up && !is_kafkas(name);
+    let is_own = |name: &&str| shell.own_pods.contains(*name) || is_clean_up && !is_server_name(name);
     if !names.is_empty() && names.iter().all(is_own) {
         return Ok(Done::Aside);
     }
     let whom = pods(words, &names);
-    let effect = |fault| Effect { fault, whom, toward: Whom::default() };
+    let effect = |fault| Effect { fault, whom, toward: TargetSelector::default() };
     if grace == Span::ZERO || (force && option(words, &["--grace-period"]).is_none()) {
         down(shell, line, effect(Fault::Kill { process: NO_PROCESS }), true);
     } else {
@@ -153,11 +153,11 @@ fn delete(shell: &mut Shell, line: usize, words: &[String], rest: &[&str]) -> Re
 fn scale(shell: &mut Shell, line: usize, words: &[String], rest: &[&str]) -> Result {
     let replicas = option(words, &["--replicas"]).ok_or("`kubectl scale` needs `--replicas=N`")?;
     let name = rest.last().copied().unwrap_or_default();
-    let whom = Whom::named(name.rsplit('/').next().unwrap_or_default());
+    let whom = TargetSelector::named(name.rsplit('/').next().unwrap_or_default());
     match replicas {
         "0" => {
             let fault = Fault::Stop { process: NO_PROCESS, grace: GRACE };
-            down(shell, line, Effect { fault, whom, toward: Whom::default() }, false);
+            down(shell, line, Effect { fault, whom, toward: TargetSelector::default() }, false);
         }
         _ => up(shell, line, &whom),
     }

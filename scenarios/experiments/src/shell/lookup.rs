@@ -10,8 +10,8 @@ const MAX_LENGTH: usize = 50_000;
 
 /// Returns the output of a `grep` pipeline that looks a setting up in one of `files`, which are keyed by base name.
 pub(super) fn value(commands: &str, files: &BTreeMap<String, String>) -> Option<String> {
-    let (search, behind) = commands.split_once('|')?;
-    let cutter = behind.split_whitespace().next()?;
+    let (search, word_after) = commands.split_once('|')?;
+    let cutter = word_after.split_whitespace().next()?;
     let mut words = search.split_whitespace();
     if words.next()? != "grep" || !CUTTERS.contains(&cutter) {
         return None;

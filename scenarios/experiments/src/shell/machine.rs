@@ -5,7 +5,7 @@ use faultline_types::time::Span;
 
 use super::command::operands;
 use super::{Done, Refusal, Result, Shell, iptables};
-use crate::step::{NO_HOST, Whom};
+use crate::step::{NO_HOST, TargetSelector};
 use crate::timeline::Effect;
 
 /// Assumed duration of a reboot.
@@ -38,15 +38,18 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
         }
         "timedatectl" if has("set-time") => clock(shell, line, &words.join(" ")),
         "ntpdate" | "hwclock" | "chronyc" => {
-            clock_is_right(shell, line);
+            reset_clock(shell, line);
             Ok(Done::Aside)
         }
         "reboot" | "poweroff" | "halt" | "shutdown" => power(shell, line, name, words),
         "ss" if words.iter().any(|word| word == "-K" || word == "--kill") => {
             let peer = operands.iter().position(|word| *word == "dst").and_then(|at| operands.get(at + 1));
-            let toward = Whom { names: peer.into_iter().map(|peer| (*peer).to_owned()).collect(), ..Whom::default() };
+            let toward = TargetSelector {
+                names: peer.into_iter().map(|peer| (*peer).to_owned()).collect(),
+                ..TargetSelector::default()
+            };
             let fault = Fault::ResetConnections(Route { both_ways: true, ..Route::default() });
-            shell.timeline.once(Effect { fault, whom: Whom::named(&shell.here), toward }, Span::ZERO, line);
+            shell.timeline.once(Effect { fault, whom: TargetSelector::named(&shell.here), toward }, Span::ZERO, line);
             Ok(Done::Taken)
         }
         _ => Ok(Done::Aside),
@@ -58,8 +61,11 @@ fn link(shell: &mut Shell, line: usize, device: &str, down: bool) -> Result {
         return Ok(Done::Aside);
     }
     let state = format!("link:{}:{device}", shell.here);
-    let effect =
-        Effect { fault: Fault::LinkDown { host: NO_HOST }, whom: Whom::named(&shell.here), toward: Whom::default() };
+    let effect = Effect {
+        fault: Fault::LinkDown { host: NO_HOST },
+        whom: TargetSelector::named(&shell.here),
+        toward: TargetSelector::default(),
+    };
     if down {
         shell.warn(format!(
             "with {device} down you lose access to the host, unless your ssh session uses another interface"
@@ -81,10 +87,10 @@ fn route(shell: &mut Shell, line: usize, words: &[&str]) -> Result {
         return Ok(Done::Aside);
     };
     let state = format!("route:{}:{peer}", shell.here);
-    let toward = Whom { names: iptables::peers(peer)?, ..Whom::default() };
+    let toward = TargetSelector { names: iptables::peers(peer)?, ..TargetSelector::default() };
     let effect = |kind| {
         let fault = Fault::RouteLost { route: Route::default(), kind };
-        vec![Effect { fault, whom: Whom::named(&shell.here), toward }]
+        vec![Effect { fault, whom: TargetSelector::named(&shell.here), toward }]
     };
     let lost = !shell.timeline.of(&state).is_empty();
     match (verb.starts_with("del"), kind) {
@@ -125,8 +131,8 @@ fn clock(shell: &mut Shell, line: usize, text: &str) -> Result {
     shell.warn("NTP corrects the clock within minutes; stop it first and start it again at the end");
     let effect = Effect {
         fault: Fault::ClockJump { host: NO_HOST, by_ns },
-        whom: Whom::named(&shell.here),
-        toward: Whom::default(),
+        whom: TargetSelector::named(&shell.here),
+        toward: TargetSelector::default(),
     };
     let state = format!("clock:{}", shell.here);
     // An equal jump in the other direction undoes the first one.
@@ -140,7 +146,7 @@ fn clock(shell: &mut Shell, line: usize, text: &str) -> Result {
 }
 
 /// Ends a clock fault on the current host.
-pub(super) fn clock_is_right(shell: &mut Shell, line: usize) {
+pub(super) fn reset_clock(shell: &mut Shell, line: usize) {
     shell.timeline.set(&format!("clock:{}", shell.here), Vec::new(), line);
 }
 
@@ -151,7 +157,7 @@ fn power(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result
         shell.differs("the host goes down at once, without a clean shutdown of its servers");
     }
     let fault = Fault::HostCrash { host: NO_HOST, unsynced: if hard { Unsynced::Torn } else { Unsynced::Keep } };
-    let effect = Effect { fault, whom: Whom::named(&shell.here), toward: Whom::default() };
+    let effect = Effect { fault, whom: TargetSelector::named(&shell.here), toward: TargetSelector::default() };
     if restarts {
         shell.differs("assuming that the host is back after 1 minute");
         shell.timeline.once(effect, BOOT, line);

@@ -5,11 +5,11 @@ use faultline_scenario::limits;
 use faultline_scenario::yaml::node::Node;
 use faultline_types::time::Span;
 
-use super::command::{behind, option};
+use super::command::{option, word_after};
 use super::{Done, Refusal, Result, Shell};
 use crate::chaos_mesh;
 use crate::document::{self, Source, items, list};
-use crate::step::{Verdict, Whom};
+use crate::step::{TargetSelector, Verdict};
 use crate::timeline::Effect;
 
 /// Maximum size of a file written by the script that is tracked, in bytes.
@@ -20,7 +20,7 @@ const OTHERS: &[&str] = &["litmuschaos.io", "chaosblade.io"];
 /// Returns the manifest of a command: a here-document, a file that the script wrote, or a neighbouring file.
 fn text(shell: &mut Shell, words: &[String]) -> Option<String> {
     let file = || option(words, &["-f", "--filename"]);
-    let applied = behind(words, "<<").map(|text| shell.put_into(text));
+    let applied = word_after(words, "<<").map(|text| shell.expand_known(text));
     let beside = || shell.scripts.get(file()?.rsplit('/').next()?);
     applied.or_else(|| shell.written.get(file()?).or_else(beside).cloned())
 }
@@ -28,13 +28,13 @@ fn text(shell: &mut Shell, words: &[String]) -> Option<String> {
 /// Records the contents of the file that `cat > FILE <<END` writes.
 pub(super) fn write(shell: &mut Shell, words: &[String]) {
     if let (Some("cat"), Some(file), Some(text)) =
-        (words.first().map(String::as_str), behind(words, ">"), behind(words, "<<"))
+        (words.first().map(String::as_str), word_after(words, ">"), word_after(words, "<<"))
     {
         if text.len() > MAX_WRITTEN {
             return shell
                 .warn(limits::reached(format_args!("`{file}` is longer than {MAX_WRITTEN} bytes and is not read")));
         }
-        let text = shell.put_into(text);
+        let text = shell.expand_known(text);
         shell.written.insert(file.to_owned(), text);
     }
 }
@@ -175,17 +175,17 @@ fn policy(object: &Node) -> Result<Vec<Effect>> {
     let cut = || Fault::Cut { route: Route::default(), mode: Mode::NewOnly };
     let mut effects = Vec::new();
     if is_meant("Ingress", "ingress") && is_closed(spec.get("ingress"), "from")? {
-        effects.push(Effect { fault: cut(), whom: Whom::default(), toward: pods.clone() });
+        effects.push(Effect { fault: cut(), whom: TargetSelector::default(), toward: pods.clone() });
     }
     // If all pods deny ingress, denying egress adds nothing.
     let is_enough = pods.names.is_empty() && !effects.is_empty();
     if !is_enough && is_meant("Egress", "egress") && is_closed(spec.get("egress"), "to")? {
-        effects.push(Effect { fault: cut(), whom: pods, toward: Whom::default() });
+        effects.push(Effect { fault: cut(), whom: pods, toward: TargetSelector::default() });
     }
     Ok(effects)
 }
 
-fn pods(selector: Option<&Node>) -> Result<Whom> {
+fn pods(selector: Option<&Node>) -> Result<TargetSelector> {
     let labels = selector.and_then(|selector| selector.get("matchLabels")).map(Node::entries).unwrap_or_default();
     let labels = labels.iter().map(|(key, value)| format!("{}={}", key.name, value.scalar().unwrap_or_default()));
     let labels = labels.collect::<Vec<_>>().join(",");
@@ -199,7 +199,7 @@ fn pods(selector: Option<&Node>) -> Result<Whom> {
         names = values.iter().map(with).collect();
     }
     names.retain(|name| !name.is_empty());
-    Ok(Whom { names, ..Whom::default() })
+    Ok(TargetSelector { names, ..TargetSelector::default() })
 }
 
 /// Returns whether the rules allow no traffic other than DNS.

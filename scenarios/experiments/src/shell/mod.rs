@@ -38,7 +38,7 @@ use super::timeline::{MAX_HITS, Timeline};
 use super::{Given, Problem};
 
 /// The difference that is reported if a fault is undone as soon as it starts.
-const MEANWHILE: &str = "no time passes before the fault is undone; assuming 1 minute";
+const ASSUMED_DURATION: &str = "no time passes before the fault is undone; assuming 1 minute";
 
 /// The state of a script that is being imported.
 #[derive(Clone)]
@@ -71,9 +71,9 @@ pub(super) struct Shell {
     remarks: Vec<Remark>,
     differences: Vec<String>,
     /// First lines of the untaken branches that have been checked.
-    looked_at: BTreeSet<usize>,
+    checked_branches: BTreeSet<usize>,
     /// Whether a branch injects a fault, by its first line and word.
-    strikes: BTreeMap<(usize, Option<String>), bool>,
+    injects_fault: BTreeMap<(usize, Option<String>), bool>,
     /// Number of commands evaluated so far.
     count: usize,
     depth: usize,
@@ -82,7 +82,7 @@ pub(super) struct Shell {
     /// Whether a condition is being evaluated without running its programs.
     is_probing: bool,
     /// Whether the current function may already have returned successfully, on a branch that could not be decided.
-    may_be_well: bool,
+    may_have_succeeded: bool,
     /// The arguments of each `docker run` and `docker service create`, with its line.
     started: Vec<(usize, Vec<String>)>,
     /// Pods that the script created. Deleting them is not a fault of the cluster.
@@ -161,8 +161,8 @@ pub(super) fn read(text: &str, given: &Given) -> std::result::Result<Experiment,
     let mut shell = Shell::new(given);
     shell.run_all(&nodes);
     shell.end();
-    shell.look_at_the_rest();
-    shell.miss_the_end();
+    shell.check_uncalled_functions();
+    shell.warn_about_lasting_faults();
     Ok(shell.finish())
 }
 
@@ -198,13 +198,13 @@ impl Shell {
             steps: Vec::new(),
             remarks: Vec::new(),
             differences: Vec::new(),
-            looked_at: BTreeSet::new(),
-            strikes: BTreeMap::new(),
+            checked_branches: BTreeSet::new(),
+            injects_fault: BTreeMap::new(),
             count: 0,
             depth: 0,
             unreached: None,
             is_probing: false,
-            may_be_well: false,
+            may_have_succeeded: false,
             started: Vec::new(),
             own_pods: BTreeSet::new(),
             progress: run::LoopProgress::default(),
@@ -264,7 +264,7 @@ impl Shell {
         let done = if asks { Ok(Done::Aside) } else { self.command(line, words) };
         self.timeline.words = outside;
         if std::mem::take(&mut self.timeline.assumed) {
-            self.differs(MEANWHILE);
+            self.differs(ASSUMED_DURATION);
         }
         if let Some(word) =
             words.iter().find_map(|word| placeholder::find(word)).filter(|_| !matches!(done, Ok(Done::Aside)))

@@ -12,7 +12,7 @@ const MAX_DEPTH: usize = 8;
 
 /// Simulates an `nft` command.
 pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
-    if let Some(text) = super::command::behind(words, "<<") {
+    if let Some(text) = super::command::word_after(words, "<<") {
         return table(shell, line + 1, text);
     }
     let words: Vec<&str> = words.iter().map(String::as_str).take_while(|word| *word != ">").collect();

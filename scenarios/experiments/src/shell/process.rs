@@ -5,8 +5,8 @@ use faultline_types::time::Span;
 
 use super::command::{operands, option};
 use super::{Done, Refusal, Result, Shell, draw, leader};
-use crate::called::is_companion;
-use crate::step::{FIRST_OF, NO_PROCESS, ONE_OF, Whom};
+use crate::role_names::is_companion;
+use crate::step::{FIRST_OF, NO_PROCESS, ONE_OF, TargetSelector};
 use crate::timeline::Effect;
 
 /// The text for the pid of a background program that the script started.
@@ -19,7 +19,7 @@ const JAVA: &str = "java";
 pub(super) const SYSTEMD_GRACE: Span = Span::from_secs(90);
 
 /// Name fragments of functions that look up a property of their argument, such as its pid or address.
-const OF_SOMEBODY: &[&str] = &["container", "pod", "pid", "addr", "_ip", "ip_", "host", "node", "broker"];
+const LOOKUP_WORDS: &[&str] = &["container", "pod", "pid", "addr", "_ip", "ip_", "host", "node", "broker"];
 
 /// Returns the container whose pid or address a command looks up: `kafka1` for `$(docker inspect ... kafka1)`.
 pub(super) fn owner(text: &str) -> Option<String> {
@@ -30,7 +30,7 @@ pub(super) fn owner(text: &str) -> Option<String> {
     if let [function, name] = words[..]
         && faultline_shell::is_name(function)
         && function.contains('_')
-        && OF_SOMEBODY.iter().any(|word| function.to_lowercase().contains(word))
+        && LOOKUP_WORDS.iter().any(|word| function.to_lowercase().contains(word))
     {
         return Some(name.to_owned());
     }
@@ -69,15 +69,16 @@ pub(super) fn listed(text: &str) -> Option<String> {
         return Some(draw::named(&format!("{ONE_OF}{}", names.join("|")), inner));
     }
     let lists = words.iter().any(|word| matches!(*word, "pod" | "pods" | "po" | "ps"));
-    let behind = |names: &[&str]| words.iter().position(|word| names.contains(word)).and_then(|at| words.get(at + 1));
+    let word_after =
+        |names: &[&str]| words.iter().position(|word| names.contains(word)).and_then(|at| words.get(at + 1));
     let label =
-        behind(&["-l", "--selector"]).copied().or_else(|| words.iter().find_map(|word| word.strip_prefix("-l")));
+        word_after(&["-l", "--selector"]).copied().or_else(|| words.iter().find_map(|word| word.strip_prefix("-l")));
     // A filter on the state, such as `grep Running`, is not a name.
     let is_state = |name: &&str| {
         let name = name.trim_matches(['"', '\'']).to_lowercase();
         ["true,true", "true", "running", "ready", "up", "1/1", "2/2"].contains(&name.as_str())
     };
-    let name = || behind(&["grep", "--filter"]).map(|name| name.trim_start_matches("name="));
+    let name = || word_after(&["grep", "--filter"]).map(|name| name.trim_start_matches("name="));
     if lists && label.is_none() && name().as_ref().is_some_and(is_state) {
         return Some(draw::named(ONE_OF, inner));
     }
@@ -93,7 +94,7 @@ pub(super) fn listed(text: &str) -> Option<String> {
 }
 
 /// Resolves a word that names a container or host, or contains the command that finds one.
-pub(super) fn meant(name: &str) -> String {
+pub(super) fn resolve_target(name: &str) -> String {
     leader::holder(name).or_else(|| owner(name)).or_else(|| listed(name)).unwrap_or_else(|| name.to_owned())
 }
 
@@ -170,35 +171,41 @@ pub(super) fn kill(shell: &mut Shell, line: usize, name: &str, words: &[String])
         return Ok(Done::Aside);
     }
     let whom = match (name, owner(&text)) {
-        (_, Some(container)) => Whom::named(container),
+        (_, Some(container)) => TargetSelector::named(container),
         ("kill", None) => match program(&text) {
-            Some(program) if program == JAVA => Whom::named(&shell.here),
-            Some(program) => Whom::running(&shell.here, program),
+            Some(program) if program == JAVA => TargetSelector::named(&shell.here),
+            Some(program) => TargetSelector::running(&shell.here, program),
             None if text.parse::<u32>().is_ok() => {
                 shell.differs(format!("the process with pid {text} is unknown; assuming all servers on the host"));
-                Whom::named(&shell.here)
+                TargetSelector::named(&shell.here)
             }
             None => {
                 shell.differs(format!("the process with pid `{text}` is unknown; assuming all servers on the host"));
-                Whom::named(&shell.here)
+                TargetSelector::named(&shell.here)
             }
         },
         // `pkill java` signals every server on the host.
-        (_, None) if text == JAVA => Whom::named(&shell.here),
-        (_, None) => Whom::running(&shell.here, program(&text).unwrap_or(text)),
+        (_, None) if text == JAVA => TargetSelector::named(&shell.here),
+        (_, None) => TargetSelector::running(&shell.here, program(&text).unwrap_or(text)),
     };
     signalled(shell, line, whom, &signal, true)
 }
 
-/// Sends a signal to a target. `comes_back` is whether a supervisor restarts it.
-pub(super) fn signalled(shell: &mut Shell, line: usize, whom: Whom, signal: &str, comes_back: bool) -> Result {
-    let effect = |fault: Fault| Effect { fault, whom: whom.clone(), toward: Whom::default() };
+/// Sends a signal to a target. `is_supervised` is whether a supervisor restarts it.
+pub(super) fn signalled(
+    shell: &mut Shell,
+    line: usize,
+    whom: TargetSelector,
+    signal: &str,
+    is_supervised: bool,
+) -> Result {
+    let effect = |fault: Fault| Effect { fault, whom: whom.clone(), toward: TargetSelector::default() };
     match signal {
         "KILL" | "9" | "ABRT" | "6" | "SEGV" | "11" | "QUIT" | "3" => {
-            down(shell, line, effect(Fault::Kill { process: NO_PROCESS }), comes_back);
+            down(shell, line, effect(Fault::Kill { process: NO_PROCESS }), is_supervised);
         }
         "TERM" | "15" | "INT" | "2" => {
-            down(shell, line, effect(Fault::Stop { process: NO_PROCESS, grace: SYSTEMD_GRACE }), comes_back);
+            down(shell, line, effect(Fault::Stop { process: NO_PROCESS, grace: SYSTEMD_GRACE }), is_supervised);
         }
         "STOP" | "19" | "TSTP" | "20" => {
             shell.timeline.set(&paused(&whom), vec![effect(Fault::Pause { process: NO_PROCESS })], line);
@@ -226,18 +233,18 @@ pub(super) fn signalled(shell: &mut Shell, line: usize, whom: Whom, signal: &str
 }
 
 /// Returns the timeline key for a paused target.
-fn paused(whom: &Whom) -> String {
+fn paused(whom: &TargetSelector) -> String {
     format!("paused:{}:{}", whom.text(), whom.program.as_deref().unwrap_or_default())
 }
 
-fn is_down(whom: &Whom) -> String {
+fn down_key(whom: &TargetSelector) -> String {
     format!("down:{}:{}", whom.text(), whom.program.as_deref().unwrap_or_default())
 }
 
 /// Stops a target until it is started again, or only briefly if a supervisor restarts it.
-pub(super) fn down(shell: &mut Shell, line: usize, effect: Effect, comes_back: bool) {
-    let state = is_down(&effect.whom);
-    if comes_back {
+pub(super) fn down(shell: &mut Shell, line: usize, effect: Effect, is_supervised: bool) {
+    let state = down_key(&effect.whom);
+    if is_supervised {
         shell.timeline.fleeting(&state, effect, line);
     } else {
         shell.timeline.set(&state, vec![effect], line);
@@ -245,8 +252,8 @@ pub(super) fn down(shell: &mut Shell, line: usize, effect: Effect, comes_back: b
 }
 
 /// Starts a target.
-pub(super) fn up(shell: &mut Shell, line: usize, whom: &Whom) {
-    let state = is_down(whom);
+pub(super) fn up(shell: &mut Shell, line: usize, whom: &TargetSelector) {
+    let state = down_key(whom);
     // A process that was stopped by container name may be started by a service on that host.
     let states = match shell.timeline.of(&state).is_empty() {
         true if whom.program.is_some() => shell.timeline.states(&format!("down:{}:", whom.text())),
@@ -302,13 +309,13 @@ pub(super) fn service(shell: &mut Shell, line: usize, name: &str, words: &[Strin
                 shell.warn("stopping a firewall opens ports; it does not partition the network");
             }
             if verb == "start" && (unit.contains("ntp") || unit.contains("chrony")) {
-                super::machine::clock_is_right(shell, line);
+                super::machine::reset_clock(shell, line);
             }
             continue;
         }
         done = Done::Taken;
-        let whom = Whom::running(&shell.here, program(unit).unwrap_or_else(|| unit.to_owned()));
-        let effect = |fault| Effect { fault, whom: whom.clone(), toward: Whom::default() };
+        let whom = TargetSelector::running(&shell.here, program(unit).unwrap_or_else(|| unit.to_owned()));
+        let effect = |fault| Effect { fault, whom: whom.clone(), toward: TargetSelector::default() };
         match verb {
             "start" | "up" => up(shell, line, &whom),
             "kill" => {
@@ -347,7 +354,7 @@ pub(super) fn zookeeper_shell(shell: &mut Shell, line: usize, words: &[String]) 
         return Ok(Done::Aside);
     }
     shell.timeline.once(
-        Effect { fault: Fault::DeleteController, whom: Whom::default(), toward: Whom::default() },
+        Effect { fault: Fault::DeleteController, whom: TargetSelector::default(), toward: TargetSelector::default() },
         Span::ZERO,
         line,
     );

@@ -101,7 +101,7 @@ impl Interpreter for Shell {
     }
 
     fn has_budget(&mut self) -> bool {
-        !self.is_enough()
+        !self.should_stop()
     }
 
     fn run(&mut self, node: &Node) -> Status {
@@ -161,7 +161,7 @@ impl Interpreter for Shell {
     }
 
     fn skip(&mut self, body: &[Node]) {
-        self.look_at(body, self.unreached.unwrap_or(Unreached::Branch));
+        self.check_unreached(body, self.unreached.unwrap_or(Unreached::Branch));
     }
 
     fn unknown(&self, what: Unknown<'_>) -> String {
@@ -202,8 +202,8 @@ impl Interpreter for Shell {
         } else if self.is_waiting() && is_success(next) {
             true
         } else {
-            self.may_be_well |= is_success(next);
-            !leaves(next, self)
+            self.may_have_succeeded |= is_success(next);
+            !bails_out(next, self)
         };
         condition::combine(None, if runs { self.run(second) } else { None }, or)
     }
@@ -216,22 +216,22 @@ impl Interpreter for Shell {
         } else if self.is_waiting() && is_success(body) {
             true
         } else if !is_tests(condition) {
-            !condition.last().is_some_and(is_negated) && !leaves(body, self)
-        } else if self.talks(body, 0) && alternatives.any(|body| self.strikes(body)) {
+            !condition.last().is_some_and(is_negated) && !bails_out(body, self)
+        } else if self.only_prints(body, 0) && alternatives.any(|body| self.injects_fault(body)) {
             // Prefer a branch that injects a fault to one that only prints.
             false
         } else {
-            !leaves(body, self) && !breaks(body)
+            !bails_out(body, self) && !breaks(body)
         };
-        self.may_be_well |= !is_taken && is_success(body);
+        self.may_have_succeeded |= !is_taken && is_success(body);
         is_taken
     }
 
     fn undecided_case(&mut self, value: &str, arms: &[CaseArm]) -> Status {
         let mut is_taken = false;
         for (_, body) in arms {
-            self.may_be_well |= is_success(body);
-            if is_taken || leaves(body, self) {
+            self.may_have_succeeded |= is_success(body);
+            if is_taken || bails_out(body, self) {
                 self.skip(body);
                 continue;
             }
@@ -303,7 +303,7 @@ impl Shell {
         self.state.jump == Some(Jump::Exit)
     }
 
-    fn is_enough(&self) -> bool {
+    fn should_stop(&self) -> bool {
         self.has_exited() || self.count >= MAX_COMMANDS
     }
 
@@ -314,7 +314,7 @@ impl Shell {
             self.limits
                 .give_up(format_args!("stopped after {MAX_COMMANDS} commands; the rest of the script is not read"));
         }
-        !self.is_enough()
+        !self.should_stop()
     }
 
     /// Evaluates a condition without running its programs or functions.
@@ -356,36 +356,38 @@ impl Shell {
     }
 
     /// Returns whether commands only print.
-    fn talks(&self, body: &[Node], depth: usize) -> bool {
+    fn only_prints(&self, body: &[Node], depth: usize) -> bool {
         depth < 3
             && body.iter().all(|node| match node {
-                Node::Group(inner) | Node::Subshell(inner) => self.talks(inner, depth + 1),
+                Node::Group(inner) | Node::Subshell(inner) => self.only_prints(inner, depth + 1),
                 node => first_word(node).is_some_and(|word| {
                     matches!(word.as_str(), "echo" | "printf" | ":" | "true")
-                        || self.functions.get(&word).is_some_and(|body| self.talks(body, depth + 1))
+                        || self.functions.get(&word).is_some_and(|body| self.only_prints(body, depth + 1))
                 }),
             })
     }
 
     /// Returns whether commands would inject a fault.
-    fn strikes(&mut self, body: &[Node]) -> bool {
-        let Some(line) = first_line(body).filter(|_| self.depth < MAX_DEPTH && !self.is_enough()) else { return false };
+    fn injects_fault(&mut self, body: &[Node]) -> bool {
+        let Some(line) = first_line(body).filter(|_| self.depth < MAX_DEPTH && !self.should_stop()) else {
+            return false;
+        };
         let place = (line, first_word(&body[0]));
-        if let Some(known) = self.strikes.get(&place) {
+        if let Some(known) = self.injects_fault.get(&place) {
             return *known;
         }
         // A recursive function is examined once.
-        self.strikes.insert(place.clone(), false);
+        self.injects_fault.insert(place.clone(), false);
         let mut fork = self.fork(Unreached::Branch);
         fork.run_all(body);
-        let strikes = fork.timeline.count() > self.timeline.count() && !fork.has_exited();
-        (self.count, self.strikes) = (fork.count, fork.strikes);
-        self.strikes.insert(place, strikes);
-        strikes
+        let injects_fault = fork.timeline.count() > self.timeline.count() && !fork.has_exited();
+        (self.count, self.injects_fault) = (fork.count, fork.injects_fault);
+        self.injects_fault.insert(place, injects_fault);
+        injects_fault
     }
 
     /// Checks the functions that were never called, if the script itself did nothing.
-    pub(super) fn look_at_the_rest(&mut self) {
+    pub(super) fn check_uncalled_functions(&mut self) {
         if self.steps.iter().any(|step| step.verdict != Verdict::Aside && !step.words.starts_with("sleep")) {
             return;
         }
@@ -393,7 +395,7 @@ impl Shell {
         // The script may have exited because it lacks arguments.
         self.state.jump = None;
         for body in self.functions.clone().into_values() {
-            self.look_at(&body, Unreached::UncalledFunction);
+            self.check_unreached(&body, Unreached::UncalledFunction);
         }
         let found = self.steps.split_off(from);
         self.steps.extend(found.into_iter().filter(|step| !step.words.starts_with("sleep")));
@@ -410,17 +412,17 @@ impl Shell {
     }
 
     /// Checks commands that do not run for mistakes.
-    fn look_at(&mut self, body: &[Node], reason: Unreached) {
+    fn check_unreached(&mut self, body: &[Node], reason: Unreached) {
         // A branch inside a loop is checked only once.
-        let is_new = first_line(body).is_some_and(|line| self.looked_at.insert(line));
-        if !is_new || self.depth >= MAX_DEPTH || self.is_enough() {
+        let is_new = first_line(body).is_some_and(|line| self.checked_branches.insert(line));
+        if !is_new || self.depth >= MAX_DEPTH || self.should_stop() {
             return;
         }
         let mut fork = self.fork(reason);
         fork.run_all(body);
         self.count = fork.count;
         self.own_pods.append(&mut fork.own_pods);
-        self.looked_at = std::mem::take(&mut fork.looked_at);
+        self.checked_branches = std::mem::take(&mut fork.checked_branches);
         let skipped = |verdict: Verdict| match verdict {
             Verdict::Taken | Verdict::Differs(_) => Verdict::Refused(reason.text().to_owned()),
             other => other,
@@ -446,9 +448,9 @@ impl Shell {
     /// Runs one command.
     fn step(&mut self, line: usize, command: &Command) -> Status {
         self.count_command().then_some(())?;
-        command.substituted.iter().for_each(|value| self.ask(line, value));
+        command.substituted.iter().for_each(|value| self.run_substituted(line, value));
         let name = command.words.first();
-        if name.is_some() && self.may_be_well && self.depth > 0 && self.fails(&command.words) {
+        if name.is_some() && self.may_have_succeeded && self.depth > 0 && self.fails(&command.words) {
             // The function is assumed to have succeeded before this point.
             self.state.jump = Some(Jump::Return);
             return None;
@@ -480,7 +482,7 @@ impl Shell {
     }
 
     /// Runs the command in an assigned value such as `UID=$(blade create ...)`, for its effect.
-    fn ask(&mut self, line: usize, value: &str) {
+    fn run_substituted(&mut self, line: usize, value: &str) {
         let Some(inner) = value.strip_prefix("$(").and_then(|value| value.strip_suffix(')')) else { return };
         if inner.len() > MAX_COMMAND {
             return self
@@ -503,11 +505,11 @@ impl Shell {
             return;
         }
         let arguments = arguments.iter().take_while(|word| !matches!(word.as_str(), ">" | "<<")).cloned().collect();
-        let outer = (self.waits_since.take(), std::mem::take(&mut self.may_be_well));
+        let outer = (self.waits_since.take(), std::mem::take(&mut self.may_have_succeeded));
         self.depth += 1;
         run::call(self, Some(arguments), |shell| shell.run_all(body));
         self.depth -= 1;
-        (self.waits_since, self.may_be_well) = outer;
+        (self.waits_since, self.may_have_succeeded) = outer;
     }
 
     /// Runs the commands of a sourced file.
@@ -548,7 +550,7 @@ fn fused(commands: &[Command]) -> Option<Vec<String>> {
         }
         // `cat <<END | kubectl apply -f -`
         _ if last.iter().any(|word| word == "-") => {
-            let text = super::command::behind(first, "<<")?;
+            let text = super::command::word_after(first, "<<")?;
             Some(last.into_iter().chain(["<<".to_owned(), text.to_owned()]).collect())
         }
         _ => None,
@@ -646,7 +648,7 @@ fn asks_clock(condition: &[Node]) -> bool {
 }
 
 /// Returns whether commands bail out, like the guards at the top of a script.
-fn leaves(body: &[Node], shell: &Shell) -> bool {
+fn bails_out(body: &[Node], shell: &Shell) -> bool {
     let ends = |node: &Node| {
         first_word(node).is_some_and(|word| {
             matches!(word.as_str(), "exit" | "return" | "usage" | "die" | "help")

@@ -36,7 +36,7 @@ impl Shell {
     }
 
     /// Runs `source FILE` in the current shell.
-    pub(super) fn read_in(&mut self, line: usize, words: &[String]) -> Result {
+    pub(super) fn source_file(&mut self, line: usize, words: &[String]) -> Result {
         let Some(file) = words.first() else { return Ok(Done::Aside) };
         match self.scripts.get(plain(file)).cloned() {
             Some(text) => {

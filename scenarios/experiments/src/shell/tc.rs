@@ -5,9 +5,9 @@ use faultline_scenario::netem::{Loss, Netem};
 use faultline_scenario::units::Share;
 use faultline_types::time::Span;
 
-use super::command::behind;
+use super::command::word_after;
 use super::{Done, Refusal, Result, Shell};
-use crate::step::{Severity, Whom};
+use crate::step::{Severity, TargetSelector};
 use crate::timeline::Effect;
 use crate::units::{tc_rate, tc_time};
 use crate::{netem, ports};
@@ -18,13 +18,13 @@ const FAST: u64 = 10_000_000_000;
 /// The traffic control configuration of a device.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Device {
-    disciplines: Vec<Discipline>,
+    disciplines: Vec<Qdisc>,
     classes: Vec<Class>,
     filters: Vec<Filter>,
 }
 
 #[derive(Clone, Debug)]
-struct Discipline {
+struct Qdisc {
     /// `root`, or the class to which the qdisc is attached.
     parent: String,
     kind: Kind,
@@ -64,7 +64,7 @@ struct Filter {
 
 /// Simulates a `tc` command.
 pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
-    if let Some(text) = behind(words, "<<") {
+    if let Some(text) = word_after(words, "<<") {
         for (number, text) in text.lines().enumerate() {
             let words: Vec<String> = text.split_whitespace().map(str::to_owned).collect();
             if !words.is_empty() {
@@ -85,7 +85,7 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         let hint = faultline_scenario::nearest::hint(verb, ["add", "del", "change", "replace", "show"]);
         return Err(format!("tc has no command `{object_name} {verb}`{hint}").into());
     }
-    let name = behind(rest, "dev").ok_or("the interface is missing, as in `dev eth0`")?.to_owned();
+    let name = word_after(rest, "dev").ok_or("the interface is missing, as in `dev eth0`")?.to_owned();
     if name == "lo" {
         return Err(Refusal::unmodelled(
             "`lo` carries only traffic within the host; the cluster uses another interface",
@@ -121,7 +121,7 @@ fn discipline(shell: &mut Shell, device: &mut Device, line: usize, verb: &str, w
     } else if words.iter().any(is_gate) {
         "gate".to_owned()
     } else {
-        match behind(words, "parent") {
+        match word_after(words, "parent") {
             Some(parent) => id(parent),
             None => return Err("`root` is missing, as in `tc qdisc add dev eth0 root netem delay 100ms`".into()),
         }
@@ -130,7 +130,7 @@ fn discipline(shell: &mut Shell, device: &mut Device, line: usize, verb: &str, w
     if verb.starts_with("del") {
         match there {
             Some(_) if parent == "root" => {
-                let gates = |discipline: &Discipline| discipline.parent == "gate";
+                let gates = |discipline: &Qdisc| discipline.parent == "gate";
                 device.disciplines.retain(gates);
                 device.classes.clear();
                 device.filters.retain(|filter| filter.incoming);
@@ -180,7 +180,7 @@ fn discipline(shell: &mut Shell, device: &mut Device, line: usize, verb: &str, w
     if let Some(at) = there {
         device.disciplines.remove(at);
     }
-    device.disciplines.push(Discipline { parent, kind, line, since: shell.timeline.now });
+    device.disciplines.push(Qdisc { parent, kind, line, since: shell.timeline.now });
     Ok(())
 }
 
@@ -243,13 +243,13 @@ fn kind(shell: &mut Shell, device: &Device, old: Option<usize>, words: &[String]
             }))
         }
         "tbf" => {
-            let text =
-                behind(rest, "rate").ok_or("tbf needs a `rate`, as in `tbf rate 1mbit burst 32kbit latency 400ms`")?;
+            let text = word_after(rest, "rate")
+                .ok_or("tbf needs a `rate`, as in `tbf rate 1mbit burst 32kbit latency 400ms`")?;
             netem::unknown(text)?;
             let (rate, _) = tc_rate(text)
                 .ok_or_else(|| format!("`{text}` is not a valid tc rate; expected a value such as 1mbit"))?;
             // `latency` bounds the queue: a packet that would wait longer is dropped.
-            let limit = behind(rest, "latency").and_then(tc_time).map(|(span, _)| {
+            let limit = word_after(rest, "latency").and_then(tc_time).map(|(span, _)| {
                 let bytes = u128::from(span.as_ns()) * u128::from(rate) / 8_000_000_000;
                 u32::try_from(bytes / 1_500).unwrap_or(u32::MAX).max(1)
             });
@@ -257,14 +257,14 @@ fn kind(shell: &mut Shell, device: &Device, old: Option<usize>, words: &[String]
             Kind::Netem(Box::new(Netem { rate: Some(rate), limit, ..Netem::default() }))
         }
         "htb" | "hfsc" => {
-            let handle = behind(words, "handle").map_or("1:".to_owned(), id);
-            let class = behind(rest, "default").filter(|class| *class != "0");
+            let handle = word_after(words, "handle").map_or("1:".to_owned(), id);
+            let class = word_after(rest, "default").filter(|class| *class != "0");
             Kind::Classes(class.map(|class| format!("{handle}{}", class.trim_start_matches("0x"))))
         }
         "prio" => {
-            let handle = behind(words, "handle").map_or("1:".to_owned(), id);
+            let handle = word_after(words, "handle").map_or("1:".to_owned(), id);
             // The band for best-effort packets, counted from 0.
-            let band = behind(rest, "priomap").and_then(|band| band.parse::<u8>().ok()).unwrap_or(1);
+            let band = word_after(rest, "priomap").and_then(|band| band.parse::<u8>().ok()).unwrap_or(1);
             Kind::Classes(Some(format!("{handle}{}", band.saturating_add(1))))
         }
         "cbq" | "drr" => Kind::Classes(None),
@@ -309,12 +309,12 @@ fn kept(shell: &mut Shell, old: &Netem, new: Netem, words: &[String]) -> Netem {
 }
 
 fn class(shell: &mut Shell, device: &mut Device, verb: &str, words: &[String]) -> Result<()> {
-    let class = behind(words, "classid").map(id).ok_or("`classid` is missing, as in `classid 1:10`")?;
+    let class = word_after(words, "classid").map(id).ok_or("`classid` is missing, as in `classid 1:10`")?;
     device.classes.retain(|other| other.id != class);
     if verb.starts_with("del") {
         return Ok(());
     }
-    let text = behind(words, "ceil").or_else(|| behind(words, "rate")).unwrap_or("100gbit");
+    let text = word_after(words, "ceil").or_else(|| word_after(words, "rate")).unwrap_or("100gbit");
     netem::unknown(text)?;
     let (rate, bytes) =
         tc_rate(text).ok_or_else(|| format!("`{text}` is not a valid tc rate; expected a value such as 100mbit"))?;
@@ -326,12 +326,12 @@ fn class(shell: &mut Shell, device: &mut Device, verb: &str, words: &[String]) -
 }
 
 fn filter(shell: &mut Shell, device: &mut Device, verb: &str, words: &[String]) -> Result<()> {
-    let preference = behind(words, "prio").or_else(|| behind(words, "pref")).unwrap_or_default().to_owned();
+    let preference = word_after(words, "prio").or_else(|| word_after(words, "pref")).unwrap_or_default().to_owned();
     if verb.starts_with("del") {
         device.filters.retain(|filter| !preference.is_empty() && filter.preference != preference);
         return Ok(());
     }
-    let parent = behind(words, "parent").unwrap_or_default();
+    let parent = word_after(words, "parent").unwrap_or_default();
     let incoming = parent.starts_with("ffff:") || words.iter().any(|word| word == "ingress");
     let mut filter = Filter { incoming, preference, ..Filter::default() };
     if let Some(action) = words.iter().position(|word| word == "action") {
@@ -365,7 +365,7 @@ fn filter(shell: &mut Shell, device: &mut Device, verb: &str, words: &[String]) 
     Ok(())
 }
 
-impl Discipline {
+impl Qdisc {
     fn netem(&self) -> Option<&Netem> {
         if let Kind::Netem(netem) = &self.kind { Some(netem) } else { None }
     }
@@ -391,11 +391,14 @@ impl Device {
                 return;
             }
             let route = Route { ports: filter.ports.clone(), ..Route::default() };
-            let peers = Whom { names: filter.destination.clone(), ..Whom::default() };
+            let peers = TargetSelector { names: filter.destination.clone(), ..TargetSelector::default() };
             let (whom, toward) = if reversed {
-                (Whom { names: filter.source.clone(), ..Whom::default() }, Whom::named(here))
+                (
+                    TargetSelector { names: filter.source.clone(), ..TargetSelector::default() },
+                    TargetSelector::named(here),
+                )
             } else {
-                (Whom::named(here), peers)
+                (TargetSelector::named(here), peers)
             };
             effects.push(Effect { fault: Fault::Impair { route, netem: netem.clone() }, whom, toward });
         };
@@ -423,10 +426,10 @@ impl Device {
         }
         for filter in self.filters.iter().filter(|filter| filter.drops) {
             let route = Route { ports: filter.ports.clone(), ..Route::default() };
-            let peers = |names: &[String]| Whom { names: names.to_vec(), ..Whom::default() };
+            let peers = |names: &[String]| TargetSelector { names: names.to_vec(), ..TargetSelector::default() };
             let (whom, toward) = match filter.incoming {
-                true => (peers(&filter.source), Whom::named(here)),
-                false => (Whom::named(here), peers(&filter.destination)),
+                true => (peers(&filter.source), TargetSelector::named(here)),
+                false => (TargetSelector::named(here), peers(&filter.destination)),
             };
             effects.push(Effect { fault: Fault::cut(route), whom, toward });
         }

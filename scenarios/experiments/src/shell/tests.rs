@@ -28,7 +28,7 @@ fn schedule(text: &str, targets: &[(&str, &str)]) -> Vec<String> {
     placed.scenario.faults.iter().map(show).collect()
 }
 
-fn said(experiment: &Experiment, line: usize) -> String {
+fn remarks_on(experiment: &Experiment, line: usize) -> String {
     let steps = experiment.steps.iter().filter(|step| step.line == line);
     let remark = |remark: &crate::Remark| format!("{}: {}", remark.severity.word(), remark.text);
     steps.flat_map(|step| step.remarks.iter().map(remark)).collect()
@@ -53,17 +53,17 @@ sleep 5
 #[test]
 fn a_second_add_is_an_error_as_in_tc() {
     let found = script("tc qdisc add dev eth0 root netem loss 10%\ntc qdisc add dev eth0 root netem corrupt 5%\n");
-    assert!(said(&found, 2).contains("error: a qdisc already exists, from line 1"), "{found:?}");
+    assert!(remarks_on(&found, 2).contains("error: a qdisc already exists, from line 1"), "{found:?}");
     assert!(matches!(found.steps[1].verdict, Verdict::Differs(_)));
     let found = script("tc qdisc add dev eth0 root netem loss 10% 25%");
-    assert!(said(&found, 1).contains("loses 1."), "{found:?}");
+    assert!(remarks_on(&found, 1).contains("loses 1."), "{found:?}");
     let text = "\
 tc qdisc add dev eth0 root netem corrupt 3% rate 1mbit
 sleep 1
 tc qdisc replace dev eth0 root netem loss 1%
 ";
     let found = script(text);
-    assert!(said(&found, 3).contains("still corrupts 3% and limits the rate to 1mbit"), "{found:?}");
+    assert!(remarks_on(&found, 3).contains("still corrupts 3% and limits the rate to 1mbit"), "{found:?}");
 }
 
 #[test]
@@ -174,7 +174,7 @@ ip link set eth0 down
     assert_eq!(found.len(), 4, "{found:?}");
     assert!(found[0].starts_with("0..10 full disk of ") && found[3].starts_with("10..300 link down at "), "{found:?}");
     let found = script(text);
-    assert!(said(&found, 2).contains("error: this fails because the root cgroup has no io.max"), "{found:?}");
+    assert!(remarks_on(&found, 2).contains("error: this fails because the root cgroup has no io.max"), "{found:?}");
 }
 
 /// Each row holds a mistake and a fragment of the expected remark.
@@ -429,7 +429,11 @@ fn objects_may_be_in_a_file_that_the_script_writes() {
     let found = schedule(text, &[]);
     assert!(!found.is_empty() && found.iter().all(|hit| hit.starts_with("0..0 kill zk")), "{found:?}");
     let deny = "kubectl apply -f - <<END\nkind: NetworkPolicy\nspec: {podSelector: {}, ingress: [{from: [{podSelector: {}}], action: Deny}]}\nEND\n";
-    assert!(said(&script(deny), 1).contains("error: a NetworkPolicy has no field `action`"), "{:?}", script(deny));
+    assert!(
+        remarks_on(&script(deny), 1).contains("error: a NetworkPolicy has no field `action`"),
+        "{:?}",
+        script(deny)
+    );
 }
 
 #[test]
@@ -664,13 +668,13 @@ fn a_brace_range_may_descend() {
 #[test]
 fn remarks_on_existing_rules_are_dropped_on_a_branch_that_is_not_taken() {
     let text = |condition: &str| format!("if {condition}; then\niptables -D INPUT -s a -j DROP\nfi\n");
-    assert_ne!(said(&script(&text("true")), 2), "");
-    assert_eq!(said(&script(&text("false")), 2), "");
+    assert_ne!(remarks_on(&script(&text("true")), 2), "");
+    assert_eq!(remarks_on(&script(&text("false")), 2), "");
 }
 
 #[test]
 fn a_malformed_port_is_an_error_and_an_unused_one_is_not() {
-    let remarks = |port: &str| said(&script(&format!("iptables -A INPUT -p tcp --dport {port} -j DROP")), 1);
+    let remarks = |port: &str| remarks_on(&script(&format!("iptables -A INPUT -p tcp --dport {port} -j DROP")), 1);
     assert!(remarks("70000").starts_with("error: "));
     assert_eq!(remarks("25"), "");
 }
@@ -687,5 +691,5 @@ fn an_applied_object_needs_no_duration() {
                 metadata: {name: slow}\nspec: {action: delay, mode: all, selector: {labelSelectors: {app: kafka}}, \
                 delay: {latency: 100ms}}\nEND\nsleep 5\nkubectl delete networkchaos slow\n";
     let found = script(text);
-    assert_eq!((found.hits.len(), said(&found, 1)), (1, String::new()), "{found:?}");
+    assert_eq!((found.hits.len(), remarks_on(&found, 1)), (1, String::new()), "{found:?}");
 }

@@ -6,8 +6,8 @@ use faultline_scenario::units::{parse_span, show_span};
 use faultline_types::time::Span;
 
 use super::{Done, Refusal, Result, Shell};
-use crate::deed::Deed;
-use crate::step::{Remark, Severity, Step, Verdict, Whom};
+use crate::action::ToolAction;
+use crate::step::{Remark, Severity, Step, TargetSelector, Verdict};
 use crate::units::{fraction, percent, seconds};
 use crate::{blade, ports, pumba, toxiproxy};
 
@@ -73,15 +73,15 @@ impl Shell {
         line: usize,
         words: &str,
         state: &str,
-        deed: std::result::Result<Deed, (Severity, String)>,
+        deed: std::result::Result<ToolAction, (Severity, String)>,
     ) {
         self.timeline.words = crate::shortened(words);
         let (verdict, remarks) = match deed {
             Ok(deed) => {
                 let (mut differences, remarks) = (deed.differences.clone(), deed.remarks.clone());
-                self.does(line, state, Deed { remarks: Vec::new(), differences: Vec::new(), ..deed });
+                self.does(line, state, ToolAction { remarks: Vec::new(), differences: Vec::new(), ..deed });
                 if std::mem::take(&mut self.timeline.assumed) {
-                    differences.push(super::MEANWHILE.to_owned());
+                    differences.push(super::ASSUMED_DURATION.to_owned());
                 }
                 let differences = differences.join("; ");
                 (if differences.is_empty() { Verdict::Taken } else { Verdict::Differs(differences) }, remarks)
@@ -94,7 +94,7 @@ impl Shell {
     }
 
     /// Starts a tool's faults. They last for their own duration, or else until `state` is ended.
-    pub(super) fn does(&mut self, line: usize, state: &str, deed: Deed) {
+    pub(super) fn does(&mut self, line: usize, state: &str, deed: ToolAction) {
         self.remarks.extend(deed.remarks);
         deed.differences.into_iter().for_each(|text| self.differs(text));
         match deed.length {
@@ -139,7 +139,7 @@ pub(super) fn blade(shell: &mut Shell, line: usize, words: &[String]) -> Result 
 /// Number of times that an endlessly repeated action is simulated.
 const ROUNDS: u64 = 3;
 /// Duration from which a fault is treated as permanent.
-const FOR_GOOD: Span = Span::from_secs(24 * 3_600);
+const PERMANENT: Span = Span::from_secs(24 * 3_600);
 
 /// Simulates a command such as `pumba netem --duration 5m delay ...`, which blocks for its duration.
 pub(super) fn pumba(shell: &mut Shell, line: usize, words: &[String]) -> Result {
@@ -158,11 +158,13 @@ pub(super) fn pumba(shell: &mut Shell, line: usize, words: &[String]) -> Result 
         shell.timeline.now = from + every.unwrap_or_default() * round;
         let deed = deed.clone();
         match deed.length {
-            Some(length) if length < FOR_GOOD => {
+            Some(length) if length < PERMANENT => {
                 shell.does(line, "", deed);
                 shell.timeline.wait(length);
             }
-            Some(_) => shell.does(line, &format!("pumba:{line}:{}", words.join(" ")), Deed { length: None, ..deed }),
+            Some(_) => {
+                shell.does(line, &format!("pumba:{line}:{}", words.join(" ")), ToolAction { length: None, ..deed })
+            }
             None => {
                 // A killed or stopped container stays down until it is started, unless the action repeats.
                 shell.remarks.extend(deed.remarks);
@@ -180,7 +182,7 @@ fn pumba_words(words: &[String]) -> Vec<String> {
         if word.starts_with("$(") && word.contains("Subnet") && typed.last().is_some_and(|flag| flag == "--target") {
             typed.pop();
         } else {
-            typed.push(if word.starts_with("$(") { super::process::meant(word) } else { word.clone() });
+            typed.push(if word.starts_with("$(") { super::process::resolve_target(word) } else { word.clone() });
         }
     }
     typed
@@ -215,7 +217,7 @@ pub(super) fn unknown(shell: &mut Shell, line: usize, name: &str, words: &[Strin
     let server = if matches!(host, "localhost" | "127.0.0.1") { shell.here.clone() } else { host.to_owned() };
     let route = Route { ports: ports::both(list), both_ways: true, ..Route::default() };
     shell.differs(format!("`{name}` is not a known tool; its effect is inferred from its flags"));
-    let deed = Deed::one(Fault::Impair { route, netem }, Whom::named(server));
+    let deed = ToolAction::one(Fault::Impair { route, netem }, TargetSelector::named(server));
     shell.does(line, &format!("{name}:{upstream}"), deed);
     Ok(Done::Taken)
 }
@@ -235,7 +237,7 @@ pub(super) fn toxiproxy(shell: &mut Shell, line: usize, words: &[String]) -> Res
         toxiproxy::Command::Toggle(proxy) => {
             let state = format!("proxy:{proxy}");
             let is_down = !shell.timeline.of(&state).is_empty();
-            let deed = if is_down { Deed::default() } else { toxiproxy::down(&proxy) };
+            let deed = if is_down { ToolAction::default() } else { toxiproxy::down(&proxy) };
             shell.does(line, &state, deed);
         }
         toxiproxy::Command::Aside => return Ok(Done::Aside),

@@ -10,7 +10,7 @@ pub(super) fn experiment(document: &Node) -> Option<&Node> {
 }
 
 /// Reports the failures recorded in a journal.
-pub(super) fn tell(source: &mut Source<'_>, journal: &Node) {
+pub(super) fn report_failures(source: &mut Source<'_>, journal: &Node) {
     let states = journal.get("steady_states");
     let state = |name: &str| states.and_then(|states| states.get(name));
     let is_missed = |state: &Node| state.text("steady_state_met") == Some("false");

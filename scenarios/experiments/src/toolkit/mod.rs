@@ -16,13 +16,13 @@ use faultline_scenario::yaml::node::{Node, Value};
 use faultline_types::time::Span;
 
 use super::document::{self, Source, items};
-use super::expected::{self, Looked, Wish, Wished};
+use super::expected::{self, AssertionKind, ImportedAssertion, ProbeCheck};
 use super::shell::Shell;
 use super::step::{Experiment, Hit, Step, Verdict};
 use super::units::seconds;
 use super::{Given, Problem};
 
-pub use outline::{Activity, Asks, Outline};
+pub use outline::{Activity, HypothesisStrategy, Outline};
 
 const FIELDS: &[&str] = &[
     "version",
@@ -64,7 +64,7 @@ const HARMLESS: &[&str] =
     &["echo", "printf", "true", "sleep", "cat", "ls", "curl", "kubectl", "docker", "ssh", "bash", "sh", "kill"];
 
 /// Whether a document is an experiment.
-pub(super) fn is_mine(document: &Node) -> bool {
+pub(super) fn matches_format(document: &Node) -> bool {
     let document = journal::experiment(document).unwrap_or(document);
     document.get("method").is_some()
         && (document.get("title").is_some() || document.get("steady-state-hypothesis").is_some())
@@ -80,7 +80,7 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
 /// # Errors
 /// The file as a whole cannot be read.
 pub fn outlined(text: &str, given: &Given) -> Result<(Experiment, Outline), Problem> {
-    let text = &*document::as_meant(text);
+    let text = &*document::without_copy_artefacts(text);
     let documents = document::documents(text)?;
     let [document] = &documents[..] else {
         return Err(Problem { line: 1, text: "expected exactly one experiment per file".to_owned() });
@@ -89,7 +89,7 @@ pub fn outlined(text: &str, given: &Given) -> Result<(Experiment, Outline), Prob
     let experiment = journal.unwrap_or(document);
     let mut reading = Reading::new(text, experiment, given);
     if journal.is_some() {
-        journal::tell(&mut reading.source, document);
+        journal::report_failures(&mut reading.source, document);
     }
     reading.head(experiment);
     if let Some(hypothesis) = experiment.get("steady-state-hypothesis") {
@@ -98,7 +98,7 @@ pub fn outlined(text: &str, given: &Given) -> Result<(Experiment, Outline), Prob
     let method: Vec<Activity> =
         items(experiment.get("method")).iter().filter_map(|activity| reading.activity(activity, false)).collect();
     let end = reading.shell.now();
-    let asks = Asks::of(experiment);
+    let asks = HypothesisStrategy::of(experiment);
     let (wishes, answers) = wishes(&reading.looks, asks, end);
     let rollbacks =
         items(experiment.get("rollbacks")).iter().filter_map(|activity| reading.activity(activity, true)).collect();
@@ -114,11 +114,15 @@ pub fn outlined(text: &str, given: &Given) -> Result<(Experiment, Outline), Prob
 
 /// Converts probes to assertions at the times when the toolkit would run them. Also returns each probe's assertion
 /// indices.
-fn wishes(looks: &[(usize, Option<Check>)], asks: Asks, end: Span) -> (Vec<Wish>, Vec<[Option<usize>; 3]>) {
+fn wishes(
+    looks: &[(usize, Option<Check>)],
+    asks: HypothesisStrategy,
+    end: Span,
+) -> (Vec<ImportedAssertion>, Vec<[Option<usize>; 3]>) {
     let mut wishes = Vec::new();
     let mut wish = |is_due: bool, line: usize, check: Check| {
         is_due.then(|| {
-            wishes.push(Wish { line, what: Wished::Check(check) });
+            wishes.push(ImportedAssertion { line, what: AssertionKind::Check(check) });
             wishes.len() - 1
         })
     };
@@ -206,19 +210,19 @@ impl<'a> Reading<'a> {
         for probe in probes {
             let meant = self.meant(probe);
             match meant.get("tolerance") {
-                Some(tolerance) => tolerance::judge(&mut self.source, meant, tolerance),
+                Some(tolerance) => tolerance::check_tolerance(&mut self.source, meant, tolerance),
                 None => self.source.wrong(probe.at, "a probe of the hypothesis needs a `tolerance`"),
             }
             let name = meant.text("name").unwrap_or_default();
             let command = self.filled(&meant.get("provider").map(flat).unwrap_or_default());
             let number = meant.text("tolerance").and_then(|text| text.parse().ok());
-            let looked = expected::looked(&command, number);
-            let verdict = match &looked {
-                Some(Looked { difference: None, .. }) => Verdict::Taken,
-                Some(Looked { difference: Some(difference), .. }) => Verdict::Differs((*difference).to_owned()),
+            let probe_check = expected::probe_check(&command, number);
+            let verdict = match &probe_check {
+                Some(ProbeCheck { difference: None, .. }) => Verdict::Taken,
+                Some(ProbeCheck { difference: Some(difference), .. }) => Verdict::Differs((*difference).to_owned()),
                 None => Verdict::Refused(UNANSWERED.to_owned()),
             };
-            self.looks.push((probe.at.line, looked.map(|looked| looked.check.named(name))));
+            self.looks.push((probe.at.line, probe_check.map(|probe_check| probe_check.check.named(name))));
             self.probes.push(Activity {
                 json: outline::json(meant, &self.source),
                 refused: refused([&verdict]),
@@ -278,7 +282,7 @@ impl<'a> Reading<'a> {
             self.source.wrong(activity.at, format!("`type: {kind}` does not exist; expected action or probe"));
         }
         if let Some(tolerance) = activity.get("tolerance").filter(|_| !rolls_back) {
-            tolerance::judge(&mut self.source, activity, tolerance);
+            tolerance::check_tolerance(&mut self.source, activity, tolerance);
         }
         self.pause(activity, "before");
         let now = self.shell.now();

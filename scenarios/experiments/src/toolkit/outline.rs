@@ -22,12 +22,12 @@ pub struct Outline {
     /// End of the method, relative to the start of the experiment.
     pub end: Span,
     /// The times at which the toolkit checks the hypothesis.
-    pub asks: Asks,
+    pub asks: HypothesisStrategy,
 }
 
 /// The times at which the toolkit checks the steady-state hypothesis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Asks {
+pub struct HypothesisStrategy {
     /// Before the method.
     pub before: bool,
     /// During the method.
@@ -36,13 +36,13 @@ pub struct Asks {
     pub after: bool,
 }
 
-impl Default for Asks {
+impl Default for HypothesisStrategy {
     fn default() -> Self {
         Self { before: true, during: false, after: true }
     }
 }
 
-impl Asks {
+impl HypothesisStrategy {
     /// Reads `runtime.hypothesis.strategy`.
     pub(super) fn of(experiment: &Node) -> Self {
         let runtime = experiment.get("runtime").and_then(|runtime| runtime.get("hypothesis"));

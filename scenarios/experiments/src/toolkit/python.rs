@@ -7,9 +7,9 @@ use faultline_scenario::netem::{Correlated, Loss, Netem};
 use faultline_scenario::units::Share;
 use faultline_types::time::Span;
 
-use crate::deed::Deed;
+use crate::action::ToolAction;
 use crate::shell::Shell;
-use crate::step::{NO_HOST, NO_PROCESS, Pick, Severity, Whom};
+use crate::step::{NO_HOST, NO_PROCESS, Pick, Severity, TargetSelector};
 use crate::toxiproxy;
 use crate::units::{percent, seconds, tc_rate};
 
@@ -50,7 +50,7 @@ pub(super) fn call(
     };
     let title = format!("{module}.{function}");
     if let Some(state) = ended {
-        shell.deed(line, &title, &state, Ok(Deed::default()));
+        shell.deed(line, &title, &state, Ok(ToolAction::default()));
         return Some(Ok(()));
     }
     // `start_services` ends what `kill_services` started.
@@ -59,7 +59,7 @@ pub(super) fn call(
         && ["start", "resume", "unpause", "reconnect", "heal"].contains(&verb)
     {
         shell.undo(&if package == "chaosaws" { "aws:stop".to_owned() } else { format!("own:{noun}:") }, line);
-        shell.deed(line, &title, "", Ok(Deed::default()));
+        shell.deed(line, &title, "", Ok(ToolAction::default()));
         return Some(Ok(()));
     }
     if (package, function) == ("chaosk8s", "exec_in_pods") {
@@ -76,7 +76,7 @@ pub(super) fn call(
                 .map(|id| format!("broker{}", id.trim_matches([' ', '[', ']', '"'])))
                 .collect();
             let fault = Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO };
-            let deed = Deed::one(fault, Whom { names, ..Whom::default() }).lasting(GRACE);
+            let deed = ToolAction::one(fault, TargetSelector { names, ..TargetSelector::default() }).lasting(GRACE);
             ("aws:msk".to_owned(), Ok(deed))
         }
         "chaosaws" => {
@@ -89,9 +89,9 @@ pub(super) fn call(
                 (None, None) if function.contains("random") => Pick::Some(1),
                 (None, None) => Pick::All,
             };
-            let whom = Whom { names, pick, program: None };
+            let whom = TargetSelector { names, pick, program: None };
             let fault = Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Keep };
-            let deed = Deed::one(fault, whom);
+            let deed = ToolAction::one(fault, whom);
             let deed = if function.starts_with("restart") { deed.lasting(Span::from_secs(60)) } else { deed };
             let known = [
                 "stop_instance",
@@ -111,12 +111,12 @@ pub(super) fn call(
 }
 
 /// Infers a custom function's fault from its name, as for `kill_services(num=1)`.
-fn by_name(function: &str, get: &Get<'_>, line: usize) -> Option<Told> {
+fn by_name(function: &str, get: &Get<'_>, line: usize) -> Option<StateAndAction> {
     let (verb, noun) = function.split_once('_').unwrap_or((function, "processes"));
     let name = get(&["label_selector", "name", "host", "hosts", "service", "services", "container", "broker", "pod"]);
     let count = get(&["num", "count", "qty", "number"]).and_then(|count| count.parse().ok());
     let pick = count.map_or(Pick::All, Pick::Some);
-    let whom = Whom { names: vec![name.unwrap_or(noun).to_owned()], program: None, pick };
+    let whom = TargetSelector { names: vec![name.unwrap_or(noun).to_owned()], program: None, pick };
     let fault = match verb {
         "kill" | "terminate" | "crash" => Fault::Kill { process: NO_PROCESS },
         "stop" | "shutdown" => Fault::Stop { process: NO_PROCESS, grace: GRACE },
@@ -126,7 +126,7 @@ fn by_name(function: &str, get: &Get<'_>, line: usize) -> Option<Told> {
     };
     Some((
         format!("own:{noun}:{line}"),
-        Ok(Deed::one(fault, whom).differs("inferred from its name; its Python code is not read")),
+        Ok(ToolAction::one(fault, whom).differs("inferred from its name; its Python code is not read")),
     ))
 }
 
@@ -168,23 +168,27 @@ pub(super) fn refusal(module: &str, function: &str) -> String {
 }
 
 type Get<'a> = dyn Fn(&[&str]) -> Option<&'a str> + 'a;
-type Told = (String, Result<Deed, (Severity, String)>);
+type StateAndAction = (String, Result<ToolAction, (Severity, String)>);
 
-fn kubernetes(function: &str, get: &Get<'_>) -> Option<Told> {
+fn kubernetes(function: &str, get: &Get<'_>) -> Option<StateAndAction> {
     let name = get(&["name", "name_pattern"]).unwrap_or_default();
     let labels = get(&["label_selector", "label_selectors", "selector", "labels"]);
     let mut whom = match labels {
-        Some(labels) => Whom::named(labels.trim_matches(['{', '}'])),
-        None => Whom::named(name.trim_matches(['^', '$', '.', '*'])),
+        Some(labels) => TargetSelector::named(labels.trim_matches(['{', '}'])),
+        None => TargetSelector::named(name.trim_matches(['^', '$', '.', '*'])),
     };
-    let once = |fault, whom| Ok(Deed::one(fault, whom).lasting(Span::ZERO));
-    let netem = |netem: Netem, whom: Whom| {
+    let once = |fault, whom| Ok(ToolAction::one(fault, whom).lasting(Span::ZERO));
+    let netem = |netem: Netem, whom: TargetSelector| {
         let route = Route { both_ways: get(&["direction"]) == Some("both"), ..Route::default() };
         let length = get(&["duration"]).and_then(seconds);
         let targets =
             get(&["external_targets"]).into_iter().flat_map(|text| text.split(',')).map(str::to_owned).collect();
-        let deed = Deed::on(Fault::Impair { route, netem }, whom, Whom { names: targets, ..Whom::default() });
-        Ok(Deed { length, ..deed })
+        let deed = ToolAction::on(
+            Fault::Impair { route, netem },
+            whom,
+            TargetSelector { names: targets, ..TargetSelector::default() },
+        );
+        Ok(ToolAction { length, ..deed })
     };
     let share = |field: &str| Correlated {
         share: get(&[field, "percent"]).and_then(percent).unwrap_or_default(),
@@ -205,21 +209,22 @@ fn kubernetes(function: &str, get: &Get<'_>) -> Option<Told> {
                 Some(Span::ZERO) => once(Fault::Kill { process: NO_PROCESS }, whom),
                 grace => {
                     let grace = grace.unwrap_or(GRACE);
-                    Ok(Deed::one(Fault::Restart { process: NO_PROCESS, grace, delay: Span::ZERO }, whom).lasting(grace))
+                    Ok(ToolAction::one(Fault::Restart { process: NO_PROCESS, grace, delay: Span::ZERO }, whom)
+                        .lasting(grace))
                 }
             }
         }
         "kill_microservice" | "remove_service_endpoint" => once(Fault::Kill { process: NO_PROCESS }, whom),
         "scale_statefulset" | "scale_deployment" | "scale_microservice" => {
             let effects = match get(&["replicas"]) {
-                Some("0") => Deed::one(Fault::Stop { process: NO_PROCESS, grace: GRACE }, whom),
-                _ => Deed::default(),
+                Some("0") => ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: GRACE }, whom),
+                _ => ToolAction::default(),
             };
             return Some((format!("scale:{name}"), Ok(effects)));
         }
-        "drain_nodes" => Ok(Deed::one(Fault::Stop { process: NO_PROCESS, grace: GRACE }, whom)),
-        "deny_all_ingress" => Ok(Deed::on(Fault::cut(Route::default()), Whom::default(), whom)),
-        "deny_all_egress" => Ok(Deed::one(Fault::cut(Route::default()), whom)),
+        "drain_nodes" => Ok(ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: GRACE }, whom)),
+        "deny_all_ingress" => Ok(ToolAction::on(Fault::cut(Route::default()), TargetSelector::default(), whom)),
+        "deny_all_egress" => Ok(ToolAction::one(Fault::cut(Route::default()), whom)),
         "add_latency" => {
             let span = |name: &str| get(&[name]).and_then(seconds).unwrap_or_default();
             netem(Netem { delay: span("latency"), jitter: span("jitter"), ..Netem::default() }, whom)
@@ -237,7 +242,7 @@ fn kubernetes(function: &str, get: &Get<'_>) -> Option<Told> {
     Some((if is_policy { function.to_owned() } else { format!("mesh:{name}") }, deed))
 }
 
-fn toxic(function: &str, get: &Get<'_>) -> Option<Told> {
+fn toxic(function: &str, get: &Get<'_>) -> Option<StateAndAction> {
     let proxy = get(&["for_proxy", "proxy_name"]).unwrap_or_default();
     if function == "disable_proxy" {
         return Some((format!("proxy:{proxy}"), Ok(toxiproxy::down(proxy))));

@@ -6,7 +6,7 @@ use crate::document::{Source, items};
 use crate::units::{is_number, millionths};
 
 /// Reports problems with a probe's tolerance.
-pub(super) fn judge(source: &mut Source<'_>, probe: &Node, tolerance: &Node) {
+pub(super) fn check_tolerance(source: &mut Source<'_>, probe: &Node, tolerance: &Node) {
     let provider = probe.get("provider").and_then(|provider| provider.text("type")).unwrap_or_default();
     match &tolerance.value {
         Value::Scalar(text) => scalar(source, tolerance, text, provider),

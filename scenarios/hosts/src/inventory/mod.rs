@@ -41,7 +41,7 @@ pub struct RealHost {
     /// Name of the host in the scenario.
     pub name: String,
     /// Access method for running commands on the host.
-    pub way: Way,
+    pub way: HostAccess,
     /// Addresses at which other hosts reach this one.
     pub addresses: Vec<IpAddr>,
     /// Network interface that has those addresses.
@@ -58,7 +58,7 @@ pub struct RealHost {
 
 /// Access method for a host: a machine, and optionally a namespace or container on it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Way {
+pub struct HostAccess {
     /// SSH destination; `None` means the local machine.
     pub ssh: Option<String>,
     /// Part of the machine that acts as the host.
@@ -146,3 +146,7 @@ impl RealHost {
         self.processes.iter().find(|(name, _)| name == process).map(|(_, service)| service)
     }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::HostAccess as Way;

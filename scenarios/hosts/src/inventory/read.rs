@@ -7,7 +7,7 @@ use faultline_scenario::yaml::{self, Fields, Item};
 use faultline_types::id::Port;
 use faultline_types::ports::{CONTROLLER_PORT, KAFKA_PORT, ZK_CLIENT_PORT, ZK_ELECTION_PORT, ZK_QUORUM_PORT};
 
-use super::{Engine, Find, Inside, Inventory, JMX_PORT, RealHost, Service, Way};
+use super::{Engine, Find, HostAccess, Inside, Inventory, JMX_PORT, RealHost, Service};
 use crate::pods::Pods;
 
 /// Ports that can be overridden, by their key in the file.
@@ -97,7 +97,7 @@ fn host(name: &str, item: &Item<'_>) -> Option<RealHost> {
     Some(RealHost { name: name.to_owned(), way: way?, addresses, interface, disk, ports, processes, observer })
 }
 
-fn way(fields: &mut Fields<'_>) -> Option<Way> {
+fn way(fields: &mut Fields<'_>) -> Option<HostAccess> {
     let ssh = fields.optional("ssh").map(|item| word(&item, "an SSH destination: host or user@host"));
     let netns = fields.optional("netns").map(|item| word(&item, "a network namespace, as `ip netns` lists it"));
     let container = "the name of a container";
@@ -122,7 +122,7 @@ fn way(fields: &mut Fields<'_>) -> Option<Way> {
         Some(destination) => Some(destination?),
         None => None,
     };
-    Some(Way { ssh, inside })
+    Some(HostAccess { ssh, inside })
 }
 
 /// Parses a command argument, rejecting anything that could be mistaken for an option.
@@ -161,9 +161,9 @@ fn ports(item: &Item<'_>) -> Vec<(Port, u16)> {
     ports
 }
 
-fn service(item: &Item<'_>, way: Option<&Way>) -> Option<Service> {
+fn service(item: &Item<'_>, way: Option<&HostAccess>) -> Option<Service> {
     if item.node.scalar() == Some("container") {
-        if !matches!(way, Some(Way { inside: Inside::Container(..), .. }) | None) {
+        if !matches!(way, Some(HostAccess { inside: Inside::Container(..), .. }) | None) {
             item.error("`container` is for hosts with `docker` or `podman`");
         }
         return Some(Service::Container);

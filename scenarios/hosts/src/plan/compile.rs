@@ -10,9 +10,9 @@ use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_types::id::{FaultId, HostId, ProcessId};
 use faultline_types::time::Span;
 
-use super::cast::casts;
 use super::line::{self, Impairment};
-use super::{Deed, Holder, HostPlan, Plan, Refusal, Step, cut, server};
+use super::roles::role_assignments;
+use super::{Holder, HostAction, HostPlan, Plan, Refusal, Step, cut, server};
 use crate::inventory::{Inventory, RealHost};
 
 /// The user of a plan.
@@ -39,7 +39,7 @@ pub(super) struct Address {
 type Remarks = Vec<(FaultId, String)>;
 
 /// Context for mapping faults to hosts.
-pub(super) struct Stage<'a> {
+pub(super) struct PlanContext<'a> {
     pub(super) scenario: &'a Scenario,
     pub(super) deployment: &'a Deployment,
     /// Real hosts, indexed by [`HostId`].
@@ -47,7 +47,7 @@ pub(super) struct Stage<'a> {
     purpose: Purpose,
 }
 
-impl<'a> Stage<'a> {
+impl<'a> PlanContext<'a> {
     /// Returns the real host, or `None` if it is not in the inventory and must not be touched.
     pub(super) fn host(&self, host: HostId) -> Option<&'a RealHost> {
         self.hosts.get(usize::from(host.0)).copied().flatten()
@@ -94,21 +94,21 @@ impl<'a> Stage<'a> {
 /// One effect of a fault.
 pub(super) enum Act {
     /// An independent host action.
-    Deed(Deed),
+    HostAction(HostAction),
     /// A link impairment, which must be merged with others on the same path.
     Impair(Impairment),
 }
 
 /// An effect on one host. `time` is relative to the start of the fault; `None` means its whole duration.
-pub(super) struct Move {
+pub(super) struct PlacedAction {
     pub(super) host: HostId,
     pub(super) act: Act,
     pub(super) time: Option<(Span, Span)>,
 }
 
-impl Move {
-    pub(super) fn new(host: HostId, deed: Deed) -> Self {
-        Self { host, act: Act::Deed(deed), time: None }
+impl PlacedAction {
+    pub(super) fn new(host: HostId, deed: HostAction) -> Self {
+        Self { host, act: Act::HostAction(deed), time: None }
     }
 }
 
@@ -150,16 +150,16 @@ pub fn compile_for(
     for timed in &schedule.faults {
         let seen = scenario.seen_from(timed.cluster);
         let deployment = deployment.seen_from(timed.cluster);
-        let stage = Stage { scenario: &seen, deployment: &deployment, hosts: hosts.clone(), purpose };
+        let context = PlanContext { scenario: &seen, deployment: &deployment, hosts: hosts.clone(), purpose };
         let mut own = Vec::new();
-        match moves(timed, &stage, &mut own) {
-            Ok(moves) => {
+        match actions(timed, &context, &mut own) {
+            Ok(actions) => {
                 remarks.extend(own.into_iter().map(|remark| (timed.id, remark)));
-                for (holders, text, Move { host, act, time }) in moves {
+                for (holders, text, PlacedAction { host, act, time }) in actions {
                     let (at, until) =
                         time.map_or((timed.at, timed.end()), |(from, to)| (timed.at + from, timed.at + to));
                     match act {
-                        Act::Deed(deed) => {
+                        Act::HostAction(deed) => {
                             let faults = vec![timed.id];
                             let step = Step { at, until, faults, text, only_if: holders, deed };
                             steps.entry(host).or_default().push(step);
@@ -198,18 +198,18 @@ pub fn check_hosts(scenario: &Scenario, deployment: &Deployment, names: &[&str])
 }
 
 /// Returns a fault's effects under every assignment of its roles.
-fn moves(
+fn actions(
     timed: &Timed,
-    stage: &Stage<'_>,
+    context: &PlanContext<'_>,
     remarks: &mut Vec<String>,
-) -> Result<Vec<(Vec<Holder>, String, Move)>, String> {
+) -> Result<Vec<(Vec<Holder>, String, PlacedAction)>, String> {
     if timed.is_permanent() {
         return Err("a fault on real hosts is always rolled back: replace `for: forever` with a duration".to_owned());
     }
     let (mut all, mut has_effect) = (Vec::new(), false);
-    for cast in casts(&timed.fault, stage.deployment)? {
-        let (scope, text) = scope::of(&timed.fault, stage.scenario, stage.deployment, |selector| {
-            cast.resolve(selector, stage.deployment)
+    for cast in role_assignments(&timed.fault, context.deployment)? {
+        let (scope, text) = scope::of(&timed.fault, context.scenario, context.deployment, |selector| {
+            cast.resolve(selector, context.deployment)
         });
         // Under this assignment both ends are the same host. The other assignments still apply.
         let joins_hosts = timed.fault.route().is_some() || matches!(timed.fault, Fault::Partition { .. });
@@ -218,10 +218,10 @@ fn moves(
         }
         has_effect = true;
         let text = timed.name.as_ref().map_or(text.clone(), |name| format!("{name}: {text}"));
-        let moves = match &timed.fault {
+        let actions = match &timed.fault {
             Fault::Impair { netem, route } => {
                 remarks.extend(super::netem::remarks(netem));
-                line::impair(timed, netem, &route.ports, &scope.links, stage)?
+                line::impair(timed, netem, &route.ports, &scope.links, context)?
             }
             Fault::Cut { .. }
             | Fault::Partition { .. }
@@ -230,10 +230,10 @@ fn moves(
             | Fault::Flap { .. }
             | Fault::RouteLost { .. }
             | Fault::LinkDown { .. }
-            | Fault::ResetConnections(_) => cut::moves(timed, &scope.links, stage, remarks)?,
-            _ => server::moves(timed, &scope, stage, remarks)?,
+            | Fault::ResetConnections(_) => cut::actions(timed, &scope.links, context, remarks)?,
+            _ => server::actions(timed, &scope, context, remarks)?,
         };
-        all.extend(moves.into_iter().map(|one| (cast.holders.clone(), text.clone(), one)));
+        all.extend(actions.into_iter().map(|one| (cast.holders.clone(), text.clone(), one)));
     }
     match (all.is_empty(), has_effect) {
         (false, _) => Ok(all),

@@ -7,20 +7,20 @@ use faultline_scenario::schedule::Timed;
 use faultline_types::id::HostId;
 use faultline_types::time::Span;
 
-use super::Deed;
-use super::compile::{Act, Address, Move, Stage};
+use super::HostAction;
+use super::compile::{Act, Address, PlacedAction, PlanContext};
 use crate::inventory::RealHost;
 
 /// Returns the fault's effects on each host. `links` are the affected (sender, receiver) pairs.
-pub(super) fn moves(
+pub(super) fn actions(
     timed: &Timed,
     links: &[(HostId, HostId)],
-    stage: &Stage<'_>,
+    context: &PlanContext<'_>,
     remarks: &mut Vec<String>,
-) -> Result<Vec<Move>, String> {
+) -> Result<Vec<PlacedAction>, String> {
     let all = Ports::default();
     let ports = timed.fault.route().map_or(&all, |route| &route.ports);
-    let filter = |verdicts: &[&str]| filters(links, ports, verdicts, stage);
+    let filter = |verdicts: &[&str]| filters(links, ports, verdicts, context);
     match &timed.fault {
         Fault::Cut { mode, .. } | Fault::Partition { mode, .. } => Ok(filter(verdicts(*mode))),
         Fault::MtuHole { above, .. } => {
@@ -42,10 +42,10 @@ pub(super) fn moves(
             Ok(filter(&[&rule]))
         }
         Fault::Flap { down, up, .. } => {
-            let times = stage.cycles(timed.duration, *down, *up)?;
+            let times = context.cycles(timed.duration, *down, *up)?;
             let each = |time: &(Span, Span)| {
-                let moves = filters(links, ports, verdicts(Mode::Silent), stage);
-                moves.into_iter().map(|one| Move { time: Some(*time), ..one }).collect::<Vec<_>>()
+                let actions = filters(links, ports, verdicts(Mode::Silent), context);
+                actions.into_iter().map(|one| PlacedAction { time: Some(*time), ..one }).collect::<Vec<_>>()
             };
             Ok(times.iter().flat_map(each).collect())
         }
@@ -53,7 +53,7 @@ pub(super) fn moves(
             if *ports != all {
                 return Err("a lost route affects all ports: remove `ports`, or use a `cut`".to_owned());
             }
-            Ok(lost_routes(links, kind.word(), stage))
+            Ok(lost_routes(links, kind.word(), context))
         }
         Fault::LinkDown { .. } => {
             remarks.push(
@@ -63,11 +63,11 @@ pub(super) fn moves(
             );
             let host = hub(links).ok_or("there is no other host")?;
             let (own, others): (Vec<_>, Vec<_>) = links.iter().copied().partition(|(from, _)| *from == host);
-            let mut moves = lost_routes(&own, "unreachable", stage);
-            moves.extend(filters(&others, &all, verdicts(Mode::Silent), stage));
-            Ok(moves)
+            let mut actions = lost_routes(&own, "unreachable", context);
+            actions.extend(filters(&others, &all, verdicts(Mode::Silent), context));
+            Ok(actions)
         }
-        Fault::ResetConnections(_) => Ok(resets(links, ports, stage)),
+        Fault::ResetConnections(_) => Ok(resets(links, ports, context)),
         _ => Err("not a network fault".to_owned()),
     }
 }
@@ -91,12 +91,12 @@ fn hub(links: &[(HostId, HostId)]) -> Option<HostId> {
 /// Sender addresses, grouped by (source ports, destination ports).
 type ByPorts = BTreeMap<(Vec<u16>, Vec<u16>), Vec<Address>>;
 
-fn senders(links: &[(HostId, HostId)], ports: &Ports, stage: &Stage<'_>) -> BTreeMap<HostId, ByPorts> {
+fn senders(links: &[(HostId, HostId)], ports: &Ports, context: &PlanContext<'_>) -> BTreeMap<HostId, ByPorts> {
     let mut senders: BTreeMap<HostId, ByPorts> = BTreeMap::new();
     for (from, to) in links {
-        let (Some(sender), Some(receiver)) = (stage.host(*from), stage.host(*to)) else { continue };
+        let (Some(sender), Some(receiver)) = (context.host(*from), context.host(*to)) else { continue };
         let ports = real_ports(ports, sender, receiver);
-        senders.entry(*to).or_default().entry(ports).or_default().extend(stage.addresses(*from));
+        senders.entry(*to).or_default().entry(ports).or_default().extend(context.addresses(*from));
     }
     senders
 }
@@ -117,7 +117,12 @@ fn by_family(all: &[Address]) -> Vec<(&'static str, String)> {
     families.into_iter().filter(|(_, addresses)| !addresses.is_empty()).collect()
 }
 
-fn filters(links: &[(HostId, HostId)], ports: &Ports, verdicts: &[&str], stage: &Stage<'_>) -> Vec<Move> {
+fn filters(
+    links: &[(HostId, HostId)],
+    ports: &Ports,
+    verdicts: &[&str],
+    context: &PlanContext<'_>,
+) -> Vec<PlacedAction> {
     let rules_of = |((src, dst), senders): (&(Vec<u16>, Vec<u16>), &Vec<Address>)| {
         let mut rules = Vec::new();
         for (family, addresses) in by_family(senders) {
@@ -136,11 +141,14 @@ fn filters(links: &[(HostId, HostId)], ports: &Ports, verdicts: &[&str], stage: 
         }
         rules
     };
-    let receivers = senders(links, ports, stage);
+    let receivers = senders(links, ports, context);
     let filter = |(receiver, senders): (&HostId, &ByPorts)| {
         let whole = senders.iter().filter(|((src, dst), _)| src.is_empty() && dst.is_empty());
         let silences = whole.flat_map(|(_, addresses)| addresses).map(|address| address.text.clone()).collect();
-        Move::new(*receiver, Deed::Filter { rules: senders.iter().flat_map(rules_of).collect(), silences })
+        PlacedAction::new(
+            *receiver,
+            HostAction::Filter { rules: senders.iter().flat_map(rules_of).collect(), silences },
+        )
     };
     receivers.iter().map(filter).collect()
 }
@@ -155,28 +163,28 @@ fn port_matches(src: &[u16], dst: &[u16]) -> Vec<String> {
     given.map(|(end, ports)| format!("tcp {end} {{ {} }} ", list(ports))).collect()
 }
 
-fn lost_routes(links: &[(HostId, HostId)], kind: &'static str, stage: &Stage<'_>) -> Vec<Move> {
+fn lost_routes(links: &[(HostId, HostId)], kind: &'static str, context: &PlanContext<'_>) -> Vec<PlacedAction> {
     let mut routes: BTreeMap<HostId, Vec<String>> = BTreeMap::new();
     for (from, to) in links {
-        let (Some(_), Some(_)) = (stage.host(*from), stage.host(*to)) else { continue };
+        let (Some(_), Some(_)) = (context.host(*from), context.host(*to)) else { continue };
         let prefix = |Address { text, is_v4 }| format!("{text}/{}", if is_v4 { 32 } else { 128 });
-        routes.entry(*from).or_default().extend(stage.addresses(*to).into_iter().map(prefix));
+        routes.entry(*from).or_default().extend(context.addresses(*to).into_iter().map(prefix));
     }
-    routes.into_iter().map(|(host, to)| Move::new(host, Deed::LoseRoutes { kind, to })).collect()
+    routes.into_iter().map(|(host, to)| PlacedAction::new(host, HostAction::LoseRoutes { kind, to })).collect()
 }
 
 /// Resets each connection on both hosts, so that both ends see it.
-fn resets(links: &[(HostId, HostId)], ports: &Ports, stage: &Stage<'_>) -> Vec<Move> {
+fn resets(links: &[(HostId, HostId)], ports: &Ports, context: &PlanContext<'_>) -> Vec<PlacedAction> {
     let mut filters: BTreeMap<HostId, Vec<String>> = BTreeMap::new();
     for (from, to) in links {
-        let (Some(a), Some(b)) = (stage.host(*from), stage.host(*to)) else { continue };
+        let (Some(a), Some(b)) = (context.host(*from), context.host(*to)) else { continue };
         let (src, dst) = real_ports(ports, a, b);
         for (host, here, there, peer) in [(from, &src, &dst, to), (to, &dst, &src, from)] {
             let ends = [("sport", here), ("dport", there)];
             let ports: Vec<String> =
                 ends.iter().flat_map(|(end, ports)| ports.iter().map(move |port| format!("{end} = :{port}"))).collect();
             let ports = if ports.is_empty() { String::new() } else { format!(" and ( {} )", ports.join(" or ")) };
-            for Address { text, is_v4 } in stage.addresses(*peer) {
+            for Address { text, is_v4 } in context.addresses(*peer) {
                 let address = if is_v4 { text } else { format!("[{text}]") };
                 let filter = format!("dst {address}{ports}");
                 let filters = filters.entry(*host).or_default();
@@ -188,9 +196,9 @@ fn resets(links: &[(HostId, HostId)], ports: &Ports, stage: &Stage<'_>) -> Vec<M
     }
     filters
         .into_iter()
-        .map(|(host, filters)| Move {
+        .map(|(host, filters)| PlacedAction {
             host,
-            act: Act::Deed(Deed::Reset(filters)),
+            act: Act::HostAction(HostAction::Reset(filters)),
             time: Some((Span::ZERO, Span::ZERO)),
         })
         .collect()

@@ -13,9 +13,9 @@ use faultline_scenario::units::Share;
 use faultline_types::id::{FaultId, HostId};
 use faultline_types::time::Span;
 
-use super::compile::{Act, Address, Move, Purpose, Stage};
+use super::compile::{Act, Address, PlacedAction, PlanContext, Purpose};
 use super::cut::real_ports;
-use super::{Deed, Holder, Refusal, Step, netem};
+use super::{Holder, HostAction, Refusal, Step, netem};
 
 /// A fault's effect on packets from one host to another.
 #[derive(Clone, Debug)]
@@ -35,23 +35,23 @@ pub(super) fn impair(
     netem: &Netem,
     ports: &Ports,
     links: &[(HostId, HostId)],
-    stage: &Stage<'_>,
-) -> Result<Vec<Move>, String> {
+    context: &PlanContext<'_>,
+) -> Result<Vec<PlacedAction>, String> {
     netem::arguments(netem)?;
-    let mut moves = Vec::new();
+    let mut actions = Vec::new();
     for (from, to) in links {
-        let (Some(sender), Some(receiver)) = (stage.host(*from), stage.host(*to)) else { continue };
+        let (Some(sender), Some(receiver)) = (context.host(*from), context.host(*to)) else { continue };
         let impairment = Impairment {
             fault: timed.id,
             at: timed.at,
             until: timed.end(),
             to: *to,
             netem: netem.clone(),
-            matches: matches(&stage.addresses(*to), &real_ports(ports, sender, receiver)),
+            matches: matches(&context.addresses(*to), &real_ports(ports, sender, receiver)),
         };
-        moves.push(Move { host: *from, act: Act::Impair(impairment), time: None });
+        actions.push(PlacedAction { host: *from, act: Act::Impair(impairment), time: None });
     }
-    Ok(moves)
+    Ok(actions)
 }
 
 /// Builds filters for the `u32` classifier, which matches fields at fixed offsets and is available in every kernel.
@@ -87,15 +87,16 @@ pub(super) fn steps(
     loop {
         let kept = impairments.iter().filter(|(.., impairment)| !refused.contains_key(&impairment.fault));
         // An export cannot check the kernel's version, and older kernels accept the combination.
-        let check =
-            |all: Vec<Stretch>| if purpose == Purpose::Export { Ok(all) } else { check_duplicates(&all).map(|()| all) };
-        match stretches(kept).and_then(check) {
-            Ok(stretches) => {
+        let check = |all: Vec<Interval>| {
+            if purpose == Purpose::Export { Ok(all) } else { check_duplicates(&all).map(|()| all) }
+        };
+        match intervals(kept).and_then(check) {
+            Ok(intervals) => {
                 let text = |fault: &FaultId| {
                     let timed = schedule.faults.iter().find(|timed| timed.id == *fault);
                     timed.map(|timed| timed.text(scenario)).unwrap_or_default()
                 };
-                let steps = stretches.into_iter().map(|stretch| stretch.step(text)).collect();
+                let steps = intervals.into_iter().map(|stretch| stretch.step(text)).collect();
                 let refusal = |(fault, reason)| Refusal { fault, text: text(&fault), reason };
                 return (steps, refused.into_iter().map(refusal).collect());
             }
@@ -105,7 +106,7 @@ pub(super) fn steps(
 }
 
 /// An interval during which packets to some hosts get a constant impairment.
-struct Stretch {
+struct Interval {
     host: HostId,
     at: Span,
     until: Span,
@@ -116,59 +117,59 @@ struct Stretch {
     matches: Vec<(&'static str, String)>,
 }
 
-impl Stretch {
+impl Interval {
     fn step(self, text: impl Fn(&FaultId) -> String) -> (HostId, Step) {
         let text = self.faults.iter().map(text).collect::<Vec<_>>().join("; ");
-        let deed = Deed::Shape { netem: self.arguments, matches: self.matches };
+        let deed = HostAction::Shape { netem: self.arguments, matches: self.matches };
         let Self { host, at, until, faults, holders, .. } = self;
         (host, Step { at, until, faults, text, only_if: holders, deed })
     }
 }
 
 /// A fault's impairment under one role assignment.
-type InCast<'a> = (&'a Vec<Holder>, &'a Impairment);
+type AssignedImpairment<'a> = (&'a Vec<Holder>, &'a Impairment);
 
 /// Splits each path's timeline wherever a fault starts or ends.
-fn stretches<'a>(
+fn intervals<'a>(
     impairments: impl Iterator<Item = &'a (HostId, Vec<Holder>, Impairment)>,
-) -> Result<Vec<Stretch>, (FaultId, String)> {
-    let mut paths: BTreeMap<(HostId, HostId), Vec<InCast<'_>>> = BTreeMap::new();
+) -> Result<Vec<Interval>, (FaultId, String)> {
+    let mut paths: BTreeMap<(HostId, HostId), Vec<AssignedImpairment<'_>>> = BTreeMap::new();
     for (from, holders, impairment) in impairments {
         paths.entry((*from, impairment.to)).or_default().push((holders, impairment));
     }
-    let mut stretches: Vec<Stretch> = Vec::new();
+    let mut intervals: Vec<Interval> = Vec::new();
     for ((host, _), impairments) in paths {
         let mut times: Vec<Span> = impairments.iter().flat_map(|(_, one)| [one.at, one.until]).collect();
         times.sort_unstable();
         times.dedup();
         for (at, until) in times.iter().zip(times.iter().skip(1)) {
             let on: Vec<_> = impairments.iter().filter(|(_, one)| one.at <= *at && *until <= one.until).collect();
-            for (holders, netem, matches, faults) in together(&on)? {
-                let same = |other: &&mut Stretch| {
+            for (holders, netem, matches, faults) in combine_active(&on)? {
+                let same = |other: &&mut Interval| {
                     (other.host, other.at, other.until, &other.faults, &other.holders)
                         == (host, *at, *until, &faults, holders)
                 };
-                if let Some(known) = stretches.iter_mut().find(same) {
+                if let Some(known) = intervals.iter_mut().find(same) {
                     known.matches.extend(matches);
                     continue;
                 }
                 let last = *faults.last().expect("an interval has at least one fault");
                 let arguments = netem::arguments(&netem).map_err(|reason| (last, reason))?;
                 let (at, until, holders) = (*at, *until, holders.clone());
-                stretches.push(Stretch { host, at, until, faults, holders, netem, arguments, matches });
+                intervals.push(Interval { host, at, until, faults, holders, netem, arguments, matches });
             }
         }
     }
-    Ok(stretches)
+    Ok(intervals)
 }
 
-type Together<'a> = (&'a Vec<Holder>, Netem, Vec<(&'static str, String)>, Vec<FaultId>);
+type Combined<'a> = (&'a Vec<Holder>, Netem, Vec<(&'static str, String)>, Vec<FaultId>);
 
 /// Combines the faults that are active on one path at the same time.
-fn together<'a>(on: &[&InCast<'a>]) -> Result<Vec<Together<'a>>, (FaultId, String)> {
+fn combine_active<'a>(on: &[&AssignedImpairment<'a>]) -> Result<Vec<Combined<'a>>, (FaultId, String)> {
     let Some((first, others)) = on.split_first() else { return Ok(Vec::new()) };
     let (holders, one) = first;
-    let mut sum: Together<'_> = (holders, one.netem.clone(), one.matches.clone(), vec![one.fault]);
+    let mut sum: Combined<'_> = (holders, one.netem.clone(), one.matches.clone(), vec![one.fault]);
     let mut all = Vec::new();
     for (holders, other) in others {
         // Only one process holds a role at a time.
@@ -199,12 +200,12 @@ fn together<'a>(on: &[&InCast<'a>]) -> Result<Vec<Together<'a>>, (FaultId, Strin
 }
 
 /// Rejects a duplicating netem that overlaps any other netem on the same interface, as kernels do since 2025.
-fn check_duplicates(stretches: &[Stretch]) -> Result<(), (FaultId, String)> {
-    for one in stretches.iter().filter(|one| one.netem.duplicate.share != Share::NONE) {
-        let beside = |other: &&Stretch| {
+fn check_duplicates(intervals: &[Interval]) -> Result<(), (FaultId, String)> {
+    for one in intervals.iter().filter(|one| one.netem.duplicate.share != Share::NONE) {
+        let beside = |other: &&Interval| {
             !std::ptr::eq(*other, one) && other.host == one.host && other.at < one.until && one.at < other.until
         };
-        if let Some(other) = stretches.iter().find(beside) {
+        if let Some(other) = intervals.iter().find(beside) {
             let later = one.faults.iter().chain(&other.faults).max().expect("an interval has at least one fault");
             let reason =
                 "the kernel does not allow packet duplication together with another impairment on one interface"

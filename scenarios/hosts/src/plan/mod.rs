@@ -4,11 +4,11 @@
 //! `server` handle the fault kinds. A [`Step`] is one change and its rollback; [`script`](super::script) renders steps
 //! as shell.
 
-mod cast;
 mod compile;
 mod cut;
 mod line;
 mod netem;
+mod roles;
 mod server;
 
 use faultline_types::id::FaultId;
@@ -17,9 +17,9 @@ use serde::Serialize;
 
 use super::inventory::RealHost;
 
-pub use cast::role;
 pub use compile::{Purpose, address_variable, compile_for};
 pub use compile::{check_hosts, compile};
+pub use roles::role;
 
 /// A schedule compiled for real hosts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,7 +70,7 @@ pub struct Step {
     /// Precondition: all of these processes hold their roles when the fault starts.
     pub only_if: Vec<Holder>,
     /// Action to perform.
-    pub deed: Deed,
+    pub deed: HostAction,
 }
 
 /// A role and the process that holds it.
@@ -91,7 +91,7 @@ impl std::fmt::Display for Holder {
 /// An action on a host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Deed {
+pub enum HostAction {
     /// Filters incoming packets with nftables.
     Filter {
         /// Rules, without the chain name.
@@ -156,3 +156,7 @@ pub enum Deed {
         by_ns: i64,
     },
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::HostAction as Deed;

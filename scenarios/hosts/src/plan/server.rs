@@ -6,53 +6,54 @@ use faultline_types::id::{HostId, ProcessId};
 use faultline_types::observation::FaultScope;
 use faultline_types::time::Span;
 
-use super::Deed;
-use super::compile::{Act, Move, Stage};
+use super::HostAction;
+use super::compile::{Act, PlacedAction, PlanContext};
 use crate::inventory::{Inside, RealHost, Service};
 
 /// Returns the fault's effects on each host.
-pub(super) fn moves(
+pub(super) fn actions(
     timed: &Timed,
     scope: &FaultScope,
-    stage: &Stage<'_>,
+    context: &PlanContext<'_>,
     remarks: &mut Vec<String>,
-) -> Result<Vec<Move>, String> {
-    let each = |deed: fn(String) -> Deed| on_processes(&scope.processes, stage, deed);
+) -> Result<Vec<PlacedAction>, String> {
+    let each = |deed: fn(String) -> HostAction| on_processes(&scope.processes, context, deed);
     match &timed.fault {
         Fault::Kill { .. } => {
-            check_starts(&scope.processes, stage)?;
-            each(|process| Deed::Kill { process })
+            check_starts(&scope.processes, context)?;
+            each(|process| HostAction::Kill { process })
         }
         Fault::Stop { grace, .. } => {
-            check_starts(&scope.processes, stage)?;
+            check_starts(&scope.processes, context)?;
             let grace = seconds(*grace);
-            on_processes(&scope.processes, stage, |process| Deed::Stop { process, grace, again: None })
+            on_processes(&scope.processes, context, |process| HostAction::Stop { process, grace, again: None })
         }
         Fault::Restart { grace, delay, .. } => {
-            check_starts(&scope.processes, stage)?;
+            check_starts(&scope.processes, context)?;
             // The step covers the grace period and the restart delay.
             let whole = (Span::ZERO, timed.duration.max(*grace + *delay + Span::from_secs(2)));
             let (grace, again) = (seconds(*grace), Some(seconds(*delay)));
-            let moves = on_processes(&scope.processes, stage, |process| Deed::Stop { process, grace, again })?;
-            Ok(moves.into_iter().map(|one| Move { time: Some(whole), ..one }).collect())
+            let actions =
+                on_processes(&scope.processes, context, |process| HostAction::Stop { process, grace, again })?;
+            Ok(actions.into_iter().map(|one| PlacedAction { time: Some(whole), ..one }).collect())
         }
-        Fault::Pause { .. } => each(|process| Deed::Pause { process }),
+        Fault::Pause { .. } => each(|process| HostAction::Pause { process }),
         Fault::Gc { pause, period, .. } => {
-            let mut moves = Vec::new();
-            for time in stage.cycles(timed.duration, *pause, period.saturating_sub(*pause))? {
-                let paused = each(|process| Deed::Pause { process })?;
-                moves.extend(paused.into_iter().map(|one| Move { time: Some(time), ..one }));
+            let mut actions = Vec::new();
+            for time in context.cycles(timed.duration, *pause, period.saturating_sub(*pause))? {
+                let paused = each(|process| HostAction::Pause { process })?;
+                actions.extend(paused.into_iter().map(|one| PlacedAction { time: Some(time), ..one }));
             }
-            Ok(moves)
+            Ok(actions)
         }
-        Fault::FillDisk { leave, .. } => on_hosts(&scope.hosts, stage, |host| {
-            Ok(vec![Deed::Fill { directory: disk(host)?.to_owned(), leave: *leave }])
+        Fault::FillDisk { leave, .. } => on_hosts(&scope.hosts, context, |host| {
+            Ok(vec![HostAction::Fill { directory: disk(host)?.to_owned(), leave: *leave }])
         }),
         Fault::DiskRate { read, write, iops, .. } => {
             let bound = |name: &str, value: Option<u64>| value.map(|value| format!("{name}={value}"));
             let iops = iops.map(u64::from);
             let bounds = [bound("rbps", *read), bound("wbps", *write), bound("riops", iops), bound("wiops", iops)];
-            limit(&scope.hosts, &bounds.into_iter().flatten().collect::<Vec<_>>().join(" "), stage)
+            limit(&scope.hosts, &bounds.into_iter().flatten().collect::<Vec<_>>().join(" "), context)
         }
         Fault::SlowDisk { read, sync, .. } => {
             remarks.push(
@@ -64,24 +65,25 @@ pub(super) fn moves(
                 (time != Span::ZERO).then(|| format!("{name}={}", (1_000_000_000 / time.as_ns()).max(1)))
             };
             let bounds = [requests("riops", *read), requests("wiops", *sync)];
-            limit(&scope.hosts, &bounds.into_iter().flatten().collect::<Vec<_>>().join(" "), stage)
+            limit(&scope.hosts, &bounds.into_iter().flatten().collect::<Vec<_>>().join(" "), context)
         }
-        Fault::ClockJump { by_ns, .. } => clocks(&scope.hosts, *by_ns, stage),
+        Fault::ClockJump { by_ns, .. } => clocks(&scope.hosts, *by_ns, context),
         Fault::ClockStrobe { by_ns, period, .. } => {
-            let moves = clocks(&scope.hosts, *by_ns, stage)?;
-            let times = stage.cycles(timed.duration, *period, *period)?;
-            let at = |time: (Span, Span)| moves.iter().map(move |one| Move { time: Some(time), ..one.again() });
+            let actions = clocks(&scope.hosts, *by_ns, context)?;
+            let times = context.cycles(timed.duration, *period, *period)?;
+            let at =
+                |time: (Span, Span)| actions.iter().map(move |one| PlacedAction { time: Some(time), ..one.again() });
             Ok(times.into_iter().flat_map(at).collect())
         }
-        other => Err(why_not(other).to_owned()),
+        other => Err(unsupported_reason(other).to_owned()),
     }
 }
 
-impl Move {
+impl PlacedAction {
     /// Returns a copy of this action.
     fn again(&self) -> Self {
         let act = match &self.act {
-            Act::Deed(deed) => Act::Deed(deed.clone()),
+            Act::HostAction(deed) => Act::HostAction(deed.clone()),
             Act::Impair(impairment) => Act::Impair(impairment.clone()),
         };
         Self { host: self.host, act, time: self.time }
@@ -89,7 +91,7 @@ impl Move {
 }
 
 /// Returns the reason a fault is unsupported on real hosts, and the closest alternative.
-fn why_not(fault: &Fault) -> &'static str {
+fn unsupported_reason(fault: &Fault) -> &'static str {
     match fault {
         Fault::HostCrash { .. } => {
             "it requires cutting the power; the closest is `kill` plus a `cut` of the host, but the page cache \
@@ -126,9 +128,9 @@ fn why_not(fault: &Fault) -> &'static str {
 }
 
 /// Checks that each process can be restarted, since it would otherwise stay down permanently.
-fn check_starts(processes: &[ProcessId], stage: &Stage<'_>) -> Result<(), String> {
+fn check_starts(processes: &[ProcessId], context: &PlanContext<'_>) -> Result<(), String> {
     for id in processes {
-        let (_, host, name) = stage.process(*id)?;
+        let (_, host, name) = context.process(*id)?;
         if let Some(Service::Process { start: None, .. }) = host.service(name) {
             return Err(format!("{name} cannot be restarted: add a `start` command to its inventory entry"));
         }
@@ -142,33 +144,33 @@ fn seconds(span: Span) -> u64 {
 
 fn on_processes(
     processes: &[ProcessId],
-    stage: &Stage<'_>,
-    deed: impl Fn(String) -> Deed,
-) -> Result<Vec<Move>, String> {
-    let (mut moves, mut services) = (Vec::new(), Vec::new());
+    context: &PlanContext<'_>,
+    deed: impl Fn(String) -> HostAction,
+) -> Result<Vec<PlacedAction>, String> {
+    let (mut actions, mut services) = (Vec::new(), Vec::new());
     for id in processes {
-        let (host, real, name) = stage.process(*id)?;
+        let (host, real, name) = context.process(*id)?;
         // The broker and the controller of a combined node are one service, which gets one signal.
         if !services.contains(&(host, real.service(name))) {
             services.push((host, real.service(name)));
-            moves.push(Move::new(host, deed(name.to_owned())));
+            actions.push(PlacedAction::new(host, deed(name.to_owned())));
         }
     }
-    Ok(moves)
+    Ok(actions)
 }
 
 fn on_hosts(
     hosts: &[HostId],
-    stage: &Stage<'_>,
-    deeds: impl Fn(&RealHost) -> Result<Vec<Deed>, String>,
-) -> Result<Vec<Move>, String> {
-    let mut moves = Vec::new();
+    context: &PlanContext<'_>,
+    deeds: impl Fn(&RealHost) -> Result<Vec<HostAction>, String>,
+) -> Result<Vec<PlacedAction>, String> {
+    let mut actions = Vec::new();
     for host in hosts {
-        let name = stage.scenario.topology.host_name(*host);
-        let real = stage.host(*host).ok_or_else(|| format!("{name} is not in the inventory"))?;
-        moves.extend(deeds(real)?.into_iter().map(|deed| Move::new(*host, deed)));
+        let name = context.scenario.topology.host_name(*host);
+        let real = context.host(*host).ok_or_else(|| format!("{name} is not in the inventory"))?;
+        actions.extend(deeds(real)?.into_iter().map(|deed| PlacedAction::new(*host, deed)));
     }
-    Ok(moves)
+    Ok(actions)
 }
 
 fn disk(host: &RealHost) -> Result<&str, String> {
@@ -177,13 +179,13 @@ fn disk(host: &RealHost) -> Result<&str, String> {
         .ok_or_else(|| format!("the inventory does not specify the disk of `{}`: add `disk`", host.name))
 }
 
-fn limit(hosts: &[HostId], bounds: &str, stage: &Stage<'_>) -> Result<Vec<Move>, String> {
-    on_hosts(hosts, stage, |host| {
+fn limit(hosts: &[HostId], bounds: &str, context: &PlanContext<'_>) -> Result<Vec<PlacedAction>, String> {
+    on_hosts(hosts, context, |host| {
         let directory = disk(host)?;
         if host.processes.is_empty() {
             return Err(format!("the inventory lists no process to throttle on `{}`: add `processes`", host.name));
         }
-        let slow = |(process, _): &(String, Service)| Deed::LimitDisk {
+        let slow = |(process, _): &(String, Service)| HostAction::LimitDisk {
             process: process.clone(),
             directory: directory.to_owned(),
             bounds: bounds.to_owned(),
@@ -196,9 +198,9 @@ fn limit(hosts: &[HostId], bounds: &str, stage: &Stage<'_>) -> Result<Vec<Move>,
     })
 }
 
-fn clocks(hosts: &[HostId], by_ns: i64, stage: &Stage<'_>) -> Result<Vec<Move>, String> {
-    on_hosts(hosts, stage, |host| match host.way.inside {
-        Inside::Machine => Ok(vec![Deed::MoveClock { by_ns }]),
+fn clocks(hosts: &[HostId], by_ns: i64, context: &PlanContext<'_>) -> Result<Vec<PlacedAction>, String> {
+    on_hosts(hosts, context, |host| match host.way.inside {
+        Inside::Machine => Ok(vec![HostAction::MoveClock { by_ns }]),
         _ => Err(format!("`{}` has no clock of its own: it shares the machine's clock", host.name)),
     })
 }

@@ -3,7 +3,7 @@
 //! This module generates the plan-specific first part. The rest is the same in every script: `faults.sh` applies, rolls
 //! back and checks the preconditions of each action, and `host.sh` runs the steps and guarantees cleanup.
 
-mod deed;
+mod action;
 
 use std::fmt::Write as _;
 
@@ -12,7 +12,7 @@ use faultline_types::time::Span;
 
 use super::inventory::{Engine, Find, Inside, RealHost, Service};
 use super::plan::{Holder, HostPlan, Purpose, Step};
-pub use deed::{Shell, shell};
+pub use action::{Shell, shell};
 
 /// The part common to all scripts.
 pub const LIBRARY: &str = concat!(include_str!("faults.sh"), include_str!("host.sh"));
@@ -50,7 +50,7 @@ pub fn definitions(host: &RealHost, addresses: &[String], actions: &[Action]) ->
 }
 
 /// Returns a script without steps, whose `undo` rolls back anything that earlier scripts left on the host.
-pub fn sweeper(host: &RealHost) -> String {
+pub fn cleanup_script(host: &RealHost) -> String {
     script("nothing", &HostPlan { host: host.clone(), steps: Vec::new() })
 }
 
@@ -124,13 +124,13 @@ fn access(out: &mut String, host: &RealHost) -> std::fmt::Result {
     )?;
     writeln!(out, "service() {{ # NAME VERB: how each process is found\n    name=$1; shift\n    case $name in")?;
     for (name, service) in &host.processes {
-        writeln!(out, "        {}) {} \"$@\" ;;", quoted(name), found(service, &host.way.inside))?;
+        writeln!(out, "        {}) {} \"$@\" ;;", quoted(name), service_command(service, &host.way.inside))?;
     }
     writeln!(out, "        *) fail \"the inventory does not specify how to find $name\" ;;\n    esac\n}}\n")
 }
 
 /// Returns the shell command that controls a process.
-fn found(service: &Service, inside: &Inside) -> String {
+fn service_command(service: &Service, inside: &Inside) -> String {
     match service {
         Service::Systemd(unit) => {
             let unit = if unit.contains('.') { unit.clone() } else { format!("{unit}.service") };
@@ -200,3 +200,7 @@ fn in_order(times: &[(Span, Span)]) -> Vec<(Span, bool, usize)> {
     });
     events
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::cleanup_script as sweeper;

@@ -6,7 +6,7 @@ use faultline_types::id::{Group, HostId};
 use faultline_types::kafka::config::{ConsumerConfig, ReplicaSelector, Text};
 
 use super::super::Findings;
-use super::super::source::is_open;
+use super::super::source::has_placeholder;
 use super::{Setting, Settings};
 
 pub(super) const GROUP: &str = "group.id";
@@ -81,7 +81,7 @@ fn join_group(scenario: &mut Scenario, setting: &Setting<'_>, findings: &mut Fin
         return findings.unsimulated(setting.place, NotSimulated::new(GROUP, "consumer group"));
     }
     let mut name = setting.value.as_str();
-    if is_open(name) {
+    if has_placeholder(name) {
         name = SOME_GROUP;
         findings.assume(setting.place, format!("`{GROUP}` is a placeholder; the group is called `{name}`"));
     }
@@ -95,7 +95,7 @@ fn set_racks(scenario: &mut Scenario, setting: &Setting<'_>, findings: &mut Find
     let site = |host: HostId| topology.hosts[usize::from(host.0)].site;
     let racks = || brokers.iter().filter_map(|broker| Some((site(broker.host), broker.config.rack.as_ref()?)));
     let given = Text(setting.value.clone());
-    let is_known = racks().any(|(_, rack)| *rack == given) || is_open(&given.0) && racks().next().is_some();
+    let is_known = racks().any(|(_, rack)| *rack == given) || has_placeholder(&given.0) && racks().next().is_some();
     for entry in &mut workload.consumers {
         let local = || racks().filter(|(at, _)| is_known && *at == site(entry.host)).map(|(_, rack)| rack);
         let rack = local().find(|rack| **rack == given).or_else(|| local().next());

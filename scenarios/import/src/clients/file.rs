@@ -4,18 +4,18 @@ use faultline_scenario::{NotSimulated, librdkafka};
 use faultline_types::kafka::config::{ConsumerConfig, ProducerConfig};
 use faultline_types::options::OptionError;
 
-use super::super::source::{Source, is_open};
+use super::super::source::{Source, has_placeholder};
 use super::super::{Findings, Place, properties};
 use super::{Setting, consumers, producers};
 
 /// Suffixes of properties that identify a client or its data format and do not change its behaviour.
 const IDENTITY: &[&str] = &["bootstrap.servers", "client.id", "serializer"];
 /// Producer-only properties that are not simulated.
-const OF_PRODUCERS: &[&str] = &["transactional.id"];
+const PRODUCER_ONLY: &[&str] = &["transactional.id"];
 /// Consumer-only properties that are not simulated.
-const OF_CONSUMERS: &[&str] = &["isolation.level", "group.protocol", "group.instance.id"];
+const CONSUMER_ONLY: &[&str] = &["isolation.level", "group.protocol", "group.instance.id"];
 /// Properties whose placeholders need no default: any group name will do, and racks follow from the sites.
-const MAY_BE_OPEN: &[&str] = &[consumers::GROUP, consumers::RACK];
+const PLACEHOLDER_ALLOWED: &[&str] = &[consumers::GROUP, consumers::RACK];
 
 pub(super) struct ClientFile<'a> {
     pub(super) name: &'a str,
@@ -52,13 +52,13 @@ impl<'a> ClientFile<'a> {
         let (produces, consumes) = (producers::reads(name), consumers::reads(name));
         // librdkafka accepts `client.rack` for producers too.
         let is_shared = produces && consumes || self.is_librdkafka && name == consumers::RACK;
-        self.is_producer |= produces && !is_shared || OF_PRODUCERS.contains(&name);
-        self.is_consumer |= consumes && !is_shared || OF_CONSUMERS.contains(&name);
+        self.is_producer |= produces && !is_shared || PRODUCER_ONLY.contains(&name);
+        self.is_consumer |= consumes && !is_shared || CONSUMER_ONLY.contains(&name);
         if !produces && !consumes {
             if !IDENTITY.iter().any(|suffix| name.ends_with(suffix)) {
                 unknown(place, key, value, findings);
             }
-        } else if is_open(value) && !MAY_BE_OPEN.contains(&name) {
+        } else if has_placeholder(value) && !PLACEHOLDER_ALLOWED.contains(&name) {
             findings.assume(place, format!("`{key}` is a placeholder; using the client's default"));
         } else {
             self.settings.push(Setting { place, written: key.to_owned(), name: name.to_owned(), value: translated });

@@ -44,7 +44,7 @@ const OTHER_PROGRAMS: &[&str] = &[
 const APPLICATIONS: &[&str] = &["acks", "group.id", "value.serializer", "value.deserializer", "transactional.id"];
 
 /// Whether a file configures a client. `has` reports whether a property starts with one of the given prefixes.
-pub(super) fn is_of_clients(has: impl Fn(&[&str]) -> bool) -> bool {
+pub(super) fn is_client_file(has: impl Fn(&[&str]) -> bool) -> bool {
     has(MARKS) && !has(OTHER_PROGRAMS) && (!has(&["schema.registry.url"]) || has(APPLICATIONS))
 }
 

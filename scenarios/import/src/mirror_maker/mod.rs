@@ -18,7 +18,7 @@ use super::separate::Group;
 use super::source::Source;
 
 /// Default latency between clusters, the same as between the sites of one cluster.
-pub(super) const BETWEEN: Span = Span::from_ms(15);
+pub(super) const CROSS_CLUSTER_DELAY: Span = Span::from_ms(15);
 /// Number of brokers assumed behind a single bootstrap address, which is probably a load balancer.
 const UNKNOWN_BROKERS: usize = 3;
 
@@ -40,11 +40,11 @@ pub(super) struct Flows {
     source: Source,
     clusters: Vec<Named>,
     /// Whether the user passed the file explicitly. If so, having no working flow is an error.
-    is_told: bool,
+    is_explicit: bool,
 }
 
 /// Whether the file refers to any of these clusters.
-pub(super) fn names_any(source: &Source, own: &[(String, Group)]) -> bool {
+pub(super) fn refers_to_any(source: &Source, own: &[(String, Group)]) -> bool {
     let clusters = clusters(source, &mut Findings::default());
     let is_named = |(name, group): &(String, Group)| {
         clusters.iter().any(|cluster| {
@@ -57,7 +57,7 @@ pub(super) fn names_any(source: &Source, own: &[(String, Group)]) -> bool {
 /// Finds the file's clusters in `own` and appends them to `parts`, in the file's order and under its aliases.
 pub(super) fn placed(
     source: Source,
-    is_told: bool,
+    is_explicit: bool,
     parts: &mut Vec<(String, Group)>,
     own: &mut Vec<(String, Group)>,
     findings: &mut Findings,
@@ -122,7 +122,7 @@ pub(super) fn placed(
         cluster.part = parts.len();
         parts.push((cluster.name.clone(), group));
     }
-    Flows { source, clusters, is_told }
+    Flows { source, clusters, is_explicit }
 }
 
 /// Parses `clusters` and each cluster's `bootstrap.servers`.
@@ -196,10 +196,10 @@ impl Flows {
         let mut found = Findings::default();
         let mirrors = self.enabled(scenario, &mut found);
         let works = found.errors.is_empty();
-        if self.is_told {
+        if self.is_explicit {
             findings.errors.append(&mut found.errors);
         }
-        findings.left_out(found);
+        findings.merge_optional(found);
         if works { mirrors } else { Vec::new() }
     }
 

@@ -14,7 +14,7 @@ use faultline_types::options::{OptionError, OptionInfo};
 
 use crate::Findings;
 use crate::remarks::NO_EFFECT;
-use crate::source::{Source, is_open};
+use crate::source::{Source, has_placeholder};
 
 /// Properties that select what is mirrored. The model mirrors everything.
 const FILTERS: [&str; 4] = ["topics", "groups", "topics.exclude", "groups.exclude"];
@@ -215,7 +215,9 @@ impl<'a> File<'a> {
                     findings.assume(place, text);
                 }
             }
-            _ if is_open(value) => findings.assume(place, format!("`{key}` is a placeholder; using its default")),
+            _ if has_placeholder(value) => {
+                findings.assume(place, format!("`{key}` is a placeholder; using its default"))
+            }
             AUTO_COMMIT if value.eq_ignore_ascii_case("false") => {}
             AUTO_COMMIT => findings.assume(place, format!("{NO_EFFECT}: MirrorMaker always sets `{key}` to false")),
             // Only releases before 4.0 have a ZooKeeper mode, and so a `KafkaRelease`.

@@ -70,7 +70,7 @@ impl<'a> Machines<'a> {
     }
 
     /// Counts a step, and returns whether it may still run.
-    pub(crate) fn goes_on(&mut self, origin: &Origin) -> bool {
+    pub(crate) fn count_step(&mut self, origin: &Origin) -> bool {
         self.steps += 1;
         if self.steps == MAX_STEPS {
             self.limit(origin, format_args!("stopped after {MAX_STEPS} commands and tasks; the rest is not followed"));
@@ -99,7 +99,7 @@ impl<'a> Machines<'a> {
 
     /// Reports an edit of a server's configuration file that cannot be evaluated.
     pub(crate) fn not_followed(&mut self, origin: &Origin, what: &str, path: &str) {
-        if is_configuration(path) && !paths::is_spare(path) {
+        if is_configuration(path) && !paths::is_backup_or_template(path) {
             self.has_unknown_edit = true;
             self.remark(
                 origin,
@@ -109,7 +109,7 @@ impl<'a> Machines<'a> {
     }
 
     /// Records the version in the name of an archive or directory, such as `kafka_2.13-3.6.1.tgz`.
-    pub(crate) fn hear(&mut self, word: &str) {
+    pub(crate) fn detect_version(&mut self, word: &str) {
         let number = |text: &'_ str| {
             let end = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
             text[..end].trim_end_matches('.').to_owned()
@@ -138,7 +138,7 @@ impl<'a> Machines<'a> {
     }
 
     /// Returns the user's file that corresponds to a path on a host. `by` is the command that refers to it.
-    pub(crate) fn of_operator(&mut self, path: &str, by: &Origin) -> Option<Text> {
+    pub(crate) fn user_file(&mut self, path: &str, by: &Origin) -> Option<Text> {
         let alike = self.named.iter().filter_map(|(file, text)| Some((likeness(file, path)?, *file, *text)));
         let named =
             alike.max_by_key(|(likeness, ..)| *likeness).map(|(_, file, text)| (file.to_owned(), text.to_owned()));
@@ -146,7 +146,7 @@ impl<'a> Machines<'a> {
         let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
         let ends = (parts.len().saturating_sub(4)..parts.len()).map(|from| parts[from..].join("/"));
         let mut places = ends.flat_map(|end| ["", "../"].map(|up| format!("{up}{end}")));
-        let (file, text) = named.or_else(|| places.find_map(|place| self.lying_at(&place, by)))?;
+        let (file, text) = named.or_else(|| places.find_map(|place| self.project_file(&place, by)))?;
         let text = Text::standing(&text, &Origin::new(&file, 1));
         self.taken.insert(file);
         Some(text)
@@ -159,7 +159,7 @@ impl<'a> Machines<'a> {
             let found = places.iter().find_map(|place| self.named.iter().find(|(file, _)| is_it(file, place)));
             found.map(|(file, text)| ((*file).to_owned(), (*text).to_owned()))
         };
-        let lying = || places.iter().find_map(|place| self.lying_at(place, &Origin::default()));
+        let lying = || places.iter().find_map(|place| self.project_file(place, &Origin::default()));
         let found = named(&|file, place| project::normal(file) == place).or_else(lying);
         let (file, text) = found.or_else(|| named(&|file, place| name(file) == name(place)))?;
         self.taken.extend(counts.then(|| file.clone()));
@@ -167,8 +167,8 @@ impl<'a> Machines<'a> {
     }
 
     /// Returns the path and text of the project file at `path`, relative to the file of `by`.
-    pub(crate) fn lying_at(&self, path: &str, by: &Origin) -> Option<(String, String)> {
-        let file = project::normal(&project::beside_of(&by.file, path));
+    pub(crate) fn project_file(&self, path: &str, by: &Origin) -> Option<(String, String)> {
+        let file = project::normal(&project::sibling_path(&by.file, path));
         let text = (self.beside)(&file)?;
         Some((file, text))
     }
@@ -177,11 +177,11 @@ impl<'a> Machines<'a> {
     /// distribution's default.
     pub(crate) fn read(&mut self, host: &str, path: &str, by: &Origin) -> Option<Text> {
         let stored = self.find(host, path).cloned();
-        let is_beside = !path.starts_with(['/', '$', '~']) && self.lying_at(path, by).is_some();
+        let is_beside = !path.starts_with(['/', '$', '~']) && self.project_file(path, by).is_some();
         if let Some(stored) = stored.filter(|stored| stored.path == path || !is_beside) {
             return Some(stored.text);
         }
-        let text = self.stood_in(host, path).or_else(|| self.of_operator(path, by)).or_else(|| {
+        let text = self.stood_in(host, path).or_else(|| self.user_file(path, by)).or_else(|| {
             let text = Text::written(&shipped::file(path, self.kafka.as_ref())?, by);
             Some(Text { is_shipped: true, ..text })
         })?;
@@ -212,7 +212,9 @@ impl<'a> Machines<'a> {
             }
             text.has_gap = false;
         }
-        if let Some(guess) = self.guess.clone().filter(|_| is_configuration(path) && !paths::is_spare(path)) {
+        if let Some(guess) =
+            self.guess.clone().filter(|_| is_configuration(path) && !paths::is_backup_or_template(path))
+        {
             self.remark(
                 &guess,
                 "this condition depends on the host; following the branch that changes the files".to_owned(),
@@ -250,7 +252,7 @@ impl<'a> Machines<'a> {
     }
 
     /// Reports that an edit matched no line.
-    pub(crate) fn in_vain(&mut self, origin: &Origin, path: &str, text: &Text) {
+    pub(crate) fn report_no_match(&mut self, origin: &Origin, path: &str, text: &Text) {
         if is_configuration(path) {
             let known =
                 if text.is_shipped { " (only the default file's settings are known, not its comments)" } else { "" };
@@ -309,7 +311,7 @@ impl<'a> Machines<'a> {
         let is_read = |file: &&Stored| {
             let is_called_so = [".properties", ".cfg", ".conf"].iter().any(|end| name(&file.path).contains(end));
             let is_idle = started.iter().any(|other| other.host == file.host);
-            file.is_written && is_called_so && !paths::is_spare(&file.path) && !is_idle
+            file.is_written && is_called_so && !paths::is_backup_or_template(&file.path) && !is_idle
         };
         let written: Vec<Stored> = self.files.iter().filter(is_read).filter(is_its).cloned().collect();
         // If a node has several files, the last one wins.

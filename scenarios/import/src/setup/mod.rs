@@ -22,11 +22,11 @@ use faultline_experiments::containers_started;
 use super::listeners::Known;
 use super::properties::Property;
 use super::several::{File, Files};
-use super::source::{Source, is_open};
+use super::source::{Source, has_placeholder};
 use super::{Beside, Findings, Kind, Place, kind_of_options, written};
 
 /// Properties that mark a script as a node's setup rather than an experiment, even if it also stops a process.
-const OF_A_NODE: &[&str] =
+const NODE_PROPERTIES: &[&str] =
     &["broker.id", "node.id", "zookeeper.connect", "listeners=", "host.name=", "dataDir", ":2888"];
 
 /// Returns whether a file is a shell script.
@@ -49,7 +49,7 @@ pub(super) fn kind(file: &str, text: &str) -> Option<Kind> {
 /// Returns whether a script mentions a property that identifies a node.
 pub(super) fn names_a_node(text: &str) -> bool {
     let text = text.replace('\\', "");
-    OF_A_NODE.iter().any(|key| text.contains(key))
+    NODE_PROPERTIES.iter().any(|key| text.contains(key))
 }
 
 /// Returns the brokers and ZooKeeper servers that the scripts configure, plus those of the other files. Returns `None`
@@ -83,7 +83,7 @@ pub(super) fn read(
         tell(&machines, others.iter().map(|(file, _)| *file), &mut found);
     }
     if brokers.is_empty() && ensemble.is_empty() {
-        findings.take_over(found);
+        findings.merge_errors_and_assumptions(found);
         return None;
     }
     for (file, text) in others.iter().filter(|(file, _)| !taken.iter().any(|it| it == file)) {
@@ -92,7 +92,7 @@ pub(super) fn read(
     }
     brokers.iter_mut().for_each(|broker| broker.release.clone_from(&kafka));
     ensemble.iter_mut().for_each(|server| server.zookeeper = zookeeper);
-    findings.take_over(found);
+    findings.merge_errors_and_assumptions(found);
     Some((brokers, ensemble))
 }
 
@@ -121,7 +121,7 @@ pub(super) fn source(text: &Text, findings: &mut Findings) -> Source {
     }
     // One iteration of a loop over unknown servers does not reveal their number.
     let is_server = |it: &Property| it.key.starts_with("server.");
-    if matches!(source.properties.iter().filter(|it| is_server(it)).collect::<Vec<_>>()[..], [only] if is_open(&only.value))
+    if matches!(source.properties.iter().filter(|it| is_server(it)).collect::<Vec<_>>()[..], [only] if has_placeholder(&only.value))
     {
         source.properties.retain(|it| !is_server(it));
     }

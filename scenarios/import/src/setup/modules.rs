@@ -67,7 +67,7 @@ pub(crate) fn edit(machines: &mut Machines<'_>, host: &str, module: &str, argume
         let new = new.inspect_err(|why| why.report_limit(machines, origin)).ok();
         match &new {
             None => machines.not_followed(origin, &format!("this `{module}`"), path),
-            Some((_, false)) => machines.in_vain(origin, path, &old),
+            Some((_, false)) => machines.report_no_match(origin, path, &old),
             Some(_) => {}
         }
         new.map(|(new, _)| new)

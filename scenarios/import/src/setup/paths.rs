@@ -24,7 +24,7 @@ pub(crate) fn is_configuration(path: &str) -> bool {
 }
 
 /// Returns whether a file is a backup or a template.
-pub(super) fn is_spare(path: &str) -> bool {
+pub(super) fn is_backup_or_template(path: &str) -> bool {
     name(path).split(|c: char| !c.is_ascii_alphanumeric()).any(|word| SPARE.contains(&word))
 }
 

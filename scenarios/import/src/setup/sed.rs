@@ -11,7 +11,7 @@ pub(super) struct Sed<'a> {
     scripts: Vec<&'a str>,
     dialect: Dialect,
     /// Whether an unsupported option is given, such as `-n` or `-f`.
-    is_strange: bool,
+    has_unsupported_option: bool,
     pub(super) in_place: bool,
     pub(super) files: Vec<&'a str>,
 }
@@ -46,7 +46,7 @@ impl<'a> Sed<'a> {
         let mut sed = Self {
             scripts: Vec::new(),
             dialect: Dialect::Basic,
-            is_strange: false,
+            has_unsupported_option: false,
             in_place: false,
             files: Vec::new(),
         };
@@ -65,7 +65,7 @@ impl<'a> Sed<'a> {
                     let (flags, ending) = word[1..].split_once('i').unzip();
                     let flags = flags.unwrap_or(&word[1..]);
                     sed.in_place |= ending.is_some();
-                    sed.is_strange |= flags.contains(|c| !"Eresu".contains(c));
+                    sed.has_unsupported_option |= flags.contains(|c| !"Eresu".contains(c));
                     if flags.contains(['E', 'r']) {
                         sed.dialect = Dialect::Extended;
                     }
@@ -89,16 +89,17 @@ impl<'a> Sed<'a> {
 
     /// Returns the edited text, and whether a command that sets a property matched no line.
     pub(super) fn apply(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
-        let script = Some(self.scripts.join("\n")).filter(|_| !self.is_strange).ok_or(Skipped::Unsupported)?;
-        let (mut rest, mut text, mut is_in_vain) = (script.as_str(), text.clone(), false);
+        let script =
+            Some(self.scripts.join("\n")).filter(|_| !self.has_unsupported_option).ok_or(Skipped::Unsupported)?;
+        let (mut rest, mut text, mut has_missed) = (script.as_str(), text.clone(), false);
         for _ in 0..MAX_COMMANDS {
             rest = rest.trim_start_matches([' ', '\t', '\n', ';']);
             if rest.is_empty() {
-                return Ok((text, is_in_vain));
+                return Ok((text, has_missed));
             }
             let command = Command::read(&mut rest, self.dialect).ok_or(Skipped::Unsupported)?;
             let (new, found) = command.apply(&text, origin)?;
-            is_in_vain |= !found && command.sets_option();
+            has_missed |= !found && command.sets_option();
             text = new;
         }
         Err(Skipped::Unsupported)

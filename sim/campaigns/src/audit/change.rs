@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use faultline_analysis::impact::CauseId;
-use faultline_analysis::verdict::judge::{acks, min_isr};
+use faultline_analysis::verdict::checker::{acks, min_isr};
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::{Broker, Controller, ZooKeeperServer};
 use faultline_scenario::netem::Netem;

@@ -9,7 +9,7 @@ pub mod search;
 
 use std::ops::Range;
 
-use faultline_analysis::story::phases::Phase;
+use faultline_analysis::timeline::phases::Phase;
 use faultline_report::report::answer::{Answer, Metrics, NamedCause, Status};
 use faultline_run::run::Run;
 use faultline_scenario::Scenario;

@@ -19,7 +19,7 @@ use super::spec::Spec;
 const TICK: Duration = Duration::from_millis(200);
 
 /// A progress event of a campaign.
-pub enum News {
+pub enum CampaignEvent {
     /// A case has finished. A failure comes with its recording.
     Finished(CaseResult, Option<Box<Record>>),
     /// Time has passed.
@@ -55,11 +55,11 @@ impl Work<'_> {
     }
 }
 
-/// Runs every unfinished seed of `spec` until `stop` is set. Cases in progress are completed. `on_news` is called on
+/// Runs every unfinished seed of `spec` until `stop` is set. Cases in progress are completed. `on_progress` is called on
 /// the calling thread.
 ///
 /// # Errors
-/// An error from `on_news` stops the campaign and is returned.
+/// An error from `on_progress` stops the campaign and is returned.
 pub fn run<R: Runner, E>(
     spec: &Spec,
     swarm: &Swarm,
@@ -67,7 +67,7 @@ pub fn run<R: Runner, E>(
     jobs: usize,
     is_done: &(dyn Fn(u64) -> bool + Sync),
     stop: &AtomicBool,
-    on_news: &mut dyn FnMut(News) -> Result<(), E>,
+    on_progress: &mut dyn FnMut(CampaignEvent) -> Result<(), E>,
 ) -> Result<(), E> {
     let work = Work { spec, is_done, next_world: AtomicU64::new(spec.world_of(spec.from)), stop };
     std::thread::scope(|scope| {
@@ -79,11 +79,11 @@ pub fn run<R: Runner, E>(
         drop(sender);
         loop {
             let news = match receiver.recv_timeout(TICK) {
-                Ok((result, record)) => News::Finished(result, record),
-                Err(RecvTimeoutError::Timeout) => News::Tick,
+                Ok((result, record)) => CampaignEvent::Finished(result, record),
+                Err(RecvTimeoutError::Timeout) => CampaignEvent::Tick,
                 Err(RecvTimeoutError::Disconnected) => return Ok(()),
             };
-            if let Err(error) = on_news(news) {
+            if let Err(error) = on_progress(news) {
                 stop.store(true, Ordering::Relaxed);
                 return Err(error);
             }
@@ -111,3 +111,7 @@ fn run_worlds<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sender: &Se
         }
     }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::CampaignEvent as News;

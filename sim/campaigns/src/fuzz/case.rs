@@ -40,8 +40,9 @@ impl CaseResult {
     pub fn enforce(&mut self, limits: &Limits) {
         let missed = self.metrics.as_ref().and_then(|metrics| limits.first_failure(metrics));
         if let (None, Some((flag, what))) = (&self.failure, missed) {
-            let (law, signature) = (flag.to_owned(), String::new());
-            self.failure = Some(Failure { law, at_ns: self.virtual_ns, what, signature, faults: 0, replay: None });
+            let (invariant, signature) = (flag.to_owned(), String::new());
+            self.failure =
+                Some(Failure { law: invariant, at_ns: self.virtual_ns, what, signature, faults: 0, replay: None });
         }
     }
 }

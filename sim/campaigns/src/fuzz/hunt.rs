@@ -14,7 +14,7 @@ use faultline_run::run::Simulator;
 use faultline_scenario::swarm::{SEEDS_PER_WORLD, Swarm};
 use faultline_types::defect::Defect;
 
-use super::campaign::{self, News};
+use super::campaign::{self, CampaignEvent};
 use super::case::{CaseResult, Guarded, Runner};
 use super::guided::{self, corpus::Corpus};
 use super::spec::{Spec, Strategy};
@@ -44,14 +44,14 @@ pub struct Hunt {
     /// Number of runs that panicked. These are bugs in Faultline.
     pub panics: u64,
     /// The first failing schedule.
-    pub first: Option<Catch>,
+    pub first: Option<FirstFailure>,
     /// Whether the search was interrupted, in which case schedules before the first failure may not have run.
     pub is_interrupted: bool,
 }
 
 /// The first failure.
 #[derive(Debug)]
-pub struct Catch {
+pub struct FirstFailure {
     /// Number of schedules up to and including this one; an upper bound if the search was interrupted.
     pub schedules: u64,
     /// The result of the failing case.
@@ -61,14 +61,14 @@ pub struct Catch {
 }
 
 impl Hunt {
-    fn add(&mut self, from: u64, (result, record): (CaseResult, Option<Box<Record>>), quarry: &dyn Quarry) {
+    fn add(&mut self, from: u64, (result, record): (CaseResult, Option<Box<Record>>), target: &dyn SearchTarget) {
         self.schedules += 1;
         let Some(failure) = &result.failure else { return };
         if failure.law == PANIC {
             self.panics += 1;
             return;
         }
-        if record.as_ref().is_some_and(|record| !quarry.did(record)) {
+        if record.as_ref().is_some_and(|record| !target.did(record)) {
             self.unrelated += 1;
             return;
         }
@@ -77,7 +77,7 @@ impl Hunt {
         if self.first.as_ref().is_none_or(|first| schedules < first.schedules)
             && let Some(record) = record
         {
-            self.first = Some(Catch { schedules, result, record });
+            self.first = Some(FirstFailure { schedules, result, record });
         }
     }
 
@@ -87,14 +87,14 @@ impl Hunt {
 }
 
 /// The target of a search.
-pub trait Quarry {
+pub trait SearchTarget {
     /// Returns whether the target caused the run's failure.
     fn did(&self, failed: &Record) -> bool;
 }
 
 /// A known bug caused a failure if fixing only that bug removes the violation. The bugs that it implies stay enabled;
 /// if they violate the invariant by themselves, this one is not the cause.
-impl Quarry for Defect {
+impl SearchTarget for Defect {
     fn did(&self, failed: &Record) -> bool {
         let Some(broken) = &failed.outcome.violation else { return false };
         let repaired = failed.scenario.repaired_of(*self);
@@ -108,14 +108,14 @@ impl Quarry for Defect {
 /// is ignored. `on_run` receives the number of finished schedules.
 pub fn hunt<R: Runner>(
     (spec, swarm): (&Spec, &Swarm),
-    (runner, quarry): (&R, &dyn Quarry),
+    (runner, target): (&R, &dyn SearchTarget),
     limits: Limits,
     (jobs, stop): (usize, &AtomicBool),
     on_run: &mut dyn FnMut(u64),
 ) -> Hunt {
     let mut hunt = match spec.strategy {
-        Strategy::Random => random((spec, swarm), (runner, quarry), limits, (jobs, stop), on_run),
-        Strategy::Guided => guided((spec, swarm), (runner, quarry), limits, (jobs, stop), on_run),
+        Strategy::Random => random((spec, swarm), (runner, target), limits, (jobs, stop), on_run),
+        Strategy::Guided => guided((spec, swarm), (runner, target), limits, (jobs, stop), on_run),
     };
     hunt.is_interrupted = !hunt.is_over(limits);
     hunt
@@ -125,7 +125,7 @@ type Never = std::convert::Infallible;
 
 fn random<R: Runner>(
     (spec, swarm): (&Spec, &Swarm),
-    (runner, quarry): (&R, &dyn Quarry),
+    (runner, target): (&R, &dyn SearchTarget),
     limits: Limits,
     (jobs, stop): (usize, &AtomicBool),
     on_run: &mut dyn FnMut(u64),
@@ -138,20 +138,20 @@ fn random<R: Runner>(
         let mut ran = BTreeMap::new();
         let before = hunt.schedules;
         let Ok(()) = campaign::run(&part, swarm, runner, jobs, &|_| false, stop, &mut |news| {
-            if let News::Finished(result, record) = news {
+            if let CampaignEvent::Finished(result, record) = news {
                 ran.insert(result.seed, (result, record));
                 on_run(before + ran.len() as u64);
             }
             Ok::<(), Never>(())
         });
-        ran.into_values().for_each(|ran| hunt.add(spec.from, ran, quarry));
+        ran.into_values().for_each(|ran| hunt.add(spec.from, ran, target));
     }
     hunt
 }
 
 fn guided<R: Runner>(
     (spec, swarm): (&Spec, &Swarm),
-    (runner, quarry): (&R, &dyn Quarry),
+    (runner, target): (&R, &dyn SearchTarget),
     limits: Limits,
     (jobs, stop): (usize, &AtomicBool),
     on_run: &mut dyn FnMut(u64),
@@ -168,9 +168,9 @@ fn guided<R: Runner>(
         &mut Corpus::default(),
         (&|_| false, stop),
         &mut |news| {
-            if let News::Finished(result, record) = news {
+            if let CampaignEvent::Finished(result, record) = news {
                 let mut hunt = hunt.borrow_mut();
-                hunt.add(spec.from, (result, record), quarry);
+                hunt.add(spec.from, (result, record), target);
                 on_run(hunt.schedules);
             }
             Ok(())
@@ -179,3 +179,7 @@ fn guided<R: Runner>(
     );
     hunt.into_inner()
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{FirstFailure as Catch, SearchTarget as Quarry};

@@ -24,7 +24,7 @@ use super::cluster::{self, ClusterArgs};
 use super::{Exit, Failure, gate, input, output, plan, repeat};
 
 /// Maximum number of seeds per failure.
-const MOST_SEEDS: u64 = 1_000;
+const MAX_SEEDS: u64 = 1_000;
 /// Longest outage that a goal may allow. Every failure is simulated for longer than that.
 const LONGEST_GOAL: Span = Span::from_secs(3_600);
 /// Partitions per broker in the default workload, so that every broker leads and follows.
@@ -38,7 +38,7 @@ pub struct AuditArgs {
     #[arg(required_unless_present_any = ["cluster", "server_properties"])]
     pub scenario: Option<String>,
     /// Seeds `A..B` for each failure, B excluded.
-    #[arg(long, default_value = "0..3", value_parser = |text: &str| seeds_up_to(text, MOST_SEEDS))]
+    #[arg(long, default_value = "0..3", value_parser = |text: &str| seeds_up_to(text, MAX_SEEDS))]
     pub seeds: (u64, u64),
     /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
@@ -135,7 +135,7 @@ pub(super) fn audit(args: &AuditArgs) -> Result<Exit, Failure> {
     match args.format {
         Format::Text => write!(out, "{}", findings.text())?,
         Format::Json => {
-            chosen.remarks.iter().for_each(output::say);
+            chosen.remarks.iter().for_each(output::print_stderr);
             findings.json().iter().try_for_each(|line| writeln!(out, "{line}"))?;
         }
     }
@@ -148,7 +148,7 @@ pub(super) fn audit(args: &AuditArgs) -> Result<Exit, Failure> {
     });
     let has_failed = matrix.iter().any(|outcome| outcome.status == Status::Fail) || args.check && !meets_goal(&matrix);
     Ok((if has_failed { Exit::Broken } else { Exit::Clean })
-        .despite([page, written].into_iter().filter_map(Result::err)))
+        .with_output_errors([page, written].into_iter().filter_map(Result::err)))
 }
 
 /// Returns the cluster with a minimal workload: every producer writes to every partition once a second.

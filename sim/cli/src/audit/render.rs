@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use faultline_analysis::story::{about, grouped, many};
+use faultline_analysis::timeline::{about, grouped, many};
 use faultline_campaigns::audit::change::Change;
 use faultline_campaigns::audit::failure::{Kind, length};
 use faultline_campaigns::audit::search::{MOST_CANDIDATES, Recommendation, Search, meets_goal};

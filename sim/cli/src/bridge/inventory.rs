@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use clap::{Args, ValueEnum};
-use faultline_bridge::inventory::{Engine, Over, draft};
+use faultline_bridge::inventory::{Engine, Transport, draft};
 
 use super::super::{Exit, Failure, input, output};
 
@@ -17,7 +17,7 @@ pub struct InventoryArgs {
     pub over: OverArg,
 }
 
-/// Command-line form of [`Over`].
+/// Command-line form of [`Transport`].
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub enum OverArg {
     /// SSH, using your own SSH configuration.
@@ -32,7 +32,7 @@ pub enum OverArg {
     Kubernetes,
 }
 
-impl From<OverArg> for Over {
+impl From<OverArg> for Transport {
     fn from(over: OverArg) -> Self {
         match over {
             OverArg::Ssh => Self::Ssh,

@@ -9,13 +9,13 @@ use serde_json::json;
 use super::super::args::Format;
 use super::super::{Exit, Failure, output};
 use super::plan::PlanCommand;
-use super::planning::Given;
+use super::planning::PlanInputs;
 
 /// Prints the workflow, and reports on standard error what Chaos Mesh approximates or omits.
 ///
 /// # Errors
 /// A server's host is missing from the inventory, or the output cannot be written.
-pub(super) fn plan(args: &PlanCommand, given: &Given) -> Result<Exit, Failure> {
+pub(super) fn plan(args: &PlanCommand, given: &PlanInputs) -> Result<Exit, Failure> {
     if args.host.is_some() {
         return Err(Failure::Input("--host: a Chaos Mesh workflow covers all hosts at once".to_owned()));
     }
@@ -36,7 +36,7 @@ pub(super) fn plan(args: &PlanCommand, given: &Given) -> Result<Exit, Failure> {
         Format::Text => {}
     }
     if args.format == Format::Text {
-        notes.iter().for_each(output::say);
+        notes.iter().for_each(output::print_stderr);
     }
     Ok(Exit::Clean)
 }

@@ -1,8 +1,8 @@
 //! `sim bridge`: runs a fault schedule on real hosts. Each subcommand has its own module.
 
+mod checker;
 mod compare;
 mod inventory;
-mod judge;
 mod kubernetes;
 mod plan;
 mod planning;
@@ -11,9 +11,9 @@ mod run;
 use clap::Subcommand;
 
 use super::{Exit, Failure};
+use checker::JudgeArgs;
 use compare::CompareArgs;
 use inventory::InventoryArgs;
-use judge::JudgeArgs;
 use plan::PlanCommand;
 use run::{CleanCommand, RunCommand};
 
@@ -49,7 +49,7 @@ pub enum BridgeCommand {
 pub(super) fn bridge(command: &BridgeCommand) -> Result<Exit, Failure> {
     match command {
         BridgeCommand::Inventory(args) => inventory::inventory(args),
-        BridgeCommand::Judge(args) => judge::judge(args),
+        BridgeCommand::Judge(args) => checker::judge(args),
         BridgeCommand::Compare(args) => compare::compare(args),
         BridgeCommand::Plan(args) => plan::plan(args),
         BridgeCommand::Run(args) => run::run(args),

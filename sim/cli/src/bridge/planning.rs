@@ -31,7 +31,7 @@ pub struct PlanArgs {
 }
 
 /// The loaded scenario, schedule and inventory.
-pub(super) struct Given {
+pub(super) struct PlanInputs {
     pub(super) scenario: Scenario,
     pub(super) schedule: Schedule,
     pub(super) seed: u64,
@@ -43,19 +43,19 @@ impl PlanArgs {
     ///
     /// # Errors
     /// A file is invalid.
-    pub(super) fn read(&self) -> Result<Given, Failure> {
+    pub(super) fn read(&self) -> Result<PlanInputs, Failure> {
         // Read the inventory first, so that an error in it is reported before the slow search for a seed that
         // reproduces a known bug.
         let inventory = inventory(&self.inventory)?;
         let (scenario, schedule, seed) = input::schedule(&self.what, self.seed, &self.set)?;
-        Ok(Given { scenario, schedule, seed, inventory })
+        Ok(PlanInputs { scenario, schedule, seed, inventory })
     }
 
     /// Compiles the schedule into a plan.
     ///
     /// # Errors
     /// A server's host is missing from the inventory, or the hosts are Kubernetes pods.
-    pub(super) fn plan(&self, given: &Given) -> Result<Plan, Failure> {
+    pub(super) fn plan(&self, given: &PlanInputs) -> Result<Plan, Failure> {
         refuse_pods(&self.inventory, &given.inventory)?;
         plan::compile(&given.scenario, &given.schedule, &given.inventory).map_err(|missing| self.missing(&missing))
     }

@@ -18,16 +18,16 @@ use faultline_bridge::run::{self, Desk, Event, Subject, Trouble};
 use super::super::args::Format;
 use super::super::changes::seeds;
 use super::super::output::{self, Stdout};
-use super::super::tell::OutputFlags;
+use super::super::print::OutputFlags;
 use super::super::{Exit, Failure, campaign};
+use super::checker::{self, JudgeArgs};
 use super::compare::{self, CompareArgs};
-use super::judge::{self, JudgeArgs};
-use super::planning::{Given, PlanArgs, inventory, overview, refuse_pods};
+use super::planning::{PlanArgs, PlanInputs, inventory, overview, refuse_pods};
 
 /// Timeout of the `--ask` command. It is shorter than the time that hosts wait for a heartbeat.
-const ASKED: Duration = Duration::from_secs(5);
+const ASK_TIMEOUT: Duration = Duration::from_secs(5);
 /// Highest number given to a scenario's history files in one directory.
-const MOST_HISTORIES: u32 = 9_999;
+const MAX_HISTORIES: u32 = 9_999;
 
 /// Arguments of `sim bridge run`.
 #[derive(Debug, Args)]
@@ -77,7 +77,7 @@ pub(super) fn run(args: &RunCommand) -> Result<Exit, Failure> {
     }
     let roles = roles(&args.roles, observed || args.ask.is_some(), &plan)?;
     let (ask, stop) = (args.ask.clone(), campaign::interruptible()?);
-    let mut desk = Teller { out: output::stdout(), format: args.format, roles, ask, stop };
+    let mut desk = ConsoleFrontend { out: output::stdout(), format: args.format, roles, ask, stop };
     if args.format == Format::Text {
         write!(desk.out, "{}", overview(&plan))?;
         desk.out.flush()?;
@@ -89,7 +89,7 @@ pub(super) fn run(args: &RunCommand) -> Result<Exit, Failure> {
         return end(run::run(&plan, &mut desk));
     }
     let (path, file) = new_history(args, &given.scenario.name)?;
-    let Given { scenario, schedule, seed, inventory } = &given;
+    let PlanInputs { scenario, schedule, seed, inventory } = &given;
     let subject = Subject { scenario, schedule, seed: *seed, plan: &plan, inventory };
     let ended = end(run::run_observed(&subject, file, &mut desk))?;
     drop(desk);
@@ -108,7 +108,7 @@ fn new_history(args: &RunCommand, scenario: &str) -> Result<(PathBuf, File), Fai
     loop {
         let path = PathBuf::from(format!("{name}-{number}.history.jsonl"));
         match File::create_new(&path) {
-            Err(error) if error.kind() == io::ErrorKind::AlreadyExists && number < MOST_HISTORIES => number += 1,
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists && number < MAX_HISTORIES => number += 1,
             Err(error) => return Err(bad(&path, error)),
             Ok(file) => return Ok((path, file)),
         }
@@ -121,7 +121,7 @@ fn tell(args: &RunCommand, history: PathBuf) -> Result<Exit, Failure> {
         writeln!(output::stdout(), "\nhistory    {}", history.display())?;
     }
     let output = OutputFlags { format: args.format, no_observations: true, quiet: false, laws: false };
-    let judged = judge::judge(&JudgeArgs { history: history.clone(), output })?;
+    let judged = checker::judge(&JudgeArgs { history: history.clone(), output })?;
     let Some(seeds) = args.compare else { return Ok(judged) };
     if args.format == Format::Text {
         writeln!(output::stdout())?;
@@ -138,7 +138,8 @@ pub(super) fn clean(args: &CleanCommand) -> Result<Exit, Failure> {
     let inventory = inventory(&args.inventory)?;
     refuse_pods(&args.inventory, &inventory)?;
     let stop = campaign::interruptible()?;
-    let mut desk = Teller { out: output::stdout(), format: Format::Text, roles: BTreeMap::new(), ask: None, stop };
+    let mut desk =
+        ConsoleFrontend { out: output::stdout(), format: Format::Text, roles: BTreeMap::new(), ask: None, stop };
     end(run::clean(&inventory, &mut desk))
 }
 
@@ -184,14 +185,14 @@ fn ask(command: &str, role: &str) -> Option<String> {
         // The receiver may have timed out.
         let _ = to.send(line);
     });
-    let name = said.recv_timeout(ASKED).ok().flatten().map(|line| line.trim().to_owned());
+    let name = said.recv_timeout(ASK_TIMEOUT).ok().flatten().map(|line| line.trim().to_owned());
     // Only the first line is needed.
     let _ = asked.kill().and_then(|()| asked.wait());
     name
 }
 
 /// Prints the events of a run and resolves roles.
-struct Teller {
+struct ConsoleFrontend {
     out: Stdout,
     format: Format,
     roles: BTreeMap<String, String>,
@@ -199,7 +200,7 @@ struct Teller {
     stop: Arc<AtomicBool>,
 }
 
-impl Desk for Teller {
+impl Desk for ConsoleFrontend {
     fn who_is(&mut self, role: &str) -> Option<String> {
         self.roles.get(role).cloned().or_else(|| ask(self.ask.as_deref()?, role))
     }
@@ -218,7 +219,7 @@ impl Desk for Teller {
     }
 
     fn remark(&mut self, text: &str) {
-        output::say(text);
+        output::print_stderr(text);
     }
 }
 

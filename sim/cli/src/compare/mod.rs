@@ -73,7 +73,7 @@ pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
     let mut out = output::report(args.format);
     match args.format {
         Format::Text => remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?,
-        Format::Json => remarks.iter().for_each(output::say),
+        Format::Json => remarks.iter().for_each(output::print_stderr),
     }
     out.flush()?;
     // Variants take turns, so that an interrupt leaves seeds that all of them have run.
@@ -89,5 +89,5 @@ pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
         Format::Json => comparison.json().iter().try_for_each(|line| writeln!(out, "{line}"))?,
     }
     out.flush()?;
-    Ok(exit.despite(output::page(args.page.as_deref(), || page::html(&comparison)).err()))
+    Ok(exit.with_output_errors(output::page(args.page.as_deref(), || page::html(&comparison)).err()))
 }

@@ -1,6 +1,6 @@
 //! A comparison as an HTML report.
 
-use faultline_analysis::story::many;
+use faultline_analysis::timeline::many;
 use faultline_report::page::Command;
 use faultline_report::page::sheet::{self, Cell, DotRow, DotUnit, Dots, Grid, Part, Row, Sheet};
 use faultline_report::report::answer::{Metrics, Status};

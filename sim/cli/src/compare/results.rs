@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_analysis::story::{about, grouped};
+use faultline_analysis::timeline::{about, grouped};
 use faultline_campaigns::compare::{self, Difference, Numbers};
 use faultline_report::report::answer::{self, Metrics, Status};
 use faultline_report::report::text;

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use faultline_analysis::story::many;
+use faultline_analysis::timeline::many;
 use faultline_campaigns::compare::FEWEST_SEEDS;
 
 use super::results::{self, Comparison, SUMMARY};

@@ -7,11 +7,11 @@ use faultline_scenario::expect::Expect;
 
 use super::CompareArgs;
 use crate::cluster::Chosen;
-use crate::repeat::Again;
+use crate::repeat::RepeatCommand;
 use crate::{Failure, plan};
 
 /// Maximum number of variants in a comparison.
-const MOST: usize = 32;
+const MAX_VARIANTS: usize = 32;
 
 type Pair = (String, String);
 
@@ -45,7 +45,7 @@ pub(super) struct Variant {
     pub(super) about: String,
     pub(super) scenario: Scenario,
     /// Command that repeats one of its runs; `None` if it runs under another scenario's faults.
-    pub(super) again: Option<Again>,
+    pub(super) again: Option<RepeatCommand>,
 }
 
 /// Returns the variants, the baseline first, and the remarks to print above the comparison.
@@ -92,7 +92,8 @@ pub(super) fn all(args: &CompareArgs) -> Result<(Vec<Variant>, Vec<String>), Fai
             let clusters: Vec<String> =
                 scenario.cluster_ids().map(|id| members(&scenario.seen_from(id).cluster)).collect();
             let about = format!("{}: {}", origin.unwrap_or("your cluster"), clusters.join("; "));
-            let again = (!borrows_faults).then(|| Again::run(&[words, vec!["--keep-going".to_owned()]].concat()));
+            let again =
+                (!borrows_faults).then(|| RepeatCommand::run(&[words, vec!["--keep-going".to_owned()]].concat()));
             variants.push(Variant { name: name.join(" "), about, scenario, again });
         }
     }
@@ -124,8 +125,8 @@ fn check(args: &CompareArgs) -> Result<(), Failure> {
 /// Returns every combination of the varied values; one empty combination without `--vary`.
 fn combinations(varied: &[Varied]) -> Result<Vec<Vec<Pair>>, Failure> {
     let count = varied.iter().fold(1_usize, |count, one| count.saturating_mul(one.values.len()));
-    if count > MOST {
-        return Err(Failure::Input(format!("--vary: {count} combinations; at most {MOST} can be compared")));
+    if count > MAX_VARIANTS {
+        return Err(Failure::Input(format!("--vary: {count} combinations; at most {MAX_VARIANTS} can be compared")));
     }
     let mut all = vec![Vec::new()];
     for (index, Varied { key, values }) in varied.iter().enumerate() {

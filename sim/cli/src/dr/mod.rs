@@ -10,7 +10,7 @@ use clap::{Args, ValueEnum};
 use faultline_scenario::Scenario;
 use faultline_scenario::units::parse_span;
 use faultline_studies::dr::disaster::{Disaster, Operator};
-use faultline_studies::dr::figures::{Figures, WayBack};
+use faultline_studies::dr::figures::{Failback, Figures};
 use faultline_studies::dr::measure;
 use faultline_studies::dr::strategy::Strategy;
 use faultline_types::time::Span;
@@ -136,7 +136,7 @@ pub(super) fn dr(args: &DrArgs) -> Result<Exit, Failure> {
     }
     out.flush()?;
     let page = output::page(args.page.as_deref(), || page::html(&cells, to - from));
-    Ok(interrupted.unwrap_or(Exit::Clean).despite(page.err()))
+    Ok(interrupted.unwrap_or(Exit::Clean).with_output_errors(page.err()))
 }
 
 /// Returns the requested strategies, each with its scenario.
@@ -146,14 +146,14 @@ fn strategies(args: &DrArgs) -> Result<Vec<(Strategy, Scenario)>, Failure> {
         return wanted.into_iter().map(|it| Ok((it, args.cluster.apply_to_default(it.scenario())?))).collect();
     }
     let chosen = args.cluster.choose(args.scenario.as_deref(), "")?;
-    chosen.remarks.iter().for_each(output::say);
+    chosen.remarks.iter().for_each(output::print_stderr);
     let (mut fitting, mut others) = (Vec::new(), Vec::new());
     for strategy in wanted {
         let (scenario, waiting) = strategy.adapted(&chosen.scenario);
         match strategy.fits(&scenario) {
             Ok(()) => {
                 for cluster in waiting {
-                    output::say(format!(
+                    output::print_stderr(format!(
                         "assumed: clients of {cluster} stand by until the failover (`begins: fail-over`)"
                     ));
                 }
@@ -167,7 +167,7 @@ fn strategies(args: &DrArgs) -> Result<Vec<(Strategy, Scenario)>, Failure> {
             format!("{}: no disaster recovery strategy applies\n  {}", chosen.scenario.name, others.join("\n  "));
         return Err(Failure::Input(what));
     }
-    others.iter().for_each(|other| output::say(format!("skipped: {other}")));
+    others.iter().for_each(|other| output::print_stderr(format!("skipped: {other}")));
     Ok(fitting)
 }
 
@@ -259,8 +259,8 @@ fn range(text: &str) -> Result<(Span, Span), String> {
 }
 
 /// Formats the failback columns, which are empty without a failback.
-fn back_as_values(back: Option<WayBack>) -> String {
-    let Some(WayBack { copied, rto, left, duplicates, reordered, again }) = back else { return ",,,,,".to_owned() };
+fn back_as_values(back: Option<Failback>) -> String {
+    let Some(Failback { copied, rto, left, duplicates, reordered, again }) = back else { return ",,,,,".to_owned() };
     let ms = |span: Option<Span>| span.map_or_else(String::new, |span| span.as_ms().to_string());
     format!("{},{},{left},{duplicates},{reordered},{again}", ms(copied), ms(rto))
 }

@@ -1,6 +1,6 @@
 //! Results of `sim dr` as an HTML report with one dot per run.
 
-use faultline_analysis::story::{grouped, many};
+use faultline_analysis::timeline::{grouped, many};
 use faultline_report::page::sheet::{self, DotRow, DotUnit, Dots, Part, Sheet};
 use faultline_studies::dr::figures::{Figures, rto_or_never};
 use faultline_studies::dr::strategy::Strategy;

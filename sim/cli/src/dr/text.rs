@@ -2,8 +2,8 @@
 
 use std::io::{self, Write};
 
-use faultline_analysis::story::{about, grouped, many};
-use faultline_studies::dr::figures::{Figures, Spread, WayBack, rto_or_never};
+use faultline_analysis::timeline::{about, grouped, many};
+use faultline_studies::dr::figures::{Failback, Figures, Spread, rto_or_never};
 use faultline_studies::dr::strategy::Strategy;
 use faultline_types::time::Span;
 
@@ -76,7 +76,7 @@ fn mirror_lag(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
 }
 
 fn failback(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
-    let back = |cell: &Cell| cell.figures.iter().filter_map(|(_, figures)| figures.back).collect::<Vec<WayBack>>();
+    let back = |cell: &Cell| cell.figures.iter().filter_map(|(_, figures)| figures.back).collect::<Vec<Failback>>();
     let cells: Vec<_> = cells.iter().map(|cell| (cell, back(cell))).filter(|(_, back)| !back.is_empty()).collect();
     if cells.is_empty() {
         return Ok(());
@@ -88,7 +88,7 @@ fn failback(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
     )?;
     writeln!(out, "|---|---|---|---|---|---|---|---|")?;
     for (Cell { strategy, disaster, figures }, back) in cells {
-        let counts = |of: fn(&WayBack) -> u64| spread(back.iter().map(of), grouped);
+        let counts = |of: fn(&Failback) -> u64| spread(back.iter().map(of), grouped);
         let downtimes = figures.iter().map(|(_, figures)| failback_downtime(*strategy, figures).unwrap_or_default());
         writeln!(
             out,

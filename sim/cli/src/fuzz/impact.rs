@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use faultline_analysis::story::{about, grouped, many};
+use faultline_analysis::timeline::{about, grouped, many};
 use faultline_campaigns::fuzz::case::CaseResult;
 use faultline_campaigns::fuzz::measured::{Spread, causes};
 use faultline_report::page::sheet::{Cell, Grid, Part, Row};
@@ -14,7 +14,7 @@ use faultline_types::time::Span;
 use serde_json::{Value, json};
 
 /// Maximum number of causes to print. The JSON summary lists all.
-const MOST_CAUSES: usize = 5;
+const MAX_CAUSES: usize = 5;
 /// The recovery time of a run that did not recover, or stopped at a violation before it could.
 const NEVER: u64 = u64::MAX;
 
@@ -129,10 +129,10 @@ impl<'a> Impacts<'a> {
             rows(&mut out, "Verdicts", [format!("{pass} PASS, {degraded} DEGRADED, {fail} FAIL{old}")]);
         }
         let causes = causes(self.measured().map(|(_, run)| run));
-        for (_, runs, text) in causes.iter().take(MOST_CAUSES) {
+        for (_, runs, text) in causes.iter().take(MAX_CAUSES) {
             rows(&mut out, "Cause", [format!("({}) {text}", many(*runs, self.one))]);
         }
-        let more = causes.len().saturating_sub(MOST_CAUSES) as u64;
+        let more = causes.len().saturating_sub(MAX_CAUSES) as u64;
         rows(&mut out, "", (more > 0).then(|| format!("--json lists {}.", many(more, "rarer cause"))));
         rows(&mut out, "Not simulated", self.not_simulated.iter().cloned());
         let head = (!table.is_empty()).then(|| ("", HEAD.map(str::to_owned)));

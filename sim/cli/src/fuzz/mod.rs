@@ -12,7 +12,7 @@ use std::cell::RefCell;
 use std::io::Write;
 use std::time::Duration;
 
-use faultline_campaigns::fuzz::campaign::{self, News};
+use faultline_campaigns::fuzz::campaign::{self, CampaignEvent};
 use faultline_campaigns::fuzz::case::Forks;
 use faultline_campaigns::fuzz::guided;
 use faultline_campaigns::fuzz::measured::Measured;
@@ -51,8 +51,8 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     let jobs = threads::threads(args.jobs);
     let ran = match spec.strategy {
         Strategy::Random => {
-            let on_news = &mut |news| session.borrow_mut().on_news(news, &stop);
-            campaign::run(&spec, &swarm, &runner, jobs, &is_done, &stop, on_news)
+            let on_progress = &mut |news| session.borrow_mut().on_progress(news, &stop);
+            campaign::run(&spec, &swarm, &runner, jobs, &is_done, &stop, on_progress)
         }
         Strategy::Guided => {
             let mut corpus = session.borrow_mut().corpus()?;
@@ -62,13 +62,13 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
                 jobs,
                 &mut corpus,
                 (&is_done, &stop),
-                &mut |news| session.borrow_mut().on_news(news, &stop),
+                &mut |news| session.borrow_mut().on_progress(news, &stop),
                 &mut |corpus, admitted| session.borrow().keep_corpus(corpus, admitted),
             )
         }
     };
     // An interrupt may arrive after the last progress event.
-    let ran = ran.and_then(|()| session.borrow_mut().on_news(News::Tick, &stop));
+    let ran = ran.and_then(|()| session.borrow_mut().on_progress(CampaignEvent::Tick, &stop));
     // Report the findings even if the campaign ended with an error, such as a full disk.
     let verdict = session.into_inner().finish(
         &args.outputs,
@@ -76,7 +76,7 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
         &Repeat::new(&spec),
         &unchecked(&swarm.base, spec.configuration),
     )?;
-    Ok(verdict.despite(ran.err()))
+    Ok(verdict.with_output_errors(ran.err()))
 }
 
 /// Returns a note on the scenario's expectations that a campaign does not check; empty if there are none.
@@ -94,7 +94,7 @@ fn unchecked(scenario: &Scenario, configuration: Configuration) -> String {
         count => format!(
             "\nNot checked: {} of the scenario, written for its own faults. `sim survey` checks them; here use --max-outage, \
              --max-lost or --min-availability.\n",
-            faultline_analysis::story::many(count as u64, "expectation")
+            faultline_analysis::timeline::many(count as u64, "expectation")
         ),
     }
 }
@@ -106,7 +106,7 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
         args.cluster.apply_to_default(base(None, &args.defect, &args.changes)?)?
     } else if own_files {
         let chosen = args.cluster.choose(args.scenario.as_deref(), DEFAULT_SCENARIO)?;
-        chosen.remarks.iter().for_each(output::say);
+        chosen.remarks.iter().for_each(output::print_stderr);
         changed(chosen.scenario, &args.defect, &args.changes)?
     } else {
         base(args.scenario.as_deref(), &args.defect, &args.changes)?

@@ -42,7 +42,7 @@ pub(super) fn html(
             .chain([
                 Part::Cases(Cases {
                     one,
-                    ran: stretches(results.keys().copied()),
+                    ran: seed_ranges(results.keys().copied()),
                     failed: failed(results, summary),
                     failures,
                 }),
@@ -69,15 +69,15 @@ fn failure(group: &Group, repeat: &Repeat, folder: &Path, defects: Defects) -> F
 }
 
 /// Groups consecutive seeds into inclusive ranges.
-fn stretches(seeds: impl Iterator<Item = u64>) -> Vec<(u64, u64)> {
-    let mut stretches: Vec<(u64, u64)> = Vec::new();
+fn seed_ranges(seeds: impl Iterator<Item = u64>) -> Vec<(u64, u64)> {
+    let mut seed_ranges: Vec<(u64, u64)> = Vec::new();
     for seed in seeds {
-        match stretches.last_mut() {
+        match seed_ranges.last_mut() {
             Some((_, last)) if last.checked_add(1) == Some(seed) => *last = seed,
-            _ => stretches.push((seed, seed)),
+            _ => seed_ranges.push((seed, seed)),
         }
     }
-    stretches
+    seed_ranges
 }
 
 /// Returns the failed seeds, each with the index of its failure group.
@@ -94,6 +94,9 @@ fn failed(results: &BTreeMap<u64, CaseResult>, summary: &Summary) -> Vec<(u64, u
 
 #[test]
 fn consecutive_seeds_form_one_range() {
-    assert_eq!(stretches([].into_iter()), []);
-    assert_eq!(stretches([0, 1, 2, 8, 9, 24, u64::MAX].into_iter()), [(0, 2), (8, 9), (24, 24), (u64::MAX, u64::MAX)]);
+    assert_eq!(seed_ranges([].into_iter()), []);
+    assert_eq!(
+        seed_ranges([0, 1, 2, 8, 9, 24, u64::MAX].into_iter()),
+        [(0, 2), (8, 9), (24, 24), (u64::MAX, u64::MAX)]
+    );
 }

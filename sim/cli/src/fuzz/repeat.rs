@@ -2,7 +2,7 @@
 
 use faultline_campaigns::fuzz::spec::{Spec, Strategy};
 
-use super::super::repeat::{self, Again};
+use super::super::repeat::{self, RepeatCommand};
 use super::args::FuzzArgs;
 
 /// Template of the command that repeats a seed.
@@ -10,12 +10,12 @@ use super::args::FuzzArgs;
 pub(crate) enum Repeat {
     /// `sim fuzz`.
     Campaign {
-        again: Again,
+        again: RepeatCommand,
         /// First seed of a guided search. Each case depends on the earlier ones, which must be run too.
         from: Option<u64>,
     },
     /// `sim run`.
-    Run(Again),
+    Run(RepeatCommand),
 }
 
 impl Repeat {
@@ -23,7 +23,10 @@ impl Repeat {
     pub(super) fn new(spec: &Spec) -> Self {
         let all_but = ["seeds", "time", "jobs", "shard", "out", "junit", "json", "annotate", "show"];
         let words = [vec!["fuzz".to_owned()], repeat::options::<FuzzArgs>(&all_but)].concat();
-        Self::Campaign { again: Again::new(words), from: (spec.strategy == Strategy::Guided).then_some(spec.from) }
+        Self::Campaign {
+            again: RepeatCommand::new(words),
+            from: (spec.strategy == Strategy::Guided).then_some(spec.from),
+        }
     }
 
     /// Returns the command that repeats `seed`.

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::time::Duration;
 
-use faultline_analysis::story::many;
+use faultline_analysis::timeline::many;
 use faultline_campaigns::fuzz::findings::Group;
 use faultline_campaigns::fuzz::memory;
 use faultline_campaigns::fuzz::spec::Spec;
@@ -92,9 +92,9 @@ pub(super) fn text(
         } else {
             format!(" ({})", many(group.faults as u64, "fault"))
         };
-        let (runs, Group { law, smallest, what, .. }) = (many(group.seeds, one), group);
-        let law = faultline_invariants::Law::label_of(law);
-        let _ = writeln!(out, "\n{law} in {runs}; smallest seed {smallest}{faults}: {what}");
+        let (runs, Group { law: invariant, smallest, what, .. }) = (many(group.seeds, one), group);
+        let invariant = faultline_invariants::Invariant::label_of(invariant);
+        let _ = writeln!(out, "\n{invariant} in {runs}; smallest seed {smallest}{faults}: {what}");
         if let Some(cause) = known_defect(&group.law, Instant::ZERO, defects) {
             let _ = writeln!(out, "  cause   {}", cause.text);
         }

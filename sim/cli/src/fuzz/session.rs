@@ -5,7 +5,7 @@ use std::io::Write;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use faultline_campaigns::fuzz::campaign::News;
+use faultline_campaigns::fuzz::campaign::CampaignEvent;
 use faultline_campaigns::fuzz::case::CaseResult;
 use faultline_campaigns::fuzz::guided::Admitted;
 use faultline_campaigns::fuzz::guided::corpus::Corpus;
@@ -65,13 +65,13 @@ impl Session {
         limits: Limits,
     ) -> Result<Self, Failure> {
         let warnings = advice::warnings(base);
-        warnings.iter().for_each(|warning| output::say(format_args!("warning: {warning}")));
+        warnings.iter().for_each(|warning| output::print_stderr(format_args!("warning: {warning}")));
         let (store, mut results) = match &outputs.out {
             Some(folder) => {
                 let (store, results) = Store::open(folder, spec)?;
                 if store.begun_by() != spec.build {
                     let folder = folder.display();
-                    output::say(format_args!(
+                    output::print_stderr(format_args!(
                         "{folder} was started by build {}, and this is {}: existing results are kept, and this \
                          build runs the rest",
                         store.begun_by(),
@@ -116,8 +116,8 @@ impl Session {
         Ok(self.store.as_ref().map_or(Ok(()), |store| store.keep_corpus(corpus, admitted))?)
     }
 
-    pub(crate) fn on_news(&mut self, news: News, stop: &AtomicBool) -> Result<(), Failure> {
-        if let News::Finished(mut result, record) = news {
+    pub(crate) fn on_progress(&mut self, news: CampaignEvent, stop: &AtomicBool) -> Result<(), Failure> {
+        if let CampaignEvent::Finished(mut result, record) = news {
             let kept = match &mut self.store {
                 Some(store) => store.keep(&mut result, record.as_deref()),
                 None => {
@@ -134,7 +134,7 @@ impl Session {
         }
         let elapsed = self.stopwatch.elapsed();
         if let Some(line) = self.progress.tick(elapsed) {
-            output::say(line);
+            output::print_stderr(line);
         }
         if self.time.is_some_and(|time| elapsed >= time) {
             self.timed_out = true;
@@ -157,7 +157,7 @@ impl Session {
     fn write_held(&mut self) -> Vec<Failure> {
         let mut missing = Vec::new();
         for (seed, record) in std::mem::take(&mut self.records).into_values() {
-            let name = recording::own_name(&record);
+            let name = recording::default_file_name(&record);
             if let Err(error) = faultline_record::file::write(&name, &record) {
                 missing.push(StoreError::from(error).into());
                 continue;
@@ -204,7 +204,7 @@ impl Session {
             let (path, text) =
                 (folder.join(PAGE), page::html(spec, &self.results, &summary, &impacts, repeat, folder, self.defects));
             match write_atomically(&path, text.as_bytes()) {
-                Ok(()) => output::say(format_args!("Wrote {}", path.display())),
+                Ok(()) => output::print_stderr(format_args!("Wrote {}", path.display())),
                 Err(error) => missing.push(error.into()),
             }
         }
@@ -227,7 +227,7 @@ impl Session {
         if self.stopped {
             let how = if folder.is_some() { "; run the same command to resume" } else { "" };
             writeln!(out, "interrupted{how}")?;
-            return Ok(Exit::Interrupted.despite(missing));
+            return Ok(Exit::Interrupted.with_output_errors(missing));
         }
         if summary.cases == 0 {
             return Err(Failure::Input("no schedule was run; allow more time with --for".to_owned()));
@@ -237,7 +237,7 @@ impl Session {
             (0, _) => Exit::Broken,
             _ => Exit::Internal,
         };
-        Ok(verdict.despite(missing))
+        Ok(verdict.with_output_errors(missing))
     }
 }
 

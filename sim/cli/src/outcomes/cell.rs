@@ -5,9 +5,9 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use faultline_analysis::impact::Recorder;
-use faultline_analysis::story::{about, grouped, many};
-use faultline_analysis::verdict::judge::Judgement;
-use faultline_invariants::{Law, Outcome};
+use faultline_analysis::timeline::{about, grouped, many};
+use faultline_analysis::verdict::checker::CheckResults;
+use faultline_invariants::{Invariant, Outcome};
 use faultline_report::report::answer::{Answer, Metrics};
 use faultline_run::run::Run;
 use faultline_scenario::Scenario;
@@ -18,7 +18,7 @@ use faultline_types::time::{Instant, Span};
 use crate::tally::Tally;
 
 /// Maximum number of violated invariants that a cell names; the rest are counted.
-const MOST_NAMED: usize = 2;
+const MAX_NAMED: usize = 2;
 
 /// State of the cluster at the end of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,17 +35,17 @@ enum FinalState {
 }
 
 impl FinalState {
-    fn of(judgement: &Judgement) -> Self {
+    fn of(judgement: &CheckResults) -> Self {
         // After a permanent fault, a liveness invariant may fail without being violated.
-        let fails = |law| {
-            let mut reports = judgement.reports.iter().filter(|report| report.law == law);
+        let fails = |invariant| {
+            let mut reports = judgement.reports.iter().filter(|report| report.law == invariant);
             reports.any(|report| report.permitted > 0 || matches!(report.outcome, Outcome::Broken(_)))
         };
         match judgement.controllers_at_end {
-            _ if fails(Law::ZkQuorum) => Self::ZooKeeperStalled,
+            _ if fails(Invariant::ZkQuorum) => Self::ZooKeeperStalled,
             0 => Self::NoController,
-            1 if fails(Law::OneController) => Self::InertController,
-            _ if fails(Law::OneController) => Self::SeveralControllers,
+            1 if fails(Invariant::OneController) => Self::InertController,
+            _ if fails(Invariant::OneController) => Self::SeveralControllers,
             _ if judgement.recovery.is_none() => Self::Impaired,
             _ => Self::Recovered,
         }
@@ -74,7 +74,7 @@ pub(super) struct Ended {
     shown: BTreeMap<Arc<str>, [Span; 3]>,
     session_expired: bool,
     controller_changed: bool,
-    violations: Vec<(Law, String)>,
+    violations: Vec<(Invariant, String)>,
 }
 
 impl Ended {
@@ -144,8 +144,8 @@ impl Cell {
             shown[0].add(none);
             shown[1].add(several);
         }
-        for (law, what) in ended.violations {
-            self.violations.entry(law.label()).or_insert((0, seed, what)).0 += 1;
+        for (invariant, what) in ended.violations {
+            self.violations.entry(invariant.label()).or_insert((0, seed, what)).0 += 1;
         }
         self.tally.0.push((seed, ended.metrics));
     }
@@ -190,9 +190,9 @@ impl Cell {
         let split_brain = self.controllers[1].longest;
         lines.extend((split_brain > Span::ZERO).then(|| format!("split brain {}", about(split_brain))));
         lines.extend(
-            self.violations.contains_key(Law::Leadership.label()).then(|| "split brain in ZooKeeper".to_owned()),
+            self.violations.contains_key(Invariant::Leadership.label()).then(|| "split brain in ZooKeeper".to_owned()),
         );
-        let named: Vec<&str> = self.violations.keys().copied().take(MOST_NAMED).collect();
+        let named: Vec<&str> = self.violations.keys().copied().take(MAX_NAMED).collect();
         match self.violations.len() - named.len() {
             _ if named.is_empty() => {}
             0 => lines.push(format!("{} violated", named.join(", "))),

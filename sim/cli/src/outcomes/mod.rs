@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::Args;
-use faultline_analysis::story::many;
+use faultline_analysis::timeline::many;
 use faultline_report::report::answer;
 use faultline_scenario::Scenario;
 use faultline_scenario::nearest::hint;
@@ -104,7 +104,7 @@ pub(super) fn outcomes(args: &OutcomesArgs) -> Result<Exit, Failure> {
     let not_simulated = answer::not_simulated(&base);
     let table = Table { subject, load, words: chosen.words, durations, seeds, rows, skipped, not_simulated };
     text::write(&table, &mut out)?;
-    Ok(exit.despite(output::page(args.page.as_deref(), || page::html(&table)).err()))
+    Ok(exit.with_output_errors(output::page(args.page.as_deref(), || page::html(&table)).err()))
 }
 
 /// Returns all cases for the layout of `base`, or the one named by `--variant`.

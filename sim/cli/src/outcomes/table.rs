@@ -1,6 +1,6 @@
 //! The results of `sim outcomes`, in the form that text and page share.
 
-use faultline_analysis::story::many;
+use faultline_analysis::timeline::many;
 use faultline_report::report::answer::{Metrics, Status};
 use faultline_scenario::units::show_duration;
 use faultline_scenario::wan_cut::Case;

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use faultline_analysis::story::many;
+use faultline_analysis::timeline::many;
 use faultline_scenario::units::show_duration;
 
 use super::table::{ASPECTS, Aspect, Table};
@@ -37,8 +37,8 @@ fn violations(table: &Table, out: &mut impl Write) -> io::Result<()> {
     let any = table.cells().any(|placed| !placed.cell.violations.is_empty());
     writeln!(out, "\nInvariants violated{}", if any { "\n" } else { ": none" })?;
     for placed in table.cells() {
-        for (law, (runs, seed, what)) in &placed.cell.violations {
-            writeln!(out, "- {}: {law} in {}, first seed {seed}: {what}", placed.name(), many(*runs, "run"))?;
+        for (invariant, (runs, seed, what)) in &placed.cell.violations {
+            writeln!(out, "- {}: {invariant} in {}, first seed {seed}: {what}", placed.name(), many(*runs, "run"))?;
         }
         if let Some(seed) = placed.cell.violations.values().map(|(_, seed, _)| *seed).min() {
             writeln!(out, "  - to see it: `{}`", table.command(&placed, seed))?;

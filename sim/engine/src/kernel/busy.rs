@@ -48,7 +48,7 @@ impl<P: Process> Simulation<P> {
         while self.slot(id).run == RunState::Up
             && let Some(input) = self.slots[usize::from(id.0)].inbox.pop_front()
         {
-            if self.stands(id, &input) {
+            if self.is_still_valid(id, &input) {
                 self.handle(id, input);
                 break;
             }

@@ -6,7 +6,7 @@ use faultline_types::process::{CloseReason, Input, Loss, Process};
 use faultline_types::time::Span;
 
 use super::Simulation;
-use super::event::{Event, News};
+use super::event::{AckInfo, Event};
 use super::slot::RunState;
 use super::spec::RestartPolicy;
 use crate::disk::DiskFault;
@@ -70,7 +70,7 @@ impl<P: Process> Simulation<P> {
             return;
         }
         let start = Event::Start { process: id, incarnation: slot.incarnation };
-        match slot.draw_start_up() {
+        match slot.random_start_up_time() {
             Span::ZERO => self.launch(id),
             after => {
                 self.queue.push(self.now + after, start);
@@ -136,20 +136,20 @@ impl<P: Process> Simulation<P> {
             self.read(id, input);
         }
         for open in waiting {
-            self.send_ack(open.conn, 1 - open.side, News::WindowOpen, true);
+            self.send_ack(open.conn, 1 - open.side, AckInfo::WindowOpen, true);
         }
     }
 
     /// Delivers a queued input, unless an earlier input has made it stale.
     pub(super) fn read(&mut self, id: ProcessId, input: Input<P::Message, P::Timer>) {
         // For a CPU-starved process, staleness is checked when the input's turn comes.
-        if self.slot(id).input_takes > Span::ZERO || self.stands(id, &input) {
+        if self.slot(id).input_takes > Span::ZERO || self.is_still_valid(id, &input) {
             self.deliver(id, input);
         }
     }
 
     /// Returns whether a queued input is still valid: its timer is set, or its connection is open. Consumes the timer.
-    pub(super) fn stands(&mut self, id: ProcessId, input: &Input<P::Message, P::Timer>) -> bool {
+    pub(super) fn is_still_valid(&mut self, id: ProcessId, input: &Input<P::Message, P::Timer>) -> bool {
         let slot = &mut self.slots[usize::from(id.0)];
         match input {
             Input::Timer { id, .. } => slot.take_timer(*id).is_some(),
@@ -297,12 +297,12 @@ impl<P: Process> Simulation<P> {
 
     /// Makes host `at` resolve the name of host `name` incorrectly. Existing connections are unaffected.
     pub fn break_name(&mut self, at: HostId, name: HostId, answer: Answer) {
-        self.hosts[usize::from(at.0)].resolver.answer_wrongly(name, answer);
+        self.hosts[usize::from(at.0)].resolver.inject_answer(name, answer);
     }
 
     /// Removes an incorrect DNS answer.
     pub fn mend_name(&mut self, at: HostId, name: HostId, answer: Answer) {
-        self.hosts[usize::from(at.0)].resolver.mend(name, answer);
+        self.hosts[usize::from(at.0)].resolver.remove_answer(name, answer);
     }
 
     /// Records an observation made from outside, such as the beginning of a fault.
@@ -360,7 +360,7 @@ impl<P: Process> Simulation<P> {
             && !slot.held_down
             && slot.part_of.is_none()
         {
-            let delay = delay + slot.draw_start_up();
+            let delay = delay + slot.random_start_up_time();
             let start = Event::Start { process: id, incarnation: slot.incarnation };
             self.queue.push(self.now + delay, start);
         }

@@ -13,7 +13,7 @@ use crate::net::rule::Header;
 impl<P: Process> Simulation<P> {
     /// Executes an effect. Returns whether the process is still running.
     #[inline]
-    pub(super) fn carry_out(&mut self, me: ProcessId, effect: Effect<P::Message, P::Timer>) -> bool {
+    pub(super) fn execute(&mut self, me: ProcessId, effect: Effect<P::Message, P::Timer>) -> bool {
         let slot = &mut self.slots[usize::from(me.0)];
         match effect {
             Effect::Send { conn, message } => self.send(me, conn, message),
@@ -58,23 +58,23 @@ impl<P: Process> Simulation<P> {
         let header = Header { bytes, src: None, dst: None, flow, opens: false };
         let fate = self.network.transit(self.now, (from_host, to_host), bytes, || header);
         if let Some(at) = fate.copy {
-            self.mail(at, me, to, message.clone());
+            self.schedule_datagram(at, me, to, message.clone());
         }
         match fate.at {
-            Some(at) => self.mail(at, me, to, message),
+            Some(at) => self.schedule_datagram(at, me, to, message),
             None => self.counts.lost += 1,
         }
     }
 
-    fn mail(&mut self, at: Instant, from: ProcessId, to: ProcessId, message: P::Message) {
-        let letter = if let Some(letter) = self.free_letters.pop() {
-            self.post[letter as usize] = Some(message);
-            letter
+    fn schedule_datagram(&mut self, at: Instant, from: ProcessId, to: ProcessId, message: P::Message) {
+        let payload = if let Some(payload) = self.free_datagram_slots.pop() {
+            self.datagram_slots[payload as usize] = Some(message);
+            payload
         } else {
-            self.post.push(Some(message));
-            (self.post.len() - 1) as u32
+            self.datagram_slots.push(Some(message));
+            (self.datagram_slots.len() - 1) as u32
         };
-        self.queue.push(at, Event::Datagram { from, to, letter });
+        self.queue.push(at, Event::Datagram { from, to, payload });
     }
 
     fn request(&mut self, me: ProcessId, token: DiskToken, work: Work) {

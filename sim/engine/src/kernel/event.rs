@@ -22,7 +22,7 @@ pub(crate) enum Event<T> {
     Datagram {
         from: ProcessId,
         to: ProcessId,
-        letter: u32,
+        payload: u32,
     },
     Disk {
         host: HostId,
@@ -67,7 +67,7 @@ pub(crate) enum Packet {
     },
     Ack {
         ack: Receipt,
-        news: News,
+        info: AckInfo,
     },
     Reset,
     /// A local error: there is no route to the peer, or its name does not resolve.
@@ -76,7 +76,7 @@ pub(crate) enum Packet {
 
 /// Extra information in an ACK.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum News {
+pub(crate) enum AckInfo {
     Nothing,
     /// This segment arrived out of order (SACK).
     Selective(u32),

@@ -20,7 +20,7 @@ impl<P: Process> Simulation<P> {
         let mut known = Connection {
             generation: 0,
             port: to.port,
-            astray: false,
+            misdirected: false,
             ends: [
                 end(me, self.slot(me).incarnation, id, EndState::SynSent),
                 end(to.process, 0, ConnId(0), EndState::Unborn),
@@ -32,7 +32,7 @@ impl<P: Process> Simulation<P> {
             Answer::Right => None,
             Answer::Fails(after) => Some(after),
             Answer::Nobody => {
-                known.astray = true;
+                known.misdirected = true;
                 None
             }
             Answer::Host(other) => {
@@ -51,7 +51,7 @@ impl<P: Process> Simulation<P> {
         };
         self.slots[usize::from(me.0)].open(OpenConn { id, conn, side: 0 });
         match fails_after {
-            None => self.shake(conn, 0, Packet::Syn),
+            None => self.send_handshake(conn, 0, Packet::Syn),
             Some(after) => {
                 self.queue.push(self.now + after, Event::Packet { conn, side: 1, packet: Packet::NoRoute });
             }
@@ -69,13 +69,13 @@ impl<P: Process> Simulation<P> {
     }
 
     /// Sends a handshake packet and arms its timer.
-    fn shake(&mut self, conn: ConnRef, side: Side, packet: Packet) {
+    fn send_handshake(&mut self, conn: ConnRef, side: Side, packet: Packet) {
         let known = &mut self.conns[conn.index as usize];
         let tcp = self.hosts[usize::from(known.ends[usize::from(side)].host.0)].tcp;
         let half = &mut known.halves[usize::from(side)];
         half.deadline = self.now + half.handshake_timeout(&tcp, side);
         self.send_bare(conn, side, packet);
-        self.expect_timeout(conn, side);
+        self.arm_retransmit_timer(conn, side);
     }
 
     /// The timer of a handshake packet expired.
@@ -95,7 +95,7 @@ impl<P: Process> Simulation<P> {
         }
         half.retries += 1;
         self.counts.retransmissions += 1;
-        self.shake(conn, side, packet);
+        self.send_handshake(conn, side, packet);
     }
 
     pub(super) fn on_syn(&mut self, conn: ConnRef) {
@@ -109,7 +109,7 @@ impl<P: Process> Simulation<P> {
                 let end = &mut self.conns[conn.index as usize].ends[1];
                 end.incarnation = incarnation;
                 end.state = EndState::SynReceived;
-                self.shake(conn, 1, Packet::SynAck);
+                self.send_handshake(conn, 1, Packet::SynAck);
             }
             EndState::Unborn | EndState::Gone => self.send_reset(conn, 1),
             EndState::SynReceived => {

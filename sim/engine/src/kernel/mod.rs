@@ -34,14 +34,14 @@ use self::queue::Queue;
 pub use self::queue::QueueKind;
 use self::slot::{Host, RunState, Slot};
 pub use self::spec::{HostSpec, LOOPBACK, ProcessSpec, RestartPolicy, SimulationSpec};
-use self::trace::{Noted, What};
+use self::trace::{TraceEntry, What};
 pub use self::view::Unacknowledged;
 use crate::net::Network;
 use crate::net::connection::{Body, Connection};
 
 /// Maximum number of observations buffered before they go to the observer. This is a few simulated seconds' worth, so
 /// the invariant checkers' code is not reloaded on every event, and the buffer still fits in the L2 cache.
-const SHOWN_TOGETHER: usize = 4_096;
+const OBSERVATION_BATCH: usize = 4_096;
 
 /// A deployment in virtual time.
 #[derive(Clone, Debug)]
@@ -54,14 +54,14 @@ pub struct Simulation<P: Process> {
     conns: Vec<Connection<P::Message>>,
     free_conns: Vec<u32>,
     /// Payloads of datagrams in flight, followed by the list of free slots.
-    post: Vec<Option<P::Message>>,
-    free_letters: Vec<u32>,
+    datagram_slots: Vec<Option<P::Message>>,
+    free_datagram_slots: Vec<u32>,
     fingerprint: Fingerprint,
     counts: EventCounts,
     /// Observations not yet passed to the observer.
     observed: Vec<Observed>,
     /// The detailed event trace, if enabled.
-    trace: Option<Vec<Noted<P::Message, P::Timer>>>,
+    trace: Option<Vec<TraceEntry<P::Message, P::Timer>>>,
     /// Scratch buffers, kept for their allocations; empty between events.
     effects: Vec<Effect<P::Message, P::Timer>>,
     arrivals: Vec<Body<P::Message>>,
@@ -106,8 +106,8 @@ impl<P: Process> Simulation<P> {
             network,
             conns: Vec::new(),
             free_conns: Vec::new(),
-            post: Vec::new(),
-            free_letters: Vec::new(),
+            datagram_slots: Vec::new(),
+            free_datagram_slots: Vec::new(),
             fingerprint: Fingerprint::default(),
             counts: EventCounts::default(),
             observed: Vec::new(),
@@ -134,7 +134,7 @@ impl<P: Process> Simulation<P> {
     pub fn run_until(&mut self, until: Instant, observer: &mut impl Observer) {
         while let Some((at, event)) = self.queue.pop_until(until) {
             self.take(at, event);
-            if self.observed.len() >= SHOWN_TOGETHER {
+            if self.observed.len() >= OBSERVATION_BATCH {
                 self.show(observer);
             }
         }
@@ -237,7 +237,7 @@ impl<P: Process> Simulation<P> {
         self.counts.queued += 1;
         match event {
             Event::Packet { conn, side, packet } => self.on_packet(conn, side, packet),
-            Event::Datagram { from, to, letter } => self.on_datagram(from, to, letter),
+            Event::Datagram { from, to, payload } => self.on_datagram(from, to, payload),
             Event::Timer { process, id, timer } => self.on_timer(process, id, timer),
             Event::Retransmit { conn, side } => self.on_retransmit(conn, side),
             Event::TornDown { conn, side } => self.close_end(conn, side),
@@ -262,9 +262,9 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    fn on_datagram(&mut self, from: ProcessId, to: ProcessId, letter: u32) {
-        let message = self.post[letter as usize].take().expect("a datagram is delivered only once");
-        self.free_letters.push(letter);
+    fn on_datagram(&mut self, from: ProcessId, to: ProcessId, payload: u32) {
+        let message = self.datagram_slots[payload as usize].take().expect("a datagram is delivered only once");
+        self.free_datagram_slots.push(payload);
         let slot = &mut self.slots[usize::from(to.0)];
         let host = &self.hosts[usize::from(slot.host.0)];
         if !host.up || slot.run == RunState::Down {
@@ -306,8 +306,8 @@ impl<P: Process> Simulation<P> {
         let used = host.disk.state.used;
         let now = host.clock.monotonic(self.now);
         assert!(slot.run == RunState::Up && host.up, "only a process that runs takes an input");
-        assert!(now >= slot.saw, "the monotonic clock of a process never goes back");
-        slot.saw = now;
+        assert!(now >= slot.last_seen_time, "the monotonic clock of a process never goes back");
+        slot.last_seen_time = now;
         let mut ctx = Context {
             me,
             now,
@@ -323,7 +323,7 @@ impl<P: Process> Simulation<P> {
         }
         self.trace_effects(me, &effects);
         for effect in effects.drain(..) {
-            if !self.carry_out(me, effect) {
+            if !self.execute(me, effect) {
                 break;
             }
         }

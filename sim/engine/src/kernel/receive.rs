@@ -4,7 +4,7 @@ use faultline_types::process::{CloseReason, Input, Process};
 use faultline_types::time::Span;
 
 use super::Simulation;
-use super::event::{Event, News, Packet};
+use super::event::{AckInfo, Event, Packet};
 use super::slot::RunState;
 use super::stream::IP_TCP_HEADERS;
 use crate::net::connection::{Ack, Body, ConnRef, EndState, Receipt, Side};
@@ -21,12 +21,12 @@ impl<P: Process> Simulation<P> {
         self.fingerprint.fold(now.as_ns() ^ u64::from(conn.index) << 40);
         if !self.hosts[usize::from(host.0)].up {
             self.counts.lost += 1;
-            return self.expect_timeout(conn, side);
+            return self.arm_retransmit_timer(conn, side);
         }
         match packet {
             Packet::Data { sequence, more, ack, stamp } => self.on_data(conn, side, (sequence, more), ack, stamp),
-            Packet::Ack { ack, news } => match state {
-                EndState::Established | EndState::Orphaned => self.on_ack(conn, 1 - side, ack, news),
+            Packet::Ack { ack, info } => match state {
+                EndState::Established | EndState::Orphaned => self.on_ack(conn, 1 - side, ack, info),
                 _ => {}
             },
             Packet::Syn => self.on_syn(conn),
@@ -61,7 +61,7 @@ impl<P: Process> Simulation<P> {
             return;
         }
         if matches!(self.end_state(conn, receiver), Some(EndState::Established | EndState::Orphaned)) {
-            self.on_ack(conn, receiver, ack, News::Nothing);
+            self.on_ack(conn, receiver, ack, AckInfo::Nothing);
         }
         match self.end_state(conn, receiver) {
             None | Some(EndState::Unborn | EndState::SynSent | EndState::SynReceived) => return,
@@ -69,13 +69,13 @@ impl<P: Process> Simulation<P> {
             Some(EndState::Established | EndState::Orphaned) => {}
         }
         let half = &mut self.conns[conn.index as usize].halves[usize::from(side)];
-        half.hear(now, sequence, stamp);
+        half.update_echo(now, sequence, stamp);
         assert!(sequence + u32::from(more) < half.next, "a segment arrived that was never sent");
         assert!(
             half.una <= half.received && half.received <= half.next,
             "sequence numbers must satisfy acknowledged <= received <= sent"
         );
-        if more == 0 && self.takes_at_once(conn, side, sequence) {
+        if more == 0 && self.is_fast_path(conn, side, sequence) {
             return self.take_segment(conn, side);
         }
         let paused = self.is_paused_end(conn, receiver);
@@ -85,7 +85,7 @@ impl<P: Process> Simulation<P> {
         let half = &mut known.halves[usize::from(side)];
         let last = sequence + u32::from(more);
         if last < half.received {
-            return self.send_ack(conn, side, News::Nothing, true);
+            return self.send_ack(conn, side, AckInfo::Nothing, true);
         }
         let first = sequence.max(half.received);
         if orphaned && matches!(half.segment(first).body, Body::Message(_) | Body::Ahead) {
@@ -94,11 +94,11 @@ impl<P: Process> Simulation<P> {
             return self.forget_end(conn, receiver);
         }
         if first > half.received && half.refused {
-            return self.send_ack(conn, side, News::WindowClosed, true);
+            return self.send_ack(conn, side, AckInfo::WindowClosed, true);
         }
         (first..=last).for_each(|sequence| half.segment(sequence).arrived = true);
         if first > half.received {
-            return self.send_ack(conn, side, News::Selective(last), true);
+            return self.send_ack(conn, side, AckInfo::Selective(last), true);
         }
         let mut arrivals = std::mem::take(&mut self.arrivals);
         let mut fin = false;
@@ -124,8 +124,8 @@ impl<P: Process> Simulation<P> {
             arrivals.push(body);
             half.received += 1;
         }
-        let news = if half.refused { News::WindowClosed } else { News::Nothing };
-        self.send_ack(conn, side, news, fin || news == News::WindowClosed);
+        let info = if half.refused { AckInfo::WindowClosed } else { AckInfo::Nothing };
+        self.send_ack(conn, side, info, fin || info == AckInfo::WindowClosed);
         for body in arrivals.drain(..) {
             self.hand_over(conn, receiver, body);
         }
@@ -134,7 +134,7 @@ impl<P: Process> Simulation<P> {
 
     /// Returns whether the fast path applies: the segment from the end `side` is the next one, no later one has
     /// arrived, and the receiver is not paused.
-    fn takes_at_once(&self, conn: ConnRef, side: Side, sequence: u32) -> bool {
+    fn is_fast_path(&self, conn: ConnRef, side: Side, sequence: u32) -> bool {
         let known = &self.conns[conn.index as usize];
         let half = &known.halves[usize::from(side)];
         let end = &known.ends[usize::from(1 - side)];
@@ -153,7 +153,7 @@ impl<P: Process> Simulation<P> {
         let segment = half.segment(received);
         segment.arrived = true;
         let body = std::mem::replace(&mut segment.body, Body::Taken);
-        self.send_ack(conn, side, News::Nothing, matches!(body, Body::Fin));
+        self.send_ack(conn, side, AckInfo::Nothing, matches!(body, Body::Fin));
         self.hand_over(conn, 1 - side, body);
     }
 
@@ -182,7 +182,7 @@ impl<P: Process> Simulation<P> {
 
     /// Acknowledges data from the end `side`. Unless the sender is waiting for it, the ACK is not queued as an event:
     /// its delivery is decided here and its arrival time recorded.
-    pub(super) fn send_ack(&mut self, conn: ConnRef, side: Side, news: News, at_once: bool) {
+    pub(super) fn send_ack(&mut self, conn: ConnRef, side: Side, info: AckInfo, at_once: bool) {
         let Some(known) = self.conns.get_mut(conn.index as usize).filter(|c| c.generation == conn.generation) else {
             return;
         };
@@ -200,22 +200,22 @@ impl<P: Process> Simulation<P> {
         let fate = self.network.transit(self.now, (from, to), IP_TCP_HEADERS, header);
         let Some(at) = fate.at.map(|at| at + delay) else {
             self.counts.lost += 1;
-            self.answer(conn, 1 - side, fate.told, false);
-            return self.expect_timeout(conn, side);
+            self.send_feedback(conn, 1 - side, fate.feedback, false);
+            return self.arm_retransmit_timer(conn, side);
         };
         let half = &mut known.halves[usize::from(side)];
         if is_event {
-            let patience = if let News::Selective(_) = news { half.rtt.reordering_window() } else { Span::ZERO };
-            let packet = Packet::Ack { ack, news };
+            let patience = if let AckInfo::Selective(_) = info { half.rtt.reordering_window() } else { Span::ZERO };
+            let packet = Packet::Ack { ack, info };
             self.queue.push(at + patience, Event::Packet { conn, side: 1 - side, packet });
             if at > half.deadline {
-                self.expect_timeout(conn, side);
+                self.arm_retransmit_timer(conn, side);
             }
             return;
         }
         half.expect(Ack { leaves: self.now + delay, arrives: at, ack });
         if at > half.deadline {
-            self.expect_timeout(conn, side);
+            self.arm_retransmit_timer(conn, side);
         }
     }
 
@@ -241,7 +241,7 @@ impl<P: Process> Simulation<P> {
                 if rule.effect == Effect::Reset {
                     self.queue.push(leaves, Event::Packet { conn, side, packet: Packet::Reset });
                 }
-                self.expect_timeout(conn, side);
+                self.arm_retransmit_timer(conn, side);
             }
         }
     }

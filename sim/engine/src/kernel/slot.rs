@@ -54,7 +54,7 @@ pub(crate) struct Slot<P: Process> {
     pub(crate) starts_at_boot: bool,
     pub(crate) incarnation: u32,
     /// The monotonic clock as the process saw it last.
-    pub(crate) saw: Instant,
+    pub(crate) last_seen_time: Instant,
     pub(crate) random: Random,
     pub(crate) numbers: Numbers,
     /// Bytes that it has on its host's disk.
@@ -88,7 +88,7 @@ impl<P: Process> Slot<P> {
             held_down: false,
             starts_at_boot: false,
             incarnation: 0,
-            saw: Instant::ZERO,
+            last_seen_time: Instant::ZERO,
             random: Random::new(seed, Purpose::Process, stream),
             numbers: Numbers::default(),
             on_disk: 0,
@@ -108,7 +108,7 @@ impl<P: Process> Slot<P> {
     }
 
     /// Returns a random duration for the next start-up.
-    pub(crate) fn draw_start_up(&mut self) -> Span {
+    pub(crate) fn random_start_up_time(&mut self) -> Span {
         let (low, high) = self.start_up;
         if high == Span::ZERO { high } else { self.random.span(low, high) }
     }

@@ -16,11 +16,11 @@ use faultline_types::process::{CloseReason, Input, Payload, Process};
 use faultline_types::time::Instant;
 
 use super::Simulation;
-use super::event::{Event, News, Packet};
+use super::event::{AckInfo, Event, Packet};
 use super::slot::{Host, RunState};
 use crate::net::connection::{Ack, Body, ConnRef, Connection, EndState, Receipt, Side};
 use crate::net::tcp::{Stamp, wheel};
-use crate::net::{LOST, Told};
+use crate::net::{LOST, SenderFeedback};
 
 pub(super) const IP_UDP_HEADERS: u32 = 28;
 /// With timestamps.
@@ -112,8 +112,8 @@ impl<P: Process> Simulation<P> {
         let fate = self.network.transit(now, (from, to), bytes, || known.header(side, bytes, false));
         let Some(at) = fate.at else {
             self.counts.lost += 1;
-            self.answer(conn, side, fate.told, false);
-            self.expect_timeout(conn, side);
+            self.send_feedback(conn, side, fate.feedback, false);
+            self.arm_retransmit_timer(conn, side);
             return last_leaves;
         };
         let half = &mut known.halves[usize::from(side)];
@@ -122,7 +122,7 @@ impl<P: Process> Simulation<P> {
         let packet = Packet::Data { sequence, more, ack, stamp: Stamp::of(leaves) };
         self.queue.push(at, Event::Packet { conn, side, packet });
         if late {
-            self.expect_timeout(conn, side);
+            self.arm_retransmit_timer(conn, side);
         }
         last_leaves
     }
@@ -150,7 +150,7 @@ impl<P: Process> Simulation<P> {
     }
 
     /// Arms the retransmission timer, because some data will not be acknowledged in time.
-    pub(super) fn expect_timeout(&mut self, conn: ConnRef, side: Side) {
+    pub(super) fn arm_retransmit_timer(&mut self, conn: ConnRef, side: Side) {
         let Some(known) = self.conns.get_mut(conn.index as usize).filter(|c| c.generation == conn.generation) else {
             return;
         };
@@ -191,13 +191,13 @@ impl<P: Process> Simulation<P> {
             return self.after_ack(conn, side, false);
         }
         if now < half.due(&tcp) {
-            return self.expect_timeout(conn, side);
+            return self.arm_retransmit_timer(conn, side);
         }
         let limit = if state == EndState::Orphaned { tcp.orphan_retries } else { tcp.retries2 };
         if half.may_probe() {
             return self.probe(conn, side);
         }
-        if half.retries > 0 && now - half.retransmits_since >= tcp.patience(limit) {
+        if half.retries > 0 && now - half.retransmits_since >= tcp.give_up_time(limit) {
             return self.end_connection(conn, side, CloseReason::TimedOut);
         }
         half.back_off(now, &tcp);
@@ -207,11 +207,11 @@ impl<P: Process> Simulation<P> {
         self.fingerprint.fold(now.as_ns());
         self.fingerprint.fold(u64::from(conn.index) << 32 | u64::from(side) << 24 | 9);
         for Ack { arrives: at, ack, .. } in acks {
-            let packet = Packet::Ack { ack, news: News::Nothing };
+            let packet = Packet::Ack { ack, info: AckInfo::Nothing };
             self.queue.push(at, Event::Packet { conn, side: 1 - side, packet });
         }
         self.retransmit(conn, side, head);
-        self.expect_timeout(conn, side);
+        self.arm_retransmit_timer(conn, side);
     }
 
     /// Resends the last in-flight segment without backing off (`tcp_send_loss_probe`).
@@ -224,11 +224,11 @@ impl<P: Process> Simulation<P> {
         self.fingerprint.fold(self.now.as_ns());
         self.fingerprint.fold(u64::from(conn.index) << 32 | u64::from(side) << 24 | 10);
         self.retransmit(conn, side, last);
-        self.expect_timeout(conn, side);
+        self.arm_retransmit_timer(conn, side);
     }
 
     /// An ACK arrives at the end `side`.
-    pub(super) fn on_ack(&mut self, conn: ConnRef, side: Side, ack: Receipt, news: News) {
+    pub(super) fn on_ack(&mut self, conn: ConnRef, side: Side, ack: Receipt, info: AckInfo) {
         let now = self.now;
         let Self { conns, hosts, .. } = self;
         let known = &mut conns[conn.index as usize];
@@ -240,13 +240,13 @@ impl<P: Process> Simulation<P> {
         half.absorb(now, tcp);
         let was_lost = half.backoff > 0;
         let progress = half.acknowledge(now, ack, tcp);
-        if news == News::WindowClosed {
+        if info == AckInfo::WindowClosed {
             // Probes that are answered do not count as unanswered retransmissions.
             half.blocked = true;
             half.retries = 0;
             return;
         }
-        if news == News::WindowOpen {
+        if info == AckInfo::WindowOpen {
             half.blocked = false;
             half.backoff = 0;
             half.retries = 0;
@@ -254,14 +254,14 @@ impl<P: Process> Simulation<P> {
                 half.deadline = now + half.rtt.timeout(tcp);
             }
         }
-        if let News::Selective(sequence) = news
+        if let AckInfo::Selective(sequence) = info
             && half.backoff == 0
         {
             let holes = half.holes_before(sequence);
             self.retransmit_all(conn, side, &holes);
         }
-        if progress || news == News::WindowOpen {
-            self.after_ack(conn, side, was_lost || news == News::WindowOpen);
+        if progress || info == AckInfo::WindowOpen {
+            self.after_ack(conn, side, was_lost || info == AckInfo::WindowOpen);
         }
     }
 
@@ -280,7 +280,7 @@ impl<P: Process> Simulation<P> {
         let half = &self.conns[conn.index as usize].halves[usize::from(side)];
         // The deadline has moved closer, and in-flight data may already be lost.
         if half.timer.is_some() || was_lost {
-            self.expect_timeout(conn, side);
+            self.arm_retransmit_timer(conn, side);
         }
     }
 
@@ -320,7 +320,7 @@ impl<P: Process> Simulation<P> {
     /// RST to the peer of the end `side`.
     pub(super) fn send_reset(&mut self, conn: ConnRef, side: Side) {
         if self.connection(conn).is_none() || !self.send_bare(conn, side, Packet::Reset) {
-            self.expect_timeout(conn, 1 - side);
+            self.arm_retransmit_timer(conn, 1 - side);
         }
     }
 
@@ -330,12 +330,13 @@ impl<P: Process> Simulation<P> {
         let [from, to] = [known.ends[usize::from(side)].host, known.ends[usize::from(1 - side)].host];
         let opens = packet == Packet::Syn;
         let header = || known.header(side, IP_TCP_HEADERS, opens);
-        let fate = if known.astray { LOST } else { self.network.transit(self.now, (from, to), IP_TCP_HEADERS, header) };
+        let fate =
+            if known.misdirected { LOST } else { self.network.transit(self.now, (from, to), IP_TCP_HEADERS, header) };
         let Some(at) = fate.at else {
             self.counts.lost += 1;
             // An RST never triggers a response.
             if packet != Packet::Reset {
-                self.answer(conn, side, fate.told, opens);
+                self.send_feedback(conn, side, fate.feedback, opens);
             }
             return false;
         };
@@ -346,11 +347,11 @@ impl<P: Process> Simulation<P> {
 
     /// Delivers the immediate feedback for a blocked packet from the end `side`. A missing route fails only a
     /// connection attempt.
-    pub(super) fn answer(&mut self, conn: ConnRef, side: Side, told: Told, opens: bool) {
-        let packet = match told {
-            Told::Reset => Packet::Reset,
-            Told::NoRoute if opens => Packet::NoRoute,
-            Told::NoRoute | Told::Nothing => return,
+    pub(super) fn send_feedback(&mut self, conn: ConnRef, side: Side, feedback: SenderFeedback, opens: bool) {
+        let packet = match feedback {
+            SenderFeedback::Reset => Packet::Reset,
+            SenderFeedback::NoRoute if opens => Packet::NoRoute,
+            SenderFeedback::NoRoute | SenderFeedback::Nothing => return,
         };
         self.queue.push(self.now, Event::Packet { conn, side: 1 - side, packet });
     }
@@ -360,10 +361,10 @@ impl<P: Process> Simulation<P> {
         let Some(known) = self.connection(conn) else { return };
         let end = known.ends[usize::from(side)].clone();
         let (process, id, incarnation) = (end.process, end.id, end.incarnation);
-        let tell = matches!(end.state, EndState::Established | EndState::SynSent)
+        let notify = matches!(end.state, EndState::Established | EndState::SynSent)
             && self.slot(process).incarnation == incarnation;
         self.forget_end(conn, side);
-        if tell {
+        if notify {
             self.deliver(process, Input::Closed { conn: id, reason });
         }
     }

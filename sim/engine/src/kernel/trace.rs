@@ -12,7 +12,7 @@ use super::Simulation;
 
 /// One trace entry.
 #[derive(Clone, Debug)]
-pub struct Noted<M, T> {
+pub struct TraceEntry<M, T> {
     /// Time of the entry.
     pub at: Instant,
     /// The process concerned.
@@ -23,7 +23,7 @@ pub struct Noted<M, T> {
     pub what: What<M, T>,
 }
 
-impl<M: Payload, T: Hash> Noted<M, T> {
+impl<M: Payload, T: Hash> TraceEntry<M, T> {
     /// Returns a fingerprint of the whole entry.
     pub fn digest(&self) -> u64 {
         let mut into = Fingerprint::default();
@@ -76,19 +76,19 @@ impl<P: Process> Simulation<P> {
     }
 
     /// Takes the entries recorded since the last call; empty if tracing is off.
-    pub fn take_trace(&mut self) -> Vec<Noted<P::Message, P::Timer>> {
+    pub fn take_trace(&mut self) -> Vec<TraceEntry<P::Message, P::Timer>> {
         self.trace.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
     /// Ends the trace and returns what is left of it.
-    pub fn end_trace(&mut self) -> Vec<Noted<P::Message, P::Timer>> {
+    pub fn end_trace(&mut self) -> Vec<TraceEntry<P::Message, P::Timer>> {
         self.trace.take().unwrap_or_default()
     }
 
     pub(super) fn trace(&mut self, process: ProcessId, what: impl FnOnce() -> What<P::Message, P::Timer>) {
         if let Some(trace) = &mut self.trace {
             let incarnation = self.slots.get(usize::from(process.0)).map_or(0, |slot| slot.incarnation);
-            trace.push(Noted { at: self.now, process, incarnation, what: what() });
+            trace.push(TraceEntry { at: self.now, process, incarnation, what: what() });
         }
     }
 
@@ -144,3 +144,7 @@ fn fold_effect<M: Payload, T: Hash>(effect: &Effect<M, T>, into: &mut Fingerprin
         Effect::Exit { reason } => into.write(reason.as_bytes()),
     }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::TraceEntry as Noted;

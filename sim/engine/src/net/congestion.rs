@@ -44,7 +44,7 @@ impl Window {
     /// Returns when the last of `bytes` written at `now` leaves, given that ACKs return after `rtt`.
     pub(crate) fn departure(&mut self, now: Instant, bytes: u32, rtt: Span) -> Instant {
         if now >= self.round + rtt {
-            self.is_acknowledged();
+            self.on_all_acknowledged();
             self.round = now;
         }
         let waits = self.round > now;
@@ -59,7 +59,7 @@ impl Window {
     }
 
     /// Records that all data in flight was acknowledged.
-    fn is_acknowledged(&mut self) {
+    fn on_all_acknowledged(&mut self) {
         let used = std::mem::take(&mut self.used);
         if used >= self.size / 2 {
             self.size = (self.size + used).min(LARGEST);
@@ -68,7 +68,7 @@ impl Window {
 
     /// Shrinks the window for a write after an idle period. `timeout` is the retransmission timeout.
     pub(crate) fn restart(&mut self, now: Instant, timeout: Span) {
-        self.is_acknowledged();
+        self.on_all_acknowledged();
         let halvings = now.since(self.round).as_ns() / timeout.as_ns().max(1);
         let halved = self.size >> halvings.min(31);
         self.size = halved.max(self.size.min(INITIAL));

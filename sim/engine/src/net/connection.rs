@@ -59,7 +59,7 @@ pub(crate) struct Connection<M> {
     pub(crate) generation: u32,
     pub(crate) port: Port,
     /// Whether the address belongs to no host, so that no packet arrives.
-    pub(crate) astray: bool,
+    pub(crate) misdirected: bool,
     pub(crate) ends: [End; 2],
     /// The stream sent by each end.
     pub(crate) halves: [Half<M>; 2],
@@ -158,7 +158,7 @@ pub(crate) struct Half<M> {
     /// Receiver: whether it usually replies, so that ACKs may be delayed (`icsk_ack.pingpong`).
     pingpong: bool,
     /// Receiver: arrival time of the last data.
-    heard_at: Instant,
+    last_received_at: Instant,
     /// Receiver: time at which the delayed ACK is sent on its own.
     ack_due: Option<Instant>,
     /// Receiver: the timestamp to echo (`ts_recent`).
@@ -199,7 +199,7 @@ impl<M> Half<M> {
             unread: 0,
             refused: false,
             pingpong: false,
-            heard_at: Instant::ZERO,
+            last_received_at: Instant::ZERO,
             ack_due: None,
             echo: Stamp::default(),
             last_arrival: Instant::ZERO,
@@ -273,12 +273,12 @@ impl<M> Half<M> {
         if self.ack_due.take().is_some_and(|due| due <= now) {
             self.pingpong = false;
         }
-        self.pingpong |= self.heard_at > Instant::ZERO && now.since(self.heard_at) < tcp.ack_delay;
+        self.pingpong |= self.last_received_at > Instant::ZERO && now.since(self.last_received_at) < tcp.ack_delay;
     }
 
     /// Updates the echoed timestamp for data starting at `sequence`: that of the first segment not yet covered by an
     /// ACK, or of the latest duplicate (`tcp_replace_ts_recent`).
-    pub(crate) fn hear(&mut self, now: Instant, sequence: u32, stamp: Stamp) {
+    pub(crate) fn update_echo(&mut self, now: Instant, sequence: u32, stamp: Stamp) {
         let owes = self.ack_due.is_some_and(|due| due > now);
         if sequence < self.received || sequence == self.received && !owes {
             self.echo = stamp;
@@ -291,7 +291,7 @@ impl<M> Half<M> {
         let waiting = self.ack_due.take();
         let alone = waiting.is_some_and(|due| due <= now);
         self.pingpong &= !alone;
-        self.heard_at = now;
+        self.last_received_at = now;
         if !self.pingpong || (waiting.is_some() && !alone) {
             return Span::ZERO;
         }
@@ -437,7 +437,11 @@ fn the_round_trip_of_the_oldest_segment_that_an_ack_covers_is_measured() {
             half.segment(half.next - 1).sent_at = sent_at;
         }
         half.segment(0).retransmitted = heard.is_some();
-        half.hear(Instant::from_ns(1_015_000_000), 0, Stamp::of(Instant::from_ns(heard.unwrap_or(1_000) * 1_000_000)));
+        half.update_echo(
+            Instant::from_ns(1_015_000_000),
+            0,
+            Stamp::of(Instant::from_ns(heard.unwrap_or(1_000) * 1_000_000)),
+        );
         assert!(half.acknowledge(Instant::from_ns(1_030_000_000), Receipt { next: 2, ..half.receipt() }, &tcp));
         half.rtt.timeout(&tcp)
     };

@@ -22,7 +22,7 @@ use faultline_types::time::{Instant, Span};
 
 use self::netem::{Departures, Netem, NetemState};
 use self::rule::{Effect, FULL_PACKET, Header, Rule, RuleId};
-use self::topology::{CERTAIN, Line, Route, Shaper, SiteGraph, Ways, ways};
+use self::topology::{CERTAIN, Line, Route, Routing, Shaper, SiteGraph, ways};
 
 /// The outcome of sending a packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,12 +34,12 @@ pub(crate) struct Fate {
     /// Whether it keeps its place among the packets of its stream: netem alone lets them overtake each other.
     pub(crate) ordered: bool,
     /// Immediate feedback to the sender, if the packet is blocked.
-    pub(crate) told: Told,
+    pub(crate) feedback: SenderFeedback,
 }
 
 /// Feedback to the sender of a blocked packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Told {
+pub(crate) enum SenderFeedback {
     Nothing,
     /// RST.
     Reset,
@@ -47,7 +47,7 @@ pub(crate) enum Told {
     NoRoute,
 }
 
-pub(crate) const LOST: Fate = Fate { at: None, copy: None, ordered: true, told: Told::Nothing };
+pub(crate) const LOST: Fate = Fate { at: None, copy: None, ordered: true, feedback: SenderFeedback::Nothing };
 
 /// A directed pair of hosts.
 #[derive(Clone, Debug)]
@@ -55,7 +55,7 @@ struct Pair {
     /// `None` on the same host.
     route: Option<u32>,
     /// Whether the hosts are at different sites.
-    is_far: bool,
+    crosses_sites: bool,
     /// Number of active rules that drop every packet, plus one if there is no route.
     cuts: u32,
     /// Other active blocking rules, oldest first.
@@ -95,7 +95,7 @@ pub(crate) struct Network {
 
 impl Network {
     pub(crate) fn new(seed: u64, graph: &SiteGraph, sites: &[u16], streams: Arc<[u64]>, loopback: Span) -> Self {
-        let Ways { routes, lines, shapers } = ways(graph, sites.len());
+        let Routing { routes, lines, shapers } = ways(graph, sites.len());
         let width = graph.node_count();
         let mut pairs = Vec::with_capacity(sites.len() * sites.len());
         for (from, from_site) in sites.iter().enumerate() {
@@ -105,7 +105,7 @@ impl Network {
                 let route = (from != to && reachable).then_some(index as u32);
                 pairs.push(Pair {
                     route,
-                    is_far: from_site != to_site,
+                    crosses_sites: from_site != to_site,
                     cuts: u32::from(!reachable),
                     filters: Vec::new(),
                     netems: Vec::new(),
@@ -207,7 +207,7 @@ impl Network {
     ) -> Fate {
         let index = usize::from(from.0) * self.hosts + usize::from(to.0);
         let pair = &mut self.pairs[index];
-        if pair.is_far {
+        if pair.crosses_sites {
             self.between_sites += u64::from(bytes);
         }
         if pair.cuts > 0 || !pair.filters.is_empty() || !pair.netems.is_empty() {
@@ -229,9 +229,9 @@ impl Network {
         let index = usize::from(from.0) * self.hosts + usize::from(to.0);
         let bytes = packet.bytes;
         if !self.pairs[index].filters.is_empty()
-            && let Some(told) = self.stopped(index, from, to, packet)
+            && let Some(feedback) = self.stopped(index, from, to, packet)
         {
-            return Fate { told, ..LOST };
+            return Fate { feedback, ..LOST };
         }
         let pair = &mut self.pairs[index];
         if pair.cuts > 0 {
@@ -261,12 +261,12 @@ impl Network {
             return self.disturb(index, from, to, (now, ways), packet);
         }
         let [at, copy] = ways.map(|way| way.map(|way| now + way));
-        Fate { at, copy, ordered, told: Told::Nothing }
+        Fate { at, copy, ordered, feedback: SenderFeedback::Nothing }
     }
 
     /// Returns the sender's feedback if one of the pair's rules blocks the packet. The routing table applies before any
     /// firewall; among firewall rules, a silent drop takes precedence.
-    fn stopped(&mut self, pair: usize, from: HostId, to: HostId, packet: &Header) -> Option<Told> {
+    fn stopped(&mut self, pair: usize, from: HostId, to: HostId, packet: &Header) -> Option<SenderFeedback> {
         let pair = &mut self.pairs[pair];
         let mut answer = None;
         for id in &pair.filters {
@@ -275,23 +275,23 @@ impl Network {
                 continue;
             }
             match rule.effect {
-                Effect::NoRoute => return Some(Told::NoRoute),
-                Effect::Reset | Effect::RefuseNew => answer = answer.or(Some(Told::Reset)),
+                Effect::NoRoute => return Some(SenderFeedback::NoRoute),
+                Effect::Reset | Effect::RefuseNew => answer = answer.or(Some(SenderFeedback::Reset)),
                 Effect::Flows { flows, packets } => {
-                    if chosen(packet.flow, self.seed) < flows.threshold() {
+                    if flow_hash(packet.flow, self.seed) < flows.threshold() {
                         let random = pair
                             .disturbed
                             .get_or_insert_with(|| Box::new(stream(self.seed, &self.streams, from, to, 1)));
                         if random.word() >> 32 < packets.threshold() {
-                            answer = Some(Told::Nothing);
+                            answer = Some(SenderFeedback::Nothing);
                         }
                     }
                 }
-                Effect::Cut | Effect::DropNew | Effect::Above(_) => answer = Some(Told::Nothing),
+                Effect::Cut | Effect::DropNew | Effect::Above(_) => answer = Some(SenderFeedback::Nothing),
                 Effect::Netem(_) => {}
             }
         }
-        if pair.cuts > 0 { answer.map(|_| Told::Nothing) } else { answer }
+        if pair.cuts > 0 { answer.map(|_| SenderFeedback::Nothing) } else { answer }
     }
 
     /// Passes a packet through the pair's netem rules in order. `ways` holds the route latency of each copy, which is
@@ -318,7 +318,7 @@ impl Network {
         }
         let arrivals = |way: Span| copies.into_iter().flatten().map(move |at| at + way);
         let mut arrive = ways.into_iter().flatten().flat_map(arrivals);
-        Fate { at: arrive.next(), copy: arrive.next(), ordered: false, told: Told::Nothing }
+        Fate { at: arrive.next(), copy: arrive.next(), ordered: false, feedback: SenderFeedback::Nothing }
     }
 }
 
@@ -382,7 +382,7 @@ fn pass(state: &mut NetemState, netem: &Netem, random: &mut Random, copies: Depa
 }
 
 /// Hashes a connection and the run's seed to 32 bits (splitmix64), like nft's `jhash ... seed`.
-fn chosen(flow: u64, seed: u64) -> u64 {
+fn flow_hash(flow: u64, seed: u64) -> u64 {
     let mut word = flow.wrapping_add(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15)).wrapping_add(0x9e37_79b9_7f4a_7c15);
     word = (word ^ word >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     word = (word ^ word >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);

@@ -28,12 +28,12 @@ impl Resolver {
         self.wrong.iter().rev().find(|(of, _)| *of == name).map_or(Answer::Right, |(_, answer)| *answer)
     }
 
-    pub(crate) fn answer_wrongly(&mut self, name: HostId, answer: Answer) {
+    pub(crate) fn inject_answer(&mut self, name: HostId, answer: Answer) {
         self.wrong.push((name, answer));
     }
 
     /// Removes the latest matching injected answer.
-    pub(crate) fn mend(&mut self, name: HostId, answer: Answer) {
+    pub(crate) fn remove_answer(&mut self, name: HostId, answer: Answer) {
         if let Some(index) = self.wrong.iter().rposition(|wrong| *wrong == (name, answer)) {
             self.wrong.remove(index);
         }
@@ -45,11 +45,11 @@ fn the_newest_wrong_answer_holds_until_it_is_taken_away() {
     let (name, other) = (HostId(1), HostId(2));
     let mut resolver = Resolver::default();
     assert_eq!(resolver.answer(name), Answer::Right);
-    resolver.answer_wrongly(name, Answer::Host(other));
-    resolver.answer_wrongly(name, Answer::Nobody);
+    resolver.inject_answer(name, Answer::Host(other));
+    resolver.inject_answer(name, Answer::Nobody);
     assert_eq!((resolver.answer(name), resolver.answer(other)), (Answer::Nobody, Answer::Right));
-    resolver.mend(name, Answer::Nobody);
+    resolver.remove_answer(name, Answer::Nobody);
     assert_eq!(resolver.answer(name), Answer::Host(other));
-    resolver.mend(name, Answer::Host(other));
+    resolver.remove_answer(name, Answer::Host(other));
     assert_eq!(resolver.answer(name), Answer::Right);
 }

@@ -12,7 +12,7 @@ pub struct TcpConfig {
     /// `TCP_RTO_MAX`: upper bound of the backoff.
     pub rto_max: Span,
     /// `net.ipv4.tcp_retries2`: an established connection is dropped after the time that this many retransmissions
-    /// would take with an initial timeout of 200 ms ([`TcpConfig::patience`]).
+    /// would take with an initial timeout of 200 ms ([`TcpConfig::give_up_time`]).
     pub retries2: u32,
     /// `net.ipv4.tcp_orphan_retries` in effect: the same for a connection that its process has closed.
     pub orphan_retries: u32,
@@ -101,7 +101,7 @@ impl TcpConfig {
 
     /// Returns the time from the first retransmission until a connection is dropped (`tcp_model_timeout`): the duration
     /// of `retries` retransmissions starting at 200 ms, regardless of the actual timeout.
-    pub(crate) fn patience(&self, retries: u32) -> Span {
+    pub(crate) fn give_up_time(&self, retries: u32) -> Span {
         let doublings = (self.rto_max.as_ns() / TCP_RTO_MIN.as_ns()).max(1).ilog2();
         let doubled = TCP_RTO_MIN * ((2u64 << retries.min(doublings)) - 1);
         doubled + self.rto_max * u64::from(retries.saturating_sub(doublings))
@@ -187,11 +187,11 @@ impl RttEstimator {
 
     /// Returns the delay of a tail loss probe after the last segment (`tcp_schedule_loss_probe`): two round trips, plus
     /// an allowance for a delayed ACK if only one segment is in flight.
-    pub(crate) fn probe_timeout(&self, tcp: &TcpConfig, under_way: u32) -> Span {
+    pub(crate) fn probe_timeout(&self, tcp: &TcpConfig, in_flight: u32) -> Span {
         if self.srtt8 == 0 {
             return tcp.rto_initial;
         }
-        Span::from_ns(self.srtt8 >> 2) + if under_way == 1 { tcp.rto_min } else { TIMEOUT_MIN }
+        Span::from_ns(self.srtt8 >> 2) + if in_flight == 1 { tcp.rto_min } else { TIMEOUT_MIN }
     }
 
     /// Returns the time for which a hole may be mere reordering: a quarter of the round trip (`tcp_rack_reo_wnd`).
@@ -227,10 +227,10 @@ fn the_timeout_is_the_round_trip_plus_at_least_200_ms() {
 #[test]
 fn a_connection_is_given_up_as_linux_documents() {
     let tcp = TcpConfig::default();
-    assert_eq!(tcp.patience(15), Span::from_ms(924_600));
-    assert_eq!(tcp.patience(3), Span::from_ms(3_000));
-    assert_eq!(TcpConfig { rto_max: Span::from_secs(1), ..tcp }.patience(15), Span::from_ms(14_400));
-    assert_eq!(TcpConfig { rto_max: Span::from_ms(100), ..tcp }.patience(0), Span::from_ms(200));
+    assert_eq!(tcp.give_up_time(15), Span::from_ms(924_600));
+    assert_eq!(tcp.give_up_time(3), Span::from_ms(3_000));
+    assert_eq!(TcpConfig { rto_max: Span::from_secs(1), ..tcp }.give_up_time(15), Span::from_ms(14_400));
+    assert_eq!(TcpConfig { rto_max: Span::from_ms(100), ..tcp }.give_up_time(0), Span::from_ms(200));
 }
 
 #[test]

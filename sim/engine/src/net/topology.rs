@@ -87,7 +87,7 @@ impl Shaper {
 
 /// The routes between sites, and the link state that they share.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Ways {
+pub(crate) struct Routing {
     /// Routes indexed by `from * sites + to`; `None` if there is no route.
     pub(crate) routes: Vec<Option<Route>>,
     pub(crate) lines: Vec<Line>,
@@ -96,13 +96,13 @@ pub(crate) struct Ways {
 
 /// Indices of an edge's rate limiter and shaper.
 #[derive(Clone, Copy, Debug, Default)]
-struct Own {
+struct EdgeResources {
     line: Option<u32>,
     shaper: Option<u32>,
 }
 
 /// Computes the routes between all sites for a network of `hosts` hosts.
-pub(crate) fn ways(graph: &SiteGraph, hosts: usize) -> Ways {
+pub(crate) fn ways(graph: &SiteGraph, hosts: usize) -> Routing {
     let (mut lines, mut shapers) = (Vec::new(), Vec::new());
     let mut shaper = |netem: Option<Netem>, states| {
         netem.map(|netem| {
@@ -110,9 +110,9 @@ pub(crate) fn ways(graph: &SiteGraph, hosts: usize) -> Ways {
             shapers.len() as u32 - 1
         })
     };
-    let mut of_edge: Vec<Own> = Vec::new();
+    let mut of_edge: Vec<EdgeResources> = Vec::new();
     for edge in graph.edge_references() {
-        of_edge.resize(edge.id().index() + 1, Own::default());
+        of_edge.resize(edge.id().index() + 1, EdgeResources::default());
         let own = &mut of_edge[edge.id().index()];
         own.shaper = shaper(edge.weight().netem, 1);
         if edge.weight().rate > 0 {
@@ -133,7 +133,7 @@ pub(crate) fn ways(graph: &SiteGraph, hosts: usize) -> Ways {
             routes.push(shortest.map(|(_, path)| along(graph, &path, &of_edge)));
         }
     }
-    Ways { routes, lines, shapers }
+    Routing { routes, lines, shapers }
 }
 
 fn inside(profile: &LinkProfile, shaper: Option<u32>) -> Route {
@@ -146,7 +146,7 @@ fn inside(profile: &LinkProfile, shaper: Option<u32>) -> Route {
     }
 }
 
-fn along(graph: &SiteGraph, path: &[NodeIndex], of_edge: &[Own]) -> Route {
+fn along(graph: &SiteGraph, path: &[NodeIndex], of_edge: &[EdgeResources]) -> Route {
     let (lines, shapers) = (Vec::new(), Vec::new());
     let mut route = Route { delay: Span::ZERO, jitter: Span::ZERO, survival: CERTAIN, lines, shapers };
     for hop in path.windows(2) {

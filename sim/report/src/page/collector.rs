@@ -1,10 +1,10 @@
 //! Observes a run and builds its page.
 
-use faultline_analysis::story::apart::Apart;
-use faultline_analysis::story::names::Names;
-use faultline_analysis::verdict::judge::Judgement;
+use faultline_analysis::timeline::names::Names;
+use faultline_analysis::timeline::per_cluster::PerCluster;
+use faultline_analysis::verdict::checker::CheckResults;
 use faultline_engine::kernel::Observer;
-use faultline_invariants::{LawReport, Violation};
+use faultline_invariants::{InvariantReport, Violation};
 use faultline_run::run::Finished;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_scenario::schedule::Schedule;
@@ -13,7 +13,7 @@ use faultline_types::id::ClusterId;
 use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
 
-use super::data::{Breach, Page, SiteLink, StoryLine, seconds};
+use super::data::{Page, SiteLink, TimelineRow, ViolationMarker, seconds};
 use super::faults::{self, Faults};
 use super::header::Header;
 use super::lanes::Processes;
@@ -43,7 +43,7 @@ pub struct Collector {
     /// End of the current second.
     tick: Instant,
     processes: Processes,
-    parts: Apart<Part>,
+    parts: PerCluster<Part>,
     faults: Faults,
     links: Vec<SiteLink>,
     mirrors: Mirrors,
@@ -71,7 +71,7 @@ impl Collector {
             start,
             tick: Instant::ZERO + Span::from_secs(1),
             processes: Processes::new(scenario, deployment),
-            parts: Apart::new(deployment, part),
+            parts: PerCluster::new(deployment, part),
             faults: Faults::new(deployment, start),
             links: faults::site_links(&scenario.topology),
             mirrors: Mirrors::new(deployment),
@@ -98,7 +98,7 @@ impl Collector {
         }
     }
 
-    /// Returns the page without its causal chain and messages, which [`super::look_into`] adds, and without commands.
+    /// Returns the page without its causal chain and messages, which [`super::add_details`] adds, and without commands.
     pub fn finish(mut self, finished: &Finished) -> Page {
         let (start, end) = (self.start, finished.outcome.ended);
         self.end_seconds(end);
@@ -120,7 +120,7 @@ impl Collector {
         let mut lanes = self.processes.finish(end, start);
         self.mirrors.mark(&mut lanes, &finished.mirrors, start, end);
         self.service.mark(&mut lanes, &answer.impact, start, end);
-        let line = |line: faultline_analysis::story::timeline::Line| StoryLine {
+        let line = |line: faultline_analysis::timeline::builder::Line| TimelineRow {
             at: seconds(line.at, start),
             topic: line.topic,
             text: line.text,
@@ -148,10 +148,10 @@ impl Collector {
 }
 
 /// Lists the violations in the order of the verdict: by time, then by position in the catalogue.
-fn violations(judgement: &Judgement, start: Instant) -> Vec<Breach> {
-    let breach = |(report, violation): (&LawReport, &Violation)| Breach {
+fn violations(judgement: &CheckResults, start: Instant) -> Vec<ViolationMarker> {
+    let breach = |(report, violation): (&InvariantReport, &Violation)| ViolationMarker {
         law: report.name.to_owned(),
-        says: report.law.says().to_owned(),
+        says: report.law.description().to_owned(),
         at: seconds(violation.at, start),
         what: violation.what.clone(),
     };

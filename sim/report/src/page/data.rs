@@ -25,7 +25,7 @@ pub struct Page {
     /// End of the run.
     pub to: f64,
     /// Violated invariants, earliest first.
-    pub broken: Vec<Breach>,
+    pub broken: Vec<ViolationMarker>,
     /// Injected faults.
     pub faults: Vec<FaultBand>,
     /// Links between sites, one per direction.
@@ -41,14 +41,14 @@ pub struct Page {
     /// Messages sent around faults and the first violation.
     pub messages: Messages,
     /// Timeline of events.
-    pub story: Vec<StoryLine>,
+    pub story: Vec<TimelineRow>,
     /// Suggested follow-up commands.
     pub commands: Vec<Command>,
 }
 
 /// Violation of an invariant.
 #[derive(Clone, Debug, Serialize)]
-pub struct Breach {
+pub struct ViolationMarker {
     /// Id of the invariant.
     pub law: String,
     /// Statement of the invariant.
@@ -128,16 +128,16 @@ pub struct Lane {
     /// `zookeeper`, `controller`, `broker`, `producer`, `consumer`, `mirror`, `admin` or `client`.
     pub kind: &'static str,
     /// State over time, without gaps. The state of a running client is the service that it gets.
-    pub states: Vec<Stretch>,
+    pub states: Vec<StateInterval>,
     /// State of its ZooKeeper session, or of a KRaft broker's registration.
-    pub session: Vec<Stretch>,
+    pub session: Vec<StateInterval>,
     /// Changes of a broker's `LeaderCount` metric: time and new value.
     pub leader_counts: Vec<(f64, u64)>,
 }
 
 /// Interval in one state.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Stretch {
+pub struct StateInterval {
     /// Start.
     pub from: f64,
     /// End.
@@ -156,12 +156,12 @@ pub struct PartitionLane {
     /// Size of the full ISR.
     pub replicas: u16,
     /// Leader and ISR over time.
-    pub leaders: Vec<Led>,
+    pub leaders: Vec<LeaderInterval>,
 }
 
 /// Interval with one leader and one ISR.
 #[derive(Clone, Debug, Serialize)]
-pub struct Led {
+pub struct LeaderInterval {
     /// Start.
     pub from: f64,
     /// End.
@@ -263,7 +263,7 @@ pub struct Cause {
 
 /// Event of the timeline.
 #[derive(Clone, Debug, Serialize)]
-pub struct StoryLine {
+pub struct TimelineRow {
     /// Time.
     pub at: f64,
     /// Category, such as `isr`.

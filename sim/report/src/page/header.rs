@@ -1,11 +1,11 @@
 //! Verdict at the top of the page: a rendering of the run's [`Answer`].
 
 use faultline_analysis::impact::Cause;
-use faultline_analysis::verdict::judge::Judgement;
+use faultline_analysis::verdict::checker::CheckResults;
 use faultline_types::time::Instant;
 use serde::Serialize;
 
-use super::data::{Breach, seconds};
+use super::data::{ViolationMarker, seconds};
 use crate::report::answer::{Answer, Effect, Status};
 use crate::report::verdict;
 
@@ -44,11 +44,17 @@ pub struct Item {
 
 impl Header {
     /// Builds the header. `violations` are in order of time, and `start` is the end of the warm-up.
-    pub(super) fn new(answer: &Answer, judgement: &Judgement, violations: &[Breach], start: Instant) -> Self {
+    pub(super) fn new(
+        answer: &Answer,
+        judgement: &CheckResults,
+        violations: &[ViolationMarker],
+        start: Instant,
+    ) -> Self {
         let plain = |text: String| Item { text, ..Item::default() };
         let effect = |effect: &Effect| Item { status: Some(effect.status), ..plain(effect.text.clone()) };
         let cause = |cause: &Cause| Item { at: Some(seconds(cause.at, start)), ..plain(cause.text.clone()) };
-        let invariant = |one: &Breach| Item { at: Some(one.at), ..plain(format!("{}: {}", one.law, one.says)) };
+        let invariant =
+            |one: &ViolationMarker| Item { at: Some(one.at), ..plain(format!("{}: {}", one.law, one.says)) };
         let mut fixes: Vec<&String> = Vec::new();
         for fix in answer.causes.iter().filter_map(|cause| cause.fix.as_ref()) {
             if answer.status != Status::Pass && !fixes.contains(&fix) {

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use faultline_analysis::story::names::Names;
+use faultline_analysis::timeline::names::Names;
 use faultline_types::id::ProcessId;
 use faultline_types::kafka::kraft::image::Image;
 use faultline_types::kafka::kraft::records::Record;

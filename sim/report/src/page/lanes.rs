@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_analysis::story::many;
+use faultline_analysis::timeline::many;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_types::id::{BrokerId, ClusterId, ProcessId};
@@ -11,7 +11,7 @@ use faultline_types::kafka::metrics::Metric;
 use faultline_types::observation::{Observation, Observed, QuorumRole, ZkClientState, ZkRole};
 use faultline_types::time::Instant;
 
-use super::data::{Lane, Stretch, seconds};
+use super::data::{Lane, StateInterval, seconds};
 
 /// Sequence of states.
 #[derive(Clone, Debug, Default)]
@@ -36,10 +36,10 @@ impl Track {
         self.now = Some((goes_on.map_or(at, |(since, ..)| since), state, more));
     }
 
-    fn finish(mut self, end: Instant, start: Instant) -> Vec<Stretch> {
+    fn finish(mut self, end: Instant, start: Instant) -> Vec<StateInterval> {
         self.past.extend(self.now.take().map(|(since, state, more)| (since, end, state, more)));
         let stretch =
-            |(from, to, state, more)| Stretch { from: seconds(from, start), to: seconds(to, start), state, more };
+            |(from, to, state, more)| StateInterval { from: seconds(from, start), to: seconds(to, start), state, more };
         self.past.into_iter().map(stretch).collect()
     }
 }

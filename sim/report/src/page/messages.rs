@@ -15,14 +15,14 @@ use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
 use super::data::seconds;
-use crate::travel::post::Post;
+use crate::travel::post::InFlight;
 use crate::travel::tape::NodeNoted;
 use crate::travel::words;
 
 /// Extent of the window before and after an event.
 pub(super) const AROUND: (Span, Span) = (Span::from_ms(250), Span::from_secs(1));
 /// Maximum number of messages in a report. Each takes about 30 bytes.
-const MOST: usize = 40_000;
+const MAX_MESSAGES: usize = 40_000;
 
 /// The recorded messages.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -38,14 +38,14 @@ pub struct Messages {
 pub(super) fn messages(mut run: Run, moments: &[Instant]) -> Messages {
     let start = run.start();
     let windows = windows(moments);
-    let most = MOST / windows.len().max(1);
-    let mut mail = Mail { start, names: BTreeMap::new(), under_way: Post::default(), sent: Vec::new() };
-    let mut nobody = |_: &Observed| {};
+    let most = MAX_MESSAGES / windows.len().max(1);
+    let mut mail = MessageLog { start, names: BTreeMap::new(), under_way: InFlight::default(), sent: Vec::new() };
+    let mut ignore = |_: &Observed| {};
     for (from, to) in windows {
-        run.advance_to(from, &mut nobody, &mut |_| ControlFlow::Continue(()));
+        run.advance_to(from, &mut ignore, &mut |_| ControlFlow::Continue(()));
         run.simulation_mut().start_trace();
         let full = mail.sent.len() + most;
-        while mail.sent.len() < full && run.step_until(to, &mut nobody, &mut |_| ControlFlow::Continue(())) {
+        while mail.sent.len() < full && run.step_until(to, &mut ignore, &mut |_| ControlFlow::Continue(())) {
             for noted in run.simulation_mut().take_trace() {
                 mail.take(&noted, &run);
             }
@@ -75,15 +75,15 @@ fn windows(moments: &[Instant]) -> Vec<(Instant, Instant)> {
 }
 
 /// Collects messages and matches each arrival to its send.
-struct Mail {
+struct MessageLog {
     start: Instant,
     names: BTreeMap<String, u32>,
     /// Messages in flight, as indices into `sent`.
-    under_way: Post<usize>,
+    under_way: InFlight<usize>,
     sent: Vec<(f64, Option<f64>, u16, u16, u32)>,
 }
 
-impl Mail {
+impl MessageLog {
     fn take(&mut self, noted: &NodeNoted, run: &Run) {
         let me = noted.process;
         let peer = |conn| run.simulation().peer(me, conn);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_analysis::story::mirrors::LATE;
+use faultline_analysis::timeline::mirrors::LATE;
 use faultline_analysis::verdict::mirrors::MirrorVerdict;
 use faultline_invariants::Lag;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
@@ -10,7 +10,7 @@ use faultline_types::id::{ProcessId, Topic};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
-use super::data::{Curve, Lane, Plot, Stretch, seconds};
+use super::data::{Curve, Lane, Plot, StateInterval, seconds};
 use super::service::overlay;
 
 /// A flow is stalled once a record has waited this long while nothing was replicated.
@@ -59,7 +59,7 @@ impl Mirrors {
         for (flow, verdict) in verdicts.iter().enumerate() {
             let Pauses { mut past, last_write } = self.pauses.remove(&flow).unwrap_or_default();
             past.push((last_write, end));
-            let stretch = |state, more: &str, (from, to)| Stretch {
+            let stretch = |state, more: &str, (from, to)| StateInterval {
                 from: seconds(from, start),
                 to: seconds(to, start),
                 state,

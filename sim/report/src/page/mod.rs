@@ -22,7 +22,7 @@ pub mod sheet;
 mod writes;
 
 pub use collector::Collector;
-pub use data::{Breach, Cause, Command, Page};
+pub use data::{Cause, Command, Page, ViolationMarker};
 pub use messages::Messages;
 
 use std::ops::ControlFlow;
@@ -37,7 +37,7 @@ use data::seconds;
 
 /// Adds the causal chain of the first violation, if any, and the messages around it and around each fault. `run` is a
 /// fresh copy of the same run.
-pub fn look_into(page: Page, plan: &Plan, mut run: Run) -> Page {
+pub fn add_details(page: Page, plan: &Plan, mut run: Run) -> Page {
     // Both passes share the run up to the first moment of interest.
     let begin = moments(plan, &page).into_iter().min().unwrap_or(run.start());
     let before = Instant::ZERO + (begin - Instant::ZERO).saturating_sub(messages::AROUND.0);
@@ -50,11 +50,11 @@ pub fn look_into(page: Page, plan: &Plan, mut run: Run) -> Page {
 fn causes(page: &Page, run: &Run, begin: Instant) -> Vec<Cause> {
     let start = run.start();
     let breach = match &page.broken[..] {
-        [_, ..] => cause::Breach::Law,
-        [] if !page.clean && page.story.iter().any(|line| line.topic == "LOSS") => cause::Breach::Loss,
+        [_, ..] => cause::ExplainedViolation::Law,
+        [] if !page.clean && page.story.iter().any(|line| line.topic == "LOSS") => cause::ExplainedViolation::Loss,
         [] => return Vec::new(),
     };
-    let links = cause::of_breach(run.clone(), breach).into_iter().filter(|link| link.at >= begin);
+    let links = cause::of_violation(run.clone(), breach).into_iter().filter(|link| link.at >= begin);
     let cause = |link: cause::Link| Cause {
         from: seconds(link.since.max(begin), start),
         to: seconds(link.at, start),
@@ -108,6 +108,10 @@ fn filled(template: &str, parts: &[(&str, &str)], data: &str) -> String {
     }
     out
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{ViolationMarker as Breach, add_details as look_into};
 
 #[test]
 fn user_text_is_not_interpreted_as_markup() {

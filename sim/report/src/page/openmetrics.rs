@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use faultline_analysis::story::names::Names;
+use faultline_analysis::timeline::names::Names;
 use faultline_engine::kernel::Observer;
 use faultline_types::id::ProcessId;
 use faultline_types::kafka::metrics::Metric;

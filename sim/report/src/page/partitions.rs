@@ -6,12 +6,12 @@ use faultline_types::id::{BrokerId, ProcessId, TopicPartition};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
 
-use super::data::{Led, PartitionLane, seconds};
+use super::data::{LeaderInterval, PartitionLane, seconds};
 
 /// Current and past leaders of a partition.
 #[derive(Clone, Debug, Default)]
 struct Partition {
-    past: Vec<Led>,
+    past: Vec<LeaderInterval>,
     since: Instant,
     leader: Option<ProcessId>,
     epoch: i32,
@@ -100,7 +100,7 @@ impl Partition {
         if at <= self.since {
             return;
         }
-        self.past.push(Led {
+        self.past.push(LeaderInterval {
             from: seconds(self.since, start),
             to: seconds(at, start),
             leader: self.leader.map(name),

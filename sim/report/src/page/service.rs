@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_analysis::impact::{Impact, Reader};
-use faultline_analysis::story::many;
+use faultline_analysis::timeline::many;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
 
-use super::data::{Lane, Stretch, seconds};
+use super::data::{Lane, StateInterval, seconds};
 
 /// Changes, by time, in the number of a client's partitions that are stalled and in the number that it has.
 type Changes = BTreeMap<Instant, (i64, i64)>;
@@ -97,8 +97,8 @@ fn tenures(owners: &[(Instant, ProcessId)], end: Instant) -> impl Iterator<Item 
 }
 
 /// Returns the intervals in which some or all of a client's partitions were stalled.
-fn stalled(changes: &Changes, verb: &str, start: Instant) -> Vec<Stretch> {
-    let mut stretches: Vec<Stretch> = Vec::new();
+fn stalled(changes: &Changes, verb: &str, start: Instant) -> Vec<StateInterval> {
+    let mut stretches: Vec<StateInterval> = Vec::new();
     let (mut stalled, mut used) = (0, 0);
     for ((from, change), until) in changes.iter().zip(changes.keys().skip(1)) {
         (stalled, used) = (stalled + change.0, used + change.1);
@@ -110,7 +110,7 @@ fn stalled(changes: &Changes, verb: &str, start: Instant) -> Vec<Stretch> {
         let more = format!("{verb} {stalled} of {}", many(used.unsigned_abs(), "partition"));
         match stretches.last_mut() {
             Some(last) if last.to == from && last.more == more => last.to = to,
-            _ => stretches.push(Stretch { from, to, state, more }),
+            _ => stretches.push(StateInterval { from, to, state, more }),
         }
     }
     stretches
@@ -118,7 +118,7 @@ fn stalled(changes: &Changes, verb: &str, start: Instant) -> Vec<Stretch> {
 
 /// Replaces the parts of `states` in which the process was running normally, or waiting, with the `service` stretches
 /// that cover them. Both lists must be in order of time and free of overlaps.
-pub(super) fn overlay(states: &[Stretch], service: &[Stretch]) -> Vec<Stretch> {
+pub(super) fn overlay(states: &[StateInterval], service: &[StateInterval]) -> Vec<StateInterval> {
     let mut merged = Vec::new();
     for state in states {
         let mut from = state.from;
@@ -126,19 +126,19 @@ pub(super) fn overlay(states: &[Stretch], service: &[Stretch]) -> Vec<Stretch> {
             let overlapping = &service[service.partition_point(|one| one.to <= state.from)..];
             for one in overlapping.iter().take_while(|one| one.from < state.to).filter(|one| one.from < one.to) {
                 if one.from > from {
-                    merged.push(Stretch { from, to: one.from, ..state.clone() });
+                    merged.push(StateInterval { from, to: one.from, ..state.clone() });
                 }
                 let more = match state.state {
                     "waiting" => format!("{} ({})", one.more, state.more),
                     _ => one.more.clone(),
                 };
                 let to = one.to.min(state.to);
-                merged.push(Stretch { from: one.from.max(from), to, state: one.state, more });
+                merged.push(StateInterval { from: one.from.max(from), to, state: one.state, more });
                 from = to;
             }
         }
         if from < state.to {
-            merged.push(Stretch { from, ..state.clone() });
+            merged.push(StateInterval { from, ..state.clone() });
         }
     }
     merged
@@ -148,8 +148,8 @@ pub(super) fn overlay(states: &[Stretch], service: &[Stretch]) -> Vec<Stretch> {
 mod tests {
     use super::*;
 
-    fn stretches(list: &[(f64, f64, &'static str)]) -> Vec<Stretch> {
-        list.iter().map(|&(from, to, state)| Stretch { from, to, state, more: String::new() }).collect()
+    fn stretches(list: &[(f64, f64, &'static str)]) -> Vec<StateInterval> {
+        list.iter().map(|&(from, to, state)| StateInterval { from, to, state, more: String::new() }).collect()
     }
 
     #[test]

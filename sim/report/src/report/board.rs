@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use faultline_analysis::story::many;
+use faultline_analysis::timeline::many;
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::{Observer, Simulation, Unacknowledged};
 use faultline_scenario::deployment::Deployment;
@@ -13,7 +13,7 @@ use faultline_types::observation::{Observation, Observed, ZkClientState, ZkRole}
 use faultline_types::time::{Instant, Span};
 
 /// Maximum number of lines per kind; the rest are counted.
-const MOST: usize = 40;
+const MAX_LINES: usize = 40;
 
 /// Tracks the state that an operator would look up. Cheap to clone until either copy is modified.
 #[derive(Clone, Debug)]
@@ -215,7 +215,7 @@ impl Board {
 
     fn partitions(&self, out: &mut String) {
         let name = |id: &ProcessId| self.deployment.name(*id).to_owned();
-        for (partition, state) in self.partitions.iter().take(MOST) {
+        for (partition, state) in self.partitions.iter().take(MAX_LINES) {
             let leaders: Vec<_> =
                 state.leaders.iter().map(|(epoch, who)| format!("{} (epoch {epoch})", name(who))).collect();
             let leaders = if leaders.is_empty() { "no leader".to_owned() } else { leaders.join(" and ") };
@@ -229,8 +229,8 @@ impl Board {
                 replicas.join(", ")
             );
         }
-        if self.partitions.len() > MOST {
-            let _ = writeln!(out, "  partition    and {} more", self.partitions.len() - MOST);
+        if self.partitions.len() > MAX_LINES {
+            let _ = writeln!(out, "  partition    and {} more", self.partitions.len() - MAX_LINES);
         }
     }
 }
@@ -238,7 +238,7 @@ impl Board {
 fn connections(out: &mut String, all: &[Unacknowledged], now: Instant, deployment: &Deployment) {
     // Every busy connection has recent data in flight. List only those that wait for a retransmission timer.
     let late = |one: &&Unacknowledged| one.backoff > 0 || now.since(one.since) > Span::from_ms(200);
-    for one in all.iter().filter(late).take(MOST) {
+    for one in all.iter().filter(late).take(MAX_LINES) {
         let again = match one.retransmission {
             Instant::MAX => String::new(),
             at => format!(", retransmission in {}", at.since(now)),

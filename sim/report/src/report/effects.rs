@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_analysis::impact::{Impact, STALL, Stalled, by_producer};
-use faultline_analysis::story::mirrors::LATE;
-use faultline_analysis::story::phases::Phase;
-use faultline_analysis::story::{about, grouped, many};
-use faultline_analysis::verdict::judge::Judgement;
+use faultline_analysis::timeline::mirrors::LATE;
+use faultline_analysis::timeline::phases::Phase;
+use faultline_analysis::timeline::{about, grouped, many};
+use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::mirrors::MirrorVerdict;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
@@ -19,7 +19,7 @@ use super::answer::{Effect, LONGEST_PASSING_OUTAGE, Status};
 use super::numbers::percent;
 
 /// Maximum number of names to list; longer lists become a count.
-const MOST_NAMES: usize = 3;
+const MAX_NAMES: usize = 3;
 /// Availability at or above which it is not mentioned, in parts per million.
 const FULLY_AVAILABLE: u64 = 999_900;
 
@@ -318,7 +318,7 @@ fn outage(length: Span) -> String {
     if is_just_above { length.to_string() } else { about(length) }
 }
 
-fn recovered(judgement: &Judgement, is_permanent: bool) -> Option<String> {
+fn recovered(judgement: &CheckResults, is_permanent: bool) -> Option<String> {
     judgement.recovered.healed?;
     Some(match judgement.recovery? {
         took if is_permanent => format!("the remaining cluster was stable {} after the last fault", about(took)),
@@ -340,7 +340,7 @@ fn mirror(MirrorVerdict { name, figures, .. }: &MirrorVerdict) -> Option<Effect>
 
 /// Formats a list as `a`, `a and b`, `a, b and c`, or a count such as `4 sites`.
 pub(crate) fn names(mut names: Vec<String>, noun: &str) -> String {
-    if names.len() > MOST_NAMES {
+    if names.len() > MAX_NAMES {
         return many(names.len() as u64, noun);
     }
     match names.pop() {

@@ -2,24 +2,24 @@
 
 use std::fmt;
 
-use faultline_analysis::story::figures::{Balance, Summary};
-use faultline_analysis::story::phases::{Phase, PhaseSummary};
-use faultline_analysis::story::{about, many};
-use faultline_analysis::verdict::judge::Judgement;
+use faultline_analysis::timeline::figures::{Balance, Summary};
+use faultline_analysis::timeline::phases::{Phase, PhaseSummary};
+use faultline_analysis::timeline::{about, many};
+use faultline_analysis::verdict::checker::CheckResults;
 use faultline_types::time::Span;
 
 /// Increase over the usual median latency that counts as a slowdown, in percent.
-const SLOWER: u64 = 50;
+const SLOWDOWN_PERCENT: u64 = 50;
 /// A phase is considered only if at least one in this many records was sent during it.
-const FEW: u64 = 50;
+const MIN_SHARE_DIVISOR: u64 = 50;
 /// Latency below which no slowdown is reported.
-const PROMPT: Span = Span::from_ms(50);
+const NEGLIGIBLE_LATENCY: Span = Span::from_ms(50);
 /// Recovery time above which it is reported as slow.
-const LONG: Span = Span::from_secs(120);
+const SLOW_RECOVERY: Span = Span::from_secs(120);
 /// Average leader changes per partition that count as churn.
-const RESTLESS: u64 = 3;
+const LEADER_CHURN: u64 = 3;
 /// Increase in the partitions led by the busiest broker that counts as imbalance, in percent.
-const BUSIER: u64 = 50;
+const IMBALANCE_PERCENT: u64 = 50;
 
 /// Severity of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -49,37 +49,45 @@ impl fmt::Display for Finding {
 }
 
 /// Returns the findings of a run, worst first.
-pub fn findings(summary: &Summary, judgement: &Judgement, in_quorum: bool) -> Vec<Finding> {
+pub fn findings(summary: &Summary, judgement: &CheckResults, is_kraft: bool) -> Vec<Finding> {
     let mut all = Vec::new();
     let mut found = |weight, class, text| all.push(Finding { weight, class, text });
     let phase = |phase| summary.phases.iter().find(|one: &&PhaseSummary| one.phase == phase);
     if let Some(before) = phase(Phase::Before) {
         for (then, when) in [(Phase::During, "under faults"), (Phase::After, "after the last fault")] {
-            let Some(then) = phase(then).filter(|then| then.sent * FEW >= summary.counts.sent) else { continue };
+            let Some(then) = phase(then).filter(|then| then.sent * MIN_SHARE_DIVISOR >= summary.counts.sent) else {
+                continue;
+            };
             let [now, usual] = [then, before].map(|one| one.latency_p50_ns);
             // With both near and far leaders, the median can jump between the two although nothing is slower.
-            if now > PROMPT.max(before.latency_p99_ns) && now.as_ns() / (100 + SLOWER) > usual.as_ns() / 100 {
+            if now > NEGLIGIBLE_LATENCY.max(before.latency_p99_ns)
+                && now.as_ns() / (100 + SLOWDOWN_PERCENT) > usual.as_ns() / 100
+            {
                 let text = format!("half of the writes took {} or more {when}, {} before", about(now), about(usual));
                 found(Weight::High, "slowdown", text);
             }
         }
     }
     if judgement.sessions_expired > 0 && summary.phases.iter().all(|one| one.phase == Phase::Before) {
-        let sessions = many(judgement.sessions_expired, if in_quorum { "broker" } else { "session" });
+        let sessions = many(judgement.sessions_expired, if is_kraft { "broker" } else { "session" });
         found(Weight::Medium, "false alarm", format!("{sessions} fenced or expired without any fault"));
     }
     let each = summary.counts.leader_changes / judgement.service.partitions.max(1);
-    if each >= RESTLESS {
+    if each >= LEADER_CHURN {
         found(Weight::Medium, "leader churn", format!("a partition changed its leader {each} times on average"));
     }
-    if let Some(took) = judgement.recovery.filter(|took| *took > LONG) {
-        let last = judgement.recovered.back.first().map(|(law, _)| format!("; last to be restored: {}", law.says()));
+    if let Some(took) = judgement.recovery.filter(|took| *took > SLOW_RECOVERY) {
+        let last = judgement
+            .recovered
+            .back
+            .first()
+            .map(|(invariant, _)| format!("; last to be restored: {}", invariant.description()));
         let text = format!("{} after the last fault{}", about(took), last.unwrap_or_default());
         found(Weight::Medium, "slow recovery", text);
     }
     let Balance { partitions, most_led_before: before, most_led_after: after } = summary.balance;
     // Losing a leader always adds at least one partition to another broker.
-    if after > before + 1 && after * 100 > before * (100 + BUSIER) {
+    if after > before + 1 && after * 100 > before * (100 + IMBALANCE_PERCENT) {
         let text = format!(
             "one broker leads {after} of {partitions} partitions at the end, up from at most {before}; \
              `auto.leader.rebalance.enable` and `leader.imbalance.check.interval.seconds` control when leaders \

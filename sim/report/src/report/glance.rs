@@ -1,8 +1,8 @@
 //! Kept for callers that have only the counters of a run. [`super::answer`] has the full impact.
 
-use faultline_analysis::story::figures::Summary;
-use faultline_analysis::story::names::Names;
-use faultline_analysis::story::{about, many};
+use faultline_analysis::timeline::figures::Summary;
+use faultline_analysis::timeline::names::Names;
+use faultline_analysis::timeline::{about, many};
 use faultline_run::run::Finished;
 
 /// Describes the longest waits, the lost records and the recovery of a run, one sentence each.

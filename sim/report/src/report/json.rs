@@ -1,14 +1,14 @@
-//! JSON Lines output, described in `docs/json-lines.md`.
+//! JSON Lines output, described in `docs/reference/json-lines.md`.
 
 use std::io::{self, Write};
 
-use faultline_analysis::story::figures::Summary;
-use faultline_analysis::story::names::Names;
-use faultline_analysis::verdict::judge::Judgement;
+use faultline_analysis::timeline::figures::Summary;
+use faultline_analysis::timeline::names::Names;
+use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::mirrors::MirrorVerdict;
 use faultline_analysis::verdict::recovery::Recovery;
 use faultline_engine::kernel::Observer;
-use faultline_invariants::{LawReport, Outcome, ServiceLevels};
+use faultline_invariants::{InvariantReport, Outcome, ServiceLevels};
 use faultline_run::run::Finished;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::schedule::Schedule;
@@ -89,11 +89,11 @@ impl<W: Write> JsonLines<W> {
     }
 
     /// Writes the `cluster` line for one of several clusters: its metrics and violated invariants.
-    pub fn cluster(&mut self, name: &str, figures: &Summary, judgement: &Judgement) {
+    pub fn cluster(&mut self, name: &str, figures: &Summary, judgement: &CheckResults) {
         let mut line = figures_line(figures, judgement);
         line["type"] = json!("cluster");
         line["cluster"] = json!(name);
-        line["broken"] = json!(judgement.broken().map(|(law, _)| law).collect::<Vec<_>>());
+        line["broken"] = json!(judgement.broken().map(|(invariant, _)| invariant).collect::<Vec<_>>());
         self.line(&line);
     }
 
@@ -123,7 +123,7 @@ impl<W: Write> JsonLines<W> {
     /// Writes the lines for invariants, expectations and metrics, and the final `end` line.
     pub fn end(&mut self, finished: &Finished, figures: &Summary, replay: Option<&str>, exit: u8) {
         for report in &finished.judgement.reports {
-            self.law(report);
+            self.invariant(report);
         }
         for met in &finished.judgement.expectations {
             self.line(&json!({
@@ -158,7 +158,7 @@ impl<W: Write> JsonLines<W> {
         }
     }
 
-    fn law(&mut self, report: &LawReport) {
+    fn invariant(&mut self, report: &InvariantReport) {
         let (outcome, violation) = match &report.outcome {
             Outcome::Held => ("held", None),
             Outcome::Broken(violation) => ("broken", Some(violation)),
@@ -217,7 +217,7 @@ fn summary(answer: &Answer) -> serde_json::Value {
     line
 }
 
-fn figures_line(figures: &Summary, judgement: &Judgement) -> serde_json::Value {
+fn figures_line(figures: &Summary, judgement: &CheckResults) -> serde_json::Value {
     let [zero, one, more]: [Span; 3] = judgement.controllers;
     json!({
         "type": "figures",
@@ -230,7 +230,8 @@ fn figures_line(figures: &Summary, judgement: &Judgement) -> serde_json::Value {
 }
 
 fn recovered(recovery: &Recovery) -> serde_json::Value {
-    let back: Vec<_> = recovery.back.iter().map(|(law, took)| json!({"law": law.name(), "after_ns": took})).collect();
+    let back: Vec<_> =
+        recovery.back.iter().map(|(invariant, took)| json!({"law": invariant.name(), "after_ns": took})).collect();
     json!({"healed_at": recovery.healed, "laws": back})
 }
 

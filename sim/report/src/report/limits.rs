@@ -1,6 +1,6 @@
 //! Limits on the impact of a run, which turn a command into a CI gate.
 
-use faultline_analysis::story::{about, many};
+use faultline_analysis::timeline::{about, many};
 use faultline_scenario::units::show_span;
 use faultline_types::time::Span;
 

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use faultline_analysis::story::{about, many};
+use faultline_analysis::timeline::{about, many};
 use faultline_analysis::verdict::mirrors::MirrorVerdict;
 use faultline_invariants::{Heartbeats, Lag, MirrorFigures};
 use faultline_types::time::{Instant, Span};

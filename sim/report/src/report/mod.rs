@@ -1,5 +1,5 @@
 //! Reports of a run. [`answer`] holds the verdict, effects and causes as data, and [`outcome`] collects it with the
-//! timeline. [`verdict`], [`text`], [`numbers`] and [`laws`] render it as text, and [`json`] as JSON Lines.
+//! timeline. [`verdict`], [`text`], [`numbers`] and [`invariants`] render it as text, and [`json`] as JSON Lines.
 
 pub mod answer;
 pub mod board;
@@ -8,8 +8,8 @@ pub(crate) mod effects;
 pub mod findings;
 #[doc(hidden)]
 pub mod glance;
+pub mod invariants;
 pub mod json;
-pub mod laws;
 pub mod limits;
 pub mod mirrors;
 pub mod numbers;
@@ -20,4 +20,8 @@ pub mod text;
 pub mod verdict;
 pub mod violations;
 
-pub use faultline_analysis::story::{figures, names, sessions, timeline};
+pub use faultline_analysis::timeline::{builder as timeline, figures, names, sessions};
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::invariants as laws;

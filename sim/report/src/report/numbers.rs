@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use faultline_analysis::impact::{Impact, Replication, STALL};
-use faultline_analysis::story::figures::{Counts, Summary};
-use faultline_analysis::story::phases::{Phase, PhaseSummary};
-use faultline_analysis::story::{about, grouped, many};
-use faultline_analysis::verdict::judge::Judgement;
+use faultline_analysis::timeline::figures::{Counts, Summary};
+use faultline_analysis::timeline::phases::{Phase, PhaseSummary};
+use faultline_analysis::timeline::{about, grouped, many};
+use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::recovery::Recovery;
 use faultline_invariants::ServiceLevels;
 use faultline_types::time::Span;
@@ -19,12 +19,17 @@ const FOUR_NINES: Span = Span::from_ms(3_153_600);
 const SLOWEST: usize = 3;
 
 /// Formats the metrics that need no [`Impact`]. If there are several clusters, `of` names one: ` of east`.
-pub fn figures(of: &str, summary: &Summary, judgement: &Judgement) -> String {
+pub fn figures(of: &str, summary: &Summary, judgement: &CheckResults) -> String {
     metrics(of, summary, judgement, None)
 }
 
 /// Formats the metrics of one cluster. `impact` is that of the whole run, with the cluster's index.
-pub(super) fn metrics(of: &str, summary: &Summary, judgement: &Judgement, impact: Option<(&Impact, usize)>) -> String {
+pub(super) fn metrics(
+    of: &str,
+    summary: &Summary,
+    judgement: &CheckResults,
+    impact: Option<(&Impact, usize)>,
+) -> String {
     let counts = &summary.counts;
     let until = if judgement.ended_early { " to where the run stopped" } else { "" };
     let mut out = format!("\nMetrics{of} (from the end of the warm-up{until})\n");
@@ -53,8 +58,8 @@ pub(super) fn metrics(of: &str, summary: &Summary, judgement: &Judgement, impact
         );
     }
     // Without ZooKeeper there are no sessions: the controller fences silent brokers.
-    let in_quorum = judgement.reports.iter().any(|report| report.name.starts_with("K-") && report.judged > 0);
-    let changes = changes(counts, whole, in_quorum);
+    let is_kraft = judgement.reports.iter().any(|report| report.name.starts_with("K-") && report.judged > 0);
+    let changes = changes(counts, whole, is_kraft);
     let detected = service.detect.filter(|_| !changes.is_empty());
     row("changes", if changes.is_empty() { "none".to_owned() } else { changes });
     if counts.sent > 0 || summary.polled > 0 {
@@ -67,7 +72,7 @@ pub(super) fn metrics(of: &str, summary: &Summary, judgement: &Judgement, impact
         row("reads", format!("{} delivered, summed over all consumers", many(summary.polled, "record")));
     }
     out.push_str(&recovery(&judgement.recovered));
-    let findings = findings(summary, judgement, in_quorum);
+    let findings = findings(summary, judgement, is_kraft);
     if !findings.is_empty() {
         let _ = writeln!(out, "\nTo look into{of}");
         for finding in findings {
@@ -149,12 +154,12 @@ fn error_budget(impact: &Impact) -> String {
     }
 }
 
-fn changes(counts: &Counts, impact: Option<&Impact>, in_quorum: bool) -> String {
+fn changes(counts: &Counts, impact: Option<&Impact>, is_kraft: bool) -> String {
     let all = [
         (counts.controller_elections, "controller election"),
         (counts.zookeeper_elections, "ZooKeeper election"),
         (impact.map_or(0, |impact| impact.failed_elections), "failed election"),
-        (counts.sessions_expired, if in_quorum { "fenced broker" } else { "expired session" }),
+        (counts.sessions_expired, if is_kraft { "fenced broker" } else { "expired session" }),
         (counts.leader_changes, "leader change"),
         (counts.isr_shrinks, "ISR shrink"),
         (counts.isr_expansions, "ISR expansion"),
@@ -182,9 +187,10 @@ fn replication(health: &Replication, service: &ServiceLevels) -> String {
 /// Lists the liveness invariants that took longest to be restored.
 fn recovery(recovery: &Recovery) -> String {
     let mut out = String::new();
-    for (index, (law, took)) in recovery.back.iter().take(SLOWEST).enumerate() {
+    for (index, (invariant, took)) in recovery.back.iter().take(SLOWEST).enumerate() {
         let name = if index == 0 { "recovery" } else { "" };
-        let _ = writeln!(out, "  {name:<16} after {}: {} ({})", about(*took), law.says(), law.name());
+        let _ =
+            writeln!(out, "  {name:<16} after {}: {} ({})", about(*took), invariant.description(), invariant.name());
     }
     out
 }

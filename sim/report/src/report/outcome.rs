@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use faultline_analysis::impact::Recorder;
-use faultline_analysis::story::apart::Story;
-use faultline_analysis::story::timeline::Line;
+use faultline_analysis::timeline::builder::Line;
+use faultline_analysis::timeline::per_cluster::RunTimeline;
 use faultline_engine::kernel::Observer;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
@@ -12,13 +12,13 @@ use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
 
 use super::answer::Answer;
-use super::{laws, mirrors, numbers, text, verdict};
+use super::{invariants, mirrors, numbers, text, verdict};
 
 /// Collects the impact and the timeline of a run.
 #[derive(Clone, Debug)]
 pub struct Reporter {
     scenario: Scenario,
-    story: Story,
+    story: RunTimeline,
     recorder: Recorder,
 }
 
@@ -34,7 +34,7 @@ pub struct Report {
 impl Reporter {
     /// Creates a reporter for a run of `scenario`.
     pub fn new(scenario: &Scenario) -> Self {
-        let story = Story::starting_at(&scenario.deployment(), Instant::ZERO + scenario.phases.warm_up);
+        let story = RunTimeline::starting_at(&scenario.deployment(), Instant::ZERO + scenario.phases.warm_up);
         Self { scenario: scenario.clone(), story, recorder: Recorder::new(scenario) }
     }
 
@@ -66,8 +66,8 @@ impl Report {
         out.push_str(&mirrors::text(&finished.mirrors, finished.start));
         let reports = &finished.judgement.reports;
         let _ = match verbose {
-            true => write!(out, "{}{}", laws::table(reports), verdict::expectations(&finished.judgement)),
-            false => write!(out, "{}{}", laws::families(reports), laws::permitted(reports)),
+            true => write!(out, "{}{}", invariants::table(reports), verdict::expectations(&finished.judgement)),
+            false => write!(out, "{}{}", invariants::families(reports), invariants::permitted(reports)),
         };
         out
     }

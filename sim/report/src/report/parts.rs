@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use faultline_analysis::impact::Cause;
-use faultline_analysis::story::about;
+use faultline_analysis::timeline::about;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_scenario::schedule::{Schedule, Timed};
@@ -94,9 +94,9 @@ fn steps(scenario: &Scenario, schedule: &Schedule) -> Vec<String> {
 
 fn expected(finished: &Finished) -> Vec<String> {
     let judged = finished.judgement.reports.iter().filter(|report| report.judged > 0).count();
-    let laws = format!("the invariants of Kafka and ZooKeeper hold ({judged} were checked)");
+    let invariants = format!("the invariants of Kafka and ZooKeeper hold ({judged} were checked)");
     let own = finished.judgement.expectations.iter().map(|met| met.expected.clone());
-    [laws].into_iter().chain(own).collect()
+    [invariants].into_iter().chain(own).collect()
 }
 
 fn cause(scenario: &Scenario, schedule: &Schedule, finished: &Finished, causes: &[Cause]) -> Vec<String> {
@@ -113,7 +113,7 @@ fn cause(scenario: &Scenario, schedule: &Schedule, finished: &Finished, causes: 
         };
         lines.push(format!("{}: {why}", met.name));
     }
-    let allowed = super::laws::allowed(&finished.judgement.reports).into_iter();
+    let allowed = super::invariants::allowed(&finished.judgement.reports).into_iter();
     lines.extend(allowed.map(|(reason, _)| format!("allowed by the configuration: {reason}")));
     if lines.is_empty() {
         lines.push("no outage, loss or violation to explain".to_owned());

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use faultline_analysis::story::event::Event;
-use faultline_analysis::story::repeats::told_once;
-use faultline_analysis::story::timeline::Line;
-use faultline_analysis::story::{about, many};
+use faultline_analysis::timeline::builder::Line;
+use faultline_analysis::timeline::event::Event;
+use faultline_analysis::timeline::repeats::collapse_repeats;
+use faultline_analysis::timeline::{about, many};
 use faultline_record::record::Outcome;
 use faultline_run::run::Finished;
 use faultline_scenario::cluster::{Cluster, FIXED};
@@ -21,10 +21,10 @@ use faultline_types::time::{Instant, Span};
 use crate::report::command::command;
 
 /// Maximum length of the timeline. Longer ones are cut in the middle, since the start and the end matter most.
-const MOST_LINES: usize = 400;
+const MAX_LINES: usize = 400;
 
 /// Maximum number of known bugs to name; the rest are counted.
-const MOST_DEFECTS: usize = 3;
+const MAX_DEFECTS: usize = 3;
 
 /// Formats the scenario, its clusters and the fault schedule.
 pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String {
@@ -119,11 +119,11 @@ fn cluster(scenario: &Scenario, sites: &str) -> String {
     let defects: Vec<_> = cluster.kafka.defects.union(cluster.zookeeper.defects).iter().map(|d| d.word()).collect();
     match defects.len() {
         0 => {}
-        1..=MOST_DEFECTS => {
+        1..=MAX_DEFECTS => {
             let _ = writeln!(out, "defects    {}", defects.join(", "));
         }
         all => {
-            let (some, more) = (defects[..MOST_DEFECTS].join(", "), all - MOST_DEFECTS);
+            let (some, more) = (defects[..MAX_DEFECTS].join(", "), all - MAX_DEFECTS);
             let _ = writeln!(out, "defects    {some} and {more} more that these releases have: see `sim defects list`");
         }
     }
@@ -148,8 +148,8 @@ fn workload(scenario: &Scenario) -> String {
             many(workload.topics.into(), "topic"),
             many(workload.partitions.into(), "partition"),
             workload.replication_factor,
-            faultline_analysis::verdict::judge::min_isr(scenario),
-            faultline_analysis::verdict::judge::acks_word(scenario),
+            faultline_analysis::verdict::checker::min_isr(scenario),
+            faultline_analysis::verdict::checker::acks_word(scenario),
             many(workload.records_per_second.into(), "record"),
             workload.record_size,
         );
@@ -173,15 +173,15 @@ fn workload(scenario: &Scenario) -> String {
 pub fn timeline(lines: &[Line], start: Instant) -> String {
     let mut out = String::from("\nTimeline (in seconds from the end of the warm-up)\n");
     let (starting, story) = lines.split_at(lines.partition_point(|line| line.at < start));
-    in_office(starting).into_iter().for_each(|line| write_line(&mut out, line, start));
-    let story = told_once(story);
+    warm_up_leaders(starting).into_iter().for_each(|line| write_line(&mut out, line, start));
+    let story = collapse_repeats(story);
     let (first, last) = match story.len() {
-        0..=MOST_LINES => (&story[..], &[][..]),
-        all => (&story[..MOST_LINES / 2], &story[all - MOST_LINES / 2..]),
+        0..=MAX_LINES => (&story[..], &[][..]),
+        all => (&story[..MAX_LINES / 2], &story[all - MAX_LINES / 2..]),
     };
     first.iter().for_each(|line| write_line(&mut out, line, start));
     if !last.is_empty() {
-        let _ = writeln!(out, "  ... {} lines left out (see --format json) ...", story.len() - MOST_LINES);
+        let _ = writeln!(out, "  ... {} lines left out (see --format json) ...", story.len() - MAX_LINES);
     }
     last.iter().for_each(|line| write_line(&mut out, line, start));
     if story.is_empty() {
@@ -191,7 +191,7 @@ pub fn timeline(lines: &[Line], start: Instant) -> String {
 }
 
 /// Returns the last ZooKeeper leader and controller of the warm-up, in each cluster.
-fn in_office(starting: &[Line]) -> Vec<&Line> {
+fn warm_up_leaders(starting: &[Line]) -> Vec<&Line> {
     let mut newest = BTreeMap::new();
     for line in starting {
         // Real hosts show a controller's election, but not the end of its takeover.
@@ -216,14 +216,14 @@ fn in_office(starting: &[Line]) -> Vec<&Line> {
 #[test]
 fn the_warm_up_shows_the_last_leader_of_each_cluster() {
     use faultline_types::id::{ProcessId, Zxid};
-    let names = faultline_analysis::story::names::Names::new(["a.zk1", "b.zk3", "a.zk2"].map(str::to_owned));
+    let names = faultline_analysis::timeline::names::Names::new(["a.zk1", "b.zk3", "a.zk2"].map(str::to_owned));
     let line = |(process, epoch)| {
         let observation =
             Observation::ZkRole { role: faultline_types::observation::ZkRole::Leading, epoch, last_zxid: Zxid::ZERO };
         Line::new(Instant::ZERO, Event::Observed { process: ProcessId(process), observation }, &names)
     };
     let lines = [(0, 1), (1, 1), (2, 2)].map(line);
-    let shown: Vec<&str> = in_office(&lines).iter().map(|line| &*line.text).collect();
+    let shown: Vec<&str> = warm_up_leaders(&lines).iter().map(|line| &*line.text).collect();
     assert_eq!(shown, ["a.zk2 leads the ensemble, epoch 2", "b.zk3 leads the ensemble, epoch 1"]);
 }
 

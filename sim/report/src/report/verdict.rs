@@ -2,10 +2,10 @@
 
 use std::fmt::Write as _;
 
-use faultline_analysis::story::{about, many};
+use faultline_analysis::timeline::{about, many};
+use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::expectations::Met;
-use faultline_analysis::verdict::judge::Judgement;
-use faultline_invariants::{LawReport, Outcome};
+use faultline_invariants::{InvariantReport, Outcome};
 use faultline_run::run::Finished;
 use faultline_scenario::expect::Severity;
 
@@ -13,9 +13,9 @@ use super::answer::{Answer, Status};
 use super::violations;
 
 /// Maximum number of invariants to name.
-const MOST_NAMED: usize = 4;
+const MAX_NAMED: usize = 4;
 /// Maximum number of causes to print without `--verbose`.
-const MOST_CAUSES: usize = 5;
+const MAX_CAUSES: usize = 5;
 /// Width of the labels.
 const LABEL: usize = 10;
 
@@ -25,11 +25,11 @@ pub fn headline(answer: &Answer) -> String {
 }
 
 /// Formats the verdict with its effects, causes and checks. `verbose` adds the minor causes.
-pub fn text(answer: &Answer, judgement: &Judgement, verbose: bool) -> String {
+pub fn text(answer: &Answer, judgement: &CheckResults, verbose: bool) -> String {
     let mut out = headline(answer) + "\n";
     let violated = violations::in_order(judgement);
     if let [(report, first), later @ ..] = &violated[..] {
-        rows(&mut out, "Invariant", [format!("{} ({})", report.law.says(), report.source)]);
+        rows(&mut out, "Invariant", [format!("{} ({})", report.law.description(), report.source)]);
         rows(&mut out, "State", [first.state.clone()]);
         if let Some((_, last)) = later.last() {
             let when = if last.at == first.at {
@@ -52,7 +52,7 @@ pub fn text(answer: &Answer, judgement: &Judgement, verbose: bool) -> String {
 pub fn causes(answer: &Answer, verbose: bool) -> String {
     let mut out = String::new();
     let all = answer.causes.iter().chain(&answer.minor_causes);
-    let shown: Vec<_> = if verbose { all.collect() } else { answer.causes.iter().take(MOST_CAUSES).collect() };
+    let shown: Vec<_> = if verbose { all.collect() } else { answer.causes.iter().take(MAX_CAUSES).collect() };
     let hidden = answer.causes.len().saturating_sub(shown.len());
     shown.iter().for_each(|cause| rows(&mut out, "Cause", [cause.text.clone()]));
     rows(&mut out, "", (hidden > 0).then(|| format!("--verbose lists {}.", many(hidden as u64, "more cause"))));
@@ -74,7 +74,7 @@ pub fn rows(out: &mut String, label: &str, lines: impl IntoIterator<Item = Strin
 }
 
 /// Summarises which invariants and expectations were checked.
-pub(crate) fn checks(judgement: &Judgement) -> Vec<String> {
+pub(crate) fn checks(judgement: &CheckResults) -> Vec<String> {
     let reports = || judgement.reports.iter();
     let passed = reports().filter(|it| it.outcome == Outcome::Held && it.permitted == 0).count();
     let mut counts = vec![format!("{} passed", many(passed as u64, "invariant"))];
@@ -82,7 +82,7 @@ pub(crate) fn checks(judgement: &Judgement) -> Vec<String> {
     counts.extend((unchecked > 0).then(|| format!("{unchecked} could not be checked")));
     let (met, all) = (judgement.expectations.iter().filter(|met| met.met).count(), judgement.expectations.len());
     counts.extend((all > 0).then(|| format!("{met} of {} met", many(all as u64, "expectation"))));
-    let allowed: Vec<&LawReport> = reports().filter(|it| it.permitted > 0).collect();
+    let allowed: Vec<&InvariantReport> = reports().filter(|it| it.permitted > 0).collect();
     let allowed = (!allowed.is_empty()).then(|| {
         let count = many(allowed.len() as u64, "invariant");
         format!("{count} violated in a way that the configuration allows: {}", named(allowed.into_iter()))
@@ -90,9 +90,9 @@ pub(crate) fn checks(judgement: &Judgement) -> Vec<String> {
     [counts.join("; ")].into_iter().chain(allowed).collect()
 }
 
-fn named<'a>(reports: impl ExactSizeIterator<Item = &'a LawReport>) -> String {
-    let more = if reports.len() > MOST_NAMED { ", ..." } else { "" };
-    reports.take(MOST_NAMED).map(|report| report.name).collect::<Vec<_>>().join(", ") + more
+fn named<'a>(reports: impl ExactSizeIterator<Item = &'a InvariantReport>) -> String {
+    let more = if reports.len() > MAX_NAMED { ", ..." } else { "" };
+    reports.take(MAX_NAMED).map(|report| report.name).collect::<Vec<_>>().join(", ") + more
 }
 
 /// Formats the violations of a run, followed by `sentences`. It omits the status, which needs the impact; prefer
@@ -114,7 +114,7 @@ pub(super) fn word(met: &Met) -> &'static str {
 }
 
 /// Formats the table of the scenario's expectations.
-pub fn expectations(judgement: &Judgement) -> String {
+pub fn expectations(judgement: &CheckResults) -> String {
     if judgement.expectations.is_empty() {
         return String::new();
     }

@@ -1,24 +1,24 @@
 //! Violated invariants and expectations as effects, with their causes.
 
 use faultline_analysis::impact::{Cause, CauseId, Symptom};
+use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::expectations::Met;
-use faultline_analysis::verdict::judge::Judgement;
-use faultline_invariants::{LawReport, Outcome, Violation};
+use faultline_invariants::{InvariantReport, Outcome, Violation};
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::time::Instant;
 
 use super::answer::{Effect, Status};
-use super::laws::allowed;
+use super::invariants::allowed;
 use super::text::moment;
 
 /// Maximum number of candidate bugs to name; the rest are counted.
-const MOST_DEFECTS: usize = 3;
+const MAX_DEFECTS: usize = 3;
 
 /// Returns the violations of a run, earliest first. Simultaneous ones keep catalogue order, which lists the simplest
 /// first.
-pub(crate) fn in_order(judgement: &Judgement) -> Vec<(&LawReport, &Violation)> {
+pub(crate) fn in_order(judgement: &CheckResults) -> Vec<(&InvariantReport, &Violation)> {
     let violated = judgement.reports.iter().filter_map(|report| match &report.outcome {
         Outcome::Broken(violation) => Some((report, violation)),
         _ => None,
@@ -30,8 +30,8 @@ pub(crate) fn in_order(judgement: &Judgement) -> Vec<(&LawReport, &Violation)> {
 
 /// Formats `R-ACK-RULE violated at +7.006 s: ...`, with the time counted from `start`, the end of the warm-up.
 pub fn violated(invariant: &str, at: Instant, start: Instant, what: &str) -> String {
-    match faultline_invariants::Law::named(invariant) {
-        Some(law) => format!("{} violated at {} s: {what}", law.label(), moment(at, start)),
+    match faultline_invariants::Invariant::named(invariant) {
+        Some(invariant) => format!("{} violated at {} s: {what}", invariant.label(), moment(at, start)),
         None if invariant.starts_with("--") => what.to_owned(),
         None if invariant == faultline_run::guard::PANIC => format!("{invariant} at {} s: {what}", moment(at, start)),
         None => format!("expectation not met: {what}"),
@@ -72,10 +72,10 @@ pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
             Cause::new(CauseId::Violation, Symptom::Violation, at, text)
         }));
     }
-    let is_liveness = |report: &&LawReport| report.longest_wait.is_some();
+    let is_liveness = |report: &&InvariantReport| report.longest_wait.is_some();
     let has_violated_liveness = in_order(judgement).iter().any(|(report, _)| is_liveness(report));
     if judgement.recovery.is_none() && !judgement.ended_early && !has_violated_liveness {
-        let liveness: Vec<LawReport> = judgement.reports.iter().filter(is_liveness).cloned().collect();
+        let liveness: Vec<InvariantReport> = judgement.reports.iter().filter(is_liveness).cloned().collect();
         let text = match allowed(&liveness).first() {
             Some((reason, _)) => format!("The cluster cannot recover without an operator ({reason})."),
             None => "The cluster was not serving and fully replicated when the recovery phase ended.".to_owned(),
@@ -87,7 +87,7 @@ pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
 
 /// Returns the bugs among `defects` that are known to violate an invariant.
 pub fn suspects(invariant: &str, defects: Defects) -> Vec<Defect> {
-    let id = faultline_invariants::Law::named(invariant).map_or(invariant, |law| law.name());
+    let id = faultline_invariants::Invariant::named(invariant).map_or(invariant, |invariant| invariant.name());
     defects.iter().filter(|defect| defect.facts().laws.contains(&id)).collect()
 }
 
@@ -96,8 +96,8 @@ pub fn suspects(invariant: &str, defects: Defects) -> Vec<Defect> {
 pub fn known_defect(invariant: &str, at: Instant, defects: Defects) -> Option<Cause> {
     let suspects = suspects(invariant, defects);
     let named = |defect: &Defect| format!("{} ({})", defect.word(), defect.ticket());
-    let mut names: Vec<String> = suspects.iter().take(MOST_DEFECTS).map(named).collect();
-    names.extend((suspects.len() > MOST_DEFECTS).then(|| format!("{} more", suspects.len() - MOST_DEFECTS)));
+    let mut names: Vec<String> = suspects.iter().take(MAX_DEFECTS).map(named).collect();
+    names.extend((suspects.len() > MAX_DEFECTS).then(|| format!("{} more", suspects.len() - MAX_DEFECTS)));
     let text = match &suspects[..] {
         [] => return None,
         [_] => format!("Known bug {} is enabled in this run and violates {invariant}.", names[0]),
@@ -106,7 +106,7 @@ pub fn known_defect(invariant: &str, at: Instant, defects: Defects) -> Option<Ca
             names.join(", ")
         ),
     };
-    let fixes: Vec<String> = suspects.iter().take(MOST_DEFECTS).map(|defect| fix(*defect)).collect();
+    let fixes: Vec<String> = suspects.iter().take(MAX_DEFECTS).map(|defect| fix(*defect)).collect();
     Some(Cause::new(CauseId::KnownDefect, Symptom::Violation, at, text).with_fix(fixes.join(" ")))
 }
 

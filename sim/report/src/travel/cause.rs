@@ -17,7 +17,7 @@ use faultline_types::observation::Observed;
 use faultline_types::process::{Effect, Input, Payload};
 use faultline_types::time::Instant;
 
-use super::post::Post;
+use super::post::InFlight;
 use super::tape::NodeNoted;
 use super::words;
 
@@ -41,7 +41,7 @@ pub struct Link {
 
 /// The event that a chain leads to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Breach {
+pub enum ExplainedViolation {
     /// An invariant violation, or the loss of an acknowledged record if no step violates an invariant.
     Law,
     /// The loss of an acknowledged record. The search stops there.
@@ -50,7 +50,7 @@ pub enum Breach {
 
 /// Returns the chain from the current state of `run` to the first such event. Empty if no step causes it, as when an
 /// invariant is checked by a deadline or at the end.
-pub fn of_breach(run: Run, breach: Breach) -> Vec<Link> {
+pub fn of_violation(run: Run, breach: ExplainedViolation) -> Vec<Link> {
     let chain = Steps::up_to(breach, run.clone()).chain();
     links(run, &chain)
 }
@@ -61,23 +61,23 @@ struct Steps {
     trigger: Vec<Option<u32>>,
     /// The current step of each process.
     current: BTreeMap<ProcessId, u32>,
-    sent: Post<u32>,
+    sent: InFlight<u32>,
     /// The step that requested each timer, disk operation and connection, by the process's id for it.
-    asked: BTreeMap<(ProcessId, Asked), u32>,
+    asked: BTreeMap<(ProcessId, Pending), u32>,
     /// The step that last opened a connection between two processes.
     dialled: BTreeMap<(ProcessId, ProcessId), u32>,
     breach: Option<u32>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Asked {
+enum Pending {
     Timer(u64),
     Disk(u64),
     Connection(u64),
 }
 
 impl Steps {
-    fn up_to(breach: Breach, mut run: Run) -> Self {
+    fn up_to(breach: ExplainedViolation, mut run: Run) -> Self {
         let mut steps = Self::default();
         let mut losses = Losses::default();
         run.simulation_mut().start_trace();
@@ -97,7 +97,7 @@ impl Steps {
             }
             if std::mem::take(&mut lost) && steps.breach.is_none() {
                 steps.breach = step;
-                if breach == Breach::Loss {
+                if breach == ExplainedViolation::Loss {
                     break;
                 }
             }
@@ -129,9 +129,9 @@ impl Steps {
                 self.sent.arrive(from, me, message)
             }
             Input::Datagram { from, message } => self.sent.arrive(*from, me, message),
-            Input::Timer { id, .. } => self.asked.remove(&(me, Asked::Timer(id.0))),
-            Input::Disk { token, .. } => self.asked.remove(&(me, Asked::Disk(token.0))),
-            Input::Opened { conn } => self.asked.remove(&(me, Asked::Connection(conn.0.into()))),
+            Input::Timer { id, .. } => self.asked.remove(&(me, Pending::Timer(id.0))),
+            Input::Disk { token, .. } => self.asked.remove(&(me, Pending::Disk(token.0))),
+            Input::Opened { conn } => self.asked.remove(&(me, Pending::Connection(conn.0.into()))),
             Input::Accepted { peer, .. } => self.dialled.get(&(*peer, me)).copied(),
             Input::Start | Input::Terminate | Input::Closed { .. } => None,
         }
@@ -146,13 +146,13 @@ impl Steps {
             }
             Effect::SendDatagram { to, message } => self.sent.send(me, *to, message, step),
             Effect::SetTimer { id, .. } => {
-                self.asked.insert((me, Asked::Timer(id.0)), step);
+                self.asked.insert((me, Pending::Timer(id.0)), step);
             }
             Effect::Fsync(token) | Effect::Read { token, .. } => {
-                self.asked.insert((me, Asked::Disk(token.0)), step);
+                self.asked.insert((me, Pending::Disk(token.0)), step);
             }
             Effect::Connect { conn, to } => {
-                self.asked.insert((me, Asked::Connection(conn.0.into())), step);
+                self.asked.insert((me, Pending::Connection(conn.0.into())), step);
                 self.dialled.insert((me, to.process), step);
             }
             _ => {}
@@ -199,3 +199,7 @@ fn links(mut run: Run, chain: &[u32]) -> Vec<Link> {
     links.reverse();
     links
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{ExplainedViolation as Breach, of_violation as of_breach};

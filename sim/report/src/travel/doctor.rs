@@ -11,7 +11,7 @@ use std::ops::ControlFlow;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 
 use faultline_engine::kernel::Simulation;
-use faultline_engine::kernel::trace::{Noted, What};
+use faultline_engine::kernel::trace::{TraceEntry, What};
 use faultline_run::run::Run;
 use faultline_types::id::{ConnId, ProcessId};
 use faultline_types::observation::Observed;
@@ -27,7 +27,7 @@ const STRETCH: Span = Span::from_secs(1);
 const AHEAD: usize = 4;
 
 /// A simulation that can be checked for determinism.
-pub trait Patient {
+pub trait Examinable {
     /// The messages between its processes.
     type Message: Payload + Send;
     /// The payload of their timers.
@@ -37,7 +37,7 @@ pub trait Patient {
     fn watch(&mut self);
 
     /// Runs up to `until` and returns the events; `None` once the simulation is over.
-    fn advance(&mut self, until: Instant) -> Option<Vec<Noted<Self::Message, Self::Timer>>>;
+    fn advance(&mut self, until: Instant) -> Option<Vec<TraceEntry<Self::Message, Self::Timer>>>;
 
     /// Returns the fingerprint so far.
     fn fingerprint(&self) -> u64;
@@ -46,7 +46,7 @@ pub trait Patient {
     fn states(&self) -> Vec<u64>;
 }
 
-impl Patient for Run {
+impl Examinable for Run {
     type Message = faultline_cluster::world::Message;
     type Timer = faultline_cluster::world::Timer;
 
@@ -54,7 +54,7 @@ impl Patient for Run {
         self.simulation_mut().start_trace();
     }
 
-    fn advance(&mut self, until: Instant) -> Option<Vec<Noted<Self::Message, Self::Timer>>> {
+    fn advance(&mut self, until: Instant) -> Option<Vec<TraceEntry<Self::Message, Self::Timer>>> {
         if self.is_over() {
             return None;
         }
@@ -71,7 +71,7 @@ impl Patient for Run {
     }
 }
 
-impl<P> Patient for Simulation<P>
+impl<P> Examinable for Simulation<P>
 where
     P: Process,
     P::Message: Send,
@@ -84,7 +84,7 @@ where
         self.start_trace();
     }
 
-    fn advance(&mut self, until: Instant) -> Option<Vec<Noted<P::Message, P::Timer>>> {
+    fn advance(&mut self, until: Instant) -> Option<Vec<TraceEntry<P::Message, P::Timer>>> {
         self.next_event_at()?;
         self.run_until(until, &mut |_: &Observed| {});
         Some(self.take_trace())
@@ -126,11 +126,11 @@ pub struct Difference<M, T> {
     /// Number of identical events before it.
     pub agreed: u64,
     /// The event in the first run; `None` if it has no more.
-    pub first: Option<Noted<M, T>>,
+    pub first: Option<TraceEntry<M, T>>,
     /// The event in the second run.
-    pub second: Option<Noted<M, T>>,
+    pub second: Option<TraceEntry<M, T>>,
     /// The input that the process was handling, if its effects differ.
-    pub handling: Option<Noted<M, T>>,
+    pub handling: Option<TraceEntry<M, T>>,
     /// Whether the process produced the same effects in a different order.
     pub reordered: bool,
 }
@@ -143,7 +143,7 @@ impl<M, T> Difference<M, T> {
 
     /// Returns the time of the divergence.
     pub fn at(&self) -> Option<Instant> {
-        let at = |noted: &Option<Noted<M, T>>| noted.as_ref().map(|noted| noted.at);
+        let at = |noted: &Option<TraceEntry<M, T>>| noted.as_ref().map(|noted| noted.at);
         at(&self.first).into_iter().chain(at(&self.second)).min()
     }
 
@@ -178,9 +178,9 @@ impl<M, T> Difference<M, T> {
 }
 
 /// The events and final state of one interval.
-struct Stretch<P: Patient> {
+struct Stretch<P: Examinable> {
     until: Instant,
-    happened: Vec<Noted<P::Message, P::Timer>>,
+    happened: Vec<TraceEntry<P::Message, P::Timer>>,
     fingerprint: u64,
     states: Vec<u64>,
 }
@@ -189,7 +189,7 @@ struct Stretch<P: Patient> {
 ///
 /// # Panics
 /// If either run panics.
-pub fn examine<P: Patient>(make: impl Fn() -> P + Sync, limit: Instant) -> Diagnosis<P::Message, P::Timer> {
+pub fn examine<P: Examinable>(make: impl Fn() -> P + Sync, limit: Instant) -> Diagnosis<P::Message, P::Timer> {
     compare_runs(&make, &make, limit)
 }
 
@@ -197,7 +197,7 @@ pub fn examine<P: Patient>(make: impl Fn() -> P + Sync, limit: Instant) -> Diagn
 ///
 /// # Panics
 /// If either run panics.
-pub fn compare_runs<P: Patient>(
+pub fn compare_runs<P: Examinable>(
     first: &(impl Fn() -> P + Sync),
     second: &(impl Fn() -> P + Sync),
     limit: Instant,
@@ -236,7 +236,7 @@ fn disturb_heap() -> Vec<Vec<u8>> {
     kept
 }
 
-fn act<P: Patient>(mut patient: P, limit: Instant, to: &SyncSender<Stretch<P>>) {
+fn act<P: Examinable>(mut patient: P, limit: Instant, to: &SyncSender<Stretch<P>>) {
     patient.watch();
     let mut until = Instant::ZERO;
     while until < limit {
@@ -249,7 +249,10 @@ fn act<P: Patient>(mut patient: P, limit: Instant, to: &SyncSender<Stretch<P>>) 
     }
 }
 
-fn compare<P: Patient>(first: &Receiver<Stretch<P>>, second: &Receiver<Stretch<P>>) -> Diagnosis<P::Message, P::Timer> {
+fn compare<P: Examinable>(
+    first: &Receiver<Stretch<P>>,
+    second: &Receiver<Stretch<P>>,
+) -> Diagnosis<P::Message, P::Timer> {
     let (mut compared, mut fingerprint) = (0, 0);
     loop {
         let (one, two) = (first.recv().ok(), second.recv().ok());
@@ -273,10 +276,15 @@ fn compare<P: Patient>(first: &Receiver<Stretch<P>>, second: &Receiver<Stretch<P
     }
 }
 
-fn difference<M: Payload, T: Clone + Hash>(before: u64, one: &[Noted<M, T>], two: &[Noted<M, T>]) -> Difference<M, T> {
+fn difference<M: Payload, T: Clone + Hash>(
+    before: u64,
+    one: &[TraceEntry<M, T>],
+    two: &[TraceEntry<M, T>],
+) -> Difference<M, T> {
     let same = one.iter().zip(two).take_while(|(a, b)| a.digest() == b.digest()).count();
     let (first, second) = (one.get(same).cloned(), two.get(same).cloned());
-    let is_effect = |noted: &Option<Noted<M, T>>| noted.as_ref().is_some_and(|n| matches!(n.what, What::Effect(_)));
+    let is_effect =
+        |noted: &Option<TraceEntry<M, T>>| noted.as_ref().is_some_and(|n| matches!(n.what, What::Effect(_)));
     let asked = is_effect(&first) || is_effect(&second);
     let handling = asked.then(|| one[..same].iter().rposition(|n| matches!(n.what, What::Input(_)))).flatten();
     let reordered = handling.is_some_and(|from| effects_of(one, from) == effects_of(two, from));
@@ -284,7 +292,7 @@ fn difference<M: Payload, T: Clone + Hash>(before: u64, one: &[Noted<M, T>], two
 }
 
 /// Returns the sorted digests of the effects of the input at `from`.
-fn effects_of<M: Payload, T: Hash>(noted: &[Noted<M, T>], from: usize) -> Vec<u64> {
+fn effects_of<M: Payload, T: Hash>(noted: &[TraceEntry<M, T>], from: usize) -> Vec<u64> {
     let effects = noted[from + 1..].iter().take_while(|n| matches!(n.what, What::Effect(_)));
     let mut digests: Vec<_> = effects.map(|n| n.digest()).collect();
     digests.sort_unstable();
@@ -329,7 +337,7 @@ pub fn sides<M: Debug, T: Debug>(
     name: &impl Fn(ProcessId) -> String,
 ) -> String {
     let names = Unconnected(name);
-    let say = |noted: &Option<Noted<M, T>>| match noted {
+    let say = |noted: &Option<TraceEntry<M, T>>| match noted {
         Some(noted) => format!("{}  {}", moment(noted.at, start), words::noted(noted, &names)),
         None => "nothing more happens in this second".to_owned(),
     };
@@ -339,3 +347,7 @@ pub fn sides<M: Debug, T: Debug>(
     }
     out
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::Examinable as Patient;

@@ -5,8 +5,8 @@
 
 use std::ops::ControlFlow;
 
-use faultline_analysis::story::apart::Story;
-use faultline_analysis::story::timeline::Line;
+use faultline_analysis::timeline::builder::Line;
+use faultline_analysis::timeline::per_cluster::RunTimeline;
 use faultline_record::record::Record;
 use faultline_run::run::{Finished, Run};
 use faultline_types::observation::Observed;
@@ -99,7 +99,7 @@ pub struct Odds {
 /// may be missing.
 pub type Map<'a> = &'a dyn Fn(u64, &(dyn Fn(u64) -> Fate + Sync)) -> Vec<Fate>;
 
-struct Asking<'a> {
+struct Sampler<'a> {
     seed: u64,
     law: &'a str,
     futures: u64,
@@ -112,13 +112,13 @@ pub fn ask(record: &Record, effort: Effort, map: Map<'_>) -> Option<Odds> {
     let violation = record.outcome.violation.as_ref()?;
     let run = Run::new(record.scenario.clone(), record.seeds, &record.schedule);
     let (start, broken_at) = (run.start(), violation.at);
-    let asking = Asking { seed: record.seeds.faults, law: &violation.law, futures: effort.futures, map };
-    let mut story = Story::new(run.deployment());
+    let sampler = Sampler { seed: record.seeds.faults, law: &violation.law, futures: effort.futures, map };
+    let mut story = RunTimeline::new(run.deployment());
     let mut known = Vec::new();
     let mut run = run;
     for at in moments(start, broken_at, effort.moments) {
         advance(&mut run, at, &mut |seen| story.observe(seen));
-        let Some(point) = asking.point(&run, at) else { break };
+        let Some(point) = sampler.point(&run, at) else { break };
         known.push((run.clone(), point));
     }
     advance(&mut run, broken_at, &mut |seen| story.observe(seen));
@@ -133,7 +133,7 @@ pub fn ask(record: &Record, effort: Effort, map: Map<'_>) -> Option<Odds> {
         let at = early.1.at + half;
         let mut middle = early.0.clone();
         advance(&mut middle, at, &mut |_| {});
-        let Some(point) = asking.point(&middle, at) else { break };
+        let Some(point) = sampler.point(&middle, at) else { break };
         let first_half = point.share() - early.1.share() >= late.1.share() - point.share();
         let narrower = if first_half { early.1.is_below(&point) } else { point.is_below(&late.1) };
         known.insert(index + 1, (middle, point));
@@ -190,13 +190,13 @@ fn widest(points: &[Point]) -> Option<(Point, Point)> {
     certain.or_else(rising)
 }
 
-impl Asking<'_> {
+impl Sampler<'_> {
     /// Forks `run` and counts the results; `None` if no fork was run.
     fn point(&self, run: &Run, at: Instant) -> Option<Point> {
-        let (seed, law) = (self.seed, self.law);
+        let (seed, invariant) = (self.seed, self.law);
         let fates = (self.map)(self.futures, &|number| {
             let future = run.branch(together(&[seed, at.as_ns(), number]));
-            fate(&future.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(())), law)
+            fate(&future.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(())), invariant)
         });
         let count = |wanted| fates.iter().filter(|fate| **fate == wanted).count() as u64;
         let (broke, broke_another) = (count(Fate::Broke), count(Fate::BrokeAnother));
@@ -204,13 +204,13 @@ impl Asking<'_> {
     }
 }
 
-fn fate(finished: &Finished, law: &str) -> Fate {
-    let broken = finished.judgement.broken().map(|(law, _)| law);
+fn fate(finished: &Finished, invariant: &str) -> Fate {
+    let broken = finished.judgement.broken().map(|(invariant, _)| invariant);
     let unmet = finished.judgement.expectations.iter().filter(|met| met.fails()).map(|met| met.name.as_str());
     let all: Vec<_> = broken.chain(unmet).collect();
     match all.is_empty() {
         true => Fate::Held,
-        false if all.contains(&law) => Fate::Broke,
+        false if all.contains(&invariant) => Fate::Broke,
         false => Fate::BrokeAnother,
     }
 }

@@ -9,7 +9,7 @@ use std::ops::ControlFlow;
 
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Observer;
-use faultline_engine::kernel::trace::Noted;
+use faultline_engine::kernel::trace::TraceEntry;
 use faultline_record::record::Checkpoint;
 use faultline_run::run::Run;
 use faultline_types::observation::Observed;
@@ -19,7 +19,7 @@ use faultline_types::time::Instant;
 use crate::report::board::Board;
 
 /// A traced event of a [`Node`].
-pub type NodeNoted = Noted<<Node as Process>::Message, <Node as Process>::Timer>;
+pub type NodeNoted = TraceEntry<<Node as Process>::Message, <Node as Process>::Timer>;
 
 /// Initial number of steps between snapshots: a millisecond or two of work.
 const FIRST_DISTANCE: u64 = 1 << 10;

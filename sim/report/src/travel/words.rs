@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use faultline_engine::kernel::trace::{Noted, What};
+use faultline_engine::kernel::trace::{TraceEntry, What};
 use faultline_run::run::Run;
 use faultline_types::id::{ConnId, ProcessId};
 use faultline_types::observation::Observation;
@@ -33,15 +33,15 @@ impl Names for Run {
 }
 
 /// Formats an event after the name of its process: `<-` is an input, `->` an effect, and `!` an observation.
-pub fn noted<M: Debug, T: Debug>(noted: &Noted<M, T>, names: &impl Names) -> String {
+pub fn noted<M: Debug, T: Debug>(noted: &TraceEntry<M, T>, names: &impl Names) -> String {
     let name = names.process(noted.process);
     let peer = |conn: &ConnId| {
         let peer = names.peer(noted.process, *conn);
         peer.map_or_else(|| format!("connection {}", conn.0), |peer| names.process(peer))
     };
     shortened(match &noted.what {
-        What::Input(input) => format!("{name} <- {}", came(input, names, peer)),
-        What::Effect(effect) => format!("{name} -> {}", asked(effect, names, peer)),
+        What::Input(input) => format!("{name} <- {}", describe_input(input, names, peer)),
+        What::Effect(effect) => format!("{name} -> {}", describe_effect(effect, names, peer)),
         // Observations of faults and scrapers belong to no particular process.
         What::Observed(what) => format!("{name} !  {}", observation(what)),
     })
@@ -63,12 +63,16 @@ pub fn trigger<M: Debug, T: Debug>(input: &Input<M, T>) -> String {
         Input::Accepted { .. } => "connection accepted".to_owned(),
         Input::Opened { .. } => "connected".to_owned(),
         Input::Closed { reason, .. } => format!("connection closed, {}", spaced(&plain(reason), ' ')),
-        Input::Timer { timer, .. } => format!("timer: {}", alarm(timer)),
+        Input::Timer { timer, .. } => format!("timer: {}", timer_name(timer)),
         Input::Disk { .. } => "disk operation completed".to_owned(),
     }
 }
 
-fn came<M: Debug, T: Debug>(input: &Input<M, T>, names: &impl Names, peer: impl Fn(&ConnId) -> String) -> String {
+fn describe_input<M: Debug, T: Debug>(
+    input: &Input<M, T>,
+    names: &impl Names,
+    peer: impl Fn(&ConnId) -> String,
+) -> String {
     match input {
         Input::Start => "start".to_owned(),
         Input::Terminate => "SIGTERM".to_owned(),
@@ -77,13 +81,17 @@ fn came<M: Debug, T: Debug>(input: &Input<M, T>, names: &impl Names, peer: impl 
         Input::Message { conn, message } => format!("{}: {}", peer(conn), plain(message)),
         Input::Closed { conn, reason } => format!("{}: connection closed, {}", peer(conn), spaced(&plain(reason), ' ')),
         Input::Datagram { from, message } => format!("{}: {}", names.process(*from), plain(message)),
-        Input::Timer { timer, .. } => format!("timer: {}", alarm(timer)),
+        Input::Timer { timer, .. } => format!("timer: {}", timer_name(timer)),
         Input::Disk { result: Ok(()), .. } => "disk: done".to_owned(),
         Input::Disk { result: Err(error), .. } => format!("disk: {}", plain(error)),
     }
 }
 
-fn asked<M: Debug, T: Debug>(effect: &Effect<M, T>, names: &impl Names, peer: impl Fn(&ConnId) -> String) -> String {
+fn describe_effect<M: Debug, T: Debug>(
+    effect: &Effect<M, T>,
+    names: &impl Names,
+    peer: impl Fn(&ConnId) -> String,
+) -> String {
     match effect {
         Effect::Listen(port) => format!("listen on port {port}"),
         Effect::Unlisten(port) => format!("refuse port {port}"),
@@ -91,7 +99,7 @@ fn asked<M: Debug, T: Debug>(effect: &Effect<M, T>, names: &impl Names, peer: im
         Effect::Send { conn, message } => format!("{}: {}", peer(conn), plain(message)),
         Effect::Close(conn) => format!("close the connection to {}", peer(conn)),
         Effect::SendDatagram { to, message } => format!("{}: {}", names.process(*to), plain(message)),
-        Effect::SetTimer { after, timer, .. } => format!("timer in {after}: {}", alarm(timer)),
+        Effect::SetTimer { after, timer, .. } => format!("timer in {after}: {}", timer_name(timer)),
         Effect::CancelTimer(_) => "cancel a timer".to_owned(),
         Effect::Fsync(_) => "disk: fsync".to_owned(),
         Effect::Read { bytes, .. } => format!("disk: read {bytes} bytes"),
@@ -101,7 +109,7 @@ fn asked<M: Debug, T: Debug>(effect: &Effect<M, T>, names: &impl Names, peer: im
 }
 
 /// Names a timer: `Kafka(Replica(IsrExpiration))` becomes `replica isr expiration`.
-fn alarm(timer: &impl Debug) -> String {
+fn timer_name(timer: &impl Debug) -> String {
     let text = plain(timer);
     let words = text.split(['(', ' ', ')', '{', '}', ',']).filter(|word| !word.is_empty());
     // Of `kind=Backoff`, keep only the value.

@@ -1,12 +1,12 @@
 //! Applies a fault schedule to the simulation and undoes each fault when it ends.
 //!
-//! [`scope`] resolves a fault's targets, [`roles`] tracks the current holder of each role, [`strike`] applies the
-//! fault, and [`words`] converts scenario types to engine types.
+//! [`scope`] resolves a fault's targets, [`roles`] tracks the current holder of each role, [`apply`] applies the
+//! fault, and [`convert`] converts scenario types to engine types.
 
+mod apply;
+mod convert;
 mod names;
 mod quorum;
-mod strike;
-mod words;
 
 use std::collections::BTreeMap;
 
@@ -22,13 +22,13 @@ use faultline_types::id::{HostId, ProcessId};
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
-use self::strike::{add_rules, remove_rules};
-pub(crate) use self::words::netem;
+use self::apply::{add_rules, remove_rules};
+pub(crate) use self::convert::netem;
 use crate::member::{Member, Members};
-use faultline_analysis::story::scope;
+use faultline_analysis::timeline::scope;
 
 /// Interval at which a restarting process is polled for its exit.
-const LOOK: Span = Span::from_ms(100);
+const POLL_INTERVAL: Span = Span::from_ms(100);
 
 /// Lowest total clock drift, in parts per billion. A clock must keep advancing.
 const SLOWEST: i32 = -999_000_000;
@@ -83,14 +83,14 @@ enum Undo {
 /// An intermittent fault.
 #[derive(Clone, Debug)]
 struct Cycle {
-    what: Striking,
+    what: IntermittentFault,
     /// Duration of the active period; `off` is that of the pause.
     on: Span,
     off: Span,
 }
 
 #[derive(Clone, Debug)]
-enum Striking {
+enum IntermittentFault {
     Cut(Vec<(HostId, HostId)>, PortFilter),
     Pause(Vec<ProcessId>),
     Jump(Vec<HostId>, i64),
@@ -112,21 +112,21 @@ pub(crate) struct Injector {
     /// Processing time of one input for each process, summed over the active faults.
     busy: BTreeMap<ProcessId, Span>,
     /// Disk capacity under disk-full faults. The smallest capacity applies.
-    room: BTreeMap<HostId, Piled<u64>>,
+    room: BTreeMap<HostId, Stacked<u64>>,
     /// Clock drift under faults, in parts per billion. Drifts add up.
-    drift: BTreeMap<HostId, Piled<i32>>,
+    drift: BTreeMap<HostId, Stacked<i32>>,
     /// Pending changes of the metadata quorum's voters.
-    asking: BTreeMap<usize, quorum::Asking>,
+    voter_requests: BTreeMap<usize, quorum::VoterRequest>,
 }
 
 /// A host's base value, with the contributions of the active faults.
 #[derive(Clone, Debug)]
-struct Piled<T> {
+struct Stacked<T> {
     without: T,
     faults: Vec<T>,
 }
 
-impl<T: Copy + PartialEq> Piled<T> {
+impl<T: Copy + PartialEq> Stacked<T> {
     fn remove(&mut self, fault: T) {
         if let Some(index) = self.faults.iter().position(|other| *other == fault) {
             self.faults.remove(index);
@@ -134,13 +134,13 @@ impl<T: Copy + PartialEq> Piled<T> {
     }
 }
 
-impl Piled<u64> {
+impl Stacked<u64> {
     fn least(&self) -> u64 {
         self.faults.iter().copied().fold(self.without, u64::min)
     }
 }
 
-impl Piled<i32> {
+impl Stacked<i32> {
     fn sum(&self) -> i32 {
         self.faults.iter().fold(self.without, |sum, more| sum.saturating_add(*more)).max(SLOWEST)
     }
@@ -174,7 +174,7 @@ impl Injector {
             busy: BTreeMap::new(),
             room: BTreeMap::new(),
             drift: BTreeMap::new(),
-            asking: BTreeMap::new(),
+            voter_requests: BTreeMap::new(),
         }
     }
 
@@ -211,11 +211,11 @@ impl Injector {
                 Step::LooksUpName(client) => self.look_up_name(client, sim),
                 Step::LooksAtQuorum(index) => {
                     let deployment = &clusters.of(self.faults[index].cluster).deployment;
-                    self.look_at_quorum(index, deployment, sim);
+                    self.poll_voter_change(index, deployment, sim);
                 }
                 Step::LooksForCopies(index) => {
                     if let Fault::FailBack { first, last } = self.faults[index].fault {
-                        self.look_for_copies(index, (first, last), clusters, sim);
+                        self.poll_mirrors(index, (first, last), clusters, sim);
                     }
                 }
             }
@@ -233,7 +233,7 @@ impl Injector {
             scope: Box::new(scope.clone()),
         };
         sim.observe(ProcessId(0), begin);
-        let undo = self.strike(index, &fault, &scope, (scenario, deployment), sim);
+        let undo = self.apply(index, &fault, &scope, (scenario, deployment), sim);
         self.undo.insert(index, undo);
     }
 
@@ -301,9 +301,9 @@ impl Injector {
         let Some(Cycle { what, on: strikes_for, off: sound_for }) = self.cycles.get(&index).cloned() else { return };
         let (rest, next) = if on {
             let undo = match what {
-                Striking::Cut(links, ports) => vec![Undo::Rules(add_rules(sim, &links, &ports, Effect::Cut))],
-                Striking::Pause(processes) => self.pause(&processes, sim),
-                Striking::Jump(hosts, by_ns) => {
+                IntermittentFault::Cut(links, ports) => vec![Undo::Rules(add_rules(sim, &links, &ports, Effect::Cut))],
+                IntermittentFault::Pause(processes) => self.pause(&processes, sim),
+                IntermittentFault::Jump(hosts, by_ns) => {
                     hosts.iter().for_each(|host| sim.jump_clock(*host, by_ns));
                     hosts.iter().map(|host| Undo::Jump(*host, by_ns.saturating_neg())).collect()
                 }
@@ -326,8 +326,11 @@ impl Injector {
         if !self.undo.contains_key(&index) {
             return;
         }
-        let (after, next) =
-            if sim.is_up(process) { (LOOK, Step::Look(index, process)) } else { (delay, Step::StartAgain(index)) };
+        let (after, next) = if sim.is_up(process) {
+            (POLL_INTERVAL, Step::Look(index, process))
+        } else {
+            (delay, Step::StartAgain(index))
+        };
         self.steps.insert((sim.now() + after, next), ());
     }
 

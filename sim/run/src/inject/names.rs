@@ -12,7 +12,7 @@ use super::{Hold, Injector, Step};
 use crate::member::Members;
 
 /// Polling interval for a client that is due to move, or a mirror that must catch up.
-const LOOK: Span = Span::from_secs(1);
+const POLL_INTERVAL: Span = Span::from_secs(1);
 
 /// A client and its counterpart in the cluster that its DNS name points to.
 pub(super) type Moves = (ProcessId, ProcessId);
@@ -29,7 +29,7 @@ impl Injector {
     pub(super) fn learn_name(&mut self, client: ProcessId, instead: ProcessId, sim: &mut Simulation<Node>) {
         self.lead_back(instead, sim);
         self.lead_away(client, instead, sim);
-        self.steps.insert((sim.now() + LOOK, Step::LooksUpName(client)), ());
+        self.steps.insert((sim.now() + POLL_INTERVAL, Step::LooksUpName(client)), ());
     }
 
     /// Starts a redirected client's counterpart once the client is down and no fault holds it.
@@ -37,7 +37,7 @@ impl Injector {
         let Some(instead) = self.away.get(&client).copied() else { return };
         let is_held = self.holds.contains_key(&Hold::Down(client)) || !sim.is_host_up(sim.host_of(client));
         if sim.is_up(client) || is_held {
-            self.steps.insert((sim.now() + LOOK, Step::LooksUpName(client)), ());
+            self.steps.insert((sim.now() + POLL_INTERVAL, Step::LooksUpName(client)), ());
         } else if sim.incarnation(client) > 0 {
             self.start(instead, sim);
         }
@@ -49,11 +49,11 @@ impl Injector {
             self.lead_away(*client, *instead, sim);
             sim.terminate(*client);
         }
-        self.steps.insert((sim.now() + LOOK, Step::LooksForCopies(index)), ());
+        self.steps.insert((sim.now() + POLL_INTERVAL, Step::LooksForCopies(index)), ());
     }
 
     /// Starts a cluster's clients if their counterparts have stopped and mirrors have copied everything.
-    pub(super) fn look_for_copies(
+    pub(super) fn poll_mirrors(
         &mut self,
         index: usize,
         within: (Span, Span),
@@ -64,7 +64,7 @@ impl Injector {
         let deployment = &clusters.of(cluster).deployment;
         let has_stopped = deployment.counterparts().iter().all(|(client, _)| !sim.is_up(*client));
         if !has_stopped || !clusters.have_mirrored_all_into(cluster) {
-            self.steps.insert((sim.now() + LOOK, Step::LooksForCopies(index)), ());
+            self.steps.insert((sim.now() + POLL_INTERVAL, Step::LooksForCopies(index)), ());
             return;
         }
         let own: Vec<ProcessId> = deployment.clients().map(|process| process.id).collect();
@@ -101,8 +101,8 @@ impl Injector {
 
 fn tell(client: ProcessId, elsewhere: bool, sim: &mut Simulation<Node>) {
     match sim.process_mut(client) {
-        Node::Producer(producer) => producer.name_leads_elsewhere(elsewhere),
-        Node::Consumer(consumer) => consumer.name_leads_elsewhere(elsewhere),
+        Node::Producer(producer) => producer.set_bootstrap_redirected(elsewhere),
+        Node::Consumer(consumer) => consumer.set_bootstrap_redirected(elsewhere),
         _ => {}
     }
 }

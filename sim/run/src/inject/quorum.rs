@@ -17,13 +17,13 @@ use faultline_types::time::{Instant, Span};
 use super::{Injector, Step};
 
 /// `retry.backoff.ms` of the tool.
-const LOOK: Span = Span::from_ms(100);
+const POLL_INTERVAL: Span = Span::from_ms(100);
 /// `default.api.timeout.ms`, after which the tool gives up.
-const PATIENCE: Span = Span::from_secs(60);
+const API_TIMEOUT: Span = Span::from_secs(60);
 
 /// An operator's request that awaits its response.
 #[derive(Clone, Debug)]
-pub(super) struct Asking {
+pub(super) struct VoterRequest {
     /// The controller to add or remove; an arbitrary one for a version upgrade.
     controller: ProcessId,
     since: Instant,
@@ -34,13 +34,13 @@ pub(super) struct Asking {
 impl Injector {
     /// Starts the request by looking for the leader.
     pub(super) fn ask_quorum(&mut self, index: usize, controller: ProcessId, sim: &Simulation<Node>) {
-        self.asking.insert(index, Asking { controller, since: sim.now(), leader: None });
+        self.voter_requests.insert(index, VoterRequest { controller, since: sim.now(), leader: None });
         self.steps.insert((sim.now(), Step::LooksAtQuorum(index)), ());
     }
 
     /// Polls for the response, or for a leader to send the request to. If the leader has resigned meanwhile, retries.
-    pub(super) fn look_at_quorum(&mut self, index: usize, deployment: &Deployment, sim: &mut Simulation<Node>) {
-        let Some(Asking { controller, since, leader }) = self.asking.get(&index).cloned() else { return };
+    pub(super) fn poll_voter_change(&mut self, index: usize, deployment: &Deployment, sim: &mut Simulation<Node>) {
+        let Some(VoterRequest { controller, since, leader }) = self.voter_requests.get(&index).cloned() else { return };
         let end = leader.and_then(|(leader, life)| {
             let is_there = sim.is_up(leader) && sim.incarnation(leader) == life;
             let lost = Some(VoterChangeEnd::LeaderGone);
@@ -48,7 +48,7 @@ impl Injector {
         });
         let is_answered = end.is_some_and(|end| end != VoterChangeEnd::LeaderGone);
         if is_answered {
-            self.asking.remove(&index);
+            self.voter_requests.remove(&index);
             return;
         }
         let fault = &self.faults[index].fault;
@@ -56,8 +56,8 @@ impl Injector {
             (matches!(fault, Fault::AddController { .. }), matches!(fault, Fault::UpgradeKraftVersion));
         let own = |sim: &Simulation<Node>| raft(sim, controller).map(Raft::replica);
         let change = |replica| if adds { VoterChange::Add(replica) } else { VoterChange::Remove(replica) };
-        if sim.now() - since >= PATIENCE {
-            self.asking.remove(&index);
+        if sim.now() - since >= API_TIMEOUT {
+            self.voter_requests.remove(&index);
             let end = VoterChangeEnd::NoLeader;
             if upgrades {
                 sim.observe(controller, Observation::KraftVersionUpgrade { end });
@@ -77,11 +77,11 @@ impl Injector {
             let command = if upgrades { Some(KraftTimer::UpgradeVersion) } else { change() };
             if let (Some(leader), Some(command)) = (leader, command) {
                 let asked = Some((leader, sim.incarnation(leader)));
-                self.asking.insert(index, Asking { controller, since, leader: asked });
+                self.voter_requests.insert(index, VoterRequest { controller, since, leader: asked });
                 sim.signal(leader, Timer::Kafka(KafkaTimer::Kraft(command)));
             }
         }
-        self.steps.insert((sim.now() + LOOK, Step::LooksAtQuorum(index)), ());
+        self.steps.insert((sim.now() + POLL_INTERVAL, Step::LooksAtQuorum(index)), ());
     }
 }
 

@@ -3,10 +3,10 @@
 
 use faultline_types::time::Span;
 
-use super::course::{Course, Service};
 use super::disaster::{Disaster, Operator};
+use super::disaster_plan::{DisasterPlan, Service};
 use super::figures::Figures;
-use super::witness::Witness;
+use super::tracker::RecordTracker;
 
 /// Restore rate from the object store into a new cluster, in bytes per second.
 const RESTORES_PER_SECOND: u64 = 100_000_000;
@@ -15,9 +15,9 @@ const RESTORES_PER_SECOND: u64 = 100_000_000;
 /// the disaster calls for a restore.
 pub(super) fn figures(
     alive: Figures,
-    witness: &Witness,
+    tracker: &RecordTracker,
     service: &Service,
-    course: &Course,
+    course: &DisasterPlan,
     operator: &Operator,
     seed: u64,
 ) -> Figures {
@@ -29,8 +29,8 @@ pub(super) fn figures(
     // The service is older than the run, so records that were not uploaded are estimated from its load.
     let missing = Operator::draw(seed, 2, (Span::ZERO, operator.backup_every));
     let gone = u64::from(service.scenario.workload.records_per_second) * missing.as_ms() / 1_000;
-    let kept = course.strikes - missing.min(course.strikes - faultline_types::time::Instant::ZERO);
-    let saved = witness.acknowledged().filter(|at| *at < kept).count() as u64;
+    let kept = course.disaster_at - missing.min(course.disaster_at - faultline_types::time::Instant::ZERO);
+    let saved = tracker.acknowledged().filter(|at| *at < kept).count() as u64;
     let replay = Span::from_secs(1).scaled(saved * size, RESTORES_PER_SECOND);
     let provision = Operator::draw(seed, 3, operator.provision);
     let names = Operator::draw(seed, 4, operator.names);

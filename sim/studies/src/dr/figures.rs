@@ -24,7 +24,7 @@ pub struct Figures {
     /// without failback.
     pub apart: u64,
     /// Results of the failback, if there was one.
-    pub back: Option<WayBack>,
+    pub back: Option<Failback>,
     /// Replication lag at the end of a network partition, in records and time: the RPO had the site been lost then.
     pub behind: Option<(u64, Span)>,
     /// Mean cross-site traffic in bytes per hour.
@@ -35,7 +35,7 @@ pub struct Figures {
 
 /// Results of the failback: after the lost site returns, mirrors copy what was written meanwhile and clients move back.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct WayBack {
+pub struct Failback {
     /// Time from when mirrors could start until the last record written during the outage had arrived; `None` if none
     /// did.
     pub copied: Option<Span>,
@@ -80,6 +80,10 @@ impl<T: Copy + Ord> Spread<T> {
 pub fn rto_or_never(figures: &Figures) -> Span {
     figures.rto.unwrap_or(Span::MAX)
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::Failback as WayBack;
 
 #[test]
 fn a_spread_has_its_values_among_those_given() {

@@ -5,12 +5,12 @@
 //! and [`figures`] holds the results.
 
 mod backup;
-mod course;
 pub mod disaster;
+mod disaster_plan;
 pub mod figures;
 mod recovery;
 pub mod strategy;
-mod witness;
+mod tracker;
 
 use std::ops::ControlFlow;
 
@@ -22,11 +22,11 @@ use faultline_scenario::schedule::Schedule;
 use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
 
-use self::course::Service;
 use self::disaster::{Disaster, Operator};
+use self::disaster_plan::Service;
 use self::figures::Figures;
 use self::strategy::Strategy;
-use self::witness::Witness;
+use self::tracker::RecordTracker;
 
 /// Runs a scenario through each of the disasters and returns the results in the same order. The time before the
 /// disaster is simulated once for all of them.
@@ -44,21 +44,21 @@ pub fn measure(
     // The backup strategy has one cluster, and the mirrors added for failback keep no copies before it.
     let copies = strategy.copies(if strategy == Strategy::Backup { &service.scenario } else { scenario });
     let go_on = &mut |_| ControlFlow::Continue(());
-    let mut so_far = Observers { witness: Witness::new(&service), recorder: Recorder::new(&service.scenario) };
-    let mut calm = Run::new(service.scenario.clone(), seed, &Schedule::default()).without_laws();
+    let mut so_far = Observers { tracker: RecordTracker::new(&service), recorder: Recorder::new(&service.scenario) };
+    let mut calm = Run::new(service.scenario.clone(), seed, &Schedule::default()).without_invariants();
     calm.advance_to(service.calm_until(seed), &mut so_far, go_on);
     let after = |disaster: &Disaster| {
         let course = service.course(*disaster, operator, seed);
         let mut observers =
-            Observers { witness: so_far.witness.facing(&course, &service), recorder: so_far.recorder.clone() };
+            Observers { tracker: so_far.tracker.for_disaster(&course, &service), recorder: so_far.recorder.clone() };
         let mut run = calm.with_schedule(&course.schedule);
         run.advance_to(course.ends, &mut observers, &mut |_| ControlFlow::Continue(()));
         let (end, bytes) = (run.now(), run.simulation().bytes_between_sites());
         let finished = run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Break(()));
-        let Observers { witness, recorder } = observers;
-        let measured = witness.figures(&course, &recorder.finish(end, &finished.judgement, &finished.clusters), end);
+        let Observers { tracker, recorder } = observers;
+        let measured = tracker.figures(&course, &recorder.finish(end, &finished.judgement, &finished.clusters), end);
         let figures = match strategy {
-            Strategy::Backup => backup::figures(measured, &witness, &service, &course, operator, seed),
+            Strategy::Backup => backup::figures(measured, &tracker, &service, &course, operator, seed),
             Strategy::ActivePassive | Strategy::DualWrite | Strategy::Stretch => measured,
         };
         let an_hour = Span::from_secs(3_600).scaled(bytes, (end - Instant::ZERO).as_ns().max(1));
@@ -68,13 +68,13 @@ pub fn measure(
 }
 
 struct Observers {
-    witness: Witness,
+    tracker: RecordTracker,
     recorder: Recorder,
 }
 
 impl Observer for Observers {
     fn observe(&mut self, seen: &Observed) {
-        self.witness.observe(seen);
+        self.tracker.observe(seen);
         self.recorder.observe(seen);
     }
 }

@@ -23,7 +23,7 @@ const RANGE_FACTOR: f64 = 2.0;
 /// Extra width allowed for the range of times, in ms. For counts it is twice [`MEDIAN_COUNT`].
 const RANGE_MS: f64 = 1_000.0;
 /// Minimum number of measured runs for a meaningful median and range.
-const FEWEST: usize = 3;
+const MIN_MEASURED_RUNS: usize = 3;
 
 /// The five-number summary of a sample.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
@@ -113,7 +113,7 @@ impl CaseReport {
         }
         for course in courses {
             let of = |runs: &[Measures]| runs.iter().filter(|run| run.branch == course).cloned().collect::<Vec<_>>();
-            findings.extend(course_findings(&of(real), &of(simulated), race.then_some(course)));
+            findings.extend(branch_findings(&of(real), &of(simulated), race.then_some(course)));
         }
         Self { case: case.to_owned(), real_runs: real.len(), simulated_runs: simulated.len(), findings }
     }
@@ -181,7 +181,7 @@ fn category(category: Category, real: &[Measures], simulated: &[Measures], race:
     })
 }
 
-fn course_findings(real: &[Measures], simulated: &[Measures], course: Option<Branch>) -> Vec<Finding> {
+fn branch_findings(real: &[Measures], simulated: &[Measures], course: Option<Branch>) -> Vec<Finding> {
     if real.is_empty() || simulated.is_empty() {
         // The comparison of the branch shares covers this.
         return Vec::new();
@@ -204,7 +204,7 @@ fn number(metric: Metric, real: &[Measures], simulated: &[Measures], course: Opt
     }
     let mut remark = String::new();
     match (first, second) {
-        (Some(first), Some(_)) if first.runs < FEWEST => {
+        (Some(first), Some(_)) if first.runs < MIN_MEASURED_RUNS => {
             remark = format!("only {} measured: values not compared", first.runs);
         }
         (Some(first), Some(second)) => {

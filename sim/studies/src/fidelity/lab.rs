@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
-use super::story::{Role, SessionStory, Side, Story};
+use super::story::{Role, RunEvents, SessionEvents, Side};
 
 /// A measured run.
 #[derive(Clone, Debug, Deserialize)]
@@ -188,16 +188,16 @@ impl LabRun {
     }
 
     /// Returns the summary of the run's events.
-    pub fn story(&self) -> Story {
+    pub fn story(&self) -> RunEvents {
         let servers = self.servers();
         let position = |name: &str| servers.iter().position(|(server, _)| *server == name);
-        let mut story = Story {
+        let mut story = RunEvents {
             far: servers.iter().map(|(_, site)| *site != self.leader_site()).collect(),
             leader: self.leader(),
             heal: self.duration_ms(),
             paused: self.pauses(),
             recovered: self.recovered,
-            ..Story::default()
+            ..RunEvents::default()
         };
         if self.kills() {
             story.roles.push((0.0, self.leader(), Role::Down));
@@ -235,8 +235,8 @@ impl Event {
 
 impl Client {
     /// `begun` is the delay between the recorded and the actual start of the fault.
-    fn story(&self, begun: f64) -> SessionStory {
-        SessionStory {
+    fn story(&self, begun: f64) -> SessionEvents {
+        SessionEvents {
             first_contact: self.first_ok_completed_after_heal_ms,
             longest_gap: self.max_ok_gap_ms,
             disconnected: self.disconnects_after_fault.first().map(|at| at - begun),

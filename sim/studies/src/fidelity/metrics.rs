@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::story::{Role, Side, Story};
+use super::story::{Role, RunEvents, Side};
 use super::{kafka, kraft, mirror};
 
 /// A numeric metric of a run.
@@ -194,7 +194,7 @@ impl Category {
 }
 
 /// Computes the metrics of a ZooKeeper run.
-pub fn measure(story: &Story) -> Measures {
+pub fn measure(story: &RunEvents) -> Measures {
     let first = |after: f64, wanted: &dyn Fn(usize, Role) -> bool| {
         let found = story.roles.iter().find(|(at, server, role)| *at >= after && wanted(*server, *role));
         found.map(|(at, ..)| *at)
@@ -219,8 +219,8 @@ pub fn measure(story: &Story) -> Measures {
     if first(0.0, &leads).is_none_or(|at| at >= story.heal) {
         put(Metric::ElectedAfterHeal, first(story.heal, &leads).map(|at| at - story.heal));
     }
-    let course = Course::of(story);
-    put(Metric::AllServing, course.well_since.map(|at| (at - story.heal).max(0.0)).filter(|_| story.recovered));
+    let course = RoleSummary::of(story);
+    put(Metric::AllServing, course.healthy_since.map(|at| (at - story.heal).max(0.0)).filter(|_| story.recovered));
     put(Metric::Overlap, Some(course.overlap));
     put(Metric::FirstExpiry, story.expiring.first().copied());
     put(Metric::Expiring, Some(story.expiring.len() as f64));
@@ -236,11 +236,11 @@ pub fn measure(story: &Story) -> Measures {
     Measures { branch: branch(story), numbers, categories: categories(story), resolution: 0.0 }
 }
 
-fn branch(story: &Story) -> Branch {
+fn branch(story: &RunEvents) -> Branch {
     let elections = story.roles.iter().filter(|(.., role)| *role == Role::Elected).count();
     let elected = story.roles.iter().find(|(.., role)| *role == Role::Elected).map(|(at, ..)| *at);
     let serves = story.roles.iter().find(|(.., role)| *role == Role::Leading).map(|(at, ..)| *at);
-    let late = elected.zip(serves).is_some_and(|(elected, serves)| serves - elected > AT_ONCE);
+    let late = elected.zip(serves).is_some_and(|(elected, serves)| serves - elected > ACTIVATION_LIMIT_MS);
     match elections {
         _ if !story.recovered => Branch::Stall,
         0 => Branch::NoElection,
@@ -250,9 +250,9 @@ fn branch(story: &Story) -> Branch {
 }
 
 /// Time in ms within which an elected leader starts serving, unless its followers fail to join.
-const AT_ONCE: f64 = 5_000.0;
+const ACTIVATION_LIMIT_MS: f64 = 5_000.0;
 
-fn categories(story: &Story) -> BTreeMap<Category, String> {
+fn categories(story: &RunEvents) -> BTreeMap<Category, String> {
     let mut categories = BTreeMap::new();
     for (side, session) in &story.sessions {
         categories.insert(Category::SessionsLost(*side), session.expired.to_string());
@@ -269,25 +269,25 @@ fn categories(story: &Story) -> BTreeMap<Category, String> {
 }
 
 /// A summary of all servers' roles over time.
-struct Course {
+struct RoleSummary {
     /// Time since which all servers have served under one leader; `None` if they do not at the end.
-    well_since: Option<f64>,
+    healthy_since: Option<f64>,
     /// Total time for which two running servers were both leading.
     overlap: f64,
 }
 
-impl Course {
-    fn of(story: &Story) -> Self {
+impl RoleSummary {
+    fn of(story: &RunEvents) -> Self {
         let mut roles: Vec<Role> =
             (0..story.far.len()).map(|s| if s == story.leader { Role::Leading } else { Role::Following }).collect();
-        let mut course = Self { well_since: Some(story.heal), overlap: 0.0 };
+        let mut course = Self { healthy_since: Some(story.heal), overlap: 0.0 };
         let mut two_since: Option<f64> = None;
         for (at, server, role) in &story.roles {
             let Some(place) = roles.get_mut(*server) else { continue };
             *place = *role;
             let leading = roles.iter().filter(|role| **role == Role::Leading).count();
             let well = leading == 1 && roles.iter().all(|role| matches!(role, Role::Leading | Role::Following));
-            course.well_since = well.then(|| course.well_since.unwrap_or(*at));
+            course.healthy_since = well.then(|| course.healthy_since.unwrap_or(*at));
             if leading > 1 {
                 two_since = two_since.or(Some(*at));
             } else if let Some(since) = two_since.take() {

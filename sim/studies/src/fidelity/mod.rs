@@ -1,13 +1,12 @@
 //! Validation against real clusters: simulates the rigs of measured runs and compares each metric.
 //!
 //! [`lab`] reads the measurements. [`rig`] builds each run's rig as an ordinary scenario, using only the settings that
-//! the run recorded, and [`simulate`] runs it. Both sides are summarised as a [`story::Story`], from which [`metrics`]
-//! computes the same metrics. [`compare`] tests whether they agree, [`chance`] whether the small number of measured
+//! the run recorded, and [`simulate`] runs it. Both sides are summarised as a [`story::RunEvents`], from which [`metrics`]
+//! computes the same metrics. [`compare`] tests whether they agree, [`noise`] whether the small number of measured
 //! runs explains the disagreements, and [`outcome`] whether the models pass; [`report`] prints the tables.
 //!
 //! By design, no rule depends on which case is being compared.
 
-pub mod chance;
 pub mod compare;
 pub mod exact;
 pub mod kafka;
@@ -15,6 +14,7 @@ pub mod kraft;
 pub mod lab;
 pub mod metrics;
 pub mod mirror;
+pub mod noise;
 pub mod outcome;
 pub mod report;
 pub mod rig;
@@ -24,3 +24,7 @@ pub mod suite;
 
 /// Measurements of ZooKeeper 3.8.0, in the raw format but reduced to what the metrics need.
 pub const ZOOKEEPER_3_8_0: &str = faultline_measurements::ZOOKEEPER_3_8_0;
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::noise as chance;

@@ -1,10 +1,10 @@
 //! Whether the models of a system pass, and why. The closing line and the exit status both come from here.
 
-use faultline_analysis::story::many;
+use faultline_analysis::timeline::many;
 use serde::Serialize;
 
-use super::chance::{Chance, unlikely};
 use super::compare::CaseReport;
+use super::noise::{Chance, unlikely};
 
 /// Result of comparing the models of one system with its measured runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

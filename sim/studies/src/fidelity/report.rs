@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use super::chance::{Chance, unlikely};
 use super::compare::CaseReport;
+use super::noise::{Chance, unlikely};
 
 /// Formats the table of one case.
 pub fn case(report: &CaseReport) -> String {

@@ -18,14 +18,14 @@ use faultline_types::zk::protocol::{TxnBody, ZkError};
 
 use super::lab::LabRun;
 use super::rig;
-use super::story::{Role, SessionStory, Side, Story};
+use super::story::{Role, RunEvents, SessionEvents, Side};
 
 /// Time allowed for recovery after the fault ends, as in the measured runs.
-const PATIENCE: Span = Span::from_secs(155);
+const RECOVERY_TIMEOUT: Span = Span::from_secs(155);
 /// Time for which the measured runs continued after recovery.
 const AFTERWARDS: Span = Span::from_secs(5);
 /// A client counts as writing if it issued a successful write within this time.
-const LATELY: Span = Span::from_ms(1_500);
+const RECENT_WRITE_WINDOW: Span = Span::from_ms(1_500);
 
 /// Returns the scenario for a measured run. The fault begins at the measured phase of the leader's tick if that was
 /// recorded, and at an arbitrary one otherwise. The time at which the leader starts serving depends on the seed but not
@@ -64,7 +64,7 @@ pub(super) fn arbitrary(tick: Span, seed: u64) -> Span {
 /// # Errors
 /// The rig cannot be expressed, the intended server was not the leader when the fault began, or an invariant was
 /// violated.
-pub fn story(run: &LabRun, seed: u64) -> Result<Story, String> {
+pub fn story(run: &LabRun, seed: u64) -> Result<RunEvents, String> {
     let scenario = scenario(run, seed)?;
     let schedule = Schedule::draw(&scenario, seed);
     let deployment = scenario.deployment();
@@ -101,15 +101,15 @@ pub(super) fn watch(run: Run, recorder: &mut impl Record) -> Finished {
 /// Returns the first invariant violation that indicates an error in the models, if any.
 pub(super) fn unexpected(finished: &Finished, defects: Defects) -> Option<String> {
     // An expected violation may have come first.
-    let broken = finished.judgement.broken().filter(|(law, _)| !is_expected(law, defects));
-    let (law, violation) = broken.min_by_key(|(_, violation)| violation.at)?;
-    Some(format!("invariant {law} was violated: {}", violation.what))
+    let broken = finished.judgement.broken().filter(|(invariant, _)| !is_expected(invariant, defects));
+    let (invariant, violation) = broken.min_by_key(|(_, violation)| violation.at)?;
+    Some(format!("invariant {invariant} was violated: {}", violation.what))
 }
 
 /// Returns whether a violation is expected: liveness is what is being measured here, and the known bugs of the measured
 /// version violate some other invariants.
-fn is_expected(law: &str, defects: Defects) -> bool {
-    law.starts_with("L-") || defects.iter().any(|defect| defect.facts().laws.contains(&law))
+fn is_expected(invariant: &str, defects: Defects) -> bool {
+    invariant.starts_with("L-") || defects.iter().any(|defect| defect.facts().laws.contains(&invariant))
 }
 
 /// Builds a run's summary from its observations.
@@ -127,8 +127,8 @@ struct Recorder {
     leader_at_fault: Option<usize>,
     /// Paths that some server knows to be committed.
     committed: BTreeSet<Arc<str>>,
-    well_since: Option<Instant>,
-    story: Story,
+    healthy_since: Option<Instant>,
+    story: RunEvents,
 }
 
 /// A client application and its results.
@@ -140,7 +140,7 @@ struct Client {
     last_began: Instant,
     acknowledged: Vec<u64>,
     unknown: Vec<u64>,
-    session: SessionStory,
+    session: SessionEvents,
 }
 
 impl Recorder {
@@ -161,12 +161,12 @@ impl Recorder {
         }
         let servers: BTreeMap<ProcessId, usize> =
             deployment.zookeepers().enumerate().map(|(index, (_, process))| (process, index)).collect();
-        let story = Story {
+        let story = RunEvents {
             far: run.servers().iter().map(|(_, site)| *site != run.leader_site()).collect(),
             leader: run.leader(),
             heal: ms(heal - fault),
             paused: run.pauses(),
-            ..Story::default()
+            ..RunEvents::default()
         };
         Self {
             fault,
@@ -179,13 +179,13 @@ impl Recorder {
             leader: None,
             leader_at_fault: None,
             committed: BTreeSet::new(),
-            well_since: None,
+            healthy_since: None,
             story,
         }
     }
 
-    fn finish(mut self) -> Story {
-        self.story.recovered = self.well_since.is_some();
+    fn finish(mut self) -> RunEvents {
+        self.story.recovered = self.healthy_since.is_some();
         assert!(!self.kills || self.story.roles.iter().any(|(.., role)| *role == Role::Down));
         for client in self.clients.into_values() {
             let (side, session) = client.finish(&self.committed, self.story.recovered);
@@ -207,7 +207,7 @@ impl Record for Recorder {
                     self.leader = Some(server);
                 }
                 if faulty {
-                    let role = told(*role).map(|role| (ms(seen.at - self.fault), server, role));
+                    let role = logged_role(*role).map(|role| (ms(seen.at - self.fault), server, role));
                     self.story.roles.extend(role);
                 }
             }
@@ -246,12 +246,14 @@ impl Record for Recorder {
         }
         let leading = self.serving.iter().filter(|role| **role == Some(ZkRole::Leading)).count();
         let serving = self.serving.iter().all(|role| matches!(role, Some(ZkRole::Leading | ZkRole::Following)));
-        let writing =
-            self.clients.values().all(|client| client.last_began > self.heal && now.since(client.last_began) < LATELY);
-        if self.well_since.is_none() && serving && leading == 1 && writing {
-            self.well_since = Some(now);
+        let writing = self
+            .clients
+            .values()
+            .all(|client| client.last_began > self.heal && now.since(client.last_began) < RECENT_WRITE_WINDOW);
+        if self.healthy_since.is_none() && serving && leading == 1 && writing {
+            self.healthy_since = Some(now);
         }
-        now >= self.well_since.map_or(self.heal + PATIENCE, |since| since + AFTERWARDS)
+        now >= self.healthy_since.map_or(self.heal + RECOVERY_TIMEOUT, |since| since + AFTERWARDS)
     }
 }
 
@@ -264,7 +266,7 @@ impl Client {
             last_began: Instant::ZERO,
             acknowledged: Vec::new(),
             unknown: Vec::new(),
-            session: SessionStory::default(),
+            session: SessionEvents::default(),
         }
     }
 
@@ -287,7 +289,7 @@ impl Client {
     }
 
     /// Returns the client's results, given the committed paths. An ensemble that did not recover cannot be queried.
-    fn finish(mut self, committed: &BTreeSet<Arc<str>>, recovered: bool) -> (Side, SessionStory) {
+    fn finish(mut self, committed: &BTreeSet<Arc<str>>, recovered: bool) -> (Side, SessionEvents) {
         let holds = |number: &&u64| committed.contains(&write_path(&self.name, **number));
         self.session.unknown = self.unknown.len() as u64;
         if recovered {
@@ -301,7 +303,7 @@ impl Client {
 
 /// Returns the role that the lab would have logged. A leader logs its election and the start of serving, but nothing in
 /// between.
-fn told(role: ZkRole) -> Option<Role> {
+fn logged_role(role: ZkRole) -> Option<Role> {
     match role {
         ZkRole::Looking => Some(Role::Looking),
         ZkRole::Electing => Some(Role::Elected),

@@ -29,7 +29,7 @@ pub struct Side {
 
 /// The results of one session's application.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct SessionStory {
+pub struct SessionEvents {
     /// The first acknowledged write after the recorded end of the fault, ms after that time.
     pub first_contact: Option<f64>,
     /// The longest time between two acknowledged writes, ms.
@@ -48,7 +48,7 @@ pub struct SessionStory {
 
 /// The summary of a measured or simulated ZooKeeper run.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Story {
+pub struct RunEvents {
     /// For each server, whether it is at a different site than the original leader.
     pub far: Vec<bool>,
     /// Index of the leader when the fault began.
@@ -64,7 +64,7 @@ pub struct Story {
     /// Times at which leaders expired a session. A leader without a quorum does so too, but cannot commit it.
     pub expiring: Vec<f64>,
     /// The results of each client application.
-    pub sessions: BTreeMap<Side, SessionStory>,
+    pub sessions: BTreeMap<Side, SessionEvents>,
 }
 
 impl Side {
@@ -74,3 +74,7 @@ impl Side {
         format!("{place} client ({})", if self.local { "local" } else { "all" })
     }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{RunEvents as Story, SessionEvents as SessionStory};

@@ -68,7 +68,7 @@ impl Broker {
     /// `replicaStateChangeLock`, which blocks the controller's other requests.
     fn changes(request: &Request, id: TopicPartition) -> bool {
         match request {
-            Request::LeaderAndIsr(request) => request.partitions.iter().any(|told| told.partition == id),
+            Request::LeaderAndIsr(request) => request.partitions.iter().any(|leadership| leadership.partition == id),
             Request::StopReplica(request) => request.partitions.iter().any(|(partition, ..)| *partition == id),
             _ => false,
         }

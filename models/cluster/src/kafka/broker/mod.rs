@@ -1,11 +1,11 @@
 //! The broker process, which dispatches inputs to its components.
 //!
 //! [`mode`] handles cluster membership (ZooKeeper or KRaft), and [`parts`] holds the state and lifecycle common to both
-//! modes. [`requests`] serves accepted connections; [`conversations`] sends the broker's own requests to the
+//! modes. [`requests`] serves accepted connections; [`controller_requests`] sends the broker's own requests to the
 //! controller.
 
 mod connections;
-mod conversations;
+mod controller_requests;
 mod handlers;
 mod leader_hints;
 mod metrics;
@@ -28,7 +28,7 @@ use faultline_types::random::Random;
 use faultline_types::time::Span;
 
 use self::handlers::Handlers;
-use self::mode::{Closing, Heard, Mode};
+use self::mode::{Closing, Mode, ModeEvent};
 use self::parts::{Parts, Phase};
 use self::producer_ids::ProducerIdManager;
 use self::to_controller::ToController;
@@ -240,7 +240,7 @@ impl Broker {
             return mode.on_conn(ctx, parts, input);
         }
         let Some(input) = parts.replicas.on_conn(ctx, &parts.cache, input) else { return };
-        if let Some(input) = self.on_conversation(ctx, input) {
+        if let Some(input) = self.on_controller_conn(ctx, input) {
             self.mode.on_conn(ctx, &mut self.parts, input);
         }
     }
@@ -296,11 +296,11 @@ impl Broker {
     }
 
     /// Processes the mode's pending events. Returns whether there were any.
-    fn hear(&mut self, ctx: &mut Ctx<'_>) -> bool {
+    fn poll_event(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let mut any = false;
-        while let Some(heard) = self.mode.hear(ctx, &mut self.parts) {
+        while let Some(heard) = self.mode.poll_event(ctx, &mut self.parts) {
             any = true;
-            if heard == Heard::Unlocked {
+            if heard == ModeEvent::Unlocked {
                 self.serve_blocked(ctx);
             }
         }
@@ -346,15 +346,15 @@ impl Broker {
     }
 
     /// Runs the next shutdown step if the previous one is complete. Returns whether it made progress.
-    fn go_on_stopping(&mut self, ctx: &mut Ctx<'_>) -> bool {
+    fn advance_shutdown(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let Self { parts, mode, .. } = self;
         let Phase::Stopping(reason) = parts.phase else { return false };
         if !parts.replicas.is_closed() {
             return false;
         }
         match mode.close(ctx, parts) {
-            Closing::Waits => false,
-            Closing::Goes => true,
+            Closing::Waiting => false,
+            Closing::Progressed => true,
             Closing::Done => {
                 ctx.exit(reason);
                 false
@@ -370,16 +370,16 @@ impl Process for Broker {
     fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
         self.dispatch(input, ctx);
         loop {
-            let mut more = self.hear(ctx);
+            let mut more = self.poll_event(ctx);
             if self.parts.replicas.handle_log_dir_failures(ctx) && self.parts.phase.is_running() {
                 self.mode.log_dir_failed(ctx, &mut self.parts);
             }
             self.after_recovery(ctx);
-            self.mode.go_on(ctx, &mut self.parts);
+            self.mode.resume(ctx, &mut self.parts);
             self.propagate_isr_changes(ctx);
             self.run_coordinator(ctx);
             more |= self.serve_waiting(ctx);
-            more |= self.go_on_stopping(ctx);
+            more |= self.advance_shutdown(ctx);
             if !more {
                 break;
             }

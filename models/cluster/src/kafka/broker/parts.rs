@@ -156,11 +156,11 @@ impl Parts {
 
     /// Updates the metadata served to clients and coordinators: the controller and live brokers in full, partitions
     /// incrementally. Replicas see liveness changes at their next request or fetch.
-    pub(crate) fn update_metadata(&mut self, ctx: &mut Ctx<'_>, news: &UpdateMetadataRequest) {
-        let others = self.cache.update(news);
-        let served = |told: &PartitionLeadership| told.state.seen_as(told.partition);
-        if !news.partitions.is_empty() {
-            ctx.observe(Observation::MetadataServed { states: news.partitions.iter().map(served).collect() });
+    pub(crate) fn update_metadata(&mut self, ctx: &mut Ctx<'_>, request: &UpdateMetadataRequest) {
+        let others = self.cache.update(request);
+        let served = |leadership: &PartitionLeadership| leadership.state.seen_as(leadership.partition);
+        if !request.partitions.is_empty() {
+            ctx.observe(Observation::MetadataServed { states: request.partitions.iter().map(served).collect() });
         }
         if others {
             ctx.observe(Observation::AliveServed { brokers: self.cache.live_brokers().collect() });
@@ -169,13 +169,13 @@ impl Parts {
 
     /// Makes this broker leader or follower of the given partitions. Partitions whose leader epoch is already known are
     /// left unchanged, and the response reports that. Coordinators are notified automatically.
-    pub(crate) fn change_roles(&mut self, ctx: &mut Ctx<'_>, news: &LeaderAndIsrRequest) -> Response {
-        self.replicas.leader_and_isr(ctx, &self.cache, news)
+    pub(crate) fn change_roles(&mut self, ctx: &mut Ctx<'_>, request: &LeaderAndIsrRequest) -> Response {
+        self.replicas.leader_and_isr(ctx, &self.cache, request)
     }
 
     /// Stops following the given partitions, and deletes those marked for deletion.
-    pub(crate) fn stop_replicas(&mut self, ctx: &mut Ctx<'_>, news: &StopReplicaRequest) -> Response {
-        self.replicas.stop_replica(ctx, &self.cache, news)
+    pub(crate) fn stop_replicas(&mut self, ctx: &mut Ctx<'_>, request: &StopReplicaRequest) -> Response {
+        self.replicas.stop_replica(ctx, &self.cache, request)
     }
 
     /// Applies the results of ISR changes taken with [`ReplicaManager::take_isr_changes`].

@@ -66,7 +66,7 @@ impl ProducerIdManager {
     }
 
     /// Records that the request timed out.
-    pub(super) fn on_give_up(&mut self) {
+    pub(super) fn on_timeout(&mut self) {
         self.requested = false;
     }
 

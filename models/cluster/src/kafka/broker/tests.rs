@@ -21,7 +21,7 @@ struct Peer {
     conn: Option<ConnId>,
     correlation: u32,
     unsent: Vec<Request>,
-    heard: Vec<(Instant, Response)>,
+    responses: Vec<(Instant, Response)>,
     asked: Vec<(Instant, Request)>,
     answers: VecDeque<Response>,
 }
@@ -39,7 +39,7 @@ impl Peer {
             }
             Input::Opened { conn } => self.flush(ctx, conn),
             Input::Message { conn, message: Message::Kafka(Frame { correlation, body, .. }) } => match body {
-                Body::Response(response) => self.heard.push((ctx.now, response)),
+                Body::Response(response) => self.responses.push((ctx.now, response)),
                 Body::Request(Request::ApiVersions) => {
                     ctx.send(conn, Message::Kafka(Frame::response(correlation, Response::ApiVersions)));
                 }
@@ -144,7 +144,7 @@ fn peer(to: u16) -> Cast<Actor> {
         conn: None,
         correlation: 0,
         unsent: Vec::new(),
-        heard: Vec::new(),
+        responses: Vec::new(),
         asked: Vec::new(),
         answers: VecDeque::new(),
     }))
@@ -173,14 +173,14 @@ fn run_ms(stage: &mut Stage, ms: u64) {
     stage.run_for(Span::from_ms(ms));
 }
 
-fn tell(stage: &mut Stage, process: u16, request: Request) {
+fn inject(stage: &mut Stage, process: u16, request: Request) {
     let message = Message::Kafka(Frame::request(0, request));
     stage.input(process, Input::Datagram { from: ProcessId(process), message });
 }
 
-fn heard(stage: &mut Stage, process: u16) -> Vec<(Instant, Response)> {
+fn responses(stage: &mut Stage, process: u16) -> Vec<(Instant, Response)> {
     let Actor::Peer(peer) = stage.process_mut(process).subject_mut() else { panic!("no peer") };
-    std::mem::take(&mut peer.heard)
+    std::mem::take(&mut peer.responses)
 }
 
 fn peer_mut(stage: &mut Stage, process: u16) -> &mut Peer {
@@ -228,9 +228,9 @@ fn start_up_fails_without_zookeeper_and_while_the_previous_registration_exists()
     assert_eq!(broker_epochs(&stage).len(), 1, "registered");
     let nodes = &stage.process_mut(0).server().nodes;
     assert!(super::super::znode::PERSISTENT_PATHS.iter().all(|path| nodes.contains_key(*path)));
-    tell(&mut stage, 2, Request::Metadata { topics: None, allow_auto_topic_creation: false });
+    inject(&mut stage, 2, Request::Metadata { topics: None, allow_auto_topic_creation: false });
     run_ms(&mut stage, 10);
-    assert_eq!(heard(&mut stage, 2).len(), 1, "it serves");
+    assert_eq!(responses(&mut stage, 2).len(), 1, "it serves");
 
     // Restarting before the old session expires is fatal, however often the supervisor tries.
     stage.crash(1, Loss::Memory);
@@ -252,9 +252,9 @@ fn a_broker_registers_again_after_its_session_expired_and_serves_meanwhile() {
     stage.process_mut(0).server().end(first);
     stage.process_mut(0).server().conduct = Conduct::HangUp;
     run_ms(&mut stage, 30_000);
-    tell(&mut stage, 2, Request::Metadata { topics: None, allow_auto_topic_creation: false });
+    inject(&mut stage, 2, Request::Metadata { topics: None, allow_auto_topic_creation: false });
     run_ms(&mut stage, 10);
-    assert_eq!((heard(&mut stage, 2).len(), broker_epochs(&stage).len()), (1, 1));
+    assert_eq!((responses(&mut stage, 2).len(), broker_epochs(&stage).len()), (1, 1));
     stage.process_mut(0).server().conduct = Conduct::Expire;
     run_ms(&mut stage, 10_000);
     assert_eq!(broker_epochs(&stage).len(), 2);
@@ -270,7 +270,7 @@ fn closes_its_logs_at(release: &str) -> Option<u64> {
     let mut stage = Harness::new(vec![Cast::Server(ScriptedServer::new(Conduct::Serve)), broker, peer(1)]);
     run_ms(&mut stage, 2_000);
     let epoch = broker_epochs(&stage)[0];
-    tell(&mut stage, 2, Request::UpdateMetadata(update(8, 1, epoch, &[5, 8]).into()));
+    inject(&mut stage, 2, Request::UpdateMetadata(update(8, 1, epoch, &[5, 8]).into()));
     run_ms(&mut stage, 10);
     stage.hold(0, 1);
     stage.input(1, Input::Terminate);
@@ -323,9 +323,9 @@ fn control_requests_with_a_stale_controller_or_broker_epoch_are_rejected() {
             })),
         ];
         for request in requests {
-            tell(&mut stage, 2, request);
+            inject(&mut stage, 2, request);
             run_ms(&mut stage, 10);
-            let error = match heard(&mut stage, 2).pop().expect("each is answered").1 {
+            let error = match responses(&mut stage, 2).pop().expect("each is answered").1 {
                 Response::UpdateMetadata { error } => error,
                 Response::LeaderAndIsr { error, .. } | Response::StopReplica { error, .. } => error,
                 other => panic!("{other:?}"),
@@ -379,7 +379,7 @@ fn the_channel_keeps_its_controller_until_it_fails() {
         [1, 2].map(|id| peer_mut(stage, id).asked.iter().map(|(at, _)| at.as_ms()).collect::<Vec<_>>())
     };
     let request = || Request::AllocateProducerIds { broker: BrokerId(1), broker_epoch: 1 };
-    tell(&mut stage, 0, request());
+    inject(&mut stage, 0, request());
     run_ms(&mut stage, 1_000);
     assert!(asked(&mut stage).iter().all(Vec::is_empty), "no controller is known");
     name(&mut stage, (BrokerId(8), kafka_address(1)));

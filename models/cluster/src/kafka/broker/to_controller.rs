@@ -12,7 +12,7 @@ use crate::kafka::protocol::{ErrorCode, Request, Response};
 use crate::world::{Ctx, Timer};
 
 #[derive(Clone, Debug, Hash)]
-struct Asked {
+struct PendingRequest {
     request: Request,
     at: Instant,
     /// Correlation id, once sent.
@@ -30,8 +30,8 @@ pub(super) struct ToController {
     retry_timeout: Option<Span>,
     controller: Option<BrokerId>,
     channel: Option<Channel>,
-    asked: Option<Asked>,
-    looking: bool,
+    pending: Option<PendingRequest>,
+    lookup_scheduled: bool,
 }
 
 impl ToController {
@@ -52,14 +52,14 @@ impl ToController {
             retry_timeout,
             controller: None,
             channel: None,
-            asked: None,
-            looking: false,
+            pending: None,
+            lookup_scheduled: false,
         }
     }
 
     /// Returns whether a request is pending.
     pub(super) fn is_busy(&self) -> bool {
-        self.asked.is_some()
+        self.pending.is_some()
     }
 
     pub(super) fn owns(&self, conn: ConnId) -> bool {
@@ -68,12 +68,12 @@ impl ToController {
 
     /// Queues a request for [`ToController::pump`] to send.
     pub(super) fn ask(&mut self, ctx: &Ctx<'_>, request: Request) {
-        assert!(self.asked.is_none(), "one request at a time");
-        self.asked = Some(Asked { request, at: ctx.now, sent: None });
+        assert!(self.pending.is_none(), "one request at a time");
+        self.pending = Some(PendingRequest { request, at: ctx.now, sent: None });
     }
 
     pub(super) fn on_lookup_timer(&mut self) {
-        self.looking = false;
+        self.lookup_scheduled = false;
     }
 
     pub(super) fn on_channel_timer(&mut self, ctx: &mut Ctx<'_>, kind: ChannelTimerKind) {
@@ -85,9 +85,9 @@ impl ToController {
 
     /// Drops a request that could not be sent in time, and forgets the controller (`failExpiredRequests`).
     pub(super) fn expire(&mut self, ctx: &Ctx<'_>) {
-        let old = |asked: &Asked| self.retry_timeout.is_some_and(|limit| ctx.now - asked.at >= limit);
-        if self.asked.as_ref().is_some_and(|asked| asked.sent.is_none() && old(asked)) {
-            self.asked = None;
+        let old = |pending: &PendingRequest| self.retry_timeout.is_some_and(|limit| ctx.now - pending.at >= limit);
+        if self.pending.as_ref().is_some_and(|pending| pending.sent.is_none() && old(pending)) {
+            self.pending = None;
             self.controller = None;
         }
     }
@@ -101,19 +101,19 @@ impl ToController {
     fn on_event(&mut self, ctx: &mut Ctx<'_>, event: ChannelEvent) -> Option<Response> {
         match event {
             ChannelEvent::Response { correlation, response } => {
-                let asked = self.asked.as_mut().filter(|asked| asked.sent == Some(correlation))?;
+                let pending = self.pending.as_mut().filter(|pending| pending.sent == Some(correlation))?;
                 if !is_refused(&response) {
-                    self.asked = None;
+                    self.pending = None;
                     return Some(response);
                 }
-                asked.sent = None;
+                pending.sent = None;
                 self.controller = None;
                 self.channel.as_mut()?.disconnect(ctx);
             }
             ChannelEvent::Disconnected { .. } => {
                 self.controller = None;
-                if let Some(asked) = &mut self.asked {
-                    asked.sent = None;
+                if let Some(pending) = &mut self.pending {
+                    pending.sent = None;
                 }
             }
             ChannelEvent::Connected | ChannelEvent::MayReconnect | ChannelEvent::Nothing => {}
@@ -124,29 +124,29 @@ impl ToController {
     /// Sends the pending request if possible. `find` locates the active controller and is called only if none is
     /// cached.
     pub(super) fn pump(&mut self, ctx: &mut Ctx<'_>, find: impl FnOnce() -> Option<(BrokerId, Address)>) {
-        let Some(asked) = &self.asked else { return };
-        if asked.sent.is_some() {
+        let Some(pending) = &self.pending else { return };
+        if pending.sent.is_some() {
             return;
         }
-        if self.retry_timeout.is_some_and(|limit| ctx.now - asked.at >= limit) {
-            self.asked = None;
+        if self.retry_timeout.is_some_and(|limit| ctx.now - pending.at >= limit) {
+            self.pending = None;
             return;
         }
         if self.controller.is_none() {
             self.look_up(ctx, find());
         }
-        let (Some(_), Some(channel), Some(asked)) = (self.controller, &mut self.channel, &mut self.asked) else {
+        let (Some(_), Some(channel), Some(pending)) = (self.controller, &mut self.channel, &mut self.pending) else {
             return;
         };
         if channel.ready(ctx) {
-            asked.sent = Some(channel.send(ctx, asked.request.clone(), self.request_timeout));
+            pending.sent = Some(channel.send(ctx, pending.request.clone(), self.request_timeout));
         }
     }
 
     fn look_up(&mut self, ctx: &mut Ctx<'_>, found: Option<(BrokerId, Address)>) {
         let Some((id, to)) = found else {
-            if !self.looking {
-                self.looking = true;
+            if !self.lookup_scheduled {
+                self.lookup_scheduled = true;
                 let timer = BrokerTimer::ControllerLookup(self.number);
                 ctx.set_timer(LOOKUP_PAUSE, Timer::Kafka(KafkaTimer::Broker(timer)));
             }

@@ -11,7 +11,7 @@ use crate::world::{In, KAFKA_PORT};
 
 /// Test process that keeps one channel connected, and records when it connects and disconnects.
 #[derive(Clone, Debug, Hash)]
-struct Dialler {
+struct Connector {
     channel: Option<Channel>,
     connected: Vec<Instant>,
     lost: Vec<Instant>,
@@ -19,7 +19,7 @@ struct Dialler {
     answers: bool,
 }
 
-impl Process for Dialler {
+impl Process for Connector {
     type Message = Message;
     type Timer = Timer;
 
@@ -58,7 +58,7 @@ impl Process for Dialler {
 }
 
 /// Creates a connecting process (0) and a listener (1).
-fn stage(limits: ChannelLimits) -> Harness<Dialler> {
+fn stage(limits: ChannelLimits) -> Harness<Connector> {
     stage_of(channel(limits))
 }
 
@@ -66,13 +66,13 @@ fn channel(limits: ChannelLimits) -> Channel {
     Channel::new(ChannelId::ToController(0), None, Address { process: ProcessId(1), port: KAFKA_PORT }, limits)
 }
 
-fn stage_of(channel: Channel) -> Harness<Dialler> {
-    let idle = Dialler { channel: None, connected: Vec::new(), lost: Vec::new(), answers: false };
-    Harness::new(vec![Dialler { channel: Some(channel), ..idle.clone() }, idle])
+fn stage_of(channel: Channel) -> Harness<Connector> {
+    let idle = Connector { channel: None, connected: Vec::new(), lost: Vec::new(), answers: false };
+    Harness::new(vec![Connector { channel: Some(channel), ..idle.clone() }, idle])
 }
 
 /// Blocks the link for `seconds`, and returns the duration of each connection attempt in seconds.
-fn attempts(stage: &mut Harness<Dialler>, seconds: u64) -> Vec<u64> {
+fn attempts(stage: &mut Harness<Connector>, seconds: u64) -> Vec<u64> {
     let since = stage.now();
     stage.hold(0, 1);
     stage.run_for(Span::from_secs(seconds));

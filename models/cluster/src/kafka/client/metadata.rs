@@ -170,8 +170,8 @@ impl Metadata {
 
     /// Follows a leader hint if its epoch is newer (`Metadata.updatePartitionLeadership`). Returns whether it was.
     pub(in crate::kafka) fn follow(&mut self, index: u32, hint: Option<CurrentLeader>) -> bool {
-        let is_news = |hint: &CurrentLeader| self.lists(index) && hint.leader_epoch > self.leadership(index).epoch;
-        let Some(CurrentLeader { leader, leader_epoch }) = hint.filter(|hint| self.follows_hints && is_news(hint))
+        let is_newer = |hint: &CurrentLeader| self.lists(index) && hint.leader_epoch > self.leadership(index).epoch;
+        let Some(CurrentLeader { leader, leader_epoch }) = hint.filter(|hint| self.follows_hints && is_newer(hint))
         else {
             return false;
         };
@@ -203,13 +203,13 @@ impl Metadata {
         self.nodes.clone_from(&response.brokers);
         self.controller = response.controller;
         let mut changed = Vec::new();
-        for told in &response.partitions {
-            let Some(index) = self.index(told.partition) else { continue };
+        for entry in &response.partitions {
+            let Some(index) = self.index(entry.partition) else { continue };
             // `Metadata.update`: as long as a partition has no leader, ask again.
-            self.requested |= told.error != ErrorCode::None;
+            self.requested |= entry.error != ErrorCode::None;
             self.listed[index as usize] = true;
             let leadership = &mut self.leaders[index as usize];
-            let new = Leadership { leader: told.leader, epoch: told.leader_epoch };
+            let new = Leadership { leader: entry.leader, epoch: entry.leader_epoch };
             if new.epoch > leadership.epoch || new.epoch < 0 {
                 self.repeats = 0;
             }

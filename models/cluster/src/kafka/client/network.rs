@@ -162,8 +162,8 @@ impl Network {
     }
 
     /// Sets whether the bootstrap DNS name now resolves to another cluster. Takes effect at the next lookup.
-    pub(in crate::kafka) const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
-        self.recovery.leads_elsewhere = elsewhere;
+    pub(in crate::kafka) const fn set_bootstrap_redirected(&mut self, elsewhere: bool) {
+        self.recovery.bootstrap_redirected = elsewhere;
     }
 
     /// Starts bootstrapping.
@@ -395,14 +395,14 @@ impl Network {
             self.recovery.tries(ctx.now);
         }
         let is_late = self.recovery.due().is_some_and(|due| due <= ctx.now);
-        let gives_up = is_late || wants && self.is_at_a_loss();
+        let gives_up = is_late || wants && self.has_no_available_node();
         if !gives_up {
             if let Some(due) = self.recovery.due() {
                 self.alarm.at(ctx, due);
             }
             return Vec::new();
         }
-        if self.recovery.leads_elsewhere {
+        if self.recovery.bootstrap_redirected {
             // The next incarnation starts in the other cluster.
             self.is_open = false;
             ctx.exit("the name of its bootstrap servers leads to another cluster");
@@ -434,13 +434,13 @@ impl Network {
 
     /// Returns whether every known broker is disconnected and in reconnect backoff
     /// (`hasNodeAvailableOrConnectionReady`).
-    fn is_at_a_loss(&self) -> bool {
+    fn has_no_available_node(&self) -> bool {
         let nodes = self.metadata.nodes();
-        let is_of_use = |node: Node| {
+        let is_available = |node: Node| {
             let link = self.links.iter().find(|link| link.node == node);
             link.is_none_or(|Link { channel, .. }| channel.conn().is_some() || channel.is_idle())
         };
-        !nodes.is_empty() && !nodes.iter().any(|broker| is_of_use(Node::Broker(*broker)))
+        !nodes.is_empty() && !nodes.iter().any(|broker| is_available(Node::Broker(*broker)))
     }
 
     /// Picks the connected node with the fewest in-flight requests, else a connecting one, else the one tried least

@@ -7,22 +7,22 @@ use faultline_types::time::{Instant, Span};
 #[derive(Clone, Copy, Debug, Default, Hash)]
 pub(in crate::kafka) struct Recovery {
     /// Time without metadata after which the client rebootstraps; `None` if it never does.
-    patience: Option<Span>,
+    trigger: Option<Span>,
     /// Start of the current attempt to get metadata.
     since: Option<Instant>,
     /// Whether the bootstrap DNS name now resolves to another cluster.
-    pub(in crate::kafka) leads_elsewhere: bool,
+    pub(in crate::kafka) bootstrap_redirected: bool,
 }
 
 impl Recovery {
     pub(in crate::kafka) fn new(strategy: RecoveryStrategy, trigger_ms: u32) -> Self {
-        let patience = (strategy == RecoveryStrategy::Rebootstrap).then(|| Span::from_ms(trigger_ms.into()));
-        Self { patience, ..Self::default() }
+        let trigger = (strategy == RecoveryStrategy::Rebootstrap).then(|| Span::from_ms(trigger_ms.into()));
+        Self { trigger, ..Self::default() }
     }
 
     /// Returns whether rebootstrapping is enabled.
     pub(in crate::kafka) const fn is_on(&self) -> bool {
-        self.patience.is_some()
+        self.trigger.is_some()
     }
 
     /// Starts the clock for a metadata attempt, unless it is already running.
@@ -42,6 +42,6 @@ impl Recovery {
 
     /// Returns when the client rebootstraps unless metadata arrive: 1 ms after the trigger time.
     pub(in crate::kafka) fn due(&self) -> Option<Instant> {
-        Some(self.since? + self.patience? + Span::from_ms(1))
+        Some(self.since? + self.trigger? + Span::from_ms(1))
     }
 }

@@ -13,7 +13,7 @@ use faultline_types::id::MemberId;
 use faultline_types::time::{Instant, Span};
 
 /// The tasks of each member.
-pub(super) type Shares = BTreeMap<MemberId, BTreeSet<u16>>;
+pub(super) type TaskAssignments = BTreeMap<MemberId, BTreeSet<u16>>;
 
 /// The state that the leader of a worker group keeps from its previous assignments.
 #[derive(Clone, Debug, Default, Hash)]
@@ -30,12 +30,12 @@ pub(super) struct Assignor {
 
 /// The inputs of one assignment.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Question<'a> {
+pub(super) struct AssignmentInput<'a> {
     pub(super) now: Instant,
     /// Total number of tasks.
     pub(super) tasks: u16,
     /// The tasks that each member reports running.
-    pub(super) reported: &'a Shares,
+    pub(super) reported: &'a TaskAssignments,
     /// The generation that is being formed.
     pub(super) generation: i32,
     /// The last generation whose assignment this worker got.
@@ -49,9 +49,9 @@ pub(super) struct Question<'a> {
 impl Assignor {
     /// Assigns the tasks. Revoked tasks are removed now and given to other members in the next rebalance. The second
     /// value is the delay for which lost tasks are withheld, after which the group must rebalance again.
-    pub(super) fn assign(&mut self, question: Question<'_>) -> (Shares, Option<Span>) {
-        let Question { reported, generation, .. } = question;
-        if self.generation != question.completed {
+    pub(super) fn assign(&mut self, assignment_input: AssignmentInput<'_>) -> (TaskAssignments, Option<Span>) {
+        let AssignmentInput { reported, generation, .. } = assignment_input;
+        if self.generation != assignment_input.completed {
             self.previous.clear();
         }
         let active: BTreeSet<u16> = reported.values().flatten().copied().collect();
@@ -59,15 +59,16 @@ impl Assignor {
         if !std::mem::take(&mut self.revoked).is_disjoint(&active) {
             self.previous.clone_from(&active);
         }
-        let mut new: BTreeSet<u16> =
-            (0..question.tasks).filter(|task| !self.previous.contains(task) && !active.contains(task)).collect();
+        let mut new: BTreeSet<u16> = (0..assignment_input.tasks)
+            .filter(|task| !self.previous.contains(task) && !active.contains(task))
+            .collect();
         let lost: BTreeSet<u16> = self.previous.difference(&active).copied().collect();
         let mut shares = reported.clone();
-        let delay = self.handle_lost(question, &lost, &mut new, &mut shares);
+        let delay = self.handle_lost(assignment_input, &lost, &mut new, &mut shares);
 
-        let mut revoked = twice(reported);
+        let mut revoked = duplicated_tasks(reported);
         if delay.is_none() {
-            revoked.extend(surplus(question.tasks, reported, &revoked));
+            revoked.extend(surplus(assignment_input.tasks, reported, &revoked));
         }
         for task in new {
             give(&mut shares, task);
@@ -85,12 +86,12 @@ impl Assignor {
     /// `handleLostAssignments`. Returns the delay for which lost tasks are withheld.
     fn handle_lost(
         &mut self,
-        question: Question<'_>,
+        assignment_input: AssignmentInput<'_>,
         lost: &BTreeSet<u16>,
         new: &mut BTreeSet<u16>,
-        shares: &mut Shares,
+        shares: &mut TaskAssignments,
     ) -> Option<Span> {
-        let Question { now, reported, max_delay, forgets, .. } = question;
+        let AssignmentInput { now, reported, max_delay, forgets, .. } = assignment_input;
         if lost.is_empty() {
             self.forget_delay();
             return None;
@@ -133,13 +134,13 @@ impl Assignor {
 }
 
 /// Returns the tasks that several members run; they are revoked from all of them.
-fn twice(reported: &Shares) -> BTreeSet<u16> {
+fn duplicated_tasks(reported: &TaskAssignments) -> BTreeSet<u16> {
     let mut seen = BTreeSet::new();
     reported.values().flatten().filter(|task| !seen.insert(**task)).copied().collect()
 }
 
 /// `performTaskRevocation`: if some members are idle, returns the tasks that the others have above the average.
-fn surplus(tasks: u16, reported: &Shares, revoked: &BTreeSet<u16>) -> Vec<u16> {
+fn surplus(tasks: u16, reported: &TaskAssignments, revoked: &BTreeSet<u16>) -> Vec<u16> {
     let own = |share: &BTreeSet<u16>| -> Vec<u16> { share.difference(revoked).copied().collect() };
     let shares: Vec<Vec<u16>> = reported.values().map(own).collect();
     if shares.iter().all(Vec::is_empty) || !shares.iter().any(Vec::is_empty) {
@@ -150,7 +151,7 @@ fn surplus(tasks: u16, reported: &Shares, revoked: &BTreeSet<u16>) -> Vec<u16> {
 }
 
 /// Gives a task to the member with the fewest.
-fn give(shares: &mut Shares, task: u16) {
+fn give(shares: &mut TaskAssignments, task: u16) {
     if let Some(share) = shares.values_mut().min_by_key(|share| share.len()) {
         share.insert(task);
     }
@@ -162,7 +163,7 @@ mod tests {
 
     const DELAY: Span = Span::from_secs(300);
 
-    fn shares(of: &[(u64, &[u16])]) -> Shares {
+    fn shares(of: &[(u64, &[u16])]) -> TaskAssignments {
         of.iter().map(|(member, tasks)| (MemberId(*member), tasks.iter().copied().collect())).collect()
     }
 
@@ -175,13 +176,13 @@ mod tests {
             Self(Assignor::default(), 0, DELAY, false)
         }
 
-        fn ask(&mut self, at: u64, tasks: u16, reported: &[(u64, &[u16])]) -> (Shares, Option<Span>) {
+        fn ask(&mut self, at: u64, tasks: u16, reported: &[(u64, &[u16])]) -> (TaskAssignments, Option<Span>) {
             let completed = (self.1 > 0).then_some(self.1);
             self.1 += 1;
             let now = Instant::ZERO + Span::from_secs(at);
             let reported = &shares(reported);
             let (generation, max_delay, forgets) = (self.1, self.2, self.3);
-            self.0.assign(Question { now, tasks, reported, generation, completed, max_delay, forgets })
+            self.0.assign(AssignmentInput { now, tasks, reported, generation, completed, max_delay, forgets })
         }
     }
 

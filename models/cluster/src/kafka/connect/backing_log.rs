@@ -12,7 +12,7 @@ use crate::kafka::config::{ConsumerConfig, ProducerConfig};
 use crate::world::{Ctx, In};
 
 /// Retry interval for end offset requests.
-const ASK_AGAIN: Span = Span::from_ms(500);
+const END_OFFSETS_RETRY: Span = Span::from_ms(500);
 
 /// Reads a topic from the beginning and detects when it has caught up.
 #[derive(Clone, Debug, Hash)]
@@ -44,7 +44,8 @@ impl LogReader {
             Some((since, asked)) => (since, Some(asked)),
             None => (ctx.now, None),
         };
-        let told = |partition| self.consumer.told_end(partition).filter(|(told, _)| *told > since).map(|(_, end)| end);
+        let told =
+            |partition| self.consumer.last_end_offset(partition).filter(|(told, _)| *told > since).map(|(_, end)| end);
         let is_read = self.partitions.iter().all(|partition| {
             let position = self.consumer.position(*partition);
             told(*partition).is_some_and(|end| position.is_some_and(|position| position >= end))
@@ -53,8 +54,8 @@ impl LogReader {
             self.waits = None;
             return true;
         }
-        let is_told = self.partitions.iter().all(|partition| told(*partition).is_some());
-        let asks = !is_told && asked.is_none_or(|asked| ctx.now >= asked + ASK_AGAIN);
+        let has_end_offsets = self.partitions.iter().all(|partition| told(*partition).is_some());
+        let asks = !has_end_offsets && asked.is_none_or(|asked| ctx.now >= asked + END_OFFSETS_RETRY);
         if asks {
             self.consumer.ask_end_offsets(ctx);
         }

@@ -19,18 +19,18 @@ use faultline_types::time::{Instant, Span};
 
 use super::ConnectConfig;
 use super::backing_log::{BackingLog, LogReader};
-use super::group_offsets::{Answer, GroupOffsets, Question};
+use super::group_offsets::{AdminCall, Answer, GroupOffsets};
 use super::offset_syncs::{OffsetSync, SyncStore};
 use crate::kafka::client::ClientSpec;
 use crate::kafka::config::ConsumerConfig;
-use crate::kafka::group::messages::{KeptPositions, Position};
+use crate::kafka::group::messages::{CommittedOffsets, Position};
 use crate::world::{Ctx, In};
 
 /// Size of a checkpoint in bytes: group and topic names, offsets, metadata.
 const RECORD_SIZE: u32 = 200;
 
 /// Interval at which the task checks whether it has finished loading.
-const LOOK: Span = Span::from_secs(1);
+const LOAD_POLL_INTERVAL: Span = Span::from_secs(1);
 
 /// The configuration of a checkpoint task.
 #[derive(Clone, Debug)]
@@ -104,7 +104,7 @@ impl CheckpointTask {
         let emit_every = seconds(config.emit_checkpoints_interval_seconds);
         let sync_every = seconds(config.sync_group_offsets_interval_seconds);
         let defects = spec.syncs.defects;
-        let is_hasty = defects.has(Defect::TranslateFromStaleSync);
+        let skips_loading = defects.has(Defect::TranslateFromStaleSync);
         let refresh_every = u32::try_from(config.refresh_groups_interval_seconds).ok();
         let mut task = Self {
             defects,
@@ -118,7 +118,7 @@ impl CheckpointTask {
             stores: BTreeMap::new(),
             syncs: LogReader::new(spec.syncs),
             log: spec.log,
-            loaded: (is_hasty, is_hasty),
+            loaded: (skips_loading, skips_loading),
             source: spec.source,
             target: spec.target,
             last: BTreeMap::new(),
@@ -157,7 +157,7 @@ impl CheckpointTask {
     }
 
     /// Returns whether it loads earlier checkpoints on startup, which requires both bugs to be fixed.
-    fn recalls(&self) -> bool {
+    fn loads_checkpoints(&self) -> bool {
         !self.defects.has(Defect::TranslateFromStaleSync) && !self.defects.has(Defect::RestartForgetsTranslation)
     }
 
@@ -169,7 +169,7 @@ impl CheckpointTask {
     pub(super) fn due(&self, now: Instant) -> Instant {
         let emit = self.emit_due.unwrap_or(now + self.emit_every);
         let others = [self.sync.map(|(sync, _)| sync), self.refresh_due.filter(|_| !self.unknown.is_empty())];
-        if self.is_loaded() { others.into_iter().flatten().fold(emit, Instant::min) } else { now + LOOK }
+        if self.is_loaded() { others.into_iter().flatten().fold(emit, Instant::min) } else { now + LOAD_POLL_INTERVAL }
     }
 
     /// Must be called after each input.
@@ -183,12 +183,14 @@ impl CheckpointTask {
                 }
             }
         }
-        let recalls = self.recalls();
+        let loads_checkpoints = self.loads_checkpoints();
         for fetched in self.log.take_records() {
             let Some(group) = self.groups.get(usize::from(fetched.partition.partition)) else { continue };
             // A group with checkpoints is in the task configuration, which outlives a restart.
             self.unknown.remove(group);
-            for (partition, checkpoint) in fetched.values.iter().filter(|_| recalls).map(|value| decode(*value)) {
+            for (partition, checkpoint) in
+                fetched.values.iter().filter(|_| loads_checkpoints).map(|value| decode(*value))
+            {
                 self.last.insert((group.clone(), self.partitions[partition as usize]), checkpoint);
             }
         }
@@ -215,13 +217,13 @@ impl CheckpointTask {
         if self.emit_due.is_some_and(|due| ctx.now >= due) {
             self.emit_due = None;
             for group in self.groups.iter().filter(|group| !self.unknown.contains(*group)) {
-                self.source.ask(group.clone(), Question::Read(Arc::clone(&self.partitions)));
+                self.source.ask(group.clone(), AdminCall::Read(Arc::clone(&self.partitions)));
             }
         }
         if let Some(due) = self.refresh_due.take_if(|due| ctx.now >= *due) {
-            self.refresh_due = self.refresh_every.map(|every| (due + every).max(ctx.now + LOOK));
+            self.refresh_due = self.refresh_every.map(|every| (due + every).max(ctx.now + LOAD_POLL_INTERVAL));
             for group in &self.unknown {
-                self.source.ask(group.clone(), Question::Find(Arc::clone(&self.revealing)));
+                self.source.ask(group.clone(), AdminCall::Find(Arc::clone(&self.revealing)));
             }
         }
         for answer in self.source.take_answers() {
@@ -253,7 +255,7 @@ impl CheckpointTask {
     }
 
     /// Writes a group's checkpoints that are more recent than the last ones (`checkpointIsMoreRecent`).
-    fn emit(&mut self, ctx: &mut Ctx<'_>, group: &Group, positions: &KeptPositions) {
+    fn emit(&mut self, ctx: &mut Ctx<'_>, group: &Group, positions: &CommittedOffsets) {
         let Some(place) = self.groups.iter().position(|known| known == group) else { return };
         for (number, (partition, position)) in (0..).zip(positions.iter()) {
             let Some(upstream) = position.map(|position| position.offset) else { continue };
@@ -287,12 +289,12 @@ impl CheckpointTask {
         }
         let has_checkpoint = |group: &&Group| self.last.keys().any(|(known, _)| known == *group);
         for group in self.groups.iter().filter(has_checkpoint) {
-            self.target.ask(group.clone(), Question::Read(Arc::clone(&self.copies)));
+            self.target.ask(group.clone(), AdminCall::Read(Arc::clone(&self.copies)));
         }
     }
 
     /// Moves a group forward to its checkpoints, never back (`syncGroupOffset`).
-    fn write_positions(&mut self, group: &Group, positions: &KeptPositions) {
+    fn write_positions(&mut self, group: &Group, positions: &CommittedOffsets) {
         let behind = |(partition, (copy, position)): (&TopicPartition, &(TopicPartition, Option<Position>))| {
             let checkpoint = self.last.get(&(group.clone(), *partition))?;
             let is_behind = position.is_none_or(|position| position.offset < checkpoint.downstream);
@@ -300,7 +302,7 @@ impl CheckpointTask {
         };
         let offsets: Arc<[_]> = self.partitions.iter().zip(positions.iter()).filter_map(behind).collect();
         if !offsets.is_empty() {
-            self.target.ask(group.clone(), Question::Write(offsets));
+            self.target.ask(group.clone(), AdminCall::Write(offsets));
         }
     }
 }

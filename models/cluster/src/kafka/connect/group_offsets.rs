@@ -18,14 +18,16 @@ use crate::kafka::client::network::{Network, NetworkEvent, Node};
 use crate::kafka::client::recovery::Recovery;
 use crate::kafka::client::{ClientSpec, ClientTimer, Wake};
 use crate::kafka::config::ConsumerConfig;
-use crate::kafka::group::messages::{GroupRequest, GroupResponse, KeptPositions, Membership, OffsetCommit, Position};
+use crate::kafka::group::messages::{
+    CommittedOffsets, GroupRequest, GroupResponse, Membership, OffsetCommit, Position,
+};
 use crate::kafka::protocol::{ErrorCode, Request, Response};
 use crate::world::{Ctx, In, Timer};
 
 /// `request.timeout.ms` of the admin client.
 const REQUEST_TIMEOUT: Span = Span::from_secs(30);
 /// `admin.timeout.ms`: the total time a call may take.
-const PATIENCE: Span = Span::from_secs(60);
+const ADMIN_TIMEOUT: Span = Span::from_secs(60);
 const RETRY_BACKOFF: Span = Span::from_ms(100);
 const METADATA_MAX_AGE: Span = Span::from_secs(300);
 const LIMITS: ChannelLimits = ChannelLimits {
@@ -39,7 +41,7 @@ const LIMITS: ChannelLimits = ChannelLimits {
 
 /// An admin call to a group's coordinator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Question {
+pub(super) enum AdminCall {
     /// Fetch the committed offsets of these partitions.
     Read(Arc<[TopicPartition]>),
     /// Check whether any of these partitions has a committed offset.
@@ -51,7 +53,7 @@ pub(super) enum Question {
 /// The result of an admin call.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Answer {
-    Read(Group, KeptPositions),
+    Read(Group, CommittedOffsets),
     Found(Group, bool),
     /// The commit succeeded, or was rejected because the group has members.
     Wrote(Group, Result<(), ErrorCode>),
@@ -60,9 +62,9 @@ pub(super) enum Answer {
 }
 
 #[derive(Clone, Debug, Hash)]
-struct Asked {
+struct PendingCall {
     group: Group,
-    question: Question,
+    call: AdminCall,
     until: Instant,
     under_way: Option<(Node, u32)>,
 }
@@ -72,8 +74,8 @@ struct Asked {
 pub(super) struct GroupOffsets {
     network: Network,
     coordinators: BTreeMap<Group, BrokerId>,
-    waiting: VecDeque<(Group, Question)>,
-    asked: Option<Asked>,
+    waiting: VecDeque<(Group, AdminCall)>,
+    asked: Option<PendingCall>,
     not_before: Instant,
     answers: Vec<Answer>,
     alarm: Alarm,
@@ -106,8 +108,8 @@ impl GroupOffsets {
     }
 
     /// Queues a call behind all earlier ones.
-    pub(super) fn ask(&mut self, group: Group, question: Question) {
-        self.waiting.push_back((group, question));
+    pub(super) fn ask(&mut self, group: Group, call: AdminCall) {
+        self.waiting.push_back((group, call));
     }
 
     /// Returns whether no call is queued or in progress.
@@ -143,7 +145,7 @@ impl GroupOffsets {
     fn on_network(&mut self, ctx: &Ctx<'_>, event: NetworkEvent) {
         match event {
             NetworkEvent::Answer { from, correlation, response: Response::Group(response) } => {
-                let is_ours = |asked: &&mut Asked| asked.under_way == Some((from, correlation));
+                let is_ours = |asked: &&mut PendingCall| asked.under_way == Some((from, correlation));
                 if let Some(asked) = self.asked.as_mut().filter(is_ours) {
                     asked.under_way = None;
                     self.on_answer(ctx, response);
@@ -162,14 +164,14 @@ impl GroupOffsets {
     }
 
     fn on_answer(&mut self, ctx: &Ctx<'_>, response: GroupResponse) {
-        let Some(Asked { group, question, .. }) = &self.asked else { return };
+        let Some(PendingCall { group, call, .. }) = &self.asked else { return };
         let group = group.clone();
         let answer = match response {
             GroupResponse::Coordinator(Ok(broker)) => {
                 self.coordinators.insert(group, broker);
                 return;
             }
-            GroupResponse::Fetch(Ok(positions)) if matches!(question, Question::Find(_)) => {
+            GroupResponse::Fetch(Ok(positions)) if matches!(call, AdminCall::Find(_)) => {
                 Ok(Answer::Found(group, positions.iter().any(|(_, position)| position.is_some())))
             }
             GroupResponse::Fetch(Ok(positions)) => Ok(Answer::Read(group, positions)),
@@ -206,10 +208,10 @@ impl GroupOffsets {
         }
         if self.asked.is_none() {
             let next = self.waiting.pop_front();
-            let until = ctx.now + PATIENCE;
-            self.asked = next.map(|(group, question)| Asked { group, question, until, under_way: None });
+            let until = ctx.now + ADMIN_TIMEOUT;
+            self.asked = next.map(|(group, call)| PendingCall { group, call, until, under_way: None });
         }
-        let Some(Asked { group, question, until, under_way }) = &mut self.asked else { return };
+        let Some(PendingCall { group, call, until, under_way }) = &mut self.asked else { return };
         self.alarm.at(ctx, *until);
         if under_way.is_some() {
             return;
@@ -227,7 +229,7 @@ impl GroupOffsets {
                 return;
             }
             Some(broker) if !self.network.ready_for_admin(ctx, *broker) => return,
-            Some(broker) => (Node::Broker(*broker), question.request(group)),
+            Some(broker) => (Node::Broker(*broker), call.request(group)),
         };
         let (node, request) = request;
         if let GroupRequest::Commit(OffsetCommit { membership, offsets }) = &request {
@@ -239,7 +241,7 @@ impl GroupOffsets {
     }
 }
 
-impl Question {
+impl AdminCall {
     fn request(&self, group: &Group) -> GroupRequest {
         match self {
             Self::Read(partitions) | Self::Find(partitions) => {

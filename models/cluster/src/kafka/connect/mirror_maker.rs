@@ -32,7 +32,7 @@ use crate::world::{Ctx, In, Message, Timer};
 /// Time a worker waits for its internal topics before the process exits. Dedicated mode also runs a worker for the
 /// opposite direction, whose topics are on the source cluster, unless both that flow and its heartbeats are disabled
 /// (`MirrorMakerConfig.clusterPairs`).
-const PATIENCE: Span = Span::from_secs(60);
+const STARTUP_TIMEOUT: Span = Span::from_secs(60);
 /// Polling interval for conditions that no input signals.
 const RETRY: Span = Span::from_secs(1);
 
@@ -258,7 +258,7 @@ impl MirrorMaker {
             source
         });
         self.store.start(ctx);
-        self.phase = Phase::Starting { until: ctx.now + PATIENCE, source };
+        self.phase = Phase::Starting { until: ctx.now + STARTUP_TIMEOUT, source };
     }
 
     /// Passes an input to the client that owns it.
@@ -286,7 +286,7 @@ impl MirrorMaker {
             Phase::Starting { until, source } => {
                 if let Some(probe) = source {
                     probe.run(ctx);
-                    if probe.knows_the_cluster() {
+                    if probe.has_metadata() {
                         probe.close(ctx);
                         *source = None;
                     }

@@ -46,7 +46,7 @@ pub(super) struct TaskSpec {
 /// Size of an offset sync in bytes: topic name, partition, two offsets.
 const SYNC_SIZE: u32 = 60;
 /// Maximum number of offset syncs in flight (`OffsetSyncWriter.MAX_OUTSTANDING_OFFSET_SYNCS`).
-const MOST_SYNCS: usize = 10;
+const MAX_OUTSTANDING_SYNCS: usize = 10;
 
 /// A record that was handed to the producer.
 #[derive(Clone, Copy, Debug, Hash)]
@@ -58,7 +58,7 @@ struct Submitted {
 
 /// The state of one mirrored partition.
 #[derive(Clone, Debug, Hash)]
-struct Way {
+struct MirroredPartition {
     from: TopicPartition,
     /// Index in the flow's list.
     number: u32,
@@ -78,7 +78,7 @@ pub(super) struct SourceTask {
     consumer: KafkaConsumer,
     producer: KafkaProducer,
     /// In source partition order, which is also the order of the producer's remote partitions.
-    ways: Vec<Way>,
+    mirrored_partitions: Vec<MirroredPartition>,
     /// Fetched records not yet handed to the producer. `handed_on` counts those already sent from the first entry.
     waiting: VecDeque<Fetched>,
     handed_on: usize,
@@ -110,7 +110,7 @@ impl SourceTask {
                 consumer.seek(from, last + 1);
             }
             ctx.observe(Observation::MirrorBegins { partition: from, stored });
-            Way {
+            MirroredPartition {
                 from,
                 number,
                 size: if from.topic == Topic::HEARTBEATS { heartbeats::SIZE } else { spec.record_size },
@@ -120,7 +120,7 @@ impl SourceTask {
                 syncs: SyncWriter::default(),
             }
         };
-        let ways = spec.partitions.into_iter().map(begin).collect();
+        let mirrored_partitions = spec.partitions.into_iter().map(begin).collect();
         let stores_early = spec.syncs.defects.has(Defect::CommitBeforeFlush);
         let drops_syncs = spec.syncs.defects.has(Defect::OffsetSyncDropped);
         let mut sync_writer = KafkaProducer::new(spec.syncs, false).with_results();
@@ -134,7 +134,7 @@ impl SourceTask {
         Self {
             consumer,
             producer,
-            ways,
+            mirrored_partitions,
             waiting: VecDeque::new(),
             handed_on: 0,
             sync_writer,
@@ -176,7 +176,7 @@ impl SourceTask {
                 // `WorkerTask.onFailure`: a failed task is not restarted.
                 return self.close(ctx);
             }
-            if !self.hand_on(ctx) {
+            if !self.send_fetched(ctx) {
                 break;
             }
         }
@@ -190,13 +190,13 @@ impl SourceTask {
     fn write_syncs(&mut self, ctx: &mut Ctx<'_>) {
         self.syncs_under_way -= self.sync_writer.take_results().len();
         while !self.sync_writer.is_blocked()
-            && self.syncs_under_way < MOST_SYNCS
+            && self.syncs_under_way < MAX_OUTSTANDING_SYNCS
             && let Some((partition, sync)) = self.syncs.pop_front()
         {
             self.sync_writer.send(ctx, 0, encode(partition, sync), SYNC_SIZE);
             self.syncs_under_way += 1;
         }
-        if self.drops_syncs && self.syncs_under_way == MOST_SYNCS {
+        if self.drops_syncs && self.syncs_under_way == MAX_OUTSTANDING_SYNCS {
             self.syncs.clear();
         }
         self.sync_writer.run(ctx);
@@ -209,12 +209,12 @@ impl SourceTask {
             let copy = copy.expect("a producer reports only on its own partitions");
             match result.outcome {
                 Ok(downstream) => {
-                    let way = &mut self.ways[copy];
-                    let upstream = way.acknowledge(result.value);
+                    let mirrored = &mut self.mirrored_partitions[copy];
+                    let upstream = mirrored.acknowledge(result.value);
                     if let (Some(upstream), Some(downstream)) = (upstream, downstream) {
                         let sync = OffsetSync { upstream, downstream };
-                        if way.syncs.copied(sync, self.sync_rule) {
-                            replace_or_add(&mut self.syncs, way.number, sync);
+                        if mirrored.syncs.copied(sync, self.sync_rule) {
+                            replace_or_add(&mut self.syncs, mirrored.number, sync);
                         }
                     }
                 }
@@ -224,7 +224,7 @@ impl SourceTask {
     }
 
     /// Hands fetched records to the producer until it blocks. Returns whether any were sent.
-    fn hand_on(&mut self, ctx: &mut Ctx<'_>) -> bool {
+    fn send_fetched(&mut self, ctx: &mut Ctx<'_>) -> bool {
         if self.stops_by.is_some() {
             return false;
         }
@@ -243,12 +243,12 @@ impl SourceTask {
                 continue;
             };
             let offset = run.base_offset + self.handed_on as u64;
-            let way = self.ways.binary_search_by_key(&run.partition, |way| way.from);
-            let way = way.expect("a task reads its own partitions");
-            self.ways[way].submitted.push_back(Submitted { offset, value, acknowledged: false });
-            self.producer.send(ctx, way as u32, value, self.ways[way].size);
+            let mirrored = self.mirrored_partitions.binary_search_by_key(&run.partition, |mirrored| mirrored.from);
+            let mirrored = mirrored.expect("a task reads its own partitions");
+            self.mirrored_partitions[mirrored].submitted.push_back(Submitted { offset, value, acknowledged: false });
+            self.producer.send(ctx, mirrored as u32, value, self.mirrored_partitions[mirrored].size);
             if self.stores_early {
-                self.ways[way].committable = Some(offset);
+                self.mirrored_partitions[mirrored].committable = Some(offset);
             }
             self.handed_on += 1;
             any = true;
@@ -258,17 +258,17 @@ impl SourceTask {
 
     /// `WorkerSourceTask.commitOffsets`: writes the source offsets that have changed.
     pub(super) fn flush(&mut self, ctx: &mut Ctx<'_>, store: &mut OffsetStore) {
-        for way in &mut self.ways {
+        for mirrored in &mut self.mirrored_partitions {
             if self.syncs_quiet_tails
-                && let Some(sync) = way.syncs.committed()
+                && let Some(sync) = mirrored.syncs.committed()
             {
-                replace_or_add(&mut self.syncs, way.number, sync);
+                replace_or_add(&mut self.syncs, mirrored.number, sync);
             }
-            if let Some(offset) = way.committable
-                && way.written != way.committable
-                && store.store(ctx, way.number, offset)
+            if let Some(offset) = mirrored.committable
+                && mirrored.written != mirrored.committable
+                && store.store(ctx, mirrored.number, offset)
             {
-                way.written = way.committable;
+                mirrored.written = mirrored.committable;
             }
         }
     }
@@ -293,7 +293,7 @@ fn replace_or_add(syncs: &mut VecDeque<(u32, OffsetSync)>, partition: u32, sync:
     }
 }
 
-impl Way {
+impl MirroredPartition {
     /// Marks a record as acknowledged and returns its source offset.
     fn acknowledge(&mut self, value: ValueId) -> Option<u64> {
         let is_meant = |submitted: &&mut Submitted| submitted.value == value && !submitted.acknowledged;

@@ -11,7 +11,7 @@ use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, Group, MemberId, Topic, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
-use super::assignor::{Assignor, Question, Shares};
+use super::assignor::{AssignmentInput, Assignor, TaskAssignments};
 use super::{ConnectConfig, MirrorConfig};
 use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::channel::ChannelLimits;
@@ -85,10 +85,10 @@ pub(super) struct WorkerGroup {
     /// The session counts as lost if no heartbeat succeeds by this time.
     session_until: Instant,
     /// The worker revokes its tasks if it has no coordinator by this time.
-    patience_until: Option<Instant>,
-    /// Time of the rebalance scheduled for withheld tasks. `will_meet_at` is the same for the assignment in flight.
-    meets_at: Option<Instant>,
-    will_meet_at: Option<Instant>,
+    revoke_tasks_at: Option<Instant>,
+    /// Time of the rebalance scheduled for withheld tasks. `pending_rebalance_at` is the same for the assignment in flight.
+    scheduled_rebalance_at: Option<Instant>,
+    pending_rebalance_at: Option<Instant>,
     not_before: Instant,
     alarm: Alarm,
 }
@@ -124,9 +124,9 @@ impl WorkerGroup {
             heartbeat: None,
             heartbeat_due: Instant::ZERO,
             session_until: Instant::ZERO,
-            patience_until: None,
-            meets_at: None,
-            will_meet_at: None,
+            revoke_tasks_at: None,
+            scheduled_rebalance_at: None,
+            pending_rebalance_at: None,
             not_before: Instant::ZERO,
             alarm: Alarm::new(number, Wake::Group),
         }
@@ -150,7 +150,7 @@ impl WorkerGroup {
 
     /// Returns the time until which this worker, as leader, withholds a departed worker's tasks.
     pub(super) fn holds_back_until(&self) -> Option<Instant> {
-        self.meets_at
+        self.scheduled_rebalance_at
     }
 
     /// Returns whether an input belongs to this client.
@@ -214,12 +214,12 @@ impl WorkerGroup {
             events.into_iter().for_each(|event| self.on_network(ctx, event));
             return self.run(ctx, stopping);
         }
-        let beats = self.beats();
+        let sends_heartbeats = self.sends_heartbeats();
         let deadlines = [
-            beats.then_some(self.session_until),
-            beats.then_some(self.heartbeat_due),
-            self.patience_until,
-            self.meets_at,
+            sends_heartbeats.then_some(self.session_until),
+            sends_heartbeats.then_some(self.heartbeat_due),
+            self.revoke_tasks_at,
+            self.scheduled_rebalance_at,
             Some(self.not_before),
         ];
         if let Some(at) = deadlines.into_iter().flatten().filter(|at| *at > ctx.now).min() {
@@ -229,14 +229,14 @@ impl WorkerGroup {
 
     fn step(&mut self, ctx: &mut Ctx<'_>, stopping: bool) {
         let now = ctx.now;
-        if self.beats() && now >= self.session_until {
+        if self.sends_heartbeats() && now >= self.session_until {
             self.lose_coordinator(ctx, true);
         }
-        if self.meets_at.is_some_and(|at| now >= at) {
+        if self.scheduled_rebalance_at.is_some_and(|at| now >= at) {
             self.rejoin();
         }
         let Some(coordinator) = self.coordinator else {
-            if self.patience_until.take_if(|until| now >= *until).is_some() {
+            if self.revoke_tasks_at.take_if(|until| now >= *until).is_some() {
                 self.mine.clear();
                 self.rejoin();
             }
@@ -246,7 +246,7 @@ impl WorkerGroup {
         if !self.network.ready_on(ctx, channel) {
             return;
         }
-        if self.beats() && now >= self.heartbeat_due {
+        if self.sends_heartbeats() && now >= self.heartbeat_due {
             self.heartbeat_due = now + MirrorConfig::ms(self.config.heartbeat_interval_ms);
             if let (None, Some(membership)) = (self.heartbeat, self.membership()) {
                 let request = Request::Group(Box::new(GroupRequest::Heartbeat(membership)));
@@ -259,7 +259,7 @@ impl WorkerGroup {
     }
 
     /// Returns whether the heartbeat thread is active; it is paused while the worker joins.
-    fn beats(&self) -> bool {
+    fn sends_heartbeats(&self) -> bool {
         self.coordinator.is_some() && matches!(self.stage, Stage::Syncing(_) | Stage::Stable)
     }
 
@@ -294,7 +294,7 @@ impl WorkerGroup {
         }
         if self.stage == Stage::Stable {
             let interval = MirrorConfig::ms(self.config.heartbeat_interval_ms);
-            self.patience_until = Some(self.heartbeat_due.max(ctx.now) + interval);
+            self.revoke_tasks_at = Some(self.heartbeat_due.max(ctx.now) + interval);
         } else {
             self.stage = Stage::Unjoined;
         }
@@ -340,8 +340,8 @@ impl WorkerGroup {
                 match answer {
                     Ok(coordinator) => {
                         self.coordinator = Some(coordinator);
-                        self.patience_until = None;
-                        self.prolong(ctx.now);
+                        self.revoke_tasks_at = None;
+                        self.renew_session(ctx.now);
                     }
                     Err(_) => {
                         self.network.request_update();
@@ -356,9 +356,9 @@ impl WorkerGroup {
             GroupResponse::Heartbeat(error) if self.heartbeat == Some(correlation) => {
                 self.heartbeat = None;
                 match error {
-                    ErrorCode::None => self.prolong(ctx.now),
+                    ErrorCode::None => self.renew_session(ctx.now),
                     ErrorCode::RebalanceInProgress => {
-                        self.prolong(ctx.now);
+                        self.renew_session(ctx.now);
                         self.rejoin();
                     }
                     // The response to the SyncGroup in flight will carry the same error.
@@ -370,7 +370,7 @@ impl WorkerGroup {
         }
     }
 
-    fn prolong(&mut self, now: Instant) {
+    fn renew_session(&mut self, now: Instant) {
         self.session_until = now + MirrorConfig::ms(self.config.session_timeout_ms);
     }
 
@@ -386,11 +386,11 @@ impl WorkerGroup {
             Err(JoinRefused { error, .. }) => return self.on_error(ctx, error),
         };
         self.generation = Some(joined.generation);
-        self.prolong(ctx.now);
+        self.renew_session(ctx.now);
         self.heartbeat_due = ctx.now + MirrorConfig::ms(self.config.heartbeat_interval_ms);
         let leads = Some(joined.leader) == self.member;
-        let assignment = if leads { self.divide(ctx.now, &joined) } else { Arc::default() };
-        self.will_meet_at = self.will_meet_at.filter(|_| leads);
+        let assignment = if leads { self.assign_tasks(ctx.now, &joined) } else { Arc::default() };
+        self.pending_rebalance_at = self.pending_rebalance_at.filter(|_| leads);
         if let Some(membership) = self.membership()
             && self.network.ready_on(ctx, from)
         {
@@ -399,9 +399,9 @@ impl WorkerGroup {
         }
     }
 
-    fn divide(&mut self, now: Instant, joined: &Joined) -> Assignment {
-        let reported: Shares = joined.members.iter().map(|(id, told)| (*id, to_tasks(&told.owned))).collect();
-        let (shares, delay) = self.assignor.assign(Question {
+    fn assign_tasks(&mut self, now: Instant, joined: &Joined) -> Assignment {
+        let reported: TaskAssignments = joined.members.iter().map(|(id, told)| (*id, to_tasks(&told.owned))).collect();
+        let (shares, delay) = self.assignor.assign(AssignmentInput {
             now,
             tasks: self.tasks,
             reported: &reported,
@@ -410,7 +410,7 @@ impl WorkerGroup {
             max_delay: MirrorConfig::ms(self.config.scheduled_rebalance_max_delay_ms),
             forgets: self.defects.has(Defect::LostTasksForgotten),
         });
-        self.will_meet_at = delay.map(|delay| now + delay);
+        self.pending_rebalance_at = delay.map(|delay| now + delay);
         shares.iter().map(|(member, tasks)| (*member, to_partitions(tasks))).collect()
     }
 
@@ -427,7 +427,7 @@ impl WorkerGroup {
         self.stage = if gave_up { Stage::Unjoined } else { Stage::Stable };
         self.mine = share;
         self.completed = self.generation;
-        self.meets_at = self.will_meet_at;
+        self.scheduled_rebalance_at = self.pending_rebalance_at;
     }
 
     fn on_error(&mut self, ctx: &mut Ctx<'_>, error: ErrorCode) {

@@ -8,7 +8,7 @@ use faultline_types::id::{BrokerId, TopicPartition};
 use super::KafkaController;
 use super::failover::read_state;
 use super::partition_state_machine::write_state;
-use super::thread::{Failure, Frame, Guard, Io, Results, Then, absorb};
+use super::thread::{Continuation, Failure, Frame, Guard, Io, Results, absorb};
 use crate::kafka::protocol::{
     AlterPartitionItem, AlterPartitionRequest, AlterPartitionResponse, ErrorCode, LeaderAndIsr, Origin, Response,
 };
@@ -23,13 +23,13 @@ pub(super) struct Alteration {
     /// Partitions that are to be read again.
     written: Vec<TopicPartition>,
     /// Writes that hit a version conflict, with another writer or with their own first attempt.
-    unclear: Vec<(TopicPartition, LeaderAndIsr)>,
+    conflicted: Vec<(TopicPartition, LeaderAndIsr)>,
 }
 
 impl KafkaController {
     /// `tryProcessAlterPartition` up to the writes.
     pub(super) fn alter_partition(&mut self, io: &mut Io<'_, '_>, origin: Origin, request: &AlterPartitionRequest) {
-        let refusal = if !self.takes_itself_for_active() {
+        let refusal = if !self.believes_it_is_active() {
             Some(ErrorCode::NotController)
         } else if self.context.live_brokers.get(&request.broker) != Some(&request.broker_epoch) {
             Some(ErrorCode::StaleBrokerEpoch)
@@ -45,12 +45,12 @@ impl KafkaController {
             answers: BTreeMap::new(),
             writes: Vec::new(),
             written: Vec::new(),
-            unclear: Vec::new(),
+            conflicted: Vec::new(),
         };
         for item in &request.partitions {
             match self.validate_change(request.broker, item) {
-                Judgement::Write(state) => alteration.writes.push((item.partition, state)),
-                Judgement::Answer(answer) => {
+                Validation::Write(state) => alteration.writes.push((item.partition, state)),
+                Validation::Answer(answer) => {
                     alteration.answers.insert(item.partition, answer);
                 }
             }
@@ -60,43 +60,43 @@ impl KafkaController {
         // Kafka catches every exception here, including a failed epoch check, so a zombie does not resign on
         // AlterPartition.
         self.thread.push([Frame::Guard(Guard::AlterPartition(origin))]);
-        self.ask_fenced(io, ops, Then::AlterWrites(alteration));
+        self.ask_fenced(io, ops, Continuation::AlterWrites(alteration));
     }
 
-    fn validate_change(&self, leader: BrokerId, item: &AlterPartitionItem) -> Judgement {
-        let refuse = |error| Judgement::Answer(Err(error));
+    fn validate_change(&self, leader: BrokerId, item: &AlterPartitionItem) -> Validation {
+        let refuse = |error| Validation::Answer(Err(error));
         let Some(leadership) = self.context.leadership(item.partition) else {
             return refuse(ErrorCode::UnknownTopicOrPartition);
         };
         let current = &leadership.state;
-        let wished = LeaderAndIsr {
+        let requested = LeaderAndIsr {
             leader: Some(leader),
             leader_epoch: item.leader_epoch,
             isr: item.new_isr.clone(),
             partition_epoch: item.partition_epoch,
             recovering: item.recovering,
         };
-        if wished.partition_epoch > current.partition_epoch || wished.leader_epoch > current.leader_epoch {
+        if requested.partition_epoch > current.partition_epoch || requested.leader_epoch > current.leader_epoch {
             // The leader has seen a newer controller than this one.
             return refuse(ErrorCode::NotController);
         }
-        if wished.leader_epoch < current.leader_epoch {
+        if requested.leader_epoch < current.leader_epoch {
             return refuse(ErrorCode::FencedLeaderEpoch);
         }
-        if wished == (LeaderAndIsr { partition_epoch: wished.partition_epoch, ..current.clone() }) {
+        if requested == (LeaderAndIsr { partition_epoch: requested.partition_epoch, ..current.clone() }) {
             // `equalsAllowStalePartitionEpoch`: a retry of a change that was already applied.
-            return Judgement::Answer(Ok(current.clone()));
+            return Validation::Answer(Ok(current.clone()));
         }
-        if wished.partition_epoch < current.partition_epoch {
+        if requested.partition_epoch < current.partition_epoch {
             return refuse(ErrorCode::InvalidUpdateVersion);
         }
-        if wished.recovering && (wished.isr.len() > 1 || !current.recovering) {
+        if requested.recovering && (requested.isr.len() > 1 || !current.recovering) {
             return refuse(ErrorCode::InvalidRequest);
         }
-        if wished.isr.iter().any(|broker| !self.context.is_live(*broker)) {
+        if requested.isr.iter().any(|broker| !self.context.is_live(*broker)) {
             return refuse(ErrorCode::IneligibleReplica);
         }
-        Judgement::Write(wished)
+        Validation::Write(requested)
     }
 
     pub(super) fn on_alter_writes(
@@ -115,7 +115,7 @@ impl KafkaController {
                 }
                 Err(ZkError::BadVersion) if !self.defects.has(Defect::OwnWriteTakenForConflict) => {
                     alteration.written.push(partition);
-                    alteration.unclear.push((partition, state));
+                    alteration.conflicted.push((partition, state));
                     continue;
                 }
                 Err(ZkError::BadVersion) => Err(ErrorCode::InvalidUpdateVersion),
@@ -125,7 +125,7 @@ impl KafkaController {
             alteration.answers.insert(partition, answer);
         }
         let reads = alteration.written.iter().map(|p| read_state(*p)).collect();
-        self.ask(io, reads, Then::AlterRefresh(alteration));
+        self.ask(io, reads, Continuation::AlterRefresh(alteration));
         Ok(())
     }
 
@@ -137,16 +137,16 @@ impl KafkaController {
         mut alteration: Alteration,
         results: &Results,
     ) -> Result<(), Failure> {
-        self.learn_states(&alteration.written, results)?;
-        for (partition, wished) in std::mem::take(&mut alteration.unclear) {
+        self.load_states(&alteration.written, results)?;
+        for (partition, requested) in std::mem::take(&mut alteration.conflicted) {
             // The first response was lost with the connection, and the retry conflicted with the first write.
             let stored = self.context.leadership(partition).map(|leadership| leadership.state.clone());
-            let own =
-                stored.filter(|stored| LeaderAndIsr { partition_epoch: stored.partition_epoch, ..wished } == *stored);
+            let own = stored
+                .filter(|stored| LeaderAndIsr { partition_epoch: stored.partition_epoch, ..requested } == *stored);
             alteration.answers.insert(partition, own.ok_or(ErrorCode::InvalidUpdateVersion));
         }
-        let everybody = self.context.live_brokers.keys().copied().collect();
-        self.send_update_metadata(io, everybody, alteration.answers.keys().copied().collect());
+        let all_brokers = self.context.live_brokers.keys().copied().collect();
+        self.send_update_metadata(io, all_brokers, alteration.answers.keys().copied().collect());
         let response =
             AlterPartitionResponse { error: ErrorCode::None, partitions: alteration.answers.into_iter().collect() };
         self.answer(io, alteration.origin, Response::AlterPartition(response));
@@ -159,7 +159,7 @@ impl KafkaController {
     }
 }
 
-enum Judgement {
+enum Validation {
     Write(LeaderAndIsr),
     Answer(Result<LeaderAndIsr, ErrorCode>),
 }

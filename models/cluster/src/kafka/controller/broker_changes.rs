@@ -10,7 +10,7 @@ use super::context::{ReplicaGroups, ReplicaState};
 use super::election::Strategy;
 use super::failover::{FailoverStep, child_names, read_topic, topics_of};
 use super::life_cycle::unexpected;
-use super::thread::{Call, Failure, Frame, Io, Results, Then};
+use super::thread::{Call, Continuation, Failure, Frame, Io, Results};
 use crate::kafka::protocol::ErrorCode;
 use crate::kafka::znode;
 use crate::zk::protocol::{Op, OpResult, ZkError};
@@ -29,7 +29,7 @@ impl KafkaController {
     /// watches of `BrokerModifications` are omitted because endpoints never change in the model.
     pub(super) fn read_brokers(&mut self, io: &mut Io<'_, '_>, purpose: BrokersFor) {
         let list = Op::GetChildren { path: znode::BROKER_IDS.into(), watch: true };
-        self.ask(io, vec![list], Then::BrokerIds(purpose));
+        self.ask(io, vec![list], Continuation::BrokerIds(purpose));
     }
 
     pub(super) fn on_broker_ids(
@@ -42,7 +42,7 @@ impl KafkaController {
             child_names(results)?.iter().filter_map(|name| name.parse().ok().map(BrokerId)).collect();
         ids.sort_unstable();
         let reads = ids.iter().map(|id| Op::GetData { path: znode::broker_path(*id), watch: false }).collect();
-        self.ask(io, reads, Then::Brokers(purpose, ids));
+        self.ask(io, reads, Continuation::Brokers(purpose, ids));
         Ok(())
     }
 
@@ -146,8 +146,8 @@ impl KafkaController {
     pub(super) fn replicas_become_offline(&mut self, groups: ReplicaGroups) {
         let led_by_dead = self.context.with_offline_leader();
         self.partitions_offline(&led_by_dead);
-        let nothing_to_say = groups.is_empty();
-        if nothing_to_say {
+        let has_no_replicas = groups.is_empty();
+        if has_no_replicas {
             self.thread.call(Call::UpdateMetadataUnlessElected);
         }
         self.thread.push([
@@ -159,8 +159,8 @@ impl KafkaController {
     /// Announces the failure of a broker without replicas, unless an election has already sent UpdateMetadata.
     pub(super) fn update_metadata_unless_elected(&mut self, io: &mut Io<'_, '_>) {
         if !self.elected_some {
-            let everybody = self.context.live_brokers.keys().copied().collect();
-            self.send_update_metadata(io, everybody, Vec::new());
+            let all_brokers = self.context.live_brokers.keys().copied().collect();
+            self.send_update_metadata(io, all_brokers, Vec::new());
         }
     }
 
@@ -210,13 +210,13 @@ impl KafkaController {
         let new: Vec<Topic> = now.difference(&self.context.topics).copied().collect();
         self.context.topics = now;
         let reads = new.iter().map(|topic| read_topic(*topic)).collect();
-        self.ask(io, reads, Then::NewTopics(new));
+        self.ask(io, reads, Continuation::NewTopics(new));
         Ok(())
     }
 
     /// `onNewPartitionCreation`.
     pub(super) fn on_new_topics(&mut self, topics: &[Topic], results: &Results) -> Result<(), Failure> {
-        let partitions = self.learn_assignments(topics, results)?;
+        let partitions = self.load_assignments(topics, results)?;
         let added: BTreeSet<TopicPartition> = partitions.iter().copied().collect();
         let groups = self.context.group_replicas(|_, partition| added.contains(&partition));
         self.thread.push([

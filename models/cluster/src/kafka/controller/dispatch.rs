@@ -2,7 +2,7 @@
 
 use super::KafkaController;
 use super::broker_changes::BrokersFor;
-use super::thread::{Call, Event, Failure, Frame, Io, Results, Then};
+use super::thread::{Call, Continuation, Event, Failure, Frame, Io, Results};
 use crate::kafka::protocol::ErrorCode;
 use crate::kafka::znode;
 use crate::zk::protocol::Op;
@@ -13,14 +13,14 @@ impl KafkaController {
         match event {
             Event::Startup => {
                 let arm = Op::Exists { path: znode::CONTROLLER.into(), watch: true };
-                self.ask(io, vec![arm], Then::StartupWatchArmed);
+                self.ask(io, vec![arm], Continuation::StartupWatchArmed);
             }
             Event::ControllerChange => self.follow_controller_change(),
             Event::Reelect => self.thread.push([Frame::Call(Call::MaybeResign), Frame::Call(Call::Elect)]),
             Event::RegisterBrokerAndReelect => self.register(io),
             // `ControllerEpochListener`, only with `Defect::ZombieAdoptsNewEpoch`.
             Event::ControllerEpochChange => {
-                if self.acts() {
+                if self.is_running_and_active() {
                     self.read_new_epoch(io);
                 }
             }
@@ -37,11 +37,11 @@ impl KafkaController {
                 self.controlled_shutdown(io, origin, broker, broker_epoch);
             }
             // Everything below is for the active controller only.
-            _ if !self.takes_itself_for_active() => {}
+            _ if !self.believes_it_is_active() => {}
             Event::BrokerChange => self.read_brokers(io, BrokersFor::Change),
             Event::TopicChange => {
                 let list = Op::GetChildren { path: znode::TOPICS.into(), watch: true };
-                self.ask(io, vec![list], Then::Topics);
+                self.ask(io, vec![list], Continuation::Topics);
             }
             Event::IsrChangeNotification => self.read_isr_changes(io),
             Event::LogDirEventNotification => self.read_log_dir_events(io),
@@ -94,63 +94,65 @@ impl KafkaController {
     pub(super) fn resume(
         &mut self,
         io: &mut Io<'_, '_>,
-        then: Then,
+        then: Continuation,
         outcome: Result<Results, Failure>,
     ) -> Result<(), Failure> {
         match then {
-            Then::StartupWatchArmed => {
+            Continuation::StartupWatchArmed => {
                 outcome?;
                 self.thread.call(Call::Elect);
                 Ok(())
             }
-            Then::Registered => {
+            Continuation::Registered => {
                 outcome?;
                 self.reelect_in_new_session(io);
                 Ok(())
             }
-            Then::Ignore => outcome.map(drop),
-            Then::ResignWatchArmed { was_active } => self.on_resign_watch_armed(io, was_active, &outcome?),
-            Then::ResignRead { was_active } => self.on_resign_read(io, was_active, &outcome?),
-            Then::ElectRead => self.on_elect_read(io, &outcome?),
-            Then::EpochAdopted => self.on_new_epoch_read(&outcome?),
-            Then::EpochRead => self.on_epoch_read(io, &outcome?),
-            Then::EpochCreated => self.on_epoch_created(io, &outcome?),
-            Then::ElectionDone { epoch } => self.on_election_done(io, epoch, &outcome?),
-            Then::VerifyController { epoch } => self.on_verify_controller(io, epoch, &outcome?),
-            Then::VerifyEpoch { epoch } => self.on_verify_epoch(io, epoch, &outcome?),
-            Then::InertEpochRead => self.on_inert_epoch_read(io, &outcome?),
-            Then::InertControllerRead { epoch_version } => self.on_inert_controller_read(io, epoch_version, &outcome?),
-            Then::MoveRead => self.on_move_read(io, &outcome?),
-            Then::Failover(step) => self.on_failover(io, step, outcome?),
-            Then::BrokerIds(purpose) => self.on_broker_ids(io, purpose, &outcome?),
-            Then::Brokers(purpose, ids) => self.on_brokers(io, purpose, &ids, &outcome?),
-            Then::Topics => self.on_topics(io, &outcome?),
-            Then::IsrChangeNames => self.on_isr_change_names(io, &outcome?),
-            Then::IsrChanges => self.on_isr_changes(io, &outcome?),
-            Then::IsrChangeStates(partitions) => self.on_isr_change_states(io, partitions, &outcome?),
-            Then::LogDirEvents => self.on_log_dir_events(io, &outcome?),
-            Then::LogDirEventBrokers(paths) => {
+            Continuation::Ignore => outcome.map(drop),
+            Continuation::ResignWatchArmed { was_active } => self.on_resign_watch_armed(io, was_active, &outcome?),
+            Continuation::ResignRead { was_active } => self.on_resign_read(io, was_active, &outcome?),
+            Continuation::ElectRead => self.on_elect_read(io, &outcome?),
+            Continuation::EpochAdopted => self.on_new_epoch_read(&outcome?),
+            Continuation::EpochRead => self.on_epoch_read(io, &outcome?),
+            Continuation::EpochCreated => self.on_epoch_created(io, &outcome?),
+            Continuation::ElectionDone { epoch } => self.on_election_done(io, epoch, &outcome?),
+            Continuation::VerifyController { epoch } => self.on_verify_controller(io, epoch, &outcome?),
+            Continuation::VerifyEpoch { epoch } => self.on_verify_epoch(io, epoch, &outcome?),
+            Continuation::InertEpochRead => self.on_inert_epoch_read(io, &outcome?),
+            Continuation::InertControllerRead { epoch_version } => {
+                self.on_inert_controller_read(io, epoch_version, &outcome?)
+            }
+            Continuation::MoveRead => self.on_move_read(io, &outcome?),
+            Continuation::Failover(step) => self.on_failover(io, step, outcome?),
+            Continuation::BrokerIds(purpose) => self.on_broker_ids(io, purpose, &outcome?),
+            Continuation::Brokers(purpose, ids) => self.on_brokers(io, purpose, &ids, &outcome?),
+            Continuation::Topics => self.on_topics(io, &outcome?),
+            Continuation::IsrChangeNames => self.on_isr_change_names(io, &outcome?),
+            Continuation::IsrChanges => self.on_isr_changes(io, &outcome?),
+            Continuation::IsrChangeStates(partitions) => self.on_isr_change_states(io, partitions, &outcome?),
+            Continuation::LogDirEvents => self.on_log_dir_events(io, &outcome?),
+            Continuation::LogDirEventBrokers(paths) => {
                 self.on_log_dir_event_brokers(paths, &outcome?);
                 Ok(())
             }
-            Then::NewTopics(topics) => self.on_new_topics(&topics, &outcome?),
-            Then::InitTopics(init) => self.on_init_topics(io, init, outcome),
-            Then::InitPartitions(init) => self.on_init_partitions(io, init, outcome),
-            Then::InitStates(init) => self.on_init_states(io, init, outcome),
-            Then::InitFound(partitions) => self.on_init_found(&partitions, outcome),
-            Then::ElectionStates { partitions, strategy } => {
+            Continuation::NewTopics(topics) => self.on_new_topics(&topics, &outcome?),
+            Continuation::InitTopics(init) => self.on_init_topics(io, init, outcome),
+            Continuation::InitPartitions(init) => self.on_init_partitions(io, init, outcome),
+            Continuation::InitStates(init) => self.on_init_states(io, init, outcome),
+            Continuation::InitFound(partitions) => self.on_init_found(&partitions, outcome),
+            Continuation::ElectionStates { partitions, strategy } => {
                 self.on_election_states(io, &partitions, strategy, outcome)
             }
-            Then::ElectionConfigs { valid, topics } => self.on_election_configs(io, valid, &topics, outcome),
-            Then::ElectionWrites { writes } => self.on_election_writes(writes, outcome),
-            Then::RemovalStates(removal) => self.on_removal_states(io, removal, outcome),
-            Then::RemovalWrites(removal) => self.on_removal_writes(removal, outcome),
-            Then::AlterWrites(alteration) => self.on_alter_writes(io, alteration, outcome),
-            Then::AlterRefresh(alteration) => self.on_alter_refresh(io, alteration, &outcome?),
-            Then::ProducerIdBlockRead { origin, broker } => {
+            Continuation::ElectionConfigs { valid, topics } => self.on_election_configs(io, valid, &topics, outcome),
+            Continuation::ElectionWrites { writes } => self.on_election_writes(writes, outcome),
+            Continuation::RemovalStates(removal) => self.on_removal_states(io, removal, outcome),
+            Continuation::RemovalWrites(removal) => self.on_removal_writes(removal, outcome),
+            Continuation::AlterWrites(alteration) => self.on_alter_writes(io, alteration, outcome),
+            Continuation::AlterRefresh(alteration) => self.on_alter_refresh(io, alteration, &outcome?),
+            Continuation::ProducerIdBlockRead { origin, broker } => {
                 self.on_producer_id_block_read(io, origin, broker, &outcome?)
             }
-            Then::ProducerIdBlockWritten { origin, broker, start } => {
+            Continuation::ProducerIdBlockWritten { origin, broker, start } => {
                 self.on_producer_id_block_written(io, origin, broker, start, &outcome?)
             }
         }

@@ -11,7 +11,7 @@ use faultline_types::time::Span;
 use super::KafkaController;
 use super::broker_changes::BrokersFor;
 use super::life_cycle::unexpected;
-use super::thread::{Call, Failure, Io, Results, Then};
+use super::thread::{Call, Continuation, Failure, Io, Results};
 use crate::kafka::znode::{self, PartitionStateZnode, TopicZnode};
 use crate::zk::protocol::{ANY_VERSION, CreateMode, Data, Op, OpResult, Path, ZkError};
 
@@ -68,9 +68,9 @@ impl KafkaController {
             FailoverStep::PreferredElectionDelete => (true, vec![delete(znode::PREFERRED_REPLICA_ELECTION.into())]),
         };
         if fenced {
-            self.ask_fenced(io, ops, Then::Failover(step));
+            self.ask_fenced(io, ops, Continuation::Failover(step));
         } else {
-            self.ask(io, ops, Then::Failover(step));
+            self.ask(io, ops, Continuation::Failover(step));
         }
     }
 
@@ -110,11 +110,11 @@ impl KafkaController {
                 FailoverStep::Assignments(topics)
             }
             FailoverStep::Assignments(topics) => {
-                let added = self.learn_assignments(&topics, &results)?;
+                let added = self.load_assignments(&topics, &results)?;
                 FailoverStep::States(added)
             }
             FailoverStep::States(partitions) => {
-                self.learn_states(&partitions, &results)?;
+                self.load_states(&partitions, &results)?;
                 self.set_aside_unnoticed_restarts(&partitions, &results);
                 for broker in self.context.live_brokers.keys().chain(self.context.unnoticed_restarts.keys()) {
                     self.channels.add_broker(*broker);
@@ -125,8 +125,8 @@ impl KafkaController {
                 child_names(&results)?;
                 self.observe_loaded(io);
                 // Brokers must know the live brokers before LeaderAndIsr makes them connect to one.
-                let everybody: Vec<_> = self.context.live_brokers.keys().copied().collect();
-                self.send_update_metadata(io, everybody, Vec::new());
+                let all_brokers: Vec<_> = self.context.live_brokers.keys().copied().collect();
+                self.send_update_metadata(io, all_brokers, Vec::new());
                 self.thread.call(Call::Failover(FailoverStep::Reassignments));
                 let unnoticed = std::mem::take(&mut self.context.unnoticed_restarts);
                 if !unnoticed.is_empty() {
@@ -188,7 +188,7 @@ impl KafkaController {
     }
 
     /// Loads the assignments of `topics` from their znodes. Returns their partitions, in order.
-    pub(super) fn learn_assignments(
+    pub(super) fn load_assignments(
         &mut self,
         topics: &[Topic],
         results: &Results,
@@ -212,7 +212,7 @@ impl KafkaController {
     }
 
     /// Loads the states of `partitions` from their znodes, skipping missing ones (`updateLeaderAndIsrCache`).
-    pub(super) fn learn_states(&mut self, partitions: &[TopicPartition], results: &Results) -> Result<(), Failure> {
+    pub(super) fn load_states(&mut self, partitions: &[TopicPartition], results: &Results) -> Result<(), Failure> {
         for (partition, result) in partitions.iter().zip(results) {
             match result {
                 Ok(OpResult::Data { data, stat }) => {

@@ -6,7 +6,7 @@ use faultline_types::id::TopicPartition;
 use super::KafkaController;
 use super::failover::{child_names, read_state};
 use super::life_cycle::unexpected;
-use super::thread::{Call, Failure, Frame, Guard, Io, Results, Then};
+use super::thread::{Call, Continuation, Failure, Frame, Guard, Io, Results};
 use crate::kafka::znode::{self, IsrChangeZnode};
 use crate::zk::protocol::{ANY_VERSION, Op, OpResult, Path, ZkError};
 
@@ -14,14 +14,14 @@ impl KafkaController {
     /// Lists the notifications and re-arms the watch.
     pub(super) fn read_isr_changes(&mut self, io: &mut Io<'_, '_>) {
         let list = Op::GetChildren { path: znode::ISR_CHANGE_NOTIFICATION.into(), watch: true };
-        self.ask(io, vec![list], Then::IsrChangeNames);
+        self.ask(io, vec![list], Continuation::IsrChangeNames);
     }
 
     pub(super) fn on_isr_change_names(&mut self, io: &mut Io<'_, '_>, results: &Results) -> Result<(), Failure> {
         let names = child_names(results)?;
         self.thread.push([Frame::Guard(Guard::IsrChanges), Frame::Call(Call::DeleteIsrChanges(names.clone()))]);
         let reads = names.iter().map(|name| Op::GetData { path: child(name), watch: false }).collect();
-        self.ask(io, reads, Then::IsrChanges);
+        self.ask(io, reads, Continuation::IsrChanges);
         Ok(())
     }
 
@@ -42,7 +42,7 @@ impl KafkaController {
         partitions.dedup();
         if !partitions.is_empty() {
             let reads = partitions.iter().map(|partition| read_state(*partition)).collect();
-            self.ask(io, reads, Then::IsrChangeStates(partitions));
+            self.ask(io, reads, Continuation::IsrChangeStates(partitions));
         }
         Ok(())
     }
@@ -53,16 +53,16 @@ impl KafkaController {
         partitions: Vec<TopicPartition>,
         results: &Results,
     ) -> Result<(), Failure> {
-        self.learn_states(&partitions, results)?;
-        let everybody = self.context.live_brokers.keys().copied().collect();
-        self.send_update_metadata(io, everybody, partitions);
+        self.load_states(&partitions, results)?;
+        let all_brokers = self.context.live_brokers.keys().copied().collect();
+        self.send_update_metadata(io, all_brokers, partitions);
         Ok(())
     }
 
     /// Deletes the listed notifications, whether or not processing succeeded.
     pub(super) fn delete_isr_changes(&mut self, io: &mut Io<'_, '_>, names: &[Path]) {
         let deletes = names.iter().map(|name| Op::Delete { path: child(name), version: ANY_VERSION }).collect();
-        self.ask_fenced(io, deletes, Then::Ignore);
+        self.ask_fenced(io, deletes, Continuation::Ignore);
     }
 }
 

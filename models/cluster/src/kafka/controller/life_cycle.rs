@@ -6,7 +6,7 @@ use faultline_types::observation::Observation;
 
 use super::KafkaController;
 use super::failover::FailoverStep;
-use super::thread::{Call, Failure, Frame, Guard, Io, Results, Then};
+use super::thread::{Call, Continuation, Failure, Frame, Guard, Io, Results};
 use crate::kafka::metrics::Metric;
 use crate::kafka::znode::{self, ControllerZnode};
 use crate::zk::protocol::{ANY_VERSION, CreateMode, Op, OpResult, ZkError};
@@ -16,7 +16,7 @@ impl KafkaController {
     pub(super) fn maybe_resign(&mut self, io: &mut Io<'_, '_>) {
         let was_active = self.is_active();
         let arm = Op::Exists { path: znode::CONTROLLER.into(), watch: true };
-        self.ask(io, vec![arm], Then::ResignWatchArmed { was_active });
+        self.ask(io, vec![arm], Continuation::ResignWatchArmed { was_active });
     }
 
     pub(super) fn on_resign_watch_armed(
@@ -27,7 +27,7 @@ impl KafkaController {
     ) -> Result<(), Failure> {
         match results.first() {
             Some(Ok(_) | Err(ZkError::NoNode)) => {
-                self.ask(io, vec![read_controller()], Then::ResignRead { was_active });
+                self.ask(io, vec![read_controller()], Continuation::ResignRead { was_active });
             }
             other => return Err(unexpected(other)),
         }
@@ -75,7 +75,7 @@ impl KafkaController {
 
     /// Tries to become controller if there is none (`elect`).
     pub(super) fn elect(&mut self, io: &mut Io<'_, '_>) {
-        self.ask(io, vec![read_controller()], Then::ElectRead);
+        self.ask(io, vec![read_controller()], Continuation::ElectRead);
     }
 
     pub(super) fn on_elect_read(&mut self, io: &mut Io<'_, '_>, results: &Results) -> Result<(), Failure> {
@@ -88,7 +88,7 @@ impl KafkaController {
         self.set_active_controller(io, stored);
         if stored.is_none() {
             self.thread.push([Frame::Guard(Guard::Elect)]);
-            self.ask(io, vec![read_epoch()], Then::EpochRead);
+            self.ask(io, vec![read_epoch()], Continuation::EpochRead);
         }
         Ok(())
     }
@@ -100,7 +100,7 @@ impl KafkaController {
         } else {
             let create =
                 Op::Create { path: znode::CONTROLLER_EPOCH.into(), data: "0".into(), mode: CreateMode::Persistent };
-            self.ask(io, vec![create], Then::EpochCreated);
+            self.ask(io, vec![create], Continuation::EpochCreated);
         }
         Ok(())
     }
@@ -108,7 +108,7 @@ impl KafkaController {
     pub(super) fn on_epoch_created(&mut self, io: &mut Io<'_, '_>, results: &Results) -> Result<(), Failure> {
         match results.first() {
             Some(Ok(_)) => self.claim(io, 1, 0),
-            Some(Err(ZkError::NodeExists)) => self.ask(io, vec![read_epoch()], Then::EpochRead),
+            Some(Err(ZkError::NodeExists)) => self.ask(io, vec![read_epoch()], Continuation::EpochRead),
             other => return Err(unexpected(other)),
         }
         Ok(())
@@ -121,7 +121,7 @@ impl KafkaController {
             Op::Create { path: znode::CONTROLLER.into(), data: znode::encode(&content), mode: CreateMode::Ephemeral },
             Op::SetData { path: znode::CONTROLLER_EPOCH.into(), data: epoch.to_string().into(), version },
         ]);
-        self.ask(io, vec![claim], Then::ElectionDone { epoch });
+        self.ask(io, vec![claim], Continuation::ElectionDone { epoch });
     }
 
     pub(super) fn on_election_done(
@@ -150,7 +150,7 @@ impl KafkaController {
         match error {
             // Another broker won, or this one did and the response was lost with the connection.
             Some(ZkError::NodeExists | ZkError::BadVersion) => {
-                self.ask(io, vec![read_controller()], Then::VerifyController { epoch });
+                self.ask(io, vec![read_controller()], Continuation::VerifyController { epoch });
                 Ok(())
             }
             Some(error) => Err(Failure::Keeper(error)),
@@ -167,7 +167,7 @@ impl KafkaController {
         if controller_id(results)? != Some(self.broker) {
             return Err(Failure::ControllerMoved);
         }
-        self.ask(io, vec![read_epoch()], Then::VerifyEpoch { epoch });
+        self.ask(io, vec![read_epoch()], Continuation::VerifyEpoch { epoch });
         Ok(())
     }
 
@@ -204,7 +204,7 @@ impl KafkaController {
     /// watched.
     pub(super) fn read_new_epoch(&mut self, io: &mut Io<'_, '_>) {
         let read = Op::GetData { path: znode::CONTROLLER_EPOCH.into(), watch: true };
-        self.ask(io, vec![read], Then::EpochAdopted);
+        self.ask(io, vec![read], Continuation::EpochAdopted);
     }
 
     pub(super) fn on_new_epoch_read(&mut self, results: &Results) -> Result<(), Failure> {
@@ -230,7 +230,7 @@ impl KafkaController {
     /// Resigns and deletes `/controller`, so that any broker, including this one, can be elected
     /// (`triggerControllerMove`).
     pub(super) fn trigger_controller_move(&mut self, io: &mut Io<'_, '_>) {
-        self.ask(io, vec![read_controller()], Then::MoveRead);
+        self.ask(io, vec![read_controller()], Continuation::MoveRead);
     }
 
     pub(super) fn on_move_read(&mut self, io: &mut Io<'_, '_>, results: &Results) -> Result<(), Failure> {
@@ -241,7 +241,7 @@ impl KafkaController {
             self.resign(io);
             self.thread.push([Frame::Guard(Guard::Move)]);
             let delete = Op::Delete { path: znode::CONTROLLER.into(), version: ANY_VERSION };
-            self.ask_fenced_by(io, epoch, version, vec![delete], Then::Ignore);
+            self.ask_fenced_by(io, epoch, version, vec![delete], Continuation::Ignore);
         }
         Ok(())
     }
@@ -293,12 +293,12 @@ impl KafkaController {
     /// Deletes an inert `/controller`. Every election rewrites `/controller_epoch`, so the deletion is conditional on
     /// that znode's version and never removes a controller elected in between.
     pub(super) fn remove_inert_controller(&mut self, io: &mut Io<'_, '_>) {
-        self.ask(io, vec![read_epoch()], Then::InertEpochRead);
+        self.ask(io, vec![read_epoch()], Continuation::InertEpochRead);
     }
 
     pub(super) fn on_inert_epoch_read(&mut self, io: &mut Io<'_, '_>, results: &Results) -> Result<(), Failure> {
         let Some((_, epoch_version)) = controller_epoch(results)? else { return Err(Failure::Other) };
-        self.ask(io, vec![read_controller()], Then::InertControllerRead { epoch_version });
+        self.ask(io, vec![read_controller()], Continuation::InertControllerRead { epoch_version });
         Ok(())
     }
 
@@ -314,7 +314,7 @@ impl KafkaController {
                 Op::Delete { path: znode::CONTROLLER.into(), version: ANY_VERSION },
             ]);
             // The result does not matter, because the following election reads the znode again.
-            self.ask(io, vec![delete], Then::Ignore);
+            self.ask(io, vec![delete], Continuation::Ignore);
         }
         Ok(())
     }

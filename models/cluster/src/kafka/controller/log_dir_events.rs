@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::KafkaController;
 use super::context::ReplicaState;
-use super::thread::{Call, Failure, Frame, Io, Results, Then};
+use super::thread::{Call, Continuation, Failure, Frame, Io, Results};
 use crate::kafka::znode;
 use crate::zk::protocol::{ANY_VERSION, Op, OpResult, Path};
 
@@ -29,7 +29,7 @@ pub(in crate::kafka) fn log_dir_event(broker: BrokerId) -> Op {
 impl KafkaController {
     pub(super) fn read_log_dir_events(&mut self, io: &mut Io<'_, '_>) {
         let list = Op::GetChildren { path: znode::LOG_DIR_EVENT_NOTIFICATION.into(), watch: true };
-        self.ask(io, vec![list], Then::LogDirEvents);
+        self.ask(io, vec![list], Continuation::LogDirEvents);
     }
 
     pub(super) fn on_log_dir_events(&mut self, io: &mut Io<'_, '_>, results: &Results) -> Result<(), Failure> {
@@ -37,7 +37,7 @@ impl KafkaController {
         let paths: Vec<Path> =
             names.iter().map(|name| format!("{}/{name}", znode::LOG_DIR_EVENT_NOTIFICATION).into()).collect();
         let reads = paths.iter().map(|path| Op::GetData { path: path.clone(), watch: false }).collect();
-        self.ask(io, reads, Then::LogDirEventBrokers(paths));
+        self.ask(io, reads, Continuation::LogDirEventBrokers(paths));
         Ok(())
     }
 
@@ -58,6 +58,6 @@ impl KafkaController {
 
     pub(super) fn delete_log_dir_events(&mut self, io: &mut Io<'_, '_>, paths: Vec<Path>) {
         let deletes = paths.into_iter().map(|path| Op::Delete { path, version: ANY_VERSION }).collect();
-        self.ask_fenced(io, deletes, Then::Ignore);
+        self.ask_fenced(io, deletes, Continuation::Ignore);
     }
 }

@@ -83,7 +83,7 @@ impl KafkaController {
     }
 
     /// Updates the queue gauges when the thread blocks or becomes idle.
-    pub(super) fn thread_rests(&mut self, io: &mut Io<'_, '_>) {
+    pub(super) fn report_queue_metrics(&mut self, io: &mut Io<'_, '_>) {
         let state = self.in_progress.map_or(IDLE, |event| event.state);
         self.metrics.set(io.ctx, Metric::ControllerState, state);
         self.metrics.set(io.ctx, Metric::EventQueueSize, self.thread.waiting() as u64);

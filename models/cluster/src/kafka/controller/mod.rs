@@ -231,14 +231,14 @@ impl KafkaController {
         if let Some((broker, Response::LeaderAndIsr { error, partitions })) = answer {
             self.put(io, Event::LeaderAndIsrResponse { broker, error, partitions });
         } else {
-            self.thread_rests(io);
+            self.report_queue_metrics(io);
         }
     }
 
     /// Handles a timer of one of the controller's channels.
     pub fn on_channel_timer(&mut self, io: &mut Io<'_, '_>, timer: ChannelTimer) {
         self.channels.on_timer(io.ctx, timer);
-        self.thread_rests(io);
+        self.report_queue_metrics(io);
     }
 
     /// Handles one of the controller's own timers.
@@ -268,13 +268,13 @@ impl KafkaController {
     }
 
     /// Returns whether it is both marked active and actually running.
-    fn acts(&self) -> bool {
+    fn is_running_and_active(&self) -> bool {
         self.is_active() && self.runs()
     }
 
     /// The check at the start of every handler. With `Defect::ResignedControllerStillListens`, listeners of an earlier
     /// term skip it (KAFKA-4447).
-    fn takes_itself_for_active(&self) -> bool {
+    fn believes_it_is_active(&self) -> bool {
         self.is_active() || self.in_former_term
     }
 

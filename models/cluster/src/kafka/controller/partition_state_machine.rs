@@ -10,7 +10,7 @@ use super::KafkaController;
 use super::context::PartitionState;
 use super::election::{self, Elected, Strategy};
 use super::failover::{read_state, state_data};
-use super::thread::{Call, Failure, Frame, Guard, Io, Results, Then, absorb};
+use super::thread::{Call, Continuation, Failure, Frame, Guard, Io, Results, absorb};
 use crate::kafka::metrics::Metric;
 use crate::kafka::protocol::LeaderAndIsr;
 use crate::kafka::znode::{self, PartitionStateZnode};
@@ -100,7 +100,7 @@ impl KafkaController {
         let init: Initialization = partitions.iter().filter_map(first_state).collect();
         let topics: BTreeSet<Topic> = init.iter().map(|(partition, _)| partition.topic).collect();
         let parents = topics.iter().map(|topic| create(&format!("{}/partitions", znode::topic_path(*topic)), ""));
-        self.ask_fenced(io, parents.collect(), Then::InitTopics(init));
+        self.ask_fenced(io, parents.collect(), Continuation::InitTopics(init));
     }
 
     pub(super) fn on_init_topics(
@@ -109,11 +109,11 @@ impl KafkaController {
         init: Initialization,
         outcome: Result<Results, Failure>,
     ) -> Result<(), Failure> {
-        if goes_on(outcome)? {
+        if should_continue(outcome)? {
             let parents = init
                 .iter()
                 .map(|(p, _)| create(&format!("{}/partitions/{}", znode::topic_path(p.topic), p.partition), ""));
-            self.ask_fenced(io, parents.collect(), Then::InitPartitions(init));
+            self.ask_fenced(io, parents.collect(), Continuation::InitPartitions(init));
         }
         Ok(())
     }
@@ -124,11 +124,11 @@ impl KafkaController {
         init: Initialization,
         outcome: Result<Results, Failure>,
     ) -> Result<(), Failure> {
-        if goes_on(outcome)? {
+        if should_continue(outcome)? {
             let epoch = self.context.epoch;
             let states =
                 init.iter().map(|(p, state)| create(&znode::partition_state_path(*p), &state_data(state, epoch)));
-            self.ask_fenced(io, states.collect(), Then::InitStates(init));
+            self.ask_fenced(io, states.collect(), Continuation::InitStates(init));
         }
         Ok(())
     }
@@ -151,7 +151,7 @@ impl KafkaController {
         }
         if !found.is_empty() {
             let reads = found.iter().map(|partition| read_state(*partition)).collect();
-            self.ask(io, reads, Then::InitFound(found));
+            self.ask(io, reads, Continuation::InitFound(found));
         }
         Ok(())
     }
@@ -196,7 +196,7 @@ impl KafkaController {
     /// `doElectLeaderForPartitions`. Rereads the state znodes, since only they are authoritative.
     pub(super) fn elect_leaders(&mut self, io: &mut Io<'_, '_>, partitions: Vec<TopicPartition>, strategy: Strategy) {
         let reads = partitions.iter().map(|p| read_state(*p)).collect();
-        self.ask(io, reads, Then::ElectionStates { partitions, strategy });
+        self.ask(io, reads, Continuation::ElectionStates { partitions, strategy });
     }
 
     pub(super) fn on_election_states(
@@ -222,7 +222,7 @@ impl KafkaController {
         // `getLogConfigs`: whether a topic allows unclean elections is read at this moment.
         let reads = topics.iter().map(|t| Op::GetData { path: format!("/config/topics/{t}").into(), watch: false });
         let valid = Election { strategy, partitions: valid };
-        self.ask(io, reads.collect(), Then::ElectionConfigs { valid, topics: topics.into_iter().collect() });
+        self.ask(io, reads.collect(), Continuation::ElectionConfigs { valid, topics: topics.into_iter().collect() });
         Ok(())
     }
 
@@ -258,7 +258,7 @@ impl KafkaController {
         let epoch = self.context.epoch;
         let ops = writes.iter().map(|(partition, state, _)| write_state(*partition, state, epoch)).collect();
         let writes = Election { strategy: valid.strategy, partitions: writes };
-        self.ask_fenced(io, ops, Then::ElectionWrites { writes });
+        self.ask_fenced(io, ops, Continuation::ElectionWrites { writes });
         Ok(())
     }
 
@@ -312,7 +312,7 @@ fn create(path: &str, data: &str) -> Op {
 
 /// Returns whether to create the next level of znodes. An exception ends the initialisation; individual results are
 /// ignored.
-fn goes_on(outcome: Result<Results, Failure>) -> Result<bool, Failure> {
+fn should_continue(outcome: Result<Results, Failure>) -> Result<bool, Failure> {
     match outcome {
         Err(Failure::ControllerMoved) => Err(Failure::ControllerMoved),
         outcome => Ok(outcome.is_ok()),

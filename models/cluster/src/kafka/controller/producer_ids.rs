@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::KafkaController;
 use super::life_cycle::unexpected;
-use super::thread::{Call, Failure, Frame, Guard, Io, Results, Then};
+use super::thread::{Call, Continuation, Failure, Frame, Guard, Io, Results};
 use crate::kafka::protocol::{ErrorCode, Origin, Response};
 use crate::kafka::znode;
 use crate::zk::protocol::{Op, OpResult, ZkError};
@@ -30,7 +30,7 @@ impl KafkaController {
         broker: BrokerId,
         broker_epoch: i64,
     ) {
-        let refusal = if !self.takes_itself_for_active() {
+        let refusal = if !self.believes_it_is_active() {
             Some(ErrorCode::NotController)
         } else if self.context.live_brokers.get(&broker) != Some(&broker_epoch) {
             Some(ErrorCode::StaleBrokerEpoch)
@@ -49,7 +49,7 @@ impl KafkaController {
     /// `getNewProducerIdBlock`: reads the znode and writes it conditionally, retrying on a version conflict.
     pub(super) fn read_producer_id_block(&mut self, io: &mut Io<'_, '_>, origin: Origin, broker: BrokerId) {
         let read = Op::GetData { path: znode::PRODUCER_ID_BLOCK.into(), watch: false };
-        self.ask(io, vec![read], Then::ProducerIdBlockRead { origin, broker });
+        self.ask(io, vec![read], Continuation::ProducerIdBlockRead { origin, broker });
     }
 
     pub(super) fn on_producer_id_block_read(
@@ -79,7 +79,7 @@ impl KafkaController {
             block_end: end.to_string(),
         };
         let write = Op::SetData { path: znode::PRODUCER_ID_BLOCK.into(), data: znode::encode(&block), version };
-        self.ask(io, vec![write], Then::ProducerIdBlockWritten { origin, broker, start });
+        self.ask(io, vec![write], Continuation::ProducerIdBlockWritten { origin, broker, start });
         Ok(())
     }
 

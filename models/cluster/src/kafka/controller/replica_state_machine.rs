@@ -6,7 +6,7 @@ use super::KafkaController;
 use super::context::{ReplicaGroups, ReplicaState};
 use super::failover::read_state;
 use super::partition_state_machine::{writable_state, write_state};
-use super::thread::{Call, Failure, Frame, Guard, Io, Results, Then, absorb};
+use super::thread::{Call, Continuation, Failure, Frame, Guard, Io, Results, absorb};
 use crate::kafka::protocol::LeaderAndIsr;
 use crate::zk::protocol::{OpResult, ZkError};
 
@@ -19,7 +19,7 @@ pub(super) struct Removal {
     writes: Vec<(TopicPartition, LeaderAndIsr)>,
     removed: Vec<TopicPartition>,
     /// Partitions that never had a leader, and so have no ISR.
-    unled: Vec<TopicPartition>,
+    never_led: Vec<TopicPartition>,
 }
 
 impl KafkaController {
@@ -95,8 +95,8 @@ impl KafkaController {
         for partition in &valid {
             self.replica_batch.add_stop_replica(&self.context, broker, *partition);
         }
-        let (remaining, unled) = valid.into_iter().partition(|p| self.context.leadership(*p).is_some());
-        let removal = Removal { broker, remaining, writes: Vec::new(), removed: Vec::new(), unled };
+        let (remaining, never_led) = valid.into_iter().partition(|p| self.context.leadership(*p).is_some());
+        let removal = Removal { broker, remaining, writes: Vec::new(), removed: Vec::new(), never_led };
         self.thread.call(Call::RemovalRound(removal));
     }
 
@@ -106,7 +106,7 @@ impl KafkaController {
             return self.finish_removal(&mut removal);
         }
         let reads = removal.remaining.iter().map(|p| read_state(*p)).collect();
-        self.ask(io, reads, Then::RemovalStates(removal));
+        self.ask(io, reads, Continuation::RemovalStates(removal));
     }
 
     pub(super) fn on_removal_states(
@@ -128,7 +128,7 @@ impl KafkaController {
             }
         }
         let ops = removal.writes.iter().map(|(partition, state)| write_state(*partition, state, epoch)).collect();
-        self.ask_fenced(io, ops, Then::RemovalWrites(removal));
+        self.ask_fenced(io, ops, Continuation::RemovalWrites(removal));
         Ok(())
     }
 
@@ -162,9 +162,9 @@ impl KafkaController {
             self.replica_batch.add_leader_and_isr(&self.context, others, *partition, false);
             self.put_replica_state(*partition, broker, ReplicaState::Offline);
         }
-        for partition in &removal.unled {
-            let everybody: Vec<BrokerId> = self.context.live_brokers.keys().copied().collect();
-            self.replica_batch.add_update_metadata(&self.context, everybody, [*partition]);
+        for partition in &removal.never_led {
+            let all_brokers: Vec<BrokerId> = self.context.live_brokers.keys().copied().collect();
+            self.replica_batch.add_update_metadata(&self.context, all_brokers, [*partition]);
             self.put_replica_state(*partition, broker, ReplicaState::Offline);
         }
     }

@@ -90,7 +90,7 @@ pub(super) enum Frame {
     /// To be run when reached.
     Call(Call),
     /// A continuation to resume immediately, because its ZooKeeper batch was empty.
-    Ready(Then),
+    Ready(Continuation),
     /// A `try` block: skipped in normal execution, and consulted when a failure unwinds the stack.
     Guard(Guard),
 }
@@ -131,7 +131,7 @@ pub(super) enum Call {
 
 /// The continuation that receives a ZooKeeper response.
 #[derive(Clone, Debug, Hash)]
-pub(super) enum Then {
+pub(super) enum Continuation {
     StartupWatchArmed,
     Registered,
     ResignWatchArmed {
@@ -230,7 +230,7 @@ struct Wait {
     batch: ZkBatch,
     /// Set if the requests are fenced.
     fence: Option<Fence>,
-    then: Then,
+    then: Continuation,
 }
 
 /// The controller epoch that fences a batch of writes, and the paths written.
@@ -345,7 +345,7 @@ impl KafkaController {
                 self.unwind(io, failure);
             }
         }
-        self.thread_rests(io);
+        self.report_queue_metrics(io);
     }
 
     /// Returns the next event. Events kept from an earlier term run last, with that term's context.
@@ -362,19 +362,26 @@ impl KafkaController {
     }
 
     /// Submits a ZooKeeper batch and blocks.
-    pub(super) fn ask(&mut self, io: &mut Io<'_, '_>, ops: Vec<Op>, then: Then) {
+    pub(super) fn ask(&mut self, io: &mut Io<'_, '_>, ops: Vec<Op>, then: Continuation) {
         self.block(io, ops, None, then);
     }
 
     /// Submits writes that succeed only while this controller's epoch is the latest, and blocks
     /// (`wrapRequestWithControllerEpochCheck`, KAFKA-6082).
-    pub(super) fn ask_fenced(&mut self, io: &mut Io<'_, '_>, ops: Vec<Op>, then: Then) {
+    pub(super) fn ask_fenced(&mut self, io: &mut Io<'_, '_>, ops: Vec<Op>, then: Continuation) {
         let (epoch, version) = (self.context.epoch, self.context.epoch_zk_version);
         self.ask_fenced_by(io, epoch, version, ops, then);
     }
 
     /// As [`Self::ask_fenced`], with an epoch that this controller no longer has.
-    pub(super) fn ask_fenced_by(&mut self, io: &mut Io<'_, '_>, epoch: i32, version: i32, ops: Vec<Op>, then: Then) {
+    pub(super) fn ask_fenced_by(
+        &mut self,
+        io: &mut Io<'_, '_>,
+        epoch: i32,
+        version: i32,
+        ops: Vec<Op>,
+        then: Continuation,
+    ) {
         let paths = ops.iter().filter_map(written_path).collect();
         let checked = !self.defects.has(Defect::UnfencedControllerWrites);
         let check = Op::Check { path: znode::CONTROLLER_EPOCH.into(), version };
@@ -383,7 +390,7 @@ impl KafkaController {
         self.block(io, ops, Some(Fence { epoch, checked, paths }), then);
     }
 
-    fn block(&mut self, io: &mut Io<'_, '_>, ops: Vec<Op>, fence: Option<Fence>, then: Then) {
+    fn block(&mut self, io: &mut Io<'_, '_>, ops: Vec<Op>, fence: Option<Fence>, then: Continuation) {
         if ops.is_empty() {
             self.thread.stack.push(Frame::Ready(then));
             return;
@@ -395,10 +402,10 @@ impl KafkaController {
     /// Registers the broker and blocks.
     pub(super) fn register(&mut self, io: &mut Io<'_, '_>) {
         let batch = io.zk.register_broker(io.ctx, ZkUser::Controller);
-        self.wait(batch, None, Then::Registered);
+        self.wait(batch, None, Continuation::Registered);
     }
 
-    fn wait(&mut self, batch: ZkBatch, fence: Option<Fence>, then: Then) {
+    fn wait(&mut self, batch: ZkBatch, fence: Option<Fence>, then: Continuation) {
         assert!(self.thread.wait.is_none(), "the event thread is already blocked");
         self.thread.wait = Some(Wait { batch, fence, then });
     }
@@ -425,7 +432,7 @@ impl KafkaController {
         self.continue_with(io, then, Ok(Results::new()));
     }
 
-    fn continue_with(&mut self, io: &mut Io<'_, '_>, then: Then, outcome: Result<Results, Failure>) {
+    fn continue_with(&mut self, io: &mut Io<'_, '_>, then: Continuation, outcome: Result<Results, Failure>) {
         if let Err(failure) = self.resume(io, then, outcome) {
             self.unwind(io, failure);
         }
@@ -502,7 +509,7 @@ impl KafkaController {
         if !std::mem::take(&mut self.thread.busy) {
             return;
         }
-        if std::mem::take(&mut self.thread.acted) && self.acts() {
+        if std::mem::take(&mut self.thread.acted) && self.is_running_and_active() {
             io.ctx.observe(Observation::ControllerActed { epoch: self.context.epoch });
         }
         self.event_ends(io);

@@ -78,7 +78,7 @@ impl GroupCoordinator {
                 member.assignment = Arc::default();
                 if let Some(origin) = member.awaiting_sync.take() {
                     host.respond(origin, GroupResponse::Sync(Err(ErrorCode::RebalanceInProgress)));
-                    member.heard(host.ctx.now);
+                    member.renew_session(host.ctx.now);
                 }
             }
         }
@@ -139,7 +139,7 @@ impl GroupCoordinator {
         observe_state(host.ctx, &self.config, name, group);
         for id in group.members.keys().copied().collect::<Vec<_>>() {
             let Some(member) = group.members.get_mut(&id) else { continue };
-            member.heard(host.ctx.now);
+            member.renew_session(host.ctx.now);
             (member.is_new, member.synced) = (false, false);
             if let Some(origin) = member.awaiting_join.take() {
                 answer(host, group, id, origin);

@@ -63,7 +63,7 @@ enum Pending {
     /// Respond to an offset commit, unless the request has already timed out.
     Commit { origin: Option<Origin>, commit: OffsetCommit },
     /// Send each member its part of the leader's assignment.
-    Assignment { group: Group, generation: i32, shares: messages::Assignment },
+    Assignment { group: Group, generation: i32, assignments: messages::Assignment },
     /// No action: the group is empty.
     Nothing,
 }
@@ -222,8 +222,8 @@ impl GroupCoordinator {
     fn appended(&mut self, host: &mut Host<'_, '_>, append: u64, error: ErrorCode, base_offset: Option<u64>) {
         match self.appends.pending.remove(&append) {
             Some(Pending::Commit { origin, commit }) => self.committed(host, origin, &commit, error, base_offset),
-            Some(Pending::Assignment { group, generation, shares }) => {
-                self.assignment_stored(host, &group, generation, &shares, error);
+            Some(Pending::Assignment { group, generation, assignments }) => {
+                self.assignment_stored(host, &group, generation, &assignments, error);
             }
             Some(Pending::Nothing) | None => {}
         }
@@ -257,7 +257,7 @@ fn observe_state(ctx: &mut Ctx<'_>, config: &BrokerConfig, name: &Group, group: 
 }
 
 /// Reports that a member's session was renewed.
-fn observe_heard(ctx: &mut Ctx<'_>, membership: &Membership) {
+fn observe_session_renewed(ctx: &mut Ctx<'_>, membership: &Membership) {
     let Membership { group, member, generation } = membership.clone();
     ctx.observe(Observation::MemberHeard { group, member, generation, clock: ctx.now });
 }

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use faultline_types::id::{Group, TopicPartition};
 use faultline_types::observation::Observation;
 
-use super::messages::{CoordinatorRecord, GroupResponse, KeptPositions, OffsetCommit, Position};
+use super::messages::{CommittedOffsets, CoordinatorRecord, GroupResponse, OffsetCommit, Position};
 use super::state::{Phase, Stored};
-use super::{GroupCoordinator, Host, Pending, observe_heard, offsets_of};
+use super::{GroupCoordinator, Host, Pending, observe_session_renewed, offsets_of};
 use crate::kafka::protocol::{ErrorCode, Origin};
 
 impl GroupCoordinator {
@@ -43,11 +43,11 @@ impl GroupCoordinator {
         group.check(membership)?;
         let phase = group.phase;
         let member = group.members.get_mut(&membership.member).ok_or(ErrorCode::UnknownMemberId)?;
-        member.heard(host.ctx.now);
+        member.renew_session(host.ctx.now);
         match phase {
             // During the join phase, members may still commit what they have read.
             Phase::Stable | Phase::PreparingRebalance(_) => {
-                observe_heard(host.ctx, membership);
+                observe_session_renewed(host.ctx, membership);
                 Ok(())
             }
             Phase::CompletingRebalance => Err(ErrorCode::RebalanceInProgress),
@@ -104,7 +104,7 @@ impl GroupCoordinator {
         host: &mut Host<'_, '_>,
         name: &Group,
         partitions: &[TopicPartition],
-    ) -> Result<KeptPositions, ErrorCode> {
+    ) -> Result<CommittedOffsets, ErrorCode> {
         self.check(name)?;
         let group = self.groups.get(name);
         let find = |id: &TopicPartition| group.and_then(|group| group.offsets.get(id)).map(|stored| stored.position);

@@ -98,9 +98,10 @@ impl GroupCoordinator {
                 if let Some(origin) = origin.take() {
                     host.respond(origin, GroupResponse::Commit(ERROR));
                 }
-            } else if let Some(Pending::Assignment { group, generation, shares }) = self.appends.pending.remove(&append)
+            } else if let Some(Pending::Assignment { group, generation, assignments }) =
+                self.appends.pending.remove(&append)
             {
-                self.assignment_stored(host, &group, generation, &shares, ERROR);
+                self.assignment_stored(host, &group, generation, &assignments, ERROR);
             }
         }
     }

@@ -52,7 +52,7 @@ pub(super) struct Member {
 
 impl Member {
     /// Renews the member's session.
-    pub(super) fn heard(&mut self, now: Instant) {
+    pub(super) fn renew_session(&mut self, now: Instant) {
         self.deadline = now + self.session_timeout;
     }
 

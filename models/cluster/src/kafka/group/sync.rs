@@ -8,7 +8,7 @@ use faultline_types::observation::{Observation, RemovalReason};
 
 use super::messages::{Assignment, CoordinatorRecord, GroupResponse, Membership, SyncGroup};
 use super::state::Phase;
-use super::{GroupCoordinator, Host, Pending, observe_heard, observe_state};
+use super::{GroupCoordinator, Host, Pending, observe_session_renewed, observe_state};
 use crate::kafka::protocol::{ErrorCode, Origin};
 
 impl GroupCoordinator {
@@ -35,7 +35,7 @@ impl GroupCoordinator {
             Phase::Empty => Err(ErrorCode::UnknownMemberId),
             Phase::PreparingRebalance(_) => Err(ErrorCode::RebalanceInProgress),
             Phase::Stable => {
-                member.heard(host.ctx.now);
+                member.renew_session(host.ctx.now);
                 member.synced = true;
                 host.respond(origin, GroupResponse::Sync(Ok(Arc::clone(&member.assignment))));
                 Ok(())
@@ -44,10 +44,10 @@ impl GroupCoordinator {
                 member.awaiting_sync = Some(origin);
                 member.synced = true;
                 if leads {
-                    let shares = assignment.iter().map(|(id, share)| (*id, Arc::clone(share))).collect();
-                    let record = CoordinatorRecord::Generation(Arc::new(group.stored(name.clone(), &shares)));
+                    let assignments = assignment.iter().map(|(id, share)| (*id, Arc::clone(share))).collect();
+                    let record = CoordinatorRecord::Generation(Arc::new(group.stored(name.clone(), &assignments)));
                     let generation = group.generation;
-                    let pending = Pending::Assignment { group: name.clone(), generation, shares: assignment };
+                    let pending = Pending::Assignment { group: name.clone(), generation, assignments: assignment };
                     let partition = self.partition_of(name);
                     self.appends.append(host, &self.config, partition, [record].into(), pending);
                 }
@@ -62,7 +62,7 @@ impl GroupCoordinator {
         host: &mut Host<'_, '_>,
         name: &Group,
         generation: i32,
-        shares: &Assignment,
+        assignments: &Assignment,
         error: ErrorCode,
     ) {
         let Some(group) = self.groups.get_mut(name) else { return };
@@ -78,14 +78,14 @@ impl GroupCoordinator {
             ErrorCode::MessageTooLarge => ErrorCode::UnknownServerError,
             error => error,
         };
-        let mut given: BTreeMap<_, _> = shares.iter().map(|(id, share)| (*id, Arc::clone(share))).collect();
+        let mut given: BTreeMap<_, _> = assignments.iter().map(|(id, share)| (*id, Arc::clone(share))).collect();
         for (id, member) in &mut group.members {
             member.assignment =
                 if error == ErrorCode::None { given.remove(id).unwrap_or_default() } else { Arc::default() };
             if let Some(origin) = member.awaiting_sync.take() {
                 let answer = if error == ErrorCode::None { Ok(Arc::clone(&member.assignment)) } else { Err(error) };
                 host.respond(origin, GroupResponse::Sync(answer));
-                member.heard(host.ctx.now);
+                member.renew_session(host.ctx.now);
             }
         }
         if error == ErrorCode::None {
@@ -109,12 +109,12 @@ impl GroupCoordinator {
         group.check(membership)?;
         let phase = group.phase;
         let member = group.members.get_mut(&membership.member).ok_or(ErrorCode::UnknownMemberId)?;
-        member.heard(host.ctx.now);
+        member.renew_session(host.ctx.now);
         match phase {
             Phase::Empty => Err(ErrorCode::UnknownMemberId),
             Phase::PreparingRebalance(_) => Err(ErrorCode::RebalanceInProgress),
             Phase::CompletingRebalance | Phase::Stable => {
-                observe_heard(host.ctx, membership);
+                observe_session_renewed(host.ctx, membership);
                 Ok(())
             }
         }

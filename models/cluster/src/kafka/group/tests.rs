@@ -33,12 +33,12 @@ const BROKERS: [i32; 2] = [0, 1];
 
 #[derive(Clone, Hash)]
 enum Node {
-    Broker(Box<Desk>),
+    Broker(Box<TestBroker>),
     Consumer(Box<Consumer>),
 }
 
 #[derive(Clone, Hash)]
-struct Desk {
+struct TestBroker {
     manager: ReplicaManager,
     groups: GroupCoordinator,
     cache: MetadataCache,
@@ -68,7 +68,7 @@ impl Process for Node {
     }
 }
 
-impl Desk {
+impl TestBroker {
     fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
         match input {
             Input::Start => {
@@ -158,7 +158,7 @@ impl Cluster {
         let address = |id: i32| Address { process: ProcessId(id as u16), port: KAFKA_PORT };
         let addresses: Arc<_> = Arc::new(BROKERS.iter().map(|id| (BrokerId(*id), address(*id))).collect());
         let broker = |id: &i32| {
-            Node::Broker(Box::new(Desk {
+            Node::Broker(Box::new(TestBroker {
                 manager: ReplicaManager::new(
                     BrokerId(*id),
                     Arc::clone(&config),
@@ -189,7 +189,7 @@ impl Cluster {
         let nodes = BROKERS.iter().map(broker).chain(options.iter().map(consumer)).collect();
         let mut cluster = Self { harness: Harness::new(nodes), partition_epoch: 0, values: 0 };
         cluster.elect(&BROKERS, &partitions(), 0, 1);
-        cluster.elect(&BROKERS, &[home()], 0, 1);
+        cluster.elect(&BROKERS, &[coordinator_partition()], 0, 1);
         cluster
     }
 
@@ -270,16 +270,16 @@ impl Cluster {
     }
 
     /// Returns the latest assignment of each consumer, in process order.
-    fn shares(&self) -> Vec<Vec<u16>> {
-        let mut shares = std::collections::BTreeMap::new();
+    fn assignments(&self) -> Vec<Vec<u16>> {
+        let mut assignments = std::collections::BTreeMap::new();
         for (process, share) in self.seen(|process, what| match what {
             Observation::Assigned { partitions, .. } => Some((process, Arc::clone(partitions))),
             Observation::Revoked { .. } => Some((process, Arc::default())),
             _ => None,
         }) {
-            shares.insert(process, share.iter().map(|id| id.partition).collect());
+            assignments.insert(process, share.iter().map(|id| id.partition).collect());
         }
-        shares.into_values().collect()
+        assignments.into_values().collect()
     }
 
     /// Returns every value polled by a process, in order.
@@ -293,12 +293,12 @@ impl Cluster {
 
     /// Sends a request to the coordinator and returns its response.
     fn answer(&mut self, broker: i32, request: GroupRequest) -> Option<GroupResponse> {
-        let Node::Broker(desk) = self.harness.process_mut(broker as u16) else { panic!("brokers come first") };
-        desk.answers.clear();
+        let Node::Broker(test_broker) = self.harness.process_mut(broker as u16) else { panic!("brokers come first") };
+        test_broker.answers.clear();
         self.ask(broker, Request::Group(Box::new(request)));
         self.harness.run_for(Span::from_ms(10));
-        let Node::Broker(desk) = self.harness.process(broker as u16) else { panic!("brokers come first") };
-        desk.answers.last().cloned()
+        let Node::Broker(test_broker) = self.harness.process(broker as u16) else { panic!("brokers come first") };
+        test_broker.answers.last().cloned()
     }
 
     /// Sends a JoinGroup directly, with a rebalance timeout of ten seconds.
@@ -332,7 +332,7 @@ fn partitions() -> Arc<[TopicPartition]> {
     (0..PARTITIONS).map(|partition| TopicPartition { topic: Topic(0), partition }).collect()
 }
 
-fn home() -> TopicPartition {
+fn coordinator_partition() -> TopicPartition {
     offsets_partition(&group(), BrokerConfig::default().offsets_topic_num_partitions)
 }
 
@@ -354,18 +354,18 @@ fn a_departed_members_partitions_are_reassigned_and_resume_at_its_committed_offs
     cluster.run_secs(2);
     cluster.produce();
     cluster.run_secs(13);
-    let mut shares = cluster.shares();
-    shares.sort();
-    assert_eq!(shares, [[0, 1], [2, 3]], "the first member waited for the second");
+    let mut assignments = cluster.assignments();
+    assignments.sort();
+    assert_eq!(assignments, [[0, 1], [2, 3]], "the first member waited for the second");
     assert_eq!(cluster.polled(2).len() + cluster.polled(3).len(), 4);
     let before = cluster.polled(2).len();
 
     cluster.harness.crash(3, Loss::Memory);
     cluster.produce();
     cluster.run_secs(41);
-    assert_eq!(cluster.shares()[0].len(), 2, "a silent member is waited for");
+    assert_eq!(cluster.assignments()[0].len(), 2, "a silent member is waited for");
     cluster.run_secs(13);
-    assert_eq!(cluster.shares()[0], [0, 1, 2, 3]);
+    assert_eq!(cluster.assignments()[0], [0, 1, 2, 3]);
     assert_eq!(cluster.polled(2).len() - before, 4, "what the other had committed is not read again");
     let removed = cluster.seen(|_, what| match what {
         Observation::MemberRemoved { reason, .. } => Some(*reason),
@@ -393,7 +393,7 @@ fn a_group_survives_the_move_of_its_coordinator() {
     cluster.run_secs(2);
     cluster.produce();
     cluster.run_secs(13);
-    cluster.elect(&BROKERS, &[home()], 1, 2);
+    cluster.elect(&BROKERS, &[coordinator_partition()], 1, 2);
     cluster.produce();
     cluster.run_secs(60);
     let moves = cluster.seen(|process, what| match what {
@@ -421,8 +421,8 @@ fn a_load_that_ends_after_the_unload_is_dropped_unless_epochs_are_ignored() {
         let mut cluster = Cluster::new(defects, &[&[]]);
         cluster.run_secs(10);
         // Broker 1 becomes leader in epoch 2, and loses leadership in epoch 3 while it is loading.
-        cluster.elect(&[1], &[home()], 1, 2);
-        cluster.elect(&[1], &[home()], 0, 3);
+        cluster.elect(&[1], &[coordinator_partition()], 1, 2);
+        cluster.elect(&[1], &[coordinator_partition()], 0, 3);
         cluster.run_secs(1);
         let by_1 = cluster.seen(|process, what| match what {
             Observation::CoordinatorLoaded { leader_epoch, .. } if process == ProcessId(1) => Some(*leader_epoch),
@@ -530,8 +530,8 @@ fn since_4_0_responses_wait_behind_a_stalled_commit_which_takes_effect_after_its
     // Responses within 6 s of a stalled commit, and the committed offset once the follower has caught up.
     let run = |runtime: bool| {
         let mut cluster = Cluster::new(Defects::NONE, &[]);
-        if let (true, Node::Broker(desk)) = (runtime, cluster.harness.process_mut(0)) {
-            desk.groups = desk.groups.clone().with_runtime();
+        if let (true, Node::Broker(test_broker)) = (runtime, cluster.harness.process_mut(0)) {
+            test_broker.groups = test_broker.groups.clone().with_runtime();
         }
         cluster.run_secs(1);
         let member = cluster.admitted();
@@ -552,8 +552,8 @@ fn since_4_0_responses_wait_behind_a_stalled_commit_which_takes_effect_after_its
             cluster.ask(0, Request::Group(Box::new(request)));
         }
         cluster.run_secs(6);
-        let Node::Broker(desk) = cluster.harness.process(0) else { panic!("brokers come first") };
-        let responses = desk.answers.clone();
+        let Node::Broker(test_broker) = cluster.harness.process(0) else { panic!("brokers come first") };
+        let responses = test_broker.answers.clone();
         cluster.harness.release(0, 1);
         cluster.run_secs(1);
         (responses, cluster.answer(0, fetch))

@@ -9,7 +9,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::ReplicaManager;
 use super::partition::Partition;
-use super::purgatory::Asker;
+use super::purgatory::Requester;
 use crate::kafka::config::Acks;
 use crate::kafka::group::messages::CoordinatorRecord;
 use crate::kafka::metadata_cache::MetadataCache;
@@ -76,7 +76,7 @@ impl ReplicaManager {
         append: u64,
     ) {
         let (batch, deadline) = (self.coordinator_batch(ctx, id, records), ctx.now + timeout);
-        self.append_and_answer(ctx, cache, Asker::Coordinator(append), Acks::All, deadline, &[(id, batch)]);
+        self.append_and_answer(ctx, cache, Requester::Coordinator(append), Acks::All, deadline, &[(id, batch)]);
     }
 
     /// Appends regardless of the ISR size. [`CoordinatorEvent::Appended`] follows, without a timeout, once the high
@@ -90,7 +90,14 @@ impl ReplicaManager {
         append: u64,
     ) {
         let batch = self.coordinator_batch(ctx, id, records);
-        self.append_and_answer(ctx, cache, Asker::CoordinatorRuntime(append), Acks::All, Instant::MAX, &[(id, batch)]);
+        self.append_and_answer(
+            ctx,
+            cache,
+            Requester::CoordinatorRuntime(append),
+            Acks::All,
+            Instant::MAX,
+            &[(id, batch)],
+        );
     }
 
     fn coordinator_batch(

@@ -96,7 +96,7 @@ impl ReplicaManager {
             }
             if let Some(session) = self.shared.sessions.get_mut(id) {
                 session.partitions.remove(*forgotten);
-                session.hush(*forgotten);
+                session.mark_quiet(*forgotten);
             }
         }
         Ok(Some(id))
@@ -110,10 +110,10 @@ impl ReplicaManager {
         let (replica, replica_epoch, max_bytes) = (session.replica, session.replica_epoch, session.max_bytes);
         let is_stale = self.shared.rejects_stale_fetches
             && replica.zip(replica_epoch).is_some_and(|(id, epoch)| cache.broker_epoch(id) > Some(epoch));
-        let (mut next, mut near) = (session.first_news(), 0);
+        let (mut next, mut near) = (session.first_dirty(), 0);
         while let Some(tp) = next {
             let Some(session) = self.shared.sessions.get(id) else { break };
-            next = session.next_news(tp, &mut near);
+            next = session.next_dirty(tp, &mut near);
             let Some(known) = session.partitions.get(tp).copied() else { continue };
             let read = match is_stale {
                 true => Read::failed(ErrorCode::NotLeaderOrFollower),
@@ -129,14 +129,14 @@ impl ReplicaManager {
                 }
                 if read.diverging.is_none() && read.preferred.is_none() && partition.is_quiet_for(&known, replica) {
                     if let Some(session) = self.shared.sessions.get_mut(id) {
-                        session.hush(tp);
+                        session.mark_quiet(tp);
                     }
                     for remote in partition.remotes.iter_mut().filter(|remote| Some(remote.id) == replica) {
                         remote.quiet_in = Some(id);
                     }
                 }
             }
-            if read.is_news(&known) {
+            if read.has_update_for(&known) {
                 collected.add(tp, read);
             }
         }
@@ -151,13 +151,13 @@ impl ReplicaManager {
         let mut collected = Collected::default();
         let Some(session) = self.shared.sessions.get(id) else { return collected };
         let (replica, max_bytes) = (session.replica, session.max_bytes);
-        let (mut next, mut near) = (session.first_news(), 0);
+        let (mut next, mut near) = (session.first_dirty(), 0);
         while let Some(tp) = next {
             let Some(session) = self.shared.sessions.get(id) else { break };
-            next = session.next_news(tp, &mut near);
+            next = session.next_dirty(tp, &mut near);
             let Some(known) = session.partitions.get(tp).copied() else { continue };
             let read = self.read_one(cache, id, replica, &known, &mut collected, max_bytes);
-            if read.is_news(&known) {
+            if read.has_update_for(&known) {
                 collected.add(tp, read);
             }
         }
@@ -200,7 +200,7 @@ impl ReplicaManager {
                 if let Some(known) = session.partitions.get_mut(fetched.partition) {
                     // A fetcher ignores the high watermark next to an error or a diverging epoch (KAFKA-14704).
                     let taken = fetched.error == ErrorCode::None && fetched.diverging_epoch.is_none();
-                    known.told = taken.then_some((fetched.high_watermark, fetched.log_start_offset));
+                    known.last_sent = taken.then_some((fetched.high_watermark, fetched.log_start_offset));
                 }
             }
             session.cursor = collected.stopped_after.filter(|_| collected.bytes >= session.max_bytes);

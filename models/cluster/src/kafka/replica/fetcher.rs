@@ -66,7 +66,7 @@ impl FetcherRules {
     }
 
     /// Returns the leader epoch to put in a request, if requests carry one.
-    pub(super) fn stated(self, leader_epoch: i32) -> Option<i32> {
+    pub(super) fn request_epoch(self, leader_epoch: i32) -> Option<i32> {
         self.sends_leader_epoch.then_some(leader_epoch)
     }
 }
@@ -211,7 +211,7 @@ impl Fetcher {
 
     /// Returns whether the last request used the partition's current leader epoch.
     pub(super) fn has_requested_in_epoch(&self, id: TopicPartition) -> bool {
-        let epoch = self.state(id).and_then(|state| self.rules.stated(state.leader_epoch));
+        let epoch = self.state(id).and_then(|state| self.rules.request_epoch(state.leader_epoch));
         self.session.partitions.get(id).is_some_and(|requested| requested.current_leader_epoch == epoch)
     }
 
@@ -351,7 +351,7 @@ impl Fetcher {
         let state = self.partitions.get(id).filter(|state| state.is_ready())?;
         Some(FetchPartition {
             partition: id,
-            current_leader_epoch: self.rules.stated(state.leader_epoch),
+            current_leader_epoch: self.rules.request_epoch(state.leader_epoch),
             fetch_offset: state.offset,
             last_fetched_epoch: state.last_fetched_epoch.filter(|_| self.rules.truncates_on_fetch),
             log_start_offset: logs.get(id)?.log.log_start(),

@@ -27,25 +27,25 @@ impl Partition {
         &mut self,
         ctx: &mut Ctx<'_>,
         shared: &mut Shared,
-        told: &PartitionLeadership,
+        assigned: &PartitionLeadership,
         leader: BrokerId,
     ) -> bool {
-        if told.state.partition_epoch < self.partition_epoch {
+        if assigned.state.partition_epoch < self.partition_epoch {
             return false;
         }
-        self.assert_rises_to(told.state.leader_epoch);
+        self.assert_epoch_increases(assigned.state.leader_epoch);
         self.step_down(ctx, shared);
         self.leader = Some(leader);
-        self.leader_epoch = told.state.leader_epoch;
-        self.partition_epoch = told.state.partition_epoch;
-        self.controller_epoch = told.controller_epoch;
-        self.assert_sound(shared);
+        self.leader_epoch = assigned.state.leader_epoch;
+        self.partition_epoch = assigned.state.partition_epoch;
+        self.controller_epoch = assigned.controller_epoch;
+        self.assert_consistent(shared);
         true
     }
 
     /// Gives up leadership and completes all delayed requests.
     pub(super) fn step_down(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared) {
-        self.announce(&mut shared.sessions, Wake::Everyone);
+        self.notify_sessions(&mut shared.sessions, Wake::Everyone);
         self.observe_leader_end(ctx);
         self.epoch_start = None;
         shared.metrics.changed = true;
@@ -79,7 +79,7 @@ impl Partition {
         if self.log.advance_log_start(leader_log_start) {
             self.note_log_start(ctx, shared, before);
         }
-        self.assert_sound(shared);
+        self.assert_consistent(shared);
         Ok(flush)
     }
 
@@ -88,7 +88,7 @@ impl Partition {
     pub(super) fn take_high_watermark(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, leader_high_watermark: u64) {
         if self.log.set_high_watermark(leader_high_watermark) {
             self.observe_high_watermark(ctx);
-            self.announce(&mut shared.sessions, Wake::Consumers);
+            self.notify_sessions(&mut shared.sessions, Wake::Consumers);
         }
     }
 
@@ -117,18 +117,18 @@ impl Partition {
     pub(super) fn truncate(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, to: u64, reason: TruncateReason) {
         let permitted = !self.is_leader() || shared.defects.has(Defect::TruncateAfterRoleChange);
         assert!(permitted, "a leader never truncates (KAFKA-13207)");
-        self.announce(&mut shared.sessions, Wake::Everyone);
+        self.notify_sessions(&mut shared.sessions, Wake::Everyone);
         let (from, high_watermark) = (self.log.log_end(), self.log.high_watermark());
         let Some(bytes) = self.log.truncate(to) else { return };
         ctx.free(bytes);
         self.observe_truncate(ctx, from, high_watermark, reason);
-        self.assert_sound(shared);
+        self.assert_consistent(shared);
     }
 
     /// Deletes all records and restarts the log at the leader's log start offset.
     pub(super) fn truncate_fully(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, start: u64) {
         assert!(!self.is_leader(), "a leader never truncates (KAFKA-13207)");
-        self.announce(&mut shared.sessions, Wake::Everyone);
+        self.notify_sessions(&mut shared.sessions, Wake::Everyone);
         let (from, high_watermark) = (self.log.log_end(), self.log.high_watermark());
         let bytes = self.log.restart_at(start);
         // KAFKA-9491 (R16): with the bug, the high watermark stays below the new log start offset.
@@ -137,7 +137,7 @@ impl Partition {
         }
         ctx.free(bytes);
         self.observe_truncate(ctx, from, high_watermark, TruncateReason::Full);
-        self.assert_sound(shared);
+        self.assert_consistent(shared);
     }
 
     fn observe_truncate(&self, ctx: &mut Ctx<'_>, from: u64, high_watermark: u64, reason: TruncateReason) {

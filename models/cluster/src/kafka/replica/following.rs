@@ -72,7 +72,7 @@ impl ReplicaManager {
         } else if let Some(lookup) = fetcher.next_lookup() {
             let query = OffsetQuery {
                 partition: lookup.partition,
-                current_leader_epoch: fetcher.rules.stated(lookup.leader_epoch),
+                current_leader_epoch: fetcher.rules.request_epoch(lookup.leader_epoch),
                 at: lookup.at,
                 replica: Some(self.shared.broker),
             };

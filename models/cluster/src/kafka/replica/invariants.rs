@@ -11,7 +11,7 @@ impl Partition {
     /// # Panics
     ///
     /// If an assertion fails. That indicates a bug in this model, never in the simulated cluster.
-    pub(super) fn assert_sound(&self, shared: &Shared) {
+    pub(super) fn assert_consistent(&self, shared: &Shared) {
         let (id, log) = (self.id, &self.log);
         let (start, high_watermark, end) = (log.log_start(), log.high_watermark(), log.log_end());
         assert!(
@@ -43,7 +43,7 @@ impl Partition {
     /// # Panics
     ///
     /// If the epoch does not increase.
-    pub(super) fn assert_rises_to(&self, leader_epoch: i32) {
+    pub(super) fn assert_epoch_increases(&self, leader_epoch: i32) {
         assert!(
             leader_epoch > self.leader_epoch,
             "{}: leader epoch {leader_epoch} after {}",

@@ -39,37 +39,37 @@ impl Partition {
         ctx: &mut Ctx<'_>,
         cache: &MetadataCache,
         shared: &mut Shared,
-        told: &PartitionLeadership,
+        assigned: &PartitionLeadership,
     ) -> bool {
-        if told.state.partition_epoch < self.partition_epoch {
+        if assigned.state.partition_epoch < self.partition_epoch {
             return false;
         }
-        self.assert_rises_to(told.state.leader_epoch);
+        self.assert_epoch_increases(assigned.state.leader_epoch);
         let new_leadership = !self.is_leader();
-        self.announce(&mut shared.sessions, Wake::Everyone);
+        self.notify_sessions(&mut shared.sessions, Wake::Everyone);
         self.observe_leader_end(ctx);
-        self.controller_epoch = told.controller_epoch;
-        self.assign_remotes(&told.replicas, shared.broker);
+        self.controller_epoch = assigned.controller_epoch;
+        self.assign_remotes(&assigned.replicas, shared.broker);
         // Drop any pending change; its response will no longer match the state.
-        self.isr = IsrState::Committed(Arc::clone(&told.state.isr));
+        self.isr = IsrState::Committed(Arc::clone(&assigned.state.isr));
         let epoch_start = self.log.log_end();
         // Assigned before any append (KAFKA-7415).
         if !shared.defects.has(Defect::EpochNotStoredOnElection) {
-            self.log.epochs_mut().assign(told.state.leader_epoch, epoch_start);
+            self.log.epochs_mut().assign(assigned.state.leader_epoch, epoch_start);
         }
         for remote in &mut self.remotes {
-            remote.reset(ctx.now, epoch_start, new_leadership, told.state.isr.contains(&remote.id));
+            remote.reset(ctx.now, epoch_start, new_leadership, assigned.state.isr.contains(&remote.id));
         }
-        self.leader = told.state.leader;
-        self.leader_epoch = told.state.leader_epoch;
-        self.partition_epoch = told.state.partition_epoch;
+        self.leader = assigned.state.leader;
+        self.leader_epoch = assigned.state.leader_epoch;
+        self.partition_epoch = assigned.state.partition_epoch;
         self.epoch_start = Some(epoch_start);
         shared.metrics.changed = true;
         let (partition, leader_epoch) = (self.id, self.leader_epoch);
         ctx.observe(Observation::LeaderBegin { partition, leader_epoch, leo: epoch_start });
         self.observe_isr(ctx);
         self.maybe_increment_high_watermark(ctx, cache, shared);
-        self.assert_sound(shared);
+        self.assert_consistent(shared);
         true
     }
 
@@ -118,7 +118,7 @@ impl Partition {
         let flush = self.extend_indexes(ctx, shared).and_then(|()| self.append(ctx, shared, Arc::new(batch)));
         let flush = flush.map_err(|_| ErrorCode::KafkaStorageError)?;
         self.maybe_increment_high_watermark(ctx, cache, shared);
-        self.assert_sound(shared);
+        self.assert_consistent(shared);
         Ok(Appended { base_offset, required: self.log.log_end(), flush })
     }
 
@@ -151,7 +151,7 @@ impl Partition {
         }
         let role = self.role();
         if role == ReplicaRole::Leader {
-            self.announce(&mut shared.sessions, Wake::Followers);
+            self.notify_sessions(&mut shared.sessions, Wake::Followers);
         }
         ctx.observe(Observation::Append {
             partition: self.id,
@@ -199,7 +199,7 @@ impl Partition {
         // On a leader it only grows.
         if candidate > self.log.high_watermark() && self.log.set_high_watermark(candidate) {
             self.observe_high_watermark(ctx);
-            self.announce(&mut shared.sessions, Wake::Consumers);
+            self.notify_sessions(&mut shared.sessions, Wake::Consumers);
             self.complete_produces(ctx, shared);
         }
     }
@@ -212,7 +212,7 @@ impl Partition {
     }
 
     /// Returns the `acks=all` result once the high watermark is reached (`Partition.checkEnoughReplicasReachOffset`).
-    pub(super) fn acks_all_verdict(&self, shared: &Shared) -> ErrorCode {
+    pub(super) fn acks_all_result(&self, shared: &Shared) -> ErrorCode {
         if self.isr.maximal_isr().len() >= self.min_isr(shared) {
             ErrorCode::None
         } else {
@@ -226,7 +226,7 @@ impl Partition {
         {
             self.waiters.pop_front();
             let Some(slot) = shared.produces.slot(waiter.produce, waiter.slot) else { continue };
-            let verdict = self.acks_all_verdict(shared);
+            let verdict = self.acks_all_result(shared);
             if verdict == ErrorCode::None {
                 let base_offset = waiter.required - u64::from(slot.records);
                 self.observe_acknowledge(ctx, shared, base_offset, slot.records, Acks::All);
@@ -363,7 +363,7 @@ impl Partition {
                 self.observe_change_end(ctx, Some(state.partition_epoch));
                 self.observe_isr(ctx);
                 // A removed follower may already be at the log end, so its next fetch must be examined.
-                self.announce(&mut shared.sessions, Wake::Nobody);
+                self.notify_sessions(&mut shared.sessions, Wake::Nobody);
                 self.maybe_increment_high_watermark(ctx, cache, shared);
             }
             Ok(_) => shared.metrics.metrics.mark(ctx, Metric::FailedIsrUpdatesPerSec),
@@ -371,14 +371,14 @@ impl Partition {
                 self.isr = IsrState::Committed(Arc::clone(self.isr.isr()));
                 self.observe_change_end(ctx, None);
                 self.observe_isr(ctx);
-                self.announce(&mut shared.sessions, Wake::Nobody);
+                self.notify_sessions(&mut shared.sessions, Wake::Nobody);
             }
             // KAFKA-2729: with the bug, the leader reverts, keeps its stale version and retries forever.
             Err(ErrorCode::InvalidUpdateVersion) if shared.defects.has(Defect::CachedZkVersion) => {
                 self.isr = IsrState::Committed(Arc::clone(self.isr.isr()));
                 self.observe_change_end(ctx, None);
                 self.observe_isr(ctx);
-                self.announce(&mut shared.sessions, Wake::Nobody);
+                self.notify_sessions(&mut shared.sessions, Wake::Nobody);
             }
             // The change stays pending until the controller sends a higher leader epoch.
             Err(

@@ -29,25 +29,25 @@ impl ReplicaManager {
         let me = self.shared.broker;
         let mut results = Vec::with_capacity(request.partitions.len());
         let (mut leaders, mut followers) = (Vec::new(), Vec::new());
-        for told in &request.partitions {
-            let known = self.partitions.get(told.partition).map_or(-1, |partition| partition.leader_epoch);
-            let error = if self.offline.contains_key(told.partition) {
+        for assigned in &request.partitions {
+            let known = self.partitions.get(assigned.partition).map_or(-1, |partition| partition.leader_epoch);
+            let error = if self.offline.contains_key(assigned.partition) {
                 ErrorCode::KafkaStorageError
-            } else if told.state.leader_epoch <= known {
+            } else if assigned.state.leader_epoch <= known {
                 ErrorCode::StaleControllerEpoch
-            } else if !told.replicas.contains(&me) {
+            } else if !assigned.replicas.contains(&me) {
                 ErrorCode::UnknownTopicOrPartition
-            } else if self.create_log(ctx, told.partition).is_err() {
+            } else if self.create_log(ctx, assigned.partition).is_err() {
                 ErrorCode::KafkaStorageError
             } else {
-                if told.state.leader == Some(me) {
-                    leaders.push(told);
+                if assigned.state.leader == Some(me) {
+                    leaders.push(assigned);
                 } else {
-                    followers.push(told);
+                    followers.push(assigned);
                 }
                 ErrorCode::None
             };
-            results.push((told.partition, error));
+            results.push((assigned.partition, error));
         }
         self.make_leaders(ctx, cache, &leaders);
         self.make_followers(ctx, cache, &followers);
@@ -65,27 +65,27 @@ impl ReplicaManager {
 
     fn make_leaders(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, leaders: &[&PartitionLeadership]) {
         // Fetchers first, for the whole set: nothing may append to a log that is about to lead.
-        leaders.iter().for_each(|told| self.remove_fetcher(told.partition));
-        for told in leaders {
-            let Some(partition) = self.partitions.get_mut(told.partition) else { continue };
+        leaders.iter().for_each(|assigned| self.remove_fetcher(assigned.partition));
+        for assigned in leaders {
+            let Some(partition) = self.partitions.get_mut(assigned.partition) else { continue };
             let led = partition.is_leader();
-            if partition.make_leader(ctx, cache, &mut self.shared, told) {
-                self.note_leadership(told.partition, led);
+            if partition.make_leader(ctx, cache, &mut self.shared, assigned) {
+                self.note_leadership(assigned.partition, led);
             }
         }
     }
 
     fn make_followers(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, followers: &[&PartitionLeadership]) {
         let mut moved = Vec::with_capacity(followers.len());
-        for told in followers {
-            let Some(partition) = self.partitions.get_mut(told.partition) else { continue };
+        for assigned in followers {
+            let Some(partition) = self.partitions.get_mut(assigned.partition) else { continue };
             // Without a live leader, the log is created but the old role is kept, and no error is returned.
-            let Some(leader) = told.state.leader.filter(|leader| cache.is_alive(*leader)) else { continue };
+            let Some(leader) = assigned.state.leader.filter(|leader| cache.is_alive(*leader)) else { continue };
             // KAFKA-7164: with the bug, a new epoch with the same leader does not restart the fetcher.
             let same_leader = partition.following == Some(leader);
             let skip = same_leader && self.shared.defects.has(Defect::SkipTruncationSameLeader);
-            if partition.make_follower(ctx, &mut self.shared, told, leader) && !skip {
-                moved.push((told.partition, leader));
+            if partition.make_follower(ctx, &mut self.shared, assigned, leader) && !skip {
+                moved.push((assigned.partition, leader));
             }
         }
         moved.iter().for_each(|(id, _)| self.remove_fetcher(*id));

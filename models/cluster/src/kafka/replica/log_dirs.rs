@@ -76,7 +76,7 @@ impl Dirs {
     }
 
     /// `LogManager.nextLogDirs`: the directory with the fewest logs, the first of them if there are several.
-    fn roomiest(&self) -> Option<u8> {
+    fn least_loaded(&self) -> Option<u8> {
         let online = (0u8..).zip(&self.dirs).filter(|(_, dir)| dir.online);
         online.min_by_key(|(_, dir)| dir.logs).map(|(number, _)| number)
     }
@@ -148,8 +148,8 @@ impl ReplicaManager {
         if state.recovering == 0 && state.online {
             match self.end_recovery(ctx, dir) {
                 Ok(()) => {}
-                Err(Unrecovered::Index) => return ctx.exit(INDEX_FAULT),
-                Err(Unrecovered::Dir(error)) => return self.shared.storage.dirs.report(dir, error),
+                Err(RecoveryError::Index) => return ctx.exit(INDEX_FAULT),
+                Err(RecoveryError::Dir(error)) => return self.shared.storage.dirs.report(dir, error),
             }
             let state = &self.shared.storage.dirs.dirs[usize::from(dir)];
             ctx.observe(Observation::LogRecoveryEnd { dir: dir.into(), bytes: state.recovery_bytes });
@@ -159,10 +159,10 @@ impl ReplicaManager {
 
     /// Finishes the recovery of each log in `dir`. All logs are tried before a failure is returned; an index failure
     /// takes precedence and aborts start-up before registration.
-    fn end_recovery(&mut self, ctx: &mut Ctx<'_>, dir: u8) -> Result<(), Unrecovered> {
+    fn end_recovery(&mut self, ctx: &mut Ctx<'_>, dir: u8) -> Result<(), RecoveryError> {
         let logs = self.partitions.values_mut().filter(|partition| partition.dir == dir);
         let failures = logs.filter_map(|partition| end_recovery_of(ctx, partition).err());
-        failures.min_by_key(|failure| *failure != Unrecovered::Index).map_or(Ok(()), Err)
+        failures.min_by_key(|failure| *failure != RecoveryError::Index).map_or(Ok(()), Err)
     }
 
     fn maybe_finish_loading(&mut self, ctx: &mut Ctx<'_>) {
@@ -212,7 +212,7 @@ impl ReplicaManager {
             return Ok(());
         }
         let dirs = &mut self.shared.storage.dirs;
-        let dir = dirs.roomiest().ok_or(DiskError::Io)?;
+        let dir = dirs.least_loaded().ok_or(DiskError::Io)?;
         if let Err(error) = ctx.write_to(dir, new_log_bytes(ctx.disk.block)) {
             dirs.report(dir, error);
             return Err(error);
@@ -252,13 +252,13 @@ impl ReplicaManager {
         for id in lost {
             self.remove_fetcher(id);
             let Some(mut partition) = self.partitions.remove(id) else { continue };
-            partition.announce(&mut self.shared.sessions, Wake::Nobody);
+            partition.notify_sessions(&mut self.shared.sessions, Wake::Nobody);
             partition.observe_leader_end(ctx);
             // Its delayed produces are never checked again, and time out.
             self.offline.insert(id, Partition::new(id, dir, partition.log));
         }
         self.shut_idle_fetchers(ctx);
-        if self.shared.storage.dirs.roomiest().is_none() {
+        if self.shared.storage.dirs.least_loaded().is_none() {
             ctx.exit(LOG_DIRS_FAILED);
             return false;
         }
@@ -317,7 +317,7 @@ impl ReplicaManager {
 
 /// Reason why a directory's recovery failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Unrecovered {
+enum RecoveryError {
     /// No space for an index file, which aborts start-up.
     Index,
     /// An I/O error, which takes the directory offline.
@@ -330,14 +330,14 @@ enum Unrecovered {
 ///
 /// On a full disk, a log therefore needs space for its first snapshot; and if blocks are smaller than pages, its second
 /// recovery needs the space that the first one trimmed. Both were observed on 3.6.2 with ext4.
-fn end_recovery_of(ctx: &mut Ctx<'_>, partition: &mut Partition) -> Result<(), Unrecovered> {
+fn end_recovery_of(ctx: &mut Ctx<'_>, partition: &mut Partition) -> Result<(), RecoveryError> {
     let pages = partition.log.files.index_room();
     if pages > 0 {
-        ctx.write_to(partition.dir, pages).map_err(|_| Unrecovered::Index)?;
+        ctx.write_to(partition.dir, pages).map_err(|_| RecoveryError::Index)?;
         partition.log.files.index_written();
     }
     ctx.free(partition.log.take_garbage());
-    close_small_files(ctx, partition).map_err(Unrecovered::Dir)
+    close_small_files(ctx, partition).map_err(RecoveryError::Dir)
 }
 
 /// Trims the indexes and writes a producer snapshot (`ProducerStateManager.takeSnapshot`).

@@ -31,9 +31,9 @@ impl ReplicaManager {
     }
 
     /// Applies the changes that [`ReplicaManager::leader_and_isr`] ignores. Call it first, with the same partitions.
-    pub fn follow_metadata(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, news: &[PartitionLeadership]) {
-        for told in news {
-            let (id, state) = (told.partition, &told.state);
+    pub fn follow_metadata(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, updates: &[PartitionLeadership]) {
+        for assigned in updates {
+            let (id, state) = (assigned.partition, &assigned.state);
             // The coordinator follows the metadata, not the replica (`BrokerMetadataPublisher.updateCoordinator`).
             if id.topic == Topic::CONSUMER_OFFSETS
                 && self.offline.contains_key(id)
@@ -49,22 +49,22 @@ impl ReplicaManager {
             if state.leader_epoch == partition.leader_epoch {
                 partition.take_isr(ctx, cache, &mut self.shared, state);
             } else if state.leader.is_none() {
-                self.lose_leader(ctx, id, told);
+                self.lose_leader(ctx, id, assigned);
             }
         }
         self.complete_woken_fetches(ctx, cache);
     }
 
     /// Makes a partition leaderless: a leader steps down, and a follower stops fetching.
-    fn lose_leader(&mut self, ctx: &mut Ctx<'_>, id: TopicPartition, told: &PartitionLeadership) {
+    fn lose_leader(&mut self, ctx: &mut Ctx<'_>, id: TopicPartition, assigned: &PartitionLeadership) {
         self.remove_fetcher(id);
         let Some(partition) = self.partitions.get_mut(id) else { return };
         let led = partition.is_leader();
         partition.step_down(ctx, &mut self.shared);
         partition.leader = None;
-        partition.leader_epoch = told.state.leader_epoch;
-        partition.partition_epoch = told.state.partition_epoch;
-        partition.controller_epoch = told.controller_epoch;
+        partition.leader_epoch = assigned.state.leader_epoch;
+        partition.partition_epoch = assigned.state.partition_epoch;
+        partition.controller_epoch = assigned.controller_epoch;
         self.note_leadership(id, led);
     }
 }
@@ -84,7 +84,7 @@ impl Partition {
         }
         self.observe_isr(ctx);
         shared.metrics.changed = true;
-        self.announce(&mut shared.sessions, Wake::Nobody);
+        self.notify_sessions(&mut shared.sessions, Wake::Nobody);
         self.maybe_increment_high_watermark(ctx, cache, shared);
     }
 }

@@ -110,9 +110,9 @@ pub(super) struct Read {
 impl Read {
     /// Returns whether the result must be included in an incremental response
     /// (`FetchSession.CachedPartition.maybeUpdateResponseData`).
-    pub(super) fn is_news(&self, known: &SessionPartition) -> bool {
+    pub(super) fn has_update_for(&self, known: &SessionPartition) -> bool {
         !self.records.is_empty()
-            || known.told != Some((self.high_watermark, self.log_start))
+            || known.last_sent != Some((self.high_watermark, self.log_start))
             || self.error.is_some()
             || self.diverging.is_some()
             || self.preferred.is_some()
@@ -261,7 +261,7 @@ impl Partition {
     /// Returns whether fetcher and leader have nothing to exchange until the partition changes.
     pub(super) fn is_quiet_for(&self, known: &SessionPartition, replica: Option<BrokerId>) -> bool {
         let end = if replica.is_some() { self.log.log_end() } else { self.log.high_watermark() };
-        known.told == Some((self.log.high_watermark(), self.log.log_start()))
+        known.last_sent == Some((self.log.high_watermark(), self.log.log_start()))
             && !self.log.has_batch(known.fetch.fetch_offset, end)
             && replica.is_none_or(|id| self.isr.isr().contains(&id))
     }
@@ -285,7 +285,7 @@ impl Partition {
     }
 
     /// Marks this partition as dirty in every session. Must be called before the log end moves.
-    pub(super) fn announce(&mut self, sessions: &mut FetchSessions, wake: Wake) {
+    pub(super) fn notify_sessions(&mut self, sessions: &mut FetchSessions, wake: Wake) {
         for remote in &mut self.remotes {
             remote.settle(sessions, self.log.log_end());
         }

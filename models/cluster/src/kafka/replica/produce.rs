@@ -8,7 +8,7 @@ use faultline_types::time::Instant;
 use super::ReplicaManager;
 use super::leader::Appended;
 use super::partition::ProduceWaiter;
-use super::purgatory::{Asker, ProduceSlot};
+use super::purgatory::{ProduceSlot, Requester};
 use super::storage::FlushWaiter;
 use crate::kafka::config::Acks;
 use crate::kafka::metadata_cache::MetadataCache;
@@ -20,7 +20,7 @@ impl ReplicaManager {
     /// for `acks=all`. With `acks=0` there is no response, and an error closes the connection.
     pub fn produce(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, origin: Origin, request: ProduceRequest) {
         let deadline = ctx.now + request.timeout;
-        self.append_and_answer(ctx, cache, Asker::Client(origin), request.acks, deadline, &request.batches);
+        self.append_and_answer(ctx, cache, Requester::Client(origin), request.acks, deadline, &request.batches);
     }
 
     /// Appends for a client or for the broker's own coordinator (`ReplicaManager.appendRecords`).
@@ -28,7 +28,7 @@ impl ReplicaManager {
         &mut self,
         ctx: &mut Ctx<'_>,
         cache: &MetadataCache,
-        asker: Asker,
+        requester: Requester,
         acks: Acks,
         deadline: Instant,
         batches: &[(TopicPartition, Arc<RecordBatch>)],
@@ -37,18 +37,18 @@ impl ReplicaManager {
         let mut flushes = Vec::new();
         for (id, batch) in batches {
             // `KafkaApis.handleProduceRequest` checks the metadata cache before the replica.
-            let (slot, flush) = if matches!(asker, Asker::Client(_)) && !cache.contains(*id) {
+            let (slot, flush) = if matches!(requester, Requester::Client(_)) && !cache.contains(*id) {
                 (refused(*id, batch, ErrorCode::UnknownTopicOrPartition), None)
             } else {
-                self.produce_one(ctx, cache, (*id, batch), asker, acks, slots.len() as u32)
+                self.produce_one(ctx, cache, (*id, batch), requester, acks, slots.len() as u32)
             };
             slots.push(slot);
             flushes.extend(flush);
         }
         let produce = self.shared.produces.next_id();
         if !flushes.is_empty() || slots.iter().any(|slot| slot.waiting) {
-            let asker = if acks == Acks::None { Asker::Nobody } else { asker };
-            self.shared.produces.wait(ctx, asker, deadline, slots, flushes.len() as u32);
+            let requester = if acks == Acks::None { Requester::Nobody } else { requester };
+            self.shared.produces.wait(ctx, requester, deadline, slots, flushes.len() as u32);
             for id in flushes {
                 if let Some(partition) = self.partitions.get(id) {
                     let waiter = FlushWaiter::Produce(produce);
@@ -56,8 +56,8 @@ impl ReplicaManager {
                 }
             }
         } else if acks != Acks::None {
-            self.shared.produces.tell(ctx, &mut self.shared.answers, asker, &slots);
-        } else if let Asker::Client(origin) = asker
+            self.shared.produces.respond(ctx, &mut self.shared.answers, requester, &slots);
+        } else if let Requester::Client(origin) = requester
             && slots.iter().any(|slot| slot.result.error != ErrorCode::None)
         {
             self.shared.answers.hang_up(ctx, origin.conn);
@@ -72,7 +72,7 @@ impl ReplicaManager {
         ctx: &mut Ctx<'_>,
         cache: &MetadataCache,
         (id, batch): (TopicPartition, &RecordBatch),
-        asker: Asker,
+        requester: Requester,
         acks: Acks,
         slot: u32,
     ) -> (ProduceSlot, Option<TopicPartition>) {
@@ -81,7 +81,7 @@ impl ReplicaManager {
             return (refused(id, batch, self.missing(id, ErrorCode::NotLeaderOrFollower)), None);
         };
         let shared = &mut self.shared;
-        let admitted_as = if matches!(asker, Asker::CoordinatorRuntime(_)) { Acks::Leader } else { acks };
+        let admitted_as = if matches!(requester, Requester::CoordinatorRuntime(_)) { Acks::Leader } else { acks };
         let appended = match partition.append_as_leader(ctx, cache, shared, batch, admitted_as) {
             Ok(appended) => appended,
             Err(error) => return (refused(id, batch, error), None),
@@ -93,7 +93,7 @@ impl ReplicaManager {
                 partition.await_high_watermark(ProduceWaiter { required, produce: shared.produces.next_id(), slot });
                 ErrorCode::RequestTimedOut
             }
-            Acks::All => partition.acks_all_verdict(shared),
+            Acks::All => partition.acks_all_result(shared),
             Acks::Leader | Acks::None => ErrorCode::None,
         };
         if error == ErrorCode::None && acks != Acks::None {

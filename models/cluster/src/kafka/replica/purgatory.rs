@@ -79,7 +79,7 @@ pub(super) struct ProduceSlot {
 
 /// Recipient of an append's result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Asker {
+pub(super) enum Requester {
     Nobody,
     Client(Origin),
     /// The broker's own group coordinator, with its id for the append.
@@ -91,7 +91,7 @@ pub(super) enum Asker {
 
 #[derive(Clone, Debug, Hash)]
 struct DelayedProduce {
-    asker: Asker,
+    requester: Requester,
     deadline: Instant,
     slots: Vec<ProduceSlot>,
     /// Number of waiting slots plus outstanding flushes.
@@ -128,7 +128,7 @@ impl ProducePurgatory {
     pub(super) fn wait(
         &mut self,
         ctx: &mut Ctx<'_>,
-        asker: Asker,
+        requester: Requester,
         deadline: Instant,
         slots: Vec<ProduceSlot>,
         flushes: u32,
@@ -136,7 +136,7 @@ impl ProducePurgatory {
         let id = self.next;
         self.next += 1;
         let pending = slots.iter().filter(|slot| slot.waiting).count() as u32 + flushes;
-        self.delayed.insert(id, DelayedProduce { asker, deadline, slots, pending });
+        self.delayed.insert(id, DelayedProduce { requester, deadline, slots, pending });
         if deadline < Instant::MAX {
             self.deadlines.insert(ctx, deadline, id);
         }
@@ -178,7 +178,7 @@ impl ProducePurgatory {
     pub(super) fn drop_conn(&mut self, conn: ConnId) {
         let deadlines = &mut self.deadlines;
         self.delayed.retain(|id, delayed| {
-            let keep = !matches!(delayed.asker, Asker::Client(origin) if origin.conn == conn);
+            let keep = !matches!(delayed.requester, Requester::Client(origin) if origin.conn == conn);
             if !keep {
                 deadlines.remove(delayed.deadline, id);
             }
@@ -189,17 +189,23 @@ impl ProducePurgatory {
     fn answer(&mut self, ctx: &mut Ctx<'_>, answers: &mut Answers, id: u64) {
         let Some(delayed) = self.delayed.remove(id) else { return };
         self.deadlines.remove(delayed.deadline, id);
-        self.tell(ctx, answers, delayed.asker, &delayed.slots);
+        self.respond(ctx, answers, delayed.requester, &delayed.slots);
     }
 
     /// Sends the results to the requester.
-    pub(super) fn tell(&mut self, ctx: &mut Ctx<'_>, answers: &mut Answers, asker: Asker, slots: &[ProduceSlot]) {
-        match asker {
-            Asker::Nobody => {}
-            Asker::Client(origin) => {
+    pub(super) fn respond(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        answers: &mut Answers,
+        requester: Requester,
+        slots: &[ProduceSlot],
+    ) {
+        match requester {
+            Requester::Nobody => {}
+            Requester::Client(origin) => {
                 answers.send(ctx, origin, Response::Produce(slots.iter().map(|slot| slot.result).collect()));
             }
-            Asker::Coordinator(append) | Asker::CoordinatorRuntime(append) => {
+            Requester::Coordinator(append) | Requester::CoordinatorRuntime(append) => {
                 self.appended.extend(slots.iter().map(|slot| appended(append, slot.result)));
             }
         }

@@ -15,13 +15,13 @@ impl Partition {
         if !self.is_leader() || shared.config.replica_selector_class != Some(ReplicaSelector::RackAware) {
             return None;
         }
-        let stands_there = |id: BrokerId| shared.racks.get(&id) == Some(rack);
-        if stands_there(shared.broker) {
+        let is_in_rack = |id: BrokerId| shared.racks.get(&id) == Some(rack);
+        if is_in_rack(shared.broker) {
             return None;
         }
         let holds = |end: u64, start: u64| (start..=end).contains(&offset);
         let candidates = self.remotes.iter().filter(|remote| {
-            stands_there(remote.id)
+            is_in_rack(remote.id)
                 && self.isr.isr().contains(&remote.id)
                 && remote.log_end.is_some_and(|end| holds(end, remote.log_start))
         });

@@ -24,7 +24,7 @@ pub(super) struct SessionPartition {
     /// The fetcher's last requested position.
     pub(super) fetch: FetchPartition,
     /// High watermark and log start offset last sent to the fetcher, if any.
-    pub(super) told: Option<(u64, u64)>,
+    pub(super) last_sent: Option<(u64, u64)>,
 }
 
 /// A delayed fetch.
@@ -50,7 +50,7 @@ pub(super) struct Session {
     /// All partitions in the session.
     pub(super) partitions: ByPartition<SessionPartition>,
     /// Partitions that may have changed.
-    news: SortedSet<TopicPartition>,
+    dirty: SortedSet<TopicPartition>,
     /// The partition after which the next response starts, so that size-limited responses serve all partitions in turn.
     pub(super) cursor: Option<TopicPartition>,
     /// Arrival time of the last fetch.
@@ -66,24 +66,24 @@ pub(super) struct Session {
 
 impl Session {
     /// Returns the first dirty partition to serve.
-    pub(super) fn first_news(&self) -> Option<TopicPartition> {
-        self.cursor.and_then(|cursor| self.news.after(cursor)).or_else(|| self.news.first())
+    pub(super) fn first_dirty(&self) -> Option<TopicPartition> {
+        self.cursor.and_then(|cursor| self.dirty.after(cursor)).or_else(|| self.dirty.first())
     }
 
     /// Returns the dirty partition after `served`, or `None` on wrapping around to the cursor. `near` is a search hint
     /// that the caller initialises to 0.
-    pub(super) fn next_news(&self, served: TopicPartition, near: &mut usize) -> Option<TopicPartition> {
-        let next = self.news.after_near(served, near);
+    pub(super) fn next_dirty(&self, served: TopicPartition, near: &mut usize) -> Option<TopicPartition> {
+        let next = self.dirty.after_near(served, near);
         match self.cursor {
             None => next,
-            Some(cursor) if served > cursor => next.or_else(|| self.news.first().filter(|first| *first <= cursor)),
+            Some(cursor) if served > cursor => next.or_else(|| self.dirty.first().filter(|first| *first <= cursor)),
             Some(cursor) => next.filter(|next| *next <= cursor),
         }
     }
 
     /// Marks a partition as quiet.
-    pub(super) fn hush(&mut self, partition: TopicPartition) {
-        self.news.remove(&partition);
+    pub(super) fn mark_quiet(&mut self, partition: TopicPartition) {
+        self.dirty.remove(&partition);
     }
 }
 
@@ -125,16 +125,16 @@ impl FetchSessions {
 
     /// Opens the session of a full fetch.
     pub(super) fn open(&mut self, conn: ConnId, request: &FetchRequest) -> u32 {
-        let told = None;
+        let last_sent = None;
         let partitions =
-            request.partitions.iter().map(|fetch| (fetch.partition, SessionPartition { fetch: *fetch, told }));
+            request.partitions.iter().map(|fetch| (fetch.partition, SessionPartition { fetch: *fetch, last_sent }));
         let session = Session {
             conn,
             replica: request.replica,
             replica_epoch: request.replica_epoch,
             next_epoch: 1,
             partitions: partitions.collect(),
-            news: request.partitions.iter().map(|fetch| fetch.partition).collect(),
+            dirty: request.partitions.iter().map(|fetch| fetch.partition).collect(),
             cursor: None,
             last_fetch: Instant::ZERO,
             max_bytes: request.max_bytes.into(),
@@ -162,9 +162,9 @@ impl FetchSessions {
         session.next_epoch = session.next_epoch.checked_add(1).unwrap_or(1);
         session.max_bytes = request.max_bytes.into();
         for fetch in &request.partitions {
-            let told = session.partitions.get(fetch.partition).and_then(|known| known.told);
-            session.partitions.insert(fetch.partition, SessionPartition { fetch: *fetch, told });
-            session.news.insert(fetch.partition);
+            let last_sent = session.partitions.get(fetch.partition).and_then(|known| known.last_sent);
+            session.partitions.insert(fetch.partition, SessionPartition { fetch: *fetch, last_sent });
+            session.dirty.insert(fetch.partition);
         }
         Ok(id)
     }
@@ -182,7 +182,7 @@ impl FetchSessions {
     /// Marks a partition as dirty in a session and, if `wake`, wakes the session's delayed fetch.
     pub(super) fn note(&mut self, id: u32, partition: TopicPartition, wake: bool) {
         let Some(session) = self.sessions.get_mut(id as usize).and_then(Option::as_mut) else { return };
-        session.news.insert(partition);
+        session.dirty.insert(partition);
         if wake && session.waiting.is_some() && !session.woken {
             session.woken = true;
             self.woken.push(id);

@@ -61,7 +61,7 @@ pub(super) enum Flush {
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Storage {
     next: u64,
-    under_way: SortedMap<u64, Flush>,
+    in_flight: SortedMap<u64, Flush>,
     pub(super) high_watermarks: Checkpoint,
     pub(super) recovery_points: Checkpoint,
     pub(super) dirs: Dirs,
@@ -73,7 +73,7 @@ impl Storage {
         let none: Checkpoint = Arc::new([]);
         Self {
             next: 0,
-            under_way: SortedMap::default(),
+            in_flight: SortedMap::default(),
             high_watermarks: Arc::clone(&none),
             recovery_points: none,
             dirs: Dirs::new(dirs),
@@ -95,14 +95,14 @@ impl Storage {
 
     /// Drops the requests in flight and keeps the file contents.
     fn crash(&mut self) {
-        self.under_way.clear();
+        self.in_flight.clear();
         self.dirs.crash();
     }
 
     /// Registers a disk request and returns its token.
     pub(super) fn begin(&mut self, what: Flush) -> DiskToken {
         self.next += 1;
-        self.under_way.insert(self.next, what);
+        self.in_flight.insert(self.next, what);
         DiskToken(self.next)
     }
 
@@ -110,7 +110,7 @@ impl Storage {
     /// one list for all.
     fn write_checkpoint(&mut self, ctx: &mut Ctx<'_>, what: Flush, entries: usize) {
         // The scheduler runs one instance of a task at a time: the next one waits for a slow fsync.
-        if self.under_way.values().any(|other| std::mem::discriminant(other) == std::mem::discriminant(&what)) {
+        if self.in_flight.values().any(|other| std::mem::discriminant(other) == std::mem::discriminant(&what)) {
             return;
         }
         let online = self.dirs.online();
@@ -140,7 +140,7 @@ impl ReplicaManager {
         token: DiskToken,
         result: Result<(), DiskError>,
     ) {
-        let Some(done) = self.shared.storage.under_way.remove(token.0) else { return };
+        let Some(done) = self.shared.storage.in_flight.remove(token.0) else { return };
         let result = match &done {
             Flush::Log { partition, .. } => self
                 .partitions

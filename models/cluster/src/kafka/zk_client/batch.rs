@@ -9,7 +9,7 @@ use crate::zk::protocol::{Op, ZkError};
 
 /// Originator of a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Asker {
+pub(super) enum Requester {
     /// The controller or the broker.
     User(super::ZkUser),
     /// A step of the registration.
@@ -20,14 +20,14 @@ pub(super) enum Asker {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Round {
     /// Every request is answered.
-    Complete(Asker, ZkBatch, Vec<ZkReply>),
+    Complete(Requester, ZkBatch, Vec<ZkReply>),
     /// Some requests were lost with the connection.
     Lost(ZkBatch),
 }
 
 #[derive(Clone, Debug, Hash)]
 struct Batch {
-    asker: Asker,
+    requester: Requester,
     ops: Vec<Op>,
     replies: Vec<Option<ZkReply>>,
     /// Number of unanswered requests in this round.
@@ -46,14 +46,14 @@ pub(super) struct Batches {
 
 impl Batches {
     /// Queues a new batch. An empty one is complete at once.
-    pub(super) fn add(&mut self, asker: Asker, ops: Vec<Op>) -> (ZkBatch, Option<Round>) {
+    pub(super) fn add(&mut self, requester: Requester, ops: Vec<Op>) -> (ZkBatch, Option<Round>) {
         let batch = self.next_number();
         if ops.is_empty() {
-            return (batch, Some(Round::Complete(asker, batch, Vec::new())));
+            return (batch, Some(Round::Complete(requester, batch, Vec::new())));
         }
         let open = ops.len();
         self.queue.extend((0..open).map(|index| (batch, index)));
-        self.batches.insert(batch, Batch { asker, replies: vec![None; open], ops, open });
+        self.batches.insert(batch, Batch { requester, replies: vec![None; open], ops, open });
         (batch, None)
     }
 
@@ -81,7 +81,7 @@ impl Batches {
     /// Whether the controller's event thread waits for a request.
     pub(super) fn is_controllers(&self, request: ZkRequestId) -> bool {
         let batch = self.in_flight.get(&request).and_then(|(number, _)| self.batches.get(number));
-        batch.is_some_and(|batch| batch.asker != Asker::User(super::ZkUser::Broker))
+        batch.is_some_and(|batch| batch.requester != Requester::User(super::ZkUser::Broker))
     }
 
     /// Records a reply. Returns the round's result if this was its last reply.
@@ -99,7 +99,7 @@ impl Batches {
             return Some(Round::Lost(number));
         }
         let batch = self.batches.remove(&number).expect("it was just found");
-        Some(Round::Complete(batch.asker, number, batch.replies.into_iter().flatten().collect()))
+        Some(Round::Complete(batch.requester, number, batch.replies.into_iter().flatten().collect()))
     }
 
     /// Requeues the lost requests of a batch.
@@ -112,7 +112,7 @@ impl Batches {
     }
 
     /// Abandons a batch and returns its originator.
-    pub(super) fn give_up(&mut self, number: ZkBatch) -> Option<Asker> {
-        self.batches.remove(&number).map(|batch| batch.asker)
+    pub(super) fn give_up(&mut self, number: ZkBatch) -> Option<Requester> {
+        self.batches.remove(&number).map(|batch| batch.requester)
     }
 }

@@ -8,7 +8,7 @@ use faultline_types::id::{Address, BrokerId, ConnId, SessionId};
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
-use super::batch::{Asker, Batches, Round};
+use super::batch::{Batches, Requester, Round};
 use super::registration::{Next, Registration, Sessions};
 use super::{ZkAnswer, ZkBatch, ZkReply, ZkRequests, ZkUser};
 use crate::kafka::Timer as KafkaTimer;
@@ -172,7 +172,7 @@ impl KafkaZkClient {
     pub fn on_retry_registration(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(registration) = self.registration.as_mut().filter(|r| r.is_pausing()) {
             let ops = registration.create();
-            self.ask(ctx, Asker::Registration, ops);
+            self.ask(ctx, Requester::Registration, ops);
         }
     }
 
@@ -194,7 +194,7 @@ impl KafkaZkClient {
                         self.notices.push_back(ZkNotice::Answer(ZkUser::Controller, answer));
                     }
                     ZkClientEvent::Reply { request, result: Err(ZkError::SessionExpired), .. }
-                        if self.is_never_told(ctx, request) => {}
+                        if self.is_reply_lost(ctx, request) => {}
                     ZkClientEvent::Reply { request, zxid, mut result } => {
                         if result == Err(ZkError::SessionExpired) && self.requests_outlive_sessions() {
                             result = Err(ZkError::ConnectionLoss);
@@ -231,7 +231,7 @@ impl KafkaZkClient {
     /// The thread that delivers replies exits right after reporting the expiry. A caller at that instant checks whether
     /// the thread is still running (`wasKilled`) and then enqueues the reply. The reply is lost if the thread exits
     /// between those two steps.
-    fn is_never_told(&mut self, ctx: &mut Ctx<'_>, request: ZkRequestId) -> bool {
+    fn is_reply_lost(&mut self, ctx: &mut Ctx<'_>, request: ZkRequestId) -> bool {
         self.spec.defects.has(Defect::HungEventThread)
             && self.batches.is_controllers(request)
             && self.expired_at.take() == Some(ctx.now)
@@ -266,10 +266,10 @@ impl KafkaZkClient {
 
     fn on_round(&mut self, ctx: &mut Ctx<'_>, round: Round) {
         match round {
-            Round::Complete(Asker::User(user), batch, replies) => {
+            Round::Complete(Requester::User(user), batch, replies) => {
                 self.notices.push_back(ZkNotice::Answer(user, ZkAnswer::Replies(batch, replies)));
             }
-            Round::Complete(Asker::Registration, _, replies) => {
+            Round::Complete(Requester::Registration, _, replies) => {
                 let sessions = Sessions {
                     remembered: self.remembered_session,
                     current: self.zk.session(),
@@ -279,7 +279,7 @@ impl KafkaZkClient {
                 let reply = replies.first().expect("each step of a registration is one request");
                 match registration.on_reply(reply, sessions) {
                     Next::Ask(ops) => {
-                        self.batches.add(Asker::Registration, ops);
+                        self.batches.add(Requester::Registration, ops);
                     }
                     Next::Wait => {
                         let timer = Timer::Kafka(KafkaTimer::Broker(BrokerTimer::RetryRegistration));
@@ -300,10 +300,10 @@ impl KafkaZkClient {
     /// `ZooKeeperClientExpiredException`.
     fn abort(&mut self, batch: ZkBatch) {
         match self.batches.give_up(batch) {
-            Some(Asker::User(user)) => {
+            Some(Requester::User(user)) => {
                 self.notices.push_back(ZkNotice::Answer(user, ZkAnswer::SessionExpired(batch)));
             }
-            Some(Asker::Registration) => self.abort_registration(),
+            Some(Requester::Registration) => self.abort_registration(),
             None => {}
         }
     }
@@ -327,8 +327,8 @@ impl KafkaZkClient {
         self.notices.push_back(ZkNotice::Answer(user, ZkAnswer::Registered(batch, outcome)));
     }
 
-    fn ask(&mut self, ctx: &mut Ctx<'_>, asker: Asker, ops: Vec<Op>) -> ZkBatch {
-        let (batch, round) = self.batches.add(asker, ops);
+    fn ask(&mut self, ctx: &mut Ctx<'_>, requester: Requester, ops: Vec<Op>) -> ZkBatch {
+        let (batch, round) = self.batches.add(requester, ops);
         if let Some(round) = round {
             self.on_round(ctx, round);
         }
@@ -341,7 +341,7 @@ impl KafkaZkClient {
 
 impl ZkRequests for KafkaZkClient {
     fn submit(&mut self, ctx: &mut Ctx<'_>, user: ZkUser, ops: Vec<Op>) -> ZkBatch {
-        self.ask(ctx, Asker::User(user), ops)
+        self.ask(ctx, Requester::User(user), ops)
     }
 
     fn register_broker(&mut self, ctx: &mut Ctx<'_>, user: ZkUser) -> ZkBatch {
@@ -356,7 +356,7 @@ impl ZkRequests for KafkaZkClient {
         let mut registration = Registration::new(batch, user, path, znode::encode(&znode));
         let ops = registration.create();
         self.registration = Some(registration);
-        self.ask(ctx, Asker::Registration, ops);
+        self.ask(ctx, Requester::Registration, ops);
         batch
     }
 

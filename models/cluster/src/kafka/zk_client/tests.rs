@@ -24,7 +24,7 @@ struct User {
     zk: KafkaZkClient,
     notices: Vec<ZkNotice>,
     /// Whether it submits another request on learning of the expiry, before there is a new handle.
-    goes_on: bool,
+    resubmits: bool,
 }
 
 impl Hash for User {
@@ -60,8 +60,8 @@ impl Process for User {
         }
         while let Some(notice) = self.zk.next_notice() {
             match notice {
-                ZkNotice::Expired if !self.goes_on => self.zk.reinitialize(ctx),
-                ZkNotice::Answer(user, ZkAnswer::SessionExpired(_)) if self.goes_on => {
+                ZkNotice::Expired if !self.resubmits => self.zk.reinitialize(ctx),
+                ZkNotice::Answer(user, ZkAnswer::SessionExpired(_)) if self.resubmits => {
                     self.zk.submit(ctx, user, vec![read()]);
                 }
                 _ => {}
@@ -90,7 +90,7 @@ impl Stage {
         let config = BrokerConfig { zookeeper_client_cnxn_socket: socket, ..BrokerConfig::default() };
         let spec =
             KafkaZkSpec { broker: BrokerId(5), config: config.into(), zookeeper: [server_address(0)].into(), defects };
-        let user = User { zk: KafkaZkClient::new(spec), notices: Vec::new(), goes_on: false };
+        let user = User { zk: KafkaZkClient::new(spec), notices: Vec::new(), resubmits: false };
         Self(Harness::new(vec![Cast::Server(ScriptedServer::new(Conduct::Serve)), Cast::Subject(user)]))
     }
 
@@ -195,7 +195,7 @@ fn a_request_at_the_instant_of_the_expiry_may_never_be_answered() {
     const EXPIRIES: usize = 12;
     let answered = |defects| {
         let mut stage = Stage::new(ClientCnxnSocket::Nio, defects);
-        stage.0.process_mut(USER).subject_mut().goes_on = true;
+        stage.0.process_mut(USER).subject_mut().resubmits = true;
         let mut answers = Vec::new();
         for _ in 0..EXPIRIES {
             answers.append(&mut stage.expire(|_| {}));

@@ -433,7 +433,7 @@ impl ZooKeeper {
 
     /// One pass of `SendThread.run`: drops a silent connection, pings an idle one, and computes the next wake-up.
     fn run_send_thread(&mut self, ctx: &mut Ctx<'_>, out: &mut Vec<ZkClientEvent>) {
-        let patience = match self.state {
+        let silence_limit = match self.state {
             State::Connected { .. } => self.read_timeout,
             State::Dialling { .. } | State::Priming { .. } => self.connect_timeout,
             State::Idle | State::Waiting { .. } | State::CleaningUp { .. } | State::Closed => return,
@@ -441,7 +441,7 @@ impl ZooKeeper {
         if self.has_given_up(ctx) {
             return self.expire(ctx, out);
         }
-        if ctx.now - self.last_heard >= patience {
+        if ctx.now - self.last_heard >= silence_limit {
             self.lose(ctx, out);
             return;
         }

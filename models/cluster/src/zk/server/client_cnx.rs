@@ -138,13 +138,13 @@ impl Server {
         &mut self,
         ctx: &mut Ctx<'_>,
         conn: ConnId,
-        (last_zxid_seen, wish): (Zxid, Span),
+        (last_zxid_seen, requested_timeout): (Zxid, Span),
         (session, given): (SessionId, u64),
     ) {
         if last_zxid_seen > self.tree.last_processed() {
             return self.close_client(ctx, conn);
         }
-        let timeout = self.spec.config.negotiate(wish);
+        let timeout = self.spec.config.negotiate(requested_timeout);
         let new = session == SessionId(0);
         let session = if new { self.next_session_id() } else { session };
         if !new && let Some(&old) = self.clients.by_session.get(&session) {
@@ -170,7 +170,7 @@ impl Server {
                 self.finish_session(ctx, conn, valid);
             }
             Role::Following(_) if new => self.forward(ctx, session, 0, kind),
-            Role::Following(_) => self.tell_leader(ctx, QuorumPacket::Revalidate { session, timeout }),
+            Role::Following(_) => self.send_to_leader(ctx, QuorumPacket::Revalidate { session, timeout }),
             Role::Joining | Role::Looking(_) => {}
         }
     }

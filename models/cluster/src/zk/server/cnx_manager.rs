@@ -53,7 +53,7 @@ struct Peer {
 pub(super) struct CnxManager {
     peers: BTreeMap<Sid, Peer>,
     /// Accepted connections whose peer has not identified itself yet.
-    strangers: BTreeMap<ConnId, TimerId>,
+    unidentified: BTreeMap<ConnId, TimerId>,
     by_conn: BTreeMap<ConnId, Sid>,
 }
 
@@ -106,12 +106,12 @@ impl CnxManager {
     }
 
     pub(super) fn owns(&self, conn: ConnId) -> bool {
-        self.by_conn.contains_key(&conn) || self.strangers.contains_key(&conn)
+        self.by_conn.contains_key(&conn) || self.unidentified.contains_key(&conn)
     }
 
     pub(super) fn accepted(&mut self, ctx: &mut Ctx<'_>, members: Members<'_>, conn: ConnId) {
         let timer = ctx.set_timer(members.greeting_timeout, Timer::ZkServer(ZkServerTimer::Dial(conn)));
-        self.strangers.insert(conn, timer);
+        self.unidentified.insert(conn, timer);
     }
 
     /// Greets the peer on a new outbound connection. Only the connection opened by the higher server id is kept.
@@ -129,7 +129,7 @@ impl CnxManager {
 
     /// Handles the greeting on an accepted connection (`handleConnection`).
     pub(super) fn greeted(&mut self, ctx: &mut Ctx<'_>, members: Members<'_>, conn: ConnId, sid: Sid) {
-        let Some(timer) = self.strangers.remove(&conn) else { return };
+        let Some(timer) = self.unidentified.remove(&conn) else { return };
         ctx.cancel(timer);
         if sid < members.me {
             if let Some(old) = self.peers.entry(sid).or_default().worker.take() {
@@ -153,7 +153,7 @@ impl CnxManager {
     }
 
     pub(super) fn closed(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
-        if let Some(timer) = self.strangers.remove(&conn) {
+        if let Some(timer) = self.unidentified.remove(&conn) {
             ctx.cancel(timer);
         }
         if let Some(sid) = self.by_conn.remove(&conn) {

@@ -189,7 +189,7 @@ mod tests {
         Vote { peer_epoch, zxid: Zxid::new(peer_epoch, counter), leader: Sid(leader) }
     }
 
-    fn say(state: PeerState, vote: Vote, round: u64) -> Notification {
+    fn notification_of(state: PeerState, vote: Vote, round: u64) -> Notification {
         Notification { state, vote, round }
     }
 
@@ -218,7 +218,7 @@ mod tests {
                 assert_eq!(a.cmp(b), key(a).cmp(&key(b)), "{a:?} against {b:?}");
                 assert_eq!(a == b, key(a) == key(b));
                 let mut election = Election::new(*a, 3, Span::from_ms(200));
-                election.receive(Sid(2), say(PeerState::Looking, *b, 1), &mut 1);
+                election.receive(Sid(2), notification_of(PeerState::Looking, *b, 1), &mut 1);
                 assert_eq!(election.proposal(), *a.max(b), "a server votes for the better one");
             }
         }
@@ -229,17 +229,17 @@ mod tests {
         let mut election = Election::new(vote(1, 5, 1), 3, Span::from_ms(200));
         let mut round = 1;
         use PeerState::Looking;
-        assert_eq!(election.receive(Sid(1), say(Looking, vote(1, 5, 1), 1), &mut round), Step::Wait);
+        assert_eq!(election.receive(Sid(1), notification_of(Looking, vote(1, 5, 1), 1), &mut round), Step::Wait);
         assert_eq!(
-            election.receive(Sid(2), say(Looking, vote(1, 5, 2), 1), &mut round),
+            election.receive(Sid(2), notification_of(Looking, vote(1, 5, 2), 1), &mut round),
             Step::Broadcast,
             "the vote of 2 is adopted, and the server's old vote no longer counts"
         );
-        assert_eq!(election.receive(Sid(1), say(Looking, vote(1, 5, 2), 1), &mut round), Step::Finalize);
-        assert_eq!(election.receive(Sid(3), say(Looking, vote(1, 4, 3), 1), &mut round), Step::Finalize);
-        assert_eq!(election.receive(Sid(3), say(Looking, vote(1, 6, 3), 1), &mut round), Step::Broadcast);
+        assert_eq!(election.receive(Sid(1), notification_of(Looking, vote(1, 5, 2), 1), &mut round), Step::Finalize);
+        assert_eq!(election.receive(Sid(3), notification_of(Looking, vote(1, 4, 3), 1), &mut round), Step::Finalize);
+        assert_eq!(election.receive(Sid(3), notification_of(Looking, vote(1, 6, 3), 1), &mut round), Step::Broadcast);
         assert_eq!(election.silence(), None);
-        assert_eq!(election.receive(Sid(1), say(Looking, vote(1, 6, 3), 1), &mut round), Step::Finalize);
+        assert_eq!(election.receive(Sid(1), notification_of(Looking, vote(1, 6, 3), 1), &mut round), Step::Finalize);
         assert_eq!(election.silence(), Some(vote(1, 6, 3)));
     }
 
@@ -249,9 +249,15 @@ mod tests {
         let mut round = 7;
         let led = vote(2, 0, 5);
         for sid in [2, 3, 4] {
-            assert_eq!(election.receive(Sid(sid), say(PeerState::Following, led, 3), &mut round), Step::Wait);
+            assert_eq!(
+                election.receive(Sid(sid), notification_of(PeerState::Following, led, 3), &mut round),
+                Step::Wait
+            );
         }
-        assert_eq!(election.receive(Sid(5), say(PeerState::Leading, led, 3), &mut round), Step::Decided(led));
+        assert_eq!(
+            election.receive(Sid(5), notification_of(PeerState::Leading, led, 3), &mut round),
+            Step::Decided(led)
+        );
         assert_eq!(round, 3, "the joiner takes the ensemble's round");
     }
 }

@@ -171,7 +171,7 @@ impl Server {
         leader.phase = LeaderPhase::EpochAcks;
         leader.electing.insert(self.spec.sid);
         self.leader_deadline(ctx);
-        self.each_handler_in(ctx, HandlerPhase::AwaitEpoch, Self::tell_epoch);
+        self.each_handler_in(ctx, HandlerPhase::AwaitEpoch, Self::send_leader_info);
     }
 
     /// `waitForEpochAck`. Returns false if the learner is ahead of the leader, which ends its connection.
@@ -248,7 +248,7 @@ impl Server {
         if let Role::Leading(leader) = &self.role
             && leader.phase != LeaderPhase::Broadcast
         {
-            self.look(ctx);
+            self.start_looking(ctx);
         }
     }
 
@@ -268,7 +268,7 @@ impl Server {
                 .chain([self.spec.sid])
                 .collect();
             if synced.len() <= self.spec.ensemble.len() / 2 {
-                return self.look(ctx);
+                return self.start_looking(ctx);
             }
         }
         leader.tick_skip = !leader.tick_skip;
@@ -284,7 +284,7 @@ impl Server {
         }
         // ZOOKEEPER-1277: the zxid counter is exhausted, so a new epoch is needed.
         if leader.last_proposed.counter() == u32::MAX {
-            return self.look(ctx);
+            return self.start_looking(ctx);
         }
         let zxid = leader.last_proposed.next();
         let session = request.session;

@@ -117,7 +117,7 @@ impl Server {
         if let Role::Following(learner) = &self.role
             && learner.phase == LearnerPhase::Connecting
         {
-            self.look(ctx);
+            self.start_looking(ctx);
         }
     }
 
@@ -136,14 +136,14 @@ impl Server {
     }
 
     /// First half of `registerWithLeader`: sends FOLLOWERINFO and starts reading from the leader.
-    pub(super) fn introduce(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn send_follower_info(&mut self, ctx: &mut Ctx<'_>) {
         let (sid, accepted_epoch) = (self.spec.sid, self.storage.accepted_epoch);
         let generation = self.generation;
         let Role::Following(learner) = &mut self.role else { return };
         learner.last_read = ctx.now;
         learner.read_timer =
             Some(ctx.set_timer(learner.read_timeout, Timer::ZkServer(ZkServerTimer::LearnerRead(generation))));
-        self.tell_leader(ctx, QuorumPacket::FollowerInfo { sid, accepted_epoch });
+        self.send_to_leader(ctx, QuorumPacket::FollowerInfo { sid, accepted_epoch });
     }
 
     /// Retries a refused connection. The loss of an established one ends the follower role.
@@ -205,11 +205,11 @@ impl Server {
         let QuorumPacket::LeaderInfo { epoch } = packet else {
             let what = format!("{} instead of LEADERINFO", packet.name());
             ctx.observe(Observation::ZkIllegalMessage { what: what.into() });
-            return self.look(ctx);
+            return self.start_looking(ctx);
         };
         learner.epoch = epoch;
         match epoch.cmp(&accepted) {
-            std::cmp::Ordering::Less => self.look(ctx),
+            std::cmp::Ordering::Less => self.start_looking(ctx),
             std::cmp::Ordering::Equal => self.ack_epoch_to_leader(ctx, None),
             std::cmp::Ordering::Greater => {
                 learner.blocked = true;
@@ -228,10 +228,10 @@ impl Server {
         let last_zxid = self.tree.last_processed();
         let Role::Following(learner) = &mut self.role else { return };
         learner.phase = LearnerPhase::Synchronizing;
-        self.tell_leader(ctx, QuorumPacket::AckEpoch { last_zxid, current_epoch });
+        self.send_to_leader(ctx, QuorumPacket::AckEpoch { last_zxid, current_epoch });
     }
 
-    pub(super) fn tell_leader(&mut self, ctx: &mut Ctx<'_>, packet: QuorumPacket) {
+    pub(super) fn send_to_leader(&mut self, ctx: &mut Ctx<'_>, packet: QuorumPacket) {
         if let Role::Following(learner) = &self.role
             && let Some(conn) = learner.conn
         {
@@ -272,7 +272,7 @@ impl Server {
             QuorumPacket::Commit { .. }
                 if breaks && learner.phase == LearnerPhase::Finishing && learner.not_logged.is_empty() =>
             {
-                self.look(ctx);
+                self.start_looking(ctx);
             }
             QuorumPacket::Commit { zxid } => learner.committed.push_back(zxid),
             QuorumPacket::NewLeader { .. } => self.new_leader_received(ctx),
@@ -280,7 +280,7 @@ impl Server {
             packet => {
                 let what = format!("{} while {:?}", packet.name(), learner.phase);
                 ctx.observe(Observation::ZkIllegalMessage { what: what.into() });
-                self.look(ctx);
+                self.start_looking(ctx);
             }
         }
     }
@@ -293,7 +293,7 @@ impl Server {
         self.storage.truncate(ctx, len);
         self.tree = self.storage.load();
         self.refill_committed_log();
-        self.reported_no_further_than(self.storage.log().end());
+        self.rewind_reported(self.storage.log().end());
         ctx.observe(Observation::ZkTruncate { epoch, from, zxid: self.storage.last_zxid() });
     }
 
@@ -329,7 +329,7 @@ impl Server {
     fn install(&mut self, ctx: &mut Ctx<'_>, epoch: u32, snapshot: &Snapshot) {
         let common = self.storage.log().common_prefix(snapshot.log());
         let shared = snapshot.log().position(common);
-        self.reported_no_further_than(shared);
+        self.rewind_reported(shared);
         if common < self.storage.log().len() {
             ctx.observe(Observation::ZkTruncate { epoch, from: self.storage.last_zxid(), zxid: shared.zxid });
         }
@@ -393,7 +393,7 @@ impl Server {
         // Its ACKs race even if the log was written earlier (ZOOKEEPER-4643 fixed).
         if let Role::Following(learner) = &mut self.role {
             for zxid in std::mem::take(&mut learner.held_acks) {
-                self.tell_leader(ctx, QuorumPacket::Ack { zxid });
+                self.send_to_leader(ctx, QuorumPacket::Ack { zxid });
             }
         }
         self.storage.release();
@@ -417,7 +417,7 @@ impl Server {
         learner.read_timer = Some(ctx.set_timer(read_timeout, Timer::ZkServer(ZkServerTimer::LearnerRead(generation))));
         let zxid = Zxid::new(learner.epoch, 0);
         ctx.observe(Observation::ZkAck { zxid, history: self.committed_history() });
-        self.tell_leader(ctx, QuorumPacket::Ack { zxid });
+        self.send_to_leader(ctx, QuorumPacket::Ack { zxid });
         self.unblock(ctx);
     }
 
@@ -436,7 +436,7 @@ impl Server {
         let Role::Following(learner) = &mut self.role else { return };
         if learner.phase != LearnerPhase::Finishing {
             ctx.observe(Observation::ZkIllegalMessage { what: "UPTODATE before NEWLEADER".into() });
-            return self.look(ctx);
+            return self.start_looking(ctx);
         }
         learner.phase = LearnerPhase::Serving;
         let epoch = learner.epoch;
@@ -444,9 +444,9 @@ impl Server {
         let batch = std::mem::take(&mut learner.not_logged);
         let committed = std::mem::take(&mut learner.committed);
         learner.pending.extend(batch.iter().cloned());
-        self.tell_leader(ctx, QuorumPacket::Ack { zxid: Zxid::new(epoch, 0) });
+        self.send_to_leader(ctx, QuorumPacket::Ack { zxid: Zxid::new(epoch, 0) });
         for zxid in held {
-            self.tell_leader(ctx, QuorumPacket::Ack { zxid });
+            self.send_to_leader(ctx, QuorumPacket::Ack { zxid });
         }
         self.vote.peer_epoch = epoch;
         self.has_followed = true;
@@ -473,7 +473,7 @@ impl Server {
             QuorumPacket::Commit { zxid } => self.follower_commit(ctx, zxid),
             QuorumPacket::Ping { .. } => {
                 let touched = std::mem::take(&mut learner.touched).into_iter().collect();
-                self.tell_leader(ctx, QuorumPacket::Touched(touched));
+                self.send_to_leader(ctx, QuorumPacket::Touched(touched));
             }
             QuorumPacket::Revalidated { session, valid } => self.revalidated(ctx, session, valid),
             QuorumPacket::Sync { session, xid } => self.synced_for_client(ctx, session, xid),
@@ -501,7 +501,7 @@ impl Server {
 
     /// Forwards a client's request to the leader.
     pub(super) fn forward(&mut self, ctx: &mut Ctx<'_>, session: SessionId, xid: i32, kind: RequestKind) {
-        self.tell_leader(ctx, QuorumPacket::Request(Request { session, xid, kind }));
+        self.send_to_leader(ctx, QuorumPacket::Request(Request { session, xid, kind }));
     }
 }
 

@@ -189,13 +189,15 @@ impl Server {
                 handler.sid = Some(sid);
                 handler.phase = HandlerPhase::AwaitEpoch;
                 self.report_epoch(ctx, sid, accepted_epoch);
-                if self.strands(sid, accepted_epoch) && !self.spec.defects.has(Defect::StrandedByAcceptedEpoch) {
-                    return self.look(ctx);
+                if self.has_accepted_newer_epoch(sid, accepted_epoch)
+                    && !self.spec.defects.has(Defect::StrandedByAcceptedEpoch)
+                {
+                    return self.start_looking(ctx);
                 }
                 if let Role::Leading(leader) = &self.role
                     && leader.phase >= LeaderPhase::EpochAcks
                 {
-                    self.tell_epoch(ctx, conn);
+                    self.send_leader_info(ctx, conn);
                 }
             }
             (HandlerPhase::AwaitAckEpoch, QuorumPacket::AckEpoch { last_zxid, current_epoch }) => {
@@ -226,14 +228,14 @@ impl Server {
     }
 
     /// Returns whether a voter has accepted a newer epoch than the leader's, and so can never follow it.
-    fn strands(&self, sid: Sid, accepted_epoch: u32) -> bool {
+    fn has_accepted_newer_epoch(&self, sid: Sid, accepted_epoch: u32) -> bool {
         let Role::Leading(leader) = &self.role else { return false };
         let decided = leader.phase > LeaderPhase::Discovery;
         decided && accepted_epoch > leader.epoch && self.spec.ensemble.contains_key(&sid)
     }
 
     /// Sends LEADERINFO.
-    pub(super) fn tell_epoch(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
+    pub(super) fn send_leader_info(&mut self, ctx: &mut Ctx<'_>, conn: ConnId) {
         let Role::Leading(leader) = &mut self.role else { return };
         let epoch = leader.epoch;
         let Some(handler) = leader.handlers.get_mut(&conn) else { return };

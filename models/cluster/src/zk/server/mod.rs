@@ -282,7 +282,7 @@ impl Server {
         self.reported = self.tree.applied();
         let (digest, tree) = (self.reported.digest, Some(self.tree.digest()));
         ctx.observe(Observation::ZkApply { txn: txn.clone(), digest, tree });
-        self.remember(proposal.clone());
+        self.add_committed_proposal(proposal.clone());
         let closes = matches!(txn.body, TxnBody::CloseSession { .. });
         if let Role::Leading(leader) = &mut self.role {
             leader.prep.applied(txn.zxid);
@@ -301,7 +301,7 @@ impl Server {
     }
 
     /// `addCommittedProposal`.
-    fn remember(&mut self, proposal: Proposal) {
+    fn add_committed_proposal(&mut self, proposal: Proposal) {
         if self.committed_log.len() >= self.spec.config.commit_log_count as usize {
             Arc::make_mut(&mut self.committed_log).pop_front();
         }
@@ -367,7 +367,7 @@ impl Server {
             if matches!(self.role, Role::Leading(_)) {
                 self.process_ack(ctx, self.spec.sid, zxid);
             } else {
-                self.tell_leader(ctx, QuorumPacket::Ack { zxid });
+                self.send_to_leader(ctx, QuorumPacket::Ack { zxid });
             }
         }
     }
@@ -427,7 +427,7 @@ impl Server {
             Role::Following(_) => !self.has_followed,
             Role::Joining | Role::Looking(_) => false,
         };
-        self.after_waits(ctx, if first_time { steps * FIRST_TIME } else { steps }, timer);
+        self.after_waits(ctx, if first_time { steps * COLD_START_FACTOR } else { steps }, timer);
     }
 
     // --- Inputs --------------------------------------------------------------------------------------------------
@@ -484,7 +484,7 @@ impl Server {
             }
             Message::Election(ElectionPacket::Notification(notification)) => {
                 if let Some(from) = self.cnx.sender(conn) {
-                    self.arrives(ctx, from, notification, NOTIFICATION_WAITS);
+                    self.schedule_notification(ctx, from, notification, NOTIFICATION_WAITS);
                 }
             }
             // Kafka requests are not valid on these ports.
@@ -517,10 +517,10 @@ impl Server {
                     self.notified(ctx, from, notification);
                 }
             }
-            ZkServerTimer::ReadFailed(generation) if mine(generation) => self.look(ctx),
+            ZkServerTimer::ReadFailed(generation) if mine(generation) => self.start_looking(ctx),
             ZkServerTimer::ShutDown(generation) if mine(generation) => self.shut_down(ctx),
             ZkServerTimer::Accept(generation) if mine(generation) => self.accept_learners(ctx),
-            ZkServerTimer::Connected(generation) if mine(generation) => self.introduce(ctx),
+            ZkServerTimer::Connected(generation) if mine(generation) => self.send_follower_info(ctx),
             ZkServerTimer::ClientIdle(conn) => self.client_idle(ctx, conn),
             ZkServerTimer::LeaderLoop(_)
             | ZkServerTimer::LearnerRead(_)
@@ -558,7 +558,7 @@ impl Process for Server {
         let mut storage = std::mem::take(&mut self.storage);
         let lost = storage.crash(loss, random);
         *self = Self::with_storage(self.spec.clone(), storage, self.reported, self.rebuilt);
-        self.reported_no_further_than(self.storage.log().end());
+        self.rewind_reported(self.storage.log().end());
         lost
     }
 
@@ -573,7 +573,7 @@ const DISK_FAILED: &str = "severe unrecoverable error: the disk is full or faili
 /// Slowdown of a step that a process runs for the first time, due to class loading and interpreted code. Fitted to
 /// measured means: 197 ms for a leader's first activation and 68 ms for later ones; 141 ms for a follower's first join
 /// of an established leader and 39 ms for later ones.
-const FIRST_TIME: u64 = 5;
+const COLD_START_FACTOR: u64 = 5;
 /// Delay of a notification from a peer, in mean waits: one for the peer's threads (`WorkerSender`, `SendWorker`) and
 /// one for the local ones (`RecvWorker`, `WorkerReceiver` and the election thread). A notification to oneself takes
 /// half as long.

@@ -102,22 +102,22 @@ impl Prep {
         match op {
             Op::Create { path, data, mode } => {
                 let (parent, _) = split(path).ok_or(ZkError::NoNode)?;
-                let mut above = self.record(tree, parent)?;
+                let mut parent_record = self.record(tree, parent)?;
                 let path: Path = match mode {
-                    CreateMode::PersistentSequential => format!("{path}{:010}", above.cversion).into(),
+                    CreateMode::PersistentSequential => format!("{path}{:010}", parent_record.cversion).into(),
                     CreateMode::Persistent | CreateMode::Ephemeral => path.clone(),
                 };
                 if self.record(tree, &path).is_ok() {
                     return Err(ZkError::NodeExists);
                 }
-                if above.owner != SessionId(0) {
+                if parent_record.owner != SessionId(0) {
                     return Err(ZkError::NoChildrenForEphemerals);
                 }
-                above.cversion += 1;
-                above.children += 1;
-                let parent_cversion = above.cversion;
+                parent_record.cversion += 1;
+                parent_record.children += 1;
+                let parent_cversion = parent_record.cversion;
                 let parent = parent.into();
-                self.change(zxid, &parent, above, touched);
+                self.change(zxid, &parent, parent_record, touched);
                 let ephemeral = *mode == CreateMode::Ephemeral;
                 let owner = if ephemeral { session } else { SessionId(0) };
                 let record = ChangeRecord { zxid, exists: true, version: 0, cversion: 0, owner, children: 0 };
@@ -126,14 +126,14 @@ impl Prep {
             }
             Op::Delete { path, version } => {
                 let (parent, _) = split(path).ok_or(ZkError::NoNode)?;
-                let mut above = self.record(tree, parent)?;
+                let mut parent_record = self.record(tree, parent)?;
                 let mut record = self.record(tree, path)?;
                 check_version(&record, *version)?;
                 if record.children > 0 {
                     return Err(ZkError::NotEmpty);
                 }
-                above.children = above.children.saturating_sub(1);
-                self.change(zxid, &parent.into(), above, touched);
+                parent_record.children = parent_record.children.saturating_sub(1);
+                self.change(zxid, &parent.into(), parent_record, touched);
                 record.exists = false;
                 self.change(zxid, path, record, touched);
                 Ok(TxnBody::Delete { path: path.clone() })
@@ -166,10 +166,10 @@ impl Prep {
 
     fn close_one(&mut self, tree: &DataTree, zxid: Zxid, path: &Path, touched: &mut Vec<(Path, Option<ChangeRecord>)>) {
         if let Some((parent, _)) = split(path)
-            && let Ok(mut above) = self.record(tree, parent)
+            && let Ok(mut parent_record) = self.record(tree, parent)
         {
-            above.children = above.children.saturating_sub(1);
-            self.change(zxid, &parent.into(), above, touched);
+            parent_record.children = parent_record.children.saturating_sub(1);
+            self.change(zxid, &parent.into(), parent_record, touched);
         }
         let gone = ChangeRecord { zxid, exists: false, version: 0, cversion: 0, owner: SessionId(0), children: 0 };
         self.change(zxid, path, gone, touched);

@@ -18,7 +18,7 @@ use crate::world::{Ctx, Timer, ZK_QUORUM_PORT};
 impl Server {
     /// Leaves the current role and goes LOOKING: closes client and peer connections, stops the threads, then flushes
     /// the log.
-    pub(super) fn look(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn start_looking(&mut self, ctx: &mut Ctx<'_>) {
         self.generation += 1;
         self.sync_thread_survives = false;
         match std::mem::replace(&mut self.role, Role::Joining) {
@@ -111,7 +111,7 @@ impl Server {
             // The results are unused, because the clients are gone.
             let _ = self.tree.apply(&proposal, &mut ignored);
             ignored.clear();
-            self.remember(proposal);
+            self.add_committed_proposal(proposal);
         }
     }
 
@@ -143,7 +143,7 @@ impl Server {
     /// (`QuorumCnxManager.toSend`), so a server's own vote counts only after that thread has run.
     pub(super) fn notify(&mut self, ctx: &mut Ctx<'_>, to: Sid, notification: Notification) {
         if to == self.spec.sid {
-            return self.arrives(ctx, to, notification, 1);
+            return self.schedule_notification(ctx, to, notification, 1);
         }
         let mut cnx = std::mem::take(&mut self.cnx);
         cnx.send(ctx, self.members(), to, notification);
@@ -166,16 +166,22 @@ impl Server {
     /// because it hardly varies over a chain of short steps: of measured servers electing together in one site, four in
     /// five resent at the same moment as their neighbour in every interval, which requires a delay longer than the
     /// timers' lateness.
-    pub(super) fn arrives(&mut self, ctx: &mut Ctx<'_>, from: Sid, notification: Notification, waits: u64) {
-        let way = Random::mean_wait(self.spec.thread_delay) * waits;
-        if way == Span::ZERO {
+    pub(super) fn schedule_notification(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        from: Sid,
+        notification: Notification,
+        waits: u64,
+    ) {
+        let delay = Random::mean_wait(self.spec.thread_delay) * waits;
+        if delay == Span::ZERO {
             return self.notified(ctx, from, notification);
         }
-        let at = ctx.now + way;
+        let at = ctx.now + delay;
         // A notification to oneself takes half as long, so it can overtake one from a peer.
         let place = self.arriving.partition_point(|(earlier, ..)| *earlier <= at);
         self.arriving.insert(place, (at, from, notification));
-        ctx.set_timer(way, Timer::ZkServer(ZkServerTimer::Notified));
+        ctx.set_timer(delay, Timer::ZkServer(ZkServerTimer::Notified));
     }
 
     /// `WorkerReceiver`: passes a notification to the election, or answers it directly.
@@ -185,7 +191,7 @@ impl Server {
         match &self.role {
             _ if !known => self.notify(ctx, from, self.current_notification()),
             Role::Looking(_) => {
-                self.hand_on(ctx, from, n);
+                self.queue_for_election(ctx, from, n);
                 if sender_looking && n.round < self.round {
                     self.notify(ctx, from, self.current_notification());
                 }
@@ -208,7 +214,7 @@ impl Server {
     }
 
     /// `WorkerReceiver` queues a notification for the electing thread, and wakes it if it sleeps.
-    fn hand_on(&mut self, ctx: &mut Ctx<'_>, from: Sid, n: Notification) {
+    fn queue_for_election(&mut self, ctx: &mut Ctx<'_>, from: Sid, n: Notification) {
         let Role::Looking(looking) = &mut self.role else { return };
         looking.queue.push_back((from, n));
         if let Some(timer) = looking.timer.take() {
@@ -301,7 +307,7 @@ impl Server {
     }
 
     /// Rewinds the reported position after the history was truncated.
-    pub(super) fn reported_no_further_than(&mut self, end: Position) {
+    pub(super) fn rewind_reported(&mut self, end: Position) {
         self.rebuilt = true;
         if self.reported.zxid > end.zxid {
             self.reported = end;

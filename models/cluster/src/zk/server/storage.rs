@@ -38,7 +38,7 @@ struct Pending {
     op: DiskOp,
     generation: u32,
     covers: usize,
-    cut: u32,
+    truncations: u32,
 }
 
 /// A finished fsync.
@@ -70,7 +70,7 @@ pub(super) struct Storage {
     next_token: u64,
     /// Incremented on truncation, so that a flush in progress does not cover the records that replace the truncated
     /// ones.
-    cut: u32,
+    truncations: u32,
     since_snapshot: u32,
 }
 
@@ -177,17 +177,17 @@ impl Storage {
     pub(super) fn fsync(&mut self, ctx: &mut Ctx<'_>, op: DiskOp, generation: u32) {
         self.next_token += 1;
         let token = DiskToken(self.next_token);
-        self.pending.insert(token, Pending { op, generation, covers: self.log.len(), cut: self.cut });
+        self.pending.insert(token, Pending { op, generation, covers: self.log.len(), truncations: self.truncations });
         ctx.fsync(token);
     }
 
     /// Records a successful fsync.
     pub(super) fn complete(&mut self, token: DiskToken) -> Option<Done> {
-        let Pending { op, generation, covers, cut } = self.pending.remove(&token)?;
+        let Pending { op, generation, covers, truncations } = self.pending.remove(&token)?;
         if matches!(op, DiskOp::Flush(_)) {
             self.flushing = false;
         }
-        let more = cut == self.cut && covers > self.synced;
+        let more = truncations == self.truncations && covers > self.synced;
         if more {
             self.synced = covers;
         }
@@ -201,7 +201,7 @@ impl Storage {
         ctx.free(gone);
         self.log.truncate(len);
         self.synced = self.synced.min(len);
-        self.cut += 1;
+        self.truncations += 1;
         self.snapshot = self.snapshot.take().filter(|(at, _)| *at <= len);
     }
 
@@ -229,7 +229,7 @@ impl Storage {
     /// The snapshot is already on disk (`syncSnapshot`). Returns the new end of the log.
     pub(super) fn replace(&mut self, log: Log, tree: &DataTree) -> Position {
         self.synced = log.len();
-        self.cut += 1;
+        self.truncations += 1;
         self.snapshot = Some((log.len(), tree.clone()));
         self.log = log;
         self.since_snapshot = 0;
@@ -259,7 +259,7 @@ impl Storage {
         }
         if loss == Loss::Disk {
             let lost = self.log.len() > 0;
-            *self = Self { next_token: self.next_token, cut: self.cut + 1, ..Self::default() };
+            *self = Self { next_token: self.next_token, truncations: self.truncations + 1, ..Self::default() };
             return lost;
         }
         let keep = match loss {
@@ -268,7 +268,7 @@ impl Storage {
         };
         let lost = keep < self.log.len();
         self.log.truncate(keep);
-        self.cut += 1;
+        self.truncations += 1;
         // The records that the kernel happened to write out are durable; a snapshot beyond them is not.
         self.synced = keep;
         self.snapshot = self.snapshot.take().filter(|(at, _)| *at <= keep);

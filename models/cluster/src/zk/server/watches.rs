@@ -41,7 +41,7 @@ impl Watches {
             return fired;
         }
         // A connection with both a data and a child watch on a deleted node is notified once.
-        let mut heard: (Option<&Path>, BTreeSet<ConnId>) = (None, BTreeSet::new());
+        let mut notified: (Option<&Path>, BTreeSet<ConnId>) = (None, BTreeSet::new());
         for change in changes {
             let Some(conns) = self.table(change.table).remove(&change.path) else { continue };
             for conn in &conns {
@@ -53,14 +53,14 @@ impl Watches {
                 }
                 let again = change.kind == WatchKind::Deleted
                     && change.table == WatchTable::Child
-                    && heard.0 == Some(&change.path)
-                    && heard.1.contains(conn);
+                    && notified.0 == Some(&change.path)
+                    && notified.1.contains(conn);
                 if !again {
                     fired.push((*conn, change.path.clone(), change.kind));
                 }
             }
             if change.kind == WatchKind::Deleted && change.table == WatchTable::Data {
-                heard = (Some(&change.path), conns);
+                notified = (Some(&change.path), conns);
             }
         }
         fired

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::kraft::records::Record;
 
-use super::{Reserve, StoreChange, StoreEvent, StoreView};
-use crate::facts::Roster;
+use super::{EligibleLeaders, StoreChange, StoreEvent, StoreView};
+use crate::config::Roster;
 
 /// Read position in the metadata log. Every incarnation of every controller reports each record; only the first report
 /// counts.
@@ -66,11 +66,11 @@ impl StoreView {
             Record::Partition { partition, replicas, state } => {
                 let partitions = vec![(partition.partition, Arc::clone(replicas))];
                 self.take(at, StoreChange::Topic { topic: partition.topic, partitions }, roster, out);
-                let (partition, state, reserve) = (*partition, state.as_ref().clone(), Reserve::default());
+                let (partition, state, reserve) = (*partition, state.as_ref().clone(), EligibleLeaders::default());
                 self.take(at, StoreChange::Partition { partition, state, reserve }, roster, out);
             }
             Record::PartitionChange { partition, state, eligible, last_known_leader } => {
-                let reserve = Reserve { eligible: eligible.to_vec(), last_known_leader: *last_known_leader };
+                let reserve = EligibleLeaders { eligible: eligible.to_vec(), last_known_leader: *last_known_leader };
                 let (partition, state) = (*partition, state.as_ref().clone());
                 self.take(at, StoreChange::Partition { partition, state, reserve }, roster, out);
             }

@@ -14,7 +14,7 @@ use faultline_types::kafka::protocol::LeaderAndIsr;
 
 use self::metadata_log::Read;
 use self::znodes::Sessions;
-use crate::facts::Roster;
+use crate::config::Roster;
 
 /// A change to the stored metadata.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub(crate) enum StoreChange {
     /// A topic, with the replicas of each partition, preferred leader first.
     Topic { topic: Topic, partitions: Vec<(u16, Arc<[BrokerId]>)> },
     /// A partition's new state, with the replicas that may be elected if its ISR is empty.
-    Partition { partition: TopicPartition, state: LeaderAndIsr, reserve: Reserve },
+    Partition { partition: TopicPartition, state: LeaderAndIsr, reserve: EligibleLeaders },
     /// A broker registered. The position of this change is its broker epoch.
     Registered(BrokerId),
     /// A broker's registration ended.
@@ -37,14 +37,14 @@ pub(crate) enum StoreChange {
 
 /// The replicas that may be elected if a partition's ISR is empty (KIP-966).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Reserve {
+pub(crate) struct EligibleLeaders {
     /// Eligible leader replicas (ELR), which have all committed records.
     pub(crate) eligible: Vec<BrokerId>,
     /// The last known leader, used if there is no eligible replica.
     pub(crate) last_known_leader: Option<BrokerId>,
 }
 
-impl Reserve {
+impl EligibleLeaders {
     pub(crate) fn is_empty(&self) -> bool {
         self.eligible.is_empty() && self.last_known_leader.is_none()
     }
@@ -54,7 +54,7 @@ impl Reserve {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum StoreEvent {
     /// A partition's state changed. The eligible replicas are those before the change.
-    PartitionState { partition: usize, before: Option<LeaderAndIsr>, reserve: Reserve, now: LeaderAndIsr },
+    PartitionState { partition: usize, before: Option<LeaderAndIsr>, reserve: EligibleLeaders, now: LeaderAndIsr },
     /// The registration of the broker with this index was created or removed.
     Registration { broker: usize },
     /// `/controller` changed.
@@ -114,7 +114,7 @@ impl StoreSummary {
 #[derive(Clone, Debug)]
 pub(crate) struct StoreView {
     partitions: Vec<Option<LeaderAndIsr>>,
-    reserves: Vec<Reserve>,
+    reserves: Vec<EligibleLeaders>,
     /// Per partition its replicas, preferred leader first.
     assignments: Vec<Option<Arc<[BrokerId]>>>,
     /// The position of each broker's registration, by broker index.
@@ -139,7 +139,7 @@ impl StoreView {
     pub(crate) fn new(roster: &Roster) -> Self {
         Self {
             partitions: vec![None; roster.facts.partitions.len()],
-            reserves: vec![Reserve::default(); roster.facts.partitions.len()],
+            reserves: vec![EligibleLeaders::default(); roster.facts.partitions.len()],
             assignments: vec![None; roster.facts.partitions.len()],
             registered: vec![None; roster.brokers.len()],
             controller: None,
@@ -155,7 +155,7 @@ impl StoreView {
     }
 
     /// Records that the controller of `epoch` completed its failover.
-    pub(crate) fn on_taken_over(&mut self, epoch: i32) {
+    pub(crate) fn on_failover_complete(&mut self, epoch: i32) {
         let election = self.controller_epochs.iter().rev().find(|(_, stored)| *stored == epoch);
         self.taken_over = self.taken_over.max(election.map_or(0, |(at, _)| *at));
     }
@@ -163,7 +163,7 @@ impl StoreView {
     /// Returns whether the broker's ISR membership applies to its current registration: since it registered, the state
     /// was written or a new controller was elected and took it over. Otherwise the membership belongs to an earlier
     /// incarnation whose end the controller has not yet noticed.
-    pub(crate) fn is_vouched_for(&self, partition: usize, broker: usize) -> bool {
+    pub(crate) fn is_membership_current(&self, partition: usize, broker: usize) -> bool {
         let vouched = self.written[partition].max(self.taken_over);
         self.registered[broker].is_some_and(|registered| registered < vouched)
     }
@@ -190,7 +190,7 @@ impl StoreView {
     }
 
     /// Returns a partition's eligible leader replicas and last known leader.
-    pub(crate) fn reserve(&self, partition: usize) -> &Reserve {
+    pub(crate) fn reserve(&self, partition: usize) -> &EligibleLeaders {
         &self.reserves[partition]
     }
 

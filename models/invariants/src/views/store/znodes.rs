@@ -7,8 +7,8 @@ use faultline_types::kafka::znode::{self, ControllerZnode, PartitionStateZnode, 
 use faultline_types::zk::ephemerals;
 use faultline_types::zk::protocol::{Path, Txn, TxnBody};
 
-use super::{Reserve, StoreChange, StoreEvent, StoreView};
-use crate::facts::Roster;
+use super::{EligibleLeaders, StoreChange, StoreEvent, StoreView};
+use crate::config::Roster;
 
 /// ZooKeeper sessions that affect the stored metadata.
 #[derive(Clone, Debug, Default)]
@@ -101,7 +101,7 @@ fn written(path: &str, data: &str, version: i32) -> Option<StoreChange> {
         data.trim().parse().ok().map(StoreChange::ControllerEpoch)
     } else if let Some(partition) = znode::parse_partition_state_path(path) {
         let state = znode::decode::<PartitionStateZnode>(data)?.state(version);
-        Some(StoreChange::Partition { partition, state, reserve: Reserve::default() })
+        Some(StoreChange::Partition { partition, state, reserve: EligibleLeaders::default() })
     } else {
         let topic = znode::parse_topic_path(path)?;
         let content = znode::decode::<TopicZnode>(data)?;

@@ -66,7 +66,7 @@ crate::numbered! {
         /// Response to [`GroupRequest::Commit`]. The model uses one error code for all partitions.
         Commit(ErrorCode) = 5,
         /// Response to [`GroupRequest::Fetch`]: the committed offsets, `None` for partitions without one.
-        Fetch(Result<KeptPositions, ErrorCode>) = 6,
+        Fetch(Result<CommittedOffsets, ErrorCode>) = 6,
     }
 }
 
@@ -160,7 +160,7 @@ pub struct Position {
 }
 
 /// A group's committed offsets; `None` for partitions without one.
-pub type KeptPositions = Arc<[(TopicPartition, Option<Position>)]>;
+pub type CommittedOffsets = Arc<[(TopicPartition, Option<Position>)]>;
 
 crate::numbered! {
     /// A record of `__consumer_offsets`.
@@ -260,3 +260,7 @@ impl GroupResponse {
         }
     }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::CommittedOffsets as KeptPositions;

@@ -2,7 +2,7 @@
 
 use crate::defect::{Defect, Defects, System};
 use crate::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
-use crate::kafka::release::{GAPS, GROUP_GAPS, STRICT_MIN_ISR, renew_client};
+use crate::kafka::release::{GAPS, GROUP_GAPS, STRICT_MIN_ISR, apply_newer_client_defaults};
 use crate::release::Release;
 
 /// The versions whose KRaft mode is modelled, oldest first. 4.4.0 elects, registers and replicates like 4.3.
@@ -12,7 +12,7 @@ const RELEASES: &[&str] = &[
 ];
 
 /// Known bugs of these versions that do not depend on ZooKeeper.
-const IN_KRAFT: [Defect; 8] = [
+const MODE_INDEPENDENT_DEFECTS: [Defect; 8] = [
     Defect::MisroutedConnection,
     Defect::ValidationByEndAlone,
     Defect::ForgottenFetchedEpoch,
@@ -74,7 +74,7 @@ impl KraftRelease {
     /// Returns its known bugs, excluding those specific to ZooKeeper mode.
     pub fn defects(self) -> Defects {
         let known = Defects::of_release(System::Kafka, self.0);
-        known.iter().filter(|defect| IN_KRAFT.contains(defect) || OF_KRAFT.contains(defect)).collect()
+        known.iter().filter(|defect| MODE_INDEPENDENT_DEFECTS.contains(defect) || OF_KRAFT.contains(defect)).collect()
     }
 
     /// Returns its known differences from the model.
@@ -101,7 +101,7 @@ impl KraftRelease {
     /// Returns the producer defaults of this version.
     pub fn producer(self) -> ProducerConfig {
         let mut config = ProducerConfig::default();
-        renew_client(self.0, |name, value| config.set(name, value));
+        apply_newer_client_defaults(self.0, |name, value| config.set(name, value));
         if self.0.has("4.0.0") {
             config.linger_ms = 5; // KIP-1030
         }
@@ -111,7 +111,7 @@ impl KraftRelease {
     /// Returns the consumer defaults of this version.
     pub fn consumer(self) -> ConsumerConfig {
         let mut config = ConsumerConfig::default();
-        renew_client(self.0, |name, value| config.set(name, value));
+        apply_newer_client_defaults(self.0, |name, value| config.set(name, value));
         config
     }
 }

@@ -75,21 +75,27 @@ impl SnapshotGenerator {
     pub fn on_commit(&mut self, batch: &Batch, high_watermark: u64, now: Instant) -> bool {
         if !self.is_loaded {
             self.is_loaded = batch.next_offset() >= high_watermark;
-            self.begin_anew(now);
+            self.reset_counters(now);
             return false;
         }
         self.bytes += u64::from(batch.size());
         let is_late = self.config.snapshot_interval().is_some_and(|interval| now.since(self.since) >= interval);
         let is_due = is_late || self.bytes >= self.config.snapshot_bytes;
         if is_due {
-            self.begin_anew(now);
+            self.reset_counters(now);
         }
         is_due
     }
 
     /// Resets the counters after a snapshot was written or loaded.
-    pub fn begin_anew(&mut self, now: Instant) {
+    pub fn reset_counters(&mut self, now: Instant) {
         (self.bytes, self.since) = (0, now);
+    }
+
+    /// Former name of [`Self::reset_counters`].
+    #[doc(hidden)]
+    pub fn begin_anew(&mut self, now: Instant) {
+        self.reset_counters(now);
     }
 }
 

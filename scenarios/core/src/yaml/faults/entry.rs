@@ -46,7 +46,7 @@ impl Targets<'_> {
     /// Reads one entry. A list of processes or hosts yields one fault each, starting `every` apart.
     pub(super) fn read_entry(&self, item: &Item<'_>, entries: &mut Entries) {
         let mut fields = item.fields();
-        if !self.of_all {
+        if !self.is_unqualified {
             return self.read_fields(item, fields, entries);
         }
         let before = entries.planned.len();
@@ -54,7 +54,7 @@ impl Targets<'_> {
         match cluster {
             Some(cluster) => {
                 let scenario = self.scenario.seen_from(cluster);
-                Targets { of_all: false, ..Targets::new(&scenario) }.read_fields(item, fields, entries);
+                Targets { is_unqualified: false, ..Targets::new(&scenario) }.read_fields(item, fields, entries);
             }
             None => self.read_fields(item, fields, entries),
         }

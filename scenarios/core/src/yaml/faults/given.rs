@@ -118,7 +118,7 @@ impl<'t, 'f> Given<'t, 'f> {
     }
 
     /// Accepts a field that other tools use, but only with values that match the fault's fixed behaviour.
-    pub(crate) fn takes_only(&mut self, name: &'static str, words: &[&str]) -> Option<()> {
+    pub(crate) fn accept_only(&mut self, name: &'static str, words: &[&str]) -> Option<()> {
         let words: Vec<(&str, ())> = words.iter().map(|word| (*word, ())).collect();
         self.fields.optional(name).map_or(Some(()), |item| item.choice(&words))
     }

@@ -26,12 +26,12 @@ pub(super) struct Targets<'a> {
     deployment: Deployment,
     /// Whether there are several clusters and none is selected. Processes then need their full names, and roles are
     /// ambiguous.
-    of_all: bool,
+    is_unqualified: bool,
 }
 
 impl<'a> Targets<'a> {
     pub(super) fn new(scenario: &'a Scenario) -> Self {
-        Self { scenario, deployment: scenario.deployment(), of_all: !scenario.cluster_name.is_empty() }
+        Self { scenario, deployment: scenario.deployment(), is_unqualified: !scenario.cluster_name.is_empty() }
     }
 
     pub(super) fn schedule(&self, item: &Item<'_>) -> (Vec<Planned>, Option<ChaosProfile>) {

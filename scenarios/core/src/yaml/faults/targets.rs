@@ -79,7 +79,7 @@ impl Targets<'_> {
             }
             route
         };
-        if fields.item().report.is_clean() && choice.is_none() && route.joins_nobody(self.scenario, &self.deployment) {
+        if fields.item().report.is_clean() && choice.is_none() && route.is_self_route(self.scenario, &self.deployment) {
             fields.item().error("the route must connect two different hosts");
         }
         (route, choice)
@@ -255,7 +255,7 @@ impl Targets<'_> {
             .deployment
             .processes
             .iter()
-            .filter(|process| self.of_all || process.cluster == self.deployment.cluster);
+            .filter(|process| self.is_unqualified || process.cluster == self.deployment.cluster);
         matches!(text, "brokers" | "controllers" | "zookeepers")
             .then(|| meant.filter(is_meant).map(|process| self.selector(process)).collect())
     }
@@ -279,7 +279,7 @@ impl Targets<'_> {
 
     /// Returns a cluster-relative selector if the process is in the selected cluster, and a process id otherwise.
     fn selector(&self, process: &Process) -> ProcessSelector {
-        let own = !self.of_all && process.cluster == self.deployment.cluster;
+        let own = !self.is_unqualified && process.cluster == self.deployment.cluster;
         if own { process.selector() } else { ProcessSelector::Process(process.id) }
     }
 

@@ -74,7 +74,7 @@ fn fields(fault: &Fault, names: &Names<'_>) -> Written {
         Victim::Route(route) => fields.extend(self::route(route, names)),
         Victim::Groups(_) | Victim::Servers(_) | Victim::Cluster => {}
     }
-    fields.extend(fault.particulars(names));
+    fields.extend(fault.written_fields(names));
     fields
 }
 

@@ -76,8 +76,8 @@ pub(crate) fn write(scenario: &Scenario) -> String {
         let words = scenario.rollback.restart.iter().map(|process| names.process(*process));
         out.field("rollback", format!("{{restart: [{}]}}", words.collect::<Vec<_>>().join(", ")));
     }
-    if let Some(Demonstration { law, within }) = &scenario.demonstrates {
-        out.field("demonstrates", inline(&[("law", law.clone()), ("within", within.to_string())]));
+    if let Some(Demonstration { law: invariant, within }) = &scenario.demonstrates {
+        out.field("demonstrates", inline(&[("law", invariant.clone()), ("within", within.to_string())]));
     }
     out.text
 }
@@ -477,8 +477,8 @@ fn expect(out: &mut Text, expect: &Expect, topology: &Topology) {
         out.field("permitted_losses", losses);
     }
     if !expect.known_breaches.is_empty() {
-        let laws: Vec<&str> = expect.known_breaches.iter().map(|law| law.label()).collect();
-        out.field("known_breaches", format!("[{}]", laws.join(", ")));
+        let invariants: Vec<&str> = expect.known_breaches.iter().map(|invariant| invariant.label()).collect();
+        out.field("known_breaches", format!("[{}]", invariants.join(", ")));
     }
     let bound = |bound: Bound, unit| {
         let text = bound.text(unit);

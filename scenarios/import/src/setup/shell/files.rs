@@ -3,7 +3,7 @@
 use faultline_shell::Status;
 
 use super::Shell;
-use super::programs::behind_options;
+use super::programs::after_options;
 use crate::setup::machines::OVERRIDE;
 use crate::setup::pattern::{Dialect, Pattern, Skipped};
 use crate::setup::sed::Sed;
@@ -47,7 +47,7 @@ impl Shell<'_, '_> {
         all
     }
 
-    pub(super) fn of_files(
+    pub(super) fn run_file_command(
         &mut self,
         program: &str,
         arguments: &[String],
@@ -93,7 +93,7 @@ impl Shell<'_, '_> {
             name @ ("cp" | "mv" | "scp" | "rsync" | "install" | "ln") => {
                 let with_value: &[&str] =
                     if name == "cp" || name == "mv" { &[] } else { &["-i", "-o", "-P", "-e", "-m", "-g"] };
-                let (to, from) = behind_options(arguments, with_value).split_last()?;
+                let (to, from) = after_options(arguments, with_value).split_last()?;
                 from.iter().for_each(|from| self.copy(from, to, name == "mv"));
             }
             "rm" => {
@@ -136,7 +136,7 @@ impl Shell<'_, '_> {
                     let new = sed.apply(&old, &origin).inspect_err(|why| why.report_limit(machines, &origin)).ok();
                     match new {
                         None => machines.not_followed(&origin, "this `sed` command", &path),
-                        Some((_, true)) => machines.in_vain(&origin, &path, &old),
+                        Some((_, true)) => machines.report_no_match(&origin, &path, &old),
                         Some(_) => {}
                     }
                     new.map(|(new, _)| new)

@@ -86,7 +86,7 @@ impl Interpreter for Shell<'_, '_> {
     }
 
     fn has_budget(&mut self) -> bool {
-        self.machines.goes_on(&self.origin)
+        self.machines.count_step(&self.origin)
     }
 
     fn run(&mut self, node: &Node) -> Status {

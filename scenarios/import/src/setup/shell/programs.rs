@@ -10,7 +10,7 @@ use super::{Shell, is_word, words};
 use crate::setup::{Text, paths};
 
 /// Wrappers that run another command, each with its options that take a value.
-const BEFORE: &[(&str, &[&str])] = &[
+const WRAPPERS: &[(&str, &[&str])] = &[
     ("sudo", &["-u", "-g"]),
     ("nohup", &[]),
     ("exec", &[]),
@@ -21,10 +21,10 @@ const BEFORE: &[(&str, &[&str])] = &[
     ("ssh", &["-i", "-p", "-o", "-l", "-F", "-J"]),
 ];
 /// Maximum number of wrappers around one command.
-const MAX_BEFORE: usize = 8;
+const MAX_WRAPPERS: usize = 8;
 
 /// Skips leading options and variable assignments.
-pub(super) fn behind_options<'a>(mut words: &'a [String], with_value: &[&str]) -> &'a [String] {
+pub(super) fn after_options<'a>(mut words: &'a [String], with_value: &[&str]) -> &'a [String] {
     while let [word, rest @ ..] = words
         && (word.starts_with('-') || word.split_once('=').is_some_and(|(name, _)| !name.contains([' ', '/'])))
     {
@@ -69,7 +69,7 @@ impl Shell<'_, '_> {
         }
         let expanded = command::expand(self, &words);
         if expanded.evaluated.is_none() || expanded.words.first().is_some_and(|name| condition::is_test(name)) {
-            expanded.words.iter().for_each(|word| self.machines.hear(word));
+            expanded.words.iter().for_each(|word| self.machines.detect_version(word));
         }
         let mut printed = Text::default();
         let status = expanded.evaluated.unwrap_or_else(|| self.command(&expanded.words, input, &mut printed));
@@ -95,14 +95,14 @@ impl Shell<'_, '_> {
 
     /// Runs a command after removing its wrappers.
     fn command(&mut self, mut words: &[String], input: Option<Text>, out: &mut Text) -> Status {
-        for _ in 0..MAX_BEFORE {
+        for _ in 0..MAX_WRAPPERS {
             let Some((first, rest)) = words.split_first() else {
                 out.append(input.unwrap_or_default());
                 return Some(true);
             };
-            match BEFORE.iter().find(|(name, _)| *name == paths::name(first)) {
-                Some(("ssh", options)) => return self.elsewhere(behind_options(rest, options), input, out),
-                Some((_, options)) => words = behind_options(rest, options),
+            match WRAPPERS.iter().find(|(name, _)| *name == paths::name(first)) {
+                Some(("ssh", options)) => return self.elsewhere(after_options(rest, options), input, out),
+                Some((_, options)) => words = after_options(rest, options),
                 None => return self.program(first, rest, input, out),
             }
         }
@@ -132,14 +132,14 @@ impl Shell<'_, '_> {
             "dirname" => first.rsplit_once('/').map_or(".", |(folder, _)| folder).to_owned(),
             "basename" => paths::name(first).to_owned(),
             "realpath" | "readlink" => arguments.last()?.clone(),
-            name => return self.of_shell(program, name, arguments, input, out),
+            name => return self.run_shell_command(program, name, arguments, input, out),
         };
         out.append(Text::written(&printed, &self.origin));
         Some(true)
     }
 
     /// Runs a command that changes the state of the shell or runs further commands.
-    fn of_shell(
+    fn run_shell_command(
         &mut self,
         program: &str,
         name: &str,
@@ -147,7 +147,7 @@ impl Shell<'_, '_> {
         input: Option<Text>,
         out: &mut Text,
     ) -> Status {
-        let operands = behind_options(arguments, &[]);
+        let operands = after_options(arguments, &[]);
         match name {
             "cd" | "pushd" => self.folder = paths::within(&self.folder, operands.first().map_or("~", String::as_str)),
             // The script is assumed to succeed, so a failing `exit` does not end it.
@@ -158,14 +158,16 @@ impl Shell<'_, '_> {
             "bash" | "sh" | "su" | "runuser" => {
                 let is_flag = |word: &String| word.starts_with('-') && word.ends_with('c');
                 return match (arguments.iter().position(is_flag), operands, input) {
-                    (Some(at), ..) => self.apart(&Text::written(arguments.get(at + 1)?, &self.origin), out),
-                    (None, [file, rest @ ..], _) if name.ends_with("sh") => self.of_files(file, rest, None, out),
-                    (None, _, input) => self.apart(&input?, out),
+                    (Some(at), ..) => self.run_isolated(&Text::written(arguments.get(at + 1)?, &self.origin), out),
+                    (None, [file, rest @ ..], _) if name.ends_with("sh") => {
+                        self.run_file_command(file, rest, None, out)
+                    }
+                    (None, _, input) => self.run_isolated(&input?, out),
                 };
             }
             _ => {
                 return builtin::run(self, name, arguments)
-                    .unwrap_or_else(|| self.of_files(program, arguments, input, out));
+                    .unwrap_or_else(|| self.run_file_command(program, arguments, input, out));
             }
         }
         Some(true)
@@ -174,7 +176,7 @@ impl Shell<'_, '_> {
     /// Runs `ssh HOST COMMAND`.
     fn elsewhere(&mut self, words: &[String], input: Option<Text>, out: &mut Text) -> Status {
         let (login, rest) = words.split_first()?;
-        let command = behind_options(rest, &["-o", "-i", "-p"]).join(" ");
+        let command = after_options(rest, &["-o", "-i", "-p"]).join(" ");
         let host = login.rsplit('@').next().unwrap_or_default().to_owned();
         let outside = (std::mem::replace(&mut self.host, host), std::mem::replace(&mut self.folder, "~".to_owned()));
         let script = match input {
@@ -184,13 +186,13 @@ impl Shell<'_, '_> {
             Some(input) => input,
             None => Text::written(&command, &self.origin),
         };
-        let status = self.apart(&script, out);
+        let status = self.run_isolated(&script, out);
         (self.host, self.folder) = outside;
         status
     }
 
     /// Runs a script whose `cd` and `exit` do not affect the caller.
-    fn apart(&mut self, script: &Text, out: &mut Text) -> Status {
+    fn run_isolated(&mut self, script: &Text, out: &mut Text) -> Status {
         let folder = self.folder.clone();
         let status = self.script(&script.plain(), &script.lines.first()?.origin, out);
         (self.folder, self.state.jump) = (folder, None);
@@ -213,7 +215,9 @@ impl Shell<'_, '_> {
             self.state.jump.take_if(|jump| *jump == Jump::Return);
             return status;
         };
-        run::subshell(self, |shell| run::call(shell, Some(arguments.to_vec()), |shell| shell.apart(&script, out)))
+        run::subshell(self, |shell| {
+            run::call(shell, Some(arguments.to_vec()), |shell| shell.run_isolated(&script, out))
+        })
     }
 
     /// Runs `read` or `mapfile` on standard input, or on the next line of the enclosing loop's input.

@@ -25,7 +25,7 @@ use faultline_types::random::{Purpose, Random};
 
 use self::corpus::{Corpus, Found};
 use self::trace::Trace;
-use super::campaign::News;
+use super::campaign::CampaignEvent;
 use super::case::{self, CaseResult, Runner};
 use super::spec::Spec;
 
@@ -61,14 +61,14 @@ struct Ran {
 /// again only if the corpus needs their coverage, and are not reported.
 ///
 /// # Errors
-/// Returns any error from `on_news` or from `keep`, which is called with the corpus at the end of each generation.
+/// Returns any error from `on_progress` or from `keep`, which is called with the corpus at the end of each generation.
 pub fn run<R: Runner, E>(
     (spec, swarm): (&Spec, &Swarm),
     runner: &R,
     jobs: usize,
     corpus: &mut Corpus,
     (is_done, stop): (&dyn Fn(u64) -> bool, &AtomicBool),
-    on_news: &mut dyn FnMut(News) -> Result<(), E>,
+    on_progress: &mut dyn FnMut(CampaignEvent) -> Result<(), E>,
     keep: &mut Keep<'_, E>,
 ) -> Result<(), E> {
     loop {
@@ -82,9 +82,9 @@ pub fn run<R: Runner, E>(
         run_generation(&planned, runner, jobs, stop, &mut |news| match news {
             Some(Ran { index, result, record, trace }) => {
                 ran.insert(index, trace);
-                if is_done(result.seed) { Ok(()) } else { on_news(News::Finished(result, record)) }
+                if is_done(result.seed) { Ok(()) } else { on_progress(CampaignEvent::Finished(result, record)) }
             }
-            None => on_news(News::Tick),
+            None => on_progress(CampaignEvent::Tick),
         })?;
         if ran.len() < planned.len() {
             // Interrupted. On resume, the same generation is planned again.

@@ -25,7 +25,7 @@ use faultline_types::time::{Instant, Span};
 /// Events closer together than this count as one point in time.
 const MOMENT: Span = Span::from_ms(100);
 /// Maximum number of interesting times per run. More would not make it a better parent.
-const MOST_MOMENTS: usize = 256;
+const MAX_MOMENTS: usize = 256;
 
 /// The coverage of a run so far.
 #[derive(Clone, Debug)]
@@ -61,7 +61,7 @@ struct Cluster {
 #[derive(Clone, Debug, Default)]
 struct Partition {
     /// The highest leader epoch that a controller has published.
-    told: i32,
+    published_epoch: i32,
     /// Brokers that act as leader, with their epochs.
     leaders: BTreeMap<ProcessId, i32>,
     /// ISR size according to the newest leader.
@@ -74,7 +74,7 @@ impl Trace {
         Self {
             start: Instant::ZERO + scenario.phases.warm_up,
             replicas: usize::from(scenario.workload.replication_factor),
-            min_isr: faultline_analysis::verdict::judge::min_isr(scenario) as usize,
+            min_isr: faultline_analysis::verdict::checker::min_isr(scenario) as usize,
             features: BTreeSet::new(),
             moments: Vec::new(),
             last: BTreeMap::new(),
@@ -107,7 +107,7 @@ impl Trace {
     fn moment(&mut self, at: Instant) {
         let at = at.since(self.start);
         let is_new = self.moments.last().is_none_or(|last| at - *last >= MOMENT);
-        if is_new && self.moments.len() < MOST_MOMENTS {
+        if is_new && self.moments.len() < MAX_MOMENTS {
             self.moments.push(at);
         }
     }
@@ -118,13 +118,13 @@ impl Trace {
             Observation::Acknowledge { partition, .. } => {
                 let Some(seen) = self.cluster.partitions.get(partition) else { return };
                 let Some(epoch) = seen.leaders.get(&process) else { return };
-                let feature = ("acknowledges", epoch.cmp(&seen.told) as i8, seen.leaders.len().min(3));
+                let feature = ("acknowledges", epoch.cmp(&seen.published_epoch) as i8, seen.leaders.len().min(3));
                 self.reach(feature);
             }
             Observation::LeaderBegin { partition, leader_epoch, .. } => {
-                let told = self.cluster.partitions.get(partition).map_or(0, |seen| seen.told);
+                let published_epoch = self.cluster.partitions.get(partition).map_or(0, |seen| seen.published_epoch);
                 let others = self.cluster.partitions.get(partition).map_or(0, |seen| seen.leaders.len());
-                self.reach(("leads", leader_epoch.cmp(&told) as i8, others.min(3)));
+                self.reach(("leads", leader_epoch.cmp(&published_epoch) as i8, others.min(3)));
             }
             Observation::ControllerActed { epoch } | Observation::ControllerEffect { epoch, .. } => {
                 let newest = self.cluster.controller_epoch;
@@ -225,7 +225,7 @@ impl Trace {
 impl Cluster {
     fn tell(&mut self, state: &ServedState) {
         let partition = self.partitions.entry(state.partition).or_default();
-        partition.told = partition.told.max(state.leader_epoch);
+        partition.published_epoch = partition.published_epoch.max(state.leader_epoch);
     }
 
     fn forget(&mut self, process: ProcessId) {

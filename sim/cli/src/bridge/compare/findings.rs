@@ -7,7 +7,7 @@
 
 use std::collections::BTreeSet;
 
-use faultline_invariants::Law;
+use faultline_invariants::Invariant;
 use faultline_studies::fidelity::compare::{Finding, Sample};
 use faultline_studies::fidelity::exact;
 
@@ -25,9 +25,9 @@ const COUNT: f64 = 2.0;
 /// Returns a row for every invariant that any run violated, and for every metric that is not 0 in all runs.
 pub(super) fn findings(real: &[Measures], simulated: &[Measures]) -> Vec<Finding> {
     let all = || real.iter().chain(simulated);
-    let laws: BTreeSet<Law> = all().flat_map(|run| run.violated.iter().copied()).collect();
+    let invariants: BTreeSet<Invariant> = all().flat_map(|run| run.violated.iter().copied()).collect();
     let metrics: BTreeSet<Metric> = all().flat_map(Measures::metrics).collect();
-    let invariants = laws.into_iter().map(|law| of_invariant(law, real, simulated));
+    let invariants = invariants.into_iter().map(|invariant| of_invariant(invariant, real, simulated));
     invariants.chain(metrics.into_iter().filter_map(|metric| of_metric(metric, real, simulated))).collect()
 }
 
@@ -74,11 +74,11 @@ fn split(count: usize, runs: &[Measures]) -> [u64; 2] {
     [count as u64, (runs.len() - count) as u64]
 }
 
-fn of_invariant(law: Law, real: &[Measures], simulated: &[Measures]) -> Finding {
-    let count = |runs: &[Measures]| split(runs.iter().filter(|run| run.violated.contains(&law)).count(), runs);
+fn of_invariant(invariant: Invariant, real: &[Measures], simulated: &[Measures]) -> Finding {
+    let count = |runs: &[Measures]| split(runs.iter().filter(|run| run.violated.contains(&invariant)).count(), runs);
     let (real, simulated) = (count(real), count(simulated));
     let text = |[violated, passed]: [u64; 2]| format!("{violated} of {}", violated + passed);
-    Test::of_event(real, simulated).finding(format!("{} broken", law.name()), text(real), text(simulated))
+    Test::of_event(real, simulated).finding(format!("{} broken", invariant.name()), text(real), text(simulated))
 }
 
 fn of_metric(metric: Metric, real: &[Measures], simulated: &[Measures]) -> Option<Finding> {
@@ -106,7 +106,7 @@ mod tests {
 
     fn violating(violated: usize, runs: usize) -> Vec<Measures> {
         let run = |index| Measures {
-            violated: (index < violated).then_some(Law::ZkQuorum).into_iter().collect(),
+            violated: (index < violated).then_some(Invariant::ZkQuorum).into_iter().collect(),
             ..Measures::default()
         };
         (0..runs).map(run).collect()
@@ -158,9 +158,9 @@ mod tests {
 
     #[test]
     fn an_invariant_that_held_at_the_heal_was_back_after_no_time() {
-        let simulated = measuring(Metric::Back(Law::Produce), [None, Some(0.99), Some(4.0), Some(4.0)]);
+        let simulated = measuring(Metric::Back(Invariant::Produce), [None, Some(0.99), Some(4.0), Some(4.0)]);
         for real in [None, Some(0.97)] {
-            assert!(only(&measuring(Metric::Back(Law::Produce), [real]), &simulated).agree);
+            assert!(only(&measuring(Metric::Back(Invariant::Produce), [real]), &simulated).agree);
         }
     }
 }

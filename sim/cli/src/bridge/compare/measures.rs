@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
-use faultline_analysis::story::figures::{Figures, Summary};
-use faultline_analysis::verdict::judge::Judgement;
+use faultline_analysis::timeline::figures::{Figures, Summary};
+use faultline_analysis::verdict::checker::CheckResults;
 use faultline_bridge::observe::history::{History, Phase};
-use faultline_bridge::observe::trial::Bench;
-use faultline_invariants::{Law, Outcome, Sight};
+use faultline_bridge::observe::trial::PhasedChecker;
+use faultline_invariants::{Invariant, Outcome, Visibility};
 use faultline_run::run::Run;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Span;
@@ -17,7 +17,7 @@ use faultline_types::time::Span;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Measures {
     /// Violated invariants.
-    pub(super) violated: BTreeSet<Law>,
+    pub(super) violated: BTreeSet<Invariant>,
     /// Measured values; see [`Measures::value`] for the missing ones.
     pub(super) numbers: BTreeMap<Metric, f64>,
 }
@@ -26,7 +26,7 @@ pub(super) struct Measures {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Metric {
     Recovery,
-    Back(Law),
+    Back(Invariant),
     NoController,
     SeveralControllers,
     ControllerElections,
@@ -44,7 +44,7 @@ impl Metric {
     pub(super) fn name(self) -> String {
         match self {
             Self::Recovery => "recovered after the last fault (s)".to_owned(),
-            Self::Back(law) => format!("{} again (s)", law.name()),
+            Self::Back(invariant) => format!("{} again (s)", invariant.name()),
             Self::NoController => "no active controller (s)".to_owned(),
             Self::SeveralControllers => "several active controllers (s)".to_owned(),
             Self::ControllerElections => "controllers elected".to_owned(),
@@ -77,14 +77,14 @@ impl Measures {
     /// Measures a run on real hosts.
     pub(super) fn of_history(history: &History) -> Self {
         let mut figures = Figures::new(history.start());
-        let verdict = history.judge(&mut |seen, _| figures.observe(seen));
+        let verdict = history.check(&mut |seen, _| figures.observe(seen));
         Self::new(&verdict.judgement, &figures.of(verdict.ended, &verdict.judgement))
     }
 
     /// Measures a simulated run, with the checker limited to the visibility of the real runs.
-    pub(super) fn simulated(run: Run, sight: Sight) -> Self {
+    pub(super) fn simulated(run: Run, visibility: Visibility) -> Self {
         let (start, quiet) = (run.start(), run.faults_end());
-        let mut bench = Bench::new(run.scenario(), run.deployment(), start, sight);
+        let mut bench = PhasedChecker::new(run.scenario(), run.deployment(), start, visibility);
         let mut figures = Figures::new(start);
         let mut phases = [(start, Phase::Faults), (quiet, Phase::Quiet)].into_iter().peekable();
         let mut watcher = |seen: &Observed| {
@@ -111,11 +111,11 @@ impl Measures {
     /// Returns the value of a metric; `None` for a recovery that never came.
     pub(super) fn value(&self, metric: Metric) -> Option<f64> {
         // An invariant that already held when the faults ended has no entry.
-        let held_at_once = matches!(metric, Metric::Back(law) if !self.violated.contains(&law));
+        let held_at_once = matches!(metric, Metric::Back(invariant) if !self.violated.contains(&invariant));
         self.numbers.get(&metric).copied().or(held_at_once.then_some(0.0))
     }
 
-    fn new(judgement: &Judgement, summary: &Summary) -> Self {
+    fn new(judgement: &CheckResults, summary: &Summary) -> Self {
         let violated = judgement.reports.iter().filter(|report| matches!(report.outcome, Outcome::Broken(_)));
         let seconds = |span: Span| span.as_ns() as f64 / 1e9;
         let [none, _, several] = judgement.controllers;
@@ -139,7 +139,9 @@ impl Measures {
         numbers.extend(times.map(|(metric, span)| (metric, seconds(span))));
         numbers.extend(counted.map(|(metric, count)| (metric, count as f64)));
         numbers.extend(judgement.recovery.map(|took| (Metric::Recovery, seconds(took))));
-        numbers.extend(judgement.recovered.back.iter().map(|(law, took)| (Metric::Back(*law), seconds(*took))));
+        numbers.extend(
+            judgement.recovered.back.iter().map(|(invariant, took)| (Metric::Back(*invariant), seconds(*took))),
+        );
         Self { violated: violated.map(|report| report.law).collect(), numbers }
     }
 }

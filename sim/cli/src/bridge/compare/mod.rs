@@ -8,14 +8,14 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Args;
-use faultline_analysis::story::many;
+use faultline_analysis::timeline::many;
 use faultline_bridge::observe::history::History;
 use faultline_bridge::observe::tasks;
 use faultline_scenario::schedule::Schedule;
 use faultline_studies::fidelity::compare::CaseReport;
 use faultline_studies::fidelity::report;
 
-use super::judge;
+use super::checker;
 use crate::args::Format;
 use crate::campaign::Work;
 use crate::changes::seeds;
@@ -46,7 +46,7 @@ pub struct CompareArgs {
 /// # Errors
 /// A history is invalid or incomplete, the histories are from different scenarios, or the output cannot be written.
 pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
-    let histories = args.histories.iter().map(|path| judge::read(path)).collect::<Result<Vec<_>, _>>()?;
+    let histories = args.histories.iter().map(|path| checker::read(path)).collect::<Result<Vec<_>, _>>()?;
     for (history, path) in histories.iter().zip(&args.histories) {
         if let Some(why) = history.cut_short() {
             return Err(Failure::Input(format!("{}: {why}; only complete runs can be compared", path.display())));
@@ -59,14 +59,14 @@ pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
             "{other}: its scenario or observer coverage differs from that of {first}; compare them separately"
         )));
     }
-    let sight = first.header.sight();
+    let visibility = first.header.visibility();
     let real: Vec<Measures> = histories.iter().map(Measures::of_history).collect();
     let work = Work::new(args.seeds.1 - args.seeds.0, args.jobs)?;
     let starts: Vec<Start> = histories.iter().map(Start::of).collect();
     // The real runs may have started differently, so the seeds take their states in turn.
     let results = work.map(args.seeds.0..args.seeds.1, |seed| {
         let (run, is_matched) = starts[(seed % starts.len() as u64) as usize].run(seed);
-        (Measures::simulated(run, sight), is_matched)
+        (Measures::simulated(run, visibility), is_matched)
     });
     let interrupted = work.end();
     let unmatched = results.values().filter(|(_, is_matched)| !is_matched).count();
@@ -122,5 +122,5 @@ fn is_comparable(history: &History, first: &History) -> bool {
     let schedule = |history: &History| Schedule::draw(&history.scenario, history.header.seed);
     history.scenario == first.scenario
         && schedule(history) == schedule(first)
-        && history.header.sight() == first.header.sight()
+        && history.header.visibility() == first.header.visibility()
 }

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use faultline_analysis::story::about;
+use faultline_analysis::timeline::about;
 use faultline_bridge::observe::history::History;
 use faultline_run::run::Run;
 use faultline_scenario::schedule::Schedule;
@@ -12,7 +12,7 @@ use faultline_types::id::ProcessId;
 use faultline_types::observation::{Observation, Observed, ZkRole};
 use faultline_types::time::{Instant, Span};
 
-use crate::bridge::judge;
+use crate::bridge::checker;
 
 /// Start-ups to try for each broker of the cluster. If all brokers are equally likely to become the controller, one
 /// seed in 20,000 finds no match.
@@ -65,12 +65,12 @@ impl Start {
     /// Reads the state at the end of the history's warm-up.
     pub(super) fn of(history: &History) -> Self {
         let (start, mut real) = (history.start(), Leaders::default());
-        history.judge(&mut |seen, _| {
+        history.check(&mut |seen, _| {
             if seen.at <= start {
                 real.observe(seen);
             }
         });
-        let mut scenario = judge::as_it_went(history);
+        let mut scenario = checker::actual_scenario(history);
         let zookeeper = real.zookeeper.and_then(|leader| favour(leader, &mut scenario));
         let name = |process: Option<ProcessId>| process.map_or("unknown", |process| history.deployment.name(process));
         let mut text = format!(

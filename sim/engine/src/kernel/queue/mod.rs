@@ -1,7 +1,7 @@
 //! The event queue: ordered by time, then by insertion, with cancellation.
 //!
 //! Events are stored in a slab, and a separate structure orders small keys. Its four implementations differ only in
-//! speed; `docs/performance.md` compares them.
+//! speed; `docs/findings/performance.md` compares them.
 
 mod lazy;
 mod radix;

@@ -60,7 +60,7 @@ fn the_end_of_time_is_a_moment_too() {
 }
 
 /// Returns a random span between zero and hours, often repeating an earlier value.
-fn draw_span(random: &mut Random) -> Span {
+fn random_span(random: &mut Random) -> Span {
     match random.below(4) {
         0 => Span::from_us(random.below(3) * 500),
         _ => {
@@ -80,7 +80,7 @@ fn all_kinds_do_the_same_whatever_is_asked() {
         for step in 0..3_000u64 {
             match random.below(8) {
                 0..3 => {
-                    let due = now + draw_span(&mut random);
+                    let due = now + random_span(&mut random);
                     tickets.push(queues.each_mut().map(|queue| queue.push(due, step)));
                 }
                 3 | 4 if !tickets.is_empty() => {
@@ -97,13 +97,13 @@ fn all_kinds_do_the_same_whatever_is_asked() {
                     queues.iter_mut().zip(kinds).for_each(|(queue, kind)| queue.reorder(kind));
                     queues = queues.clone();
                     // Some events come later, some at once.
-                    let later = draw_span(&mut random);
+                    let later = random_span(&mut random);
                     let change = |step: &u64, at| if step.is_multiple_of(3) { at + later } else { at };
                     queues.iter_mut().for_each(|queue| queue.retime(change));
                     queues.iter_mut().for_each(|queue| queue.retime(|step, at| if *step % 5 == 0 { now } else { at }));
                 }
                 _ => {
-                    let limit = now + draw_span(&mut random);
+                    let limit = now + random_span(&mut random);
                     let next = queues.each_ref().map(Queue::next_at);
                     let popped = queues.each_mut().map(|queue| queue.pop_until(limit));
                     assert!(next.iter().all(|n| *n == next[0]), "seed {seed}, step {step}: {next:?}");

@@ -199,7 +199,7 @@ fn a_run_is_a_function_of_its_seed_and_a_clone_goes_on_like_its_original() {
 #[test]
 fn an_observer_is_shown_everything_once_and_in_order_however_a_run_is_cut() {
     // Several full batches of observations, plus a remainder.
-    let last = 3 * SHOWN_TOGETHER as u64 + 100;
+    let last = 3 * OBSERVATION_BATCH as u64 + 100;
     let seen_in_pieces_of = |ms: u64| {
         let mut world = World::new(1, Span::ZERO);
         (1..=last).for_each(|n| world.act(0, timer(n, n, 98)));

@@ -60,7 +60,7 @@ fn a_stream_over_such_a_link_arrives_whole_and_in_order() {
     let conn = world.open(0, 1);
     world.send(0, conn, 0..500);
     world.run_to(60_000);
-    assert_eq!(world.said(1), (0..500).collect::<Vec<_>>());
+    assert_eq!(world.received(1), (0..500).collect::<Vec<_>>());
     assert!(world.sim.events().retransmissions > 0);
 }
 

@@ -16,7 +16,7 @@ use faultline_types::process::{CloseReason, Context, Effect, Input, Loss, Payloa
 use faultline_types::random::Random;
 use faultline_types::time::{Instant, Span};
 
-use super::{HostSpec, LOOPBACK, ProcessSpec, RestartPolicy, SHOWN_TOGETHER, Simulation, SimulationSpec};
+use super::{HostSpec, LOOPBACK, OBSERVATION_BATCH, ProcessSpec, RestartPolicy, Simulation, SimulationSpec};
 use crate::net::rule::{Rule, RuleId};
 use crate::net::topology::{LinkProfile, Site, SiteGraph};
 
@@ -37,7 +37,7 @@ enum Note {
     Terminate,
     Accepted(ConnId),
     Opened(ConnId),
-    Said(u32),
+    Received(u32),
     Datagram(u32),
     Closed(CloseReason),
     Timer(u8),
@@ -74,7 +74,7 @@ impl Process for Node {
                 if self.echo {
                     ctx.send(conn, Word(message.0 + 1_000_000));
                 }
-                Note::Said(message.0)
+                Note::Received(message.0)
             }
             Input::Closed { reason, .. } => Note::Closed(reason),
             Input::Datagram { message, .. } => Note::Datagram(message.0),
@@ -180,7 +180,7 @@ impl World {
     }
 
     fn act(&mut self, id: u16, effect: Effect<Word, u8>) {
-        self.sim.carry_out(ProcessId(id), effect);
+        self.sim.execute(ProcessId(id), effect);
     }
 
     /// Process `from` dials process `to` and both learn of it.
@@ -208,9 +208,9 @@ impl World {
         self.sim.add_rule(Rule::cut(vec![HostId(from)], vec![HostId(to)]))
     }
 
-    fn said(&self, id: u16) -> Vec<u32> {
+    fn received(&self, id: u16) -> Vec<u32> {
         let log = &self.sim.process(ProcessId(id)).log;
-        log.iter().filter_map(|(_, note)| if let Note::Said(word) = note { Some(*word) } else { None }).collect()
+        log.iter().filter_map(|(_, note)| if let Note::Received(word) = note { Some(*word) } else { None }).collect()
     }
 
     /// Returns the time in ms at which `note` was first logged.

@@ -4,7 +4,7 @@ use super::*;
 
 /// Partitions a busy connection, sends a message, and heals the partition. Returns the message's extra delivery delay
 /// in ms.
-fn heard_after(rtt_ms: u64, talk: Talk, cut_ms: u64) -> u64 {
+fn delivered_after(rtt_ms: u64, talk: Talk, cut_ms: u64) -> u64 {
     let mut world = World::new(2, Span::from_ms(rtt_ms));
     let conn = world.open(0, 1);
     world.sim.process_mut(ProcessId(1)).echo = talk == Talk::Answered;
@@ -21,8 +21,8 @@ fn heard_after(rtt_ms: u64, talk: Talk, cut_ms: u64) -> u64 {
         assert!(world.sim.remove_rule(rule));
     }
     world.run_to(said_at + cut_ms + 200_000);
-    assert_eq!(world.said(1).last(), Some(&101), "everything arrives eventually, in order");
-    world.when(1, Note::Said(100)).expect("it arrived") - said_at - rtt_ms / 2
+    assert_eq!(world.received(1).last(), Some(&101), "everything arrives eventually, in order");
+    world.when(1, Note::Received(100)).expect("it arrived") - said_at - rtt_ms / 2
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -52,7 +52,7 @@ fn after_a_silent_cut_the_stream_moves_at_the_next_doubled_timeout() {
     for rtt_ms in [0, 80] {
         for talk in [Talk::OneWay, Talk::Answered] {
             for cut_ms in [1, 100, 400, 1_000, 30_000, 40_000] {
-                let heard = heard_after(rtt_ms, talk, cut_ms);
+                let heard = delivered_after(rtt_ms, talk, cut_ms);
                 let next = (0..).find(|k| *due(rtt_ms, *k).end() >= cut_ms).expect("it doubles");
                 // If the partition heals while a timer is late, either of two timeouts may be the one.
                 let open = *due(rtt_ms, next).start() < cut_ms;
@@ -114,7 +114,7 @@ fn a_timeout_sends_again_all_that_fits_in_a_packet_and_its_ack_may_wait() {
         world.run_to(4_200);
         world.sim.remove_rule(rule);
         world.run_to(10_000);
-        let at: Vec<u64> = (SHORT..SHORT + lost + 2).filter_map(|word| world.when(1, Note::Said(word))).collect();
+        let at: Vec<u64> = (SHORT..SHORT + lost + 2).filter_map(|word| world.when(1, Note::Received(word))).collect();
         at.iter().map(|ms| ms - at[0]).collect::<Vec<_>>()
     };
     assert_eq!(heard(5, false), [0; 7], "a receiver that never replies does not delay its ACKs");
@@ -125,7 +125,7 @@ fn a_timeout_sends_again_all_that_fits_in_a_packet_and_its_ack_may_wait() {
 
 #[test]
 fn recovery_is_not_monotonic_in_the_length_of_the_cut() {
-    let late = |cut_ms| heard_after(0, Talk::OneWay, cut_ms) - cut_ms;
+    let late = |cut_ms| delivered_after(0, Talk::OneWay, cut_ms) - cut_ms;
     // With an RTO of 0.21 s, retransmissions are due about 27, 54 and 108 s after the write.
     assert!(late(20_000) < late(30_000) && late(50_000) < late(20_000) && late(58_000) > 45_000);
 }
@@ -141,13 +141,17 @@ fn a_one_way_cut_lets_the_first_copy_through_and_holds_the_rest() {
     world.run_to(2_000);
     world.send(0, conn, 3..4);
     world.run_to(10_000);
-    assert_eq!(world.said(1), [1, 2], "only the head is sent while its ACK is missing");
+    assert_eq!(world.received(1), [1, 2], "only the head is sent while its ACK is missing");
     world.act(0, Effect::Close(conn));
     world.run_to(12_000);
-    assert_eq!((world.said(1), world.when(1, Note::Closed(CloseReason::Eof))), (vec![1, 2], None), "the FIN waits too");
+    assert_eq!(
+        (world.received(1), world.when(1, Note::Closed(CloseReason::Eof))),
+        (vec![1, 2], None),
+        "the FIN waits too"
+    );
     world.sim.remove_rule(rule);
     world.run_to(60_000);
-    assert_eq!(world.said(1), [1, 2, 3]);
+    assert_eq!(world.received(1), [1, 2, 3]);
     assert!(world.when(1, Note::Closed(CloseReason::Eof)).is_some());
     assert_eq!(world.sim.free_conns.len(), 1, "both kernels have forgotten it");
 }
@@ -164,14 +168,14 @@ fn data_from_the_peer_carries_the_ack_that_was_missing() {
     let accepted = world.sim.slot(ProcessId(1)).conns.iter().next().expect("it was accepted").0;
     world.send(1, accepted, 50..51);
     world.run_to(9_020);
-    assert_eq!((world.said(0), world.said(1)), (vec![50], vec![1, 2]), "no wait for the timer at 13 s");
+    assert_eq!((world.received(0), world.received(1)), (vec![50], vec![1, 2]), "no wait for the timer at 13 s");
 }
 
 /// Measured on ZooKeeper election connections after one-way partitions: minutes later, `ss` showed timeouts of 4 to 16
 /// s on the side whose data had got through.
 #[test]
 fn after_a_one_way_cut_the_side_whose_data_arrived_waits_long_for_its_next_ack() {
-    let heard_after = |cut_from: u16| {
+    let delivered_after = |cut_from: u16| {
         let mut world = World::new(2, Span::from_ms(30));
         let conn = world.open(0, 1);
         let accepted = world.sim.slot(ProcessId(1)).conns.iter().next().expect("it was accepted").0;
@@ -188,11 +192,11 @@ fn after_a_one_way_cut_the_side_whose_data_arrived_waits_long_for_its_next_ack()
         world.run_to(61_500);
         world.sim.remove_rule(rule);
         world.run_to(120_000);
-        world.when(1, Note::Said(3)).expect("it arrived") - 60_000
+        world.when(1, Note::Received(3)).expect("it arrived") - 60_000
     };
-    assert!((1_500..2_000).contains(&heard_after(0)), "nothing was acknowledged: {} ms", heard_after(0));
+    assert!((1_500..2_000).contains(&delivered_after(0)), "nothing was acknowledged: {} ms", delivered_after(0));
     // The probe is lost as well, and is followed by the timeout.
-    assert!(heard_after(1) > 5_000, "{} ms", heard_after(1));
+    assert!(delivered_after(1) > 5_000, "{} ms", delivered_after(1));
 }
 
 /// Seen with `tcpdump` on election connections of ZooKeeper after a cut of a minute: twelve writes that had waited left
@@ -209,7 +213,7 @@ fn writes_that_waited_for_the_end_of_a_cut_fill_whole_packets() {
         world.sim.remove_rule(rule);
         let before = world.sim.network.between_sites();
         world.run_to(20_000);
-        assert_eq!(world.said(1).len(), 1 + writes as usize);
+        assert_eq!(world.received(1).len(), 1 + writes as usize);
         let data = 1_000 + 100 * u64::from(writes);
         (world.sim.network.between_sites() - before - data) / u64::from(crate::kernel::stream::IP_TCP_HEADERS)
     };
@@ -227,10 +231,10 @@ fn no_round_trip_is_measured_shorter_than_the_link() {
         world.send(0, conn, 1..5);
         world.run_to(1_000);
         world.sim.remove_rule(rule);
-        while world.said(1).is_empty() {
+        while world.received(1).is_empty() {
             assert!(world.sim.step(Instant::MAX, &mut |_: &Observed| {}));
         }
-        world.run_to(world.when(1, Note::Said(1)).expect("it arrived") + 1 + pause);
+        world.run_to(world.when(1, Note::Received(1)).expect("it arrived") + 1 + pause);
         world.send(0, conn, 5..6);
         world.run_to(10_000);
         world.send(0, conn, 6..7);
@@ -269,7 +273,7 @@ fn loss_costs_time_but_neither_messages_nor_order() {
     }
     let now = world.sim.now().as_ms();
     world.run_to(now + 5_000);
-    assert_eq!(world.said(1), (0..2_000).collect::<Vec<_>>());
+    assert_eq!(world.received(1), (0..2_000).collect::<Vec<_>>());
     let counts = world.sim.events();
     assert!((300..2_000).contains(&counts.retransmissions), "{counts:?}");
     let log = &world.sim.process(ProcessId(1)).log;

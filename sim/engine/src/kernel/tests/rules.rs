@@ -33,7 +33,7 @@ fn each_blocking_rule_has_its_own_symptoms() {
         rule(&mut world, 0, 1, effect);
         world.send(0, conn, 1..2);
         world.run_to(5_000);
-        assert_eq!((closed(&world, 0), world.said(1) == [1]), in_place, "{effect:?}, in place");
+        assert_eq!((closed(&world, 0), world.received(1) == [1]), in_place, "{effect:?}, in place");
         assert_eq!(closed(&world, 1), [], "{effect:?}: the other end is not told");
 
         let mut world = World::new(2, Span::from_ms(10));
@@ -42,7 +42,7 @@ fn each_blocking_rule_has_its_own_symptoms() {
         world.dial(0, 1);
         world.run_to(5_000);
         assert_eq!(closed(&world, 0), dialled, "{effect:?}, dialled");
-        assert_eq!(world.said(1), [] as [u32; 0]);
+        assert_eq!(world.received(1), [] as [u32; 0]);
     }
 }
 
@@ -71,10 +71,10 @@ fn rules_end_with_what_they_are_for() {
         let id = world.sim.add_rule(Rule { ports, ..Rule::cut(vec![HostId(0)], vec![HostId(1)]) });
         world.send(0, conn, 1..2);
         world.run_to(1_100);
-        assert_eq!(world.said(1) == [1], passes, "src {src:?}, dst {dst:?}");
+        assert_eq!(world.received(1) == [1], passes, "src {src:?}, dst {dst:?}");
         assert!(world.sim.remove_rule(id));
         world.run_to(5_000);
-        assert_eq!(world.said(1), [1], "it arrives once the rule is gone");
+        assert_eq!(world.received(1), [1], "it arrives once the rule is gone");
     }
     // By size: a message has 1,000 bytes and 52 of headers.
     for (above, passes) in [(1_051, false), (1_052, true), (1_499, true)] {
@@ -83,7 +83,7 @@ fn rules_end_with_what_they_are_for() {
         rule(&mut world, 0, 1, Stop::Above(above));
         world.send(0, conn, 1..2);
         world.run_to(60_000);
-        assert_eq!(world.said(1) == [1], passes, "above {above}");
+        assert_eq!(world.received(1) == [1], passes, "above {above}");
         assert!(
             closed(&world, 0).is_empty() && closed(&world, 1).is_empty(),
             "small packets keep the connection alive"
@@ -103,7 +103,7 @@ fn flow_loss_chooses_connections_and_chooses_the_same_again() {
             world.send(0, *conn, word..word + 1);
         }
         world.run_to(10_000);
-        let arrived = world.said(1);
+        let arrived = world.received(1);
         (0..200).filter(|word| !arrived.contains(word)).collect::<Vec<u32>>()
     };
     let first = hit();
@@ -132,8 +132,8 @@ fn a_faulty_resolver_misdirects_connections_until_it_is_repaired() {
         world.send(0, conn, 8..9);
         world.run_to(12_000);
         assert_eq!(closed(&world, 0), expected, "{answer:?}");
-        assert!(world.said(1).contains(&7), "connections in place stay");
-        let reached: Vec<u16> = (1..4).filter(|id| world.said(*id).contains(&8)).collect();
+        assert!(world.received(1).contains(&7), "connections in place stay");
+        let reached: Vec<u16> = (1..4).filter(|id| world.received(*id).contains(&8)).collect();
         assert_eq!(reached, Vec::from_iter(reaches), "{answer:?}");
         world.sim.mend_name(HostId(0), HostId(1), answer);
         assert!(world.open(0, 1).0 > conn.0, "a repaired name resolves correctly");
@@ -147,30 +147,30 @@ fn a_process_short_of_cpu_takes_its_inputs_one_after_the_other() {
     world.sim.set_input_time(ProcessId(1), Span::from_ms(100));
     world.send(0, conn, 1..6);
     world.run_to(1_000 + 5 + 350);
-    assert_eq!(world.said(1), [1, 2, 3], "one every 100 ms");
+    assert_eq!(world.received(1), [1, 2, 3], "one every 100 ms");
     world.act(1, Effect::SetTimer { id: faultline_types::id::TimerId(900), after: Span::from_ms(1), timer: 1 });
     world.run_to(1_800);
-    assert_eq!(world.said(1), [1, 2, 3, 4, 5]);
+    assert_eq!(world.received(1), [1, 2, 3, 4, 5]);
     assert_eq!(world.when(1, Note::Timer(1)), Some(1_605), "a timer waits for its turn");
     // Back at full speed it reads at once what waits.
     world.send(0, conn, 6..9);
     world.run_to(1_850);
-    assert_eq!(world.said(1).len(), 5);
+    assert_eq!(world.received(1).len(), 5);
     world.sim.set_input_time(ProcessId(1), Span::ZERO);
-    assert_eq!(world.said(1), [1, 2, 3, 4, 5, 6, 7, 8]);
+    assert_eq!(world.received(1), [1, 2, 3, 4, 5, 6, 7, 8]);
     world.send(0, conn, 9..10);
     world.run_to(1_860);
-    assert_eq!(world.said(1).last(), Some(&9));
+    assert_eq!(world.received(1).last(), Some(&9));
     // Neither a pause nor death in the middle is a problem.
     world.sim.set_input_time(ProcessId(1), Span::from_ms(100));
     world.send(0, conn, 10..13);
     world.run_to(1_900);
     world.sim.pause(ProcessId(1));
     world.run_to(3_000);
-    assert_eq!(world.said(1).last(), Some(&9));
+    assert_eq!(world.received(1).last(), Some(&9));
     world.sim.resume(ProcessId(1));
     world.run_to(3_250);
-    assert_eq!(world.said(1).last(), Some(&11), "it goes on as slowly as before");
+    assert_eq!(world.received(1).last(), Some(&11), "it goes on as slowly as before");
     world.sim.kill(ProcessId(1));
     world.run_to(20_000);
     assert!(world.sim.is_up(ProcessId(1)));

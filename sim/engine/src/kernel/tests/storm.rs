@@ -71,7 +71,7 @@ fn storm(seed: u64) {
     for id in 0..3 {
         // Messages are sent in bursts of eight on one connection. Each must arrive once, in order.
         let mut next = BTreeMap::new();
-        for word in world.said(id) {
+        for word in world.received(id) {
             let expected = next.insert(word / 8, word + 1).unwrap_or(word / 8 * 8);
             assert_eq!(word, expected, "seed {seed}: process {id} missed a message or received one twice");
         }

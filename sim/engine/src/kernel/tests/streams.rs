@@ -14,14 +14,14 @@ fn a_connection_opens_talks_and_closes_at_latency() {
     world.run_to(1_000);
     assert_eq!(world.when(0, Note::Opened(conn)), Some(10));
     assert_eq!(world.when(1, Note::Accepted(ConnId(1))), Some(15));
-    assert_eq!((world.said(1), world.when(1, Note::Said(3))), (vec![1, 2, 3], Some(105)));
+    assert_eq!((world.received(1), world.when(1, Note::Received(3))), (vec![1, 2, 3], Some(105)));
     assert_eq!(
         world.when(1, Note::Closed(CloseReason::Reset)),
         None,
         "everything sent was read before the answer's RST"
     );
     assert_eq!(world.when(1, Note::Closed(CloseReason::Eof)), Some(105));
-    assert_eq!(world.said(0), Vec::<u32>::new(), "nothing is received on a closed connection");
+    assert_eq!(world.received(0), Vec::<u32>::new(), "nothing is received on a closed connection");
     assert_eq!(world.sim.free_conns.len(), 1);
 }
 
@@ -96,7 +96,7 @@ fn kill_is_seen_at_once_a_host_crash_when_the_host_is_back() {
     // Sent again at 215 ms times 1, 2, 4, 8: the first after the boot is answered by RST.
     let reset = world.when(0, Note::Closed(CloseReason::Reset)).expect("the new kernel does not know it") - 1_000;
     assert!((1_700..1_900).contains(&reset), "{reset}");
-    assert!(world.said(1).is_empty());
+    assert!(world.received(1).is_empty());
 }
 
 #[test]
@@ -106,12 +106,12 @@ fn a_paused_process_reads_in_order_what_its_kernel_kept_and_the_rest_follows() {
     world.sim.pause(ProcessId(1));
     world.send(0, conn, 0..100);
     world.run_to(30_000);
-    assert!(world.said(1).is_empty());
+    assert!(world.received(1).is_empty());
     assert_eq!(world.sim.slot(ProcessId(1)).inbox.len(), 65, "65,536 bytes of 1,000 each");
     world.sim.resume(ProcessId(1));
-    assert_eq!(world.said(1), (0..65).collect::<Vec<_>>());
+    assert_eq!(world.received(1), (0..65).collect::<Vec<_>>());
     world.run_to(30_030);
-    assert_eq!(world.said(1), (0..100).collect::<Vec<_>>(), "a window update at once, no timer");
+    assert_eq!(world.received(1), (0..100).collect::<Vec<_>>(), "a window update at once, no timer");
 }
 
 #[test]
@@ -138,7 +138,7 @@ fn reset_connections_tells_both_ends_and_leaves_others() {
     }
     world.send(0, other, 5..6);
     world.run_to(3_000);
-    assert_eq!(world.said(2), [5]);
+    assert_eq!(world.received(2), [5]);
 }
 
 #[test]
@@ -148,7 +148,7 @@ fn a_process_may_talk_to_itself() {
     let conn = world.open(0, 0);
     world.send(0, conn, 1..5);
     world.run_to(2_000);
-    assert_eq!(world.said(0), [1, 2, 3, 4]);
+    assert_eq!(world.received(0), [1, 2, 3, 4]);
     world.sim.kill(ProcessId(0));
     world.run_to(3_000);
     assert_eq!(world.sim.free_conns.len(), 1);
@@ -173,7 +173,7 @@ fn an_ack_that_waits_meets_a_rule_that_begins_before_it_is_sent() {
         world.run_to(2_100);
         world.sim.remove_rule(rule);
         world.run_to(5_000);
-        assert_eq!(world.said(1), vec![0, 1]);
+        assert_eq!(world.received(1), vec![0, 1]);
         (world.sim.events().retransmissions - before, world.when(1, Note::Closed(CloseReason::Reset)))
     };
     use RuleEffect::{Above, Cut, NoRoute, Reset};
@@ -196,7 +196,7 @@ fn bulk_data_arrives_in_windows_that_double_each_round_trip() {
     let mut heard = Vec::new();
     for round in 0..4 {
         world.run_to(1_006 + 10 * round);
-        heard.push(world.said(1).len());
+        heard.push(world.received(1).len());
     }
     assert_eq!(heard, [10, 38, 96, 100]);
     assert_eq!(world.sim.counts.retransmissions, 0, "what has not left is not late");
@@ -210,7 +210,7 @@ fn after_a_timeout_what_was_lost_follows_in_windows_that_double() {
     world.send(0, conn, 0..10);
     world.run_to(1_500);
     assert!(world.sim.remove_rule(rule));
-    while world.said(1).is_empty() {
+    while world.received(1).is_empty() {
         let now = world.sim.now().as_ms();
         world.run_to(now + 1);
     }
@@ -218,7 +218,7 @@ fn after_a_timeout_what_was_lost_follows_in_windows_that_double() {
     let mut heard = Vec::new();
     for round in 0..4 {
         world.run_to(first + 1 + 10 * round);
-        heard.push(world.said(1).len());
+        heard.push(world.received(1).len());
     }
     // Four packets hold almost six messages.
     assert_eq!(heard, [1, 3, 8, 10]);

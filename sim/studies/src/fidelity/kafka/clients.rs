@@ -12,7 +12,7 @@ use crate::fidelity::simulate::ms;
 /// A gap counts if it ends no earlier than this long before the fault.
 const BEFORE: Span = Span::from_secs(5);
 /// A consumer records only gaps longer than this.
-const NOTED: Span = Span::from_secs(1);
+const MIN_CONSUMER_GAP: Span = Span::from_secs(1);
 
 /// A producer's acknowledgements and failures.
 #[derive(Clone, Debug, Default)]
@@ -67,7 +67,7 @@ pub(super) struct Consumed {
 impl Consumed {
     pub(super) fn polled(&mut self, at: Instant, fault: Instant) {
         let gap = self.last.replace(at).map_or(Span::ZERO, |last| at - last);
-        if at >= fault && gap > NOTED {
+        if at >= fault && gap > MIN_CONSUMER_GAP {
             self.outage = self.outage.max(gap);
         }
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::story::{AfterHeal, Clients, Site, Story, Znodes};
+use super::story::{AfterHeal, Clients, RunEvents, Site, Znodes};
 
 /// The `schema` of such runs.
 pub const SCHEMA: &str = "kafka-run/1";
@@ -197,7 +197,7 @@ impl KafkaRun {
     }
 
     /// Returns the summary of the run's events.
-    pub fn story(&self) -> Story {
+    pub fn story(&self) -> RunEvents {
         let sum = |is: fn(u32) -> bool| {
             let spans = self.controller_count.not_one.iter().filter(|(.., count)| is(*count));
             spans.map(|(from, to, _)| to - from).sum()
@@ -206,7 +206,7 @@ impl KafkaRun {
             what == "session_ended" && path.as_str().is_some_and(|path| path.starts_with("/brokers/ids/"))
         };
         let stale: Option<u64> = self.metadata.values().map(|broker| broker.get("stale_partitions")?.as_u64()).sum();
-        Story {
+        RunEvents {
             recovered: self.recovered,
             all_started_anew: self.all_started_anew(),
             resolution: self.ack_before_fault_ms.p99,

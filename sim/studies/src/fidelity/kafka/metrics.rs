@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::story::{Site, Story};
+use super::story::{RunEvents, Site};
 use crate::fidelity::metrics::{self, Branch, Category, Measures};
 
 /// A metric of a Kafka run. It is absent if the event did not happen or took no time.
@@ -124,7 +124,7 @@ impl Metric {
 }
 
 /// Computes the metrics of a run.
-pub fn measure(story: &Story) -> Measures {
+pub fn measure(story: &RunEvents) -> Measures {
     let mut numbers = BTreeMap::new();
     let mut put = |metric: Metric, value: Option<f64>| {
         let judged = !(metric.is_duration() && story.all_started_anew);
@@ -165,7 +165,7 @@ pub fn measure(story: &Story) -> Measures {
     Measures { branch: branch(story), numbers, categories: missing.into_iter().collect(), resolution: story.resolution }
 }
 
-fn branch(story: &Story) -> Branch {
+fn branch(story: &RunEvents) -> Branch {
     match story.znodes {
         _ if !story.recovered => Branch::Stall,
         znodes if znodes.controllers > 0 => Branch::ControllerMoved,
@@ -185,10 +185,10 @@ mod tests {
         let clients = Clients { impatient, consumer_outage_ms: 60_000.0, ..Clients::default() };
         for all_started_anew in [false, true] {
             let clients = BTreeMap::from([(Site::London, clients.clone())]);
-            let taken = measure(&Story { recovered: true, all_started_anew, clients, ..Story::default() });
+            let taken = measure(&RunEvents { recovered: true, all_started_anew, clients, ..RunEvents::default() });
             for metric in [Metric::FailedSoon(Site::London), Metric::ConsumerGap(Site::London)] {
-                let is_judged = taken.numbers.contains_key(&metrics::Metric::Kafka(metric));
-                assert_eq!(is_judged, !all_started_anew, "{metric:?}");
+                let is_checked = taken.numbers.contains_key(&metrics::Metric::Kafka(metric));
+                assert_eq!(is_checked, !all_started_anew, "{metric:?}");
             }
         }
     }

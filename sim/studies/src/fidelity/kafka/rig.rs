@@ -40,7 +40,7 @@ const SUPERVISOR: Span = Span::from_secs(5);
 /// `initLimit` and `syncLimit` of every run.
 const LIMITS: (u32, u32) = (10, 5);
 /// `request.timeout.ms` and `delivery.timeout.ms` of the short-timeout producers.
-const IMPATIENT: (u32, u32) = (10_000, 30_000);
+const SHORT_TIMEOUTS: (u32, u32) = (10_000, 30_000);
 /// `buffer.memory` of all producers.
 const BUFFER: u64 = 67_108_864;
 
@@ -248,7 +248,7 @@ fn workload(run: &KafkaRun) -> Result<Workload, String> {
     let producer =
         |site: Site, config: ProducerConfig| ClientGroup { host: clients(run, site), count: 1, group: None, config };
     let producers = |site: &Site| {
-        let (request_timeout_ms, delivery_timeout_ms) = IMPATIENT;
+        let (request_timeout_ms, delivery_timeout_ms) = SHORT_TIMEOUTS;
         let impatient = ProducerConfig { request_timeout_ms, delivery_timeout_ms, ..patient.clone() };
         [producer(*site, patient.clone()), producer(*site, impatient)]
     };

@@ -17,13 +17,13 @@ use super::clients::{Consumed, Produced};
 use super::lab::KafkaRun;
 use super::rig;
 use super::store::Store;
-use super::story::{AfterHeal, Clients, Site, Story};
+use super::story::{AfterHeal, Clients, RunEvents, Site};
 use crate::fidelity::simulate::{Record, arbitrary, ms, unexpected, watch};
 
 /// Time allowed for recovery after the fault ends, as in the measured runs: for faults shorter than [`LONG_FAULT`], and
 /// for longer ones.
-const PATIENCE: (Span, Span) = (Span::from_secs(240), Span::from_secs(330));
-/// See [`PATIENCE`].
+const RECOVERY_TIMEOUT: (Span, Span) = (Span::from_secs(240), Span::from_secs(330));
+/// See [`RECOVERY_TIMEOUT`].
 const LONG_FAULT: Span = Span::from_secs(100);
 /// Time the cluster must stay healthy before a run ends, because ISR shrinks that waited for ZooKeeper are written
 /// late.
@@ -74,7 +74,7 @@ fn first_controller(scenario: &Arc<Scenario>, start_up: u64) -> Option<ProcessId
 /// # Errors
 /// The rig cannot be expressed, the cluster was not healthy when the fault began, or an invariant was violated that no
 /// known bug of the measured versions explains.
-pub fn story(run: &KafkaRun, seed: u64) -> Result<Story, String> {
+pub fn story(run: &KafkaRun, seed: u64) -> Result<RunEvents, String> {
     let (scenario, seeds) = scenario(run, seed)?;
     let schedule = Schedule::draw(&scenario, seed);
     let deployment = scenario.deployment();
@@ -111,7 +111,7 @@ impl Held {
 struct Recorder {
     fault: Instant,
     heal: Instant,
-    patience: Instant,
+    recovery_deadline: Instant,
     partitions: usize,
     brokers: usize,
     /// The role of each ZooKeeper server.
@@ -131,8 +131,8 @@ struct Recorder {
     registered: Held,
     one_controller: Held,
     full: Held,
-    well: Held,
-    story: Story,
+    healthy: Held,
+    story: RunEvents,
 }
 
 impl Recorder {
@@ -158,7 +158,7 @@ impl Recorder {
         Self {
             fault,
             heal,
-            patience: heal + if duration < LONG_FAULT { PATIENCE.0 } else { PATIENCE.1 },
+            recovery_deadline: heal + if duration < LONG_FAULT { RECOVERY_TIMEOUT.0 } else { RECOVERY_TIMEOUT.1 },
             partitions: scenario.workload.all_partitions().count(),
             brokers: scenario.cluster.kafka.brokers.len(),
             servers: deployment.zookeepers().map(|(_, process)| (process, None)).collect(),
@@ -175,8 +175,8 @@ impl Recorder {
             registered: Held::default(),
             one_controller: Held::default(),
             full: Held::default(),
-            well: Held::default(),
-            story: Story { all_started_anew: run.all_started_anew(), ..Story::default() },
+            healthy: Held::default(),
+            story: RunEvents { all_started_anew: run.all_started_anew(), ..RunEvents::default() },
         }
     }
 
@@ -243,7 +243,7 @@ impl Recorder {
         }
     }
 
-    fn finish(mut self) -> Story {
+    fn finish(mut self) -> RunEvents {
         self.story.after_heal = self.after_heal();
         self.story.recovered = self.story.after_heal.everything().is_some();
         self.story.znodes = self.store.since;
@@ -317,7 +317,7 @@ impl Record for Recorder {
         }
         self.count_controllers(now);
         let read = self.consumers.values().all(|(_, consumed)| consumed.has_read_since(self.heal));
-        self.well.set(now, read && self.after_heal().everything().is_some());
-        now >= self.well.since.map_or(self.patience, |since| since + QUIET)
+        self.healthy.set(now, read && self.after_heal().everything().is_some());
+        now >= self.healthy.since.map_or(self.recovery_deadline, |since| since + QUIET)
     }
 }

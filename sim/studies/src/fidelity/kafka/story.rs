@@ -7,7 +7,7 @@ use serde::Deserialize;
 
 /// The summary of a measured or simulated Kafka run.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Story {
+pub struct RunEvents {
     /// Whether the cluster recovered within the time allowed.
     pub recovered: bool,
     /// Whether every broker was restarted, in which case times after the fault are not compared. Eight JVMs starting
@@ -132,3 +132,7 @@ impl AfterHeal {
         all.into_iter().try_fold(0.0, |last: f64, at| at.map(|at| last.max(at)))
     }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::RunEvents as Story;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::metrics::{self, Event, Story};
+use super::metrics::{self, Event, RunEvents};
 use crate::fidelity::metrics::Measures;
 
 /// The `schema` of such runs.
@@ -32,7 +32,7 @@ pub struct KraftRun {
     /// End of the fault, in ms after it began.
     pub t_heal: f64,
     metrics: Recorded,
-    events: Vec<Noted>,
+    events: Vec<LogEvent>,
     /// For each earlier fault, the brokers that lost their leaderships in it.
     #[serde(skip)]
     pub displaced: Vec<Vec<i32>>,
@@ -71,7 +71,7 @@ struct Client {
 
 /// A line of a node's log.
 #[derive(Clone, Debug, Deserialize)]
-struct Noted {
+struct LogEvent {
     /// ms after the fault.
     dt: f64,
     node: i32,
@@ -87,7 +87,7 @@ struct Noted {
 /// minimum ISR they can meet.
 const SURVIVING: &str = "surviving side/t";
 /// The best accuracy of measured times, in ms; the machine was overloaded.
-const EXACT_TO: f64 = 100.0;
+const MIN_RESOLUTION_MS: f64 = 100.0;
 /// Maximum time between the end of a fault and the next one in a session, in ms. A longer gap means that a fault of
 /// another case came in between.
 const LONGEST_PAUSE: f64 = 150_000.0;
@@ -127,10 +127,10 @@ impl KraftRun {
     }
 
     /// Returns the summary of the run's events.
-    pub fn story(&self) -> Story {
+    pub fn story(&self) -> RunEvents {
         let broker = |what: &Value| what.as_i64().and_then(|id| i32::try_from(id).ok());
-        let event = |noted: &Noted| {
-            let Noted { node, what, epoch, .. } = noted;
+        let event = |noted: &LogEvent| {
+            let LogEvent { node, what, epoch, .. } = noted;
             let event = match noted.kind.as_str() {
                 "raft" => Event::Role { node: *node, epoch: *epoch, leads: what == "Leader" },
                 "active" => Event::Active(*node),
@@ -141,7 +141,7 @@ impl KraftRun {
             Some((noted.dt, event))
         };
         let client = self.metrics.clients.get(SURVIVING);
-        Story {
+        RunEvents {
             leader: self.leader_before,
             epoch: self.metrics.epoch_before,
             is_killed: self.is_killed(),
@@ -159,9 +159,9 @@ impl KraftRun {
         let noted =
             |role: &'static str| self.events.iter().filter(move |noted| noted.kind == "raft" && noted.what == role);
         let heard =
-            |led: &Noted| noted("Follower").find(|other| other.epoch == led.epoch).map(|other| other.dt - led.dt);
+            |led: &LogEvent| noted("Follower").find(|other| other.epoch == led.epoch).map(|other| other.dt - led.dt);
         let late = noted("Leader").next().and_then(heard).map_or(0.0, |took| took - self.params.delay_ms_one_way);
-        Measures { resolution: late.max(EXACT_TO), ..metrics::measure(&self.story()) }
+        Measures { resolution: late.max(MIN_RESOLUTION_MS), ..metrics::measure(&self.story()) }
     }
 }
 

@@ -30,7 +30,7 @@ pub enum Metric {
 
 /// The events of a measured or simulated KRaft run.
 #[derive(Clone, Debug, Default)]
-pub struct Story {
+pub struct RunEvents {
     /// The quorum leader when the fault began.
     pub leader: i32,
     /// That leader's epoch.
@@ -104,7 +104,7 @@ impl Metric {
 }
 
 /// Computes the metrics of a run.
-pub fn measure(story: &Story) -> Measures {
+pub fn measure(story: &RunEvents) -> Measures {
     let first =
         |wanted: &dyn Fn(&Event) -> bool| story.events.iter().find(|(_, event)| wanted(event)).map(|(at, _)| *at);
     let times = |wanted: fn(i32) -> Event| -> Vec<f64> {
@@ -153,3 +153,7 @@ pub fn measure(story: &Story) -> Measures {
     };
     Measures { branch, numbers: numbers.collect(), categories: BTreeMap::new(), resolution: 0.0 }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::RunEvents as Story;

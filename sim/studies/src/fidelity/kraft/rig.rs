@@ -17,7 +17,7 @@ use crate::fidelity::rig::RAM_DISK;
 /// The scenario template shared by all runs.
 const RIG: &str = include_str!("rig.yaml");
 /// Time for which runs are observed after the end of a fault.
-pub const WATCHED: Span = Span::from_secs(45);
+pub const OBSERVATION_PERIOD: Span = Span::from_secs(45);
 /// Downtime of a quorum leader that is killed to move the leadership, and the time until the cluster has settled.
 pub const MOVE: (Span, Span) = (Span::from_secs(5), Span::from_secs(30));
 
@@ -57,7 +57,7 @@ pub fn scenario(run: &KraftRun, moves: u32, leader: Option<(BrokerId, Span)>) ->
         }
         let (at, duration) = (ready + after, Span::from_us((run.t_heal.max(0.0) * 1_000.0) as u64));
         scenario.faults.push(Planned::new(at, duration, fault(run, here)?));
-        scenario.phases.faults = at + duration + WATCHED;
+        scenario.phases.faults = at + duration + OBSERVATION_PERIOD;
     }
     scenario.expect = Expect::default();
     scenario.monitoring = Monitoring { hosts: Some(Vec::new()), ..Monitoring::default() };
@@ -74,3 +74,7 @@ fn fault(run: &KraftRun, here: impl Fn(i32) -> BrokerId) -> Result<Fault, String
         _ => Err(format!("`cut_off`: {:?} is neither a site nor a broker", run.cut_off)),
     }
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::OBSERVATION_PERIOD as WATCHED;

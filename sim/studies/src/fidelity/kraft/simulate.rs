@@ -14,15 +14,15 @@ use faultline_types::observation::{Observation, Observed, QuorumRole};
 use faultline_types::time::{Instant, Span};
 
 use super::lab::{KraftRun, site};
-use super::metrics::{Event, Story, measure};
-use super::rig::{self, MOVE, WATCHED};
+use super::metrics::{Event, RunEvents, measure};
+use super::rig::{self, MOVE, OBSERVATION_PERIOD};
 use crate::fidelity::metrics::Measures;
 use crate::fidelity::simulate::{Record, arbitrary, ms, unexpected, watch};
 
 /// A fault begins at any point between two heartbeats of a broker.
 const HEARTBEAT: Span = Span::from_secs(2);
 /// Maximum number of times the leadership is moved.
-const MOST_MOVES: u32 = 8;
+const MAX_MOVES: u32 = 8;
 /// The site that has a controller and no brokers.
 const WITNESS: u16 = 2;
 
@@ -32,7 +32,7 @@ const WITNESS: u16 = 2;
 /// # Errors
 /// The rig cannot be expressed, or the quorum has no leader.
 pub fn scenario(run: &KraftRun, seed: u64) -> Result<Scenario, String> {
-    for moves in 0..MOST_MOVES {
+    for moves in 0..MAX_MOVES {
         let leader = leader(rig::scenario(run, moves, None)?, moves, seed)?;
         if site(leader.0) != WITNESS || run.is_killed() || site(run.leader_before) == WITNESS {
             return rig::scenario(run, moves, Some((leader, arbitrary(HEARTBEAT, seed))));
@@ -87,7 +87,7 @@ struct Recorder {
     gaps: BTreeMap<TopicPartition, f64>,
     /// Offset up to which metadata records were processed; every controller reports each of them.
     read: u64,
-    story: Story,
+    story: RunEvents,
 }
 
 impl Recorder {
@@ -124,11 +124,11 @@ impl Recorder {
             answered: BTreeMap::new(),
             gaps: BTreeMap::new(),
             read: 0,
-            story: Story {
+            story: RunEvents {
                 is_killed: matches!(last.fault, Fault::Kill { .. }),
                 cut_off: cut_off.collect(),
                 heal: ms(last.duration),
-                ..Story::default()
+                ..RunEvents::default()
             },
         })
     }
@@ -158,7 +158,7 @@ impl Recorder {
         }
     }
 
-    fn finish(mut self) -> Story {
+    fn finish(mut self) -> RunEvents {
         let mut gaps: Vec<f64> = self.gaps.into_values().collect();
         gaps.sort_by(f64::total_cmp);
         self.story.gap = gaps.get(gaps.len() / 2).copied();
@@ -196,6 +196,6 @@ impl Record for Recorder {
     }
 
     fn is_over(&mut self, now: Instant) -> bool {
-        now >= self.heal + WATCHED
+        now >= self.heal + OBSERVATION_PERIOD
     }
 }

@@ -23,7 +23,7 @@ const QUEUE_MS: u64 = 200;
 const PACKET: u64 = 1_500;
 /// Time for which runs are observed after the end of a fault. It exceeds both Connect's delay for a departed worker's
 /// tasks and the time a flow takes to catch up.
-pub const WATCHED: Span = Span::from_secs(420);
+pub const OBSERVATION_PERIOD: Span = Span::from_secs(420);
 
 /// Builds the scenario for `run`, with the fault beginning `at` after the warm-up.
 ///
@@ -57,7 +57,7 @@ pub fn scenario(run: &MirrorRun, at: Span) -> Result<Scenario, String> {
             mirror.config.set(name, value).map_err(|error| error.to_string())?;
         }
     }
-    let duration = run.t_heal.map_or(WATCHED, |heal| Span::from_us((heal.max(0.0) * 1_000.0) as u64));
+    let duration = run.t_heal.map_or(OBSERVATION_PERIOD, |heal| Span::from_us((heal.max(0.0) * 1_000.0) as u64));
     let ms = |ms: f64| Span::from_us((ms.max(0.0) * 1_000.0) as u64);
     let mut planned = Vec::new();
     for (fault, since, length) in &run.earlier {
@@ -67,7 +67,7 @@ pub fn scenario(run: &MirrorRun, at: Span) -> Result<Scenario, String> {
     let own = faults(run.fault(), &scenario)?.into_iter();
     planned.extend(own.map(|(before, fault)| Planned::new(at.saturating_sub(before), duration + before, fault)));
     scenario.faults = planned;
-    scenario.phases.faults = at + duration + WATCHED;
+    scenario.phases.faults = at + duration + OBSERVATION_PERIOD;
     scenario.expect = Expect::default();
     scenario.monitoring = Monitoring { hosts: Some(Vec::new()), ..Monitoring::default() };
     Ok(scenario)
@@ -109,3 +109,7 @@ fn faults(word: &str, scenario: &Scenario) -> Result<Vec<(Span, Fault)>, String>
         _ => return Err(format!("unknown fault `{word}`; valid: steady, cut, kill, stop, pause, rate, site")),
     })
 }
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::OBSERVATION_PERIOD as WATCHED;

@@ -13,7 +13,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::lab::{self, MirrorRun};
 use super::metrics::Metric;
-use super::rig::{self, WATCHED};
+use super::rig::{self, OBSERVATION_PERIOD};
 use crate::fidelity::compare::Sample;
 use crate::fidelity::metrics::{self, Measures};
 use crate::fidelity::simulate::{Record, arbitrary, ms, unexpected, watch};
@@ -100,7 +100,7 @@ struct Recorder {
     is_healed: bool,
     numbers: BTreeMap<Metric, f64>,
     /// Time since which the flow has been caught up again.
-    well: Option<Instant>,
+    caught_up_since: Option<Instant>,
     over: Instant,
 }
 
@@ -112,10 +112,12 @@ impl Recorder {
             ProcessKind::Mirror { .. } => Part::Mirror,
             _ => Part::Other,
         };
-        let at = scenario.phases.faults.saturating_sub(WATCHED);
+        let at = scenario.phases.faults.saturating_sub(OBSERVATION_PERIOD);
         let begin = Instant::ZERO + scenario.phases.warm_up;
         let fault = begin
-            + at.saturating_sub(run.t_heal.map_or(WATCHED, |heal| Span::from_us((heal.max(0.0) * 1_000.0) as u64)));
+            + at.saturating_sub(
+                run.t_heal.map_or(OBSERVATION_PERIOD, |heal| Span::from_us((heal.max(0.0) * 1_000.0) as u64)),
+            );
         let heal = run.t_heal.map(|_| begin + at);
         Ok(Self {
             parts: scenario.deployment().processes.iter().map(part).collect(),
@@ -132,8 +134,10 @@ impl Recorder {
             synced: BTreeMap::new(),
             is_healed: false,
             numbers: BTreeMap::new(),
-            well: None,
-            over: heal.map_or(fault + if run.fault() == "steady" { STEADY } else { IN_FLIGHT }, |heal| heal + WATCHED),
+            caught_up_since: None,
+            over: heal.map_or(fault + if run.fault() == "steady" { STEADY } else { IN_FLIGHT }, |heal| {
+                heal + OBSERVATION_PERIOD
+            }),
         })
     }
 
@@ -245,8 +249,8 @@ impl Record for Recorder {
 
     fn is_over(&mut self, now: Instant) -> bool {
         let waits = self.missing.values().any(|at| now.since(*at) > CAUGHT_UP);
-        let is_well = self.numbers.contains_key(&Metric::FirstCopy) && !waits;
-        self.well = if is_well { self.well.or(Some(now)) } else { None };
-        now >= self.over || self.well.is_some_and(|since| now >= since + QUIET)
+        let is_caught_up = self.numbers.contains_key(&Metric::FirstCopy) && !waits;
+        self.caught_up_since = if is_caught_up { self.caught_up_since.or(Some(now)) } else { None };
+        now >= self.over || self.caught_up_since.is_some_and(|since| now >= since + QUIET)
     }
 }

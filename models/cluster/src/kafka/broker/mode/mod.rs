@@ -33,7 +33,7 @@
 //!
 //! **Inputs.** The mode receives every input that no other component owns, even during shutdown: non-Kafka messages,
 //! events on its own connections, its timers, and requests between brokers and controllers. An input may queue several
-//! events; the broker polls them with [`hear`](Coordination::hear) after every input.
+//! events; the broker polls them with [`poll_event`](Coordination::poll_event) after every input.
 //!
 //! Effects are emitted through `ctx` in push order, and responses through [`ReplicaManager::answers`].
 //!
@@ -60,9 +60,9 @@ use faultline_types::time::Span;
 
 /// An event that a mode has processed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Heard {
+pub(crate) enum ModeEvent {
     /// An event that needs no action from the broker.
-    Something,
+    Handled,
     /// [`Coordination::locked`] may have changed, so blocked requests must be retried.
     Unlocked,
 }
@@ -71,9 +71,9 @@ pub(crate) enum Heard {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Closing {
     /// Waiting for an input.
-    Waits,
+    Waiting,
     /// One step is complete; call again.
-    Goes,
+    Progressed,
     /// Shutdown is complete.
     Done,
 }
@@ -114,11 +114,11 @@ pub(crate) trait Coordination {
     }
 
     /// Processes the next pending event, if any.
-    fn hear(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Option<Heard>;
+    fn poll_event(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Option<ModeEvent>;
 
     /// Resumes work that waited for another part of the mode. Called after every input, following
-    /// [`Coordination::hear`].
-    fn go_on(&mut self, _ctx: &mut Ctx<'_>, _parts: &mut Parts) {}
+    /// [`Coordination::poll_event`].
+    fn resume(&mut self, _ctx: &mut Ctx<'_>, _parts: &mut Parts) {}
 
     /// Asks the controller to elect new leaders for the partitions in a failed log directory. Called only if the broker
     /// is running and has other directories left.

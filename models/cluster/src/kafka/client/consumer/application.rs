@@ -56,8 +56,14 @@ impl Consumer {
     }
 
     /// Sets whether the bootstrap DNS name now resolves to another cluster. Takes effect at the next lookup.
+    pub const fn set_bootstrap_redirected(&mut self, elsewhere: bool) {
+        self.client.set_bootstrap_redirected(elsewhere);
+    }
+
+    /// Former name of [`Self::set_bootstrap_redirected`].
+    #[doc(hidden)]
     pub const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
-        self.client.name_leads_elsewhere(elsewhere);
+        self.set_bootstrap_redirected(elsewhere);
     }
 
     /// Returns the next offset to read, or `None` if it is not known yet.
@@ -71,7 +77,7 @@ impl Consumer {
     }
 
     /// Schedules the next end offset query, if they are enabled.
-    fn schedule_end_question(&self, ctx: &mut Ctx<'_>) {
+    fn schedule_end_offsets_query(&self, ctx: &mut Ctx<'_>) {
         if let Some(interval) = self.spec.end_offsets_every {
             ctx.set_timer(interval, Timer::Kafka(KafkaTimer::Client(ClientTimer::EndOffsets)));
         }
@@ -90,10 +96,10 @@ impl Process for Consumer {
             }
             In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Application)), .. } => {
                 self.client.start(ctx);
-                self.schedule_end_question(ctx);
+                self.schedule_end_offsets_query(ctx);
             }
             In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::EndOffsets)), .. } => {
-                self.schedule_end_question(ctx);
+                self.schedule_end_offsets_query(ctx);
                 self.client.ask_end_offsets(ctx);
             }
             input => self.client.on_input(ctx, input),

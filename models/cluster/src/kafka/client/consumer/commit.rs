@@ -8,10 +8,10 @@ use faultline_types::id::TopicPartition;
 use faultline_types::observation::Observation;
 use faultline_types::time::Span;
 
-use super::member::{CommitUnderWay, Member, Stage};
+use super::member::{InFlightCommit, Member, Stage};
 use super::{KafkaConsumer, Phase, Position};
 use crate::kafka::client::network::Node;
-use crate::kafka::group::messages::{GroupRequest, KeptPositions, OffsetCommit};
+use crate::kafka::group::messages::{CommittedOffsets, GroupRequest, OffsetCommit};
 use crate::kafka::protocol::{ErrorCode, Request};
 use crate::world::Ctx;
 
@@ -37,7 +37,7 @@ impl KafkaConsumer {
         &mut self,
         ctx: &mut Ctx<'_>,
         member: &mut Member,
-        answer: Result<KeptPositions, ErrorCode>,
+        answer: Result<CommittedOffsets, ErrorCode>,
     ) {
         let positions = match answer {
             Ok(positions) => positions,
@@ -96,7 +96,7 @@ impl KafkaConsumer {
         let generation = membership.generation;
         let request = GroupRequest::Commit(OffsetCommit { membership, offsets: Arc::clone(&offsets) });
         let correlation = self.network.send(ctx, channel, Request::Group(Box::new(request)));
-        member.commit = Some(CommitUnderWay { correlation, generation, offsets });
+        member.commit = Some(InFlightCommit { correlation, generation, offsets });
         true
     }
 
@@ -106,7 +106,7 @@ impl KafkaConsumer {
             let (group, generation) = (member.group.clone(), commit.generation);
             ctx.observe(Observation::CommitOk { group, generation, offsets: offsets_of(&commit.offsets) });
             member.processed = None;
-            self.let_go(ctx, member);
+            self.finish_revocation(ctx, member);
             return;
         }
         // An error about an earlier generation does not invalidate the current one.
@@ -129,7 +129,7 @@ impl KafkaConsumer {
         &mut self,
         ctx: &mut Ctx<'_>,
         member: &mut Member,
-        commit: &CommitUnderWay,
+        commit: &InFlightCommit,
         error: ErrorCode,
     ) {
         let (group, generation) = (member.group.clone(), commit.generation);
@@ -141,7 +141,7 @@ impl KafkaConsumer {
         if !retriable {
             // `commitSync` throws; the application polls on.
             member.processed = None;
-            self.let_go(ctx, member);
+            self.finish_revocation(ctx, member);
         } else {
             member.commit_due = ctx.now + Span::from_ms(self.spec.config.retry_backoff_ms.into());
         }

@@ -33,13 +33,13 @@ impl KafkaConsumer {
         if !self.started {
             return;
         }
-        let patience = Span::from_ms(self.spec.config.default_api_timeout_ms.into());
-        if member.processed.is_some_and(|since| ctx.now - since >= patience) {
+        let api_timeout = Span::from_ms(self.spec.config.default_api_timeout_ms.into());
+        if member.processed.is_some_and(|since| ctx.now - since >= api_timeout) {
             // `commitSync` throws; the application polls on.
             member.processed = None;
         }
         // The heartbeat thread: "session timed out without receiving a heartbeat response".
-        if member.coordinator.is_some() && member.beats() && ctx.now >= member.session_until {
+        if member.coordinator.is_some() && member.sends_heartbeats() && ctx.now >= member.session_until {
             self.lose_coordinator(ctx, member, true);
         }
         let Some(coordinator) = member.coordinator else { return self.find_coordinator(ctx, member) };
@@ -47,7 +47,7 @@ impl KafkaConsumer {
         if !self.network.ready_on(ctx, channel) {
             return;
         }
-        if member.beats() && member.heartbeat.is_none() && ctx.now >= member.heartbeat_due {
+        if member.sends_heartbeats() && member.heartbeat.is_none() && ctx.now >= member.heartbeat_due {
             member.heartbeat_due = ctx.now + Span::from_ms(self.spec.config.heartbeat_interval_ms.into());
             if let Some(membership) = member.membership() {
                 let request = Request::Group(Box::new(GroupRequest::Heartbeat(membership)));
@@ -64,14 +64,14 @@ impl KafkaConsumer {
                 self.maybe_commit(ctx, member, channel);
             }
             // The last commit failed with a retriable error.
-            Stage::Letting(until) if member.commit.is_none() => {
+            Stage::Revoking(until) if member.commit.is_none() => {
                 if ctx.now >= until || !self.commit(ctx, member, channel) {
-                    self.let_go(ctx, member);
+                    self.finish_revocation(ctx, member);
                     self.prepare_join(ctx, member, channel);
                 }
             }
             // The rebalance waits for the commit.
-            Stage::Letting(_) | Stage::Joining(_) | Stage::Syncing(_) => {}
+            Stage::Revoking(_) | Stage::Joining(_) | Stage::Syncing(_) => {}
         }
     }
 
@@ -118,7 +118,7 @@ impl KafkaConsumer {
         if !member.assigned.is_empty() {
             let commits = self.spec.config.enable_auto_commit && member.generation.is_some();
             if commits && self.commit(ctx, member, channel) {
-                member.stage = Stage::Letting(ctx.now + Span::from_ms(self.spec.config.max_poll_interval_ms.into()));
+                member.stage = Stage::Revoking(ctx.now + Span::from_ms(self.spec.config.max_poll_interval_ms.into()));
                 self.revoking = true;
                 (0..self.partitions.len() as u32).for_each(|index| self.withdraw(index));
                 return;
@@ -129,8 +129,8 @@ impl KafkaConsumer {
     }
 
     /// Revokes the partitions once the generation's last commit has succeeded or been abandoned.
-    pub(super) fn let_go(&mut self, ctx: &mut Ctx<'_>, member: &mut Member) {
-        if matches!(member.stage, Stage::Letting(_)) {
+    pub(super) fn finish_revocation(&mut self, ctx: &mut Ctx<'_>, member: &mut Member) {
+        if matches!(member.stage, Stage::Revoking(_)) {
             member.stage = Stage::Unjoined;
             self.revoke(ctx, member);
         }
@@ -271,7 +271,7 @@ impl KafkaConsumer {
                 }
             }
             // The JoinGroup or SyncGroup in flight will return the same error.
-            _ if !matches!(member.stage, Stage::Stable | Stage::Letting(_)) => {}
+            _ if !matches!(member.stage, Stage::Stable | Stage::Revoking(_)) => {}
             error => self.on_group_error(ctx, member, error),
         }
     }

@@ -19,7 +19,7 @@ pub(super) enum Stage {
     Unjoined,
     /// It must rejoin, and commits once more before revoking its partitions (`onJoinPrepare`). The commit is retried
     /// until this instant, the end of the rebalance timeout.
-    Letting(Instant),
+    Revoking(Instant),
     /// JoinGroup is in flight, with this correlation id.
     Joining(u32),
     /// SyncGroup is in flight, with this correlation id.
@@ -30,7 +30,7 @@ pub(super) enum Stage {
 
 /// An offset commit in flight.
 #[derive(Clone, Debug, Hash)]
-pub(super) struct CommitUnderWay {
+pub(super) struct InFlightCommit {
     pub(super) correlation: u32,
     pub(super) generation: i32,
     pub(super) offsets: Arc<[(TopicPartition, Position)]>,
@@ -53,7 +53,7 @@ pub(super) struct Member {
     /// The previous assignment, for the sticky assignor.
     pub(super) owned: Arc<[TopicPartition]>,
     pub(super) heartbeat: Option<u32>,
-    pub(super) commit: Option<CommitUnderWay>,
+    pub(super) commit: Option<InFlightCommit>,
     pub(super) fetch: Option<u32>,
     /// Some assigned partition may still have no position.
     pub(super) lacks_positions: bool,
@@ -111,8 +111,8 @@ impl Member {
     }
 
     /// Returns whether heartbeats are sent. The heartbeat thread is paused while the member joins.
-    pub(super) fn beats(&self) -> bool {
-        matches!(self.stage, Stage::Syncing(_) | Stage::Stable | Stage::Letting(_)) && self.generation.is_some()
+    pub(super) fn sends_heartbeats(&self) -> bool {
+        matches!(self.stage, Stage::Syncing(_) | Stage::Stable | Stage::Revoking(_)) && self.generation.is_some()
     }
 
     /// Resets the generation after the coordinator has rejected it (`resetStateAndRejoin`).
@@ -125,7 +125,7 @@ impl Member {
     }
 
     /// Forgets the coordinator and the requests in flight to it. Returns the abandoned commit, if any.
-    pub(super) fn lose_coordinator(&mut self) -> Option<CommitUnderWay> {
+    pub(super) fn lose_coordinator(&mut self) -> Option<InFlightCommit> {
         self.coordinator = None;
         self.heartbeat = None;
         self.fetch = None;
@@ -137,9 +137,9 @@ impl Member {
 
     /// Returns the next time-driven deadline.
     pub(super) fn next_deadline(&self, now: Instant, auto_commit: bool) -> Option<Instant> {
-        let beats = self.beats() && self.coordinator.is_some();
-        let session = beats.then_some(self.session_until);
-        let heartbeat = (beats && self.heartbeat.is_none()).then_some(self.heartbeat_due);
+        let sends_heartbeats = self.sends_heartbeats() && self.coordinator.is_some();
+        let session = sends_heartbeats.then_some(self.session_until);
+        let heartbeat = (sends_heartbeats && self.heartbeat.is_none()).then_some(self.heartbeat_due);
         let commit = (auto_commit && self.stage == Stage::Stable && self.commit.is_none()).then_some(self.commit_due);
         // Overdue work is waiting for a connection or a response, not for a timer.
         [session, heartbeat, commit, Some(self.not_before)].into_iter().flatten().filter(|at| *at > now).min()

@@ -9,7 +9,7 @@
 mod application;
 mod assignor;
 mod commit;
-mod ends;
+mod end_offsets;
 mod group;
 mod member;
 mod position;
@@ -74,13 +74,13 @@ pub struct KafkaConsumer {
     network: Network,
     partitions: Vec<PartitionState>,
     brokers: SortedMap<BrokerId, Broker>,
-    homeless: BTreeSet<u32>,
+    leaderless: BTreeSet<u32>,
     waiting: BTreeSet<(Instant, u32)>,
     /// Expiry times of preferred read replicas.
     preferences: BTreeSet<(Instant, u32)>,
     retry: Alarm,
     /// End offset queries in flight.
-    end_questions: BTreeSet<(BrokerId, u32)>,
+    end_offset_queries: BTreeSet<(BrokerId, u32)>,
     /// Group membership state, if in a group.
     member: Option<Box<Member>>,
     started: bool,
@@ -107,11 +107,11 @@ impl KafkaConsumer {
             network: new_network(&spec),
             partitions: vec![state; spec.partitions.len()],
             brokers: SortedMap::default(),
-            homeless: BTreeSet::new(),
+            leaderless: BTreeSet::new(),
             waiting: BTreeSet::new(),
             preferences: BTreeSet::new(),
             retry: Alarm::new(spec.number, Wake::Ready),
-            end_questions: BTreeSet::new(),
+            end_offset_queries: BTreeSet::new(),
             member,
             started: false,
             revoking: false,
@@ -145,8 +145,14 @@ impl KafkaConsumer {
     }
 
     /// Returns whether the consumer has metadata that list any broker.
-    pub fn knows_the_cluster(&self) -> bool {
+    pub fn has_metadata(&self) -> bool {
         !self.network.metadata.nodes().is_empty()
+    }
+
+    /// Former name of [`Self::has_metadata`].
+    #[doc(hidden)]
+    pub fn knows_the_cluster(&self) -> bool {
+        self.has_metadata()
     }
 
     /// Returns whether an input belongs to this client and not to another client in the same process.
@@ -170,9 +176,15 @@ impl KafkaConsumer {
     }
 
     /// Returns the time and value of the partition's last end offset from [`KafkaConsumer::ask_end_offsets`].
-    pub fn told_end(&self, partition: TopicPartition) -> Option<(Instant, u64)> {
+    pub fn last_end_offset(&self, partition: TopicPartition) -> Option<(Instant, u64)> {
         let index = self.network.metadata.index(partition)?;
-        self.partitions[index as usize].told_end
+        self.partitions[index as usize].last_end_offset
+    }
+
+    /// Former name of [`Self::last_end_offset`].
+    #[doc(hidden)]
+    pub fn told_end(&self, partition: TopicPartition) -> Option<(Instant, u64)> {
+        self.last_end_offset(partition)
     }
 
     /// Returns whether the partition is currently assigned to this consumer.
@@ -181,8 +193,8 @@ impl KafkaConsumer {
     }
 
     /// Sets whether the bootstrap DNS name now resolves to another cluster.
-    pub(super) const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
-        self.network.name_leads_elsewhere(elsewhere);
+    pub(super) const fn set_bootstrap_redirected(&mut self, elsewhere: bool) {
+        self.network.set_bootstrap_redirected(elsewhere);
     }
 
     /// Starts the consumer, as the first `poll` does.
@@ -226,7 +238,7 @@ impl KafkaConsumer {
         if let Some(until) = partition.waits_until.take() {
             self.waiting.remove(&(until, index));
         }
-        self.homeless.remove(&index);
+        self.leaderless.remove(&index);
     }
 
     /// Queues a partition in the list that its phase and leader require.
@@ -239,7 +251,7 @@ impl KafkaConsumer {
         let replica = self.read_replica(index);
         let partition = &mut self.partitions[index as usize];
         let Some(leader) = self.network.metadata.leader(index) else {
-            self.homeless.insert(index);
+            self.leaderless.insert(index);
             self.network.request_update();
             return;
         };
@@ -280,13 +292,13 @@ impl KafkaConsumer {
                 for index in lost.fetched {
                     self.clear_preference(index);
                 }
-                self.end_questions.retain(|(asked, _)| *asked != broker);
+                self.end_offset_queries.retain(|(asked, _)| *asked != broker);
             }
             NetworkEvent::Metadata { changed, .. } => {
                 for index in changed {
                     self.on_leadership(index);
                 }
-                for index in std::mem::take(&mut self.homeless) {
+                for index in std::mem::take(&mut self.leaderless) {
                     self.place(index);
                 }
             }
@@ -321,7 +333,7 @@ impl KafkaConsumer {
                     }
                 }
             }
-            Response::ListOffsets(answers) if self.end_questions.remove(&(from, correlation)) => {
+            Response::ListOffsets(answers) if self.end_offset_queries.remove(&(from, correlation)) => {
                 self.on_ends(ctx, &answers);
             }
             Response::ListOffsets(answers) => {
@@ -399,11 +411,11 @@ impl KafkaConsumer {
         let known = end.filter(|(epoch, _)| *epoch >= 0);
         match known.map_or(Validity::Lost, |end| partition.validity(from, end, by_end_alone)) {
             Validity::Valid => partition.phase = Phase::Fetch,
-            Validity::PartsAt { to, epoch, ask_again } if position::reset_spec(&self.spec.config).is_some() => {
-                partition.go_back(to, epoch, ask_again);
+            Validity::DivergesAt { to, epoch, ask_again } if position::reset_spec(&self.spec.config).is_some() => {
+                partition.rewind(to, epoch, ask_again);
                 self.report_reset(ctx, index, Some(from), to);
             }
-            Validity::PartsAt { .. } | Validity::Lost => self.request_reset(index),
+            Validity::DivergesAt { .. } | Validity::Lost => self.request_reset(index),
         }
         self.place(index);
     }

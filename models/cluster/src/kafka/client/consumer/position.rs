@@ -50,7 +50,7 @@ pub(super) struct PartitionState {
     history: Vec<(i32, u64)>,
     reported_end: Option<u64>,
     /// Time and value of the last end offset returned by the leader.
-    pub(super) told_end: Option<(Instant, u64)>,
+    pub(super) last_end_offset: Option<(Instant, u64)>,
 }
 
 /// Result of validating a position against the leader's epoch end offset.
@@ -59,7 +59,7 @@ pub(super) enum Validity {
     /// All records read so far are in the leader's log.
     Valid,
     /// The logs diverge at or before `to`.
-    PartsAt {
+    DivergesAt {
         /// The first offset known to differ.
         to: u64,
         /// The epoch of the record before it.
@@ -89,7 +89,7 @@ impl PartitionState {
             preferred: None,
             history: Vec::new(),
             reported_end: None,
-            told_end: None,
+            last_end_offset: None,
         }
     }
 
@@ -119,7 +119,7 @@ impl PartitionState {
         if by_end_alone || self.offset_epoch.is_none_or(|read| read <= epoch) {
             return match end >= from {
                 true => Validity::Valid,
-                false => Validity::PartsAt { to: end, epoch, ask_again: false },
+                false => Validity::DivergesAt { to: end, epoch, ask_again: false },
             };
         }
         // No record read in a later epoch is in the leader's log. As a follower does (KIP-279), compare what was read
@@ -128,14 +128,14 @@ impl PartitionState {
         match (common.checked_sub(1), self.history.get(common)) {
             (Some(last), Some((_, began))) => {
                 let before = self.history[last].0;
-                Validity::PartsAt { to: end.min(*began), epoch: before, ask_again: before != epoch }
+                Validity::DivergesAt { to: end.min(*began), epoch: before, ask_again: before != epoch }
             }
             _ => Validity::Lost,
         }
     }
 
     /// Rewinds to the point of divergence from the leader's log.
-    pub(super) fn go_back(&mut self, to: u64, epoch: i32, ask_again: bool) {
+    pub(super) fn rewind(&mut self, to: u64, epoch: i32, ask_again: bool) {
         let mut history = std::mem::take(&mut self.history);
         self.seek(to, Some(epoch));
         history.retain(|(_, began)| *began < to);

@@ -15,13 +15,13 @@ use crate::kafka::protocol::{
 
 /// Partitions queued for one kind of request, and those in the request in flight.
 #[derive(Clone, Debug, Default, Hash)]
-struct Questions {
+struct Queries {
     pending: BTreeSet<u32>,
     asked: BTreeSet<u32>,
     correlation: Option<u32>,
 }
 
-impl Questions {
+impl Queries {
     fn has_request(&self) -> bool {
         self.correlation.is_none() && !self.pending.is_empty()
     }
@@ -42,7 +42,7 @@ impl Questions {
 
 /// Kind of the request built last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Made {
+enum RequestKind {
     Nothing,
     LookUp,
     Validation,
@@ -61,8 +61,8 @@ pub(super) struct Lost {
 /// The consumer's pending work for one broker.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Broker {
-    look_up: Questions,
-    validate: Questions,
+    look_up: Queries,
+    validate: Queries,
     session: FetchSession,
     /// Partitions to be fetched from this broker.
     members: SortedSet<u32>,
@@ -73,21 +73,21 @@ pub(super) struct Broker {
     /// Partitions that the session knows.
     known: SortedSet<u32>,
     fetch: Option<u32>,
-    made: Made,
+    last_built: RequestKind,
 }
 
 impl Default for Broker {
     fn default() -> Self {
         Self {
-            look_up: Questions::default(),
-            validate: Questions::default(),
+            look_up: Queries::default(),
+            validate: Queries::default(),
             session: FetchSession::default(),
             members: SortedSet::default(),
             changed: SortedSet::default(),
             leaving: SortedSet::default(),
             known: SortedSet::default(),
             fetch: None,
-            made: Made::Nothing,
+            last_built: RequestKind::Nothing,
         }
     }
 }
@@ -149,7 +149,7 @@ impl Broker {
     ) -> Request {
         let epoch_of = |index: u32| Some(metadata.leadership(index).epoch);
         if self.look_up.has_request() {
-            self.made = Made::LookUp;
+            self.last_built = RequestKind::LookUp;
             self.look_up.asked = std::mem::take(&mut self.look_up.pending);
             let query = |index: u32| {
                 let Phase::Reset { at, .. } = partitions[index as usize].phase else {
@@ -161,7 +161,7 @@ impl Broker {
             return Request::ListOffsets(self.look_up.asked.iter().map(|index| query(*index)).collect());
         }
         if self.validate.has_request() {
-            self.made = Made::Validation;
+            self.last_built = RequestKind::Validation;
             self.validate.asked = std::mem::take(&mut self.validate.pending);
             let query = |index: u32| EpochQuery {
                 partition: metadata.partition(index),
@@ -171,7 +171,7 @@ impl Broker {
             return Request::OffsetsForLeaderEpoch(self.validate.asked.iter().map(|index| query(*index)).collect());
         }
         assert!(self.fetch.is_none(), "one fetch at a time");
-        self.made = Made::Fetch;
+        self.last_built = RequestKind::Fetch;
         let fetch = |index: &u32| FetchPartition {
             partition: metadata.partition(*index),
             current_leader_epoch: epoch_of(*index),
@@ -210,11 +210,11 @@ impl Broker {
 
     /// Records the correlation id of the request built last.
     pub(super) fn sent(&mut self, correlation: u32) {
-        match std::mem::replace(&mut self.made, Made::Nothing) {
-            Made::LookUp => self.look_up.correlation = Some(correlation),
-            Made::Validation => self.validate.correlation = Some(correlation),
-            Made::Fetch => self.fetch = Some(correlation),
-            Made::Nothing => {}
+        match std::mem::replace(&mut self.last_built, RequestKind::Nothing) {
+            RequestKind::LookUp => self.look_up.correlation = Some(correlation),
+            RequestKind::Validation => self.validate.correlation = Some(correlation),
+            RequestKind::Fetch => self.fetch = Some(correlation),
+            RequestKind::Nothing => {}
         }
     }
 

@@ -23,7 +23,7 @@ pub(super) enum Place {
     /// It is lingering or backing off until this instant.
     Waiting(Instant),
     /// Its leader is unknown.
-    Homeless,
+    Leaderless,
     /// Idempotence blocks further sends until the in-flight batches complete.
     Stopped,
 }
@@ -49,7 +49,7 @@ pub(super) struct Accumulator {
     /// Total number of partitions in the ready queues.
     ready_count: usize,
     waiting: BTreeSet<(Instant, u32)>,
-    homeless: BTreeSet<u32>,
+    leaderless: BTreeSet<u32>,
     batch_size: u32,
     free_memory: u64,
     next_serial: u64,
@@ -63,7 +63,7 @@ impl Accumulator {
             ready: BTreeMap::new(),
             ready_count: 0,
             waiting: BTreeSet::new(),
-            homeless: BTreeSet::new(),
+            leaderless: BTreeSet::new(),
             batch_size: config.batch_size,
             free_memory: config.buffer_memory,
             next_serial: 0,
@@ -112,13 +112,13 @@ impl Accumulator {
             serial: self.next_serial,
             closed: wire.size >= self.batch_size,
             wire: Arc::new(wire),
-            handed_over: vec![now],
+            sent_at: vec![now],
             created: now,
             queued: now,
             attempts: 0,
             pause: Span::ZERO,
             sent_epoch: -1,
-            indefinite: false,
+            indeterminate: false,
             sequence_reset: false,
             memory,
         });
@@ -146,8 +146,8 @@ impl Accumulator {
             Place::Waiting(until) => {
                 self.waiting.remove(&(until, partition));
             }
-            Place::Homeless => {
-                self.homeless.remove(&partition);
+            Place::Leaderless => {
+                self.leaderless.remove(&partition);
             }
         }
         match place {
@@ -159,8 +159,8 @@ impl Accumulator {
             Place::Waiting(until) => {
                 self.waiting.insert((until, partition));
             }
-            Place::Homeless => {
-                self.homeless.insert(partition);
+            Place::Leaderless => {
+                self.leaderless.insert(partition);
             }
         }
     }
@@ -209,7 +209,7 @@ impl Accumulator {
     }
 
     /// Returns the partitions without a known leader.
-    pub(super) fn homeless(&self) -> Vec<u32> {
-        self.homeless.iter().copied().collect()
+    pub(super) fn leaderless(&self) -> Vec<u32> {
+        self.leaderless.iter().copied().collect()
     }
 }

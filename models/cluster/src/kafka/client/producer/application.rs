@@ -18,7 +18,7 @@ use crate::kafka::{Addresses, Timer as KafkaTimer};
 use crate::world::{Ctx, In, Message, Timer};
 
 /// Values of one client are numbered with this many bits; the bits above hold [`ProducerSpec::client`].
-const VALUE_BITS: u32 = ValueId::BITS_OF_PRODUCER;
+const VALUE_BITS: u32 = ValueId::PRODUCER_SHIFT;
 /// Minimum send interval. With zero, simulated time would never advance.
 const SHORTEST_INTERVAL: Span = Span::from_us(1);
 
@@ -81,8 +81,14 @@ impl Producer {
     }
 
     /// Sets whether the bootstrap DNS name now resolves to another cluster. Takes effect at the next lookup.
+    pub const fn set_bootstrap_redirected(&mut self, elsewhere: bool) {
+        self.client.set_bootstrap_redirected(elsewhere);
+    }
+
+    /// Former name of [`Self::set_bootstrap_redirected`].
+    #[doc(hidden)]
     pub const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
-        self.client.name_leads_elsewhere(elsewhere);
+        self.set_bootstrap_redirected(elsewhere);
     }
 
     /// Stops sending new records, even after a restart. Pending records still complete.

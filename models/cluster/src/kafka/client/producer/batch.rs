@@ -27,7 +27,7 @@ pub(super) struct ProducerBatch {
     /// The batch as it is sent.
     pub(super) wire: Arc<RecordBatch>,
     /// Time of each record's `send()` call.
-    pub(super) handed_over: Vec<Instant>,
+    pub(super) sent_at: Vec<Instant>,
     /// Creation time, from which `delivery.timeout.ms` counts.
     pub(super) created: Instant,
     /// Time at which it was last enqueued.
@@ -41,7 +41,7 @@ pub(super) struct ProducerBatch {
     /// No more records fit or may be added.
     pub(super) closed: bool,
     /// Whether an earlier attempt may have appended it.
-    pub(super) indefinite: bool,
+    pub(super) indeterminate: bool,
     /// An epoch bump renumbered it (`sequenceHasBeenReset`).
     pub(super) sequence_reset: bool,
     /// Its share of `buffer.memory`.
@@ -65,7 +65,7 @@ impl ProducerBatch {
         // Batches stay small in a healthy cluster, so repeated copying only matters during an outage.
         wire.values = wire.values.iter().copied().chain([value]).collect();
         wire.size += size;
-        self.handed_over.push(now);
+        self.sent_at.push(now);
     }
 
     /// Sets the producer id, epoch and sequence. Copies already sent keep the old ones.
@@ -86,11 +86,11 @@ impl ProducerBatch {
         if let Some(mark) = &mut tail.producer {
             mark.base_sequence = advance(mark.base_sequence, at as u32);
         }
-        second.handed_over.drain(..at);
+        second.sent_at.drain(..at);
         let head = Arc::make_mut(&mut self.wire);
         head.values = head.values[..at].into();
         head.size = BATCH_OVERHEAD + share;
-        self.handed_over.truncate(at);
+        self.sent_at.truncate(at);
         second.memory /= 2;
         self.memory -= second.memory;
         (self, second)

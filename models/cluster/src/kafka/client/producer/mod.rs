@@ -123,8 +123,8 @@ impl KafkaProducer {
     }
 
     /// Sets whether the bootstrap DNS name now resolves to another cluster.
-    pub(super) const fn name_leads_elsewhere(&mut self, elsewhere: bool) {
-        self.network.name_leads_elsewhere(elsewhere);
+    pub(super) const fn set_bootstrap_redirected(&mut self, elsewhere: bool) {
+        self.network.set_bootstrap_redirected(elsewhere);
     }
 
     /// Starts bootstrapping.
@@ -256,7 +256,7 @@ impl KafkaProducer {
                         self.place(ctx, partition);
                     }
                 }
-                for partition in self.accumulator.homeless() {
+                for partition in self.accumulator.leaderless() {
                     self.place(ctx, partition);
                 }
             }

@@ -24,7 +24,7 @@ impl KafkaProducer {
         if self.transactions.settle(&mut self.accumulator.partitions) {
             self.place_all(ctx);
         }
-        self.ask_for_identity(ctx);
+        self.request_producer_id(ctx);
         if self.blocked.is_some() {
             self.unblock(ctx);
         }
@@ -45,7 +45,7 @@ impl KafkaProducer {
         let place = self.place_of(ctx.now, index, Span::from_ms(self.spec.config.linger_ms.into()));
         self.accumulator.put(index, place);
         match place {
-            Place::Homeless => self.network.request_update(),
+            Place::Leaderless => self.network.request_update(),
             Place::Waiting(until) => self.ready_alarm.at(ctx, until),
             Place::Idle | Place::Ready(_) | Place::Stopped => {}
         }
@@ -54,7 +54,7 @@ impl KafkaProducer {
     fn place_of(&self, now: Instant, index: u32, linger: Span) -> Place {
         let partition = &self.accumulator.partitions[index as usize];
         let Some(first) = partition.queue.front().filter(|_| !partition.muted) else { return Place::Idle };
-        let Some(leader) = self.network.metadata.leader(index) else { return Place::Homeless };
+        let Some(leader) = self.network.metadata.leader(index) else { return Place::Leaderless };
         if self.transactions.must_wait(partition, first) {
             return Place::Stopped;
         }
@@ -98,7 +98,7 @@ impl KafkaProducer {
             if self.spec.config.linger_ms > 0 {
                 self.stop_lingering(ctx.now, broker);
             }
-            let (mut batches, mut names, mut size) = (Vec::with_capacity(1), Vec::with_capacity(1), 0);
+            let (mut batches, mut batch_ids, mut size) = (Vec::with_capacity(1), Vec::with_capacity(1), 0);
             // One batch per partition: a partition that was taken is placed again only after the request has gone.
             while let Some(index) = self.accumulator.next_ready(broker, |partition| {
                 let next = partition.queue.front().map_or(0, |batch| batch.wire.size);
@@ -107,10 +107,10 @@ impl KafkaProducer {
                 let Some(batch) = self.take_batch(index) else { continue };
                 size += batch.wire.size;
                 batches.push((self.network.metadata.partition(index), Arc::clone(&batch.wire)));
-                names.push((index, batch.serial));
+                batch_ids.push((index, batch.serial));
                 self.accumulator.partitions[index as usize].in_flight.push_back(batch);
             }
-            self.send_request(ctx, broker, batches, names);
+            self.send_request(ctx, broker, batches, batch_ids);
         }
     }
 
@@ -133,7 +133,7 @@ impl KafkaProducer {
         ctx: &mut Ctx<'_>,
         broker: BrokerId,
         batches: Vec<(faultline_types::id::TopicPartition, Arc<crate::kafka::protocol::RecordBatch>)>,
-        names: Vec<(u32, u64)>,
+        batch_ids: Vec<(u32, u64)>,
     ) {
         if batches.is_empty() {
             return;
@@ -144,16 +144,16 @@ impl KafkaProducer {
         let to = Node::Broker(broker);
         if acks == Acks::None {
             self.network.send_without_answer(ctx, to, request);
-            for (index, serial) in names {
+            for (index, serial) in batch_ids {
                 self.complete(ctx, index, serial, ErrorCode::None, None);
             }
             return;
         }
         let correlation = self.network.send(ctx, to, request);
-        for &(index, _) in &names {
+        for &(index, _) in &batch_ids {
             self.place(ctx, index);
         }
-        self.requests.insert((broker, correlation), names);
+        self.requests.insert((broker, correlation), batch_ids);
     }
 
     /// Handles a response.
@@ -161,8 +161,8 @@ impl KafkaProducer {
         match response {
             Response::Produce(results) => {
                 let Node::Broker(broker) = from else { return };
-                let Some(names) = self.requests.remove((broker, correlation)) else { return };
-                for (at, (index, serial)) in names.into_iter().enumerate() {
+                let Some(batch_ids) = self.requests.remove((broker, correlation)) else { return };
+                for (at, (index, serial)) in batch_ids.into_iter().enumerate() {
                     // A partition missing from the response counts as an error.
                     let Some(result) = self.result_of(&results, at, index) else {
                         self.complete(ctx, index, serial, ErrorCode::UnknownServerError, None);
@@ -178,7 +178,7 @@ impl KafkaProducer {
                         self.transactions.initialized(&mut self.accumulator.partitions, id, epoch);
                         self.place_all(ctx);
                     }
-                    Err(_) => self.back_off_identity(ctx),
+                    Err(_) => self.back_off_producer_id(ctx),
                 }
             }
             _ => {}
@@ -198,7 +198,7 @@ impl KafkaProducer {
         if let InitProducerId::Asked(node, _) = self.transactions.init
             && node == from
         {
-            self.back_off_identity(ctx);
+            self.back_off_producer_id(ctx);
         }
         let Node::Broker(broker) = from else { return };
         let error = if timed_out { ErrorCode::RequestTimedOut } else { ErrorCode::NetworkException };
@@ -209,7 +209,7 @@ impl KafkaProducer {
         }
     }
 
-    fn ask_for_identity(&mut self, ctx: &mut Ctx<'_>) {
+    fn request_producer_id(&mut self, ctx: &mut Ctx<'_>) {
         if self.transactions.init == InitProducerId::Needed
             && let Some(node) = self.network.least_loaded_ready(ctx)
         {
@@ -218,7 +218,7 @@ impl KafkaProducer {
         }
     }
 
-    fn back_off_identity(&mut self, ctx: &mut Ctx<'_>) {
+    fn back_off_producer_id(&mut self, ctx: &mut Ctx<'_>) {
         self.transactions.init = InitProducerId::BackingOff;
         self.retry_alarm.at(ctx, ctx.now + Span::from_ms(self.spec.config.retry_backoff_ms.into()));
     }
@@ -237,7 +237,7 @@ impl KafkaProducer {
                     let config = &self.spec.config;
                     let backoff = Backoff::new(config.retry_backoff_ms, config.retry_backoff_max_ms);
                     batch.pause = backoff.after(batch.attempts, ctx.random);
-                    batch.indefinite |= !is_definite_rejection(error);
+                    batch.indeterminate |= !is_definite_rejection(error);
                     self.accumulator.partitions[index as usize].reenqueue(batch);
                 }
                 // The broker has the batch but no longer knows its offset.
@@ -268,9 +268,9 @@ impl KafkaProducer {
         self.unfinished -= batch.wire.values.len() as u64;
         let partition = self.network.metadata.partition(index);
         let acks = self.spec.config.acks;
-        for (at, (value, handed_over)) in batch.wire.values.iter().zip(&batch.handed_over).enumerate() {
+        for (at, (value, sent_at)) in batch.wire.values.iter().zip(&batch.sent_at).enumerate() {
             let offset = offset.map(|base| base + at as u64);
-            let latency = ctx.now - *handed_over;
+            let latency = ctx.now - *sent_at;
             self.keep_result(partition, *value, Ok(offset));
             ctx.observe(Observation::SendOk { partition, value: *value, offset, acks, latency });
         }
@@ -280,7 +280,7 @@ impl KafkaProducer {
         self.accumulator.release(batch.memory);
         self.unfinished -= batch.wire.values.len() as u64;
         let partition = self.network.metadata.partition(index);
-        let definite = is_definite_rejection(error) && !batch.indefinite;
+        let definite = is_definite_rejection(error) && !batch.indeterminate;
         for &value in batch.wire.values.iter() {
             self.keep_result(partition, value, Err(error));
             ctx.observe(match definite {
@@ -309,12 +309,12 @@ impl KafkaProducer {
         for index in 0..self.accumulator.partitions.len() as u32 {
             let partition = &mut self.accumulator.partitions[index as usize];
             let mut expired = Vec::new();
-            for (batches, under_way) in [(&mut partition.in_flight, true), (&mut partition.queue, false)] {
+            for (batches, is_in_flight) in [(&mut partition.in_flight, true), (&mut partition.queue, false)] {
                 let mut at = 0;
                 while let Some(batch) = batches.get(at) {
                     let deadline = batch.created + timeout;
                     if deadline <= ctx.now {
-                        expired.extend(batches.remove(at).map(|batch| (batch, under_way)));
+                        expired.extend(batches.remove(at).map(|batch| (batch, is_in_flight)));
                     } else {
                         next = Some(next.map_or(deadline, |first| first.min(deadline)));
                         at += 1;
@@ -324,8 +324,8 @@ impl KafkaProducer {
             if expired.is_empty() {
                 continue;
             }
-            for (batch, under_way) in expired {
-                if batch.attempts > 0 || under_way && !self.spec.defects.has(Defect::ExpiredUnderWay) {
+            for (batch, is_in_flight) in expired {
+                if batch.attempts > 0 || is_in_flight && !self.spec.defects.has(Defect::ExpiredUnderWay) {
                     let partition = &mut self.accumulator.partitions[index as usize];
                     self.transactions.mark_unresolved(index, partition, &batch);
                 }

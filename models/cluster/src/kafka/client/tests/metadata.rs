@@ -7,7 +7,7 @@ use crate::kafka::client::backoff::Backoff;
 use crate::kafka::client::metadata::Metadata;
 use crate::kafka::protocol::{ErrorCode, MetadataResponse, PartitionMetadata};
 
-fn told(leader: i32, leader_epoch: i32) -> MetadataResponse {
+fn response_with(leader: i32, leader_epoch: i32) -> MetadataResponse {
     let partition =
         PartitionMetadata { partition: P0, error: ErrorCode::None, leader: Some(BrokerId(leader)), leader_epoch };
     MetadataResponse {
@@ -25,7 +25,7 @@ fn leader_epochs_only_move_forward() {
     let mut random = Random::new(1, Purpose::Process, 0);
     let mut check = |leader, epoch, expected: (i32, i32), changed: &[u32]| {
         assert_eq!(
-            metadata.update(Instant::ZERO, &told(leader, epoch), &mut random),
+            metadata.update(Instant::ZERO, &response_with(leader, epoch), &mut random),
             changed,
             "{leader} in epoch {epoch}"
         );
@@ -38,9 +38,9 @@ fn leader_epochs_only_move_forward() {
     check(3, 6, (3, 6), &[0]);
     assert!(!metadata.saw_epoch(0, 6) && metadata.saw_epoch(0, 7));
     assert_eq!(metadata.leader(0), None, "an epoch is known whose leader is not");
-    assert!(metadata.update(Instant::ZERO, &told(3, 6), &mut random).is_empty());
+    assert!(metadata.update(Instant::ZERO, &response_with(3, 6), &mut random).is_empty());
     assert_eq!(metadata.leader(0), None);
-    assert_eq!(metadata.update(Instant::ZERO, &told(2, 7), &mut random), [0]);
+    assert_eq!(metadata.update(Instant::ZERO, &response_with(2, 7), &mut random), [0]);
     assert_eq!(metadata.leader(0), Some(BrokerId(2)));
 }
 
@@ -52,11 +52,11 @@ fn a_refresh_is_due_when_asked_for_or_old_and_never_within_the_backoff() {
     let now = Instant::from_ns(7_000_000_000);
     assert_eq!(metadata.due(), Instant::ZERO);
     metadata.asked();
-    metadata.update(now, &told(1, 0), &mut random);
+    metadata.update(now, &response_with(1, 0), &mut random);
     assert_eq!(metadata.due(), now + age);
     metadata.request_update();
     assert_eq!(metadata.due(), now + backoff);
-    let nobody = MetadataResponse { brokers: Vec::new(), ..told(2, 9) };
+    let nobody = MetadataResponse { brokers: Vec::new(), ..response_with(2, 9) };
     metadata.asked();
     assert!(metadata.update(now + age, &nobody, &mut random).is_empty(), "an answer without brokers is no answer");
     assert_eq!((metadata.leader(0), metadata.due()), (Some(BrokerId(1)), now + age + backoff));
@@ -71,7 +71,7 @@ fn newer_clients_back_off_longer_after_each_unchanged_response() {
     let mut pause = |answer: Option<(i32, i32)>| {
         match answer {
             Some((leader, epoch)) => {
-                metadata.update(now, &told(leader, epoch), &mut random);
+                metadata.update(now, &response_with(leader, epoch), &mut random);
                 metadata.request_update();
             }
             None => metadata.failed(now, &mut random),

@@ -25,7 +25,7 @@ use crate::world::{Ctx, Message, Timer};
 use crate::zk::protocol::{CreateMode, Op, Path, WatchKind};
 
 /// Id of the connection on which brokers send requests to the controller.
-const ASKERS: u32 = 1_000_000;
+const REQUEST_CONN: u32 = 1_000_000;
 
 pub(super) struct Cluster {
     pub(super) store: Store,
@@ -203,8 +203,8 @@ impl Cluster {
                                 && matches!(&request, Request::LeaderAndIsr(r)
                                     if r.partitions.iter().any(|p| p.partition == *partition))
                         });
-                        let consent = consent(&request, failing.map(|(_, partition)| partition));
-                        node.inputs.push_back(ConnInput::Frame(conn, Frame::response(frame.correlation, consent)));
+                        let accept = accept(&request, failing.map(|(_, partition)| partition));
+                        node.inputs.push_back(ConnInput::Frame(conn, Frame::response(frame.correlation, accept)));
                     }
                     self.sent.push((id, to, request));
                 }
@@ -354,13 +354,13 @@ impl Cluster {
 
     /// Sends an AlterPartition request to broker `controller`.
     pub(super) fn alter(&mut self, controller: i32, correlation: u32, request: AlterPartitionRequest) {
-        let origin = Origin { conn: ConnId(ASKERS), correlation };
+        let origin = Origin { conn: ConnId(REQUEST_CONN), correlation };
         let request = Arc::new(request);
         self.with(controller, |c, io| c.on_alter_partition(io, origin, request));
     }
 
     /// Builds a request for `isr` that matches the stored state.
-    pub(super) fn wish(&self, partition: u16, isr: &[i32]) -> AlterPartitionRequest {
+    pub(super) fn alter_request(&self, partition: u16, isr: &[i32]) -> AlterPartitionRequest {
         let state = self.leader_and_isr(partition);
         let broker = state.leader.expect("there is a leader");
         let item = AlterPartitionItem {
@@ -406,7 +406,7 @@ pub(super) fn tp(partition: u16) -> TopicPartition {
     TopicPartition { topic: Topic(0), partition }
 }
 
-fn consent(request: &Request, failing: Option<TopicPartition>) -> Response {
+fn accept(request: &Request, failing: Option<TopicPartition>) -> Response {
     let verdict = |p| if Some(p) == failing { ErrorCode::KafkaStorageError } else { ErrorCode::None };
     match request {
         Request::LeaderAndIsr(r) => Response::LeaderAndIsr {

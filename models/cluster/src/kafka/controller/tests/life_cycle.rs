@@ -86,7 +86,7 @@ fn an_election_whose_answer_was_lost_is_recognised() {
 fn expiry_waits_for_a_blocked_thread_and_drops_what_is_queued() {
     let mut cluster = settled(Defects::NONE);
     cluster.nodes.get_mut(&1).unwrap().cut = true;
-    let request = cluster.wish(0, &[1, 2]);
+    let request = cluster.alter_request(0, &[1, 2]);
     cluster.alter(1, 1, request.clone());
     cluster.alter(1, 2, request);
     cluster.expire_at_store(1);
@@ -154,7 +154,7 @@ fn a_zombie_answers_alter_partition_and_does_not_resign() {
     let mut cluster = settled(Defects::NONE);
     cluster.nodes.get_mut(&1).unwrap().cut = true;
     cluster.store.remove(znode::CONTROLLER);
-    let request = cluster.wish(0, &[1, 2]);
+    let request = cluster.alter_request(0, &[1, 2]);
     cluster.add_topic(7, &[]);
     cluster.run();
     let zombie = cluster.nodes.get_mut(&1).unwrap();
@@ -253,11 +253,11 @@ fn poisoned_request_batch_keeps_the_dead_in_the_isr() {
 fn with_the_fix_a_resignation_clears_the_batches() {
     let cluster = deposed_amid_removal(Defects::NONE);
     assert_eq!(cluster.state(0).2, [1]);
-    let told = |(from, _, request): &(i32, i32, Request)| {
+    let received = |(from, _, request): &(i32, i32, Request)| {
         *from == 1
             && matches!(request, Request::LeaderAndIsr(r) if r.controller_epoch == 3 && r.partitions.iter().any(|p| p.partition == tp(0)))
     };
-    assert!(cluster.sent.iter().any(told));
+    assert!(cluster.sent.iter().any(received));
 }
 
 /// Elects the only broker, and deletes `/controller` during its failover.

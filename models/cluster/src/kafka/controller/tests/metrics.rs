@@ -24,7 +24,7 @@ fn gauges_freeze_with_the_event_thread_and_belong_to_the_active_controller() {
     assert_eq!((values(&cluster, 1, GAUGES), values(&cluster, 1, THREAD)), ([1, 2, 0, 0], [0, 0, 3]));
     assert_eq!(values(&cluster, 2, GAUGES), [0; 4]);
 
-    let request = cluster.wish(0, &[3]);
+    let request = cluster.alter_request(0, &[3]);
     // Broker 2 dies. Its partitions have no leader, but the BrokerChange event has not completed.
     cluster.kill(2);
     cluster.step_until(1, |c| c.awaits(1, is_state_write));

@@ -38,11 +38,13 @@ fn first_states_whose_answer_was_lost_are_recognised() {
     cluster.run();
     check_states(&cluster, &[(1, 0, &[1, 2, 3], 0), (2, 0, &[2, 3, 1], 0), (3, 0, &[3, 1, 2], 0)]);
     for id in 1..=3 {
-        let told = |(_, to, request): &(i32, i32, Request)| match request {
-            Request::LeaderAndIsr(request) if *to == id => request.partitions.iter().filter(|told| told.is_new).count(),
+        let received = |(_, to, request): &(i32, i32, Request)| match request {
+            Request::LeaderAndIsr(request) if *to == id => {
+                request.partitions.iter().filter(|received| received.is_new).count()
+            }
             _ => 0,
         };
-        assert_eq!(cluster.sent.iter().map(told).sum::<usize>(), 3, "broker {id}");
+        assert_eq!(cluster.sent.iter().map(received).sum::<usize>(), 3, "broker {id}");
     }
 }
 
@@ -89,7 +91,7 @@ fn a_dead_broker_costs_each_partition_one_epoch() {
 #[test]
 fn the_next_leader_is_the_first_of_the_assignment_that_is_in_sync() {
     let mut cluster = settled(&[&[2, 1, 3]]);
-    let request = cluster.wish(0, &[3, 2]);
+    let request = cluster.alter_request(0, &[3, 2]);
     cluster.alter(1, 1, request);
     cluster.run();
     cluster.kill(2);
@@ -146,7 +148,7 @@ fn unclean_elections_follow_the_topic_then_the_broker() {
             let content = format!(r#"{{"version":1,"config":{{"unclean.leader.election.enable":"{value}"}}}}"#);
             cluster.store.put("/config/topics/topic-0", &content);
         }
-        let request = cluster.wish(0, &[2]);
+        let request = cluster.alter_request(0, &[2]);
         cluster.alter(1, 1, request);
         cluster.run();
         cluster.kill(2);
@@ -172,7 +174,7 @@ fn leadership_returns_to_the_preferred_replica_above_the_threshold() {
         cluster.run();
         cluster.renew(2);
         cluster.run();
-        let request = cluster.wish(0, &[1, 3, 2]);
+        let request = cluster.alter_request(0, &[1, 3, 2]);
         cluster.alter(1, 1, request);
         cluster.run();
         check_states(&cluster, &[(1, 1, &[1, 3, 2], 2)]);
@@ -207,7 +209,7 @@ fn alter_partition_is_validated_in_the_documented_order() {
     ];
     for (name, change, expected) in table {
         let mut cluster = settled(THREE);
-        let mut request = cluster.wish(0, &[1, 2]);
+        let mut request = cluster.alter_request(0, &[1, 2]);
         change(&mut request);
         cluster.sent.clear();
         cluster.alter(1, 1, request);
@@ -221,7 +223,7 @@ fn alter_partition_is_validated_in_the_documented_order() {
 #[test]
 fn alter_partition_elsewhere_or_overtaken_is_refused() {
     let mut cluster = settled(THREE);
-    let request = cluster.wish(0, &[1, 2]);
+    let request = cluster.alter_request(0, &[1, 2]);
     cluster.alter(2, 1, request.clone());
     assert_eq!(cluster.last_alter_answer(2), Err(ErrorCode::NotController));
 
@@ -238,7 +240,7 @@ fn an_unreachable_broker_gets_its_backlog_in_order_and_as_it_was_written() {
     cluster.reachable.remove(&3);
     cluster.sent.clear();
     for isr in [&[1, 2][..], &[1, 2, 3], &[1, 3]] {
-        let request = cluster.wish(0, isr);
+        let request = cluster.alter_request(0, isr);
         cluster.alter(1, 1, request);
         cluster.run();
     }
@@ -265,7 +267,7 @@ fn an_unreachable_broker_gets_its_backlog_in_order_and_as_it_was_written() {
     assert_eq!(isrs(&cluster), [21, 21, 32, 23]);
 
     cluster.reachable.remove(&3);
-    let request = cluster.wish(0, &[1]);
+    let request = cluster.alter_request(0, &[1]);
     cluster.alter(1, 1, request);
     cluster.run();
     assert_eq!(cluster.nodes[&1].controller.channels.queued(BrokerId(3)).count(), 1);

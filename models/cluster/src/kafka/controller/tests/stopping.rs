@@ -43,14 +43,14 @@ fn a_stopping_broker_hands_over_what_it_leads_and_leaves_what_it_follows() {
         _ => None,
     });
     assert_eq!(stopped.collect::<Vec<_>>().first(), Some(&vec![tp(0), tp(2)]));
-    let told = cluster.sent.iter().rev().find_map(|(_, to, request)| match request {
+    let received = cluster.sent.iter().rev().find_map(|(_, to, request)| match request {
         Request::UpdateMetadata(r) if *to == 3 => Some(r.live_brokers.clone()),
         _ => None,
     });
-    assert_eq!(told, Some(vec![BrokerId(1), BrokerId(2), BrokerId(3)]), "it is registered still");
+    assert_eq!(received, Some(vec![BrokerId(1), BrokerId(2), BrokerId(3)]), "it is registered still");
 
     // It keeps fetching, but cannot rejoin an ISR.
-    let request = cluster.wish(1, &[3, 1, 2]);
+    let request = cluster.alter_request(1, &[3, 1, 2]);
     cluster.alter(1, 8, request);
     cluster.run();
     assert_eq!(cluster.last_alter_answer(1), Err(ErrorCode::IneligibleReplica));

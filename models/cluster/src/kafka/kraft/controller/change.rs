@@ -21,14 +21,14 @@ pub(super) enum Election {
 
 /// The election rules for a partition.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Terms {
+pub(super) struct ElectionRules {
     pub(super) election: Election,
     /// `min.insync.replicas`, if replicas that leave an ISR below that size stay eligible to lead (KIP-966).
     pub(super) eligible_below: Option<usize>,
 }
 
 /// A proposed partition change.
-pub(super) struct Wish<'a> {
+pub(super) struct ProposedChange<'a> {
     pub(super) partition: TopicPartition,
     pub(super) before: &'a PartitionImage,
     pub(super) isr: Vec<BrokerId>,
@@ -37,9 +37,9 @@ pub(super) struct Wish<'a> {
     pub(super) unclean: Option<BrokerId>,
 }
 
-impl Wish<'_> {
+impl ProposedChange<'_> {
     /// Returns the record for the change, or `None` if nothing changes. `acceptable` selects the brokers that can lead.
-    pub(super) fn record(self, terms: Terms, acceptable: impl Fn(BrokerId) -> bool) -> Option<Record> {
+    pub(super) fn record(self, terms: ElectionRules, acceptable: impl Fn(BrokerId) -> bool) -> Option<Record> {
         let Self { partition, before, mut isr, mut recovering, unclean } = self;
         let known = &*before.state;
         let mut eligible: Vec<BrokerId> = match terms.eligible_below {
@@ -135,18 +135,18 @@ mod tests {
     /// Returns the leader, ISR and eligible replicas after proposing `isr` with the brokers `alive`.
     fn outcome(
         before: &PartitionImage,
-        terms: Terms,
+        terms: ElectionRules,
         isr: &[i32],
         alive: &[i32],
     ) -> Option<(i32, Vec<BrokerId>, Vec<BrokerId>)> {
-        let wish = Wish {
+        let proposal = ProposedChange {
             partition: TopicPartition::default(),
             before,
             isr: ids(isr),
             recovering: before.state.recovering,
             unclean: None,
         };
-        match wish.record(terms, |broker| alive.contains(&broker.0)) {
+        match proposal.record(terms, |broker| alive.contains(&broker.0)) {
             Some(Record::PartitionChange { state, eligible, .. }) => {
                 assert_eq!(state.partition_epoch, 10);
                 let changed = state.leader != before.state.leader;
@@ -159,8 +159,8 @@ mod tests {
 
     #[test]
     fn the_last_member_of_an_isr_stays_in_it_unless_replicas_can_be_eligible() {
-        let old = Terms { election: Election::Online, eligible_below: None };
-        let kip_966 = Terms { eligible_below: Some(2), ..old };
+        let old = ElectionRules { election: Election::Online, eligible_below: None };
+        let kip_966 = ElectionRules { eligible_below: Some(2), ..old };
         let three = partition(1, &[1, 2, 3], &[]);
         assert_eq!(outcome(&three, old, &[2, 3], &[2, 3]), Some((2, ids(&[2, 3]), vec![])), "another member leads");
         assert_eq!(outcome(&three, old, &[1, 2], &[1, 2]), Some((1, ids(&[1, 2]), vec![])), "the leader stays");
@@ -189,11 +189,11 @@ mod tests {
 
     #[test]
     fn the_last_leader_is_recorded_as_soon_as_the_partition_is_leaderless() {
-        let terms = Terms { election: Election::Online, eligible_below: Some(2) };
+        let terms = ElectionRules { election: Election::Online, eligible_below: Some(2) };
         let next = |before: &PartitionImage, isr: &[i32], unclean: Option<i32>| {
             let (partition, unclean) = (TopicPartition::default(), unclean.map(BrokerId));
-            let wish = Wish { partition, before, isr: ids(isr), recovering: false, unclean };
-            match wish.record(terms, |_| false) {
+            let proposal = ProposedChange { partition, before, isr: ids(isr), recovering: false, unclean };
+            match proposal.record(terms, |_| false) {
                 Some(Record::PartitionChange { state, eligible, last_known_leader, .. }) => {
                     PartitionImage { replicas: before.replicas.clone(), state, eligible, last_known_leader }
                 }
@@ -210,9 +210,9 @@ mod tests {
 
     #[test]
     fn an_unclean_leader_is_alone_and_has_to_recover() {
-        let unclean = Terms { election: Election::Unclean, eligible_below: None };
+        let unclean = ElectionRules { election: Election::Unclean, eligible_below: None };
         assert_eq!(outcome(&partition(1, &[1], &[]), unclean, &[], &[2, 3]), Some((2, ids(&[2]), vec![])));
-        let preferred = Terms { election: Election::Preferred, eligible_below: None };
+        let preferred = ElectionRules { election: Election::Preferred, eligible_below: None };
         let moved = partition(3, &[3, 1, 2], &[]);
         assert_eq!(outcome(&moved, preferred, &[3, 1, 2], &[1, 2, 3]), Some((1, ids(&[3, 1, 2]), vec![])));
         assert_eq!(

@@ -20,7 +20,7 @@ pub(super) enum Control {
 }
 
 #[derive(Clone, Copy, Debug, Hash)]
-struct Beat {
+struct BrokerSession {
     /// Time of the last session renewal; `None` if the broker has no session.
     heard: Option<Instant>,
     fenced: bool,
@@ -35,7 +35,7 @@ struct Beat {
 pub(super) struct Heartbeats {
     session_timeout: Span,
     rules: Rules,
-    brokers: BTreeMap<BrokerId, Beat>,
+    brokers: BTreeMap<BrokerId, BrokerSession>,
 }
 
 impl Heartbeats {
@@ -44,7 +44,7 @@ impl Heartbeats {
     pub(super) fn new(image: &Image, session_timeout: Span, rules: Rules, now: Instant) -> Self {
         let beat = |fenced: bool| {
             let heard = Some(now).filter(|_| !fenced || rules.fenced_have_sessions);
-            Beat { heard, fenced, metadata_offset: -1, shutdown_offset: None }
+            BrokerSession { heard, fenced, metadata_offset: -1, shutdown_offset: None }
         };
         Self { session_timeout, rules, brokers: image.brokers().map(|(id, known)| (id, beat(known.fenced))).collect() }
     }
@@ -60,15 +60,15 @@ impl Heartbeats {
     /// Records a broker's registration.
     pub(super) fn register(&mut self, broker: BrokerId, fenced: bool, is_new: bool) {
         let known = self.brokers.get(&broker).copied().filter(|_| !is_new);
-        let known = known.unwrap_or(Beat { heard: None, fenced, metadata_offset: -1, shutdown_offset: None });
-        self.brokers.insert(broker, Beat { fenced, ..known });
+        let known = known.unwrap_or(BrokerSession { heard: None, fenced, metadata_offset: -1, shutdown_offset: None });
+        self.brokers.insert(broker, BrokerSession { fenced, ..known });
     }
 
     /// Records a heartbeat.
     pub(super) fn touch(&mut self, broker: BrokerId, fenced: bool, metadata_offset: i64, now: Instant) {
         if let Some(beat) = self.brokers.get_mut(&broker) {
             let shutdown_offset = beat.shutdown_offset.filter(|_| !fenced);
-            *beat = Beat { heard: Some(now), fenced, metadata_offset, shutdown_offset };
+            *beat = BrokerSession { heard: Some(now), fenced, metadata_offset, shutdown_offset };
         }
     }
 

@@ -130,7 +130,7 @@ impl QuorumController {
     fn load(&mut self, snapshot: &Snapshot, now: Instant) {
         self.committed = snapshot.image.clone();
         self.committed_to = snapshot.id.end_offset;
-        self.snapshots.begin_anew(now);
+        self.snapshots.reset_counters(now);
     }
 
     fn on_commit(&mut self, ctx: &mut Ctx<'_>, batch: &Batch) {
@@ -280,7 +280,7 @@ impl QuorumController {
                 active.fencing = None;
                 let fenced = self.fence_one(io);
                 if fenced && self.rules.samples_sessions {
-                    self.look_for_silence(io.ctx, AT_ONCE);
+                    self.schedule_session_check(io.ctx, IMMEDIATE_RESCHEDULE_DELAY);
                 } else {
                     self.schedule_fencing(io.ctx);
                 }
@@ -316,7 +316,7 @@ impl QuorumController {
         let Some(active) = &mut self.active else { return };
         if self.rules.samples_sessions {
             if active.fencing.is_none() {
-                self.look_for_silence(ctx, self.quorum.session_timeout() / 8);
+                self.schedule_session_check(ctx, self.quorum.session_timeout() / 8);
             }
             return;
         }
@@ -332,7 +332,7 @@ impl QuorumController {
 
     /// Schedules the next session check. An event takes some time and the delay counts from its end, so the eighth
     /// check falls just after the expiry of a session that started with the first.
-    fn look_for_silence(&mut self, ctx: &mut Ctx<'_>, after: Span) {
+    fn schedule_session_check(&mut self, ctx: &mut Ctx<'_>, after: Span) {
         let after = after + Span::from_ns(1);
         if let Some(active) = &mut self.active {
             active.fencing = Some((set_timer(ctx, after, KraftTimer::Fencing), ctx.now + after));
@@ -375,6 +375,6 @@ fn set_timer(ctx: &mut Ctx<'_>, after: Span, timer: KraftTimer) -> TimerId {
 }
 
 /// Delay before a periodic task with unfinished work runs again (`PeriodicTaskControlManager.nextDelayTimeNs`).
-const AT_ONCE: Span = Span::from_ms(10);
+const IMMEDIATE_RESCHEDULE_DELAY: Span = Span::from_ms(10);
 /// `ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE`.
 const PRODUCER_IDS: u32 = 1_000;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use faultline_types::id::{BrokerId, TopicPartition};
 
-use super::change::{Election, Terms, Wish};
+use super::change::{Election, ElectionRules, ProposedChange};
 use super::{Io, QuorumController, answer};
 use crate::kafka::kraft::image::{Image, PartitionImage};
 use crate::kafka::kraft::records::Record;
@@ -22,12 +22,12 @@ fn is_led_by_preferred(partition: &PartitionImage) -> bool {
 }
 
 impl QuorumController {
-    fn terms(&self, partition: &PartitionImage) -> Terms {
+    fn terms(&self, partition: &PartitionImage) -> ElectionRules {
         let is_unclean = self.config.unclean_leader_election_enable && self.rules.unclean_elections;
         let election = if is_unclean { Election::Unclean } else { Election::Online };
         // `getTopicEffectiveMinIsr`.
         let min_isr = partition.replicas.len().min(self.config.min_insync_replicas as usize);
-        Terms { election, eligible_below: self.rules.eligible_replicas.then_some(min_isr) }
+        ElectionRules { election, eligible_below: self.rules.eligible_replicas.then_some(min_isr) }
     }
 
     /// `generateLeaderAndIsrUpdates`: changes the partitions that `concerned` picks.
@@ -43,8 +43,8 @@ impl QuorumController {
         let is_available = |broker| !leaves(broker) && (Some(broker) == back || image.is_active(broker));
         let change = |(partition, before): (TopicPartition, &PartitionImage)| {
             let isr = before.state.isr.iter().copied().filter(|broker| !leaves(*broker)).collect();
-            let wish = Wish { partition, before, isr, recovering: before.state.recovering, unclean };
-            wish.record(self.terms(before), |broker| is_available(broker) && !image.is_offline(broker, partition))
+            let proposal = ProposedChange { partition, before, isr, recovering: before.state.recovering, unclean };
+            proposal.record(self.terms(before), |broker| is_available(broker) && !image.is_offline(broker, partition))
         };
         image.partitions().filter(|(id, partition)| concerned(*id, partition)).filter_map(change).collect()
     }
@@ -82,10 +82,11 @@ impl QuorumController {
     pub(super) fn balance_leaders(&self) -> Vec<Record> {
         let image = self.image();
         let change = |(partition, before): (TopicPartition, &PartitionImage)| {
-            let terms = Terms { election: Election::Preferred, ..self.terms(before) };
+            let terms = ElectionRules { election: Election::Preferred, ..self.terms(before) };
             let isr = before.state.isr.to_vec();
-            let wish = Wish { partition, before, isr, recovering: before.state.recovering, unclean: None };
-            wish.record(terms, |broker| image.may_lead(broker, partition))
+            let proposal =
+                ProposedChange { partition, before, isr, recovering: before.state.recovering, unclean: None };
+            proposal.record(terms, |broker| image.may_lead(broker, partition))
         };
         image.partitions().filter(|(_, partition)| !is_led_by_preferred(partition)).filter_map(change).collect()
     }
@@ -112,14 +113,14 @@ impl QuorumController {
     /// Validates one change and returns its record (`None` if nothing changes) and the resulting state.
     fn alter_one(
         &self,
-        asker: BrokerId,
+        requester: BrokerId,
         item: &AlterPartitionItem,
     ) -> Result<(Option<Record>, LeaderAndIsr), ErrorCode> {
         let before = self.image().partition(item.partition).ok_or(ErrorCode::UnknownTopicOrPartition)?;
-        self.check(asker, item, before)?;
+        self.check(requester, item, before)?;
         let (isr, recovering) = (item.new_isr.to_vec(), item.recovering);
-        let wish = Wish { partition: item.partition, before, isr, recovering, unclean: None };
-        let record = wish.record(self.terms(before), |broker| self.image().may_lead(broker, item.partition));
+        let proposal = ProposedChange { partition: item.partition, before, isr, recovering, unclean: None };
+        let record = proposal.record(self.terms(before), |broker| self.image().may_lead(broker, item.partition));
         let state = match &record {
             Some(Record::PartitionChange { state, .. }) => LeaderAndIsr::clone(state),
             _ => LeaderAndIsr::clone(&before.state),
@@ -128,7 +129,7 @@ impl QuorumController {
     }
 
     /// `validateAlterPartitionData`, with the checks in the same order.
-    fn check(&self, asker: BrokerId, item: &AlterPartitionItem, before: &PartitionImage) -> Result<(), ErrorCode> {
+    fn check(&self, requester: BrokerId, item: &AlterPartitionItem, before: &PartitionImage) -> Result<(), ErrorCode> {
         let known = &before.state;
         // A requester with newer epochs than this controller must have heard from a newer controller.
         if item.leader_epoch > known.leader_epoch || item.partition_epoch > known.partition_epoch {
@@ -137,13 +138,13 @@ impl QuorumController {
         if item.leader_epoch < known.leader_epoch {
             return Err(ErrorCode::FencedLeaderEpoch);
         }
-        if known.leader != Some(asker) {
+        if known.leader != Some(requester) {
             return Err(ErrorCode::InvalidRequest);
         }
         if item.partition_epoch < known.partition_epoch {
             return Err(ErrorCode::InvalidUpdateVersion);
         }
-        let is_sound = item.new_isr.contains(&asker) && item.new_isr.iter().all(|id| before.replicas.contains(id));
+        let is_sound = item.new_isr.contains(&requester) && item.new_isr.iter().all(|id| before.replicas.contains(id));
         if !is_sound || item.recovering && (item.new_isr.len() > 1 || !known.recovering) {
             return Err(ErrorCode::InvalidRequest);
         }

@@ -14,7 +14,7 @@ use crate::world::Ctx;
 
 /// The origin of a voter change.
 #[derive(Clone, Copy, Debug, Hash)]
-pub(super) enum Asker {
+pub(super) enum Requester {
     /// An operator running `kafka-metadata-quorum.sh`, who waits for the commit.
     Operator,
     /// An auto-joining controller, which gets its response when the record is appended.
@@ -25,7 +25,7 @@ pub(super) enum Asker {
 #[derive(Clone, Copy, Debug, Hash)]
 pub(super) struct Change {
     what: VoterChange,
-    asker: Asker,
+    requester: Requester,
     /// Deadline of the change. A record appended before it stays in the log.
     pub(super) until: Instant,
     /// Offset of the voters record; `None` until the new controller has answered ApiVersions.
@@ -46,12 +46,12 @@ impl Raft {
         self.change_end
     }
 
-    pub(super) fn begin_change(&mut self, ctx: &mut Ctx<'_>, what: VoterChange, asker: Asker) {
+    pub(super) fn begin_change(&mut self, ctx: &mut Ctx<'_>, what: VoterChange, requester: Requester) {
         if let Some(end) = self.obstacle(ctx.now, what) {
-            return self.answer_change(ctx, what, asker, end);
+            return self.answer_change(ctx, what, requester, end);
         }
         let until = ctx.now + ms(self.spec.config.request_timeout_ms);
-        let mut change = Change { what, asker, until, record: None };
+        let mut change = Change { what, requester, until, record: None };
         match what {
             VoterChange::Add(replica) => {
                 self.request(ctx, replica.node, RaftRequest::ApiVersions);
@@ -103,7 +103,7 @@ impl Raft {
             return self.end_change(ctx, end);
         }
         change.record = self.append_voters(ctx, |voters| voters.with(replica));
-        if let Asker::Joiner(origin) = change.asker {
+        if let Requester::Joiner(origin) = change.requester {
             self.answer_joiner(ctx, origin);
         }
         if let Role::Leader(leading) = &mut self.role {
@@ -160,22 +160,22 @@ impl Raft {
             && let Some(change) = leading.change.take()
         {
             // An auto-joining controller already got its response when the record was appended.
-            if matches!(change.asker, Asker::Operator)
+            if matches!(change.requester, Requester::Operator)
                 || change.record.is_none()
                 || matches!(change.what, VoterChange::Remove(_))
             {
-                self.answer_change(ctx, change.what, change.asker, end);
+                self.answer_change(ctx, change.what, change.requester, end);
             }
         }
     }
 
-    fn answer_change(&mut self, ctx: &mut Ctx<'_>, what: VoterChange, asker: Asker, end: VoterChangeEnd) {
-        match asker {
-            Asker::Operator => {
+    fn answer_change(&mut self, ctx: &mut Ctx<'_>, what: VoterChange, requester: Requester, end: VoterChangeEnd) {
+        match requester {
+            Requester::Operator => {
                 self.change_end = Some(end);
                 ctx.observe(Observation::QuorumVoterChange { change: what, end });
             }
-            Asker::Joiner(origin) => self.answer_joiner(ctx, origin),
+            Requester::Joiner(origin) => self.answer_joiner(ctx, origin),
         }
     }
 
@@ -187,7 +187,7 @@ impl Raft {
 
     /// Returns the change that a non-voting controller requests under `controller.quorum.auto.join.enable`: first the
     /// removal of its old replica, then its own addition.
-    pub(super) fn way_to_join(&self) -> Option<VoterChange> {
+    pub(super) fn auto_join_change(&self) -> Option<VoterChange> {
         let may_join = self.spec.rules.auto_join && self.spec.config.auto_join_enable && self.is_controller();
         let (_, voters) = self.disk.log().voters().filter(|_| may_join && !self.is_voter())?;
         let old = voters.of(self.spec.me).map(VoterChange::Remove);
@@ -197,7 +197,7 @@ impl Raft {
 
 /// A controller's fetch progress, which decides whether it may become a voter (`ReplicaState`).
 #[derive(Clone, Copy, Debug, Hash)]
-pub(super) struct Sighting {
+pub(super) struct FetchProgress {
     /// Time of its first fetch.
     since: Instant,
     fetched_at: Instant,
@@ -206,7 +206,7 @@ pub(super) struct Sighting {
     has_caught_up: bool,
 }
 
-impl Sighting {
+impl FetchProgress {
     /// Records a fetch at `offset` while the leader's log ends at `leader_end`. The controller has caught up if it has
     /// reached the leader's log end offset as of its previous fetch.
     pub(super) fn of(offset: u64, leader_end: u64, now: Instant, before: Option<Self>) -> Self {
@@ -218,20 +218,20 @@ impl Sighting {
 
     /// Returns whether it has ever caught up with this leader and has fetched recently (`isReplicaCaughtUp`).
     pub(super) fn has_caught_up(self, now: Instant) -> bool {
-        self.has_caught_up && now.since(self.fetched_at) < LATELY
+        self.has_caught_up && now.since(self.fetched_at) < CAUGHT_UP_WINDOW
     }
 }
 
-const LATELY: Span = Span::from_secs(3_600);
+const CAUGHT_UP_WINDOW: Span = Span::from_secs(3_600);
 
-impl super::leader::Leading {
+impl super::leader::LeaderState {
     /// Returns whether a voter first fetched from this leader at least `span` ago.
     pub(super) fn has_followed(&self, voter: Replica, now: Instant, span: Span) -> bool {
-        self.sighting(voter).is_some_and(|sighting| now.since(sighting.since) >= span)
+        self.fetch_progress(voter).is_some_and(|fetch_progress| now.since(fetch_progress.since) >= span)
     }
 
-    /// See [`Sighting::has_caught_up`].
+    /// See [`FetchProgress::has_caught_up`].
     fn has_caught_up(&self, replica: Replica, now: Instant) -> bool {
-        self.sighting(replica).is_some_and(|sighting| sighting.has_caught_up(now))
+        self.fetch_progress(replica).is_some_and(|fetch_progress| fetch_progress.has_caught_up(now))
     }
 }

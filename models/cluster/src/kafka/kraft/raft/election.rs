@@ -6,8 +6,8 @@ use faultline_types::time::{Instant, Span};
 
 use super::Raft;
 use super::disk::Election;
-use super::leader::Leading;
-use super::role::{Nomination, Role, WayBack};
+use super::leader::LeaderState;
+use super::role::{LeaderEndpoint, Nomination, Role};
 use crate::kafka::kraft::config::ms;
 use crate::kafka::kraft::messages::{RaftAnswer, RaftRequest, RaftResponse};
 use crate::kafka::kraft::records::Record;
@@ -34,10 +34,10 @@ impl Raft {
         }
         let deadline = self.election_deadline(ctx);
         self.role = if leader == Some(me) {
-            let untold = self.others().into_iter().map(|voter| voter.node).collect();
+            let unacknowledged = self.others().into_iter().map(|voter| voter.node).collect();
             // A former leader that is no longer a voter also gets a deadline.
             let deadline = if self.is_voter() { deadline } else { self.random_deadline(ctx) };
-            Role::Resigned { untold, successors: Vec::new(), deadline }
+            Role::Resigned { unacknowledged, successors: Vec::new(), deadline }
         } else if stands && self.is_voter() {
             self.disk.election.leader = None;
             Role::Candidate(Nomination::new(me, self.voters().len(), 1, deadline))
@@ -47,7 +47,7 @@ impl Raft {
             Role::Unattached { deadline }
         };
         self.observe_role(ctx);
-        self.tell_leadership();
+        self.notify_leadership();
         // `isOnlyVoter`: there are no other votes to wait for.
         if self.is_voter() && self.voters().len() == 1 {
             self.become_candidate(ctx, 1);
@@ -171,11 +171,11 @@ impl Raft {
 
     /// Returns whether this node knows the leader's id but not its endpoint: a previous incarnation stored the id, and
     /// the log has no endpoint for it.
-    fn lacks_way_to_leader(&self) -> bool {
+    fn lacks_leader_endpoint(&self) -> bool {
         self.disk.election.leader.is_some()
             && match &self.role {
                 Role::Unattached { .. } => true,
-                Role::Prospective(nomination) => nomination.way_back == WayBack::Unknown,
+                Role::Prospective(nomination) => nomination.leader_endpoint == LeaderEndpoint::Unknown,
                 _ => false,
             }
     }
@@ -192,7 +192,7 @@ impl Raft {
         match leader {
             Some(leader)
                 if leader != self.spec.me
-                    && (epoch > known || known_leader.is_none() || self.lacks_way_to_leader()) =>
+                    && (epoch > known || known_leader.is_none() || self.lacks_leader_endpoint()) =>
             {
                 self.become_follower(ctx, leader, epoch);
             }
@@ -202,18 +202,18 @@ impl Raft {
     }
 
     /// Starts an election, or a pre-vote first, after losing contact with the leader.
-    pub(super) fn stand(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn start_election(&mut self, ctx: &mut Ctx<'_>) {
         if self.spec.rules.pre_vote {
-            self.ask_first(ctx);
+            self.start_pre_vote(ctx);
         } else {
             self.become_candidate(ctx, 1);
         }
     }
 
     /// Starts another election after the backoff that follows a lost one.
-    pub(super) fn stand_again(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn retry_election(&mut self, ctx: &mut Ctx<'_>) {
         if self.spec.rules.pre_vote {
-            self.ask_first(ctx);
+            self.start_pre_vote(ctx);
         } else {
             let attempt = self.attempt();
             self.become_candidate(ctx, attempt + 1);
@@ -221,12 +221,12 @@ impl Raft {
     }
 
     /// `transitionToProspective`. Nothing is stored.
-    pub(super) fn ask_first(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn start_pre_vote(&mut self, ctx: &mut Ctx<'_>) {
         let attempt = self.attempt() + 1;
         let deadline = self.election_deadline(ctx);
         let mut nomination = Nomination::new(self.spec.me, self.voters().len(), attempt, deadline);
-        if self.lacks_way_to_leader() {
-            nomination.way_back = WayBack::Unknown;
+        if self.lacks_leader_endpoint() {
+            nomination.leader_endpoint = LeaderEndpoint::Unknown;
         }
         let won = nomination.is_won();
         self.role = Role::Prospective(nomination);
@@ -237,10 +237,14 @@ impl Raft {
     }
 
     /// Returns to the previous role after a pre-vote was rejected or timed out.
-    pub(super) fn give_up_asking(&mut self, ctx: &mut Ctx<'_>, lost: bool) {
+    pub(super) fn abandon_pre_vote(&mut self, ctx: &mut Ctx<'_>, lost: bool) {
         let Role::Prospective(nomination) = &self.role else { return };
-        let (left, way_back) = (nomination.deadline, nomination.way_back);
-        let known = self.disk.election.leader.filter(|leader| *leader != self.spec.me && way_back == WayBack::Open);
+        let (left, leader_endpoint) = (nomination.deadline, nomination.leader_endpoint);
+        let known = self
+            .disk
+            .election
+            .leader
+            .filter(|leader| *leader != self.spec.me && leader_endpoint == LeaderEndpoint::Open);
         self.role = match known {
             Some(leader) => self.following(leader, ctx.now),
             None => Role::Unattached { deadline: if lost { self.election_deadline(ctx) } else { left } },
@@ -267,7 +271,7 @@ impl Raft {
         let quorum_timeout = self.spec.rules.check_quorum.then(|| fetch_timeout + fetch_timeout / 2);
         let start = self.disk.log().end();
         let voters = self.voters().clone();
-        let mut leading = Leading::new(self.replica(), voters.clone(), start, ctx.now, quorum_timeout);
+        let mut leading = LeaderState::new(self.replica(), voters.clone(), start, ctx.now, quorum_timeout);
         if self.spec.defects.has(Defect::CommitPreviousEpoch) {
             leading.least = start;
         }
@@ -323,8 +327,8 @@ impl Raft {
         let Role::Leader(leading) = &self.role else { return };
         let successors = leading.successors();
         self.refuse_waiting(ctx);
-        let untold = successors.iter().copied().collect();
-        self.role = Role::Resigned { untold, successors, deadline: self.random_deadline(ctx) };
+        let unacknowledged = successors.iter().copied().collect();
+        self.role = Role::Resigned { unacknowledged, successors, deadline: self.random_deadline(ctx) };
         self.high_watermark = None;
         self.network.forget_all();
         self.observe_role(ctx);
@@ -342,7 +346,7 @@ impl Raft {
     fn changed_role(&mut self, ctx: &mut Ctx<'_>) {
         self.network.forget_all();
         self.observe_role(ctx);
-        self.tell_leadership();
+        self.notify_leadership();
     }
 
     fn store(&mut self, ctx: &mut Ctx<'_>, election: Election) {

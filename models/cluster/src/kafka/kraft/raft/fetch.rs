@@ -15,7 +15,7 @@ use crate::world::Ctx;
 
 /// A delayed fetch that found no new records.
 #[derive(Clone, Debug, Hash)]
-pub(super) struct Waiting {
+pub(super) struct DelayedFetch {
     origin: Origin,
     fetch: Fetch,
     until: Instant,
@@ -49,7 +49,7 @@ impl Raft {
             _ => false,
         };
         if waits {
-            self.waiting.push_back(Waiting { origin, fetch, until: ctx.now + max_wait, empty: response });
+            self.waiting.push_back(DelayedFetch { origin, fetch, until: ctx.now + max_wait, empty: response });
         } else {
             self.respond(ctx, origin, response);
         }
@@ -57,7 +57,7 @@ impl Raft {
 
     /// `tryCompleteFetchRequest`. A voter's fetch offset acknowledges every record below it.
     fn answer_fetch(&mut self, ctx: &mut Ctx<'_>, fetch: Fetch) -> RaftResponse {
-        let error = self.leaders_error(fetch.epoch);
+        let error = self.validate_leader_request(fetch.epoch);
         if error != ErrorCode::None {
             return self.response(error, RaftAnswer::Heard);
         }
@@ -71,8 +71,11 @@ impl Raft {
             let is_controller = self.spec.controllers.contains_key(&fetch.replica.node);
             if let Role::Leader(leading) = &mut self.role {
                 leading.on_fetch(fetch.replica, ctx.now);
-                let high_watermark =
-                    if is_controller { leading.on_sighting(fetch.replica, fetch.offset, ctx.now) } else { None };
+                let high_watermark = if is_controller {
+                    leading.on_controller_fetch(fetch.replica, fetch.offset, ctx.now)
+                } else {
+                    None
+                };
                 self.raise_high_watermark(ctx, high_watermark);
             }
         }
@@ -81,7 +84,7 @@ impl Raft {
     }
 
     /// Returns the error for a leader-only request sent in `epoch` (`validateLeaderOnlyRequest`).
-    pub(super) fn leaders_error(&self, epoch: i32) -> ErrorCode {
+    pub(super) fn validate_leader_request(&self, epoch: i32) -> ErrorCode {
         let known = self.disk.election.epoch;
         if epoch < known {
             ErrorCode::FencedLeaderEpoch
@@ -138,10 +141,10 @@ impl Raft {
     }
 
     /// Completes the delayed fetches that may now have a result, without waiting for the disk.
-    fn wake_fetches(&mut self, ctx: &mut Ctx<'_>, finds: impl Fn(&Waiting) -> bool) {
+    fn wake_fetches(&mut self, ctx: &mut Ctx<'_>, finds: impl Fn(&DelayedFetch) -> bool) {
         let (woken, waiting) = std::mem::take(&mut self.waiting).into_iter().partition(finds);
         self.waiting = waiting;
-        for Waiting { origin, fetch, .. } in woken {
+        for DelayedFetch { origin, fetch, .. } in woken {
             let response = self.answer_fetch(ctx, fetch);
             self.respond(ctx, origin, response);
         }
@@ -164,7 +167,7 @@ impl Raft {
     }
 
     /// Resets the fetch timeout, which only a successful response does (`resetFetchTimeoutForSuccessfulFetch`).
-    pub(super) fn heard_leader(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn reset_fetch_timeout(&mut self, ctx: &mut Ctx<'_>) {
         if let Role::Follower { deadline, has_fetched, .. } = &mut self.role {
             (*deadline, *has_fetched) = (ctx.now + self.spec.config.fetch_timeout(), true);
         }
@@ -181,7 +184,7 @@ impl Raft {
         if !matches!(self.role, Role::Follower { .. }) {
             return;
         }
-        self.heard_leader(ctx);
+        self.reset_fetch_timeout(ctx);
         if let Some(end) = diverging {
             let from = self.disk.log().end();
             let known = self.high_watermark();

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_types::id::BrokerId;
 
-use super::change::{Change, Sighting};
+use super::change::{Change, FetchProgress};
 use crate::kafka::kraft::records::Record;
 #[cfg(test)]
 use crate::kafka::kraft::voters::Directory;
@@ -14,7 +14,7 @@ use faultline_types::time::{Instant, Span};
 
 /// The leader's state for one epoch.
 #[derive(Clone, Debug, Hash)]
-pub(super) struct Leading {
+pub(super) struct LeaderState {
     me: Replica,
     /// The epoch's start offset.
     pub(super) start: u64,
@@ -25,15 +25,15 @@ pub(super) struct Leading {
     /// The last reported log end offset of each controller, including the leader.
     ends: BTreeMap<Replica, u64>,
     /// Fetch progress of the other controllers, voters or not.
-    sightings: BTreeMap<Replica, Sighting>,
+    progress_by_replica: BTreeMap<Replica, FetchProgress>,
     /// The pending voter change.
     pub(super) change: Option<Change>,
     /// Offset of the record of a pending kraft.version upgrade.
     pub(super) upgrade: Option<u64>,
     /// Voters that have not acknowledged its leadership.
-    pub(super) untold: BTreeSet<BrokerId>,
+    pub(super) unacknowledged: BTreeSet<BrokerId>,
     /// Time of the next BeginQuorumEpoch to all voters.
-    pub(super) tell_again: Instant,
+    pub(super) next_begin_epoch_at: Instant,
     /// Voters that have fetched since a majority last did.
     fetched: BTreeSet<BrokerId>,
     /// The check-quorum deadline, at which it resigns unless it is the only voter.
@@ -48,20 +48,20 @@ pub(super) struct Leading {
     pub(super) resigns: bool,
 }
 
-impl Leading {
+impl LeaderState {
     /// `quorum_timeout` is the time it may lead without hearing from a majority; `None` means unlimited.
     pub(super) fn new(me: Replica, voters: Voters, start: u64, now: Instant, quorum_timeout: Option<Span>) -> Self {
         Self {
             me,
             start,
             least: start + 1,
-            untold: voters.iter().map(|voter| voter.node).filter(|voter| *voter != me.node).collect(),
+            unacknowledged: voters.iter().map(|voter| voter.node).filter(|voter| *voter != me.node).collect(),
             voters,
             ends: BTreeMap::new(),
-            sightings: BTreeMap::new(),
+            progress_by_replica: BTreeMap::new(),
             change: None,
             upgrade: None,
-            tell_again: now,
+            next_begin_epoch_at: now,
             fetched: BTreeSet::new(),
             deadline: quorum_timeout.map_or(Instant::MAX, |timeout| now + timeout),
             quorum_timeout,
@@ -120,15 +120,15 @@ impl Leading {
     }
 
     /// Records another controller's fetch at `offset`, its log end offset. Returns the resulting high watermark.
-    pub(super) fn on_sighting(&mut self, replica: Replica, offset: u64, now: Instant) -> Option<u64> {
+    pub(super) fn on_controller_fetch(&mut self, replica: Replica, offset: u64, now: Instant) -> Option<u64> {
         let leader_end = self.ends.get(&self.me).copied().unwrap_or(self.start);
-        let sighting = Sighting::of(offset, leader_end, now, self.sighting(replica));
-        self.sightings.insert(replica, sighting);
+        let fetch_progress = FetchProgress::of(offset, leader_end, now, self.fetch_progress(replica));
+        self.progress_by_replica.insert(replica, fetch_progress);
         self.on_end(replica, offset)
     }
 
-    pub(super) fn sighting(&self, replica: Replica) -> Option<Sighting> {
-        self.sightings.get(&replica).copied()
+    pub(super) fn fetch_progress(&self, replica: Replica) -> Option<FetchProgress> {
+        self.progress_by_replica.get(&replica).copied()
     }
 
     /// Records a fetch, and resets the check-quorum deadline once a majority has fetched
@@ -163,7 +163,7 @@ impl Leading {
 fn the_high_watermark_needs_a_majority_and_a_record_of_the_own_epoch() {
     let voter = |node| Replica { node: BrokerId(node), directory: Directory::FIRST };
     let voters = |count| (1..=count).map(voter).collect::<Voters>();
-    let leading = |count| Leading::new(voter(1), voters(count), 10, Instant::ZERO, Some(Span::from_secs(3)));
+    let leading = |count| LeaderState::new(voter(1), voters(count), 10, Instant::ZERO, Some(Span::from_secs(3)));
     let mut three = leading(3);
     assert_eq!([three.on_end(voter(1), 12), three.on_end(voter(2), 10)], [None, None], "not beyond the epoch's start");
     assert_eq!([three.on_end(voter(2), 11), three.on_end(voter(3), 12)], [Some(11), Some(12)]);

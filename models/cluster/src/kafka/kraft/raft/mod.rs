@@ -36,9 +36,9 @@ use faultline_types::process::{DiskError, Loss};
 use faultline_types::random::Random;
 use faultline_types::time::{Instant, Span};
 
-use self::change::Asker;
+use self::change::Requester;
 use self::disk::Disk;
-use self::fetch::Waiting;
+use self::fetch::DelayedFetch;
 use self::network::{Network, Outcome};
 use self::role::Role;
 use super::KraftTimer;
@@ -116,7 +116,7 @@ pub struct Raft {
     high_watermark: Option<u64>,
     network: Network,
     /// Fetches that wait for records.
-    waiting: VecDeque<Waiting>,
+    waiting: VecDeque<DelayedFetch>,
     inbox: VecDeque<Inbound>,
     /// Responses held back until a flush completes.
     held: Vec<(Origin, RaftResponse)>,
@@ -126,7 +126,7 @@ pub struct Raft {
     /// Time of the next snapshot retention check.
     cleans_at: Instant,
     /// The leadership last reported to the state machine.
-    told: Leadership,
+    notified: Leadership,
     alarm: Option<(TimerId, Instant)>,
     change_end: Option<VoterChangeEnd>,
     /// The deadline for handing over leadership, set once shutdown begins.
@@ -160,7 +160,7 @@ impl Raft {
             events: VecDeque::new(),
             delivered: 0,
             cleans_at: Instant::ZERO,
-            told: Leadership::default(),
+            notified: Leadership::default(),
             alarm: None,
             change_end: None,
             stopping: None,
@@ -324,7 +324,7 @@ impl Raft {
             }
             match self.inbox.pop_front() {
                 Some(Inbound::Request(origin, request)) => self.serve(ctx, origin, request),
-                Some(Inbound::Operator(change)) => self.begin_change(ctx, change, Asker::Operator),
+                Some(Inbound::Operator(change)) => self.begin_change(ctx, change, Requester::Operator),
                 Some(Inbound::Upgrade) => self.begin_upgrade(ctx),
                 Some(Inbound::Outcome(outcome)) => {
                     let is_awaited = self.network.accept(ctx.now, &outcome);
@@ -375,7 +375,7 @@ impl Raft {
                 let response = self.answer_snapshot(ctx.now, replica, epoch, snapshot);
                 self.respond(ctx, origin, response);
             }
-            RaftRequest::ChangeVoters(change) => self.begin_change(ctx, change, Asker::Joiner(origin)),
+            RaftRequest::ChangeVoters(change) => self.begin_change(ctx, change, Requester::Joiner(origin)),
             RaftRequest::ApiVersions => {}
         }
     }
@@ -394,10 +394,10 @@ impl Raft {
             RaftAnswer::VotersAsked => {}
             RaftAnswer::Heard => match &mut self.role {
                 Role::Leader(leading) => {
-                    leading.untold.remove(&from);
+                    leading.unacknowledged.remove(&from);
                 }
-                Role::Resigned { untold, .. } => {
-                    untold.remove(&from);
+                Role::Resigned { unacknowledged, .. } => {
+                    unacknowledged.remove(&from);
                 }
                 _ => {}
             },
@@ -447,7 +447,7 @@ impl Raft {
     }
 
     /// `maybeFireLeaderChange`.
-    fn tell_leadership(&mut self) {
+    fn notify_leadership(&mut self) {
         let leadership = self.leadership();
         let caught_up = match &self.role {
             Role::Leader(leading) => self.delivered > leading.start,
@@ -455,8 +455,8 @@ impl Raft {
             Role::Resigned { .. } => false,
             _ => true,
         };
-        if leadership != self.told && caught_up {
-            self.told = leadership;
+        if leadership != self.notified && caught_up {
+            self.notified = leadership;
             self.events.push_back(RaftEvent::Leader(leadership));
         }
     }

@@ -139,7 +139,7 @@ impl Network {
     /// Sends a request as soon as there is a connection. Returns the requests that have failed so far.
     pub(super) fn send(&mut self, ctx: &mut Ctx<'_>, to: BrokerId, request: RaftRequest) -> Vec<Outcome> {
         let Some(address) = self.addresses.get(&to).copied() else { return Vec::new() };
-        let mut failed = self.look(ctx);
+        let mut failed = self.wake_up(ctx);
         self.last += 1;
         let number = self.last;
         let peer = self.peers.entry(to).or_insert_with(|| Peer::new(to, address, self.limits, self.request_timeout));
@@ -177,7 +177,7 @@ impl Network {
         let Some(peer) = self.peers.get_mut(&node) else { return Vec::new() };
         let event = peer.channel.on_input(ctx, input);
         let mut outcomes = peer.on_event(ctx, node, event, self.request_timeout);
-        outcomes.extend(self.look(ctx));
+        outcomes.extend(self.wake_up(ctx));
         outcomes
     }
 
@@ -195,12 +195,12 @@ impl Network {
         }
         self.overdue.retain(|(overdue, what, _)| (*overdue, *what) != (node, kind));
         let mut outcomes = self.expire(ctx, node, kind);
-        outcomes.extend(self.look(ctx));
+        outcomes.extend(self.wake_up(ctx));
         outcomes
     }
 
     /// Wakes the thread, which handles overdue timeouts and goes back to sleep.
-    fn look(&mut self, ctx: &mut Ctx<'_>) -> Vec<Outcome> {
+    fn wake_up(&mut self, ctx: &mut Ctx<'_>) -> Vec<Outcome> {
         self.asleep_since = ctx.now;
         let mut outcomes = Vec::new();
         for (node, kind, latest) in std::mem::take(&mut self.overdue) {

@@ -42,7 +42,7 @@ impl Raft {
             let high_watermark = leading.on_end(me, end);
             self.raise_high_watermark(ctx, high_watermark);
         }
-        self.tell_leadership();
+        self.notify_leadership();
         let stopping = self.stopping.is_some();
         let Role::Leader(leading) = &mut self.role else { return None };
         if stopping || leading.resigns || leading.quorum_deadline() <= ctx.now {
@@ -59,19 +59,19 @@ impl Raft {
         let mut next = leading.write_at.unwrap_or(Instant::MAX).min(leading.quorum_deadline()).min(change_expires);
         let begin = RaftRequest::BeginQuorumEpoch { leader: self.spec.me, epoch: self.disk.election.epoch };
         if !self.spec.rules.repeated_begin {
-            for voter in leading.untold.clone() {
+            for voter in leading.unacknowledged.clone() {
                 next = next.min(self.request(ctx, voter, begin.clone()));
             }
             return Some(next);
         }
-        if leading.tell_again <= ctx.now {
-            leading.tell_again = ctx.now + ms(self.spec.config.fetch_timeout_ms) / 2;
+        if leading.next_begin_epoch_at <= ctx.now {
+            leading.next_begin_epoch_at = ctx.now + ms(self.spec.config.fetch_timeout_ms) / 2;
             for voter in self.others() {
                 self.request(ctx, voter.node, begin.clone());
             }
         }
         match &self.role {
-            Role::Leader(leading) => Some(next.min(leading.tell_again)),
+            Role::Leader(leading) => Some(next.min(leading.next_begin_epoch_at)),
             _ => None,
         }
     }
@@ -87,15 +87,15 @@ impl Raft {
             if pause > ctx.now {
                 return Some(pause);
             }
-            self.stand_again(ctx);
+            self.retry_election(ctx);
             return None;
         }
         let lost = nomination.is_lost(self.voters().len());
         if pre_vote && lost || deadline <= ctx.now && !stays {
             if pre_vote {
-                self.give_up_asking(ctx, lost);
+                self.abandon_pre_vote(ctx, lost);
             } else if self.spec.rules.full_wait {
-                self.ask_first(ctx);
+                self.start_pre_vote(ctx);
             } else {
                 let pause = self.election_pause(ctx, attempt);
                 self.pause_until(ctx.now + pause);
@@ -128,7 +128,7 @@ impl Raft {
         }
         let has_expired = deadline <= ctx.now;
         if has_expired && voter {
-            self.stand(ctx);
+            self.start_election(ctx);
             return None;
         }
         if has_expired && self.spec.defects.has(Defect::LeaderFoundInVain) {
@@ -149,7 +149,7 @@ impl Raft {
     /// Sends a non-voting controller's auto-join request if it is due. Returns the time until which the leader's
     /// connection is busy with it.
     fn ask_to_join(&mut self, ctx: &mut Ctx<'_>, leader: BrokerId) -> Option<Instant> {
-        let change = self.way_to_join()?;
+        let change = self.auto_join_change()?;
         let is_free = self.network.ready_at(leader) <= ctx.now;
         let Role::Follower { joins_at, .. } = &mut self.role else { return None };
         if *joins_at > ctx.now {
@@ -167,7 +167,7 @@ impl Raft {
             return Some(Instant::MAX);
         }
         if deadline <= ctx.now {
-            self.stand(ctx);
+            self.start_election(ctx);
             return None;
         }
         let asks = !voter || self.spec.rules.fetch_from_any;
@@ -176,14 +176,14 @@ impl Raft {
     }
 
     fn poll_resigned(&mut self, ctx: &mut Ctx<'_>, deadline: Instant) -> Option<Instant> {
-        let Role::Resigned { untold, successors, .. } = &self.role else { return None };
+        let Role::Resigned { unacknowledged, successors, .. } = &self.role else { return None };
         let end = RaftRequest::EndQuorumEpoch {
             leader: self.spec.me,
             epoch: self.disk.election.epoch,
             successors: successors.clone(),
         };
         let mut next = Instant::MAX;
-        for voter in untold.clone() {
+        for voter in unacknowledged.clone() {
             next = next.min(self.request(ctx, voter, end.clone()));
         }
         if self.stopping.is_some() {

@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 use faultline_types::id::BrokerId;
 use faultline_types::time::Instant;
 
-use super::leader::Leading;
+use super::leader::LeaderState;
 use crate::kafka::protocol::EpochEnd;
 
 /// `EpochState`. The epoch, the vote and the known leader are in [`super::disk::Election`].
@@ -34,11 +34,11 @@ pub(super) enum Role {
     /// Asks for votes.
     Candidate(Nomination),
     /// Was elected.
-    Leader(Box<Leading>),
+    Leader(Box<LeaderState>),
     /// Led in this epoch, and will not again.
     Resigned {
         /// Voters that have not acknowledged the resignation.
-        untold: BTreeSet<BrokerId>,
+        unacknowledged: BTreeSet<BrokerId>,
         successors: Vec<BrokerId>,
         deadline: Instant,
     },
@@ -58,18 +58,18 @@ pub(super) struct Nomination {
     /// End of the backoff after a lost election.
     pub(super) pause: Option<Instant>,
     /// Whether the node can go back to following the epoch's leader if the pre-vote fails.
-    pub(super) way_back: WayBack,
+    pub(super) leader_endpoint: LeaderEndpoint,
 }
 
-/// See [`Nomination::way_back`].
+/// See [`Nomination::leader_endpoint`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum WayBack {
+pub(super) enum LeaderEndpoint {
     Open,
     /// Only the leader's id is known (`leaderEndpoints` is empty).
     Unknown,
 }
 
-impl Hash for WayBack {
+impl Hash for LeaderEndpoint {
     /// Hashes nothing in the usual case, which keeps fingerprints from before this field existed.
     fn hash<H: Hasher>(&self, state: &mut H) {
         if *self == Self::Unknown {
@@ -81,7 +81,7 @@ impl Hash for WayBack {
 impl Nomination {
     pub(super) fn new(me: BrokerId, voters: usize, attempt: u32, deadline: Instant) -> Self {
         let votes = BTreeMap::from([(me, true)]);
-        Self { votes, half: voters / 2, deadline, attempt, pause: None, way_back: WayBack::Open }
+        Self { votes, half: voters / 2, deadline, attempt, pause: None, leader_endpoint: LeaderEndpoint::Open }
     }
 
     pub(super) fn record(&mut self, from: BrokerId, granted: bool) {

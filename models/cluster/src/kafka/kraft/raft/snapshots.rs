@@ -42,7 +42,7 @@ impl Raft {
 
     /// `handleFetchSnapshotRequest`. Kafka transfers snapshots over 8 MiB in chunks; the model sends them whole.
     pub(super) fn answer_snapshot(&mut self, now: Instant, replica: Replica, epoch: i32, id: EpochEnd) -> RaftResponse {
-        let error = self.leaders_error(epoch);
+        let error = self.validate_leader_request(epoch);
         if error != ErrorCode::None {
             return self.response(error, RaftAnswer::Heard);
         }
@@ -60,14 +60,14 @@ impl Raft {
         if let Role::Follower { snapshot, .. } = &mut self.role {
             *snapshot = Some(id);
         }
-        self.heard_leader(ctx);
+        self.reset_fetch_timeout(ctx);
     }
 
     /// `handleFetchSnapshotResponse`. If the leader has deleted the snapshot meanwhile, it has a newer one.
     pub(super) fn on_snapshot(&mut self, ctx: &mut Ctx<'_>, answer: Option<Arc<Snapshot>>) {
         let Role::Follower { snapshot: awaited, .. } = &mut self.role else { return };
         let awaited = awaited.take();
-        self.heard_leader(ctx);
+        self.reset_fetch_timeout(ctx);
         if let Some(snapshot) = answer.filter(|snapshot| Some(snapshot.id) == awaited)
             && self.disk.take_snapshot(ctx, snapshot).is_err()
         {

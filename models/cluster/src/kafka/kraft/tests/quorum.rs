@@ -166,7 +166,7 @@ impl Agreement {
     }
 
     /// Ends all faults and returns whether the quorum commits more within a minute.
-    pub(super) fn writes_on(&mut self, cluster: &mut Cluster) -> bool {
+    pub(super) fn keeps_writing(&mut self, cluster: &mut Cluster) -> bool {
         cluster.restart();
         cluster.heal();
         let before = self.check_new(cluster);
@@ -233,8 +233,8 @@ fn crashes_and_cuts_at_random_never_break_agreement() {
             }
             agreement.check_new(&cluster);
         }
-        let writes_on = agreement.writes_on(&mut cluster);
-        assert!(writes_on, "seed {seed}, {release}: the quorum no longer commits");
+        let keeps_writing = agreement.keeps_writing(&mut cluster);
+        assert!(keeps_writing, "seed {seed}, {release}: the quorum no longer commits");
         cluster.leader();
     }
 }

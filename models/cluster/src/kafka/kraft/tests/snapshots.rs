@@ -118,8 +118,8 @@ fn snapshots_crashes_and_cuts_at_random_never_break_agreement() {
             }
             agreement.check_new(&cluster);
         }
-        let writes_on = agreement.writes_on(&mut cluster);
-        assert!(writes_on, "seed {seed}: the quorum no longer commits");
+        let keeps_writing = agreement.keeps_writing(&mut cluster);
+        assert!(keeps_writing, "seed {seed}: the quorum no longer commits");
         assert!(
             (0..3).any(|controller| !taken(&cluster, controller).is_empty()),
             "seed {seed}: no controller fetched a snapshot"

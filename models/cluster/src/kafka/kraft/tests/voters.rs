@@ -13,21 +13,21 @@ const SECOND: Span = Span::from_secs(1);
 
 /// One of three voters misses records that the others commit. Then one of those loses its disk and the other goes down.
 /// Returns whether the two running voters elect a leader, and whether that leader lacks committed records.
-fn the_ignorant_and_the_forgetful(mut cluster: Cluster) -> (bool, bool) {
+fn elect_with_lagging_and_wiped_voters(mut cluster: Cluster) -> (bool, bool) {
     cluster.run_for(SECOND * 10);
     let leader = cluster.leader();
-    let (ignorant, forgetful) = ((leader + 1) % 3, (leader + 2) % 3);
-    cluster.isolate(ignorant);
+    let (lagging, replaced) = ((leader + 1) % 3, (leader + 2) % 3);
+    cluster.isolate(lagging);
     cluster.run_for(SECOND * 10);
     let committed = cluster.harness.process(leader).raft().next_offset();
     cluster.harness.crash(leader, Loss::Memory);
-    cluster.harness.crash(forgetful, Loss::Disk);
+    cluster.harness.crash(replaced, Loss::Disk);
     cluster.heal();
-    cluster.harness.restart(forgetful);
+    cluster.harness.restart(replaced);
     let since = cluster.harness.now();
     cluster.run_for(SECOND * 10);
     let elected =
-        [ignorant, forgetful].into_iter().find(|voter| cluster.took(*voter, QuorumRole::Leader, since).is_some());
+        [lagging, replaced].into_iter().find(|voter| cluster.took(*voter, QuorumRole::Leader, since).is_some());
     let begins_at = cluster.harness.observed.iter().rev().find_map(|seen| match seen.what {
         Observation::QuorumRole { role: QuorumRole::Leader, end, .. } if seen.at > since => Some(end),
         _ => None,
@@ -42,8 +42,8 @@ fn the_ignorant_and_the_forgetful(mut cluster: Cluster) -> (bool, bool) {
 #[test]
 fn a_wiped_voter_can_cause_committed_records_to_be_lost_in_a_static_quorum() {
     for release in ["3.9.0", "4.1.0"] {
-        assert_eq!(the_ignorant_and_the_forgetful(Cluster::new(3, release)), (true, true), "{release}");
-        assert_eq!(the_ignorant_and_the_forgetful(Cluster::dynamic(3, 3, release)), (false, false), "{release}");
+        assert_eq!(elect_with_lagging_and_wiped_voters(Cluster::new(3, release)), (true, true), "{release}");
+        assert_eq!(elect_with_lagging_and_wiped_voters(Cluster::dynamic(3, 3, release)), (false, false), "{release}");
     }
 }
 
@@ -201,12 +201,12 @@ fn removing_a_healthy_controller_before_the_lost_one_loses_the_quorum() {
     let mut cluster = Cluster::dynamic(3, 3, "4.2.0");
     cluster.run_for(SECOND * 10);
     let leader = cluster.leader();
-    let (lost, sound) = ((leader + 1) % 3, (leader + 2) % 3);
+    let (lost, healthy) = ((leader + 1) % 3, (leader + 2) % 3);
     cluster.harness.crash(lost, Loss::Disk);
     cluster.harness.restart(lost);
     cluster.run_for(SECOND * 5);
     assert_eq!(
-        remove(&mut cluster, sound),
+        remove(&mut cluster, healthy),
         Some(VoterChangeEnd::NotCommitted),
         "two are left, and both have to have it"
     );
@@ -261,13 +261,13 @@ fn changes_of_voters_crashes_and_cuts_at_random_never_break_agreement() {
             }
             agreement.check_new(&cluster);
         }
-        let writes_on = agreement.writes_on(&mut cluster);
+        let keeps_writing = agreement.keeps_writing(&mut cluster);
         let state = (0..controllers).map(|one| {
             let raft = cluster.harness.process(one).raft();
             (node(one), raft.leadership(), raft.next_offset(), voters_of(&cluster, one))
         });
         let state: Vec<_> = state.collect();
-        assert!(writes_on, "seed {seed}, {release}: the quorum no longer commits: {state:?}");
+        assert!(keeps_writing, "seed {seed}, {release}: the quorum no longer commits: {state:?}");
         assert!(changed > 0, "seed {seed}, {release}: no voter has changed");
         cluster.leader();
     }

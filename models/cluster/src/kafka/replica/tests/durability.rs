@@ -42,11 +42,11 @@ fn power_loss_drops_an_unflushed_tail_and_replication_restores_it() {
     cluster.run_ms(10);
     let [(leo, high_watermark)] = loaded(&cluster, 1)[..] else { panic!("one log is loaded") };
     assert!(leo < 50 && high_watermark == leo, "{leo} {high_watermark}");
-    let cuts = cluster.observed(1, |what| match what {
+    let truncations = cluster.observed(1, |what| match what {
         Observation::Truncate { from, to, reason, .. } => Some((*from, *to, *reason)),
         _ => None,
     });
-    assert_eq!(cuts, [(50, leo, TruncateReason::Recovery)]);
+    assert_eq!(truncations, [(50, leo, TruncateReason::Recovery)]);
     cluster.elect(&[1], 0, 1, &ALL);
     cluster.run_ms(1_000);
     assert_eq!(cluster.values(1), cluster.values(0));

@@ -56,7 +56,7 @@ fn truncated_records_are_not_duplicates() {
     cluster.harness.release(0, 1);
     cluster.harness.release(0, 2);
     cluster.run_ms(2_000);
-    assert_eq!(cluster.cuts(0), [(2, 0)]);
+    assert_eq!(cluster.truncations(0), [(2, 0)]);
     cluster.elect(&ALL, 0, 3, &ALL);
     cluster.produce_batch(0, Acks::Leader, lost);
     assert_eq!((cluster.last_produce(0), cluster.ends(0).0), (Some((ErrorCode::None, Some(0))), 2));

@@ -31,7 +31,7 @@ fn a_failed_directory_takes_its_replicas_and_leaves_the_others() {
         _ => None,
     });
     assert_eq!(offline, [(1, 1)]);
-    assert_eq!(cluster.harness.process(0).told_of_log_dirs, 1, "the controller is notified once");
+    assert_eq!(cluster.harness.process(0).log_dir_notifications, 1, "the controller is notified once");
 
     // The controller learns of the failure from this response, regardless of the epochs.
     cluster.harness.process_mut(0).answers.clear();

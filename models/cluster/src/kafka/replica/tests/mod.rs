@@ -46,7 +46,7 @@ struct Broker {
     /// Number of partitions in each fetch request and response sent.
     fetch_sizes: Vec<usize>,
     /// Number of log directory failure notifications for the controller.
-    told_of_log_dirs: u32,
+    log_dir_notifications: u32,
 }
 
 impl Process for Broker {
@@ -76,7 +76,7 @@ impl Process for Broker {
             Input::Disk { token, result } => self.manager.on_disk(ctx, &self.cache, token, result),
             _ => {}
         }
-        self.told_of_log_dirs += u32::from(self.manager.handle_log_dir_failures(ctx));
+        self.log_dir_notifications += u32::from(self.manager.handle_log_dir_failures(ctx));
         self.asked.extend(self.manager.take_isr_changes());
         for effect in ctx.effects.iter() {
             let Effect::Send { conn, message: Message::Kafka(frame) } = effect else { continue };
@@ -155,7 +155,7 @@ impl Cluster {
             answers: Vec::new(),
             asked: Vec::new(),
             fetch_sizes: Vec::new(),
-            told_of_log_dirs: 0,
+            log_dir_notifications: 0,
         };
         let mut cluster = Self {
             harness: Harness::new(ALL.iter().map(broker).collect()),
@@ -178,13 +178,13 @@ impl Cluster {
         self.harness.run_for(Span::from_ms(ms));
     }
 
-    fn say(&mut self, to: i32, body: Body) {
+    fn deliver(&mut self, to: i32, body: Body) {
         let message = Message::Kafka(Frame { correlation: 1, meant_for: None, body });
         self.harness.input(to as u16, Input::Message { conn: CLIENT, message });
     }
 
     fn ask(&mut self, to: i32, request: Request) {
-        self.say(to, Body::Request(request));
+        self.deliver(to, Body::Request(request));
     }
 
     /// Sends UpdateMetadata to broker `to`.
@@ -213,16 +213,16 @@ impl Cluster {
     }
 
     /// Elects a leader of `P0` and notifies the brokers in `told`.
-    fn elect(&mut self, told: &[i32], leader: i32, leader_epoch: i32, isr: &[i32]) {
-        self.elect_all(told, &[P0], leader, leader_epoch, isr);
+    fn elect(&mut self, notified: &[i32], leader: i32, leader_epoch: i32, isr: &[i32]) {
+        self.elect_all(notified, &[P0], leader, leader_epoch, isr);
     }
 
-    fn elect_all(&mut self, told: &[i32], ids: &[TopicPartition], leader: i32, leader_epoch: i32, isr: &[i32]) {
+    fn elect_all(&mut self, notified: &[i32], ids: &[TopicPartition], leader: i32, leader_epoch: i32, isr: &[i32]) {
         for id in ids {
             *self.partition_epochs.entry(*id).or_insert(0) += 1;
         }
         let partitions: Vec<_> = ids.iter().map(|id| self.leadership(*id, leader, leader_epoch, isr)).collect();
-        for broker in told {
+        for broker in notified {
             self.update_metadata(*broker, &ALL, partitions.clone());
             let request = LeaderAndIsrRequest {
                 controller: BrokerId(0),
@@ -313,7 +313,7 @@ impl Cluster {
             }
         }
         let answer = AlterPartitionResponse { error: ErrorCode::None, partitions };
-        self.say(broker, Body::Response(Response::AlterPartition(answer)));
+        self.deliver(broker, Body::Response(Response::AlterPartition(answer)));
     }
 
     /// Committed and maximal ISR of `P0` on a broker.
@@ -329,7 +329,7 @@ impl Cluster {
     }
 
     /// Returns every truncation of `P0` on a broker, as (from, to).
-    fn cuts(&self, broker: i32) -> Vec<(u64, u64)> {
+    fn truncations(&self, broker: i32) -> Vec<(u64, u64)> {
         self.observed(broker, |what| match what {
             Observation::Truncate { from, to, .. } => Some((*from, *to)),
             _ => None,

@@ -63,7 +63,7 @@ fn a_follower_truncates_to_its_own_high_watermark_only_before_epochs() {
         );
         cluster.elect(&[1, 2], 2, 2, &[1, 2]);
         cluster.run_ms(2_000);
-        assert_eq!(cluster.cuts(1), expected, "{protocol:?} {defects:?}");
+        assert_eq!(cluster.truncations(1), expected, "{protocol:?} {defects:?}");
         assert_eq!(cluster.values(1), [1, 2]);
     };
     check(Some("2.6"), &[], &[]);
@@ -86,7 +86,7 @@ fn an_idle_leader_bounds_the_epochs_before_its_own() {
         cluster.elect(&[1], 2, 3, &ALL);
         cluster.harness.release(1, 2);
         cluster.run_ms(2_000);
-        assert_eq!(cluster.cuts(1), [expected], "{protocol:?} {defects:?}");
+        assert_eq!(cluster.truncations(1), [expected], "{protocol:?} {defects:?}");
     };
     check(Some("2.6"), &[], (4, 3));
     check(None, &[Defect::EpochNotStoredOnElection], (4, 0)); // Its high watermark.
@@ -95,7 +95,7 @@ fn an_idle_leader_bounds_the_epochs_before_its_own() {
 /// KAFKA-7164 (R06), KAFKA-7395 (R07): broker 1 misses an epoch in which its leader becomes a follower and truncates.
 #[test]
 fn a_follower_that_misses_an_epoch_is_not_served_in_the_next_one() {
-    let check = |protocol, defects: &[Defect], told: bool, expected: &[u64]| {
+    let check = |protocol, defects: &[Defect], notified: bool, expected: &[u64]| {
         let mut cluster = led_by_0(protocol, defects);
         cluster.produce(0, Acks::All, 1);
         cluster.run_ms(600);
@@ -112,12 +112,12 @@ fn a_follower_that_misses_an_epoch_is_not_served_in_the_next_one() {
         assert_eq!(cluster.values(0), [1, 3]);
         cluster.elect(&[0, 2], 0, 3, &ALL);
         cluster.produce(0, Acks::Leader, 1); // Value 4 at offset 2.
-        if told {
+        if notified {
             cluster.elect(&[1], 0, 3, &ALL);
         }
         cluster.harness.release(0, 1);
         cluster.run_ms(3_000);
-        assert_eq!(cluster.values(1), expected, "{protocol:?} {defects:?} {told}");
+        assert_eq!(cluster.values(1), expected, "{protocol:?} {defects:?} {notified}");
     };
     let (right, fenced, forked) = ([1, 3, 4], [1, 2], [1, 2, 4]);
     check(Some("2.6"), &[], true, &right);

@@ -53,13 +53,13 @@ fn a_follower_that_retention_overtook_begins_where_its_leader_does() {
         cluster.harness.release(0, 2);
         cluster.run_ms(3_000);
         assert_eq!((starts(&cluster), cluster.ends(2)), ([6, 6, 6], (10, 10)));
-        let told = cluster.observed(2, |what| match what {
+        let seen = cluster.observed(2, |what| match what {
             Observation::Truncate { to, reason, .. } => Some((*to, *reason == TruncateReason::Full)),
             Observation::HighWatermark { value, .. } => Some((*value, false)),
             _ => None,
         });
-        assert_eq!(told[0], (6, true), "{defects:?}");
-        assert_eq!(told[1].0 == 6, during == 6, "{defects:?}: {told:?}");
+        assert_eq!(seen[0], (6, true), "{defects:?}");
+        assert_eq!(seen[1].0 == 6, during == 6, "{defects:?}: {seen:?}");
     }
 }
 
@@ -85,9 +85,9 @@ fn a_reader_is_sent_to_the_follower_in_its_rack() {
         let request = FetchRequest { rack: Some(Text(rack.to_owned())), max_wait: Span::ZERO, ..*request };
         cluster.ask(to, Request::Fetch(Box::new(request)));
         let Some(Response::Fetch(answer)) = cluster.harness.process(to as u16).answers.last() else { panic!() };
-        let told = &answer.partitions[0];
-        let preferred = told.preferred_read_replica.map(|id| id.0);
-        assert_eq!((told.error, preferred, told.records.len()), expected, "broker {to}, {rack}, offset {offset}");
+        let seen = &answer.partitions[0];
+        let preferred = seen.preferred_read_replica.map(|id| id.0);
+        assert_eq!((seen.error, preferred, seen.records.len()), expected, "broker {to}, {rack}, offset {offset}");
     };
     check(0, "rack-2", 0, (ErrorCode::None, Some(2), 0));
     check(0, "rack-0", 0, (ErrorCode::None, None, 1));

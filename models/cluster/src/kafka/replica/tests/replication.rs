@@ -47,8 +47,8 @@ fn a_deposed_leader_truncates_its_unreplicated_tail_and_takes_the_new_one() {
     cluster.elect(&[0], 1, 2, &[1, 2]);
     assert_eq!(cluster.last_produce(0), Some((ErrorCode::NotLeaderOrFollower, Some(5))), "what waited is answered");
     cluster.run_ms(600);
-    assert_eq!(cluster.cuts(0), [(6, 2)]);
-    assert_eq!((cluster.cuts(1), cluster.cuts(2)), (vec![], vec![]));
+    assert_eq!(cluster.truncations(0), [(6, 2)]);
+    assert_eq!((cluster.truncations(1), cluster.truncations(2)), (vec![], vec![]));
     for broker in ALL {
         assert_eq!((cluster.values(broker), cluster.ends(broker)), (vec![1, 2, 7, 8], (4, 4)), "broker {broker}");
     }
@@ -89,7 +89,7 @@ fn a_follower_does_not_truncate_to_its_own_high_watermark() {
     cluster.elect(&[1, 2], 1, 3, &[1, 2]);
     cluster.run_ms(600);
     assert_eq!((cluster.values(1), cluster.values(2)), (vec![1], vec![1]));
-    assert_eq!((cluster.cuts(1), cluster.cuts(2)), (vec![], vec![]));
+    assert_eq!((cluster.truncations(1), cluster.truncations(2)), (vec![], vec![]));
 }
 
 /// KAFKA-6361 (R03): the leader does not know the follower's epoch, and the follower asks until both agree.
@@ -111,7 +111,7 @@ fn logs_that_diverge_in_unknown_epochs_are_truncated_to_the_common_prefix() {
         cluster.harness.release(a, b);
     }
     cluster.run_ms(2_000);
-    assert_eq!(cluster.cuts(1), [(6, 5)]);
+    assert_eq!(cluster.truncations(1), [(6, 5)]);
     for broker in ALL {
         assert_eq!(cluster.values(broker), [1, 2, 3, 4, 5, 6, 8], "broker {broker}");
     }
@@ -149,7 +149,7 @@ fn a_diverging_fetch_does_not_move_the_high_watermark() {
 /// KAFKA-13207 (R10): a diverging-epoch response arrives after the follower has become leader again.
 #[test]
 fn a_late_divergence_does_not_truncate_a_leaders_log() {
-    for (defects, cuts) in
+    for (defects, truncations) in
         [(Defects::NONE, vec![]), (Defects::NONE.with(Defect::TruncateAfterRoleChange), vec![(5, 2)])]
     {
         let mut cluster = Cluster::with_defects(|_| {}, defects);
@@ -179,7 +179,7 @@ fn a_late_divergence_does_not_truncate_a_leaders_log() {
         cluster.elect(&[1], 1, 3, &ALL);
         cluster.produce(1, Acks::Leader, 1);
         cluster.run_ms(100);
-        assert_eq!(cluster.cuts(1), cuts, "{defects:?}");
+        assert_eq!(cluster.truncations(1), truncations, "{defects:?}");
     }
 }
 

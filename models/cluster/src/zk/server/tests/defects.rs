@@ -32,7 +32,7 @@ fn follower_loses_what_it_acknowledged(defects: &[Defect], step: u64) -> Vec<Str
     e.h.crash(2, Loss::PageCache);
     [0, 1].into_iter().for_each(|id| e.h.restart(id));
     e.ms(2_000);
-    broken_laws(&e.h.observed)
+    violated_invariants(&e.h.observed)
 }
 
 /// A follower enters the new epoch, crashes before it has that epoch's history, and later wins by the epoch alone.
@@ -55,7 +55,7 @@ fn follower_wins_with_an_epoch_it_has_no_history_of(defects: &[Defect], step: u6
     e.h.crash(1, Loss::Memory);
     [0, 2].into_iter().for_each(|id| e.h.restart(id));
     e.ms(2_000);
-    broken_laws(&e.h.observed)
+    violated_invariants(&e.h.observed)
 }
 
 #[test]
@@ -89,7 +89,7 @@ fn swallowed_acks(defects: &[Defect], writes: usize) -> usize {
         e.ms(2_000);
         assert!(e.reply(0, xid).is_some(), "the slow follower's ACK commits it");
     }
-    assert_eq!(broken_laws(&e.h.observed), Vec::<String>::new());
+    assert_eq!(violated_invariants(&e.h.observed), Vec::<String>::new());
     hung
 }
 

@@ -22,7 +22,7 @@ fn a_clean_election_takes_the_finalize_wait_and_writes_reach_all_servers() {
     writes(&mut e, 0, "a", 5);
     writes(&mut e, 1, "b", 5);
     e.assert_agreement(&[0, 1, 2, 3]);
-    assert_eq!(broken_laws(&e.h.observed), Vec::<String>::new());
+    assert_eq!(violated_invariants(&e.h.observed), Vec::<String>::new());
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn an_even_split_stops_all_servers_and_heals_without_losing_a_session() {
         let read = Op::Exists { path: path.into(), watch: false };
         assert!(e.ask(1, read).is_ok(), "{path} is there: the uncommitted tail was kept");
     }
-    assert_eq!(broken_laws(&e.h.observed), Vec::<String>::new());
+    assert_eq!(violated_invariants(&e.h.observed), Vec::<String>::new());
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn a_majority_keeps_serving_and_expires_the_far_session() {
     e.assert_agreement(&[0, 1, 2]);
     e.dial(1, 0);
     assert!(e.client(1).expired);
-    assert_eq!(broken_laws(&e.h.observed), Vec::<String>::new());
+    assert_eq!(violated_invariants(&e.h.observed), Vec::<String>::new());
 }
 
 #[test]
@@ -112,7 +112,7 @@ fn a_minority_leader_is_replaced_and_its_tail_is_truncated() {
     e.ms(500);
     e.assert_agreement(&[0, 1, 2]);
     assert_eq!(e.ask(1, Op::Exists { path: "/lost".into(), watch: false }), Err(ZkError::NoNode));
-    assert_eq!(broken_laws(&e.h.observed), Vec::<String>::new());
+    assert_eq!(violated_invariants(&e.h.observed), Vec::<String>::new());
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn a_killed_leader_is_replaced_within_a_second_and_comes_back() {
         e.h.restart(2);
         e.ms(1_000);
         e.assert_agreement(&[0, 1, 2]);
-        assert_eq!(broken_laws(&e.h.observed), Vec::<String>::new());
+        assert_eq!(violated_invariants(&e.h.observed), Vec::<String>::new());
     }
 }
 
@@ -164,7 +164,7 @@ fn acknowledged_writes_survive_power_loss_on_all_servers() {
         }
     }
     assert!(acknowledged.len() > 20, "{}", acknowledged.len());
-    assert_eq!(broken_laws(&e.h.observed), Vec::<String>::new());
+    assert_eq!(violated_invariants(&e.h.observed), Vec::<String>::new());
 }
 
 #[test]

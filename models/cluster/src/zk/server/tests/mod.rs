@@ -8,7 +8,7 @@ mod znodes;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use faultline_invariants::{Facts, Judge, Outcome, ProcessFacts, ProcessKind};
+use faultline_invariants::{CheckerConfig, InvariantChecker, Outcome, ProcessInfo, ProcessKind};
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::{Address, ConnId, HostId, ProcessId, SessionId, Sid, Zxid};
@@ -274,13 +274,13 @@ pub(super) fn create_as(path: &str, mode: CreateMode) -> Op {
 }
 
 /// Returns the violations of ZooKeeper's server invariants in the observations.
-pub(super) fn broken_laws(observed: &[faultline_types::observation::Observed]) -> Vec<String> {
+pub(super) fn violated_invariants(observed: &[faultline_types::observation::Observed]) -> Vec<String> {
     let is_server = |o: &&faultline_types::observation::Observed| matches!(o.what, Observation::ZkLoaded { .. });
     let servers = observed.iter().filter(is_server).map(|o| o.process.0 + 1).max().unwrap_or(0);
-    let mut judge = Judge::new(facts(servers));
-    observed.iter().for_each(|o| judge.observe(o));
+    let mut checker = InvariantChecker::new(facts(servers));
+    observed.iter().for_each(|o| checker.observe(o));
     let now = observed.last().map_or(Instant::ZERO, |o| o.at);
-    let broken = judge.finish(now).into_iter().filter_map(|report| match report.outcome {
+    let broken = checker.finish(now).into_iter().filter_map(|report| match report.outcome {
         Outcome::Broken(violation) => Some(violation.to_string()),
         _ => None,
     });
@@ -288,11 +288,11 @@ pub(super) fn broken_laws(observed: &[faultline_types::observation::Observed]) -
 }
 
 /// Returns the checker configuration for an ensemble without Kafka.
-fn facts(servers: u16) -> Facts {
+fn facts(servers: u16) -> CheckerConfig {
     let kinds = (1..=servers).map(|sid| ProcessKind::ZooKeeper(Sid(sid as u8)));
-    Facts {
+    CheckerConfig {
         names: Vec::new(),
-        processes: kinds.map(|kind| ProcessFacts { kind, host: HostId(0), wanted: true }).collect(),
+        processes: kinds.map(|kind| ProcessInfo { kind, host: HostId(0), wanted: true }).collect(),
         partitions: Vec::new(),
         groups: Vec::new(),
         isr_writers: Vec::new(),
@@ -313,7 +313,7 @@ fn facts(servers: u16) -> Facts {
         controller_probe: false,
         zookeeper_probe: false,
         known_breaches: Vec::new(),
-        sight: faultline_invariants::Sight::all(),
+        sight: faultline_invariants::Visibility::all(),
         start: Instant::ZERO,
     }
 }
@@ -359,7 +359,7 @@ pub(super) fn chaos(seed: u64, defects: &[Defect]) -> Chaos {
     [(0, 1), (0, 2), (1, 2)].into_iter().for_each(|(a, b)| e.h.release(a, b));
     (0..3).filter(|id| !up[usize::from(*id)]).for_each(|id| e.h.restart(id));
     e.ms(90_000);
-    let mut broken = broken_laws(&e.h.observed);
+    let mut broken = violated_invariants(&e.h.observed);
     sent.retain(|(xid, _)| e.reply(0, *xid).is_some_and(|reply| reply.is_ok()));
     for id in 0..3 {
         let server = e.server(id);

@@ -185,7 +185,7 @@ fn everything_behind_a_write_waits_for_it_and_a_moved_session_is_disowned() {
     assert!(e.ask(0, Op::CloseSession).is_ok());
     assert_eq!(e.ask(1, Op::Exists { path: "/mine".into(), watch: false }), Err(ZkError::NoNode));
     e.assert_agreement(&[0, 1, 2]);
-    assert_eq!(broken_laws(&e.h.observed), Vec::<String>::new());
+    assert_eq!(violated_invariants(&e.h.observed), Vec::<String>::new());
 }
 
 #[test]

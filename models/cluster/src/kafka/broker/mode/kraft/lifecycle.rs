@@ -54,7 +54,7 @@ pub(super) struct Lifecycle {
     /// Whether its replicas are loaded.
     ready: bool,
     failures: u32,
-    under_way: bool,
+    in_flight: bool,
     /// Set if a request became due while another was in flight; it is then sent without delay.
     at_once: bool,
     timer: Option<TimerId>,
@@ -72,7 +72,7 @@ impl Lifecycle {
             broker_epoch: NO_EPOCH,
             ready: false,
             failures: 0,
-            under_way: false,
+            in_flight: false,
             at_once: false,
             timer: None,
         }
@@ -96,7 +96,7 @@ impl Lifecycle {
 
     /// Returns whether a request is in flight.
     pub(super) fn is_waiting(&self) -> bool {
-        self.under_way
+        self.in_flight
     }
 
     /// `setReadyToUnfence`.
@@ -137,11 +137,11 @@ impl Lifecycle {
         offline_replicas: impl FnOnce() -> Vec<TopicPartition>,
     ) -> Option<Request> {
         self.timer = None;
-        if self.under_way {
+        if self.in_flight {
             self.at_once = true;
             return None;
         }
-        self.under_way = true;
+        self.in_flight = true;
         let Self { me: broker, incarnation, clean_since, broker_epoch, .. } = *self;
         Some(if self.is_registered() {
             Request::BrokerHeartbeat(BrokerHeartbeat {
@@ -159,7 +159,7 @@ impl Lifecycle {
 
     /// Handles a response; `None` means that the request timed out.
     pub(super) fn on_answer(&mut self, ctx: &mut Ctx<'_>, response: Option<Response>) -> Option<Milestone> {
-        self.under_way = false;
+        self.in_flight = false;
         match response {
             Some(Response::BrokerRegistration(Ok(broker_epoch))) => {
                 (self.broker_epoch, self.failures) = (broker_epoch, 0);

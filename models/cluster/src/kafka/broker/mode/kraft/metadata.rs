@@ -25,7 +25,7 @@ pub(super) struct Metadata {
 
 /// The epochs with which metadata is published.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Stamp {
+pub(super) struct Epochs {
     pub(super) controller_epoch: i32,
     pub(super) broker_epoch: i64,
 }
@@ -39,7 +39,7 @@ impl Metadata {
         self.offset
     }
 
-    pub(super) fn has_news(&self) -> bool {
+    pub(super) fn has_changes(&self) -> bool {
         self.brokers_changed || !self.changed.is_empty()
     }
 
@@ -66,8 +66,8 @@ impl Metadata {
     /// Replaces the image with a snapshot. Only partitions that differ count as changed.
     pub(super) fn load(&mut self, snapshot: &Snapshot) {
         let known = std::mem::replace(&mut self.image, snapshot.image.clone());
-        let is_news = |(id, now): &(TopicPartition, &PartitionImage)| known.partition(*id) != Some(*now);
-        self.changed.extend(self.image.partitions().filter(is_news).map(|(id, _)| id));
+        let is_changed = |(id, now): &(TopicPartition, &PartitionImage)| known.partition(*id) != Some(*now);
+        self.changed.extend(self.image.partitions().filter(is_changed).map(|(id, _)| id));
         self.brokers_changed = true;
         self.offset = snapshot.id.end_offset as i64 - 1;
     }
@@ -78,22 +78,23 @@ impl Metadata {
     }
 
     /// Publishes the pending changes to the broker's components.
-    pub(super) fn publish(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, stamp: Stamp) {
+    pub(super) fn publish(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, stamp: Epochs) {
         let changed = std::mem::take(&mut self.changed);
         self.brokers_changed = false;
         let controller = BrokerId(parts.spec.config.broker_id);
-        let Stamp { controller_epoch, broker_epoch } = stamp;
-        let told = |partition: TopicPartition| {
+        let Epochs { controller_epoch, broker_epoch } = stamp;
+        let leadership = |partition: TopicPartition| {
             let PartitionImage { replicas, state, .. } = self.image.partition(partition)?;
             let (state, replicas) = (state.as_ref().clone(), Arc::clone(replicas));
             Some(PartitionLeadership { partition, controller_epoch, state, replicas, is_new: false })
         };
-        let partitions: Vec<_> = changed.into_iter().filter_map(told).collect();
-        let own: Vec<_> = partitions.iter().filter(|told| told.replicas.contains(&controller)).cloned().collect();
+        let partitions: Vec<_> = changed.into_iter().filter_map(leadership).collect();
+        let own: Vec<_> =
+            partitions.iter().filter(|leadership| leadership.replicas.contains(&controller)).cloned().collect();
         let live: Vec<_> = self.image.brokers().filter(|(_, known)| !known.fenced).map(|(id, _)| id).collect();
         // Clients may be given any live broker as the controller, since all forward requests
         // (`getRandomAliveBrokerId`).
-        let news = UpdateMetadataRequest {
+        let request = UpdateMetadataRequest {
             controller,
             controller_epoch,
             broker_epoch,
@@ -104,7 +105,7 @@ impl Metadata {
         parts.cache.set_leaving(leaving);
         let unfenced = self.image.brokers().filter(|(_, known)| !known.fenced);
         parts.cache.set_broker_epochs(unfenced.map(|(id, known)| (id, known.broker_epoch)));
-        parts.update_metadata(ctx, &news);
+        parts.update_metadata(ctx, &request);
         if !own.is_empty() {
             parts.replicas.follow_metadata(ctx, &parts.cache, &own);
             let roles =

@@ -16,8 +16,8 @@ use faultline_types::time::Span;
 
 use self::lifecycle::{Lifecycle, Milestone, set_timer};
 use self::log_dirs::{FailedDirs, halt_without_metadata_dir};
-use self::metadata::{Metadata, Stamp};
-use super::{Closing, Coordination, Heard, NewTopic, Parts};
+use self::metadata::{Epochs, Metadata};
+use super::{Closing, Coordination, ModeEvent, NewTopic, Parts};
 use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::broker::parts::Phase;
 use crate::kafka::broker::to_controller::ToController;
@@ -253,7 +253,7 @@ impl Coordination for KraftMode {
         self.raft.on_disk(ctx, token, result)
     }
 
-    fn hear(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Option<Heard> {
+    fn poll_event(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Option<ModeEvent> {
         match self.raft.next_event() {
             // The broker has just appended these records to its own copy of the log.
             Some(RaftEvent::Commit(_)) if halt_without_metadata_dir(ctx, parts) => return None,
@@ -266,17 +266,17 @@ impl Coordination for KraftMode {
             }
             Some(RaftEvent::Snapshot(snapshot)) => {
                 self.metadata.load(&snapshot);
-                self.snapshots.begin_anew(ctx.now);
+                self.snapshots.reset_counters(ctx.now);
             }
             Some(RaftEvent::Leader(_)) => self.pump(ctx, parts),
-            None if self.publishes && self.metadata.has_news() && !parts.phase.is_stopping() => {
+            None if self.publishes && self.metadata.has_changes() && !parts.phase.is_stopping() => {
                 let controller_epoch = self.raft.leadership().epoch;
-                let stamp = Stamp { controller_epoch, broker_epoch: self.lifecycle.broker_epoch() };
+                let stamp = Epochs { controller_epoch, broker_epoch: self.lifecycle.broker_epoch() };
                 self.metadata.publish(ctx, parts, stamp);
             }
             None => return None,
         }
-        Some(Heard::Something)
+        Some(ModeEvent::Handled)
     }
 
     /// Before 3.7 the controller is never notified, so the partitions that this broker led in that directory have no

@@ -15,7 +15,7 @@ use crate::world::Ctx;
 
 /// The fields common to the three control requests.
 #[derive(Clone, Copy)]
-struct Stamp {
+struct ControlHeader {
     request: ControlRequestKind,
     controller: BrokerId,
     controller_epoch: i32,
@@ -32,11 +32,11 @@ impl ZooKeeperMode {
     ) {
         let LeaderAndIsrRequest { controller, controller_epoch, broker_epoch, .. } = *request;
         let kind = ControlRequestKind::LeaderAndIsr;
-        let response = match self.fence(ctx, parts, Stamp { request: kind, controller, controller_epoch, broker_epoch })
-        {
-            Ok(()) => parts.change_roles(ctx, request),
-            Err(error) => Response::LeaderAndIsr { error, partitions: Vec::new() },
-        };
+        let response =
+            match self.fence(ctx, parts, ControlHeader { request: kind, controller, controller_epoch, broker_epoch }) {
+                Ok(()) => parts.change_roles(ctx, request),
+                Err(error) => Response::LeaderAndIsr { error, partitions: Vec::new() },
+            };
         parts.replicas.answers().send(ctx, origin, response);
     }
 
@@ -49,11 +49,11 @@ impl ZooKeeperMode {
     ) {
         let StopReplicaRequest { controller, controller_epoch, broker_epoch, .. } = *request;
         let kind = ControlRequestKind::StopReplica;
-        let response = match self.fence(ctx, parts, Stamp { request: kind, controller, controller_epoch, broker_epoch })
-        {
-            Ok(()) => parts.stop_replicas(ctx, request),
-            Err(error) => Response::StopReplica { error, partitions: Vec::new() },
-        };
+        let response =
+            match self.fence(ctx, parts, ControlHeader { request: kind, controller, controller_epoch, broker_epoch }) {
+                Ok(()) => parts.stop_replicas(ctx, request),
+                Err(error) => Response::StopReplica { error, partitions: Vec::new() },
+            };
         parts.replicas.answers().send(ctx, origin, response);
     }
 
@@ -66,24 +66,27 @@ impl ZooKeeperMode {
     ) {
         let UpdateMetadataRequest { controller, controller_epoch, broker_epoch, .. } = *request;
         let kind = ControlRequestKind::UpdateMetadata;
-        let error = match self.fence(ctx, parts, Stamp { request: kind, controller, controller_epoch, broker_epoch }) {
-            Ok(()) if !parts.spec.defects.has(Defect::LateUpdateMetadata) && parts.cache.is_overtaken(request) => {
-                ErrorCode::None
-            }
-            Ok(()) => {
-                parts.update_metadata(ctx, request);
-                let io = &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() };
-                self.topics.metadata_updated(io, &parts.cache);
-                ErrorCode::None
-            }
-            Err(error) => error,
-        };
+        let error =
+            match self.fence(ctx, parts, ControlHeader { request: kind, controller, controller_epoch, broker_epoch }) {
+                Ok(())
+                    if !parts.spec.defects.has(Defect::LateUpdateMetadata) && parts.cache.is_stale_update(request) =>
+                {
+                    ErrorCode::None
+                }
+                Ok(()) => {
+                    parts.update_metadata(ctx, request);
+                    let io = &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() };
+                    self.topics.metadata_updated(io, &parts.cache);
+                    ErrorCode::None
+                }
+                Err(error) => error,
+            };
         parts.replicas.answers().send(ctx, origin, Response::UpdateMetadata { error });
     }
 
     /// Rejects a request with a stale broker epoch (`KafkaApis.isBrokerEpochStale`) or a controller epoch below the
     /// highest seen (`ReplicaManager.controllerEpoch`).
-    fn fence(&self, ctx: &mut Ctx<'_>, parts: &mut Parts, stamp: Stamp) -> Result<(), ErrorCode> {
+    fn fence(&self, ctx: &mut Ctx<'_>, parts: &mut Parts, stamp: ControlHeader) -> Result<(), ErrorCode> {
         let known_broker_epoch = self.controller.broker_epoch();
         let known_controller_epoch = parts.replicas.controller_epoch();
         // A higher broker epoch is accepted: this broker may not have seen its own registration complete yet (KIP-380).

@@ -55,7 +55,7 @@ impl ZooKeeperMode {
             return self.at_step(Step::FindingController(batch));
         }
         if let Some(id) = parts.cache.controller().filter(|id| parts.cache.is_alive(*id)) {
-            self.meet_controller(ctx, parts, id);
+            self.connect_to_controller(ctx, parts, id);
         }
         self.ask_controller(ctx, parts);
     }
@@ -95,7 +95,7 @@ impl ZooKeeperMode {
                 self.at_step(Step::FindingBroker(batch, id));
             }
             (Step::FindingBroker(_, id), Some(_)) => {
-                self.meet_controller(ctx, parts, id);
+                self.connect_to_controller(ctx, parts, id);
                 self.ask_controller(ctx, parts);
             }
             // There is no controller, or it is not registered: use the one from an earlier attempt.
@@ -116,7 +116,7 @@ impl ZooKeeperMode {
     }
 
     /// Reuses the previous attempt's connection, unless the controller changed or the connection failed.
-    fn meet_controller(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, id: BrokerId) {
+    fn connect_to_controller(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, id: BrokerId) {
         let Some(address) = parts.spec.addresses.get(&id).copied() else { return };
         let Some(shutdown) = &mut self.shutdown else { return };
         if shutdown.controller.as_ref().is_some_and(|(known, channel)| *known == id && channel.is_connected()) {

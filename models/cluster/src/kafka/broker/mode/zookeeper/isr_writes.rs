@@ -57,7 +57,7 @@ pub(super) struct IsrWrites {
     /// `isrChangeSet`: written but not yet propagated.
     changed: BTreeSet<TopicPartition>,
     /// The notification that is being written.
-    telling: Option<(ZkBatch, BTreeSet<TopicPartition>)>,
+    notifying: Option<(ZkBatch, BTreeSet<TopicPartition>)>,
     last_change: Instant,
     last_propagation: Instant,
 }
@@ -122,7 +122,7 @@ impl IsrWrites {
             ZkAnswer::SessionExpired(batch) => (*batch, None),
             ZkAnswer::Registered(..) | ZkAnswer::Watch(..) => return None,
         };
-        if let Some((_, untold)) = self.telling.take_if(|(telling, _)| *telling == batch) {
+        if let Some((_, untold)) = self.notifying.take_if(|(notifying, _)| *notifying == batch) {
             // An exception leaves the set as it was.
             self.changed.extend(untold.into_iter().filter(|_| replies.is_none()));
             return None;
@@ -168,14 +168,14 @@ impl IsrWrites {
     /// Notifies the controller of ISR changes when due (`maybePropagateIsrChanges`).
     pub(super) fn propagate(&mut self, ctx: &mut Ctx<'_>, zk: &mut impl ZkRequests) {
         let due = self.last_change + LINGER < ctx.now || self.last_propagation + MAX_DELAY < ctx.now;
-        if self.changed.is_empty() || self.telling.is_some() || !due {
+        if self.changed.is_empty() || self.notifying.is_some() || !due {
             return;
         }
         let told = std::mem::take(&mut self.changed);
         let data = znode::encode(&IsrChangeZnode::new(told.iter().copied()));
         let path = format!("{}/{}", znode::ISR_CHANGE_NOTIFICATION, znode::ISR_CHANGE_PREFIX).into();
         let create = Op::Create { path, data, mode: CreateMode::PersistentSequential };
-        self.telling = Some((zk.submit(ctx, ZkUser::Broker, vec![create]), told));
+        self.notifying = Some((zk.submit(ctx, ZkUser::Broker, vec![create]), told));
         self.last_propagation = ctx.now;
     }
 }

@@ -19,9 +19,9 @@ use faultline_types::time::Span;
 
 use self::controlled_shutdown::ControlledShutdown;
 use self::isr_writes::{IsrWrites, Outcome, PROPAGATION_CHECK};
-use self::startup::Contact;
+use self::startup::StartupStep;
 use self::topics::TopicCreations;
-use super::{Closing, Coordination, Heard, NewTopic, Parts};
+use super::{Closing, Coordination, ModeEvent, NewTopic, Parts};
 use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::broker::{BrokerSpec, BrokerTimer};
 use crate::kafka::channel::{ChannelId, ConnInput};
@@ -35,7 +35,7 @@ use crate::world::{Ctx, Message, Timer};
 #[derive(Clone, Debug, Hash)]
 pub(in crate::kafka::broker) struct ZooKeeperMode {
     zk: KafkaZkClient,
-    contact: Contact,
+    startup_step: StartupStep,
     /// Set while `reinitialize` waits for the controller's event thread to start processing the session expiry.
     expiring: bool,
     controller: KafkaController,
@@ -67,7 +67,7 @@ impl ZooKeeperMode {
         let broker = spec.id();
         Self {
             zk: KafkaZkClient::new(KafkaZkSpec { broker, config: config.clone(), zookeeper, defects }),
-            contact: Contact::None,
+            startup_step: StartupStep::None,
             expiring: false,
             controller: KafkaController::new(broker, config, defects, addresses),
             topics: TopicCreations::default(),
@@ -89,24 +89,24 @@ impl ZooKeeperMode {
         call(&mut self.controller, &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() });
     }
 
-    fn on_own_answer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, answer: ZkAnswer) -> Heard {
+    fn on_own_answer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, answer: ZkAnswer) -> ModeEvent {
         if parts.phase.is_stopping() {
-            return Heard::Something;
+            return ModeEvent::Handled;
         }
         if !parts.phase.is_running() {
             self.on_startup_answer(ctx, parts, answer);
-            return Heard::Something;
+            return ModeEvent::Handled;
         }
-        let Some(answer) = self.on_shutdown_answer(ctx, parts, answer) else { return Heard::Something };
+        let Some(answer) = self.on_shutdown_answer(ctx, parts, answer) else { return ModeEvent::Handled };
         if let Some(writes) = &mut self.isr_writes
             && let Some(Outcome { item, answer }) = writes.on_answer(ctx, &mut self.zk, parts.spec.defects, &answer)
         {
             parts.on_isr_answer(ctx, vec![item], answer);
-            return Heard::Unlocked;
+            return ModeEvent::Unlocked;
         }
         let io = &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() };
         self.topics.on_answer(io, &parts.cache, answer);
-        Heard::Something
+        ModeEvent::Handled
     }
 
     /// `stateToMeterMap`.
@@ -188,15 +188,15 @@ impl Coordination for ZooKeeperMode {
             Step::Nothing => {
                 self.closing = Step::Controller;
                 self.with_controller(ctx, parts, |controller, io| controller.shutdown(io));
-                Closing::Goes
+                Closing::Progressed
             }
             Step::Controller if self.controller.is_shut() => {
                 self.closing = Step::Session;
                 self.zk.close(ctx);
-                Closing::Goes
+                Closing::Progressed
             }
             Step::Session if !self.zk.is_alive() => Closing::Done,
-            Step::Controller | Step::Session => Closing::Waits,
+            Step::Controller | Step::Session => Closing::Waiting,
         }
     }
 
@@ -264,7 +264,7 @@ impl Coordination for ZooKeeperMode {
         }
     }
 
-    fn hear(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Option<Heard> {
+    fn poll_event(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Option<ModeEvent> {
         let notice = self.zk.next_notice()?;
         self.meter(ctx, &notice);
         match notice {
@@ -276,12 +276,12 @@ impl Coordination for ZooKeeperMode {
             }
             ZkNotice::Answer(ZkUser::Broker, answer) => return Some(self.on_own_answer(ctx, parts, answer)),
         }
-        Some(Heard::Something)
+        Some(ModeEvent::Handled)
     }
 
     /// Second half of `ZooKeeperClient.reinitialize`: creates a new handle once the controller's event thread has
     /// started on the expiry, which may never happen.
-    fn go_on(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+    fn resume(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         if !self.expiring {
             return;
         }

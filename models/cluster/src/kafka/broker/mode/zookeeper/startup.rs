@@ -14,7 +14,7 @@ use crate::zk::protocol::{CreateMode, Op, OpResult, ZkError};
 
 /// Progress of the start-up steps that precede log loading.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Contact {
+pub(super) enum StartupStep {
     None,
     /// Waiting for the first session.
     Connecting {
@@ -31,19 +31,19 @@ impl ZooKeeperMode {
     pub(super) fn connect(&mut self, ctx: &mut Ctx<'_>, parts: &Parts) {
         let timer = Timer::Kafka(KafkaTimer::Broker(BrokerTimer::ZkConnectDeadline));
         let deadline = ctx.set_timer(parts.spec.config.zookeeper_connection_timeout(), timer);
-        self.contact = Contact::Connecting { deadline };
+        self.startup_step = StartupStep::Connecting { deadline };
         self.zk.start(ctx);
     }
 
     /// `waitUntilConnected` in the constructor of `ZooKeeperClient`; later connections have no deadline.
     pub(super) fn on_deadline(&self, ctx: &mut Ctx<'_>) {
-        if matches!(self.contact, Contact::Connecting { .. }) {
+        if matches!(self.startup_step, StartupStep::Connecting { .. }) {
             ctx.exit("ZooKeeperClientTimeoutException");
         }
     }
 
     pub(super) fn on_connected(&mut self, ctx: &mut Ctx<'_>) {
-        if let Contact::Connecting { deadline } = self.contact {
+        if let StartupStep::Connecting { deadline } = self.startup_step {
             ctx.cancel(deadline);
             self.make_path(ctx, 0);
         }
@@ -76,21 +76,21 @@ impl ZooKeeperMode {
     }
 
     fn on_startup_reply(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, reply: &ZkReply) {
-        match (self.contact, &reply.result) {
-            (Contact::MakingPaths(at), Ok(_) | Err(ZkError::NodeExists)) => self.make_path(ctx, at + 1),
-            (Contact::ReadingClusterId, Ok(OpResult::Data { data, .. })) => {
-                self.contact = Contact::Made;
+        match (self.startup_step, &reply.result) {
+            (StartupStep::MakingPaths(at), Ok(_) | Err(ZkError::NodeExists)) => self.make_path(ctx, at + 1),
+            (StartupStep::ReadingClusterId, Ok(OpResult::Data { data, .. })) => {
+                self.startup_step = StartupStep::Made;
                 parts.load_logs(ctx, data.clone());
             }
-            (Contact::ReadingClusterId, Err(ZkError::NoNode)) => {
-                self.contact = Contact::CreatingClusterId;
+            (StartupStep::ReadingClusterId, Err(ZkError::NoNode)) => {
+                self.startup_step = StartupStep::CreatingClusterId;
                 let id = format!("{:016x}", ctx.random.word());
                 let data = format!(r#"{{"version":"1","id":"{id}"}}"#).into();
                 let op = Op::Create { path: znode::CLUSTER_ID.into(), data, mode: CreateMode::Persistent };
                 self.zk.submit(ctx, ZkUser::Broker, vec![op]);
             }
             // Another broker may have won the race, so read the stored id.
-            (Contact::CreatingClusterId, Ok(_) | Err(ZkError::NodeExists)) => self.read_cluster_id(ctx),
+            (StartupStep::CreatingClusterId, Ok(_) | Err(ZkError::NodeExists)) => self.read_cluster_id(ctx),
             _ => ctx.exit("KeeperException during start-up"),
         }
     }
@@ -100,13 +100,13 @@ impl ZooKeeperMode {
             self.read_cluster_id(ctx);
             return;
         };
-        self.contact = Contact::MakingPaths(at);
+        self.startup_step = StartupStep::MakingPaths(at);
         let op = Op::Create { path: (*path).into(), data: "".into(), mode: CreateMode::Persistent };
         self.zk.submit(ctx, ZkUser::Broker, vec![op]);
     }
 
     fn read_cluster_id(&mut self, ctx: &mut Ctx<'_>) {
-        self.contact = Contact::ReadingClusterId;
+        self.startup_step = StartupStep::ReadingClusterId;
         let op = Op::GetData { path: znode::CLUSTER_ID.into(), watch: false };
         self.zk.submit(ctx, ZkUser::Broker, vec![op]);
     }

@@ -82,7 +82,7 @@ impl Process for Creator {
     }
 }
 
-fn tell(stage: &mut Harness<Cast<Creator>>, request: Request) {
+fn inject(stage: &mut Harness<Cast<Creator>>, request: Request) {
     let message = Message::Kafka(Frame::request(0, request));
     stage.input(1, Input::Datagram { from: ProcessId(1), message });
 }
@@ -116,10 +116,10 @@ fn create_topics_completes_when_partitions_have_leaders_or_the_request_times_out
     let server = Cast::Server(ScriptedServer::new(Conduct::Serve));
     let mut stage: Harness<Cast<Creator>> = Harness::new(vec![server, Cast::Subject(creator)]);
     stage.run_for(Span::from_ms(100));
-    tell(&mut stage, Request::UpdateMetadata(metadata(Vec::new()).into()));
+    inject(&mut stage, Request::UpdateMetadata(metadata(Vec::new()).into()));
     let create = |stage: &mut Harness<Cast<Creator>>, topics: &[(u16, u16, u16)]| {
         let topics = topics.iter().map(|(topic, partitions, factor)| (Topic(*topic), *partitions, *factor)).collect();
-        tell(stage, Request::CreateTopics { topics, timeout: Span::from_ms(5_000) });
+        inject(stage, Request::CreateTopics { topics, timeout: Span::from_ms(5_000) });
     };
     let answers = |stage: &mut Harness<Cast<Creator>>| {
         let creator = stage.process_mut(1).subject_mut();
@@ -153,7 +153,7 @@ fn create_topics_completes_when_partitions_have_leaders_or_the_request_times_out
     let partition = TopicPartition { topic: Topic(3), partition: 0 };
     let replicas = [BrokerId(5)].into();
     let led = PartitionLeadership { partition, controller_epoch: 1, state, replicas, is_new: false };
-    tell(&mut stage, Request::UpdateMetadata(metadata(vec![led]).into()));
+    inject(&mut stage, Request::UpdateMetadata(metadata(vec![led]).into()));
     assert_eq!(answers(&mut stage), [(5_300, vec![ErrorCode::TopicAlreadyExists, ErrorCode::None])]);
     create(&mut stage, &[(3, 1, 1)]);
     assert_eq!(answers(&mut stage), [(5_300, vec![ErrorCode::TopicAlreadyExists])], "known without asking");

@@ -20,7 +20,7 @@ use crate::zk::protocol::{CreateMode, Op, OpResult, ZkError};
 
 /// A topic to be created.
 #[derive(Clone, Copy, Debug, Hash)]
-struct Wish {
+struct NewTopicState {
     topic: Topic,
     partitions: u16,
     factor: u16,
@@ -42,7 +42,7 @@ struct Creation {
     /// The client awaiting the response; `None` for internal and auto-created topics.
     origin: Option<Origin>,
     timeout: Span,
-    wishes: Vec<Wish>,
+    new_topics: Vec<NewTopicState>,
     stage: Stage,
 }
 
@@ -69,7 +69,7 @@ impl TopicCreations {
     ) {
         let alive: Vec<_> = cache.live_brokers().collect();
         let mut seen = BTreeSet::new();
-        let wishes: Vec<_> = topics
+        let new_topics: Vec<_> = topics
             .iter()
             .map(|(topic, partitions, factor)| {
                 let or = |value: u16, default: u32| if value == 0 { default as u16 } else { value };
@@ -85,23 +85,23 @@ impl TopicCreations {
                 } else {
                     ErrorCode::None
                 };
-                Wish { topic: *topic, partitions: or(*partitions, spec.config.num_partitions), factor, error }
+                NewTopicState { topic: *topic, partitions: or(*partitions, spec.config.num_partitions), factor, error }
             })
             .collect();
-        if wishes.iter().all(|wish| wish.error != ErrorCode::None) {
-            answer(io, origin, &wishes);
+        if new_topics.iter().all(|new_topic| new_topic.error != ErrorCode::None) {
+            answer(io, origin, &new_topics);
             return;
         }
         // Real brokers learn racks from UpdateMetadata. The model's has none, so read them from the broker znodes.
         let reads = alive.iter().map(|id| Op::GetData { path: znode::broker_path(*id), watch: false }).collect();
         let stage = Stage::Racks(io.zk.submit(io.ctx, ZkUser::Broker, reads), alive);
         self.last += 1;
-        self.creations.insert(self.last, Creation { origin, timeout, wishes, stage });
+        self.creations.insert(self.last, Creation { origin, timeout, new_topics, stage });
     }
 
     /// Returns whether this broker is creating the topic.
     pub(super) fn is_creating(&self, topic: Topic) -> bool {
-        self.creations.values().any(|creation| creation.wishes.iter().any(|wish| wish.topic == topic))
+        self.creations.values().any(|creation| creation.new_topics.iter().any(|new_topic| new_topic.topic == topic))
     }
 
     /// Handles a ZooKeeper response.
@@ -121,7 +121,7 @@ impl TopicCreations {
             // An unexpected exception, `ZooKeeperClientExpiredException`.
             (None, _) => {
                 creation.fail_all(ErrorCode::UnknownServerError);
-                answer(io, creation.origin, &creation.wishes);
+                answer(io, creation.origin, &creation.new_topics);
             }
             (Some(replies), Stage::Racks(_, alive)) => {
                 let brokers = racks(alive, &replies);
@@ -129,7 +129,7 @@ impl TopicCreations {
                 if matches!(creation.stage, Stage::Writing(_)) {
                     self.creations.insert(number, creation);
                 } else {
-                    answer(io, creation.origin, &creation.wishes);
+                    answer(io, creation.origin, &creation.new_topics);
                 }
             }
             (Some(replies), _) => {
@@ -145,7 +145,10 @@ impl TopicCreations {
     pub(super) fn metadata_updated(&mut self, io: &mut Io<'_, '_>, cache: &MetadataCache) {
         let led = |creation: &Creation| {
             matches!(creation.stage, Stage::Leaders(_))
-                && creation.wishes.iter().all(|wish| wish.error != ErrorCode::None || wish.has_leaders(cache))
+                && creation
+                    .new_topics
+                    .iter()
+                    .all(|new_topic| new_topic.error != ErrorCode::None || new_topic.has_leaders(cache))
         };
         let done: Vec<_> = self.creations.iter().filter(|(_, c)| led(c)).map(|(number, _)| *number).collect();
         for number in done {
@@ -153,23 +156,23 @@ impl TopicCreations {
             if let Stage::Leaders(timer) = creation.stage {
                 io.ctx.cancel(timer);
             }
-            answer(io, creation.origin, &creation.wishes);
+            answer(io, creation.origin, &creation.new_topics);
         }
     }
 
     /// Completes a request that has timed out.
     pub(super) fn on_timeout(&mut self, io: &mut Io<'_, '_>, cache: &MetadataCache, number: u32) {
         let Some(mut creation) = self.creations.remove(&number) else { return };
-        for wish in &mut creation.wishes {
-            if wish.error == ErrorCode::None && !wish.has_leaders(cache) {
-                wish.error = ErrorCode::RequestTimedOut;
+        for new_topic in &mut creation.new_topics {
+            if new_topic.error == ErrorCode::None && !new_topic.has_leaders(cache) {
+                new_topic.error = ErrorCode::RequestTimedOut;
             }
         }
-        answer(io, creation.origin, &creation.wishes);
+        answer(io, creation.origin, &creation.new_topics);
     }
 }
 
-impl Wish {
+impl NewTopicState {
     fn has_leaders(&self, cache: &MetadataCache) -> bool {
         (0..self.partitions).all(|partition| {
             let partition = TopicPartition { topic: self.topic, partition };
@@ -180,8 +183,8 @@ impl Wish {
 
 impl Creation {
     fn fail_all(&mut self, error: ErrorCode) {
-        for wish in self.wishes.iter_mut().filter(|wish| wish.error == ErrorCode::None) {
-            wish.error = error;
+        for new_topic in self.new_topics.iter_mut().filter(|new_topic| new_topic.error == ErrorCode::None) {
+            new_topic.error = error;
         }
     }
 
@@ -189,15 +192,15 @@ impl Creation {
     /// too.
     fn write(&mut self, io: &mut Io<'_, '_>, brokers: &[(BrokerId, Option<String>)]) {
         let mut ops = Vec::new();
-        for wish in self.wishes.iter_mut().filter(|wish| wish.error == ErrorCode::None) {
-            let Some(assignment) = assign(brokers, wish.partitions, wish.factor, io.ctx.random) else {
-                wish.error = ErrorCode::UnknownServerError;
+        for new_topic in self.new_topics.iter_mut().filter(|new_topic| new_topic.error == ErrorCode::None) {
+            let Some(assignment) = assign(brokers, new_topic.partitions, new_topic.factor, io.ctx.random) else {
+                new_topic.error = ErrorCode::UnknownServerError;
                 continue;
             };
             let replicas = |ids: Vec<BrokerId>| ids.into_iter().map(|id| id.0).collect();
             let partitions = (0..).zip(assignment.into_iter().map(replicas)).collect();
             let data = znode::encode(&TopicZnode { version: 3, partitions });
-            ops.push(Op::Create { path: znode::topic_path(wish.topic), data, mode: CreateMode::Persistent });
+            ops.push(Op::Create { path: znode::topic_path(new_topic.topic), data, mode: CreateMode::Persistent });
         }
         if !ops.is_empty() {
             self.stage = Stage::Writing(io.zk.submit(io.ctx, ZkUser::Broker, ops));
@@ -205,9 +208,9 @@ impl Creation {
     }
 
     fn on_written(&mut self, replies: &[ZkReply]) {
-        let wishes = self.wishes.iter_mut().filter(|wish| wish.error == ErrorCode::None);
-        for (wish, reply) in wishes.zip(replies) {
-            wish.error = match reply.result {
+        let new_topics = self.new_topics.iter_mut().filter(|new_topic| new_topic.error == ErrorCode::None);
+        for (new_topic, reply) in new_topics.zip(replies) {
+            new_topic.error = match reply.result {
                 Ok(_) => ErrorCode::None,
                 Err(ZkError::NodeExists) => ErrorCode::TopicAlreadyExists,
                 Err(_) => ErrorCode::UnknownServerError,
@@ -221,9 +224,9 @@ impl Creation {
     }
 }
 
-fn answer(io: &mut Io<'_, '_>, origin: Option<Origin>, wishes: &[Wish]) {
+fn answer(io: &mut Io<'_, '_>, origin: Option<Origin>, new_topics: &[NewTopicState]) {
     let Some(origin) = origin else { return };
-    let results = wishes.iter().map(|wish| (wish.topic, wish.error)).collect();
+    let results = new_topics.iter().map(|new_topic| (new_topic.topic, new_topic.error)).collect();
     io.answers.send(io.ctx, origin, Response::CreateTopics(results));
 }
 

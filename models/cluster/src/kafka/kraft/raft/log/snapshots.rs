@@ -31,8 +31,8 @@ impl Log {
     pub(in crate::kafka::kraft::raft) fn snapshot_for(&self, offset: u64, epoch: i32) -> Option<&Arc<Snapshot>> {
         let earliest = self.snapshots.first()?.id.epoch;
         let is_behind = offset == 0 || offset < self.start || epoch < earliest;
-        let parts_at_start = self.start > 0 && offset == self.start && epoch != earliest;
-        self.latest_snapshot().filter(|_| is_behind || parts_at_start)
+        let diverges_at_start = self.start > 0 && offset == self.start && epoch != earliest;
+        self.latest_snapshot().filter(|_| is_behind || diverges_at_start)
     }
 
     /// Builds a snapshot of `image`, the state below `end`. Returns `None` if `end` is outside the log or the snapshot

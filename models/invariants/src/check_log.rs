@@ -1,0 +1,522 @@
+//! The table of invariants and their results: checks made, allowed violations and real violations.
+
+use std::fmt;
+
+use faultline_types::id::ProcessId;
+use faultline_types::time::{Instant, Span};
+use serde::{Deserialize, Serialize};
+
+use crate::metadata_loss::LostTransactions;
+use crate::recovery::survivors;
+use crate::visibility::Visibility;
+
+macro_rules! invariants {
+    ($($invariant:ident, $name:literal, $($file:ident)::+ $(, $description:literal)?;)*) => {
+        /// An invariant, named as in the catalogue of invariants.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+        pub enum Invariant {
+            $( #[doc = concat!("`", $name, "`, checked in `", stringify!($($file)::+), "`.")] $invariant, )*
+        }
+
+        impl Invariant {
+            /// All invariants, in table order.
+            pub const ALL: &[Self] = &[$(Self::$invariant),*];
+
+            /// Stable id for JSON and stored files. Text for people uses [`Invariant::label`].
+            pub fn name(self) -> &'static str {
+                match self { $(Self::$invariant => $name,)* }
+            }
+
+            /// Returns the invariant with this id or label.
+            pub fn named(name: &str) -> Option<Self> {
+                Self::ALL.iter().copied().find(|invariant| invariant.name() == name || invariant.label() == name)
+            }
+
+            /// Returns a one-line description.
+            pub fn description(self) -> &'static str {
+                match self { $(Self::$invariant => concat!($($description)?),)* }
+            }
+
+            /// Former name of [`Self::description`].
+            #[doc(hidden)]
+            pub fn says(self) -> &'static str {
+                self.description()
+            }
+
+            /// Returns the source of the invariant, such as a KIP, paper or test suite.
+            pub fn source(self) -> &'static str {
+                match self { $(Self::$invariant => super::$($file)::+::SOURCE,)* }
+            }
+        }
+    };
+}
+
+invariants! {
+    LostWrite, "J-LOST-WRITE", clients::lost_write, "consumers never skip an acknowledged record";
+    Unseen, "J-UNSEEN", clients::unseen, "a read to the end of the log returns every acknowledged record";
+    Duplicate, "J-DUPLICATE", clients::duplicate, "a record appears at only one offset";
+    InconsistentOffsets, "J-INCONSISTENT-OFFSETS", clients::inconsistent_offsets, "an offset never holds two different records";
+    Phantom, "J-PHANTOM", clients::phantom, "every record read was sent by a producer";
+    PollSkip, "J-POLL-SKIP", clients::poll_order, "consecutive polls never skip a record";
+    NonmonotonicPoll, "J-NONMONOTONIC-POLL", clients::poll_order, "consecutive polls never repeat a record";
+    NonmonotonicSend, "J-NONMONOTONIC-SEND", clients::send_order, "a producer's records appear in send order";
+    AbortedRead, "J-G1A", clients::aborted_read, "a record whose send failed is never read";
+    AckStable, "J-ACK-STABLE", clients::ack_stable, "an acknowledged record stays at its offset";
+    RealtimeOrder, "J-REALTIME-ORDER", clients::realtime, "a record sent after an acknowledgement gets a higher offset";
+    RealtimeLag, "J-REALTIME-LAG", clients::realtime, "time from acknowledgement to read (reported only)";
+    ConsumeCount, "J-CONSUME-COUNT", clients::consume_count, "number of records that consumers re-read (reported only)";
+    OffsetRegress, "J-OFFSET-REGRESS", clients::offset_regress, "the end offset reported to clients never decreases";
+    LeaderInIsr, "R-LEADER-IN-ISR", replicas::leader_in_isr, "a partition's leader is in its ISR";
+    OneLeaderPerEpoch, "R-ONE-LEADER-PER-EPOCH", replicas::one_leader_per_epoch, "each leader epoch has one leader, the one in the metadata";
+    LogMatch, "R-LOG-MATCH", replicas::log_match, "replicas' logs match below their high watermarks";
+    LeaderComplete, "R-LEADER-COMPLETE", replicas::leader_complete, "a new leader has every committed record";
+    CandidateComplete, "R-CANDIDATE-COMPLETE", replicas::candidate_complete, "every electable replica has every committed record";
+    AckRule, "R-ACK-RULE", replicas::ack_rule, "`acks=all` is acknowledged only below the high watermark, with enough in-sync replicas";
+    TruncBelowHw, "R-TRUNC-BELOW-HW", replicas::trunc_below_hw, "truncation never removes a committed record";
+    LeaderAppendOnly, "R-LEADER-APPEND-ONLY", replicas::append_only, "leaders only append; an epoch and offset identify one record";
+    WeakIsr, "R-WEAK-ISR", replicas::isr_logs, "every replica in the leader's local ISR has the records below its high watermark";
+    StrongIsr, "R-STRONG-ISR", replicas::isr_logs, "every replica in the stored ISR has the records below the leader's high watermark";
+    ConsistentRead, "R-CONSISTENT-READ", replicas::consistent_read, "the leader has every record that was ever read";
+    CommittedReadOnly, "R-COMMITTED-READ-ONLY", replicas::committed_read_only, "consumers read only committed records";
+    TrueHwMonotonic, "R-TRUE-HW-MONOTONIC", replicas::true_hw_monotonic, "a leader's log never ends below the highest committed offset";
+    HwInLog, "R-HW-IN-LOG", replicas::hw_in_log, "a high watermark never exceeds the log end offset";
+    IsrJoinRule, "R-ISR-JOIN-RULE", replicas::isr_join_rule, "a replica joins the ISR only after reaching the leader's high watermark and epoch";
+    UncleanExclusion, "R-UNCLEAN-EXCLUSION", replicas::unclean_exclusion, "a replica that lost records in a crash first leaves the ISR";
+    NoFullTruncation, "R-NO-FULL-TRUNCATION", replicas::no_full_truncation, "a log is fully truncated only if it ends before the leader's log start offset";
+    ZombieNoCommit, "R-ZOMBIE-NO-COMMIT", replicas::zombie_no_commit, "a deposed leader commits nothing new";
+    IsrSubsetReplicas, "R-ISR-SUBSET-REPLICAS", replicas::isr_members, "the ISR is a non-empty subset of the replicas";
+    QuorumSuperset, "R-QUORUM-SUPERSET", replicas::quorum_superset, "a leader waits for every member of the stored ISR before committing";
+    NoGlobalLoss, "R-NO-GLOBAL-LOSS", clients::ack_stable, "every acknowledged record is on at least one replica";
+    EpochCacheMonotonic, "R-EPOCH-CACHE-MONOTONIC", replicas::epoch_cache, "leader epochs never decrease within a log";
+    NoFencedInIsr, "R-NO-FENCED-IN-ISR", replicas::isr_members, "a broker that has been unregistered for some time is never added to an ISR";
+    OneActingLeader, "R-ONE-ACTING-LEADER", recovery::one_acting_leader, "a deposed leader steps down after the faults end";
+    ExactlyOnce, "I-EXACTLY-ONCE", replicas::sequences, "an idempotent producer's retries never duplicate a record in the committed log";
+    Order, "I-ORDER", replicas::sequences, "an idempotent producer's sequence numbers have no gaps in the committed log";
+    EpochOrder, "I-EPOCH-ORDER", replicas::sequences, "a producer's epoch never decreases within the committed log";
+    OnePerEpoch, "C-ONE-PER-EPOCH", metadata::one_per_epoch, "each controller epoch has at most one controller";
+    ZombieNoEffect, "C-ZOMBIE-NO-EFFECT", metadata::zombie_no_effect, "a deposed controller's writes have no effect";
+    StaleRequestRejected, "C-STALE-REQUEST-REJECTED", metadata::stale_request_rejected, "brokers reject stale controller requests";
+    BrokerEpoch, "C-BROKER-EPOCH", metadata::broker_epoch, "broker epochs increase, and requests for an earlier epoch are rejected";
+    EpochMonotonic, "C-EPOCH-MONOTONIC", metadata::transitions, "stored epochs never decrease, and versions increase by one";
+    IsrChangeCas, "C-ISR-CHANGE-CAS", metadata::transitions, "within a leader epoch only the leader changes the ISR";
+    OneInflightIsrChange, "C-ONE-INFLIGHT-ISR-CHANGE", metadata::isr_changes, "a leader has at most one ISR change in flight per partition";
+    SuccessMeansStored, "C-SUCCESS-MEANS-STORED", metadata::isr_changes, "a successful ISR change is stored in the metadata";
+    ReloadOnElection, "C-RELOAD-ON-ELECTION", metadata::reload, "a new controller loads all metadata stored before its election";
+    NoElectOutside, "C-NO-ELECT-OUTSIDE", metadata::transitions, "a new leader is elected from the ISR";
+    AtomicBatch, "C-ATOMIC-BATCH", metadata::transitions, "a new leader epoch never restores a replica that had left the ISR";
+    ViewStaleness, "C-VIEW-STALENESS", metadata::converges, "how long brokers serve stale metadata (reported only)";
+    Leadership, "Z-LEADERSHIP", zookeeper::leadership, "each ZooKeeper epoch has at most one leader";
+    Prefix, "Z-PREFIX", zookeeper::prefix, "ZooKeeper servers apply prefixes of the same history";
+    Integrity, "Z-INTEGRITY", zookeeper::integrity, "ZooKeeper servers deliver only proposed transactions";
+    Agreement, "Z-AGREEMENT", zookeeper::agreement, "if two servers each deliver a transaction, one of them delivers both";
+    TotalOrder, "Z-TOTAL-ORDER", zookeeper::total_order, "ZooKeeper servers deliver transactions in the same order";
+    LocalPrimaryOrder, "Z-LOCAL-PRIMARY-ORDER", zookeeper::local_primary_order, "a leader's transactions are delivered in proposal order, without gaps";
+    GlobalPrimaryOrder, "Z-GLOBAL-PRIMARY-ORDER", zookeeper::global_primary_order, "transactions of older epochs are delivered first";
+    PrimaryIntegrity, "Z-PRIMARY-INTEGRITY", zookeeper::primary_integrity, "before it broadcasts, a leader has delivered everything that others delivered in older epochs";
+    LeaderCompleteness, "Z-LEADER-COMPLETENESS", zookeeper::leader_completeness, "a ZooKeeper leader has every committed transaction";
+    EphemeralGone, "Z-EPHEMERAL-GONE", zookeeper::ephemeral_gone, "ephemeral znodes are deleted when their session ends";
+    AckDurable, "Z-ACK-DURABLE", zookeeper::ack_durable, "a transaction that a ZooKeeper server acknowledged survives its crash";
+    CommittedMonotonic, "Z-COMMITTED-MONOTONIC", zookeeper::committed_monotonic, "ZooKeeper's committed log only grows";
+    HonestZxid, "Z-HONEST-ZXID", zookeeper::honest_zxid, "the zxid in a vote matches the server's data tree and log";
+    EpochAfterHistory, "Z-EPOCH-AFTER-HISTORY", zookeeper::epoch_after_history, "a server persists an epoch only after that epoch's history";
+    LegalMessage, "Z-LEGAL-MESSAGE", zookeeper::legal_message, "no Zab message arrives in the wrong protocol phase";
+    ReplicasEqual, "Z-REPLICAS-EQUAL", zookeeper::replicas_equal, "data trees are identical after the same transaction";
+    VersionAgreement, "Z-VERSION-AGREEMENT", zookeeper::version_agreement, "a znode version has the same data on every server";
+    SessionSafety, "Z-SESSION-SAFETY", zookeeper::session_safety, "a session never expires early and never writes after it has expired";
+    Cas, "Z-CAS", zookeeper::cas, "conditional writes succeed only against the latest version";
+    ReadSessionOrder, "Z-READ-SESSION-ORDER", zookeeper::read_session_order, "the zxid seen by a session never decreases";
+    ElectionSafety, "K-ELECTION-SAFETY", quorum::election, "the metadata quorum has at most one leader per epoch";
+    VoteOnce, "K-VOTE-ONCE", quorum::election, "a voter votes for at most one candidate per epoch, even across restarts";
+    MetadataStable, "K-COMMITTED-STABLE", quorum::committed, "committed metadata is identical in every log and never changes";
+    MetadataComplete, "K-LEADER-COMPLETE", quorum::committed, "the quorum leader has all committed metadata";
+    MetadataMonotonic, "K-HW-MONOTONIC", quorum::committed, "the metadata high watermark never decreases";
+    MetadataTruncation, "K-NO-TRUNC-BELOW-HW", quorum::committed, "a voter never truncates committed metadata";
+    CommitDurable, "G-COMMIT-DURABLE", groups::commit_durable, "an acknowledged offset commit is never lost";
+    GenerationFence, "G-GENERATION-FENCE", groups::generation_fence, "a coordinator rejects requests from older generations and removed members";
+    Exclusive, "G-EXCLUSIVE", groups::exclusive, "a partition has at most one owner per generation";
+    OverlapBound, "G-OVERLAP-BOUND", groups::overlap_bound, "how long two members process the same partition (reported only)";
+    NoSilentSkip, "G-NO-SILENT-SKIP", groups::no_silent_skip, "a consumer never skips a record without an offset reset";
+    CoordinatorUnique, "G-COORDINATOR-UNIQUE", groups::coordinator_unique, "only one coordinator acknowledges commits per leader epoch";
+    MemberFencing, "G-MEMBER-FENCING-CORRECT", groups::member_fencing, "a member is never expired before its session timeout";
+    GroupNoLoss, "G-NO-LOSS", groups::group_no_loss, "a group commits only offsets that it has read";
+    LagBounded, "M-LAG-BOUNDED", mirrors::lag_bounded, "mirroring lag stays within the scenario's limit";
+    MirrorNoLoss, "M-NO-LOSS", mirrors::no_loss, "mirroring never skips an acknowledged record";
+    MirrorOrder, "M-ORDER", mirrors::order, "mirrored records keep the source order, ignoring duplicates";
+    MirrorDuplicateBound, "M-DUPLICATE-BOUND", mirrors::duplicate_bound, "only records after the last committed source offset are mirrored twice";
+    MirrorNoLoop, "M-NO-LOOP", mirrors::no_loop, "a record is never mirrored back to its original cluster";
+    CheckpointSafe, "M-CHECKPOINT-SAFE", mirrors::checkpoint_safe, "a group that resumes from its checkpoint skips no records";
+    CheckpointInLog, "M-CHECKPOINT-IN-LOG", mirrors::checkpoint_safe, "a checkpoint never exceeds the remote topic's end offset";
+    CheckpointMonotonic, "M-CHECKPOINT-MONOTONIC", mirrors::checkpoint_safe, "a checkpoint moves back only if the group's offset does";
+    RereadBound, "M-REREAD-BOUND", mirrors::reread_bound, "a group that resumes from its checkpoint re-reads a bounded number of records";
+    OneController, "L-ONE-CONTROLLER", recovery::one_controller, "exactly one controller is active, the one in the metadata";
+    AllRegistered, "L-ALL-REGISTERED", recovery::all_registered, "every broker is registered";
+    IsrFull, "L-ISR-FULL", recovery::isr_full, "every replica is in the ISR";
+    MetadataConverges, "L-METADATA-CONVERGES", metadata::converges, "every broker serves the current metadata of every partition";
+    NoOffline, "L-NO-OFFLINE", recovery::no_offline, "every partition with an electable replica has an active leader";
+    IsrChangeResolved, "L-ISR-CHANGE-RESOLVED", metadata::isr_changes, "every ISR change eventually completes";
+    FullyReplicated, "L-FULLY-REPLICATED", recovery::fully_replicated, "every replica has all committed records";
+    WriteResolved, "L-WRITE-RESOLVED", recovery::write_resolved, "every send succeeds or fails within delivery.timeout.ms";
+    NoChurn, "L-NO-CHURN", recovery::stability, "no elections occur after the recovery deadline";
+    NoSpuriousFencing, "L-NO-SPURIOUS-FENCING", recovery::stability, "a healthy broker never loses its registration";
+    Produce, "L-PRODUCE", recovery::produce, "every partition accepts writes";
+    GroupStable, "L-GROUP-STABLE", groups::group_stable, "every group is stable and every partition is assigned";
+    Consume, "L-CONSUME", groups::consume, "every group catches up with the acknowledged records";
+    MirrorCaughtUp, "L-MM-CAUGHT-UP", mirrors::caught_up, "mirroring catches up after the faults end";
+    ZkQuorum, "L-ZK-QUORUM", recovery::zk_quorum, "every ZooKeeper server is serving";
+}
+
+impl Invariant {
+    /// Name in text for people. It differs from [`Invariant::name`] if the invariant was renamed.
+    pub fn label(self) -> &'static str {
+        match self {
+            // The id suggests transactions, but the invariant only checks idempotence.
+            Self::ExactlyOnce => "I-NO-DUPLICATES",
+            _ => self.name(),
+        }
+    }
+
+    /// Returns the label for a stored id. Any other text, such as the name of an expectation, is returned unchanged.
+    pub fn label_of(id: &str) -> &str {
+        Self::named(id).map_or(id, |invariant| invariant.label())
+    }
+}
+
+impl fmt::Display for Invariant {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.label())
+    }
+}
+
+/// The reason why a violation is allowed: a precondition (section 0.4 of the catalogue) does not hold.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Permit {
+    /// The write used `acks=0`.
+    AcksNone,
+    /// The write used `acks=1`, so only the leader had it.
+    AcksLeader,
+    /// A leader from outside the ISR was elected, as configured.
+    UncleanElection,
+    /// A replica lost its unflushed tail while the ISR was below `min.insync.replicas`.
+    LastReplicaStanding,
+    /// An ISR change raced with the restart of a replica that had lost its unflushed tail.
+    IsrChangeAcrossRestart,
+    /// At least `min.insync.replicas` replicas lost their unflushed tails at the same time.
+    LossyRestarts,
+    /// The producer is not idempotent.
+    NotIdempotent,
+    /// Consumer groups process at least once, possibly on two members at a time.
+    AtLeastOnce,
+    /// ZooKeeper acknowledges before an fsync.
+    NoForceSync,
+    /// Before KIP-497, a leader writes the ISR based on its own, possibly stale, metadata.
+    LeaderWritesIsr,
+    /// The scenario lists this invariant as a known violation.
+    KnownBreach,
+    /// ZooKeeper or the metadata quorum lost committed data because a server lost its disk.
+    ForgetfulQuorum,
+    /// No replica was known to have all committed records, so the last known leader was elected.
+    LastKnownLeader,
+    /// A majority of the metadata quorum's voters has lost its disks.
+    VotersLost,
+    /// The target cluster of a mirror has lost mirrored records.
+    LossyTarget,
+    /// After permanent faults, no connected group of servers has a majority of the voters.
+    NoSurvivingQuorum,
+    /// After permanent faults, a partition has fewer replicas than `min.insync.replicas`, or none that may be elected.
+    TooFewSurvivingReplicas,
+    /// A permanent fault leaves the surviving processes slow, unreliable or only partly connected.
+    PermanentlyDegraded,
+}
+
+const PERMITS: usize = 18;
+
+impl Permit {
+    const ALL: [Self; PERMITS] = [
+        Self::AcksNone,
+        Self::AcksLeader,
+        Self::UncleanElection,
+        Self::LastReplicaStanding,
+        Self::IsrChangeAcrossRestart,
+        Self::LossyRestarts,
+        Self::NotIdempotent,
+        Self::AtLeastOnce,
+        Self::NoForceSync,
+        Self::LeaderWritesIsr,
+        Self::KnownBreach,
+        Self::ForgetfulQuorum,
+        Self::LastKnownLeader,
+        Self::VotersLost,
+        Self::LossyTarget,
+        Self::NoSurvivingQuorum,
+        Self::TooFewSurvivingReplicas,
+        Self::PermanentlyDegraded,
+    ];
+
+    /// Returns the reason as text, with its KIP.
+    pub fn reason(self) -> &'static str {
+        match self {
+            Self::AcksNone => "acks=0 gives no delivery guarantee",
+            Self::AcksLeader => "acks=1: acknowledged by the leader alone, lost before it was replicated",
+            Self::UncleanElection => {
+                "unclean.leader.election.enable=true and a leader outside the ISR was elected (KIP-106)"
+            }
+            Self::LastReplicaStanding => {
+                "known hazard: a restart lost unflushed records while the ISR was below min.insync.replicas (last replica \
+                 standing, KIP-966)"
+            }
+            Self::IsrChangeAcrossRestart => {
+                "known hazard: an ISR change raced with a restart that lost unflushed records (KIP-903)"
+            }
+            Self::LossyRestarts => {
+                "min.insync.replicas or more replicas lost unflushed records at the same time, which Kafka does not \
+                 tolerate"
+            }
+            Self::AtLeastOnce => {
+                "known hazard: a member cut off from its coordinator kept processing a reassigned partition for longer \
+                 than session.timeout.ms"
+            }
+            Self::NotIdempotent => "enable.idempotence=false: retries may duplicate or reorder records (KIP-98)",
+            Self::ForgetfulQuorum => {
+                "known hazard: a ZooKeeper server or a controller in controller.quorum.voters restarted with an empty \
+                 disk and helped elect a leader that lacked committed data"
+            }
+            Self::LastKnownLeader => {
+                "known hazard: no cleanly stopped replica was left, so the last known leader was elected \
+                 (KIP-966)"
+            }
+            Self::VotersLost => {
+                "known hazard: at least half of the metadata quorum's voters have lost their disks, counting any \
+                 requested voter change; no leader can be elected and no voter can be added or removed (KIP-853)"
+            }
+            Self::LossyTarget => {
+                "known hazard: the target lost mirrored records, and MirrorMaker 2 rewinds a group only if it \
+                 rewound at the source"
+            }
+            Self::NoSurvivingQuorum => "a permanent fault left no connected majority of the voters",
+            Self::TooFewSurvivingReplicas => {
+                "a permanent fault left a partition with fewer replicas than min.insync.replicas, or with none that is in sync"
+            }
+            Self::PermanentlyDegraded => "a permanent fault still affects the surviving processes",
+            Self::KnownBreach => "the scenario lists this as a known violation",
+            Self::NoForceSync => "forceSync=no: ZooKeeper acknowledges transactions before fsync",
+            Self::LeaderWritesIsr => {
+                "known hazard: before inter.broker.protocol.version 2.7-IV2, a leader with stale metadata can write an \
+                 ISR that includes a dead broker, even itself, and the controller cannot reject it (KIP-497)"
+            }
+        }
+    }
+}
+
+/// A violation of an invariant.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Violation {
+    /// The violated invariant.
+    pub law: Invariant,
+    /// The time at which the violation became observable.
+    pub at: Instant,
+    /// The responsible process. For checks at the end of a run, the process that waited or wrote, or process 0.
+    pub process: ProcessId,
+    /// Description of the violation.
+    pub what: String,
+    /// The relevant state at that time.
+    pub state: String,
+}
+
+impl fmt::Display for Violation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} at {} by {}: {} [{}]", self.law, self.at, self.process, self.what, self.state)
+    }
+}
+
+/// A liveness condition that does not hold now.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Unmet {
+    /// The liveness invariant.
+    pub law: Invariant,
+    /// Description of its oldest unmet condition.
+    pub what: String,
+    /// The time since which it has been unmet.
+    pub since: Instant,
+}
+
+/// The outcome of an invariant.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// Checked at least once, with no violation.
+    Held,
+    /// Violated.
+    Broken(Violation),
+    /// Nothing happened that it applies to.
+    NotExercised,
+    /// Could not be checked, for this reason.
+    NotJudged(&'static str),
+}
+
+/// The result of one invariant over a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct InvariantReport {
+    /// The invariant.
+    pub law: Invariant,
+    /// Name in text for people ([`Invariant::label`]). JSON and stored files use `law.name()`.
+    pub name: &'static str,
+    /// The source of the invariant.
+    pub source: &'static str,
+    /// Number of checks.
+    pub judged: u64,
+    /// Number of violations that the configuration allows.
+    pub permitted: u64,
+    /// One line per reason for allowed violations, with its count, followed by any measurement.
+    pub notes: Vec<String>,
+    /// The outcome.
+    pub outcome: Outcome,
+    /// For liveness invariants, the longest wait in the recovery phase, sampled at each call of `InvariantChecker::unmet`.
+    pub longest_wait: Option<Span>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Tally {
+    judged: u64,
+    permitted: [u64; PERMITS],
+    violation: Option<Violation>,
+    not_judged: Option<&'static str>,
+    longest_wait: Option<Span>,
+    figure: Option<String>,
+    known: bool,
+    /// The reason why the available observations cannot check this invariant.
+    unobservable: Option<&'static str>,
+}
+
+/// The running results of all invariants.
+#[derive(Clone, Debug)]
+pub(super) struct CheckLog {
+    tallies: Vec<Tally>,
+    first: Option<Invariant>,
+    /// The kind of committed transactions that ZooKeeper has lost, if any.
+    forgotten: Option<LostTransactions>,
+    /// Whether the metadata quorum can never elect a leader again.
+    is_leaderless: bool,
+    /// Consequence of permanent faults that excuses liveness violations.
+    waiver: Option<Permit>,
+}
+
+impl CheckLog {
+    /// Creates empty results. Violations of the invariants in `known` are counted but allowed. Invariants that need
+    /// unavailable observations are not checked.
+    pub(super) fn new(known: &[Invariant], visibility: Visibility) -> Self {
+        let tally = |invariant: &Invariant| Tally {
+            known: known.contains(invariant),
+            unobservable: invariant.unobservable(visibility),
+            ..Tally::default()
+        };
+        Self {
+            tallies: Invariant::ALL.iter().map(tally).collect(),
+            first: None,
+            forgotten: None,
+            is_leaderless: false,
+            waiver: None,
+        }
+    }
+
+    /// Counts `facts` more checks of the invariant.
+    pub(super) fn record_checks(&mut self, invariant: Invariant, facts: u64) {
+        self.tallies[invariant as usize].judged += facts;
+    }
+
+    /// Records a violation. `words` returns its description and state, and is called only for the first one that is not
+    /// allowed.
+    pub(super) fn record_violation(
+        &mut self,
+        invariant: Invariant,
+        permit: Option<Permit>,
+        at: Instant,
+        process: ProcessId,
+        words: impl FnOnce() -> (String, String),
+    ) {
+        let tally = &mut self.tallies[invariant as usize];
+        if tally.unobservable.is_some() {
+            return;
+        }
+        let forgotten = self.forgotten.is_some_and(|forgotten| invariant.is_voided_by(forgotten));
+        let excuse = forgotten.then_some(Permit::ForgetfulQuorum);
+        let leaderless = (self.is_leaderless && invariant.needs_controllers()).then_some(Permit::VotersLost);
+        let waiver = self.waiver.filter(|waiver| survivors::waives(*waiver, invariant));
+        if let Some(permit) = permit.or(excuse).or(leaderless).or(waiver).or(tally.known.then_some(Permit::KnownBreach))
+        {
+            tally.permitted[permit as usize] += 1;
+        } else if tally.violation.is_none() {
+            let (what, state) = words();
+            tally.violation = Some(Violation { law: invariant, at, process, what, state });
+            self.first.get_or_insert(invariant);
+        }
+    }
+
+    /// Records a loss of committed metadata. Violations that it explains are allowed from now on.
+    pub(super) fn on_forgotten(&mut self, forgotten: LostTransactions) {
+        self.forgotten = self.forgotten.max(Some(forgotten));
+    }
+
+    /// Sets whether the metadata quorum can never elect a leader again. While so, violations of invariants that need a
+    /// controller are allowed.
+    pub(super) fn set_leaderless(&mut self, is_leaderless: bool) {
+        self.is_leaderless = is_leaderless;
+    }
+
+    /// Sets the consequence of permanent faults that excuses liveness violations from now on.
+    pub(super) fn set_waiver(&mut self, waiver: Option<Permit>) {
+        self.waiver = waiver;
+    }
+
+    /// Returns whether the invariant needs observations that are unavailable.
+    pub(super) fn is_unobservable(&self, invariant: Invariant) -> bool {
+        self.tallies[invariant as usize].unobservable.is_some()
+    }
+
+    /// Records why the invariant could not be checked.
+    pub(super) fn not_checked(&mut self, invariant: Invariant, why: &'static str) {
+        self.tallies[invariant as usize].not_judged = Some(why);
+    }
+
+    /// Sets the invariant's measurement, as text.
+    pub(super) fn figure(&mut self, invariant: Invariant, words: String) {
+        self.tallies[invariant as usize].figure = Some(words);
+    }
+
+    /// Records that a liveness condition has been unmet for `wait`.
+    pub(super) fn waited(&mut self, invariant: Invariant, wait: Span) {
+        let longest = &mut self.tallies[invariant as usize].longest_wait;
+        *longest = (*longest).max(Some(wait));
+    }
+
+    pub(super) fn first_violation(&self) -> Option<&Violation> {
+        self.tallies[self.first? as usize].violation.as_ref()
+    }
+
+    pub(super) fn reports(&self) -> Vec<InvariantReport> {
+        Invariant::ALL.iter().zip(&self.tallies).map(|(invariant, tally)| tally.report(*invariant)).collect()
+    }
+}
+
+impl Tally {
+    fn report(&self, invariant: Invariant) -> InvariantReport {
+        let outcome = match (&self.violation, self.unobservable.or(self.not_judged)) {
+            (Some(violation), _) => Outcome::Broken(violation.clone()),
+            (None, Some(why)) => Outcome::NotJudged(why),
+            (None, None) if self.judged == 0 => Outcome::NotExercised,
+            (None, None) => Outcome::Held,
+        };
+        let notes = Permit::ALL.iter().zip(self.permitted).filter(|(_, count)| *count > 0);
+        InvariantReport {
+            law: invariant,
+            name: invariant.label(),
+            source: invariant.source(),
+            judged: self.judged,
+            permitted: self.permitted.iter().sum(),
+            notes: notes
+                .map(|(permit, count)| format!("{count} permitted: {}", permit.reason()))
+                .chain(self.figure.clone())
+                .collect(),
+            outcome,
+            longest_wait: self.longest_wait,
+        }
+    }
+}

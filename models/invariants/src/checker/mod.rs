@@ -1,0 +1,240 @@
+//! The invariant checker. It dispatches each observation once, first to the views and then to the relevant invariants.
+
+use std::sync::Arc;
+
+use faultline_types::id::ProcessId;
+use faultline_types::observation::{Family, Observed};
+use faultline_types::shared_vec::SharedVec;
+use faultline_types::time::Instant;
+
+use self::permanent::Permanent;
+use self::zookeeper::ZooKeeperInvariants;
+use crate::check_log::{CheckLog, Invariant, InvariantReport, Violation};
+use crate::clients::consume_count::ConsumeCount;
+use crate::clients::lost_write;
+use crate::clients::offset_regress::OffsetRegress;
+use crate::clients::realtime::RealtimeLag;
+use crate::clients::unseen;
+use crate::clients::{ack_stable, send_order};
+use crate::config::{CheckerConfig, Roster};
+use crate::coverage::Coverage;
+use crate::groups::GroupInvariants;
+use crate::metadata::broker_epoch::BrokerEpoch;
+use crate::metadata::converges::Converges;
+use crate::metadata::isr_changes::IsrChanges;
+use crate::metadata::one_per_epoch::OnePerEpoch;
+use crate::metadata::reload::Reload;
+use crate::metadata::transitions::Transitions;
+use crate::quorum::QuorumInvariants;
+use crate::recovery::all_registered::AllRegistered;
+use crate::recovery::deadline::Deadline;
+use crate::recovery::fully_replicated::FullyReplicated;
+use crate::recovery::isr_full::IsrFull;
+use crate::recovery::no_offline::NoOffline;
+use crate::recovery::one_controller::OneController;
+use crate::recovery::produce::Produce;
+use crate::recovery::write_resolved;
+use crate::recovery::zk_quorum::ZkQuorum;
+use crate::replicas::hw_in_log::HwInLog;
+use crate::replicas::isr_members::IsrMembers;
+use crate::replicas::one_leader_per_epoch::OneLeaderPerEpoch;
+use crate::replicas::sequences::Sequences;
+use crate::replicas::unclean_exclusion::UncleanExclusion;
+use crate::service::{Service, ServiceLevels};
+use crate::views::ObservedState;
+use crate::views::controller_count::ControllerCount;
+use crate::views::records;
+use crate::views::records::Records;
+use crate::views::store::StoreEvent;
+use crate::views::store::StoreSummary;
+
+/// Checks all invariants of a cluster and holds their state.
+///
+/// Call [`InvariantChecker::observe`] for every observation in time order; [`InvariantChecker::first_violation`] may be called after each.
+/// When the last fault ends, call [`InvariantChecker::recovery_begins`]. From then on, poll [`InvariantChecker::unmet`] about once a second for
+/// unmet liveness conditions, which become violations at [`InvariantChecker::deadline`]. [`InvariantChecker::finish`] returns the results.
+#[derive(Clone, Debug)]
+pub struct InvariantChecker {
+    seen: ObservedState,
+    check_log: CheckLog,
+    deadline: Deadline,
+    count: ControllerCount,
+    coverage: Coverage,
+    records: SharedVec<Records>,
+    offset_regress: OffsetRegress,
+    service: Service,
+    realtime_lag: RealtimeLag,
+    consume_count: ConsumeCount,
+    isr_members: IsrMembers,
+    isr_changes: IsrChanges,
+    transitions: Transitions,
+    reload: Reload,
+    no_offline: NoOffline,
+    fully_replicated: FullyReplicated,
+    hw_in_log: HwInLog,
+    unclean_exclusion: UncleanExclusion,
+    sequences: Sequences,
+    broker_epoch: BrokerEpoch,
+    converges: Converges,
+    one_leader_per_epoch: OneLeaderPerEpoch,
+    one_per_epoch: OnePerEpoch,
+    one_controller: OneController,
+    all_registered: AllRegistered,
+    isr_full: IsrFull,
+    produce: Produce,
+    zk_quorum: ZkQuorum,
+    groups: GroupInvariants,
+    zookeeper: ZooKeeperInvariants,
+    quorum: QuorumInvariants,
+    permanent: Option<Permanent>,
+    /// Scratch buffer, reused to avoid allocations.
+    events: Vec<StoreEvent>,
+}
+
+mod dispatch;
+mod liveness;
+mod permanent;
+mod quorum;
+mod replicas;
+mod zookeeper;
+
+impl InvariantChecker {
+    /// Creates a checker for a deployment that has not started yet.
+    pub fn new(facts: CheckerConfig) -> Self {
+        let roster = Arc::new(Roster::new(facts));
+        let (brokers, servers) = (roster.brokers.len(), roster.servers.len());
+        let partitions = roster.facts.partitions.len();
+        Self {
+            check_log: CheckLog::new(&roster.facts.known_breaches, roster.facts.sight),
+            deadline: Deadline::default(),
+            count: ControllerCount::new(roster.facts.start),
+            coverage: Coverage::default(),
+            records: records::of_all(&roster),
+            offset_regress: OffsetRegress::new(partitions),
+            service: Service::new(&roster.facts),
+            realtime_lag: RealtimeLag::default(),
+            consume_count: ConsumeCount::default(),
+            isr_members: IsrMembers::new(brokers, partitions),
+            isr_changes: IsrChanges::new(partitions),
+            transitions: Transitions::default(),
+            reload: Reload::default(),
+            no_offline: NoOffline::new(partitions),
+            fully_replicated: FullyReplicated::new(partitions),
+            hw_in_log: HwInLog::default(),
+            unclean_exclusion: UncleanExclusion::new(brokers, partitions),
+            sequences: Sequences::new(partitions),
+            broker_epoch: BrokerEpoch::new(brokers),
+            converges: Converges::new(brokers, partitions),
+            one_leader_per_epoch: OneLeaderPerEpoch::new(partitions),
+            one_per_epoch: OnePerEpoch::default(),
+            one_controller: OneController::new(),
+            all_registered: AllRegistered::new(brokers),
+            isr_full: IsrFull::new(partitions),
+            produce: Produce::new(partitions),
+            zk_quorum: ZkQuorum::new(servers),
+            groups: GroupInvariants::new(&roster),
+            zookeeper: ZooKeeperInvariants::new(servers),
+            quorum: QuorumInvariants::default(),
+            permanent: None,
+            events: Vec::new(),
+            seen: ObservedState::new(roster),
+        }
+    }
+
+    /// Checks one observation. Timestamps must not decrease.
+    pub fn observe(&mut self, observed: &Observed) {
+        let (at, process) = (observed.at, observed.process);
+        if self.hw_in_log.is_pending_before(at) {
+            self.hw_in_log.after_step(self.seen.views(at, process), &mut self.check_log);
+        }
+        match observed.what.family() {
+            Family::Engine => self.on_engine(observed),
+            Family::ZkServer | Family::ZkClient => self.on_zookeeper(observed),
+            Family::Controller => self.on_controller(observed),
+            Family::Replica => self.on_replicas(observed),
+            Family::Group => self.groups.observe(&observed.what, self.seen.views(at, process), &mut self.check_log),
+            Family::Client => self.on_client(observed),
+            // Only used in reports; no invariant here checks these.
+            Family::Disk | Family::Mirror => {}
+            Family::Quorum => self.on_quorum(observed),
+        }
+    }
+
+    /// Returns the first violation that the configuration does not allow. Cheap enough to call after every observation.
+    pub fn first_violation(&self) -> Option<&Violation> {
+        self.check_log.first_violation()
+    }
+
+    /// Returns the description of the deployment.
+    pub fn facts(&self) -> &CheckerConfig {
+        &self.seen.roster.facts
+    }
+
+    #[cfg(test)]
+    pub(super) fn logs(&self) -> &crate::views::logs::LogView {
+        &self.seen.logs
+    }
+
+    #[cfg(test)]
+    pub(super) fn store(&self) -> &crate::views::store::StoreView {
+        &self.seen.store
+    }
+
+    /// Returns how long there were zero, one or several active controllers.
+    pub fn controller_count(&self) -> &ControllerCount {
+        &self.count
+    }
+
+    /// Returns summary counts of the stored Kafka metadata.
+    pub fn store_summary(&self) -> &StoreSummary {
+        self.seen.store.summary()
+    }
+
+    /// Returns the run's service metrics up to `now`.
+    pub fn service_levels(&self, now: Instant) -> ServiceLevels {
+        self.service.levels(now, self.realtime_lag.figures())
+    }
+
+    /// Returns the notable events that occurred in the run.
+    pub fn coverage(&self) -> Coverage {
+        self.coverage
+    }
+
+    /// Returns the result of every invariant, in table order, for a run that ends at `now`. An unmet liveness condition
+    /// is a violation, so call this once all have held long enough, or at the deadline.
+    pub fn finish(&self, now: Instant) -> Vec<InvariantReport> {
+        self.reports(now, false)
+    }
+
+    /// Like [`InvariantChecker::finish`], for an aborted run: an unmet liveness condition is reported as not checked unless its
+    /// deadline has passed.
+    pub fn break_off(&self, now: Instant) -> Vec<InvariantReport> {
+        self.reports(now, true)
+    }
+
+    fn reports(&self, now: Instant, is_early: bool) -> Vec<InvariantReport> {
+        let mut check_log = self.check_log.clone();
+        check_log.set_waiver(self.waiver(now));
+        let views = self.seen.views(now, OBSERVER);
+        self.hw_in_log.clone().after_step(views, &mut check_log);
+        let mut read_to_end = false;
+        for (partition, records) in self.records.iter().enumerate() {
+            lost_write::check(partition, records, views, &mut check_log);
+            read_to_end |= unseen::check(partition, records, views, &mut check_log);
+            send_order::finish(partition, records, views, &mut check_log);
+            ack_stable::finish(partition, records, views, &mut check_log);
+            write_resolved::finish(partition, records, views, &mut check_log);
+        }
+        if !read_to_end && !self.records.is_empty() {
+            check_log.not_checked(Invariant::Unseen, "no consumer read a partition to the end");
+        }
+        self.realtime_lag.finish(&mut check_log);
+        self.consume_count.finish(&mut check_log);
+        self.converges.finish(&mut check_log);
+        self.finish_liveness(now, is_early, &mut check_log);
+        check_log.reports()
+    }
+}
+
+/// The process named when no process is responsible. Faults are also observed on it.
+const OBSERVER: ProcessId = ProcessId(0);

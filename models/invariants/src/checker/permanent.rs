@@ -1,0 +1,89 @@
+//! Permanent faults: which processes the liveness invariants ignore, and which invariants are waived.
+
+use std::sync::Arc;
+
+use faultline_types::id::ProcessId;
+use faultline_types::time::Instant;
+
+use crate::check_log::{Permit, Unmet};
+use crate::checker::{InvariantChecker, OBSERVER};
+use crate::config::ProcessKind;
+use crate::recovery::survivors::{self, Damage, Survivors};
+
+/// State of a cluster that has seen a permanent fault.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Permanent {
+    pub(super) survivors: Survivors,
+    /// Reason why no liveness invariant can be required, if there is one.
+    waiver: Option<Permit>,
+}
+
+impl InvariantChecker {
+    /// Marks the fault whose `FaultBegin` was just observed as permanent: no `FaultEnd` will follow.
+    pub fn fault_is_permanent(&mut self, now: Instant) {
+        self.deadline.fault_is_permanent(now);
+    }
+
+    /// Adds the effect of a permanent fault.
+    pub fn add_damage(&mut self, now: Instant, damage: Damage) {
+        self.permanent.get_or_insert_default().survivors.add(damage);
+        self.assess_survivors(now);
+    }
+
+    /// Returns whether a permanent fault has stopped `process`, or partitioned it from the majority of the voters.
+    pub fn is_lost(&self, process: ProcessId) -> bool {
+        self.seen.roster.is_lost(process)
+    }
+
+    /// Returns the earliest time at which the cluster must have noticed the last permanent fault. Invariants that pass
+    /// before then do not show that it has recovered.
+    pub fn detection_deadline(&self) -> Instant {
+        self.deadline.detection(&self.seen.roster.facts)
+    }
+
+    /// Returns whether further waiting is pointless: permanent faults waive all of `unmet`, and the survivors have had
+    /// the time to elect leaders and shrink ISRs.
+    pub fn is_beyond_recovery(&self, now: Instant, unmet: &[Unmet]) -> bool {
+        let is_waived = |waiver| unmet.iter().all(|wait| survivors::waives(waiver, wait.law));
+        self.deadline.is_failover_overdue(&self.seen.roster.facts, now) && self.waiver(now).is_some_and(is_waived)
+    }
+
+    /// Returns the number of active controllers that are not lost.
+    pub fn surviving_controllers(&self) -> usize {
+        self.one_controller.surviving(self.seen.views(Instant::ZERO, OBSERVER)).len()
+    }
+
+    /// Returns the number of partitions whose ISR differs from their surviving replicas.
+    pub fn under_replicated_survivors(&self) -> usize {
+        self.isr_full.unmet()
+    }
+
+    /// Recomputes the lost processes after a permanent fault, a restart or a change of voters.
+    pub(super) fn assess_survivors(&mut self, now: Instant) {
+        let Some(permanent) = &mut self.permanent else { return };
+        let roster = &self.seen.roster;
+        let processes = (0..).map(ProcessId).zip(&roster.facts.processes);
+        let voters = processes.filter(|(_, process)| match process.kind {
+            ProcessKind::ZooKeeper(_) => true,
+            ProcessKind::Controller(node) => self.quorum.is_voter(node),
+            _ => false,
+        });
+        let voters: Vec<ProcessId> = voters.map(|(id, _)| id).collect();
+        let assessment = permanent.survivors.assess(&roster.facts, &voters);
+        permanent.waiver = assessment.waiver;
+        self.check_log.set_waiver(assessment.waiver);
+        Arc::make_mut(&mut self.seen.roster).lost = assessment.lost;
+        let views = self.seen.views(now, OBSERVER);
+        self.one_controller.on_change(views);
+        for partition in 0..views.roster.facts.partitions.len() {
+            self.isr_full.on_partition_state(partition, views);
+        }
+    }
+
+    /// Returns the consequence of permanent faults that excuses liveness violations now.
+    pub(super) fn waiver(&self, now: Instant) -> Option<Permit> {
+        self.permanent.as_ref()?.waiver.or_else(|| {
+            survivors::has_stranded_partition(self.seen.views(now, OBSERVER)).then_some(Permit::TooFewSurvivingReplicas)
+        })
+    }
+}

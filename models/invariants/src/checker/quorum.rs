@@ -1,0 +1,38 @@
+//! Dispatch of observations of the KRaft metadata quorum.
+
+use faultline_types::kafka::kraft::records::Record;
+use faultline_types::observation::{Observation, Observed};
+
+use crate::checker::InvariantChecker;
+use crate::metadata_loss::LostTransactions;
+use crate::views::store::StoreEvent;
+
+impl InvariantChecker {
+    pub(super) fn on_quorum(&mut self, observed: &Observed) {
+        let (at, process) = (observed.at, observed.process);
+        if let Observation::QuorumVoterChange { change, end } = observed.what {
+            self.quorum.on_voter_change(change, end);
+            return self.check_log.set_leaderless(self.quorum.is_lost());
+        }
+        let Observation::MetadataCommitted { base_offset, epoch, records } = &observed.what else {
+            if let Some(end) = self.quorum.forgets(&observed.what, process) {
+                self.quorum.on_forgotten(end);
+                self.seen.store.read_again_from(end);
+                self.check_log.on_forgotten(LostTransactions::Kafkas);
+                (0..self.seen.roster.facts.partitions.len())
+                    .for_each(|partition| self.seen.preconditions.on_forgotten(partition));
+            }
+            return self.quorum.observe(&observed.what, self.seen.views(at, process), &mut self.check_log);
+        };
+        if records.iter().any(Record::is_control) {
+            self.quorum.on_committed(*base_offset, records);
+            self.check_log.set_leaderless(self.quorum.is_lost());
+        }
+        let mut events = std::mem::take(&mut self.events);
+        self.seen.store.apply_records(*base_offset, *epoch, records, &self.seen.roster, &mut events);
+        // A batch is atomic: a broker that it registers may also become leader in it.
+        events.sort_by_key(|event| !matches!(event, StoreEvent::PartitionState { .. }));
+        self.on_store_events(&mut events, at, process);
+        self.events = events;
+    }
+}

@@ -1,0 +1,226 @@
+//! Dispatch of ZooKeeper server observations to the ZooKeeper invariants.
+
+use faultline_types::id::{ProcessId, Zxid};
+use faultline_types::observation::{DownCause, Observation, Observed, ZkRole};
+use faultline_types::time::Instant;
+use faultline_types::zk::protocol::{Txn, TxnBody};
+
+use crate::checker::InvariantChecker;
+use crate::metadata_loss::LostTransactions;
+use crate::views::zk_deliveries::ZkDeliveries;
+use crate::views::zk_disks::ZkDisk;
+use crate::views::zk_nodes::Mismatch;
+use crate::views::zk_nodes::ZkNodes;
+use crate::zookeeper::ack_durable;
+use crate::zookeeper::agreement;
+use crate::zookeeper::cas;
+use crate::zookeeper::committed_monotonic;
+use crate::zookeeper::epoch_after_history;
+use crate::zookeeper::global_primary_order;
+use crate::zookeeper::honest_zxid;
+use crate::zookeeper::integrity::Integrity;
+use crate::zookeeper::leadership::Leadership;
+use crate::zookeeper::legal_message;
+use crate::zookeeper::local_primary_order;
+use crate::zookeeper::primary_integrity;
+use crate::zookeeper::read_session_order::ReadSessionOrder;
+use crate::zookeeper::replicas_equal::ReplicasEqual;
+use crate::zookeeper::session_safety;
+use crate::zookeeper::total_order;
+use crate::zookeeper::version_agreement;
+
+/// State of the ZooKeeper invariants.
+#[derive(Clone, Debug)]
+pub(super) struct ZooKeeperInvariants {
+    leadership: Leadership,
+    integrity: Integrity,
+    replicas_equal: ReplicasEqual,
+    read_session_order: ReadSessionOrder,
+    deliveries: ZkDeliveries,
+    disks: Vec<ZkDisk>,
+    nodes: ZkNodes,
+    /// Scratch buffer, reused to avoid allocations.
+    mismatches: Vec<Mismatch>,
+}
+
+impl ZooKeeperInvariants {
+    pub(super) fn new(servers: usize) -> Self {
+        Self {
+            leadership: Leadership::default(),
+            integrity: Integrity::default(),
+            replicas_equal: ReplicasEqual::default(),
+            read_session_order: ReadSessionOrder::default(),
+            deliveries: ZkDeliveries::new(servers),
+            disks: vec![ZkDisk::default(); servers],
+            nodes: ZkNodes::default(),
+            mismatches: Vec::new(),
+        }
+    }
+}
+
+impl InvariantChecker {
+    /// Handles a server's processing of a transaction, or a reply to a client.
+    pub(super) fn on_ensemble(&mut self, observed: &Observed) {
+        let (at, process) = (observed.at, observed.process);
+        match observed.what {
+            Observation::ZkPropose { zxid, content } => self.zookeeper.integrity.on_propose(zxid, content),
+            Observation::ZkReply { session, zxid } => {
+                let views = self.seen.views(at, process);
+                self.zookeeper.read_session_order.check(session, zxid, views, &mut self.check_log);
+            }
+            Observation::ZkSessionExpiring { session, timeout, silent } => {
+                self.seen.store.on_expiring(session);
+                session_safety::on_expiring(
+                    session,
+                    timeout,
+                    silent,
+                    self.seen.views(at, process),
+                    &mut self.check_log,
+                );
+            }
+            Observation::ZkElection { vote, applied, logged } => {
+                honest_zxid::check(vote, applied, logged, self.seen.views(at, process), &mut self.check_log);
+            }
+            Observation::ZkIllegalMessage { ref what } => {
+                legal_message::on_illegal(what, self.seen.views(at, process), &mut self.check_log);
+            }
+            _ => {
+                if let Some(server) = self.seen.roster.server(process) {
+                    self.on_zk_disk(observed, server);
+                }
+            }
+        }
+    }
+
+    fn on_zk_disk(&mut self, observed: &Observed, server: usize) {
+        let (at, process) = (observed.at, observed.process);
+        match observed.what {
+            Observation::ZkLog { zxid, .. } => self.zookeeper.disks[server].on_log(zxid),
+            Observation::ZkAck { history, .. } => self.zookeeper.disks[server].on_ack(history),
+            Observation::ZkEpochEntered { epoch, history } => {
+                let knows_all = self.seen.history.committed_before(epoch).is_none_or(|committed| committed <= history);
+                self.zookeeper.disks[server].on_epoch(epoch, history);
+                self.zookeeper.disks[server].forgot &= !knows_all;
+            }
+            Observation::ZkTruncate { epoch, from, zxid } => {
+                let views = self.seen.views(at, process);
+                let delivered = views.history.delivered_by(server);
+                committed_monotonic::on_truncate((from, zxid), epoch, delivered, views, &mut self.check_log);
+                self.zookeeper.disks[server].on_truncate(zxid);
+            }
+            Observation::ZkLoaded { zxid, durable } => {
+                self.on_zk_crash(server, zxid, at, process);
+                self.zookeeper.disks[server].on_loaded(zxid, durable);
+            }
+            _ => {}
+        }
+    }
+
+    /// Handles a server going down.
+    pub(super) fn on_zk_down(&mut self, server: usize, cause: &DownCause, at: Instant, process: ProcessId) {
+        if *cause == DownCause::DiskLost {
+            self.zookeeper.disks[server].on_lost();
+        }
+        if *cause == DownCause::HostCrash {
+            let durable = self.zookeeper.disks[server].durable;
+            self.on_zk_crash(server, durable, at, process);
+            self.zookeeper.disks[server].cap_acknowledged(durable);
+        }
+    }
+
+    fn on_zk_crash(&mut self, server: usize, left: Zxid, at: Instant, process: ProcessId) {
+        let views = self.seen.views(at, process);
+        let disk = &self.zookeeper.disks[server];
+        ack_durable::check(disk, left, views, &mut self.check_log);
+        epoch_after_history::check(disk, left, views, &mut self.check_log);
+    }
+
+    /// Handles a server becoming leader in `epoch` with a log up to `last`. If a server that lost acknowledged data was
+    /// in its quorum, the transactions committed after `last` are lost, and so are the guarantees that depend on them.
+    pub(super) fn on_zk_leader_elected(&mut self, role: ZkRole, (epoch, last): (u32, Zxid), process: ProcessId) {
+        let missed = role == ZkRole::Leading
+            && self.seen.history.committed_before(epoch).is_some_and(|committed| last < committed);
+        let again = role == ZkRole::Synchronizing && self.zookeeper.leadership.led_by_another(epoch, process);
+        if !(missed || again) || !self.zookeeper.disks.iter().any(|disk| disk.forgot) {
+            return;
+        }
+        // Two leaders of one epoch assign the same zxids to different transactions, so none is reliable.
+        let is_lost = |is_newer: bool| again || is_newer;
+        let kafkas = is_lost(self.seen.store.is_newer_than(last.0));
+        self.check_log.on_forgotten(if kafkas { LostTransactions::Kafkas } else { LostTransactions::Others });
+        for partition in 0..self.seen.roster.facts.partitions.len() {
+            if is_lost(self.seen.store.depends_on(partition, last.0)) {
+                self.seen.preconditions.on_forgotten(partition);
+            }
+        }
+    }
+
+    /// Handles a server's role change. The history must already be updated.
+    pub(super) fn on_zk_leading(&mut self, server: usize, role: ZkRole, epoch: u32, at: Instant, process: ProcessId) {
+        let views = self.seen.views(at, process);
+        if matches!(role, ZkRole::Synchronizing | ZkRole::Leading) {
+            self.zookeeper.leadership.on_leading(epoch, views, &mut self.check_log);
+        }
+        if role == ZkRole::Leading {
+            primary_integrity::check(epoch, self.zookeeper.deliveries.last(server), views, &mut self.check_log);
+        }
+        if matches!(role, ZkRole::Leading | ZkRole::Following) {
+            legal_message::on_serving(&mut self.check_log);
+        }
+    }
+
+    pub(super) fn on_zk_reset(&mut self, server: usize, zxid: Zxid) {
+        self.zookeeper.deliveries.on_reset(server, zxid);
+    }
+
+    /// Handles the delivery of a transaction, before it is added to the history.
+    pub(super) fn on_delivery(
+        &mut self,
+        server: usize,
+        zxid: Zxid,
+        tree: Option<u64>,
+        at: Instant,
+        process: ProcessId,
+    ) {
+        let views = self.seen.views(at, process);
+        let delivery = self.zookeeper.deliveries.on_apply(server, zxid, &self.seen.history);
+        local_primary_order::check(&delivery, views, &mut self.check_log);
+        global_primary_order::check(&delivery, views, &mut self.check_log);
+        total_order::check(&delivery, views, &mut self.check_log);
+        let other_alone = self.zookeeper.deliveries.other_alone(server);
+        agreement::check(&delivery, other_alone, views, &mut self.check_log);
+        if let Some(tree) = tree {
+            self.zookeeper.replicas_equal.check(zxid, tree, views, &mut self.check_log);
+        }
+    }
+
+    /// Handles a delivered transaction that does not match a committed one, at least not yet.
+    pub(super) fn on_unmatched_txn(&mut self, txn: &Txn, at: Instant, process: ProcessId) {
+        let views = self.seen.views(at, process);
+        self.zookeeper.integrity.check(txn, views, &mut self.check_log);
+        if self.seen.history.is_stray(txn.zxid) {
+            let mut mismatches = std::mem::take(&mut self.zookeeper.mismatches);
+            self.zookeeper.nodes.compare(&txn.body, &mut mismatches);
+            version_agreement::check(txn.zxid, 1, &mismatches, views, &mut self.check_log);
+            mismatches.clear();
+            self.zookeeper.mismatches = mismatches;
+        }
+    }
+
+    /// Handles the next committed transaction. `ended` is true if its session had already ended.
+    pub(super) fn on_committed(&mut self, txn: &Txn, ended: bool, at: Instant, process: ProcessId) {
+        let views = self.seen.views(at, process);
+        if ended {
+            session_safety::on_ended(txn, views, &mut self.check_log);
+        }
+        if matches!(txn.body, TxnBody::Error { .. } | TxnBody::CreateSession { .. }) {
+            return;
+        }
+        let mut mismatches = std::mem::take(&mut self.zookeeper.mismatches);
+        let writes = self.zookeeper.nodes.apply(txn, &mut mismatches);
+        cas::check(txn.zxid, writes, &mismatches, views, &mut self.check_log);
+        version_agreement::check(txn.zxid, writes, &mismatches, views, &mut self.check_log);
+        mismatches.clear();
+        self.zookeeper.mismatches = mismatches;
+    }
+}

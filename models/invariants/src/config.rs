@@ -1,0 +1,268 @@
+//! Description of the deployment that the checker receives before the first observation.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use faultline_types::id::{BrokerId, Group, HostId, ProcessId, Sid, TopicPartition};
+use faultline_types::kafka::by_partition::ByPartition;
+use faultline_types::kafka::config::Acks;
+use faultline_types::time::{Instant, Span};
+
+use crate::check_log::Invariant;
+use crate::visibility::Visibility;
+
+/// The role of a process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProcessKind {
+    /// A ZooKeeper server.
+    ZooKeeper(Sid),
+    /// A broker.
+    Broker(BrokerId),
+    /// A KRaft controller.
+    Controller(BrokerId),
+    /// A producer.
+    Producer,
+    /// A consumer.
+    Consumer,
+    /// The admin client.
+    Admin,
+    /// An application with a ZooKeeper session.
+    Session,
+    /// A process of another cluster, which this checker does not observe.
+    Elsewhere,
+}
+
+/// A process of the deployment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ProcessInfo {
+    /// Its role.
+    pub kind: ProcessKind,
+    /// The host that it runs on.
+    pub host: HostId,
+    /// Whether the scenario expects it to be running after the last fault.
+    pub wanted: bool,
+}
+
+/// A partition of the workload.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PartitionInfo {
+    /// Topic and partition number.
+    pub partition: TopicPartition,
+    /// Number of replicas.
+    pub replication_factor: u32,
+}
+
+/// A consumer group of the workload.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct GroupInfo {
+    /// The group id.
+    pub group: Group,
+    /// Its members' processes.
+    pub members: Vec<ProcessId>,
+    /// The largest `session.timeout.ms` of its members.
+    pub session_timeout: Span,
+    /// The largest `max.poll.interval.ms` of its members, which limits how long a rebalance waits for them.
+    pub rebalance_timeout: Span,
+}
+
+/// The settings that determine which guarantees apply and how long recovery may take.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CheckerConfig {
+    /// Every process, by [`ProcessId`].
+    pub processes: Vec<ProcessInfo>,
+    /// Display names, by [`ProcessId`]. A process without a name is shown by its number.
+    pub names: Vec<Arc<str>>,
+    /// The partitions to check, including those of internal topics. Observations of other partitions are ignored.
+    pub partitions: Vec<PartitionInfo>,
+    /// The consumer groups.
+    pub groups: Vec<GroupInfo>,
+    /// `offsets.topic.num.partitions`.
+    pub offsets_partitions: u32,
+    /// Brokers whose `inter.broker.protocol.version` is older than 2.7-IV2. As leaders they write the ISR to ZooKeeper
+    /// themselves, so the controller does not validate ISR expansions (KIP-497).
+    pub isr_writers: Vec<BrokerId>,
+    /// `min.insync.replicas`.
+    pub min_isr: u32,
+    /// `unclean.leader.election.enable`.
+    pub unclean_election: bool,
+    /// `replica.lag.time.max.ms`.
+    pub replica_lag: Span,
+    /// Longest time that a restarted broker takes to start. Recovery deadlines allow for it.
+    pub broker_start_up: Span,
+    /// The negotiated ZooKeeper session timeout of the brokers.
+    pub session_timeout: Span,
+    /// `tickTime`.
+    pub tick: Span,
+    /// `initLimit`, in ticks.
+    pub init_limit: u32,
+    /// `syncLimit`, in ticks.
+    pub sync_limit: u32,
+    /// `forceSync` of every ZooKeeper server.
+    pub force_sync: bool,
+    /// The producers' `acks`.
+    pub acks: Acks,
+    /// `enable.idempotence`.
+    pub idempotence: bool,
+    /// Longest time that a send may stay unresolved: `max.block.ms` plus `delivery.timeout.ms`.
+    pub delivery: Span,
+    /// Longest interval between two sends to one partition in a healthy cluster; `None` without producers.
+    pub produce_interval: Option<Span>,
+    /// Whether the workload keeps sending the controller requests that make it write to ZooKeeper. Without this probe
+    /// the checker cannot require a recent controller action or a successful ZooKeeper write.
+    pub controller_probe: bool,
+    /// Whether plain ZooKeeper clients keep writing, so that the checker can require a successful write.
+    pub zookeeper_probe: bool,
+    /// Invariants with known violations, which are counted but do not fail the run.
+    pub known_breaches: Vec<Invariant>,
+    /// The kinds of observation that are available.
+    pub sight: Visibility,
+    /// End of the warm-up. Coverage and controller counts start here.
+    pub start: Instant,
+}
+
+impl CheckerConfig {
+    /// Returns the min ISR of partition number `partition`. Kafka caps it at the replication factor since 3.7, and
+    /// scenarios of earlier releases cannot exceed that.
+    pub(super) fn min_isr_of(&self, partition: usize) -> u32 {
+        self.min_isr.min(self.partitions[partition].replication_factor)
+    }
+
+    /// Returns whether the controller rejects an ISR change that names a restarted replica, as in KRaft mode (KIP-903).
+    pub(super) fn checks_broker_epochs(&self) -> bool {
+        self.processes.iter().any(|process| matches!(process.kind, ProcessKind::Controller(_)))
+    }
+
+    /// Returns the description of a group.
+    pub(super) fn group(&self, group: &Group) -> Option<&GroupInfo> {
+        self.groups.iter().find(|facts| facts.group == *group)
+    }
+
+    /// Returns the partition that stores a group's offsets.
+    pub(super) fn offsets_partition(&self, group: &Group) -> TopicPartition {
+        faultline_types::kafka::group::offsets_partition(group, self.offsets_partitions)
+    }
+}
+
+/// Dense indexes for brokers, ZooKeeper servers and partitions.
+#[derive(Clone, Debug)]
+pub(super) struct Roster {
+    pub(super) facts: CheckerConfig,
+    /// Brokers in the order of their processes.
+    pub(super) brokers: Vec<(BrokerId, ProcessId)>,
+    /// ZooKeeper servers in the order of their processes.
+    pub(super) servers: Vec<(Sid, ProcessId)>,
+    /// Each process's index among the brokers or the servers.
+    numbers: Vec<Option<u16>>,
+    /// The index of each partition.
+    partitions: ByPartition<u32>,
+    /// Processes that permanent faults have removed from the cluster.
+    pub(super) lost: BTreeSet<ProcessId>,
+}
+
+impl Roster {
+    pub(super) fn new(facts: CheckerConfig) -> Self {
+        let (mut brokers, mut servers) = (Vec::new(), Vec::new());
+        let mut numbers = Vec::with_capacity(facts.processes.len());
+        for (index, process) in facts.processes.iter().enumerate() {
+            let id = ProcessId(index as u16);
+            numbers.push(match process.kind {
+                ProcessKind::Broker(broker) => {
+                    brokers.push((broker, id));
+                    Some(brokers.len() as u16 - 1)
+                }
+                ProcessKind::ZooKeeper(sid) => {
+                    servers.push((sid, id));
+                    Some(servers.len() as u16 - 1)
+                }
+                ProcessKind::Controller(_)
+                | ProcessKind::Producer
+                | ProcessKind::Consumer
+                | ProcessKind::Admin
+                | ProcessKind::Session
+                | ProcessKind::Elsewhere => None,
+            });
+        }
+        let mut partitions = ByPartition::default();
+        for (number, PartitionInfo { partition, .. }) in (0..).zip(&facts.partitions) {
+            partitions.insert(*partition, number);
+        }
+        Self { facts, brokers, servers, numbers, partitions, lost: BTreeSet::new() }
+    }
+
+    /// Returns the display name of a process.
+    pub(super) fn process_name(&self, process: ProcessId) -> String {
+        self.facts.names.get(usize::from(process.0)).map_or_else(|| process.to_string(), ToString::to_string)
+    }
+
+    /// Returns the index of the broker that runs as `process`.
+    pub(super) fn broker(&self, process: ProcessId) -> Option<usize> {
+        let index = usize::from(process.0);
+        matches!(self.facts.processes.get(index)?.kind, ProcessKind::Broker(_))
+            .then(|| self.numbers[index])?
+            .map(usize::from)
+    }
+
+    /// Returns the index of the ZooKeeper server that runs as `process`.
+    pub(super) fn server(&self, process: ProcessId) -> Option<usize> {
+        let index = usize::from(process.0);
+        matches!(self.facts.processes.get(index)?.kind, ProcessKind::ZooKeeper(_))
+            .then(|| self.numbers[index])?
+            .map(usize::from)
+    }
+
+    /// Returns the id of the broker or controller that runs as `process`.
+    pub(super) fn node(&self, process: ProcessId) -> Option<BrokerId> {
+        match self.facts.processes.get(usize::from(process.0))?.kind {
+            ProcessKind::Broker(id) | ProcessKind::Controller(id) => Some(id),
+            _ => None,
+        }
+    }
+
+    /// Returns the index of the broker with this id. With few brokers, a scan is faster than a map.
+    pub(super) fn broker_number(&self, id: BrokerId) -> Option<usize> {
+        self.brokers.iter().position(|(broker, _)| *broker == id)
+    }
+
+    /// Returns the index of a partition.
+    pub(super) fn partition(&self, partition: TopicPartition) -> Option<usize> {
+        self.partitions.get(partition).map(|number| *number as usize)
+    }
+
+    /// Returns the partition with this index.
+    pub(super) fn name(&self, index: usize) -> TopicPartition {
+        self.facts.partitions[index].partition
+    }
+
+    /// Returns whether the scenario expects `process` to be running at the end.
+    pub(super) fn wanted(&self, process: ProcessId) -> bool {
+        self.facts.processes.get(usize::from(process.0)).is_some_and(|process| process.wanted) && !self.is_lost(process)
+    }
+
+    /// Returns whether a permanent fault has removed `process` from the cluster.
+    pub(super) fn is_lost(&self, process: ProcessId) -> bool {
+        self.lost.contains(&process)
+    }
+
+    /// Returns whether a permanent fault has removed the broker with this id.
+    pub(super) fn is_broker_lost(&self, id: BrokerId) -> bool {
+        !self.lost.is_empty() && self.broker_number(id).is_some_and(|broker| self.is_lost(self.brokers[broker].1))
+    }
+
+    /// Returns whether there were processes of this kind and permanent faults have removed all of them.
+    pub(super) fn are_all_lost(&self, kind: ProcessKind) -> bool {
+        let mut all = (0..).zip(&self.facts.processes).filter(|(_, process)| process.kind == kind).peekable();
+        all.peek().is_some() && all.all(|(id, _)| self.is_lost(ProcessId(id)))
+    }
+}
+
+#[test]
+fn every_partition_has_a_number_of_its_own_however_many_there_are() {
+    let all = (0..300).flat_map(|topic| {
+        (0..300).map(move |partition| TopicPartition { topic: faultline_types::id::Topic(topic), partition })
+    });
+    let partitions = all.map(|partition| PartitionInfo { partition, replication_factor: 3 }).collect();
+    let roster = Roster::new(CheckerConfig { partitions, ..super::tests::history::facts() });
+    for (number, PartitionInfo { partition, .. }) in roster.facts.partitions.iter().enumerate() {
+        assert_eq!(roster.partition(*partition), Some(number));
+    }
+}

@@ -1,0 +1,270 @@
+//! Preconditions of the guarantees (section 0.4 of the catalogue). Tracks unclean elections and restarts that lost
+//! unflushed records, and decides whether the configuration allows a violation.
+
+use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::protocol::LeaderAndIsr;
+use faultline_types::time::Instant;
+
+use crate::check_log::Permit;
+use crate::config::Roster;
+use crate::views::logs::LogView;
+use crate::views::store::{EligibleLeaders, StoreView};
+
+/// The events so far that allow data loss.
+#[derive(Clone, Debug)]
+pub(crate) struct Preconditions {
+    /// By partition index.
+    min_isr: Vec<usize>,
+    unclean_allowed: bool,
+    checks_broker_epochs: bool,
+    /// By broker index, then by partition index.
+    windows: Vec<Option<LossPeriod>>,
+    open: usize,
+    partitions: Vec<Partition>,
+}
+
+/// The period from a lossy crash until the replica has all committed records again and the leader knows its log end.
+///
+/// The current leader keeps the LEO from before the crash (`Replica.resetReplicaState` clears it only on a new leader),
+/// so it may still commit the lost records. The new incarnation's first fetch corrects this.
+#[derive(Clone, Copy, Debug, Default)]
+struct LossPeriod {
+    /// LEO after the restart, once it is known and shows a loss.
+    lost_from: Option<u64>,
+    /// The highest LEO that a leader may have seen before the crash.
+    held_to: u64,
+    /// Whether the replica has since fetched records from a leader.
+    fetched: bool,
+    /// Whether the ISR was below `min.insync.replicas` during the period.
+    below_min: bool,
+    /// Whether an ISR that includes this replica was written during the period.
+    crossed: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Partition {
+    /// Whether ZooKeeper lost one of its states, so that an election may use an older one.
+    is_forgotten: bool,
+    unclean: Vec<Unclean>,
+    hazards: Vec<Hazard>,
+}
+
+/// A leader from outside the ISR was elected.
+#[derive(Clone, Copy, Debug)]
+struct Unclean {
+    at: Instant,
+    epoch: i32,
+    /// Offset up to which the new leader's log matched the committed log. `None` until it takes over.
+    kept_to: Option<u64>,
+}
+
+impl Unclean {
+    /// Returns whether this election may lose a record acknowledged in epoch `acked_in`. That includes records that the
+    /// deposed leader acknowledges after the election. Records acknowledged from the new epoch on are guaranteed.
+    fn excuses(&self, acked_in: i32, offset: u64) -> bool {
+        acked_in < self.epoch && self.kept_to.is_none_or(|kept_to| offset >= kept_to)
+    }
+}
+
+/// Records from `from` on that were acknowledged up to `until` may be lost.
+#[derive(Clone, Copy, Debug)]
+struct Hazard {
+    broker: usize,
+    from: u64,
+    until: Instant,
+    permit: Permit,
+}
+
+impl Preconditions {
+    pub(crate) fn new(roster: &Roster) -> Self {
+        let partitions = roster.facts.partitions.len();
+        Self {
+            min_isr: (0..partitions).map(|partition| roster.facts.min_isr_of(partition) as usize).collect(),
+            checks_broker_epochs: roster.facts.checks_broker_epochs(),
+            unclean_allowed: roster.facts.unclean_election,
+            windows: vec![None; roster.brokers.len() * partitions],
+            open: 0,
+            partitions: vec![Partition::default(); partitions],
+        }
+    }
+
+    /// Handles a broker crash that lost unflushed data. The extent is known once it loads its logs.
+    pub(crate) fn on_lossy_down(&mut self, broker: usize, logs: &LogView, store: &StoreView, at: Instant) {
+        for partition in 0..self.partitions.len() {
+            if logs.replica(broker, partition).leo() == 0 {
+                continue;
+            }
+            let below_min = store.partition(partition).is_some_and(|state| state.isr.len() < self.min_isr[partition]);
+            let index = self.index(broker, partition);
+            self.open += usize::from(self.windows[index].is_none());
+            self.windows[index].get_or_insert_default().below_min |= below_min;
+            self.refresh(partition, at);
+        }
+    }
+
+    /// A restarted replica's log ends at `after`; `before` was its LEO when it went down.
+    pub(crate) fn on_loaded(&mut self, broker: usize, partition: usize, before: u64, after: u64, at: Instant) {
+        let index = self.index(broker, partition);
+        let Some(window) = &mut self.windows[index] else { return };
+        if after < before {
+            window.lost_from = Some(window.lost_from.map_or(after, |from| from.min(after)));
+            (window.held_to, window.fetched) = (window.held_to.max(before), false);
+            self.refresh(partition, at);
+        } else if window.lost_from.is_none() {
+            self.windows[index] = None;
+            self.open -= 1;
+        }
+    }
+
+    /// Handles a change of a partition's stored state.
+    pub(crate) fn on_partition_state(
+        &mut self,
+        partition: usize,
+        (before, reserve): (Option<&LeaderAndIsr>, &EligibleLeaders),
+        now: &LeaderAndIsr,
+        roster: &Roster,
+        at: Instant,
+    ) {
+        if is_unclean(before, reserve, now) {
+            let epoch = now.leader_epoch;
+            self.partitions[partition].unclean.push(Unclean { at, epoch, kept_to: None });
+        }
+        if self.open == 0 {
+            return;
+        }
+        for broker in 0..roster.brokers.len() {
+            let index = self.index(broker, partition);
+            if let Some(window) = &mut self.windows[index] {
+                window.below_min |= now.isr.len() < self.min_isr[partition];
+                window.crossed |= now.isr.contains(&roster.brokers[broker].0);
+            }
+        }
+        self.refresh(partition, at);
+    }
+
+    /// Handles a new leader whose log matches the committed log below the given offset.
+    pub(crate) fn on_leader_begin(&mut self, partition: usize, epoch: i32, divergence_offset: u64) {
+        for unclean in self.partitions[partition].unclean.iter_mut().filter(|unclean| unclean.epoch <= epoch) {
+            unclean.kept_to.get_or_insert(divergence_offset);
+        }
+    }
+
+    /// Records that ZooKeeper lost a partition's state.
+    pub(crate) fn on_forgotten(&mut self, partition: usize) {
+        self.partitions[partition].is_forgotten = true;
+    }
+
+    /// Returns the reason, if any, that allows violations concerning a partition's stored states.
+    pub(crate) fn states(&self, partition: usize) -> Option<Permit> {
+        self.partitions[partition].is_forgotten.then_some(Permit::ForgetfulQuorum)
+    }
+
+    /// Records that a replica appended fetched records.
+    pub(crate) fn on_fetched(&mut self, broker: usize, partition: usize) {
+        let index = self.index(broker, partition);
+        if let Some(window) = &mut self.windows[index] {
+            window.fetched = window.lost_from.is_some();
+        }
+    }
+
+    /// Closes a replica's loss period if it has all committed records again. Call after its log or the committed log
+    /// changed.
+    pub(crate) fn on_log_changed(&mut self, broker: usize, partition: usize, logs: &LogView) {
+        if self.open == 0 {
+            return;
+        }
+        let index = self.index(broker, partition);
+        let (true_hw, leo) = (logs.committed(partition).true_hw(), logs.replica(broker, partition).leo());
+        let known = |window: LossPeriod| window.lost_from.is_some() && (window.fetched || leo >= window.held_to);
+        if self.windows[index].is_some_and(known)
+            && leo >= true_hw
+            && logs.agrees(broker, partition, true_hw) != Some(false)
+        {
+            self.windows[index] = None;
+            self.open -= 1;
+        }
+    }
+
+    /// Returns whether a replica lost records in a crash and has not yet caught up.
+    pub(crate) fn is_lossy(&self, broker: usize, partition: usize) -> bool {
+        self.open > 0 && self.windows[self.index(broker, partition)].is_some()
+    }
+
+    /// Returns the reason, if any, that allows a replication violation at `offset`.
+    pub(crate) fn log(&self, partition: usize, offset: u64) -> Option<Permit> {
+        let Partition { unclean, hazards, .. } = &self.partitions[partition];
+        if self.unclean_allowed && !unclean.is_empty() {
+            return Some(Permit::UncleanElection);
+        }
+        let hazard = hazards.iter().find(|hazard| hazard.from <= offset);
+        hazard.map(|hazard| hazard.permit).or_else(|| self.states(partition))
+    }
+
+    /// Returns the reason, if any, that allows the loss of an acknowledged record. `committed` is true if it was seen
+    /// below `TrueHW`. `acked_in` is the leader epoch of the acknowledgement; if that was not observed, its time is
+    /// used.
+    pub(crate) fn record(
+        &self,
+        partition: usize,
+        offset: Option<u64>,
+        acks: Acks,
+        (acked_in, acked_at): (Option<i32>, Instant),
+        committed: bool,
+    ) -> Option<Permit> {
+        match acks {
+            Acks::None => return Some(Permit::AcksNone),
+            Acks::Leader if !committed => return Some(Permit::AcksLeader),
+            Acks::Leader | Acks::All => {}
+        }
+        let Partition { unclean, hazards, .. } = &self.partitions[partition];
+        let offset = offset.unwrap_or(u64::MAX);
+        let excuses = |unclean: &Unclean| match acked_in {
+            Some(epoch) => unclean.excuses(epoch, offset),
+            None => unclean.at >= acked_at,
+        };
+        if self.unclean_allowed && unclean.iter().any(excuses) {
+            return Some(Permit::UncleanElection);
+        }
+        let hazard = hazards.iter().find(|hazard| hazard.from <= offset && hazard.until >= acked_at);
+        hazard.map(|hazard| hazard.permit).or_else(|| self.states(partition))
+    }
+
+    fn index(&self, broker: usize, partition: usize) -> usize {
+        broker * self.partitions.len() + partition
+    }
+
+    /// Records the hazards of a partition's open loss periods.
+    fn refresh(&mut self, partition: usize, at: Instant) {
+        let brokers = self.windows.len() / self.partitions.len();
+        let open = (0..brokers).filter(|broker| self.windows[self.index(*broker, partition)].is_some()).count();
+        for broker in 0..brokers {
+            let Some(LossPeriod { lost_from: Some(from), below_min, crossed, .. }) =
+                self.windows[self.index(broker, partition)]
+            else {
+                continue;
+            };
+            let permit = match (below_min, crossed && !self.checks_broker_epochs) {
+                (true, _) => Permit::LastReplicaStanding,
+                (false, true) => Permit::IsrChangeAcrossRestart,
+                (false, false) if open >= self.min_isr[partition] => Permit::LossyRestarts,
+                (false, false) => continue,
+            };
+            let hazards = &mut self.partitions[partition].hazards;
+            match hazards.iter_mut().find(|hazard| hazard.broker == broker) {
+                Some(hazard) => *hazard = Hazard { from: hazard.from.min(from), until: at, ..*hazard },
+                None => hazards.push(Hazard { broker, from, until: at, permit }),
+            }
+        }
+    }
+}
+
+/// Returns whether the change elected a leader that is neither in the ISR nor an eligible leader replica.
+pub(crate) fn is_unclean(before: Option<&LeaderAndIsr>, reserve: &EligibleLeaders, now: &LeaderAndIsr) -> bool {
+    match (before, now.leader) {
+        (Some(before), Some(leader)) => {
+            let is_candidate = before.isr.contains(&leader) || reserve.eligible.contains(&leader);
+            now.leader_epoch > before.leader_epoch && !is_candidate
+        }
+        _ => false,
+    }
+}

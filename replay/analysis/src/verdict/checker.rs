@@ -1,0 +1,417 @@
+//! Feeds observations to the invariants and the scenario's expectations, and returns their results.
+
+use std::collections::BTreeMap;
+
+use faultline_invariants::{
+    CheckerConfig, Coverage, Damage, GroupInfo, InvariantChecker, InvariantReport, Outcome, PartitionInfo, ProcessInfo,
+    ProcessKind as Kind, ServiceLevels, StoreSummary, Unmet, Violation, Visibility,
+};
+use faultline_scenario::Scenario;
+use faultline_scenario::cluster::Broker;
+use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
+use faultline_scenario::expect::Gauge;
+use faultline_scenario::mirror::Mirror;
+use faultline_scenario::schedule::Schedule;
+use faultline_types::defect::Defects;
+use faultline_types::id::{BrokerId, Group, ProcessId, Topic, TopicPartition};
+use faultline_types::kafka::config::{Acks, ConsumerConfig, ProducerConfig};
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::{Instant, Span};
+
+use crate::verdict::expectations::{Met, Meter, OfSurvivors};
+use crate::verdict::permanent::{self, PermanentFaults};
+use crate::verdict::recovery::{Recovery, Watch};
+
+/// Checks one cluster's invariants and expectations, and tracks the state that decides when the run ends.
+#[derive(Clone, Debug)]
+pub struct RunChecker {
+    checker: InvariantChecker,
+    defects: Defects,
+    meter: Meter,
+    recovery: Watch,
+    hold: Span,
+    limit: Option<Span>,
+    quiet: Option<Instant>,
+    /// The time since which every liveness invariant has held.
+    held_since: Option<Instant>,
+    /// Offset after the last acknowledged record.
+    acknowledged: BTreeMap<TopicPartition, u64>,
+    permanent: PermanentFaults,
+    /// Each broker with the ZooKeeper servers that it can connect to.
+    connect_strings: Vec<(ProcessId, Vec<ProcessId>)>,
+}
+
+/// The results of a run's invariants and expectations.
+#[derive(Clone, Debug)]
+pub struct CheckResults {
+    /// One report per invariant.
+    pub reports: Vec<InvariantReport>,
+    /// One result per expectation.
+    pub expectations: Vec<Met>,
+    /// ZooKeeper sessions of brokers and applications that expired, from the end of the warm-up on.
+    pub sessions_expired: u64,
+    /// Time with none, one, and several active controllers, from the end of the warm-up.
+    pub controllers: [Span; 3],
+    /// The sum of ActiveControllerCount at the end.
+    pub controllers_at_end: usize,
+    /// Time from the end of the last fault until all liveness invariants held and kept holding. `None` if they never
+    /// did; zero without faults. A permanent fault counts from its start, and only surviving processes have to recover.
+    pub recovery: Option<Span>,
+    /// Details of the recovery.
+    pub recovered: Recovery,
+    /// Whether the run was aborted, so that eventual properties were not checked.
+    pub ended_early: bool,
+    /// The known bugs that were enabled.
+    pub defects: Defects,
+    /// The notable events that occurred.
+    pub coverage: Coverage,
+    /// Service metrics.
+    pub service: ServiceLevels,
+}
+
+impl CheckResults {
+    /// Returns the violated invariants, by id.
+    pub fn broken(&self) -> impl Iterator<Item = (&'static str, &Violation)> {
+        self.reports.iter().filter_map(|report| match &report.outcome {
+            Outcome::Broken(violation) => Some((report.law.name(), violation)),
+            _ => None,
+        })
+    }
+
+    /// Returns whether no invariant was violated and no critical expectation failed.
+    pub fn is_clean(&self) -> bool {
+        self.broken().next().is_none() && !self.expectations.iter().any(Met::fails)
+    }
+
+    /// Returns the id, time and description of the first violation, or else of the first failed expectation, dated
+    /// `ended`.
+    pub fn first_broken(&self, ended: Instant) -> Option<(String, Instant, String)> {
+        if let Some((name, violation)) = self.broken().min_by_key(|(_, violation)| violation.at) {
+            return Some((name.to_owned(), violation.at, violation.what.clone()));
+        }
+        self.expectations.iter().find(|met| met.fails()).map(|met| (met.name.clone(), ended, met.what.clone()))
+    }
+}
+
+impl RunChecker {
+    /// Creates a checker for a scenario whose warm-up ends at `start`.
+    pub fn new(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Self {
+        Self::with_visibility(scenario, deployment, start, Visibility::all())
+    }
+
+    /// Like [`Self::new`], for partial observations such as those of a real cluster.
+    pub fn with_visibility(
+        scenario: &Scenario,
+        deployment: &Deployment,
+        start: Instant,
+        visibility: Visibility,
+    ) -> Self {
+        Self {
+            checker: InvariantChecker::new(CheckerConfig { sight: visibility, ..facts(scenario, deployment, start) }),
+            defects: scenario.cluster.kafka.defects.union(scenario.cluster.zookeeper.defects),
+            meter: Meter::new(scenario, start),
+            recovery: Watch::new(scenario.phases.quiet_hold),
+            hold: scenario.phases.quiet_hold,
+            limit: scenario.phases.quiet_limit,
+            quiet: None,
+            held_since: None,
+            acknowledged: BTreeMap::new(),
+            permanent: PermanentFaults::new(deployment, |process| process.cluster == deployment.cluster),
+            connect_strings: permanent::connect_strings(scenario, deployment),
+        }
+    }
+
+    /// Former name of [`Self::with_visibility`].
+    #[doc(hidden)]
+    pub fn with_sight(scenario: &Scenario, deployment: &Deployment, start: Instant, visibility: Visibility) -> Self {
+        Self::with_visibility(scenario, deployment, start, visibility)
+    }
+
+    /// Registers the permanent faults of `schedule`. Call it before the first of them begins.
+    pub fn set_schedule(&mut self, schedule: &Schedule) {
+        self.permanent.set_schedule(schedule);
+    }
+
+    /// Returns whether a permanent fault has stopped `process`, or partitioned it from the majority of the voters.
+    pub fn is_lost(&self, process: ProcessId) -> bool {
+        self.checker.is_lost(process)
+    }
+
+    fn on_permanent_fault(&mut self, now: Instant, damage: Option<Damage>) {
+        self.checker.fault_is_permanent(now);
+        if let Some(damage) = damage {
+            self.checker.add_damage(now, damage);
+        }
+        let is_orphan = |(broker, servers): &(ProcessId, Vec<ProcessId>)| {
+            !self.is_lost(*broker) && servers.iter().all(|server| self.is_lost(*server))
+        };
+        if self.connect_strings.iter().any(is_orphan) {
+            self.checker.add_damage(now, Damage::Degraded);
+        }
+        self.recovery.fault_is_permanent(now, self.checker.detection_deadline());
+    }
+
+    /// Returns the value of each gauge as if the lost processes had never been expected; empty if none is lost.
+    fn gauges_of_survivors(&self, store: &StoreSummary) -> Vec<(Gauge, OfSurvivors)> {
+        let processes = (0..).map(ProcessId).zip(&self.checker.facts().processes);
+        let lost: Vec<Kind> = processes.filter(|(id, _)| self.is_lost(*id)).map(|(_, process)| process.kind).collect();
+        if lost.is_empty() {
+            return Vec::new();
+        }
+        let brokers = lost.iter().filter(|kind| matches!(kind, Kind::Broker(_))).count() as u64;
+        let servers = lost.iter().filter(|kind| matches!(kind, Kind::ZooKeeper(_))).count() as u64;
+        let under_replicated = store.under_replicated.min(self.checker.under_replicated_survivors() as u64);
+        vec![
+            (Gauge::Controllers, OfSurvivors::Value(self.checker.surviving_controllers() as u64)),
+            (Gauge::UnderReplicated, OfSurvivors::Value(under_replicated)),
+            (Gauge::Brokers, OfSurvivors::Lost(brokers)),
+            (Gauge::ZooKeeperServing, OfSurvivors::Lost(servers)),
+        ]
+    }
+
+    /// Handles an observation.
+    pub fn observe(&mut self, seen: &Observed) {
+        self.checker.observe(seen);
+        if self.recovery.observe(&seen.what, seen.at) {
+            self.look_for_recovery(seen.at);
+        }
+        if let Some((fault, scope)) = self.permanent.begun(&seen.what) {
+            self.on_permanent_fault(seen.at, self.permanent.damage(fault, scope));
+        }
+        self.meter.observe(seen, self.checker.controller_count().sum(), self.checker.store_summary());
+        if let Observation::SendOk { partition, offset: Some(offset), .. } = seen.what
+            && !self.is_lost(seen.process)
+        {
+            let end = self.acknowledged.entry(partition).or_default();
+            *end = (*end).max(offset + 1);
+        }
+    }
+
+    /// Marks the end of the warm-up.
+    pub fn faults_begin(&mut self, _now: Instant) {
+        self.meter.faults_begin(self.checker.controller_count().sum(), self.checker.store_summary());
+    }
+
+    /// Marks the end of the last fault and the start of the recovery phase.
+    pub fn recovery_begins(&mut self, now: Instant) {
+        self.recovery.recovery_begins(now);
+        self.look_for_recovery(now);
+        self.quiet = Some(now);
+        self.checker.recovery_begins(now);
+    }
+
+    /// Former name of [`Self::recovery_begins`].
+    #[doc(hidden)]
+    pub fn quiet_begins(&mut self, now: Instant) {
+        self.recovery_begins(now);
+    }
+
+    /// Marks an operator's intervention. Any later recovery was not automatic.
+    pub fn intervene(&mut self, now: Instant) {
+        self.recovery.intervene(now);
+    }
+
+    /// Checks whether the cluster has recovered, if no fault is active. Call about once a second.
+    pub fn look_for_recovery(&mut self, now: Instant) {
+        if self.recovery.is_waiting() {
+            self.recovery.look(now, &self.checker.unmet(now));
+        }
+    }
+
+    /// Marks the time at which the producers stop.
+    pub fn producers_stop(&mut self, now: Instant) {
+        self.checker.producers_stop(now);
+    }
+
+    /// Checks the liveness invariants. Returns true if all have held for long enough, or the deadline has passed.
+    pub fn is_settled(&mut self, now: Instant) -> bool {
+        let Some(quiet) = self.quiet else { return false };
+        let unmet = self.checker.unmet(now);
+        self.recovery.look(now, &unmet);
+        if unmet.is_empty() {
+            let since = *self.held_since.get_or_insert(now);
+            if now - since >= self.hold && now >= self.checker.detection_deadline() {
+                return true;
+            }
+        } else {
+            self.held_since = None;
+            if self.checker.is_beyond_recovery(now, &unmet) {
+                return true;
+            }
+        }
+        let by_invariants = self.checker.deadline().unwrap_or(Instant::MAX);
+        let deadline = self.limit.map_or(by_invariants, |limit| (quiet + limit).min(by_invariants));
+        // If they started to hold just before the deadline, allow the full hold time.
+        self.held_since.is_none() && now > deadline
+    }
+
+    /// The conditions that liveness invariants are currently waiting for.
+    pub fn waits(&mut self, now: Instant) -> Vec<Unmet> {
+        self.checker.unmet(now)
+    }
+
+    /// Returns whether an invariant has been violated.
+    pub fn is_broken(&self) -> bool {
+        self.checker.first_violation().is_some()
+    }
+
+    /// The offset after a partition's last acknowledged record.
+    pub fn acknowledged_end(&self, partition: TopicPartition) -> u64 {
+        self.acknowledged.get(&partition).copied().unwrap_or(0)
+    }
+
+    /// Returns the results. If `ended_early`, the run was aborted and eventual properties are not checked.
+    pub fn finish(mut self, now: Instant, ended_early: bool) -> CheckResults {
+        let recovered = self.recovery.finish(!ended_early);
+        let (whole, _) = self.checker.controller_count().times(now);
+        let controllers = self.checker.controller_count().sum();
+        let store = *self.checker.store_summary();
+        self.meter.set_survivors(self.gauges_of_survivors(&store));
+        let coverage = self.checker.coverage();
+        let service = self.checker.service_levels(now);
+        let reports = if ended_early { self.checker.break_off(now) } else { self.checker.finish(now) };
+        let sessions_expired = self.meter.sessions_expired(&store);
+        let expectations = match ended_early {
+            true => Vec::new(),
+            false => self.meter.finish(now, controllers, &store, recovered.took, &service),
+        };
+        CheckResults {
+            reports,
+            expectations,
+            sessions_expired,
+            controllers: [whole.none, whole.one, whole.several],
+            controllers_at_end: controllers,
+            recovery: recovered.took,
+            recovered,
+            ended_early,
+            defects: self.defects,
+            coverage,
+            service,
+        }
+    }
+}
+
+/// Effective `min.insync.replicas` of the workload's topics: the smallest, if brokers differ.
+pub fn min_isr(scenario: &Scenario) -> u32 {
+    scenario.cluster.kafka.min_isr(scenario.workload.replication_factor.into())
+}
+
+/// The producers' `acks`: the weakest, if they differ.
+pub fn acks(scenario: &Scenario) -> Acks {
+    scenario.workload.producers.iter().map(|group| group.config.acks).min().unwrap_or(Acks::All)
+}
+
+/// Returns the producers' `acks` as written in a properties file.
+pub fn acks_word(scenario: &Scenario) -> String {
+    faultline_types::options::OptionValue::show(&acks(scenario))
+}
+
+fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> CheckerConfig {
+    let zookeeper = &scenario.cluster.zookeeper.config;
+    let brokers = &scenario.cluster.kafka.brokers;
+    let workload = &scenario.workload;
+    let processes = deployment.processes.iter().map(|process| ProcessInfo {
+        kind: match &process.kind {
+            _ if process.cluster != deployment.cluster => Kind::Elsewhere,
+            ProcessKind::ZooKeeper { sid } => Kind::ZooKeeper(*sid),
+            ProcessKind::Broker { broker } => Kind::Broker(*broker),
+            ProcessKind::Controller { node } => Kind::Controller(*node),
+            ProcessKind::Admin => Kind::Admin,
+            ProcessKind::Producer { .. } => Kind::Producer,
+            ProcessKind::Consumer { .. } => Kind::Consumer,
+            ProcessKind::Session { .. } => Kind::Session,
+            // Mirror workers have their own checker.
+            ProcessKind::Mirror { .. } => Kind::Elsewhere,
+        },
+        host: process.host,
+        wanted: process.cluster == deployment.cluster && !matches!(process.kind, ProcessKind::Mirror { .. }),
+    });
+    let replication_factor = u32::from(workload.replication_factor);
+    // Partitions that a mirror also writes to contain records that no local producer sent.
+    let into = scenario.mirrors.iter().filter(|mirror| mirror.to == deployment.cluster && mirror.keeps_names());
+    let shared: Vec<TopicPartition> = into.flat_map(|mirror| scenario.mirrored(mirror).1).collect();
+    let partitions = workload.all_partitions().filter(|partition| !shared.contains(partition));
+    let partitions = partitions.map(|partition| PartitionInfo { partition, replication_factor });
+    let offsets_partitions = brokers.first().map_or(1, |b| b.config.offsets_topic_num_partitions);
+    let offsets_factor = brokers.first().map_or(1, |b| b.config.offsets_topic_replication_factor);
+    // The offsets topic exists only if there is a group. Mirror workers form one in their target cluster, and the
+    // workers that write heartbeats form another in the source.
+    let beats = |mirror: &Mirror| mirror.from == deployment.cluster && mirror.config.connect.emit_heartbeats_enabled;
+    let has_workers = scenario.mirrors.iter().any(|mirror| mirror.to == deployment.cluster || beats(mirror));
+    let has_groups = has_workers || !workload.groups().is_empty();
+    let count = if has_groups { offsets_partitions as u16 } else { 0 };
+    let offsets = (0..count).map(|partition| PartitionInfo {
+        partition: TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition },
+        replication_factor: offsets_factor,
+    });
+    let lag = brokers.iter().map(|b| b.config.replica_lag_time_max_ms).max().unwrap_or(30_000);
+    let sessions = workload.sessions.iter().map(|group| group.config.session_timeout);
+    let session = brokers.iter().map(|b| b.config.zookeeper_session_timeout()).chain(sessions).max();
+    let session = session.unwrap_or(Span::from_secs(18));
+    let partition_count = u64::from(workload.topics) * u64::from(workload.partitions);
+    let producers = workload.producer_count();
+    CheckerConfig {
+        processes: processes.collect(),
+        names: deployment.processes.iter().map(|process| process.name.as_str().into()).collect(),
+        partitions: partitions.chain(offsets).collect(),
+        groups: groups(scenario, deployment),
+        offsets_partitions,
+        isr_writers: isr_writers(scenario),
+        min_isr: scenario.cluster.kafka.min_isr(u32::MAX),
+        unclean_election: scenario.cluster.kafka.allows_unclean_election(),
+        replica_lag: Span::from_ms(lag.into()),
+        broker_start_up: scenario.broker_start_up.map_or(Span::ZERO, |(_, longest)| longest),
+        session_timeout: match &scenario.cluster.kafka.quorum {
+            Some(quorum) => quorum.config.session_timeout(),
+            None => zookeeper.negotiate(session),
+        },
+        tick: zookeeper.tick(),
+        init_limit: zookeeper.init_limit,
+        sync_limit: zookeeper.sync_limit,
+        force_sync: zookeeper.force_sync.0,
+        acks: acks(scenario),
+        idempotence: workload.producers.iter().all(|group| group.config.enable_idempotence),
+        delivery: workload.producers.iter().map(|group| delivery(&group.config)).max().unwrap_or(Span::MAX),
+        produce_interval: (producers > 0 && !workload.stands_by)
+            .then(|| workload.interval(producers) * partition_count),
+        controller_probe: false,
+        zookeeper_probe: !workload.sessions.is_empty(),
+        known_breaches: scenario.expect.known_breaches.clone(),
+        sight: Visibility::all(),
+        start,
+    }
+}
+
+/// Returns the brokers that, as leaders, write the ISR directly to ZooKeeper.
+fn isr_writers(scenario: &Scenario) -> Vec<BrokerId> {
+    let kafka = &scenario.cluster.kafka;
+    let writes = |broker: &&Broker| !broker.config.rules(kafka.defects).0.has_alter_partition();
+    kafka.brokers.iter().filter(writes).map(|broker| broker.id).collect()
+}
+
+fn groups(scenario: &Scenario, deployment: &Deployment) -> Vec<GroupInfo> {
+    let facts = |name: Group| {
+        let entries = scenario.workload.consumers.iter().filter(|entry| entry.group.as_ref() == Some(&name));
+        let longest = |option: fn(&ConsumerConfig) -> u32| {
+            let values = entries.clone().map(|entry| option(&entry.config));
+            Span::from_ms(values.max().unwrap_or(0).into())
+        };
+        let is_member = |process: &&Process| matches!(&process.kind, ProcessKind::Consumer { group: Some(group), .. } if *group == name);
+        GroupInfo {
+            members: deployment.own().filter(is_member).map(|process| process.id).collect(),
+            session_timeout: longest(|config| config.session_timeout_ms),
+            rebalance_timeout: longest(|config| config.max_poll_interval_ms),
+            group: name,
+        }
+    };
+    scenario.workload.groups().into_iter().map(facts).collect()
+}
+
+/// Returns the longest time that a send may stay unresolved: `max.block.ms` plus `delivery.timeout.ms`.
+fn delivery(config: &ProducerConfig) -> Span {
+    Span::from_ms(config.max_block_ms.into()) + Span::from_ms(config.delivery_timeout_ms.into())
+}
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{CheckResults as Judgement, RunChecker as Jury};

@@ -1,0 +1,68 @@
+//! The files that a deployment's tasks leave on its hosts. The tasks come from the given playbooks, or else from the
+//! templates' roles.
+
+use faultline_types::zk::release::ZooKeeperRelease;
+
+use super::ansible_files::{Loaded, path};
+use super::plays::{PlaybookRunner, Scope};
+use super::release::Named;
+use super::setup::{self, Machines, Stored};
+use super::several::{File, Files};
+use super::{Beside, Findings, Kind, Place};
+
+/// The servers' configuration files after all tasks have run.
+#[derive(Default)]
+pub(super) struct TaskResults {
+    /// Broker files, in inventory order.
+    pub(super) brokers: Vec<Stored>,
+    pub(super) servers: Vec<Stored>,
+    /// Whether playbooks determined which hosts get the files.
+    pub(super) is_whole: bool,
+    /// Versions of the downloaded archives.
+    pub(super) kafka: Option<Named>,
+    pub(super) zookeeper: Option<ZooKeeperRelease>,
+}
+
+impl TaskResults {
+    /// Evaluates the tasks. Adds the variables of the roles that run, and the facts they set, to `loaded`.
+    pub(super) fn new(loaded: &mut Loaded, files: &Files<'_>, beside: Beside<'_>, findings: &mut Findings) -> Self {
+        let named = [files.brokers, files.ensembles].concat();
+        let mut machines = Machines::new(&named, beside);
+        let playbooks = loaded.playbooks.clone();
+        let mut player = PlaybookRunner::new(loaded, &mut machines, files);
+        playbooks.iter().for_each(|(file, document)| player.playbook(file, document, 0));
+        let is_whole = !player.machines.running(Kind::Broker).is_empty();
+        if let Some((file, _)) = playbooks.first().filter(|_| !is_whole && files.brokers.is_empty()) {
+            findings.assume(Place { file, line: 1 }, "none of the evaluated tasks writes a `server.properties`");
+        }
+        let mut done = Vec::new();
+        for (kind, templates) in [(Kind::Ensemble, files.ensembles), (Kind::Broker, files.brokers)] {
+            if !player.machines.running(kind).is_empty() {
+                continue;
+            }
+            let hosts = if kind == Kind::Broker { player.deployment.nodes() } else { player.deployment.servers() };
+            for (file, _) in templates.iter().filter(|(file, _)| file.contains("templates/")) {
+                let run = (path(file, "../tasks/main.yml"), hosts.clone());
+                if !done.contains(&run) {
+                    player.role_at(&run.0, None, &Scope::of(hosts.clone(), &path(file, "../../../site.yml")));
+                    done.push(run);
+                }
+            }
+        }
+        setup::tell(&machines, named.iter().map(|(file, _)| *file), findings);
+        let of = |kind: Kind, templates: &[File<'_>]| {
+            let mut running = machines.running(kind);
+            // An explicitly given template is used even if the conditions select another.
+            let is_named = |it: &Stored| {
+                it.text.lines.iter().any(|line| templates.iter().any(|(file, _)| *file == &*line.origin.file))
+            };
+            if !templates.is_empty() && !running.iter().any(is_named) {
+                running.clear();
+            }
+            running.sort_by_key(|file| loaded.inventory.hosts.iter().position(|host| host.name == file.host));
+            running
+        };
+        let (brokers, servers) = (of(Kind::Broker, files.brokers), of(Kind::Ensemble, files.ensembles));
+        Self { brokers, servers, is_whole, kafka: machines.kafka, zookeeper: machines.zookeeper }
+    }
+}

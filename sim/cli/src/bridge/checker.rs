@@ -1,0 +1,163 @@
+//! `sim bridge judge`: checks a history from real hosts against the same invariants as a simulated run, and prints the
+//! same report.
+
+use std::borrow::Cow;
+use std::io::{BufWriter, Write};
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use faultline_analysis::timeline::roles::Roles;
+use faultline_analysis::timeline::scope;
+use faultline_bridge::observe::history::History;
+use faultline_bridge::observe::trial::{Source, Verdict};
+use faultline_engine::kernel::Observer;
+use faultline_record::record::{Outcome, RecordedViolation};
+use faultline_report::report::answer::{Answer, Effect, Status};
+use faultline_report::report::json::JsonLines;
+use faultline_report::report::outcome::{Report, Reporter};
+use faultline_report::report::{text, verdict};
+use faultline_run::run::Finished;
+use faultline_scenario::schedule::Schedule;
+use faultline_scenario::{Scenario, Seeds};
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::Instant;
+
+use crate::args::Format;
+use crate::print::OutputFlags;
+use crate::{Exit, Failure, advice, input, output};
+
+/// Arguments of `sim bridge judge`.
+#[derive(Debug, Args)]
+pub struct JudgeArgs {
+    /// History file written by the observers of real hosts; `-` for standard input.
+    pub history: PathBuf,
+    /// Output format.
+    #[command(flatten)]
+    pub output: OutputFlags,
+}
+
+/// Checks a history and prints the report.
+///
+/// # Errors
+/// The history is invalid, or the output cannot be written.
+pub(super) fn judge(args: &JudgeArgs) -> Result<Exit, Failure> {
+    let history = read(&args.history)?;
+    let out = BufWriter::new(output::report(args.output.format));
+    match args.output.format {
+        Format::Text => print_text(&history, &args.output, out),
+        Format::Json => print_json(&history, &args.output, out),
+    }
+}
+
+/// Reads a history file.
+pub(super) fn read(path: &Path) -> Result<History, Failure> {
+    let text = input::read(path)?;
+    History::read(&path.display().to_string(), &text).map_err(|error| Failure::Input(error.to_string()))
+}
+
+fn print_text(history: &History, flags: &OutputFlags, mut out: impl Write) -> Result<Exit, Failure> {
+    let (verdict, finished, report) = check(history, |_| {});
+    if !flags.quiet || report.answer.status != Status::Pass {
+        write!(out, "{}", verdict::text(&report.answer, &finished.judgement, flags.laws))?;
+    }
+    if !flags.quiet {
+        let schedule = Schedule::draw(&history.scenario, history.header.seed);
+        writeln!(out)?;
+        history.blind_spots().iter().try_for_each(|warning| writeln!(out, "warning: {warning}\n"))?;
+        write!(out, "{}", text::header(&actual_scenario(history), Seeds::from(history.header.seed), &schedule))?;
+        let releases = &history.header.releases;
+        writeln!(out, "observed   real hosts: Kafka {}, ZooKeeper {}", releases.kafka, releases.zookeeper)?;
+        write!(out, "{}", report.details(&finished, flags.laws))?;
+        let lasted = verdict.ended - Instant::ZERO;
+        writeln!(
+            out,
+            "\nfingerprint {:016x} over {} observations, {lasted} of real time",
+            verdict.fingerprint, verdict.observations
+        )?;
+    }
+    out.flush()?;
+    Ok(exit(&report.answer))
+}
+
+fn print_json(history: &History, flags: &OutputFlags, out: impl Write) -> Result<Exit, Failure> {
+    let schedule = Schedule::draw(&history.scenario, history.header.seed);
+    let (scenario, deployment) = (&actual_scenario(history), &history.deployment);
+    let mut lines = JsonLines::new(out);
+    let warnings = [advice::warnings(scenario), history.blind_spots()].concat();
+    lines.run(scenario, deployment, Seeds::from(history.header.seed), &schedule, &warnings);
+    let (_, finished, report) = check(history, |seen| {
+        if !flags.no_observations {
+            lines.observe(seen);
+        }
+    });
+    let exit = exit(&report.answer);
+    lines.report(&finished, &report, None, exit as u8);
+    lines.finish()?;
+    Ok(exit)
+}
+
+/// Checks a history and measures its impact. `watcher` sees what the observers saw.
+fn check(history: &History, mut watcher: impl FnMut(&Observed)) -> (Verdict, Finished, Report) {
+    let scenario = actual_scenario(history);
+    let schedule = Schedule::draw(&history.scenario, history.header.seed);
+    let (mut reporter, mut roles) = (Reporter::new(&scenario), Roles::default());
+    let verdict = history.check(&mut |seen, source| {
+        if source == Source::Observers {
+            watcher(seen);
+        }
+        roles.observe(seen);
+        let mut seen = Cow::Borrowed(seen);
+        // A history does not record the links that a fault hits. The causes need them, and the schedule has them.
+        if let Observation::FaultBegin { fault, .. } = seen.what
+            && let Some(timed) = schedule.faults.iter().find(|timed| timed.id == fault)
+            && let Observation::FaultBegin { scope: hit, .. } = &mut seen.to_mut().what
+        {
+            **hit = scope::of(&timed.fault, &scenario, &history.deployment, &roles).0;
+        }
+        reporter.observe(&seen);
+    });
+    let finished = finished(&verdict);
+    let mut report = reporter.finish(&finished);
+    report.answer.not_simulated.clear();
+    if let Some(text) = history.cut_short() {
+        fail_as_incomplete(&mut report.answer, text);
+    }
+    (verdict, finished, report)
+}
+
+/// Fails the run and removes the statements that assume a complete history.
+fn fail_as_incomplete(answer: &mut Answer, text: String) {
+    answer.effects.retain(|effect| !matches!(effect.id, "stopped" | "not-recovered" | "no-outage" | "no-records"));
+    let violations = answer.effects.partition_point(|effect| effect.status == Status::Fail);
+    answer.effects.insert(violations, Effect { id: "incomplete-history", status: Status::Fail, text });
+    answer.status = Status::Fail;
+}
+
+/// Returns the scenario with the warm-up duration of the real run.
+pub(super) fn actual_scenario(history: &History) -> Scenario {
+    let mut scenario = history.scenario.clone();
+    scenario.phases.warm_up = history.start() - Instant::ZERO;
+    scenario
+}
+
+/// Converts the verdict to the result type of a simulated run, so that both share the report code.
+fn finished(verdict: &Verdict) -> Finished {
+    let Verdict { judgement, start, quiet_since, ended, observations, fingerprint } = verdict.clone();
+    let violation =
+        judgement.first_broken(ended).map(|(invariant, at, what)| RecordedViolation { law: invariant, at, what });
+    let outcome = Outcome { ended, events: observations, fingerprint, violation };
+    Finished {
+        recorded: outcome.clone(),
+        outcome,
+        judgement,
+        clusters: Vec::new(),
+        mirrors: Vec::new(),
+        start,
+        quiet_since,
+        delivered: observations,
+    }
+}
+
+fn exit(answer: &Answer) -> Exit {
+    if answer.status == Status::Fail { Exit::Broken } else { Exit::Clean }
+}

@@ -1,0 +1,130 @@
+//! `sim invariants`: lists the invariants or describes one.
+
+use std::io::Write;
+
+use clap::Args;
+use faultline_invariants::{Invariant, NOT_CHECKED};
+use faultline_scenario::nearest::hint;
+use faultline_types::defect::Defect;
+
+use super::args::Format;
+use super::{Exit, Failure, defects, output};
+
+/// Arguments of `sim invariants`.
+#[derive(Debug, Args)]
+pub struct InvariantsArgs {
+    /// Describe this invariant: what a violation means, where the rule comes from, and which known bugs violate it.
+    #[arg(value_name = "INVARIANT")]
+    pub law: Option<String>,
+}
+
+/// For each prefix of an invariant id: its subject, and what a violation means for an operator.
+const CONCERNS: &[(&str, &str, &str)] = &[
+    (
+        "J-",
+        "client-visible guarantees",
+        "An application lost, duplicated or misread records that Kafka guaranteed to keep.",
+    ),
+    (
+        "I-",
+        "idempotent producers",
+        "Retries left a gap or a duplicate in the log, although the producer is idempotent.",
+    ),
+    ("R-", "replication", "Replicas of a partition may diverge, or a leader may lack acknowledged records."),
+    (
+        "C-",
+        "the controller and its metadata",
+        "Brokers may act on requests from a stale controller, or on state that was never persisted.",
+    ),
+    ("G-", "consumer groups", "Committed offsets or the assignment of partitions to members cannot be relied on."),
+    ("Z-", "the ZooKeeper ensemble", "Servers may hold divergent histories, and Kafka's metadata may be lost."),
+    (
+        "K-",
+        "the KRaft metadata quorum",
+        "Controllers may follow divergent histories, and cluster metadata may be lost.",
+    ),
+    (
+        "M-",
+        "mirroring to another cluster",
+        "Clients that fail over to the other cluster miss records, or read more duplicates than expected.",
+    ),
+    (
+        "L-",
+        "recovery (liveness)",
+        "The cluster does not recover by itself after the faults end: an operator has to restart something.",
+    ),
+];
+
+/// Describes one invariant, or lists all with their statements and sources, followed by those that are not checked.
+///
+/// # Errors
+/// There is no such invariant, or the output cannot be written.
+pub(super) fn invariants(args: &InvariantsArgs) -> Result<Exit, Failure> {
+    let mut out = output::report(Format::Text);
+    if let Some(name) = &args.law {
+        return explain(&mut out, &name.trim().to_uppercase());
+    }
+    for invariant in Invariant::ALL {
+        writeln!(out, "{:<26} {}{}", invariant.label(), invariant.description(), other_id(*invariant))?;
+        writeln!(out, "{:<26}   {}", "", invariant.source())?;
+    }
+    writeln!(out, "\nNot checked, and what checking would need")?;
+    for (name, needs) in NOT_CHECKED {
+        writeln!(out, "{name:<26} {needs}")?;
+    }
+    Ok(Exit::Clean)
+}
+
+/// Names the id of a renamed invariant, which JSON and stored files keep.
+fn other_id(invariant: Invariant) -> String {
+    if invariant.name() == invariant.label() { String::new() } else { format!(" (id in JSON: {})", invariant.name()) }
+}
+
+fn explain(out: &mut impl Write, name: &str) -> Result<Exit, Failure> {
+    if let Some((name, needs)) = NOT_CHECKED.iter().find(|(known, _)| *known == name) {
+        writeln!(out, "{name} is not checked. It would need {needs}.")?;
+        return Ok(Exit::Clean);
+    }
+    let Some(invariant) = Invariant::named(name) else {
+        let near = hint(name, Invariant::ALL.iter().map(|invariant| invariant.label()));
+        return Err(Failure::Input(format!("unknown invariant `{name}`{near}; `sim invariants` lists them all")));
+    };
+    let name = invariant.label();
+    writeln!(out, "{name}: {}{}", invariant.description(), other_id(invariant))?;
+    if let Some((_, concern, broken)) = CONCERNS.iter().find(|(prefix, ..)| name.starts_with(prefix)) {
+        writeln!(out, "\nAbout        {concern}")?;
+        writeln!(out, "If violated  {broken}")?;
+    }
+    writeln!(out, "Source       {}", invariant.source())?;
+    let breaks = |defect: &&Defect| defect.facts().laws.contains(&invariant.name());
+    let known: Vec<_> = Defect::ALL.iter().filter(breaks).collect();
+    if !known.is_empty() {
+        writeln!(out, "\nKnown bugs that violate it")?;
+    }
+    for defect in known {
+        let facts = defect.facts();
+        writeln!(out, "  {:<36} {}; fixed in: {}", facts.word, facts.ticket, facts.fixed_in)?;
+        for scenario in defects::scenarios_about(*defect)? {
+            writeln!(out, "  {:<36} sim run {scenario}", "")?;
+        }
+    }
+    writeln!(
+        out,
+        "\nTo continue a run after a violation, use --known-breach {name}, or --keep-going for all invariants."
+    )?;
+    Ok(Exit::Clean)
+}
+
+#[test]
+fn every_law_can_be_explained() {
+    for invariant in Invariant::ALL {
+        let mut out = Vec::new();
+        let done = explain(&mut out, invariant.name());
+        let text = String::from_utf8(out).expect("text");
+        assert!(matches!(done, Ok(Exit::Clean)) && text.contains("If violated"), "{}: {text}", invariant.name());
+    }
+    let Err(Failure::Input(error)) = explain(&mut Vec::new(), "Z-LEADERSHP") else {
+        panic!("expected an unknown invariant")
+    };
+    assert_eq!(error, "unknown invariant `Z-LEADERSHP`; did you mean `Z-LEADERSHIP`?; `sim invariants` lists them all");
+}

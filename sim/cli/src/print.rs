@@ -1,0 +1,134 @@
+//! Executes one run and prints its report as text or JSON Lines.
+
+use std::io::Write;
+use std::ops::ControlFlow;
+
+use clap::Args;
+use faultline_engine::kernel::Observer;
+use faultline_record::record::Checkpoint;
+use faultline_report::report::answer::{Answer, Status};
+use faultline_report::report::json::JsonLines;
+use faultline_report::report::outcome::Reporter;
+use faultline_report::report::{text, verdict};
+use faultline_run::run::{Finished, Run};
+use faultline_types::observation::Observed;
+use faultline_types::time::Instant;
+
+use super::args::{Format, RunFlags};
+use super::plan::Plan;
+use super::progress_line::ProgressLine;
+use super::repeat::RepeatCommand;
+use super::{Exit, Failure, advice, recording};
+
+/// Output flags of a run.
+#[derive(Clone, Debug, Args)]
+pub struct OutputFlags {
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub format: Format,
+    /// With `--format json`: omit the observations, which can be hundreds of megabytes, and print only the results.
+    #[arg(long)]
+    pub no_observations: bool,
+    /// Print only the verdict, and nothing if it is PASS.
+    #[arg(long, short)]
+    pub quiet: bool,
+    /// Print every invariant, expectation and cause, and the ignored settings.
+    #[arg(long = "invariants", alias = "laws", short_alias = 'v', visible_alias = "verbose", conflicts_with = "quiet")]
+    pub laws: bool,
+}
+
+/// Result of a run that has been reported.
+pub(super) struct Ended {
+    pub exit: Exit,
+    pub finished: Finished,
+    pub answer: Answer,
+}
+
+/// Runs the plan and prints its report as text. `notes` on the input follow the verdict; `again` repeats the run.
+///
+/// # Errors
+/// The output cannot be written.
+pub(super) fn print_text(
+    plan: &Plan,
+    again: &RepeatCommand,
+    notes: &str,
+    flags: &RunFlags,
+    out: &mut impl Write,
+) -> Result<Ended, Failure> {
+    let mut reporter = Reporter::new(&plan.scenario);
+    let (finished, checkpoints) = finish(begin(plan, flags), &mut reporter);
+    let kept = recording::keep(plan, flags.record.as_deref(), &finished, checkpoints);
+    let mut report = reporter.finish(&finished);
+    let gate = enforce(&mut report.answer, flags);
+    let OutputFlags { quiet, laws: verbose, .. } = flags.output;
+    if !quiet || report.answer.status != Status::Pass {
+        write!(out, "{}", verdict::text(&report.answer, &finished.judgement, verbose))?;
+        if !quiet {
+            write!(out, "\n{notes}{}", text::header(&plan.scenario, plan.seeds, &plan.schedule))?;
+            write!(out, "{}", report.details(&finished, verbose))?;
+        }
+        let file = kept.as_ref().ok().and_then(Option::as_deref);
+        let seeds = plan.seeds.flags();
+        write!(out, "{}", text::next(&finished, &again.with(&seeds), &again.page().with(&seeds), file))?;
+        if finished.judgement.is_clean() && report.answer.effects.iter().any(|effect| effect.status == Status::Degraded)
+        {
+            write!(out, "{}", text::next_step("trace the cause", &again.explain().with(&seeds)))?;
+        }
+        if let (Some(file), true) = (file, finished.judgement.is_clean()) {
+            writeln!(out, "recorded in {file}")?;
+        }
+    }
+    out.flush()?;
+    Ok(Ended { exit: gate(recording::exit(&finished, kept)), answer: report.answer, finished })
+}
+
+/// Runs the plan and prints its report as JSON Lines.
+///
+/// # Errors
+/// The output cannot be written.
+pub(super) fn print_json(plan: &Plan, flags: &RunFlags, out: impl Write) -> Result<Ended, Failure> {
+    let run = begin(plan, flags);
+    let mut lines = JsonLines::new(out);
+    lines.run(&plan.scenario, run.deployment(), plan.seeds, &plan.schedule, &advice::warnings(&plan.scenario));
+    let mut reporter = Reporter::new(&plan.scenario);
+    let (finished, checkpoints) = finish(run, &mut |seen: &Observed| {
+        if !flags.output.no_observations {
+            lines.observe(seen);
+        }
+        reporter.observe(seen);
+    });
+    let mut report = reporter.finish(&finished);
+    let gate = enforce(&mut report.answer, flags);
+    let kept = recording::keep(plan, flags.record.as_deref(), &finished, checkpoints);
+    let file = kept.as_ref().ok().cloned().flatten();
+    let exit = gate(recording::exit(&finished, kept));
+    lines.report(&finished, &report, file.as_deref(), exit as u8);
+    lines.finish()?;
+    Ok(Ended { exit, answer: report.answer, finished })
+}
+
+/// Applies the gates to the answer, and returns a function that applies them to the exit status.
+fn enforce(answer: &mut Answer, flags: &RunFlags) -> impl Fn(Exit) -> Exit + use<> {
+    let limits = flags.gate.limits();
+    let fails = limits.first_failure(&answer.metrics()).is_some();
+    answer.enforce(&limits);
+    move |exit| if fails { Exit::Broken } else { exit }
+}
+
+fn begin(plan: &Plan, flags: &RunFlags) -> Run {
+    let run = plan.begin();
+    if flags.keep_going || flags.journal.is_some() { run.beyond_violations() } else { run }
+}
+
+/// Runs to the end, showing progress if that takes long.
+pub(super) fn finish(run: Run, watcher: &mut impl Observer) -> (Finished, Vec<Checkpoint>) {
+    let mut checkpoints = Vec::new();
+    let seconds = |at: Instant| (at - Instant::ZERO).as_ms() / 1_000;
+    let progress = ProgressLine::new(seconds(run.faults_end()), "virtual seconds or more");
+    let finished = run.finish(watcher, &mut |checkpoint| {
+        progress.reached(seconds(checkpoint.at));
+        checkpoints.push(checkpoint);
+        ControlFlow::Continue(())
+    });
+    (finished, checkpoints)
+}

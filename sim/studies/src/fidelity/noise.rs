@@ -1,0 +1,146 @@
+//! Estimates how many disagreements are due to sampling noise alone.
+//!
+//! The median of three measured runs says little about a bimodal distribution, and hundreds of findings are tested. So
+//! the model is compared with itself: as many simulated runs as there are measured ones stand in for them, and the
+//! remaining runs are compared with those by the same rules. The resulting disagreements are what an error-free model
+//! would show.
+
+use faultline_types::random::{Purpose, Random};
+use serde::Serialize;
+
+use super::compare::{CaseReport, Finding};
+use super::metrics::Measures;
+
+/// Number of resampling rounds.
+const ROUNDS: u64 = 200;
+/// Family-wise significance level for the least likely finding.
+const SIGNIFICANCE: f64 = 0.01;
+
+/// The runs of a case.
+#[derive(Clone, Debug)]
+pub struct CaseRuns {
+    /// The case name.
+    pub case: String,
+    /// The measured runs.
+    pub real: Vec<Measures>,
+    /// The simulated runs.
+    pub simulated: Vec<Measures>,
+}
+
+/// The share of findings that disagree when the model is compared with itself.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[serde(tag = "type", rename = "chance")]
+pub struct Chance {
+    /// The mean share.
+    pub mean: f64,
+    /// The 95th percentile of the share.
+    pub high: f64,
+}
+
+impl Chance {
+    /// Compares simulated runs with other simulated runs of the same cases. Returns `None` if there are too few.
+    pub fn of(cases: &[CaseRuns]) -> Option<Self> {
+        if cases.iter().any(|case| case.simulated.len() < 2 * case.real.len().max(1)) {
+            return None;
+        }
+        let mut shares: Vec<f64> = (0..ROUNDS).map(|round| share(cases, round)).collect();
+        shares.sort_by(f64::total_cmp);
+        let mean = shares.iter().sum::<f64>() / shares.len() as f64;
+        Some(Self { mean, high: shares[shares.len() * 95 / 100 - 1] })
+    }
+
+    /// Returns whether chance explains the disagreements: there are no more than expected, none concerns a property
+    /// that must always hold (no data loss, who may lead), and none is significant at the family-wise 1 % level.
+    pub fn explains(&self, reports: &[CaseReport]) -> bool {
+        let findings = reports.iter().flat_map(|report| &report.findings);
+        let disagreeing = findings.clone().filter(|finding| !finding.agree).count();
+        unlikely(reports).is_empty() && disagreeing <= self.most_disagreements(findings.count())
+    }
+
+    /// Returns the largest number of disagreements among `findings` that chance explains.
+    pub fn most_disagreements(&self, findings: usize) -> usize {
+        (self.high * findings as f64).floor() as usize
+    }
+}
+
+/// Returns the disagreements that chance cannot explain even individually, each with its case.
+pub fn unlikely(reports: &[CaseReport]) -> Vec<(&str, &Finding)> {
+    let findings = reports.iter().flat_map(|report| report.findings.iter().map(|one| (report.case.as_str(), one)));
+    let least = SIGNIFICANCE / findings.clone().count().max(1) as f64;
+    findings.filter(|(_, finding)| !finding.agree && finding.p.is_none_or(|p| p < least)).collect()
+}
+
+/// Returns the share of disagreeing findings when randomly chosen simulated runs stand in for the measured ones.
+fn share(cases: &[CaseRuns], round: u64) -> f64 {
+    let (mut disagreeing, mut all) = (0, 0);
+    for (at, case) in cases.iter().enumerate() {
+        let mut random = Random::new(round, Purpose::Resampling, at as u64);
+        let mut rest = case.simulated.clone();
+        let mut draw = || rest.swap_remove(random.below(rest.len() as u64) as usize);
+        let real: Vec<Measures> =
+            case.real.iter().map(|run| Measures { resolution: run.resolution, ..draw() }).collect();
+        let report = CaseReport::new(&case.case, &real, &rest, &[]);
+        disagreeing += report.findings.iter().filter(|finding| !finding.agree).count();
+        all += report.findings.len();
+    }
+    disagreeing as f64 / all.max(1) as f64
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::*;
+    use crate::fidelity::metrics::{Branch, Category, Metric};
+
+    /// Builds runs with one metric each, taken from `times` in ms, that lost `lost` writes.
+    fn runs(times: impl Iterator<Item = f64>, lost: &str) -> Vec<Measures> {
+        times
+            .map(|time| Measures {
+                branch: Branch::NoElection,
+                numbers: BTreeMap::from([(Metric::AllServing, time)]),
+                categories: BTreeMap::from([(Category::AcknowledgedLost, lost.to_owned())]),
+                resolution: 0.0,
+            })
+            .collect()
+    }
+
+    /// Returns bimodal times, as when they depend on which retry succeeds.
+    fn bimodal(count: u32) -> impl Iterator<Item = f64> {
+        (0..count).map(|n| f64::from(n % 2) * 2_000.0 + f64::from(n))
+    }
+
+    fn record_checks(real: Vec<Measures>, simulated: Vec<Measures>) -> (bool, bool) {
+        let runs = CaseRuns { case: "case".to_owned(), real, simulated };
+        let reports = [CaseReport::new(&runs.case, &runs.real, &runs.simulated, &[])];
+        let chance = Chance::of(&[runs]).expect("there are enough runs");
+        (reports[0].agrees(), chance.explains(&reports))
+    }
+
+    #[test]
+    fn few_runs_of_a_bimodal_distribution_are_explained() {
+        assert_eq!(
+            record_checks(runs([2_010.0, 2_020.0, 15.0].into_iter(), "0"), runs(bimodal(51), "0")),
+            (false, true)
+        );
+    }
+
+    #[test]
+    fn what_no_simulated_run_does_is_not_explained() {
+        assert_eq!(
+            record_checks(runs([9_000.0, 9_100.0, 9_200.0].into_iter(), "0"), runs(bimodal(51), "0")),
+            (false, false)
+        );
+    }
+
+    #[test]
+    fn a_lost_write_is_never_explained() {
+        assert_eq!(record_checks(runs(bimodal(3), "0"), runs(bimodal(51), "1")), (false, false));
+    }
+
+    #[test]
+    fn too_few_runs_are_not_resampled() {
+        let runs = CaseRuns { case: "case".to_owned(), real: runs(bimodal(3), "0"), simulated: runs(bimodal(5), "0") };
+        assert_eq!(Chance::of(&[runs]), None);
+    }
+}
