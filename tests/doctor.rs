@@ -1,5 +1,7 @@
 //! The determinism check finds planted nondeterminism, names the process responsible, and has no false positives.
 
+#![expect(clippy::disallowed_types, reason = "the tests plant nondeterminism")]
+
 use std::collections::BTreeSet;
 use std::collections::HashSet;
 use std::hash::Hash;

@@ -6,6 +6,8 @@
 //!
 //! Only [`run`] changes a host. Each host rolls those changes back by itself, even if every other process has died.
 
+#![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "real hosts run in real time")]
+
 pub mod inventory;
 pub mod observe;
 pub mod plan;

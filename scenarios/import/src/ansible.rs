@@ -289,7 +289,7 @@ impl Deployment<'_> {
                     sources.extend(own.iter().map(|file| on(host, self.source(&file.text, findings))));
                 }
                 Some(template) => sources.push(on(host, self.filled(template, &self.context(host, &shared), findings))),
-                None => sources.push(on(host, self.from_variables(host, role, index, findings))),
+                None => sources.push(on(host, self.variable_source(host, role, index, findings))),
             }
         }
         sources
@@ -381,7 +381,7 @@ impl Deployment<'_> {
     }
 
     /// Builds the configuration of a broker without a template, from variables named like broker properties.
-    fn from_variables(&self, host: &str, role: Role, index: usize, findings: &mut Findings) -> Source {
+    fn variable_source(&self, host: &str, role: Role, index: usize, findings: &mut Findings) -> Source {
         let place = self.inventory.hosts.iter().find(|it| it.name == host);
         let (file, line) = place.map_or(("", 1), |host| (host.file.as_str(), host.line));
         let variables = &self.known[host];

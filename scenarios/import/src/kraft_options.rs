@@ -29,7 +29,7 @@ impl<'a> Node<'a> {
             let place = file.source.place(option.name);
             match accepted::set(place, (option.name, value), |value| quorum.set(option.name, value), findings) {
                 Err(OptionError::Invalid { .. }) if is_number_placeholder(value) => {
-                    findings.filled_in(place, option.name)
+                    findings.filled_in(place, option.name);
                 }
                 result => findings.applied(place, result, (option.name, value), []),
             }

@@ -1,6 +1,8 @@
 //! Runs a scenario on real ZooKeeper and Kafka in network namespaces of this machine, and writes a history for `sim
 //! bridge judge`. Start it with `tests/lab/run`, which downloads the servers and cleans up afterwards.
 
+#![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "real hosts run in real time")]
+
 mod faults;
 mod network;
 mod processes;

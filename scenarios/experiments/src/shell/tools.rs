@@ -163,7 +163,7 @@ pub(super) fn pumba(shell: &mut Shell, line: usize, words: &[String]) -> Result 
                 shell.timeline.wait(length);
             }
             Some(_) => {
-                shell.does(line, &format!("pumba:{line}:{}", words.join(" ")), ToolAction { length: None, ..deed })
+                shell.does(line, &format!("pumba:{line}:{}", words.join(" ")), ToolAction { length: None, ..deed });
             }
             None => {
                 // A killed or stopped container stays down until it is started, unless the action repeats.

@@ -216,7 +216,7 @@ impl<'a> File<'a> {
                 }
             }
             _ if has_placeholder(value) => {
-                findings.assume(place, format!("`{key}` is a placeholder; using its default"))
+                findings.assume(place, format!("`{key}` is a placeholder; using its default"));
             }
             AUTO_COMMIT if value.eq_ignore_ascii_case("false") => {}
             AUTO_COMMIT => findings.assume(place, format!("{NO_EFFECT}: MirrorMaker always sets `{key}` to false")),
