@@ -1,7 +1,7 @@
 //! Scenarios: topology, cluster, workload, faults and expectations. Start with [`Scenario`].
 //!
-//! This crate re-exports `faultline-scenario` under stable paths, and with the default feature `import` also the importers
-//! and the chaos-tool formats.
+//! This crate re-exports `faultline-scenario` under stable paths, and with the default feature `import` also the
+//! importers and the chaos-tool formats.
 
 #[cfg(feature = "import")]
 pub use faultline_experiments as experiments;

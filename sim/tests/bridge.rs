@@ -179,11 +179,11 @@ fn failed_preconditions_are_reported_before_any_fault() {
         String::from_utf8_lossy(&run.stderr).into_owned()
     };
     let printed = run("");
-    assert!(printed.contains("b: 10.77.0.3 is no address of this host: is the inventory right?"), "{printed}");
+    assert!(printed.contains("b: 10.77.0.3 is not an address of this host: check the inventory"), "{printed}");
     lab.write("hosts.yaml", &hosts);
     let printed = run("10.77.0.1 40000 10.77.0.2 22");
     assert!(
-        printed.contains("b: you come from 10.77.0.1, which these steps cut off: start from somewhere else"),
+        printed.contains("b: you are connected from 10.77.0.1, which these steps cut off: run from another host"),
         "{printed}"
     );
 }

@@ -133,7 +133,7 @@ fn bad_input_exits_with_2_and_says_what_would_be_valid() {
         (&["replay", "missing.flt"], "missing.flt: "),
         (&["replay", "bad.yaml"], "`sim run bad.yaml --record FILE` records a scenario"),
         (&["--seed", "x"], "invalid value 'x'"),
-        (&["--seed", "1", "--duration", "soon"], "--duration soon: expected a length of time with its unit"),
+        (&["--seed", "1", "--duration", "soon"], "--duration soon: expected a duration with a unit"),
         (
             &["run", "one-way-wan-cut", "--duration", "5s"],
             "--duration 5s: too short for the faults of `one-way-wan-cut`",
@@ -227,7 +227,7 @@ fn an_imported_cluster_is_a_scenario_like_any_other() {
     assert!(run(&[&["run", "My cluster.yaml"][..], &light].concat()).contains("scenario   my-cluster"));
     let own = ["--cluster", "server.properties", "--sites", "2"];
     let story = run(&[&["run", "rolling-restart"][..], &own, &["--topics", "1", "--rate", "10"]].concat());
-    assert!(story.contains("left out: ") && story.contains("broker3"), "{story}");
+    assert!(story.contains("skipped: ") && story.contains("broker3"), "{story}");
     let output = sim(folder.path(), &["run", "--sites", "2"]);
     assert!(errors(&output).contains("--sites applies only to your own cluster"), "{}", errors(&output));
 }
@@ -529,7 +529,7 @@ fn two_releases_of_one_cluster_are_compared_without_a_file() {
     let refused = compare("kraft-stretch-cluster", &["--second-version", "2.8"]);
     assert!(
         errors(&refused)
-            .contains("--second-version 2.8.2: `2.8.2` is not valid; expected `fixed`, or a release of Kafka from 3.6"),
+            .contains("--second-version 2.8.2: `2.8.2` is not valid; expected `fixed`, or a Kafka version from 3.6"),
         "{}",
         errors(&refused)
     );

@@ -1,7 +1,8 @@
 //! Models of Kafka and ZooKeeper processes: brokers, controllers, clients, MirrorMaker 2 and ZooKeeper servers.
 //!
-//! Each model is a state machine without I/O, clocks or threads. [`node`] is the enum of all process kinds and [`world`] the
-//! enums of all messages and timers. The two systems share those closed enums, which is why they share a crate.
+//! Each model is a state machine without I/O, clocks or threads. [`node`] is the enum of all process kinds and
+//! [`world`] the enums of all messages and timers. The two systems share those closed enums, which is why they share a
+//! crate.
 
 pub mod kafka;
 pub mod node;

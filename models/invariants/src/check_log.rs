@@ -369,7 +369,8 @@ pub struct InvariantReport {
     pub notes: Vec<String>,
     /// The outcome.
     pub outcome: Outcome,
-    /// For liveness invariants, the longest wait in the recovery phase, sampled at each call of `InvariantChecker::unmet`.
+    /// For liveness invariants, the longest wait in the recovery phase, sampled at each call of
+    /// `InvariantChecker::unmet`.
     pub longest_wait: Option<Span>,
 }
 

@@ -1,4 +1,4 @@
-//! The invariants that a deployment must satisfy. A [`InvariantChecker`] checks them using only
+//! The invariants that a deployment must satisfy. An [`InvariantChecker`] checks them using only
 //! [`Observed`](faultline_types::observation::Observed) events, so it works for both simulated runs and real hosts.
 //!
 //! | prefix | module | subject |
@@ -14,7 +14,7 @@
 //!
 //! A [`MirrorChecker`] per flow checks the M invariants; each cluster's checker covers the rest.
 //!
-//! `ledger` lists the invariants, and `not_judged` the unchecked ones. Each has its own file, or shares one with
+//! `check_log` lists the invariants, and `not_checked` the unchecked ones. Each has its own file, or shares one with
 //! related invariants, and cites its origin in `SOURCE`. State that several invariants need is kept in `views`.
 //!
 //! Producers apply the error table (section 0.3 of the catalogue): they report a definite failure as `SendFail` and

@@ -1,8 +1,8 @@
 //! Types shared by every other crate: ids, virtual time, random streams, the process interface, observations, and the
 //! protocols and configuration of Kafka and ZooKeeper.
 //!
-//! Start with [`process`], which defines a process as a state machine without I/O, then [`observation`], the events that
-//! processes expose to invariant checkers and reports.
+//! Start with [`process`], which defines a process as a state machine without I/O, then [`observation`], the events
+//! that processes expose to invariant checkers and reports.
 
 pub mod by_conn;
 pub mod defect;

@@ -94,8 +94,8 @@ pub struct Kafka {
 /// The KRaft controller quorum. A controller with a broker's id is a combined node (`process.roles=broker,controller`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quorum {
-    /// Options that only KRaft mode has, each with the value of the nodes that read it. Where both kinds of node read an
-    /// option, this is the controllers' value.
+    /// Options that only KRaft mode has, each with the value of the nodes that read it. Where both kinds of node read
+    /// an option, this is the controllers' value.
     pub config: QuorumConfig,
     /// The same options as the brokers see them, if that differs.
     #[serde(default)]
@@ -163,8 +163,9 @@ impl Kafka {
         }
     }
 
-    /// Returns whether the release caps `min.insync.replicas` at the replication factor and holds the high watermark below
-    /// it, as Kafka does since 3.7. The idealised version follows 3.6 with ZooKeeper and the newest release with KRaft.
+    /// Returns whether the release caps `min.insync.replicas` at the replication factor and holds the high watermark
+    /// below it, as Kafka does since 3.7. The idealised version follows 3.6 with ZooKeeper and the newest release with
+    /// KRaft.
     pub fn has_strict_min_isr(&self) -> bool {
         match &self.quorum {
             Some(_) => self.kraft_release().rules().guards_high_watermark,
@@ -172,15 +173,15 @@ impl Kafka {
         }
     }
 
-    /// Returns the number of in-sync replicas that `acks=all` needs on a topic with this many replicas. If brokers differ, it
-    /// is the smallest.
+    /// Returns the number of in-sync replicas that `acks=all` needs on a topic with this many replicas. If brokers
+    /// differ, it is the smallest.
     pub fn min_isr(&self, replication_factor: u32) -> u32 {
         let configured = self.brokers.iter().map(|broker| broker.config.min_insync_replicas).min().unwrap_or(1);
         if self.has_strict_min_isr() { configured.min(replication_factor) } else { configured }
     }
 
-    /// Returns the `min.insync.replicas` that makes every `acks=all` write to a topic with this many replicas fail, if a
-    /// broker has one.
+    /// Returns the `min.insync.replicas` that makes every `acks=all` write to a topic with this many replicas fail, if
+    /// a broker has one.
     pub fn unreachable_min_isr(&self, replication_factor: u32) -> Option<u32> {
         let largest = self.brokers.iter().map(|broker| broker.config.min_insync_replicas).max()?;
         (largest > replication_factor && !self.has_strict_min_isr()).then_some(largest)

@@ -45,7 +45,8 @@ impl Mirror {
 }
 
 impl Scenario {
-    /// The release of a flow's clients: the one given, or else that of the target cluster. `None` stands for 3.6 and older.
+    /// The release of a flow's clients: the one given, or else that of the target cluster. `None` stands for 3.6 and
+    /// older.
     pub fn client_release_of_mirror(&self, mirror: &Mirror) -> Option<KraftRelease> {
         mirror.config.client_release().or_else(|| self.client_release(mirror.to))
     }

@@ -17,7 +17,9 @@ use crate::cluster::{Controller, Kafka, Quorum};
 /// One node's `server.properties`.
 #[derive(Clone, Debug)]
 pub struct NodeOptions {
+    /// The broker properties.
     pub broker: BrokerConfig,
+    /// The KRaft quorum properties.
     pub quorum: QuorumConfig,
 }
 
@@ -30,6 +32,7 @@ impl NodeOptions {
         }
     }
 
+    /// Returns the name and value of every modelled option.
     pub fn values(&self) -> Vec<(&'static str, String)> {
         [self.broker.values(), self.quorum.values()].concat()
     }
@@ -123,8 +126,8 @@ impl Kafka {
         format!("Set {option}={value}{}", if is_theirs { " on the controllers" } else { "" })
     }
 
-    /// Combines the controllers' own configuration with that of the brokers, which `self` holds so far: each option gets the
-    /// value of the nodes that read it.
+    /// Combines the controllers' own configuration with that of the brokers, which `self` holds so far: each option
+    /// gets the value of the nodes that read it.
     pub fn configure_controllers(&mut self, controllers: &NodeOptions) {
         let release = self.kraft_release();
         let Some(quorum) = &mut self.quorum else { return };

@@ -49,8 +49,8 @@ pub struct Scenario {
     /// Range of the JVM start-up time, sampled uniformly. It delays every start, including the first.
     pub start_up: (Span, Span),
     /// Shortest and longest time from restarting a broker until it runs, for loading the JVM and the logs. It applies
-    /// to brokers and combined KRaft nodes, unless `start_up` is longer. The first start is not affected, so the warm-up
-    /// need not grow.
+    /// to brokers and combined KRaft nodes, unless `start_up` is longer. The first start is not affected, so the
+    /// warm-up need not grow.
     #[serde(default)]
     pub broker_start_up: Option<(Span, Span)>,
     /// Kernel TCP settings.
@@ -157,8 +157,8 @@ pub struct Phases {
     /// Deadline of the recovery phase. With `None`, the liveness invariants derive it from the configuration.
     pub quiet_limit: Option<Span>,
     /// Whether each seed starts the brokers' periodic timers (ISR check, heartbeat, ZooKeeper ping, high watermark
-    /// checkpoint) at a random point of their periods. If not, they count from the start-up, and all seeds detect a fault
-    /// at nearly the same time. Replay files from before this field ran that way.
+    /// checkpoint) at a random point of their periods. If not, they count from the start-up, and all seeds detect a
+    /// fault at nearly the same time. Replay files from before this field ran that way.
     #[serde(default)]
     pub random_timers: bool,
 }

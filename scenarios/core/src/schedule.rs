@@ -161,7 +161,8 @@ impl Schedule {
         Scenario { faults: self.faults.iter().map(planned).collect(), chaos: None, ..scenario.clone() }
     }
 
-    /// Returns the time of the last fault event, since the end of the warm-up. Only permanent faults are active after it.
+    /// Returns the time of the last fault event, since the end of the warm-up. Only permanent faults are active after
+    /// it.
     pub fn end(&self) -> Span {
         self.faults.iter().map(Timed::last_event).max().unwrap_or(Span::ZERO)
     }

@@ -30,8 +30,10 @@ impl Scenario {
         for planned in &other.faults {
             match moved(planned, &moves, self) {
                 Some(planned) => faults.push(planned),
-                None => remarks
-                    .push(format!("left out: {}, which has no target in this cluster", planned.fault.text(other))),
+                None => {
+                    remarks
+                        .push(format!("skipped: {}, which has no target in this cluster", planned.fault.text(other)));
+                }
             }
         }
         let sites = self.topology.sites.len();
@@ -227,7 +229,7 @@ mod tests {
         let (moved, remarks) = one_site.under_faults_of(&scenario("kill-everything")).unwrap();
         let text = moved.to_yaml();
         assert_eq!(Scenario::parse("moved.yaml", &text).as_ref(), Ok(&moved), "{text}");
-        assert!(remarks.iter().any(|remark| remark.starts_with("left out: ")), "{remarks:?}");
+        assert!(remarks.iter().any(|remark| remark.starts_with("skipped: ")), "{remarks:?}");
     }
 
     #[test]
@@ -249,7 +251,7 @@ mod tests {
         let (old, kraft) = (with("stretch-cluster", faults), scenario("kraft-stretch-cluster"));
         let (moved, remarks) = kraft.under_faults_of(&old).unwrap();
         assert_eq!(text(&moved), ["kill controller102", "pause controller", "kill broker3"]);
-        assert!(remarks[0].starts_with("left out: "), "{remarks:?}");
+        assert!(remarks[0].starts_with("skipped: "), "{remarks:?}");
         assert!(moved.round_trips(), "{}", moved.to_yaml());
         let back = with("kraft-stretch-cluster", "{at: 1s, for: 1s, fault: kill, process: controller103}");
         let (moved, _) = scenario("stretch-cluster").under_faults_of(&back).unwrap();

@@ -79,15 +79,15 @@ const RATE_ALIASES: &[(&str, &[&str])] = &[
 ];
 
 /// Expected format of a duration, for error messages.
-pub(crate) const SPAN: &str = "a length of time with its unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h)";
+pub(crate) const SPAN: &str = "a duration with a unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h)";
 /// Replaces [`SPAN`] if a duration is well-formed but too long.
 const SHORTER_SPAN: &str = "a shorter time; a phase of a run lasts at most 744h";
 /// Expected format of a size.
-pub(crate) const SIZE: &str = "a size with its unit, such as 512B or 4kB (B, kB, MB, GB, TB, KiB, MiB, GiB, TiB)";
+pub(crate) const SIZE: &str = "a size with a unit, such as 512B or 4kB (B, kB, MB, GB, TB, KiB, MiB, GiB, TiB)";
 /// Expected format of a bit rate.
-pub(crate) const RATE: &str = "a rate with its unit, such as 100mbit (bit, kbit, mbit, gbit, tbit: bits per second)";
+pub(crate) const RATE: &str = "a rate with a unit, such as 100mbit (bit, kbit, mbit, gbit, tbit: bits per second)";
 /// Expected format of a byte rate.
-pub(crate) const RATE_OF_BYTES: &str = "a byte rate with its unit, such as 10MB/s (B/s, kB/s, MB/s, GB/s)";
+pub(crate) const RATE_OF_BYTES: &str = "a byte rate with a unit, such as 10MB/s (B/s, kB/s, MB/s, GB/s)";
 /// Expected format of a file system block size.
 pub(crate) const BLOCK: &str = "a power of two from 512B to 64KiB, such as 4KiB";
 /// Expected format of a share.

@@ -11,7 +11,8 @@ use crate::topology::{SiteId, Topology};
 /// Start of the partition, relative to the end of the warm-up.
 pub const CUT_AT: Span = Span::from_secs(10);
 
-/// Time for which the fault phase continues after a permanent fault: long enough for sessions to expire and ISRs to shrink.
+/// Time for which the fault phase continues after a permanent fault: long enough for sessions to expire and ISRs to
+/// shrink.
 pub const PERMANENT_PHASE: Span = Span::from_secs(60);
 
 /// One-way delay that [`SiteFailure::Slow`] adds.

@@ -27,7 +27,7 @@ const OPTIONS: &[&str] = &[
 ];
 
 /// Prefix of the error for an unresolved variable.
-const OPEN: &str = "nothing says what";
+const OPEN: &str = "no value is known for";
 
 /// A rate at or above this adds no delay.
 const UNLIMITED_RATE: u64 = 100_000_000_000;
@@ -293,7 +293,7 @@ pub(super) fn variable(text: &str) -> &str {
 /// Fails if the text contains an unresolved variable.
 pub(super) fn unknown(text: &str) -> Result<(), String> {
     match text.contains('$') {
-        true => Err(format!("{OPEN} `{text}` is; give it with `--set {}=VALUE`", variable(text))),
+        true => Err(format!("{OPEN} `{text}`; specify it with `--set {}=VALUE`", variable(text))),
         false => Ok(()),
     }
 }

@@ -43,7 +43,7 @@ pub(super) fn parse(text: &str, list: &mut Vec<Port>) -> Result<Option<String>, 
             text => text.parse::<u16>().ok(),
         };
         let (Some(first), Some(last)) = (number(first), number(if last.is_empty() { "65535" } else { last })) else {
-            return Err(Error::Malformed(format!("`{part}` is no port; expected a number up to 65535")));
+            return Err(Error::Malformed(format!("`{part}` is not a valid port; expected a number up to 65535")));
         };
         if first == last {
             let Some((port, same)) = known(first) else { continue };

@@ -86,12 +86,12 @@ pub enum Verdict {
     Aside,
 }
 
-/// Something worth knowing about a line.
+/// A diagnostic about a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remark {
-    /// How bad it is.
+    /// Severity of the problem.
     pub severity: Severity,
-    /// What, and what would be better.
+    /// Description of the problem and the suggested fix.
     pub text: String,
 }
 

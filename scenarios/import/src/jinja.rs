@@ -240,10 +240,7 @@ pub(super) fn fill(
             Ok(filled) => return Some(unmarked(&filled)),
             Err(error) => {
                 if is_limit(&error) {
-                    limit(
-                        error.line().unwrap_or(1),
-                        "the template is too expensive to evaluate; this part is left out",
-                    );
+                    limit(error.line().unwrap_or(1), "the template is too expensive to evaluate; this part is skipped");
                 }
                 let line = lines.get_mut(error.line()?.checked_sub(1)?)?;
                 let left = without_unknowns(line).filter(|left| left != line)?;

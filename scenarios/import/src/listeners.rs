@@ -7,7 +7,7 @@ use super::address::split_host;
 use super::source::{Source, has_placeholder};
 use super::{Findings, kraft};
 
-/// How completely a source determines the configuration that the process starts with.
+/// The extent to which a source determines the configuration that the process starts with.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Known {
     /// Any property may be overwritten.

@@ -69,7 +69,7 @@ const BAD_FILES: &[(&[&str], &str, &[&str])] = &[
         &["broker.id=1\nreplica.fetch.wait.max.ms=30001\nzookeeper.connect=zk1"],
         ZOO,
         &[
-            "b1:2: `replica.socket.timeout.ms` is 30000; it must be at least `replica.fetch.wait.max.ms`, 30001: Kafka does not start",
+            "b1:2: `replica.socket.timeout.ms` is 30000; it must be at least `replica.fetch.wait.max.ms`, 30001, or Kafka will not start",
         ],
     ),
     (&[BROKER, BROKER], ZOO, &["b2:1: `broker.id` 1 is also used by b1"]),
@@ -106,9 +106,7 @@ const BAD_FILES: &[(&[&str], &str, &[&str])] = &[
     (
         &["broker.id=1\ninter.broker.protocol.version=4.0\nzookeeper.connect=zk1\n"],
         ZOO,
-        &[
-            "b1:2: `inter.broker.protocol.version`: `4.0` is not valid; expected 0.10.2 to 3.9, whose rules the model has",
-        ],
+        &["b1:2: `inter.broker.protocol.version`: `4.0` is not valid; expected 0.10.2 to 3.9 (the simulated versions)"],
     ),
     (
         &[BROKER],

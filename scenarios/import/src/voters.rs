@@ -181,7 +181,7 @@ fn match_voters_to_nodes(voters: &[Server], nodes: &mut Vec<BrokerFile>, place: 
             ),
             _ => continue,
         };
-        findings.error(node.source.place("node.id"), format!("`node.id` {id} {wrong}: Kafka does not start"));
+        findings.error(node.source.place("node.id"), format!("`node.id` {id} {wrong}, or Kafka will not start"));
     }
     let has_node = |voter: &&Server| nodes.iter().any(|node| node.id == Id::Given(voter.id as i32));
     let mut free: Vec<&Server> = voters.iter().filter(|voter| !has_node(voter)).collect();

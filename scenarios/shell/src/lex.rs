@@ -11,12 +11,16 @@ const MAX_TOKENS: usize = 500_000;
 /// A word or an operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Token {
+    /// Line number in the script.
     pub line: usize,
+    /// The word or operator.
     pub kind: Kind,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
+/// The content of a [`Token`].
 pub enum Kind {
+    /// A word, as a sequence of parts.
     Word(Vec<Part>),
     /// `;`, `;;`, `&`, `&&`, `|`, `||`, `(` or `)`. A newline becomes `;`.
     Operator(&'static str),
@@ -27,8 +31,15 @@ pub enum Kind {
 pub enum Part {
     /// Literal text, and whether it is quoted.
     Text(String, bool),
-    /// `$NAME` or `${NAME:-default}`. `rest` is the text after the name.
-    Variable { name: String, rest: String, quoted: bool },
+    /// `$NAME` or `${NAME:-default}`.
+    Variable {
+        /// The variable's name.
+        name: String,
+        /// The text after the name, such as `:-default`.
+        rest: String,
+        /// Whether the expansion is quoted.
+        quoted: bool,
+    },
     /// `$(command)`, and whether it is quoted.
     Command(String, bool),
     /// `$((1 + 2))`.

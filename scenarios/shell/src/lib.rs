@@ -1,13 +1,13 @@
 //! A parser and evaluator for the subset of bash that chaos experiments and setup scripts use.
 //!
-//! Nothing is executed. This module implements the language: variables, word expansion, arithmetic, tests and control
+//! Nothing is executed. This crate implements the language: variables, word expansion, arithmetic, tests and control
 //! flow. An [`Interpreter`] supplies the rest: the effect of each program, the output of command substitutions, and
 //! the branch to take when a condition cannot be decided.
 //!
 //! A value that is only known at run time (an environment variable, the output of a program) is kept as text that
 //! contains a `$`; see [`is_known`]. Unlike in bash, an unset variable is unknown rather than empty.
 //!
-//! The module depends on the standard library only.
+//! The crate depends on the standard library only.
 
 pub mod arithmetic;
 mod braces;
@@ -43,7 +43,9 @@ pub type Status = Option<bool>;
 /// A pending jump out of the current commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Jump {
+    /// `exit`: leaves the script or subshell.
     Exit,
+    /// `return`: leaves the current function.
     Return,
     /// `break`, with the number of loops to leave.
     Break(usize),
@@ -54,9 +56,11 @@ pub enum Jump {
 /// The state of the evaluator.
 #[derive(Clone, Debug, Default)]
 pub struct State {
+    /// The shell variables.
     pub variables: Variables,
     /// The positional parameters, if they are known.
     pub arguments: Option<Vec<String>>,
+    /// The jump in progress, if any.
     pub jump: Option<Jump>,
     /// Number of loops around the current command, within the current function.
     loops: usize,
@@ -67,8 +71,13 @@ pub struct State {
 /// An expansion whose result is only known at run time.
 #[derive(Clone, Copy, Debug)]
 pub enum Unknown<'a> {
-    /// `${text}`. `value` is the parameter's value, if it is set but the operator cannot be applied to it.
-    Parameter { text: &'a str, value: Option<&'a str> },
+    /// `${text}`.
+    Parameter {
+        /// The text between the braces.
+        text: &'a str,
+        /// The parameter's value, if it is set but the operator cannot be applied to it.
+        value: Option<&'a str>,
+    },
     /// `$((text))`.
     Arithmetic(&'a str),
 }

@@ -13,8 +13,11 @@ pub enum Node {
     Pipeline(Vec<Simple>),
     /// `first && second`, or `first || second` if `or`.
     Then {
+        /// The command that always runs.
         first: Box<Self>,
+        /// The command that runs depending on the status of `first`.
         second: Box<Self>,
+        /// Whether the operator is `||`.
         or: bool,
     },
     /// `{ ...; }`.
@@ -23,31 +26,50 @@ pub enum Node {
     Subshell(Vec<Self>),
     /// `command &`.
     Background(Box<Self>),
+    /// `for name in words; do body; done`.
     For {
+        /// The loop variable.
         name: String,
+        /// The words to iterate over, before expansion.
         words: Vec<Vec<Part>>,
+        /// The loop body.
         body: Vec<Self>,
     },
     /// `for ((i = 0; i < 5; i++))`.
     Count {
+        /// The text between `((` and `))`.
         head: String,
+        /// The loop body.
         body: Vec<Self>,
     },
+    /// A `while` or `until` loop.
     While {
+        /// The commands that are evaluated before each iteration.
         condition: Vec<Self>,
+        /// Whether this is an `until` loop.
         until: bool,
+        /// The loop body.
         body: Vec<Self>,
     },
+    /// `if ...; then ...; fi`.
     If {
+        /// The `if` branch, followed by the `elif` branches.
         arms: Vec<IfArm>,
+        /// The `else` branch; empty if there is none.
         otherwise: Vec<Self>,
     },
+    /// `case word in ... esac`.
     Case {
+        /// The word to match.
         word: Vec<Part>,
+        /// The arms, in order.
         arms: Vec<CaseArm>,
     },
+    /// A function definition.
     Function {
+        /// The function's name.
         name: String,
+        /// The function's body.
         body: Vec<Self>,
     },
 }
@@ -84,7 +106,9 @@ pub fn ungrouped(body: &[Node]) -> &[Node] {
 /// A simple command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Simple {
+    /// Line number in the script.
     pub line: usize,
+    /// The words of the command, before expansion.
     pub words: Vec<Vec<Part>>,
 }
 

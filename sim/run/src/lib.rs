@@ -1,4 +1,5 @@
-//! One simulated run: deploys a scenario on the engine, injects its faults and checks its invariants. Start with [`run`].
+//! One simulated run: deploys a scenario on the engine, injects its faults and checks its invariants. Start with
+//! [`run`].
 
 mod deploy;
 pub mod guard;

@@ -131,8 +131,8 @@ impl Run {
         Self::deploy(scenario.into(), seeds.into(), schedule)
     }
 
-    // Not generic, and neither are the methods that advance the run: generic code is compiled in the calling crate, which the
-    // dev profile does not optimise.
+    // Not generic, and neither are the methods that advance the run: generic code is compiled in the calling crate,
+    // which the dev profile does not optimise.
     fn deploy(scenario: Arc<Scenario>, seeds: Seeds, schedule: &Schedule) -> Self {
         let deployment = Arc::new(scenario.deployment());
         let start = Instant::ZERO + scenario.phases.warm_up;

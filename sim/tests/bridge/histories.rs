@@ -3,8 +3,8 @@
 
 use serde_json::Value;
 
-/// The WAN is down for 12 s and up for 3 s, from +3 s to +63 s. zk3 in Frankfurt leads at first, and the only observer is
-/// in London. Nothing is written to ZooKeeper after zk2 is elected. The recovery phase is trimmed to 13 s.
+/// The WAN is down for 12 s and up for 3 s, from +3 s to +63 s. zk3 in Frankfurt leads at first, and the only observer
+/// is in London. Nothing is written to ZooKeeper after zk2 is elected. The recovery phase is trimmed to 13 s.
 const FLAPPING: &str = include_str!("data/flapping-wan.jsonl");
 /// Brokers 2 and 3 are partitioned from each other for 70 s. Broker 1 is the controller.
 const APART: &str = include_str!("data/two-brokers-apart.jsonl");

@@ -229,7 +229,9 @@ fn a_host_with_its_own_root_qdisc_stops_the_script_before_any_fault() {
     lab.before = lab.state();
     let Ran { status, err, .. } = lab.sh("sh x.sh");
     assert!(
-        status == Some(1) && err.contains("b: eth0 has a queue of yours") && err.contains("No fault was injected"),
+        status == Some(1)
+            && err.contains("b: eth0 already has a custom qdisc")
+            && err.contains("No fault was injected"),
         "{err}"
     );
     assert_eq!(lab.directory.read("calls"), "");

@@ -1,7 +1,7 @@
 name: controller-vacancy
 description: |-
-  An operator deletes `/controller` of the only broker that is up, again and again for five seconds, so that one deletion meets the
-  broker while it takes over. It resigns then, and nobody is elected any more.
+  An operator deletes `/controller` of the only broker that is up, repeatedly for five seconds, so that one deletion
+  arrives while the broker is becoming controller. The broker then resigns, and no controller is elected again.
 
 topology:
   sites: [london, frankfurt]

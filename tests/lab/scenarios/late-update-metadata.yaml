@@ -17,7 +17,8 @@ topology:
     app.lon: {site: london}
     app.fra: {site: frankfurt}
   links:
-    # The kernel repeats a segment after 127 times the first timeout, 200 ms and the round trip: after more than 30 s with these.
+    # The kernel retransmits a segment after 127 times the initial timeout (200 ms plus the round trip), which is
+    # more than 30 s with this delay.
     - {between: [london, frankfurt], delay: 25ms}
 
 cluster:

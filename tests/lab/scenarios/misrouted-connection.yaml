@@ -1,7 +1,7 @@
 name: misrouted-connection
 description: |-
-  A broker is killed, and while it starts again its resolver gives it another broker's address for `kafka3`, as after a move. It
-  fetches from that one what it should fetch from kafka3, and goes on with it when the resolver has long been right again.
+  A broker is killed, and while it restarts its resolver returns another broker's address for `kafka3`, as after a move.
+  It sends the fetches for kafka3 to that broker, and continues to do so long after the resolver has been corrected.
 
 topology:
   sites: [london, frankfurt]

@@ -1,6 +1,6 @@
 name: paused-controller
 description: |-
-  The controller stands still for 40 s, longer than its session lasts, and goes on.
+  The controller is paused for 40 s, longer than its session timeout, and then resumes.
 
 topology:
   sites: [london, frankfurt]

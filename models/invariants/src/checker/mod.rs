@@ -50,9 +50,10 @@ use crate::views::store::StoreSummary;
 
 /// Checks all invariants of a cluster and holds their state.
 ///
-/// Call [`InvariantChecker::observe`] for every observation in time order; [`InvariantChecker::first_violation`] may be called after each.
-/// When the last fault ends, call [`InvariantChecker::recovery_begins`]. From then on, poll [`InvariantChecker::unmet`] about once a second for
-/// unmet liveness conditions, which become violations at [`InvariantChecker::deadline`]. [`InvariantChecker::finish`] returns the results.
+/// Call [`InvariantChecker::observe`] for every observation in time order; [`InvariantChecker::first_violation`] may be
+/// called after each. When the last fault ends, call [`InvariantChecker::recovery_begins`]. From then on, poll
+/// [`InvariantChecker::unmet`] about once a second for unmet liveness conditions, which become violations at
+/// [`InvariantChecker::deadline`]. [`InvariantChecker::finish`] returns the results.
 #[derive(Clone, Debug)]
 pub struct InvariantChecker {
     seen: ObservedState,
@@ -206,8 +207,8 @@ impl InvariantChecker {
         self.reports(now, false)
     }
 
-    /// Like [`InvariantChecker::finish`], for an aborted run: an unmet liveness condition is reported as not checked unless its
-    /// deadline has passed.
+    /// Like [`InvariantChecker::finish`], for an aborted run: an unmet liveness condition is reported as not checked
+    /// unless its deadline has passed.
     pub fn break_off(&self, now: Instant) -> Vec<InvariantReport> {
         self.reports(now, true)
     }

@@ -1,5 +1,5 @@
-//! Invariants on consumer groups and committed offsets (section 7 of the catalogue). [`GroupInvariants`] passes every group
-//! observation to each of them.
+//! Invariants on consumer groups and committed offsets (section 7 of the catalogue). [`GroupInvariants`] passes every
+//! group observation to each of them.
 
 pub(super) mod commit_durable;
 pub(super) mod consume;

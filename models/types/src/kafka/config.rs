@@ -461,7 +461,7 @@ impl BrokerConfig {
         match bounds.into_iter().find(|(_, bound)| wait > *bound) {
             Some((name, bound)) => Err((
                 name,
-                format!("`{name}` is {bound}; it must be at least `{FETCH_WAIT}`, {wait}: Kafka does not start"),
+                format!("`{name}` is {bound}; it must be at least `{FETCH_WAIT}`, {wait}, or Kafka will not start"),
             )),
             None => Ok(()),
         }

@@ -150,7 +150,7 @@ impl OptionValue for ProtocolVersion {
             };
             Some(Self { release: position as u8, change })
         });
-        found.ok_or_else(|| "0.10.2 to 3.9, whose rules the model has".to_owned())
+        found.ok_or_else(|| "0.10.2 to 3.9 (the simulated versions)".to_owned())
     }
 
     fn show(&self) -> String {

@@ -132,7 +132,7 @@ impl KafkaRelease {
     pub fn parse(text: &str) -> Result<Self, String> {
         Release::find(RELEASES, text)
             .map(Self)
-            .ok_or_else(|| "a release of Kafka from 0.11.0 to 3.9, such as 2.8 or 2.8.1".to_owned())
+            .ok_or_else(|| "a Kafka version from 0.11.0 to 3.9, such as 2.8 or 2.8.1".to_owned())
     }
 
     /// Returns the last version whose default inter-broker protocol is at most `protocol`, or the oldest version if

@@ -96,8 +96,8 @@ pub enum ClientCnxnSocket {
     /// `ClientCnxnSocketNIO`: nothing follows the ConnectRequest until it is answered, and closing takes 100 ms.
     #[default]
     Nio,
-    /// `ClientCnxnSocketNetty`, which TLS needs: queued requests follow the ConnectRequest at once. So a request may take
-    /// effect in a session that the client never learns of (KAFKA-14845).
+    /// `ClientCnxnSocketNetty`, which TLS needs: queued requests follow the ConnectRequest at once. So a request may
+    /// take effect in a session that the client never learns of (KAFKA-14845).
     Netty,
 }
 

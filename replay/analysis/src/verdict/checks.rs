@@ -1,7 +1,7 @@
 //! A scenario's `checks`, evaluated continuously over their time ranges.
 //!
-//! A value stays in effect until it changes or, for [`Level`](faultline_scenario::expect::Level)s, until the next whole second.
-//! Each such interval is compared with the bound, not only the last value.
+//! A value stays in effect until it changes or, for [`Level`](faultline_scenario::expect::Level)s, until the next whole
+//! second. Each such interval is compared with the bound, not only the last value.
 
 use faultline_scenario::expect::{Check, Measure, Total};
 use faultline_types::observation::{Observation, Observed};

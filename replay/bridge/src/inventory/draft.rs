@@ -10,7 +10,7 @@ use faultline_types::id::HostId;
 use super::Engine;
 use crate::observe::tasks;
 
-/// How the hosts of a new inventory are reached.
+/// The access method for the hosts of a new inventory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Transport {
     /// The system's ssh.

@@ -48,7 +48,7 @@ pub struct Translated {
 pub struct Translator {
     deployment: Deployment,
     clock: Clock,
-    /// How often each process was started.
+    /// Number of starts of each process.
     starts: Vec<u32>,
     /// The zxids that created and last modified each znode, by path.
     znodes: BTreeMap<String, (Zxid, Zxid)>,
@@ -202,7 +202,8 @@ impl Translator {
         self.see(at, process, Observation::ControllerBegin { epoch }, out);
     }
 
-    /// What a broker serves; the version is -1 if that is not the stored state.
+    /// Returns the observation of the partition state that a broker serves. Its version is -1 if that is not the stored
+    /// state.
     fn served(&self, partition: TopicPartition, told: &State) -> Observation {
         let (leader, leader_epoch, isr) = told.clone();
         let stored = self.stored.get(&partition).filter(|(state, _)| same(state, told));

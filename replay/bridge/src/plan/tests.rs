@@ -153,7 +153,7 @@ fn a_cut_between_a_role_and_a_host_is_planned_for_the_holders_on_other_hosts() {
     let two_roles = planned(vec![(0, 10, Fault::cut(Route::one_way(controller, leader)))]);
     assert_eq!(steps(&two_roles).len(), 4 * 3);
     let itself = planned(vec![(0, 10, Fault::cut(Route::between(controller, controller)))]);
-    assert_eq!(itself.refused[0].reason, "both of its ends are the same host");
+    assert_eq!(itself.refused[0].reason, "its source and destination are the same host");
 }
 
 #[test]

@@ -114,7 +114,7 @@ impl Check {
         self
     }
 
-    /// Describes the check's timing: ` in any 1m from 10s to 50s with 20s of patience`.
+    /// Describes the check's timing: ` in any 1m from 10s to 50s (tolerating violations shorter than 20s)`.
     pub fn when(&self) -> String {
         let mut text = String::new();
         if matches!(self.what, Measure::Level(_)) {
@@ -127,7 +127,7 @@ impl Check {
             None => {}
         }
         if self.patience > Span::ZERO {
-            text.push_str(&format!(" with {} of patience", show_span(self.patience)));
+            text.push_str(&format!(" (tolerating violations shorter than {})", show_span(self.patience)));
         }
         text
     }

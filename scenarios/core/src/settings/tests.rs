@@ -75,7 +75,7 @@ fn a_refusal_says_what_would_be_valid() {
         ("stretch-cluster", "tasks.max", "2", "has no mirrors"),
         ("stretch-cluster", "site.zk4.fra", "londn", "did you mean `london`?"),
         ("stretch-cluster", "layout.voters", "3", "is derived"),
-        ("stretch-cluster", "wan", "15", "with its unit"),
+        ("stretch-cluster", "wan", "15", "a duration with a unit"),
         ("stretch-cluster", "producer.transactional.id", "x", "is not simulated (transactions)"),
         ("stretch-cluster", "message.timeout.ms", "1", "use `delivery.timeout.ms`"),
         ("stretch-cluster", "partitions", "60000", "more than 100000 partitions"),

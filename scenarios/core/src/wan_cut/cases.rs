@@ -27,8 +27,8 @@ enum Kind {
 }
 
 impl Case {
-    /// Returns the cases for the layout of `base`: every [`Variant`] for two sites; for more, each failure of each site,
-    /// the cut of each link, and the cut of all links. Empty for a single site.
+    /// Returns the cases for the layout of `base`: every [`Variant`] for two sites; for more, each failure of each
+    /// site, the cut of each link, and the cut of all links. Empty for a single site.
     pub fn all(base: &Scenario) -> Vec<Self> {
         let topology = &base.topology;
         let sites = wan::inhabited(topology);
@@ -69,14 +69,14 @@ impl Case {
         cases
     }
 
-    /// Returns the default durations for the layout of `base`. With three or more sites they include [`FOREVER`], since such
-    /// a cluster is built to outlive a site.
+    /// Returns the default durations for the layout of `base`. With three or more sites they include [`FOREVER`], since
+    /// such a cluster is built to outlive a site.
     pub fn durations(base: &Scenario) -> Vec<Span> {
         LENGTHS.into_iter().chain((wan::inhabited(&base.topology).len() > 2).then_some(FOREVER)).collect()
     }
 
-    /// Returns `base` with a light load and this case as its only fault; `None` if the case does not fit the cluster or the
-    /// duration.
+    /// Returns `base` with a light load and this case as its only fault; `None` if the case does not fit the cluster or
+    /// the duration.
     pub fn scenario(&self, base: &Scenario, duration: Span) -> Option<Scenario> {
         match &self.kind {
             Kind::TwoSites(variant) => variant.of(base, duration),

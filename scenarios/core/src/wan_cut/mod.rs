@@ -1,5 +1,5 @@
-//! The scenarios of `sim outcomes`: a cluster under a network partition, by variant and by duration. Each can be printed as
-//! an ordinary file. [`Variant`] lists the variants for two sites; [`Case`] adds those for three or more.
+//! The scenarios of `sim outcomes`: a cluster under a network partition, by variant and by duration. Each can be
+//! printed as an ordinary file. [`Variant`] lists the variants for two sites; [`Case`] adds those for three or more.
 
 mod cases;
 

@@ -105,7 +105,7 @@ fn an_unsupported_version_or_protocol_is_refused() {
         (
             ["fixed", "4.0.0"],
             "7:20: cluster.kafka.version: `4.0.0`",
-            "a release of Kafka from 0.11.0 to 3.9, such as 2.8 or 2.8.1",
+            "a Kafka version from 0.11.0 to 3.9, such as 2.8 or 2.8.1",
         ),
     ] {
         assert_eq!(refused(versions, ""), format!("test.yaml:{field} is not valid; expected `fixed`, or {known}"));

@@ -170,12 +170,12 @@ const CHANGES: &[(&str, &str, &str)] = &[
     (
         "delay: 15ms",
         "delay: 15",
-        "10:45: topology.links[0].delay: `15` is not valid; expected a length of time with its unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h)",
+        "10:45: topology.links[0].delay: `15` is not valid; expected a duration with a unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h)",
     ),
     (
         "delay: 15ms",
         "delay: [15ms]",
-        "10:45: topology.links[0].delay: expected a length of time with its unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h), found a list",
+        "10:45: topology.links[0].delay: expected a duration with a unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h), found a list",
     ),
     (
         "kafka1: {site: london}",
@@ -205,7 +205,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
     (
         "version: 3.6.2",
         "version: 3.66",
-        "16:14: cluster.kafka.version: `3.66` is not valid; expected `fixed`, or a release of Kafka from 0.11.0 to 3.9, such as 2.8 or 2.8.1",
+        "16:14: cluster.kafka.version: `3.66` is not valid; expected `fixed`, or a Kafka version from 0.11.0 to 3.9, such as 2.8 or 2.8.1",
     ),
     (
         "replication_factor: 2",
@@ -220,7 +220,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
     (
         "broker.rack: \"a b\"",
         "replica.lag.time.max.ms: 499",
-        "23:34: cluster.kafka.brokers.2.options: `replica.lag.time.max.ms` is 499; it must be at least `replica.fetch.wait.max.ms`, 500: Kafka does not start",
+        "23:34: cluster.kafka.brokers.2.options: `replica.lag.time.max.ms` is 499; it must be at least `replica.fetch.wait.max.ms`, 500, or Kafka will not start",
     ),
     (
         "acks: all",
@@ -312,7 +312,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
     (
         "restart: never",
         "restart: sometimes",
-        "32:23: supervisor.restart: `sometimes` is not valid; expected `never` or a length of time with its unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h)",
+        "32:23: supervisor.restart: `sometimes` is not valid; expected `never` or a duration with a unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h)",
     ),
     ("rto_min: 100ms", "rto_min: 1h", "33:6: tcp: `rto_min` is greater than `rto_max`"),
     ("name: test\n", "name: *test\n", "1:7: not valid YAML: while parsing node, found unknown anchor"),
@@ -369,7 +369,7 @@ fn one_pass_finds_all_errors_in_the_order_of_the_lines() {
         "supervisor: {restrt: never}\ntcp: {rto_min: 100, retries2: 300}\nmonitoring: {interval: 10s, timeout: 5s, hosts: [kafka2, zk1]}\nphase: {warm_up: 20s",
         &[
             "32:14: supervisor.restrt: unknown field `restrt`; did you mean `restart`?; valid: restart, start_up, broker_start_up",
-            "33:16: tcp.rto_min: `100` is not valid; expected a length of time with its unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h)",
+            "33:16: tcp.rto_min: `100` is not valid; expected a duration with a unit, such as 15ms, 2.5s or 1m30s (ns, us, ms, s, m, h)",
             "33:31: tcp.retries2: `300` is not valid; expected a whole number from 0 to 255",
             "35:1: phase: unknown field `phase`; did you mean `phases`?; valid: name, description, topology, cluster, clusters, workload, expect, monitoring, supervisor, tcp, phases, demonstrates, not_simulated, mirrors, schedule, rollback",
         ],
@@ -478,7 +478,7 @@ fn a_defect_selects_a_matching_protocol_and_rejects_a_newer_one() {
                  `isr-write-reply-lost`, which needs 2.6 or older; remove the option to use a matching version";
     assert_eq!(read("2.7-IV0", "isr-write-reply-lost"), Err(vec![newer.to_owned()]));
     let unknown = "test.yaml:20:38: cluster.kafka.options.inter.broker.protocol.version: `4.0` is not valid; expected 0.10.2 \
-                   to 3.9, whose rules the model has";
+                   to 3.9 (the simulated versions)";
     assert_eq!(read("4.0", "lost-registration"), Err(vec![unknown.to_owned()]));
 }
 

@@ -218,7 +218,7 @@ fn chaos(source: &mut Source<'_>, kind: &str, spec: &Node, at: faultline_scenari
         source.warn(place, format!("`duration` has no effect here: `{action}` happens once"));
     }
     if deed.length.is_none() && duration.is_none() && when.limited(when.length).is_none() && !source.tracks_deletion {
-        source.warn(at, "without `duration` it lasts until somebody deletes the object");
+        source.warn(at, "without `duration` the fault lasts until the resource is deleted");
     }
     let length = deed.length.or(when.length).or(duration);
     for Effect { fault, whom, toward } in deed.effects {

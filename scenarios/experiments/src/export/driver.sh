@@ -79,6 +79,6 @@ STARTED=$(date +%s)
 each_part start
 wait
 for pending in "$STATE"/pending.*; do
-    [ ! -e "$pending" ] || { echo 'Some steps failed: the hosts did not get the whole schedule.' >&2; exit 1; }
+    [ ! -e "$pending" ] || { echo 'Some steps failed: the schedule was only partly applied.' >&2; exit 1; }
 done
 exit 0

@@ -238,6 +238,6 @@ fn actions(
     match (all.is_empty(), has_effect) {
         (false, _) => Ok(all),
         (true, true) => Err("none of the affected hosts is in the inventory".to_owned()),
-        (true, false) => Err("both of its ends are the same host".to_owned()),
+        (true, false) => Err("its source and destination are the same host".to_owned()),
     }
 }

@@ -5,6 +5,7 @@ use super::quoted;
 
 /// Shell commands that apply an action, roll it back and check its preconditions.
 pub struct Shell {
+    /// Commands that apply the action.
     pub act: String,
     pub(crate) undo: String,
     pub(crate) needs: Vec<String>,

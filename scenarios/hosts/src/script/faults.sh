@@ -59,7 +59,7 @@ unshape() { # CLASS
 lose_route() { # STEP KIND PREFIX
     case $3 in *:*) family=-6 ;; *) family=-4 ;; esac
     all=$(net ip $family route show exact "$3" | wc -l) ours=$(net ip $family route show exact "$3" proto $PROTO | wc -l)
-    [ "$all" = "$ours" ] || { fail "there is already a route to $3, which is left alone"; return 1; }
+    [ "$all" = "$ours" ] || { fail "a route to $3 already exists and will not be replaced"; return 1; }
     net ip route add "$2" "$3" proto $PROTO metric "$1"
 }
 find_route() { # STEP KIND PREFIX
@@ -100,7 +100,7 @@ container() { # ENGINE NAME VERB [SIGNAL]
                 CONT) case $("$1" inspect --format '{{.State.Status}}' "$2") in paused) "$1" unpause "$2" ;; esac ;;
                 TERM)
                     # Its engine starts it again unless it is the one that ends it.
-                    container "$1" "$2" alive || { fail 'it does not run'; return 1; }
+                    container "$1" "$2" alive || { fail 'the service is not running'; return 1; }
                     "$1" stop -t 3600 "$2" </dev/null >/dev/null 2>&1 & ;;
                 *) "$1" kill --signal="$4" "$2" ;;
             esac >/dev/null ;;
@@ -116,7 +116,7 @@ runs() { # PID: nobody has to have cleared away what has ended
 process() { # PID START VERB [SIGNAL]
     case $3 in
         alive) [ -n "$1" ] && runs "$1" ;;
-        signal) [ -n "$1" ] || { fail 'it does not run'; return 1; }; kill -s "$4" "$1" ;;
+        signal) [ -n "$1" ] || { fail 'the service is not running'; return 1; }; kill -s "$4" "$1" ;;
         start) [ -z "$2" ] || net setsid sh -c '(eval "$1") &' sh "$2" </dev/null >/dev/null 2>&1 9>&- ;;
         pid) say "$1" ;;
         *) return 1 ;;
@@ -131,7 +131,7 @@ by_command_line() { # TEXT: the one process of this host whose command line hold
         case $line in *"$1"*) found="$found $pid" ;; esac
     done
     set -- $found
-    [ $# -le 1 ] || { fail "$# processes have it in their command line: $*"; return 1; }
+    [ $# -le 1 ] || { fail "$# processes match the command-line pattern: $*"; return 1; }
     say "${1:-}"
 }
 
@@ -194,12 +194,12 @@ fill() { # STEP DIRECTORY BYTES-LEFT
 }
 disk_of() { # DIRECTORY: the number of the whole disk, as cgroups name it
     source=$(findmnt --noheadings --nofsroot --output SOURCE --target "$1") || return 1
-    [ -b "$source" ] || { fail "$1 is on $source, which is no disk of this machine"; return 1; }
+    [ -b "$source" ] || { fail "$1 is on $source, which is not a local block device"; return 1; }
     number=$(stat -L -c '0x%t 0x%T' "$source") && number=$((${number% *})):$((${number#* }))
     if [ -e "/sys/dev/block/$number/partition" ]; then cat "/sys/dev/block/$number/../dev"; else say "$number"; fi
 }
 io_max() { # NAME: the file with the bounds of a process, whether or not it is there
-    pid=$(service "$1" pid) && runs "${pid:-0}" || { fail "$1 does not run"; return 1; }
+    pid=$(service "$1" pid) && runs "${pid:-0}" || { fail "$1 is not running"; return 1; }
     say "/sys/fs/cgroup$(sed -n 's/^0:://p' "/proc/$pid/cgroup")/io.max"
 }
 limit_disk() { # STEP NAME DIRECTORY BOUNDS
@@ -240,45 +240,45 @@ move_clock_back() { # STEP SECONDS
 # -- What steps need. Each of these says what is missing, and changes nothing.
 
 need_tools() {
-    for tool; do command -v "$tool" >/dev/null || { fail "\`$tool\` is missing"; missing=1; }; done
+    for tool; do command -v "$tool" >/dev/null || { fail "\`$tool\` is not installed"; missing=1; }; done
 }
 need_nft() {
     # In a network of its own, which ends with the command.
     unshare -n nft 'add table inet t; add chain inet t c { type filter hook input priority -300; }' ||
-        { fail 'nftables does not work here'; missing=1; }
+        { fail 'nftables is not usable on this host'; missing=1; }
 }
 need_reset() {
     need_tools ss
     config=$(cat "/boot/config-$(uname -r)" 2>/dev/null || zcat /proc/config.gz 2>/dev/null)
-    case $config in *'CONFIG_INET_DIAG_DESTROY is not set'*) fail 'this kernel ends no connections (INET_DIAG_DESTROY)'; missing=1 ;; esac
+    case $config in *'CONFIG_INET_DIAG_DESTROY is not set'*) fail 'this kernel cannot reset connections (CONFIG_INET_DIAG_DESTROY is not set)'; missing=1 ;; esac
 }
 need_netem() {
     unshare -n sh -c 'tc qdisc add dev lo root handle 1: htb default 0 &&
         tc class add dev lo parent 1: classid 1:1 htb rate 1gbit && tc qdisc add dev lo parent 1:1 netem delay 1ms' ||
-        { fail 'tc has no netem here: the module sch_netem or sch_htb is missing (Debian, Ubuntu: linux-modules-extra; RHEL: kernel-modules-extra)'; missing=1; }
+        { fail 'tc cannot use netem on this host: the module sch_netem or sch_htb is missing (Debian, Ubuntu: linux-modules-extra; RHEL: kernel-modules-extra)'; missing=1; }
     root=$(net tc qdisc show dev "$DEV" root) || missing=1
     case $root in
         '' | *" 0: root"* | *"$HANDLE: root"*) ;;
-        *) fail "$DEV has a queue of yours, which is left alone: $root"; missing=1 ;;
+        *) fail "$DEV already has a custom qdisc, which will not be replaced: $root"; missing=1 ;;
     esac
 }
 need_address() { # ADDRESS...
     known=$(net ip -oneline address show) || { missing=1; return; }
     for address; do
-        case $known in *" $address/"*) ;; *) fail "$address is no address of this host: is the inventory right? In an export, give --address"; missing=1 ;; esac
+        case $known in *" $address/"*) ;; *) fail "$address is not an address of this host: check the inventory or, in an export, pass --address"; missing=1 ;; esac
     done
 }
 need_process() {
-    for name; do service "$name" alive || { fail "$name does not run"; missing=1; }; done
+    for name; do service "$name" alive || { fail "$name is not running"; missing=1; }; done
 }
 need_own_disk() {
     for place; do
-        [ -d "$place" ] || { fail "$place is no directory"; missing=1; continue; }
+        [ -d "$place" ] || { fail "$place is not a directory"; missing=1; continue; }
         case $(stat -f -c %T "$place") in
-            zfs | nfs* | smb* | v9fs) fail "$place is on a file system where no room can be taken at once (fallocate)"; missing=1 ;;
+            zfs | nfs* | smb* | v9fs) fail "$place is on a file system that cannot preallocate space (fallocate)"; missing=1 ;;
         esac
         [ "$(stat -c %d "$place")" != "$(stat -c %d /)" ] ||
-            { fail "$place is on the disk of / : give a directory on a disk of its own"; missing=1; }
+            { fail "$place is on the root file system: specify a directory on a separate disk"; missing=1; }
     done
 }
 need_io_max() { # NAME DIRECTORY
@@ -287,12 +287,12 @@ need_io_max() { # NAME DIRECTORY
         { fail "$1 has no io.max: it needs a cgroup v2 of its own with the io controller"; missing=1; }
 }
 need_free_clock() {
-    date --date='-1.5 seconds' >/dev/null 2>&1 || { fail '`date` cannot move the clock here: install coreutils'; missing=1; }
+    date --date='-1.5 seconds' >/dev/null 2>&1 || { fail '`date` cannot shift the clock on this host: install coreutils'; missing=1; }
     for comm in /proc/[0-9]*/comm; do
         read -r name <"$comm" || continue             # it has ended meanwhile
         case $name in
             systemd-timesyn | chronyd | ntpd | ntpsec | openntpd | phc2sys | ptp4l)
-                fail "$name would put the clock right again: stop it first (\`timedatectl set-ntp false\`)"; missing=1 ;;
+                fail "$name would correct the clock: stop it first (\`timedatectl set-ntp false\`)"; missing=1 ;;
         esac
     done 2>/dev/null
 }
@@ -300,6 +300,6 @@ need_far_control() { # ADDRESS...: those that are cut off here
     control=${CONTROL:-${SSH_CONNECTION:-}}; control=${control%% *}
     for address; do
         [ "$address" != "$control" ] ||
-            { fail "you come from $control, which these steps cut off: start from somewhere else"; missing=1; }
+            { fail "you are connected from $control, which these steps cut off: run from another host"; missing=1; }
     done
 }

@@ -3,8 +3,8 @@
 
 check() {
     missing=0
-    [ "$(id -u)" = 0 ] || { fail 'root is needed'; return 1; }
-    net true || { fail 'there is no way into the network of this host'; return 1; }
+    [ "$(id -u)" = 0 ] || { fail 'must be run as root'; return 1; }
+    net true || { fail 'cannot enter the network namespace of this host'; return 1; }
     need_tools flock setsid
     needs
     return $missing
@@ -26,7 +26,7 @@ alone() { # one at a time: nothing begins while everything is taken back
 }
 
 begin() {
-    [ -e "$DIR/lease" ] || { fail 'everything was taken back meanwhile'; return 1; }
+    [ -e "$DIR/lease" ] || { fail 'all faults have already been rolled back'; return 1; }
     mkdir -p "$DIR/on" && : >"$DIR/on/$1" && "begin_$1"
 }
 end() { [ ! -e "$DIR/on/$1" ] || { "undo_$1" && rm -f "$DIR/on/$1"; }; }
@@ -65,7 +65,7 @@ left() { # says what of ours is still there
 # -- The host's own timer: whoever gives signs of life no more is taken for dead.
 
 live() { # nobody revives what was taken back
-    [ -e "$DIR/lease" ] || { fail 'everything was taken back meanwhile'; return 1; }
+    [ -e "$DIR/lease" ] || { fail 'all faults have already been rolled back'; return 1; }
     lease
 }
 lease() { until=$(($(uptime_cs) + LEASE * 100)); say $until >"$DIR/lease.new" && mv "$DIR/lease.new" "$DIR/lease"; }
@@ -77,7 +77,7 @@ expire() {
 arm() {
     mkdir -p "$DIR" || return 1
     if [ -e "$DIR/lease" ] || [ -n "$(ls "$DIR/on" 2>/dev/null)" ]; then
-        fail 'another run is on, or has left something: `undo`, or `sim bridge clean`, takes it back'; return 1
+        fail 'another run is active or has left faults behind: roll them back with `undo` or `sim bridge clean`'; return 1
     fi
     lease && cp "$0" "$DIR/script" || return 1
     if [ -d /run/systemd/system ]; then
@@ -125,7 +125,7 @@ follow_schedule() {
             alone live || return 1
             if [ $wait -ge 100 ]; then sleep 1; else sleep "$(printf 0.%02d $((wait % 100)))"; fi
         done
-        holds $only || { say "left out: step $step is for $only. ROLES='$only' says so"; continue; }
+        holds $only || { say "skipped step $step: it requires $only. Set ROLES='$only' to run it"; continue; }
         alone "$verb" "$step" </dev/null && say "$((at / 100)) s: $verb $step" ||
             fail "$((at / 100)) s: $verb $step failed" || failed=1
     done <<EVENTS
@@ -143,7 +143,7 @@ serve() { # orders by standard input; with its end all is taken back
             check | left) said=$("$verb" 2>&1 </dev/null) ;;
             arm) said=$(alone arm 2>&1 </dev/null) && armed=1 ;;
             live | begin | end | undo) said=$(alone "$verb" $step 2>&1 </dev/null) ;;
-            *) said='no such order'; false ;;
+            *) said='unknown command'; false ;;
         esac
         status=$?
         [ "$verb" != undo ] || armed=

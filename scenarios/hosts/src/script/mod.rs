@@ -19,10 +19,15 @@ pub const LIBRARY: &str = concat!(include_str!("faults.sh"), include_str!("host.
 
 /// A step with its commands.
 pub struct Action {
+    /// Start time, relative to the start of the plan.
     pub at: Span,
+    /// Rollback time.
     pub until: Span,
+    /// Description of the step.
     pub text: String,
+    /// Precondition: all of these processes hold their roles when the fault starts.
     pub only_if: Vec<Holder>,
+    /// The commands that implement the step.
     pub shell: Shell,
 }
 

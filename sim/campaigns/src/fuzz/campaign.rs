@@ -55,8 +55,8 @@ impl Work<'_> {
     }
 }
 
-/// Runs every unfinished seed of `spec` until `stop` is set. Cases in progress are completed. `on_progress` is called on
-/// the calling thread.
+/// Runs every unfinished seed of `spec` until `stop` is set. Cases in progress are completed. `on_progress` is called
+/// on the calling thread.
 ///
 /// # Errors
 /// An error from `on_progress` stops the campaign and is returned.

@@ -28,8 +28,8 @@ pub struct SimulationSpec<P> {
 /// A host.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct HostSpec {
-    /// Key of the RNG streams of the host and its links, as [`faultline_types::random::named`] derives from a name; `None` uses
-    /// its position. Must be unique among hosts.
+    /// Key of the RNG streams of the host and its links, as [`faultline_types::random::named`] derives from a name;
+    /// `None` uses its position. Must be unique among hosts.
     pub stream: Option<u64>,
     /// The host's site.
     pub site: u16,

@@ -299,7 +299,7 @@ impl<M> Half<M> {
         tcp.ack_delay
     }
 
-    /// Whether ACKs must arrive as events, because the sender waits for one to go on.
+    /// Whether ACKs must arrive as events, because the sender waits for one before it continues.
     pub(crate) fn needs_acks(&self) -> bool {
         self.backoff > 0 || self.next < self.end() || self.blocked
     }

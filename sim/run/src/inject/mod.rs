@@ -1,7 +1,7 @@
 //! Applies a fault schedule to the simulation and undoes each fault when it ends.
 //!
-//! [`scope`] resolves a fault's targets, [`roles`] tracks the current holder of each role, [`apply`] applies the
-//! fault, and [`convert`] converts scenario types to engine types.
+//! [`scope`] resolves a fault's targets, [`faultline_analysis::timeline::roles`] tracks the current holder of each
+//! role, `apply` applies the fault, and `convert` converts scenario types to engine types.
 
 mod apply;
 mod convert;

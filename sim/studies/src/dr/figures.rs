@@ -10,7 +10,8 @@ pub struct Figures {
     pub rto: Option<Span>,
     /// RPO: age, at the disaster, of the oldest acknowledged record that is missing where service continues.
     pub rpo: Span,
-    /// Write outage of the worst producer, as `sim run` reports it ([`faultline_analysis::impact::Impact::write_outage`]).
+    /// Write outage of the worst producer, as `sim run` reports it
+    /// ([`faultline_analysis::impact::Impact::write_outage`]).
     pub write_outage: Span,
     /// Acknowledged records that are lost.
     pub lost: u64,

@@ -20,7 +20,7 @@ pub(super) enum SyncRule {
     Distance(u64),
     /// [`Defect::SyncIntervalMismatch`]: once the target offset is this far from its linear extrapolation.
     ///
-    /// [`Defect::SyncIntervalMismatch`]: crate::defect::Defect::SyncIntervalMismatch
+    /// [`Defect::SyncIntervalMismatch`]: faultline_types::defect::Defect::SyncIntervalMismatch
     Drift(u64),
 }
 
@@ -125,7 +125,7 @@ impl SyncStore {
     /// Translates a group's committed source offset to the target. The result is never ahead of what the group has
     /// read, and is `None` if no sync is old enough. `linear` selects [`Defect::LinearOffsetTranslation`].
     ///
-    /// [`Defect::LinearOffsetTranslation`]: crate::defect::Defect::LinearOffsetTranslation
+    /// [`Defect::LinearOffsetTranslation`]: faultline_types::defect::Defect::LinearOffsetTranslation
     pub(super) fn translate(&self, offset: u64, linear: bool) -> Option<u64> {
         let sync = self.0.iter().find(|sync| sync.upstream <= offset)?;
         let behind = offset - sync.upstream;

@@ -86,7 +86,8 @@ pub(super) struct WorkerGroup {
     session_until: Instant,
     /// The worker revokes its tasks if it has no coordinator by this time.
     revoke_tasks_at: Option<Instant>,
-    /// Time of the rebalance scheduled for withheld tasks. `pending_rebalance_at` is the same for the assignment in flight.
+    /// Time of the rebalance scheduled for withheld tasks. `pending_rebalance_at` is the same for the assignment in
+    /// flight.
     scheduled_rebalance_at: Option<Instant>,
     pending_rebalance_at: Option<Instant>,
     not_before: Instant,

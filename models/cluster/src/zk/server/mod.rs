@@ -171,6 +171,8 @@ pub struct Server {
     /// During a leader's shutdown: its learners' connections.
     learners_to_close: Vec<ConnId>,
     /// Whether [`Defect::SyncThreadSurvivesShutdown`] applies to the current shutdown.
+    ///
+    /// [`Defect::SyncThreadSurvivesShutdown`]: faultline_types::defect::Defect::SyncThreadSurvivesShutdown
     sync_thread_survives: bool,
     /// Whether this process has been leader, or follower, before and so has loaded that role's classes.
     has_led: bool,

@@ -233,6 +233,7 @@ impl MirrorConfig {
         Self::default().values()
     }
 
+    /// Converts a property value in milliseconds to a [`Span`].
     pub fn ms(ms: u32) -> Span {
         Span::from_ms(ms.into())
     }

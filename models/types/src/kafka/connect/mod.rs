@@ -17,15 +17,17 @@ use crate::id::TopicPartition;
 pub const UPSTREAM_BITS: u32 = 28;
 /// Bits in an offset sync for the difference between the downstream and the upstream offset.
 pub const SHIFT_BITS: u32 = 22;
-/// Maximum number of partitions in a flow, not counting heartbeats: the remaining bits of an offset sync hold the index.
+/// Maximum number of partitions in a flow, not counting heartbeats: the remaining bits of an offset sync hold the
+/// index.
 pub const MOST_PARTITIONS: u32 = (1 << (u64::BITS - UPSTREAM_BITS - SHIFT_BITS)) - 1;
 
 /// Facts about the rest of the deployment that a flow's workers depend on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Surroundings {
-    /// Whether the opposite direction is mirrored too. A real process then runs a worker for it, with or without heartbeats.
+    /// Whether the opposite direction is mirrored too. A real process then runs a worker for it, with or without
+    /// heartbeats.
     pub has_opposite_flow: bool,
-    /// If the source's groups may begin after the mirror, the partitions that they read and that `topics` accepts. Otherwise
-    /// the groups count as older than the mirror, although a simulation starts both at once.
+    /// If the source's groups may begin after the mirror, the partitions that they read and that `topics` accepts.
+    /// Otherwise the groups count as older than the mirror, although a simulation starts both at once.
     pub late_groups_read: Option<Arc<[TopicPartition]>>,
 }

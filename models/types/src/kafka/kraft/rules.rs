@@ -45,7 +45,7 @@ impl KraftRelease {
     /// # Errors
     /// Returns a description of the valid values.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let expected = || "a release of Kafka from 3.6 to 4.4, such as 4.4 or 3.9.1".to_owned();
+        let expected = || "a Kafka version from 3.6 to 4.4, such as 4.4 or 3.9.1".to_owned();
         Release::find(RELEASES, text).map(Self).ok_or_else(expected)
     }
 

@@ -281,8 +281,8 @@ fn cluster(out: &mut Text, cluster: &Cluster, topology: &Topology) {
     });
 }
 
-/// Returns the options in which the controllers differ from `of_all`. Misplaced options go back to the nodes that set them,
-/// so that the file gives the same warnings.
+/// Returns the options in which the controllers differ from `of_all`. Misplaced options go back to the nodes that set
+/// them, so that the file gives the same warnings.
 fn controller_options(kafka: &Kafka, of_all: &mut Vec<(&'static str, String)>) -> Vec<(&'static str, String)> {
     let (Some(quorum), Some(broker)) = (&kafka.quorum, kafka.brokers.first()) else { return Vec::new() };
     let mut own = changed(&quorum.config.values(), &quorum.of_brokers().values());

@@ -91,7 +91,7 @@ fn all_kinds_do_the_same_whatever_is_asked() {
                     assert!(done.iter().all(|d| *d == done[0]), "seed {seed}, step {step}: {done:?}");
                 }
                 5 if random.below(50) == 0 => {
-                    // A clone goes on as the original would, and so does a queue of another kind.
+                    // A clone continues as the original would, and so does a queue of another kind.
                     turn += 1;
                     let kinds = QueueKind::ALL.into_iter().cycle().skip(turn);
                     queues.iter_mut().zip(kinds).for_each(|(queue, kind)| queue.reorder(kind));

@@ -39,7 +39,7 @@
 //!
 //! [`ReplicaManager::answers`]: crate::kafka::replica::ReplicaManager::answers
 //!
-//! [`Observation::ControlledShutdownEnd`]: crate::observation::Observation::ControlledShutdownEnd
+//! [`Observation::ControlledShutdownEnd`]: faultline_types::observation::Observation::ControlledShutdownEnd
 
 mod kraft;
 mod zookeeper;
