@@ -28,9 +28,9 @@ fn each_strategy_has_its_expected_rto_and_rpo_after_a_site_loss() {
     // An operator has to decide to fail over. The loss is the rate times the mirror's latency; measured: 0 to 19
     // records at 200 records/s.
     let operator = Operator::default();
-    let [least, most] =
+    let [minimum, maximum] =
         [operator.detect.0 + operator.decide.0, operator.detect.1 + operator.decide.1 + operator.names.1];
-    assert!(passive.rto.is_some_and(|rto| rto >= least && rto <= most + Span::from_secs(10)), "{passive:?}");
+    assert!(passive.rto.is_some_and(|rto| rto >= minimum && rto <= maximum + Span::from_secs(10)), "{passive:?}");
     assert!(passive.lost <= 10 && passive.skipped == 0, "{passive:?}");
     // Committed offsets are up to two minutes old; measured: 25 to 90 s of records.
     assert!((20 * 50..=120 * 50).contains(&passive.again), "{passive:?}");

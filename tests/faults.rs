@@ -130,11 +130,11 @@ fn a_coordinator_whose_clock_is_fast_waits_for_members_by_that_clock() {
          - {at: 20s, for: 40s, fault: cut, from: app, to: [k1, k2, k3], direction: both",
         "{host: app, group: readers, options: {session.timeout.ms: 10000}}",
     );
-    let (mut heard, mut silent) = (None, None);
+    let (mut last_contact, mut silent) = (None, None);
     let finished = watch(&scenario, 1, |observed: &Observed| match observed.what {
-        Observation::MemberHeard { .. } if silent.is_none() => heard = Some(observed.at),
+        Observation::MemberHeard { .. } if silent.is_none() => last_contact = Some(observed.at),
         Observation::MemberRemoved { reason: RemovalReason::SessionTimeout, .. } => {
-            silent = silent.or(heard.map(|heard| observed.at.since(heard)));
+            silent = silent.or(last_contact.map(|last_contact| observed.at.since(last_contact)));
         }
         _ => {}
     });

@@ -51,8 +51,8 @@ fn idle_topics_are_not_unavailable() {
 fn nothing_is_an_outage_once_the_producers_have_stopped() {
     let scenario = scenario("end-of-run-outage");
     assert_eq!(failures(&run(&scenario, 1)), Vec::<String>::new());
-    let (story, _) = report(&scenario, 1);
-    assert!(!story.iter().any(|line| line.contains("had not resumed")), "{story:#?}");
+    let (report_text, _) = report(&scenario, 1);
+    assert!(!report_text.iter().any(|line| line.contains("had not resumed")), "{report_text:#?}");
 }
 
 #[test]
@@ -71,9 +71,9 @@ fn a_graceful_shutdown_closes_the_session_and_a_kill_lets_it_expire() {
 
 #[test]
 fn the_timeline_shows_when_and_where_records_are_lost() {
-    let (story, figures) = report(&scenario("end-of-run-outage"), 1);
-    let doomed = story.iter().find(|line| line.contains("is a stale leader of topic-0-0 and still acknowledges"));
-    assert!(doomed.is_some_and(|line| line.contains(" lost: ")), "{story:#?}");
+    let (report_text, figures) = report(&scenario("end-of-run-outage"), 1);
+    let doomed = report_text.iter().find(|line| line.contains("is a stale leader of topic-0-0 and still acknowledges"));
+    assert!(doomed.is_some_and(|line| line.contains(" lost: ")), "{report_text:#?}");
     assert!(figures.lost.records > 0, "{figures:?}");
 }
 
@@ -81,9 +81,9 @@ fn the_timeline_shows_when_and_where_records_are_lost() {
 fn an_isolated_leader_does_not_expand_the_isr() {
     // Longer than `replica.lag.time.max.ms`: the leader requests a smaller ISR, but the request never arrives.
     let longer = text("end-of-run-outage").replace("for: 20s", "for: 45s").replace("faults: 40s", "faults: 60s");
-    let (story, _) = report(&Scenario::parse("longer", &longer).expect("the cut fits its phase"), 1);
-    let first = |words: &str| story.iter().position(|line| line.contains(words));
-    assert!(first("f0 ends").is_some() && first("f0 ends") < first("expands the ISR"), "{story:#?}");
+    let (report_text, _) = report(&Scenario::parse("longer", &longer).expect("the cut fits its phase"), 1);
+    let first = |words: &str| report_text.iter().position(|line| line.contains(words));
+    assert!(first("f0 ends").is_some() && first("f0 ends") < first("expands the ISR"), "{report_text:#?}");
 }
 
 #[test]
@@ -92,13 +92,16 @@ fn one_outage_is_over_before_the_next_one_begins() {
     let scenario = scenarios::library::find("hung-event-thread").expect("it is built in").scenario();
     let scenario = scenario.expect("it is valid");
     for seed in 19..23 {
-        let (story, _) = report(&scenario, seed);
+        let (report_text, _) = report(&scenario, seed);
         let is_of_outage = |line: &&String| line.contains("cannot write to") || line.contains("all partitions again");
         let mut begins: Vec<_> =
-            story.iter().filter(is_of_outage).map(|line| line.contains("cannot write to")).collect();
+            report_text.iter().filter(is_of_outage).map(|line| line.contains("cannot write to")).collect();
         // An outage begins with one line for each set of producers that it affects alike.
         begins.dedup_by(|one, other| *one && *other);
-        assert!(!begins.is_empty() && begins.chunks(2).all(|pair| pair == [true, false]), "seed {seed}: {story:#?}");
+        assert!(
+            !begins.is_empty() && begins.chunks(2).all(|pair| pair == [true, false]),
+            "seed {seed}: {report_text:#?}"
+        );
     }
 }
 

@@ -113,7 +113,8 @@ fn a_worker_that_stops_gracefully_causes_no_duplicates() {
 fn a_random_seed_finds_a_group_that_skips_records_on_failover() {
     let scenario = scenario("mirror-restart-then-source-lost");
     let shown = scenario.demonstrates.as_ref().unwrap();
-    let broken = |seed: &u64| failures(&run(&scenario, *seed)).iter().any(|complaint| complaint.contains(&shown.law));
+    let broken =
+        |seed: &u64| failures(&run(&scenario, *seed)).iter().any(|error_message| error_message.contains(&shown.law));
     assert!(
         (0..u64::from(shown.within)).any(|seed| broken(&seed)),
         "no seed below {} violates the invariant",

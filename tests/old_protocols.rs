@@ -52,7 +52,7 @@ fn protocol_2_6_passes_the_invariants() {
 
 /// Broker 3 pauses for longer than its session, while brokers 2 and 4 are cut off from broker 1. A leader that cannot
 /// reach the controller adds broker 3 back to the ISR before it has registered again.
-const UNTOLD_LEADER: &str = "
+const STALE_LEADER: &str = "
 name: untold-leader
 topology:
   sites: [london, frankfurt]
@@ -97,7 +97,7 @@ schedule:
 
 #[test]
 fn an_isr_write_from_stale_metadata_is_reported_but_allowed() {
-    let scenario = Scenario::parse("untold-leader.yaml", UNTOLD_LEADER).expect("a valid scenario");
+    let scenario = Scenario::parse("untold-leader.yaml", STALE_LEADER).expect("a valid scenario");
     let mut permitted = 0;
     for seed in 0..4 {
         let finished = run(&scenario, seed);

@@ -26,7 +26,7 @@ fn violations(finished: &Finished) -> Vec<String> {
     finished.judgement.broken().map(|(_, violation)| violation.to_string()).collect()
 }
 
-fn is_excused_by(finished: &Finished, permit: Permit) -> bool {
+fn is_allowed_by(finished: &Finished, permit: Permit) -> bool {
     finished.judgement.reports.iter().flat_map(|report| &report.notes).any(|note| note.contains(permit.reason()))
 }
 
@@ -63,7 +63,7 @@ fn a_cluster_that_cannot_survive_does_not_recover_and_violates_nothing() {
     ] {
         let finished = run(&with_fault(base, fault), 0);
         assert_eq!((violations(&finished), finished.judgement.recovery), (Vec::new(), None), "{base}: {fault}");
-        assert!(is_excused_by(&finished, permit), "{base}: {fault}");
+        assert!(is_allowed_by(&finished, permit), "{base}: {fault}");
         assert!(finished.outcome.ended - finished.start < Span::from_secs(240), "{base}: {}", finished.outcome.ended);
     }
 }

@@ -8,9 +8,9 @@ use crate::{failures, run, scenario};
 /// Number of seeds to run; `sim survey` runs more.
 const SEEDS: u64 = 30;
 /// Minimum percentage of seeds that must reach each state. Below it, the profile is too mild to test recovery.
-const LEAST_PERCENT: u64 = 10;
+const MIN_PERCENT: u64 = 10;
 /// Needs `unclean.leader.election.enable`, which the stretch cluster leaves off.
-const NOT_WANTED: &str = "unclean election";
+const EXCLUDED_STATE: &str = "unclean election";
 
 #[test]
 fn each_state_is_reached_by_a_tenth_of_the_seeds_without_a_violation() {
@@ -18,8 +18,8 @@ fn each_state_is_reached_by_a_tenth_of_the_seeds_without_a_violation() {
     let coverages: Vec<Coverage> = (0..SEEDS).into_par_iter().map(|seed| one(&scenario, seed)).collect();
     for (index, (word, _)) in Coverage::default().flags().into_iter().enumerate() {
         let reached = coverages.iter().filter(|coverage| coverage.flags()[index].1).count() as u64;
-        let enough = reached * 100 >= SEEDS * LEAST_PERCENT;
-        assert!(enough || word == NOT_WANTED, "{word}: {reached} of {SEEDS} seeds");
+        let enough = reached * 100 >= SEEDS * MIN_PERCENT;
+        assert!(enough || word == EXCLUDED_STATE, "{word}: {reached} of {SEEDS} seeds");
     }
 }
 

@@ -51,14 +51,14 @@ fn with_bystander(scenario: &Scenario) -> Scenario {
 }
 
 /// Shrinks a failure, checks every guarantee about the result, and returns it.
-fn check(defect: Defect, most_faults: usize) -> Shrunk {
+fn check(defect: Defect, max_faults: usize) -> Shrunk {
     let whole = with_defect(defect);
     let (seed, broken) = failure(&whole);
     let shrunk = shrink_seed(&whole, seed, &broken.law, 2);
     let small = &shrunk.case.scenario;
     let context = format!("{defect}, seed {seed}, {}:\n{}", broken.law, small.to_yaml());
     assert!(!shrunk.cut && shrunk.minimal.is_some(), "{context}");
-    assert!(small.faults.len() <= most_faults, "{context}");
+    assert!(small.faults.len() <= max_faults, "{context}");
     assert!(small.topology.hosts.len() < whole.topology.hosts.len(), "{context}");
     let read = Scenario::parse("small.yaml", &small.to_yaml()).unwrap_or_else(|errors| panic!("{errors:?}\n{context}"));
     assert_eq!(invariant_of(&read, seed).as_ref(), Some(&broken.law), "{context}");

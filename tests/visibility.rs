@@ -13,7 +13,7 @@ use sim::run::Run;
 use crate::scenario;
 
 /// Returns the client events of a run, and the znode changes as read at the first ZooKeeper server.
-fn seen_from_outside(scenario: &Scenario) -> (Vec<Observed>, Instant) {
+fn external_observations(scenario: &Scenario) -> (Vec<Observed>, Instant) {
     let server = scenario.deployment().zookeepers().next().expect("there is an ensemble").1;
     let mut seen = Vec::new();
     let mut watcher = |observed: &Observed| {
@@ -57,7 +57,7 @@ fn count(judgement: &CheckResults, is: fn(&Outcome) -> bool) -> usize {
 fn missing_observations_are_not_violations_and_a_loss_is_found() {
     let mut scenario = scenario("wan-cut-one-controller");
     scenario.phases.faults = Span::from_secs(20);
-    let (mut seen, ended) = seen_from_outside(&scenario);
+    let (mut seen, ended) = external_observations(&scenario);
     let healthy = check(&scenario, &seen, ended);
     assert_eq!(healthy.broken().map(|(name, violation)| format!("{name}: {violation}")).collect::<Vec<_>>(), [""; 0]);
     assert!(count(&healthy, |outcome| *outcome == Outcome::Held) >= 12, "{:?}", healthy.reports);

@@ -50,10 +50,10 @@ fn folder() -> tempfile::TempDir {
 fn a_passing_run_prints_its_report_and_its_recording_replays() {
     let folder = folder();
     let run = sim(folder.path(), &["--seed", "7", "--duration", "60s", "--record", "seven.flt"]);
-    let story = text(&run);
-    assert_eq!(run.status.code(), Some(0), "{story}{}", errors(&run));
+    let report_text = text(&run);
+    assert_eq!(run.status.code(), Some(0), "{report_text}{}", errors(&run));
     for part in ["scenario   stretch-cluster (seed 7)", "\nTimeline (", "\nMetrics (", "fingerprint "] {
-        assert!(story.contains(part), "`{part}` is missing in:\n{story}");
+        assert!(report_text.contains(part), "`{part}` is missing in:\n{report_text}");
     }
     let replay = sim(folder.path(), &["replay", "seven.flt"]);
     assert_eq!(replay.status.code(), Some(0), "{}", errors(&replay));
@@ -61,7 +61,7 @@ fn a_passing_run_prints_its_report_and_its_recording_replays() {
         let at = text.find("fingerprint ").expect("a fingerprint is printed") + "fingerprint ".len();
         text[at..at + 16].to_owned()
     };
-    assert_eq!(fingerprint(&story), fingerprint(&text(&replay)));
+    assert_eq!(fingerprint(&report_text), fingerprint(&text(&replay)));
 }
 
 #[test]
@@ -70,12 +70,12 @@ fn a_run_that_loses_data_exits_with_1_and_writes_a_replay_file() {
     let lossy = (0..10).map(|seed| (seed, sim(folder.path(), &["run", "acks-1-loss", "--seed", &seed.to_string()])));
     let (seed, run) =
         lossy.into_iter().find(|(_, run)| run.status.code() == Some(1)).expect("one seed of ten loses data");
-    let story = text(&run);
-    assert!(story.contains("FAIL  expectation not met: expect: permitted_losses"), "{story}");
+    let report_text = text(&run);
+    assert!(report_text.contains("FAIL  expectation not met: expect: permitted_losses"), "{report_text}");
     let line = format!("run it again     cargo run -p sim -- run acks-1-loss --seed {seed}");
-    assert!(story.contains(&line), "{story}");
+    assert!(report_text.contains(&line), "{report_text}");
     let file = format!("acks-1-loss-{seed}.flt");
-    assert!(story.contains(&format!("replay {file}")), "{story}");
+    assert!(report_text.contains(&format!("replay {file}")), "{report_text}");
     let replay = sim(folder.path(), &["replay", &file]);
     assert!(text(&replay).contains("the same run"), "{}{}", text(&replay), errors(&replay));
     assert!(text(&replay).contains("FAIL  expectation not met: expect: permitted_losses"), "{}", text(&replay));
@@ -160,12 +160,15 @@ fn a_known_violation_is_counted_and_other_violations_still_fail() {
             sim(folder.path(), &[&["run", "reset-to-start-on-out-of-range", "--record", "it.flt"], invariant].concat());
         (output.status.code(), text(&output))
     };
-    let (code, story) = run(&[]);
+    let (code, report_text) = run(&[]);
     assert_eq!(code, Some(1));
-    assert!(story.contains("FAIL  R-NO-FULL-TRUNCATION violated"), "{story}");
-    let (code, story) = run(&["--known-breach", "R-NO-FULL-TRUNCATION"]);
-    assert_eq!(code, Some(0), "{story}");
-    assert!(story.contains("the scenario lists this as a known violation\n    R-NO-FULL-TRUNCATION "), "{story}");
+    assert!(report_text.contains("FAIL  R-NO-FULL-TRUNCATION violated"), "{report_text}");
+    let (code, report_text) = run(&["--known-breach", "R-NO-FULL-TRUNCATION"]);
+    assert_eq!(code, Some(0), "{report_text}");
+    assert!(
+        report_text.contains("the scenario lists this as a known violation\n    R-NO-FULL-TRUNCATION "),
+        "{report_text}"
+    );
     // The replay file stores the known violations.
     assert_eq!(sim(folder.path(), &["replay", "it.flt"]).status.code(), Some(0));
     let output = sim(folder.path(), &["run", "hw-truncation", "--known-breach", "R-CANDIDATE-COMPLETE"]);
@@ -198,10 +201,10 @@ fn a_cluster_runs_from_its_own_configuration_files() {
     let zoo = library.join("zoo.cfg").display().to_string();
     let args = ["run", "--server-properties", &pattern, "--zoo-cfg", &zoo, "--seed", "1", "--duration", "10s"];
     let run = sim(folder().path(), &args);
-    let story = text(&run);
-    assert_eq!(run.status.code(), Some(0), "{story}{}", errors(&run));
-    assert!(story.contains("assumed: "), "{story}");
-    assert!(story.contains("4 brokers"), "{story}");
+    let report_text = text(&run);
+    assert_eq!(run.status.code(), Some(0), "{report_text}{}", errors(&run));
+    assert!(report_text.contains("assumed: "), "{report_text}");
+    assert!(report_text.contains("4 brokers"), "{report_text}");
 }
 
 /// A broker configuration template with a placeholder, encoded in Latin-1.
@@ -226,8 +229,8 @@ fn an_imported_cluster_is_a_scenario_like_any_other() {
     let light = ["--topics", "1", "--rate", "10", "--duration", "12s"];
     assert!(run(&[&["run", "My cluster.yaml"][..], &light].concat()).contains("scenario   my-cluster"));
     let own = ["--cluster", "server.properties", "--sites", "2"];
-    let story = run(&[&["run", "rolling-restart"][..], &own, &["--topics", "1", "--rate", "10"]].concat());
-    assert!(story.contains("skipped: ") && story.contains("broker3"), "{story}");
+    let report_text = run(&[&["run", "rolling-restart"][..], &own, &["--topics", "1", "--rate", "10"]].concat());
+    assert!(report_text.contains("skipped: ") && report_text.contains("broker3"), "{report_text}");
     let output = sim(folder.path(), &["run", "--sites", "2"]);
     assert!(errors(&output).contains("--sites applies only to your own cluster"), "{}", errors(&output));
 }
@@ -267,13 +270,13 @@ fn a_failing_run_shrinks_to_a_replay_file_and_a_scenario_with_the_same_failure()
     let run = sim(folder.path(), &["run", "hw-truncation", "--seed", "0", "--quiet"]);
     assert_eq!(run.status.code(), Some(1), "{}{}", text(&run), errors(&run));
     let shrunk = sim(folder.path(), &["shrink", "hw-truncation-0.flt", "--jobs", "2"]);
-    let story = text(&shrunk);
-    assert_eq!(shrunk.status.code(), Some(0), "{story}{}", errors(&shrunk));
+    let report_text = text(&shrunk);
+    assert_eq!(shrunk.status.code(), Some(0), "{report_text}{}", errors(&shrunk));
     for part in ["before", "after", "1-minimal: ", "robust: ", " replay hw-truncation-0.min.flt"] {
-        assert!(story.contains(part), "`{part}` is missing in:\n{story}");
+        assert!(report_text.contains(part), "`{part}` is missing in:\n{report_text}");
     }
     assert!(errors(&shrunk).starts_with("shrinking  hw-truncation (seed 0): "), "{}", errors(&shrunk));
-    let invariant = story.lines().find_map(|line| line.strip_prefix("FAIL  ")).expect("the invariant is named");
+    let invariant = report_text.lines().find_map(|line| line.strip_prefix("FAIL  ")).expect("the invariant is named");
     let invariant = invariant.split(' ').next().expect("the invariant has a name").to_owned();
     let replay = sim(folder.path(), &["replay", "hw-truncation-0.min.flt"]);
     assert_eq!(replay.status.code(), Some(1), "{}", errors(&replay));
@@ -326,7 +329,7 @@ fn shrink_distinguishes_a_passing_run_from_bad_input() {
 #[test]
 fn compound_faults_need_brokers() {
     let folder = folder();
-    let told = |name: &str, kinds: &str| {
+    let output_text = |name: &str, kinds: &str| {
         let scenario = scenarios::library::find(name).expect("it is in the library").scenario();
         let mut scenario = scenario.unwrap_or_else(|errors| panic!("{errors:?}"));
         (scenario.faults, scenario.chaos) = (Vec::new(), None);
@@ -336,21 +339,21 @@ fn compound_faults_need_brokers() {
         std::fs::write(folder.path().join("story.yaml"), text).expect("the file can be written");
         sim(folder.path(), &["run", "story.yaml", "--seed", "2", "--duration", "60s"])
     };
-    let see_saw = told("stretch-cluster", "see-saw: 1");
+    let see_saw = output_text("stretch-cluster", "see-saw: 1");
     let begun = text(&see_saw).lines().filter(|line| line.starts_with("schedule   f")).count();
     assert!(begun >= 2, "a compound fault consists of several faults: {}{}", text(&see_saw), errors(&see_saw));
-    let refused = told("zookeeper-2-2-cut", "see-saw: 1");
+    let refused = output_text("zookeeper-2-2-cut", "see-saw: 1");
     assert_eq!(refused.status.code(), Some(2), "{}", text(&refused));
     assert!(errors(&refused).contains("see-saw need brokers; set their weights to 0"), "{}", errors(&refused));
 }
 
 #[test]
 fn an_idle_partition_is_not_reported_as_an_outage() {
-    let story = |args: &[&str]| text(&sim(folder().path(), &[&["run", "--rate", "20", "--cut"], args].concat()));
-    let calm = story(&["1s", "--partitions", "100"]);
+    let report_text = |args: &[&str]| text(&sim(folder().path(), &[&["run", "--rate", "20", "--cut"], args].concat()));
+    let calm = report_text(&["1s", "--partitions", "100"]);
     assert!(!calm.contains("cannot write to") && !calm.contains("had not resumed"), "{calm}");
     assert!(calm.contains("PASS  ") && !calm.contains("To look into"), "{calm}");
-    let cut = story(&["40s", "--partitions", "2"]);
+    let cut = report_text(&["40s", "--partitions", "2"]);
     assert!(cut.contains(" cannot write to "), "{cut}");
     assert!(cut.contains("all running producers can write to all partitions again"), "{cut}");
     assert!(cut.contains("DEGRADED  ") && cut.contains(" could not write to "), "{cut}");
@@ -490,9 +493,12 @@ fn an_experiment_runs_unmodified_and_writes_a_journal_and_a_result() {
     let load = ["--duration", "30s", "--topics", "1", "--partitions", "4", "--rate", "20"];
     let files = ["--journal", "journal.json", "--result", "result.txt"];
     let run = sim(folder.path(), &[&["run", "less.json", "--seed", "1"][..], &load, &files].concat());
-    let told = text(&run);
-    assert_eq!(run.status.code(), Some(1), "{told}{}", errors(&run));
-    assert!(told.contains("expectation not met: in sync: under_replicated 0 at 20s; measured "), "{told}");
+    let output_text = text(&run);
+    assert_eq!(run.status.code(), Some(1), "{output_text}{}", errors(&run));
+    assert!(
+        output_text.contains("expectation not met: in sync: under_replicated 0 at 20s; measured "),
+        "{output_text}"
+    );
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).expect("it is there");
     let journal: serde_json::Value = serde_json::from_str(&read("journal.json")).expect("it is JSON");
     let met = |moment: &str| &journal["steady_states"][moment]["steady_state_met"];

@@ -15,16 +15,16 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 /// The exit status and output of a program.
-struct Ran {
+struct ProcessOutput {
     status: Option<i32>,
     out: String,
     err: String,
 }
 
-fn run(command: &mut Command) -> Ran {
+fn run(command: &mut Command) -> ProcessOutput {
     let Output { status, stdout, stderr } = command.output().expect("the program starts");
     let text = |bytes| String::from_utf8(bytes).expect("output is UTF-8");
-    Ran { status: status.code(), out: text(stdout), err: text(stderr) }
+    ProcessOutput { status: status.code(), out: text(stdout), err: text(stderr) }
 }
 
 /// A temporary directory in which programs run, with its `bin` first on their path.
@@ -58,7 +58,7 @@ impl Directory {
         command
     }
 
-    fn sim(&self, args: &[&str]) -> Ran {
+    fn sim(&self, args: &[&str]) -> ProcessOutput {
         run(self.command(env!("CARGO_BIN_EXE_sim")).args(args))
     }
 

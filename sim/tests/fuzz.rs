@@ -120,8 +120,8 @@ fn a_defect_is_found_grouped_and_its_replay_verifies() {
         command.current_dir(folder.path()).arg("fuzz").args(args).args(reports);
         command.args(["--partitions", "2", "--rate", "20"]).output().expect("the binary runs")
     };
-    let story = text(&found);
-    assert_eq!(found.status.code(), Some(1), "{story}");
+    let report_text = text(&found);
+    assert_eq!(found.status.code(), Some(1), "{report_text}");
     let summary: serde_json::Value =
         serde_json::from_str(&fs::read_to_string(folder.path().join("summary.json")).unwrap()).expect("JSON");
     let groups = summary["groups"].as_array().expect("groups");
@@ -129,8 +129,8 @@ fn a_defect_is_found_grouped_and_its_replay_verifies() {
     assert_eq!(groups.iter().map(|group| group["schedules"].as_u64().unwrap()).sum::<u64>(), summary["failures"]);
     for group in groups {
         let (invariant, seed) = (group["law"].as_str().unwrap(), group["smallest_seed"].as_u64().unwrap());
-        assert!(story.contains(&format!("::error title={invariant} (seed {seed})::")), "{story}");
-        assert!(story.contains(&format!(" --seeds {seed}..{}", seed + 1)), "{story}");
+        assert!(report_text.contains(&format!("::error title={invariant} (seed {seed})::")), "{report_text}");
+        assert!(report_text.contains(&format!(" --seeds {seed}..{}", seed + 1)), "{report_text}");
         let file = format!("out/{}", group["replay"].as_str().unwrap());
         let mut replay = Command::new(env!("CARGO_BIN_EXE_sim"));
         let replay = replay.current_dir(folder.path()).args(["replay", &file]).output().unwrap();
@@ -290,8 +290,8 @@ fn collect(runner: &impl Runner) -> BTreeMap<u64, (CaseResult, Option<Box<Record
     let spec = small_spec();
     let mut found = BTreeMap::new();
     let stop = AtomicBool::new(false);
-    let collected = campaign::run(&spec, &spec.swarm().unwrap(), runner, 2, &|_| false, &stop, &mut |news| {
-        if let CampaignEvent::Finished(result, record) = news {
+    let collected = campaign::run(&spec, &spec.swarm().unwrap(), runner, 2, &|_| false, &stop, &mut |event| {
+        if let CampaignEvent::Finished(result, record) = event {
             found.insert(result.seed, (result, record));
         }
         Ok::<(), std::convert::Infallible>(())
@@ -303,12 +303,12 @@ fn collect(runner: &impl Runner) -> BTreeMap<u64, (CaseResult, Option<Box<Record
 #[test]
 fn a_panic_is_a_replayable_failure_and_the_campaign_continues() {
     let planted = collect(&PanickingRunner);
-    let sound = collect(&Forks);
+    let baseline = collect(&Forks);
     assert_eq!(planted.len(), 8);
     for (seed, (result, record)) in &planted {
         if *seed != 3 {
             // A case that runs from the start equals the one forked from the shared warm-up.
-            assert_eq!(result, &sound[seed].0);
+            assert_eq!(result, &baseline[seed].0);
             continue;
         }
         let failure = result.failure.as_ref().expect("a panic is a failure");

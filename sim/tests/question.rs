@@ -26,9 +26,9 @@ fn a_wan_cut_is_the_only_fault_of_an_imported_cluster() {
     let folder = folder();
     let files = ["--server-properties", &sample("broker-*.properties"), "--zoo-cfg", &sample("zoo.cfg")];
     let run = sim(folder.path(), &[&["run"], &files[..], &["--cut", "40s", "--seed", "1"]].concat());
-    let story = text(&run);
-    assert_eq!(run.status.code(), Some(0), "{story}");
-    let schedule: Vec<&str> = story.lines().filter(|line| line.starts_with("schedule ")).collect();
+    let report_text = text(&run);
+    assert_eq!(run.status.code(), Some(0), "{report_text}");
+    let schedule: Vec<&str> = report_text.lines().filter(|line| line.starts_with("schedule ")).collect();
     assert_eq!(schedule, ["schedule   f0 at +10.000 for 40.000 s: wan: cut london <-> frankfurt"]);
 }
 
@@ -65,8 +65,11 @@ fn files_without_sites_get_two_when_a_wan_is_needed() {
     for args in
         [&["run", "--cut", "20s"][..], &["survey", "--cut", "20s", "--seeds", "0..1"], &["run", "one-way-wan-cut"]]
     {
-        let (status, story) = run_small(&[args, &["--cluster", "*"]].concat());
-        assert!(status == Some(0) && story.contains(assumed) && story.contains("jaas.conf, myid"), "{args:?}: {story}");
+        let (status, report_text) = run_small(&[args, &["--cluster", "*"]].concat());
+        assert!(
+            status == Some(0) && report_text.contains(assumed) && report_text.contains("jaas.conf, myid"),
+            "{args:?}: {report_text}"
+        );
     }
     assert!(!run_small(&["run", "--duration", "20s", "--cluster", "*"]).1.contains("site-2"), "no WAN is needed");
     assert_eq!(
@@ -75,8 +78,8 @@ fn files_without_sites_get_two_when_a_wan_is_needed() {
         "an explicit --sites wins"
     );
     std::fs::write(folder.path().join("one.properties"), "broker.id=1\nzookeeper.connect=localhost:2181\n").unwrap();
-    let (status, story) = run_small(&["run", "--cut", "20s", "--cluster", "one.properties"]);
-    assert!(status == Some(2) && story.contains("--brokers 3"), "{story}");
+    let (status, report_text) = run_small(&["run", "--cut", "20s", "--cluster", "one.properties"]);
+    assert!(status == Some(2) && report_text.contains("--brokers 3"), "{report_text}");
     assert_eq!(run_small(&["run", "--cut", "20s", "--cluster", "one.properties", "--brokers", "3"]).0, Some(0));
 }
 
@@ -89,14 +92,14 @@ fn each_class_of_finding_is_reported_when_it_occurs() {
              workload: {{topics: 1, records_per_second: 10}}\nschedule: {{faults: [{faults}]}}\n"
         );
         std::fs::write(folder.path().join("it.yaml"), scenario).expect("a file can be written");
-        let story = text(&sim(folder.path(), &["run", "it.yaml"]));
-        assert!(story.contains("\nMetrics ("), "{faults}");
-        story
+        let report_text = text(&sim(folder.path(), &["run", "it.yaml"]));
+        assert!(report_text.contains("\nMetrics ("), "{faults}");
+        report_text
     };
     let classes = |options: &str, faults: &str| -> Vec<String> {
-        let story = report(options, faults);
+        let report_text = report(options, faults);
         let lines =
-            story.lines().skip_while(|line| *line != "To look into").skip(1).take_while(|line| !line.is_empty());
+            report_text.lines().skip_while(|line| *line != "To look into").skip(1).take_while(|line| !line.is_empty());
         lines.map(|line| line[..19].trim().to_owned()).collect()
     };
     assert_eq!(classes("", "{at: 5s, for: 10ms, fault: pause, process: broker1}"), [""; 0]);
@@ -154,7 +157,8 @@ fn an_invalid_cut_is_refused_with_what_would_be_valid() {
 
 #[test]
 fn keep_going_reports_the_violation_and_records_the_run_up_to_it() {
-    let fingerprint = |story: &str| story.lines().find(|line| line.contains("fingerprint ")).map(str::to_owned);
+    let fingerprint =
+        |report_text: &str| report_text.lines().find(|line| line.contains("fingerprint ")).map(str::to_owned);
     let (plain, on) = (folder(), folder());
     let short = sim(plain.path(), &["run", "no-min-isr"]);
     let long = sim(on.path(), &["run", "no-min-isr", "--keep-going"]);
@@ -212,10 +216,10 @@ fn a_survey_writes_ci_reports_and_resumes() {
     let args =
         ["survey", "no-min-isr", "--verbose", "--seeds", "2", "--out", "kept", "--junit", "s.xml", "--json", "s.json"];
     let first = sim(folder.path(), &[&args[..], &["--annotate", "github"]].concat());
-    let story = text(&first);
-    assert_eq!(first.status.code(), Some(1), "{story}{}", String::from_utf8_lossy(&first.stderr));
+    let report_text = text(&first);
+    assert_eq!(first.status.code(), Some(1), "{report_text}{}", String::from_utf8_lossy(&first.stderr));
     for part in ["2 of 2 runs failed", "run no-min-isr --seed 0", "::error title=R-ACK-RULE", "invariants: checks"] {
-        assert!(story.contains(part), "`{part}` is missing in:\n{story}");
+        assert!(report_text.contains(part), "`{part}` is missing in:\n{report_text}");
     }
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap();
     assert!(read("s.xml").contains("<testsuite name=\"sim survey no-min-isr\" tests=\"2\""), "{}", read("s.xml"));

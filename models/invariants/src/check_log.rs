@@ -379,7 +379,7 @@ struct Tally {
     judged: u64,
     permitted: [u64; PERMITS],
     violation: Option<Violation>,
-    not_judged: Option<&'static str>,
+    unchecked_reason: Option<&'static str>,
     longest_wait: Option<Span>,
     figure: Option<String>,
     known: bool,
@@ -474,7 +474,7 @@ impl CheckLog {
 
     /// Records why the invariant could not be checked.
     pub(super) fn not_checked(&mut self, invariant: Invariant, why: &'static str) {
-        self.tallies[invariant as usize].not_judged = Some(why);
+        self.tallies[invariant as usize].unchecked_reason = Some(why);
     }
 
     /// Sets the invariant's measurement, as text.
@@ -499,7 +499,7 @@ impl CheckLog {
 
 impl Tally {
     fn report(&self, invariant: Invariant) -> InvariantReport {
-        let outcome = match (&self.violation, self.unobservable.or(self.not_judged)) {
+        let outcome = match (&self.violation, self.unobservable.or(self.unchecked_reason)) {
             (Some(violation), _) => Outcome::Broken(violation.clone()),
             (None, Some(why)) => Outcome::NotJudged(why),
             (None, None) if self.judged == 0 => Outcome::NotExercised,

@@ -199,8 +199,8 @@ mod tests {
         let fields = BTreeMap::from([("build", "faultline 9.0.0 (abc)"), ("more", "")]);
         ciborium::into_writer(&fields, &mut coming).expect("it is encoded");
         for (version, body, build) in [(2, old, "faultline 0.0.1"), (5, coming, "faultline 9.0.0 (abc)")] {
-            let said = complaint(&framed(version, body.len() as u64, &body, checksum(&body)));
-            assert!(said.ends_with(&format!("; replay it with {build}")), "{said}");
+            let message = error_message(&framed(version, body.len() as u64, &body, checksum(&body)));
+            assert!(message.ends_with(&format!("; replay it with {build}")), "{message}");
         }
     }
 
@@ -216,7 +216,7 @@ mod tests {
         assert!(kind.is_socket(), "{kind:?}");
     }
 
-    fn complaint(bytes: &[u8]) -> String {
+    fn error_message(bytes: &[u8]) -> String {
         parse(Path::new("x.flt"), bytes).expect_err("the bytes are not a replay file").to_string()
     }
 
@@ -250,9 +250,9 @@ mod tests {
             ),
         ];
         for (bytes, expected) in table {
-            assert_eq!(complaint(&bytes), expected);
+            assert_eq!(error_message(&bytes), expected);
         }
-        let undecodable = complaint(&framed(VERSION, 9, &body, checksum(&body)));
+        let undecodable = error_message(&framed(VERSION, 9, &body, checksum(&body)));
         assert!(undecodable.starts_with("x.flt: damaged replay file: "), "{undecodable}");
     }
 }

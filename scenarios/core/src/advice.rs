@@ -15,7 +15,7 @@ const SESSION_MS: u32 = 18_000;
 /// `tickTime` in ZooKeeper's sample configuration; the built-in default is 3000.
 const TICK_MS: u32 = 2_000;
 /// Lowest `syncLimit` to recommend. Below it, the leader drops a follower that is one tick late.
-const LEAST_SYNC_LIMIT: u32 = 2;
+const MIN_SYNC_LIMIT: u32 = 2;
 
 /// Returns a warning for each setting of the cluster that does less in its Kafka release than it seems to.
 pub fn ineffective_settings(scenario: &Scenario) -> Vec<String> {
@@ -83,19 +83,20 @@ impl SessionsAtRisk {
     }
 
     /// Returns the maximum time a leader keeps leading after losing its quorum.
-    fn in_office(&self) -> Span {
-        in_office(self.sync_limit, self.tick_time)
+    fn max_time_leading_without_quorum(&self) -> Span {
+        max_time_leading_without_quorum(self.sync_limit, self.tick_time)
     }
 }
 
 impl fmt::Display for SessionsAtRisk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (session, in_office) = (show_span(self.session), show_span(self.in_office()));
-        let verb = if self.in_office() < self.session { "may expire" } else { "expires" };
+        let (session, max_time_leading_without_quorum) =
+            (show_span(self.session), show_span(self.max_time_leading_without_quorum()));
+        let verb = if self.max_time_leading_without_quorum() < self.session { "may expire" } else { "expires" };
         write!(
             f,
             "a network partition between the sites {verb} brokers' ZooKeeper sessions even though neither side has a \
-             quorum: an isolated leader keeps leading for up to (`syncLimit` {} + 1) x `tickTime` {} ms = {in_office}, \
+             quorum: an isolated leader keeps leading for up to (`syncLimit` {} + 1) x `tickTime` {} ms = {max_time_leading_without_quorum}, \
              and the session timeout is {session}. Partition leaders and the controller then move, and two controllers \
              can be active at once.",
             self.sync_limit, self.tick_time
@@ -115,7 +116,7 @@ fn splits_in_halves(scenario: &Scenario) -> bool {
     !servers.is_empty() && scenario.topology.site_ids().any(|here| at(here) * 2 == servers.len())
 }
 
-fn in_office(sync_limit: u32, tick_time: u32) -> Span {
+fn max_time_leading_without_quorum(sync_limit: u32, tick_time: u32) -> Span {
     Span::from_ms(u64::from(tick_time)) * (u64::from(sync_limit) + 1)
 }
 
@@ -130,14 +131,15 @@ fn shortest_session(scenario: &Scenario) -> Option<Span> {
 fn leader_outlives_sessions(scenario: &Scenario) -> bool {
     let config = &scenario.cluster.zookeeper.config;
     let left = shortest_session(scenario).map(|session| session.scaled(2, 3));
-    left.is_some_and(|left| in_office(config.sync_limit, config.tick_time) > left)
+    left.is_some_and(|left| max_time_leading_without_quorum(config.sync_limit, config.tick_time) > left)
 }
 
 /// Returns the first single setting that removes the risk. Usual values are tried first, then a lower `syncLimit`, then
 /// a longer session timeout.
 fn remedy(scenario: &Scenario) -> Option<(String, &'static str)> {
     let config = &scenario.cluster.zookeeper.config;
-    let enough = u32::try_from(in_office(config.sync_limit, config.tick_time).scaled(3, 2).as_ms()).ok();
+    let enough =
+        u32::try_from(max_time_leading_without_quorum(config.sync_limit, config.tick_time).scaled(3, 2).as_ms()).ok();
     let session = |ms: u32| {
         let mut changed = scenario.clone();
         for broker in &mut changed.cluster.kafka.brokers {
@@ -155,7 +157,7 @@ fn remedy(scenario: &Scenario) -> Option<(String, &'static str)> {
         changed.cluster.zookeeper.config.sync_limit = limit;
         (changed, format!("syncLimit={limit}"), "zoo.cfg")
     };
-    let limits = (LEAST_SYNC_LIMIT..config.sync_limit).rev().map(sync);
+    let limits = (MIN_SYNC_LIMIT..config.sync_limit).rev().map(sync);
     let mut candidates = [session(SESSION_MS), tick()].into_iter().chain(limits).chain(enough.map(session));
     candidates.find(|(changed, ..)| !leader_outlives_sessions(changed)).map(|(_, line, file)| (line, file))
 }

@@ -60,7 +60,7 @@ const VALUES: &[(&str, &str, &str)] = &[
 const OTHER_MEANING: &[&str] = &["request.timeout.ms", "metadata.max.age.ms"];
 
 /// Longest delivery timeout and metadata age of the model, one day. It replaces librdkafka's "never".
-const LONGEST_MS: i64 = 86_400_000;
+const MAX_TIMEOUT_MS: i64 = 86_400_000;
 
 /// librdkafka's producer defaults that differ from the Java client's, by their Java names.
 pub const PRODUCER_DEFAULTS: &[(&str, &str)] = &[
@@ -110,7 +110,9 @@ pub fn translate<'a>(property: &'a str, value: &str) -> Option<(&'a str, String)
     }
     let name = java_name(property).unwrap_or(property);
     let value = match (name, value.parse::<i64>()) {
-        ("delivery.timeout.ms", Ok(0 | LONGEST_MS..)) | ("metadata.max.age.ms", Ok(-1 | 0)) => LONGEST_MS.to_string(),
+        ("delivery.timeout.ms", Ok(0 | MAX_TIMEOUT_MS..)) | ("metadata.max.age.ms", Ok(-1 | 0)) => {
+            MAX_TIMEOUT_MS.to_string()
+        }
         ("buffer.memory", Ok(kib)) if name != property => kib.saturating_mul(1024).to_string(),
         ("linger.ms", Err(_)) => rounded(value).map_or_else(|| value.to_owned(), |ms| ms.to_string()),
         _ => value.split(',').map(|word| java_word(property, word).unwrap_or(word)).collect::<Vec<_>>().join(","),

@@ -6,11 +6,11 @@ use std::fmt::Display;
 use std::rc::Rc;
 
 /// Start of every message about a limit.
-pub const REACHED: &str = "limit reached: ";
+pub const LIMIT_PREFIX: &str = "limit reached: ";
 
 /// Returns the message for a limit. `what` names the limit and what was left out.
 pub fn reached(what: impl Display) -> String {
-    format!("{REACHED}{what}")
+    format!("{LIMIT_PREFIX}{what}")
 }
 
 /// Log of reached limits, each with the first place `P` that reached it. Clones share the log, so that code which only

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use faultline_types::id::{ClusterId, Group, HostId, MirrorTopic, Topic, TopicPartition};
-use faultline_types::kafka::connect::{MirrorConfig, Surroundings};
+use faultline_types::kafka::connect::{DeploymentContext, MirrorConfig};
 use faultline_types::kafka::kraft::rules::KraftRelease;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
@@ -62,14 +62,14 @@ impl Scenario {
     }
 
     /// The facts about this scenario that a flow's workers depend on.
-    pub fn surroundings_of_mirror(&self, mirror: &Mirror) -> Surroundings {
+    pub fn mirror_context(&self, mirror: &Mirror) -> DeploymentContext {
         let source = self.seen_from(mirror.from);
         let is_opposite = |other: &Mirror| (other.from, other.to) == (mirror.to, mirror.from) && !other.stands_by;
         let read = || {
             let all = source.workload.all_partitions().chain(source.copies_to_read());
             all.filter(|partition| mirror.config.connect.copies(&partition.topic.name())).collect()
         };
-        Surroundings {
+        DeploymentContext {
             has_opposite_flow: self.mirrors.iter().any(is_opposite),
             late_groups_read: source.workload.stands_by.then(read),
         }

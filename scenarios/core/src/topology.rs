@@ -70,12 +70,12 @@ pub struct Disk {
     /// Capacity in bytes.
     pub capacity: u64,
     /// Block size in bytes, a power of two from 512 to 65,536. Even the smallest file takes one block.
-    #[serde(default = "usual_block")]
+    #[serde(default = "default_block_size")]
     pub block: u64,
 }
 
 /// Returns the block size for serialized scenarios that lack the field.
-fn usual_block() -> u64 {
+fn default_block_size() -> u64 {
     DiskState::BLOCK
 }
 

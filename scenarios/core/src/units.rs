@@ -197,14 +197,14 @@ fn long_numbers_are_displayed_as_decimals() {
         (80_000, "80us"),
         (0, "0s"),
     ];
-    for (ns, said) in cases {
-        assert_eq!(say_span(Span::from_ns(ns)), said);
-        assert_eq!(parse_span(said), Some(Span::from_ns(ns)));
+    for (ns, expected) in cases {
+        assert_eq!(say_span(Span::from_ns(ns)), expected);
+        assert_eq!(parse_span(expected), Some(Span::from_ns(ns)));
     }
 }
 
 /// Formats a signed span for display.
-pub(crate) fn say_signed_span(ns: i64) -> String {
+pub(crate) fn display_signed_span(ns: i64) -> String {
     let sign = if ns < 0 { "-" } else { "" };
     format!("{sign}{}", say_span(Span::from_ns(ns.unsigned_abs())))
 }

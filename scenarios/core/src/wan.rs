@@ -40,7 +40,7 @@ impl SiteFailure {
     /// Returns the faults by which `site` fails. Network faults affect its links to `peer`, or to all other sites.
     pub fn faults(self, topology: &Topology, site: SiteId, peer: Option<SiteId>) -> Vec<Fault> {
         let others =
-            inhabited(topology).into_iter().filter(|other| *other != site && peer.is_none_or(|it| it == *other));
+            sites_with_hosts(topology).into_iter().filter(|other| *other != site && peer.is_none_or(|it| it == *other));
         let route = Route::mutual(vec![Place::Site(site)], others.map(Place::Site).collect());
         match self {
             Self::Isolate => vec![Fault::cut(route)],
@@ -55,14 +55,14 @@ impl SiteFailure {
 }
 
 /// Returns the sites that have hosts.
-pub fn inhabited(topology: &Topology) -> Vec<SiteId> {
+pub fn sites_with_hosts(topology: &Topology) -> Vec<SiteId> {
     topology.site_ids().filter(|site| topology.hosts_of(*site).next().is_some()).collect()
 }
 
 /// Returns a silent partition between `site` and the other sites, or between all sites if `site` is `None`. Returns
 /// `None` if fewer than two sites have hosts.
 pub fn cut(topology: &Topology, site: Option<SiteId>) -> Option<Fault> {
-    let sites = inhabited(topology);
+    let sites = sites_with_hosts(topology);
     let place = |site: &SiteId| Place::Site(*site);
     match (site, &sites[..]) {
         (_, [] | [_]) => None,

@@ -50,7 +50,7 @@ const LOSSES: &[&str] = &["consisten", "data_loss", "lost_records", "message_los
 ///
 /// # Errors
 /// The metric is not simulated or the threshold is invalid. The result is then unknown, not failed.
-pub(super) fn wish(
+pub(super) fn assertion(
     metric: &str,
     threshold: &str,
     severity: Severity,
@@ -126,19 +126,19 @@ pub(super) fn probe_check(command: &str, tolerance: Option<u64>) -> Option<Probe
 
 #[test]
 fn thresholds_are_bounds_of_what_is_measured() {
-    let wish = |metric, threshold| match wish(metric, threshold, Severity::Critical, 1)?.what {
+    let assertion = |metric, threshold| match assertion(metric, threshold, Severity::Critical, 1)?.what {
         AssertionKind::Check(check) => Ok((check.what, check.bound)),
         AssertionKind::NoLoss => Err("no loss".to_owned()),
     };
     let expected = (Measure::Total(Total::FailoverTime), Bound { min: 0, max: 30_000_000_000 });
-    assert_eq!(wish("leader_election_time", "< 30s"), Ok(expected));
+    assert_eq!(assertion("leader_election_time", "< 30s"), Ok(expected));
     let expected = (Measure::Level(Level::Availability), Bound { min: 990_000, max: u64::MAX });
     assert_eq!(
-        (wish("scheduling_success_rate", ">= 0.99"), wish("api_success_rate", ">= 99%")),
+        (assertion("scheduling_success_rate", ">= 0.99"), assertion("api_success_rate", ">= 99%")),
         (Ok(expected), Ok(expected))
     );
-    assert!(wish("cpu_temperature", "< 30").unwrap_err().contains("stays unknown"));
-    assert_eq!(wish("data_consistency_check", "= 100%"), Err("no loss".to_owned()));
+    assert!(assertion("cpu_temperature", "< 30").unwrap_err().contains("stays unknown"));
+    assert_eq!(assertion("data_consistency_check", "= 100%"), Err("no loss".to_owned()));
 }
 
 #[test]

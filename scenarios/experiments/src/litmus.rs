@@ -132,7 +132,7 @@ const PACKETS: &[(&str, &[&str])] = &[
     ("pod-network-rate-limit", &["NETWORK_BANDWIDTH", "BURST", "MIN_BURST", "LIMIT", "PEAK_RATE"]),
 ];
 /// Keywords of variables that configure network faults.
-const ABOUT_PACKETS: &[&str] =
+const NETWORK_KEYWORDS: &[&str] =
     &["LATENCY", "DELAY", "JITTER", "LOSS", "PACKET", "CORRUPT", "DUPLICAT", "BANDWIDTH", "PARTITION"];
 
 /// Default durations in seconds that differ from 60.
@@ -254,7 +254,8 @@ fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usiz
         let duration = duration.unwrap_or(Span::from_secs(usual));
         let declared: Vec<&str> = env.iter().filter_map(|entry| entry.text("name")).collect();
         if let Some((_, known)) = PACKETS.iter().find(|(known, _)| *known == name) {
-            let is_strange = |key: &&&str| ABOUT_PACKETS.iter().any(|word| key.contains(word)) && !known.contains(key);
+            let is_strange =
+                |key: &&&str| NETWORK_KEYWORDS.iter().any(|word| key.contains(word)) && !known.contains(key);
             for key in declared.iter().filter(is_strange) {
                 // `NETWORK_JITTER` is `JITTER`.
                 let meant = known.iter().find(|other| key.ends_with(*other) || other.ends_with(*key));
@@ -263,8 +264,8 @@ fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usiz
                 source.warn(place(experiment), format!("`{name}` ignores `{key}`{meant}"));
             }
         }
-        match deed(&name, &label, &values, &declared) {
-            Ok(deed) => {
+        match tool_action(&name, &label, &values, &declared) {
+            Ok(tool_action) => {
                 // Kills repeat until the duration has elapsed.
                 let interval = values.get("CHAOS_INTERVAL").and_then(|text| seconds(text)).unwrap_or(INTERVAL);
                 let interval = if REPEATED.contains(&name.as_str()) { interval } else { duration };
@@ -275,20 +276,20 @@ fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usiz
                     source.give_up(place(experiment), what);
                 }
                 for at in (0..rounds.clamp(1, MAX_ROUNDS)).map(|round| now + interval * round) {
-                    let until = Some(at + deed.length.unwrap_or(duration));
+                    let until = Some(at + tool_action.length.unwrap_or(duration));
                     let hit = |effect: &Effect| {
                         let Effect { fault, whom, toward } = effect.clone();
                         Hit { line: place(experiment).line, words: String::new(), at, until, fault, whom, toward }
                     };
-                    source.hits.extend(deed.effects.iter().map(hit));
+                    source.hits.extend(tool_action.effects.iter().map(hit));
                 }
-                for remark in deed.remarks {
+                for remark in tool_action.remarks {
                     source.remark(place(experiment), remark.severity, remark.text);
                 }
-                let verdict = if deed.differences.is_empty() {
+                let verdict = if tool_action.differences.is_empty() {
                     Verdict::Taken
                 } else {
-                    Verdict::Differs(deed.differences.join("; "))
+                    Verdict::Differs(tool_action.differences.join("; "))
                 };
                 source.step(place(experiment), name, verdict);
             }
@@ -305,7 +306,7 @@ fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usiz
 }
 
 /// Translates an experiment. `declared` lists all its variables, including those without a value.
-fn deed(
+fn tool_action(
     name: &str,
     label: &str,
     values: &BTreeMap<&str, &str>,
@@ -441,12 +442,12 @@ fn other(name: &str, whom: TargetSelector, values: &BTreeMap<&str, &str>) -> Res
     Ok(match name {
         "pod-delete" | "k8-pod-delete" | "container-kill" | "kafka-broker-pod-failure" => {
             let forced = values.get("FORCE").map_or(!name.ends_with("pod-delete"), |force| *force == "true");
-            let deed = match forced || name == "container-kill" {
+            let tool_action = match forced || name == "container-kill" {
                 true => ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO),
                 false => ToolAction::one(Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO }, whom)
                     .lasting(GRACE),
             };
-            deed.differs("Litmus waits for all pods to recover after each round")
+            tool_action.differs("Litmus waits for all pods to recover after each round")
         }
         "pod-network-partition" => {
             let route = Route { both_ways: true, ..Route::default() };

@@ -332,13 +332,13 @@ impl Read {
         }
         if netem.distribution != Distribution::Uniform {
             let (jitter, spread) = (netem.jitter, netem.jitter.as_ns().saturating_mul(4));
-            let least = netem.delay.as_ns().saturating_sub(spread);
+            let min_delay = netem.delay.as_ns().saturating_sub(spread);
             remarks.push(Remark {
                 severity: Severity::Notice,
                 text: format!(
                     "with a distribution the jitter of {} is a standard deviation: delays go from {} to {}",
                     faultline_scenario::units::show_span(jitter),
-                    faultline_scenario::units::show_span(Span::from_ns(least)),
+                    faultline_scenario::units::show_span(Span::from_ns(min_delay)),
                     faultline_scenario::units::show_span(Span::from_ns(netem.delay.as_ns().saturating_add(spread)))
                 ),
             });

@@ -48,7 +48,7 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
     let names = experiment.hits.iter().flat_map(|hit| hit.whom.names.iter().chain(&hit.toward.names));
     let resolver = TargetResolver::new(scenario, &given.targets).among(names);
     let ends = experiment.hits.iter().map(|hit| hit.until.unwrap_or(hit.at + AFTERWARDS));
-    let looks = experiment.wishes.iter().filter_map(|wish| match &wish.what {
+    let looks = experiment.wishes.iter().filter_map(|assertion| match &assertion.what {
         AssertionKind::Check(check) => check.until,
         AssertionKind::NoLoss => None,
     });
@@ -93,8 +93,8 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
     // position.
     (scenario.expect.steady_state, scenario.expect.at_end) = (Vec::new(), Vec::new());
     let own_checks = std::mem::take(&mut scenario.expect.checks);
-    for wish in &experiment.wishes {
-        match &wish.what {
+    for assertion in &experiment.wishes {
+        match &assertion.what {
             AssertionKind::Check(check) => scenario.expect.checks.push(check.clone()),
             AssertionKind::NoLoss => scenario.expect.permitted_losses = Some(0),
         }

@@ -116,7 +116,7 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, (Severity, String)> {
         }
     };
     let duration = span(&["duration", "d"]);
-    let deed = match command {
+    let tool_action = match command {
         "kill" => {
             let signal = get(&["signal", "s"]).unwrap_or("SIGKILL");
             let fault = match signal {
@@ -145,8 +145,8 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, (Severity, String)> {
         },
         "stress" => {
             let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
-            let deed = ToolAction::one(fault, whom).lasting(duration?.unwrap_or(Span::from_secs(60)));
-            deed.differs("CPU load is simulated as 1ms of extra processing time per event")
+            let tool_action = ToolAction::one(fault, whom).lasting(duration?.unwrap_or(Span::from_secs(60)));
+            tool_action.differs("CPU load is simulated as 1ms of extra processing time per event")
         }
         "exec" | "" => {
             return Err((Severity::Notice, "the command that it runs in the container is not imported".to_owned()));
@@ -158,7 +158,7 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, (Severity, String)> {
             packets(&flags, command, shape, whom)?.lasting(duration)
         }
     };
-    Ok(deed)
+    Ok(tool_action)
 }
 
 fn packets(flags: &Flags, command: &str, shape: &str, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
@@ -247,9 +247,9 @@ fn packets(flags: &Flags, command: &str, shape: &str, whom: TargetSelector) -> R
     // After `delay`, `-t` is a time.
     let target: &[&str] = if shape == "delay" { &["target"] } else { &["target", "t"] };
     let toward = TargetSelector { names: peers(target), ..TargetSelector::default() };
-    let deed = ToolAction::on(Fault::Impair { route, netem }, whom, toward);
+    let tool_action = ToolAction::on(Fault::Impair { route, netem }, whom, toward);
     Ok(match remark {
-        Some(text) => deed.remark(Severity::Notice, text),
-        None => deed,
+        Some(text) => tool_action.remark(Severity::Notice, text),
+        None => tool_action,
     })
 }

@@ -81,8 +81,10 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
 /// Warns if one threshold is inconsistent with another.
 fn warn_of_conflicting_thresholds(source: &mut Source<'_>, wishes: &[ImportedAssertion]) {
     let most = |total: Total| {
-        wishes.iter().find_map(|wish| match &wish.what {
-            AssertionKind::Check(check) if check.what == Measure::Total(total) => Some((wish.line, check.bound.max)),
+        wishes.iter().find_map(|assertion| match &assertion.what {
+            AssertionKind::Check(check) if check.what == Measure::Total(total) => {
+                Some((assertion.line, check.bound.max))
+            }
             _ => None,
         })
     };
@@ -161,10 +163,10 @@ impl Reading<'_> {
         // A check is critical unless it has `critical: false`.
         let is_mild = node.text("critical").is_some_and(|text| text.eq_ignore_ascii_case("false"));
         let severity = if is_mild { Severity::Warning } else { Severity::Critical };
-        match expected::wish(metric, threshold, severity, at.line) {
-            Ok(wish) => {
+        match expected::assertion(metric, threshold, severity, at.line) {
+            Ok(assertion) => {
                 self.source.step(at, format!("{metric} {threshold}"), Verdict::Taken);
-                self.wishes.push(wish);
+                self.wishes.push(assertion);
             }
             Err(why) => self.source.step(at, format!("{metric} {threshold}"), Verdict::Refused(why)),
         }
@@ -196,14 +198,14 @@ impl Reading<'_> {
         if let Some((fault, whom)) = fault {
             let happens_once = matches!(fault, Fault::Kill { .. }) && !action.contains("failure");
             let lasts = if happens_once { Span::ZERO } else { length.unwrap_or(DEFAULT_DURATION) };
-            let deed = ToolAction::one(fault, whom).lasting(lasts);
-            let deed = match (happens_once, length) {
-                (true, Some(_)) => deed
+            let tool_action = ToolAction::one(fault, whom).lasting(lasts);
+            let tool_action = match (happens_once, length) {
+                (true, Some(_)) => tool_action
                     .remark(RemarkSeverity::Warning, format!("`duration` has no effect here: `{action}` happens once")),
-                (false, None) => deed.differs("no duration is specified; assuming 1 min"),
-                _ => deed,
+                (false, None) => tool_action.differs("no duration is specified; assuming 1 min"),
+                _ => tool_action,
             };
-            self.shell.deed(line, words, "runbook", Ok(deed));
+            self.shell.tool_action(line, words, "runbook", Ok(tool_action));
             self.shell.wait(length.unwrap_or(lasts));
             return;
         }

@@ -9,7 +9,7 @@ use faultline_types::time::Span;
 use super::expected::ImportedAssertion;
 
 /// Maximum number of steps on one line to compare. A single-line file has thousands.
-const MAX_OF_LINE: usize = 100;
+const MAX_STEPS_PER_LINE: usize = 100;
 
 /// Reason for skipping a line on a branch that is not taken.
 pub(crate) const NOT_REACHED: &str =
@@ -194,7 +194,7 @@ impl Experiment {
         let mut steps: Vec<Step> = Vec::new();
         for step in self.steps {
             let of_line = steps.iter().enumerate().rev().take_while(|(_, other)| other.line == step.line);
-            let same = of_line.take(MAX_OF_LINE).find(|(_, other)| other.words == step.words).map(|(at, _)| at);
+            let same = of_line.take(MAX_STEPS_PER_LINE).find(|(_, other)| other.words == step.words).map(|(at, _)| at);
             match same.and_then(|at| steps.get_mut(at)) {
                 Some(last) => {
                     let new = step.remarks.into_iter().filter(|remark| !last.remarks.contains(remark));
@@ -211,10 +211,10 @@ impl Experiment {
         self.hits.sort_by_key(|hit| (hit.at, hit.line));
         // A hit without a step of its own is attributed to the first step on its line.
         let with_words = self.steps.iter().filter(|step| !step.words.is_empty());
-        let told: BTreeSet<(usize, &str)> = with_words.map(|step| (step.line, step.words.as_str())).collect();
+        let reported: BTreeSet<(usize, &str)> = with_words.map(|step| (step.line, step.words.as_str())).collect();
         for hit in &mut self.hits {
-            if !told.contains(&(hit.line, hit.words.as_str()))
-                && let Some((_, words)) = told.range((hit.line, "")..(hit.line + 1, "")).next()
+            if !reported.contains(&(hit.line, hit.words.as_str()))
+                && let Some((_, words)) = reported.range((hit.line, "")..(hit.line + 1, "")).next()
             {
                 (*words).clone_into(&mut hit.words);
             }

@@ -61,9 +61,9 @@ fn examples_are_imported_or_skipped_with_a_reason() {
         let output = output(example, &cluster);
         let missing: Vec<&&str> = example.expected.iter().filter(|part| !output.contains(**part)).collect();
         if !missing.is_empty() || example.expected.is_empty() {
-            let said = output.lines().filter(|line| !line.starts_with(' ') || line.contains("- {"));
-            let said = said.collect::<Vec<_>>().join("\n  ");
-            wrong.push(format!("{}: {missing:?} is missing in\n  {said}", example.shows));
+            let printed = output.lines().filter(|line| !line.starts_with(' ') || line.contains("- {"));
+            let printed = printed.collect::<Vec<_>>().join("\n  ");
+            wrong.push(format!("{}: {missing:?} is missing in\n  {printed}", example.shows));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));

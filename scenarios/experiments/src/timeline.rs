@@ -40,7 +40,7 @@ pub(super) struct Timeline {
     /// Indices of the active faults, by state.
     open: BTreeMap<String, Vec<usize>>,
     /// Indices of the faults that end immediately by themselves, unless the experiment ends them later.
-    fleeting: Vec<usize>,
+    add_momentary: Vec<usize>,
     /// Times at which states expire.
     ends: BTreeMap<String, Span>,
 }
@@ -50,8 +50,8 @@ impl Timeline {
     pub(super) fn set(&mut self, state: &str, effects: Vec<Effect>, line: usize) {
         let before = self.open.remove(state).unwrap_or_default();
         let end = self.ends.remove(state);
-        if effects.len() < before.len() && before.iter().all(|index| self.is_over_at_once(&self.hits[*index])) {
-            self.meanwhile();
+        if effects.len() < before.len() && before.iter().all(|index| self.has_no_effect_yet(&self.hits[*index])) {
+            self.assume_wait();
         }
         let mut effects: Vec<Option<Effect>> = effects.into_iter().map(|effect| Some(effect.chosen())).collect();
         let mut open = Vec::new();
@@ -97,13 +97,13 @@ impl Timeline {
     }
 
     /// Whether the fault would have no effect if it ended now.
-    fn is_over_at_once(&self, hit: &Hit) -> bool {
+    fn has_no_effect_yet(&self, hit: &Hit) -> bool {
         // Taking an interface down and straight up again reconfigures it.
         hit.at == self.now && !is_momentary(&hit.fault) && !matches!(hit.fault, Fault::LinkDown { .. })
     }
 
     /// Assumes a wait, so that a fault that just started lasts a while.
-    pub(super) fn meanwhile(&mut self) {
+    pub(super) fn assume_wait(&mut self) {
         self.wait(ASSUMED_DURATION);
         self.assumed = true;
     }
@@ -111,7 +111,7 @@ impl Timeline {
     /// Returns the line and text of each active fault that will not end by itself.
     pub(super) fn lasting(&self) -> Vec<(usize, String)> {
         let open = self.open.iter().filter(|(state, _)| !self.ends.contains_key(*state)).flat_map(|(_, all)| all);
-        let open = open.filter(|index| !self.fleeting.contains(index));
+        let open = open.filter(|index| !self.add_momentary.contains(index));
         let lines: BTreeSet<_> = open.map(|index| (self.hits[*index].line, self.hits[*index].words.clone())).collect();
         lines.into_iter().collect()
     }
@@ -124,14 +124,14 @@ impl Timeline {
     }
 
     /// Adds an effect that is momentary, unless the experiment ends it explicitly later.
-    pub(super) fn fleeting(&mut self, state: &str, effect: Effect, line: usize) {
+    pub(super) fn add_momentary(&mut self, state: &str, effect: Effect, line: usize) {
         // A process that is killed again has restarted in between.
         if let Some(before) = self.open.remove(state) {
             before.into_iter().for_each(|index| self.hits[index].until = Some(self.hits[index].at));
         }
         let first = self.hits.len();
         self.add(state, effect, line);
-        self.fleeting.extend(first..self.hits.len());
+        self.add_momentary.extend(first..self.hits.len());
     }
 
     /// Returns the current effects of `state`.
@@ -142,7 +142,7 @@ impl Timeline {
     }
 
     /// Whether this fault has been applied to this target, now or earlier.
-    pub(super) fn has_been(&self, fault: &Fault, whom: &TargetSelector) -> bool {
+    pub(super) fn was_applied(&self, fault: &Fault, whom: &TargetSelector) -> bool {
         self.hits.iter().any(|hit| hit.fault == *fault && hit.whom == *whom)
     }
 
@@ -174,7 +174,7 @@ impl Timeline {
     /// Returns all faults, except those that were undone at the moment they started.
     pub(super) fn finish(mut self) -> Vec<Hit> {
         self.end_until(Span::MAX);
-        for index in self.fleeting {
+        for index in self.add_momentary {
             let hit = &mut self.hits[index];
             hit.until = hit.until.or(Some(hit.at));
         }

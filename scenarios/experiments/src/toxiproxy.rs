@@ -126,11 +126,11 @@ pub(super) fn command(words: &[String]) -> Result<Command, (Severity, String)> {
                             .iter()
                             .find_map(|a| a.trim_start_matches('-').strip_prefix(name)?.strip_prefix('=')?.parse().ok())
                     };
-                    let mut deed = toxic(kind, upstream, proxy, attribute)?;
+                    let mut tool_action = toxic(kind, upstream, proxy, attribute)?;
                     if get(&["toxicity", "tox"]).is_some_and(|share| share != "1" && share != "1.0") {
-                        deed = deed.differs("all connections are affected, regardless of `toxicity`");
+                        tool_action = tool_action.differs("all connections are affected, regardless of `toxicity`");
                     }
-                    Ok(Command::Begin(state, deed))
+                    Ok(Command::Begin(state, tool_action))
                 }
                 "remove" | "delete" | "r" | "d" => Ok(Command::End(state)),
                 _ => Ok(Command::Aside),
@@ -175,10 +175,10 @@ pub(super) fn read(text: &str, _given: &Given) -> Result<Experiment, Problem> {
             let upstream = toxic.text("stream") == Some("upstream");
             all.push((toxic, self::toxic(toxic.text("type").unwrap_or_default(), upstream, &name, attribute)));
         }
-        for (node, deed) in &all {
-            match deed {
-                Ok(deed) => {
-                    for effect in deed.effects.clone() {
+        for (node, tool_action) in &all {
+            match tool_action {
+                Ok(tool_action) => {
+                    for effect in tool_action.effects.clone() {
                         let (fault, whom, toward) = (effect.fault, effect.whom, effect.toward);
                         source.hits.push(Hit {
                             line: node.at.line,
@@ -190,10 +190,10 @@ pub(super) fn read(text: &str, _given: &Given) -> Result<Experiment, Problem> {
                             toward,
                         });
                     }
-                    let verdict = if deed.differences.is_empty() {
+                    let verdict = if tool_action.differences.is_empty() {
                         Verdict::Taken
                     } else {
-                        Verdict::Differs(deed.differences.join("; "))
+                        Verdict::Differs(tool_action.differences.join("; "))
                     };
                     source.step(node.at, format!("proxy {name}"), verdict);
                 }

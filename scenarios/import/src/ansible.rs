@@ -89,7 +89,7 @@ pub(super) fn read(
         findings.errors.extend(found.errors.into_iter().filter(|_| are_templates));
         return None;
     }
-    loaded.tell(findings);
+    loaded.report_findings(findings);
     findings.merge_errors_and_assumptions(found);
     let for_roles = |templates: &[File<'_>]| {
         let paths: Vec<&str> = templates.iter().map(|(file, _)| *file).collect();
@@ -255,8 +255,9 @@ impl Deployment<'_> {
         }
         if hosts.is_empty() && role == Role::Broker {
             // If no group name matches, host variables such as `kafka_id=1` identify the brokers.
-            let says = |host: &&Host| host.variables.keys().any(|name| is_of_broker(&plain(name)));
-            hosts = self.inventory.hosts.iter().filter(says).map(|host| host.name.as_str()).collect();
+            let has_broker_variables =
+                |host: &&Host| host.variables.keys().any(|name| is_broker_variable(&plain(name)));
+            hosts = self.inventory.hosts.iter().filter(has_broker_variables).map(|host| host.name.as_str()).collect();
         }
         if hosts.is_empty() && role == Role::Broker {
             let others = [self.hosts(Role::Server), self.hosts(Role::Controller)].concat();
@@ -591,7 +592,7 @@ fn plain(name: &str) -> String {
 }
 
 /// Whether a host variable's name suggests that the host runs a broker.
-fn is_of_broker(name: &str) -> bool {
+fn is_broker_variable(name: &str) -> bool {
     name.starts_with("kafka") || name.starts_with("broker")
 }
 

@@ -76,7 +76,7 @@ impl Loaded {
         let mut loaded = Self::default();
         let (mut inventories, mut of_plays) = (Vec::new(), Vec::new());
         for (file, text) in files.deployments {
-            if !is_yaml(file) && !is_variables(file) || inventory::is_ini_in_disguise(text) {
+            if !is_yaml(file) && !is_variables(file) || inventory::is_ini_content(text) {
                 loaded.inventory.add_ini(file, text);
                 inventories.push(*file);
                 continue;
@@ -121,7 +121,7 @@ impl Loaded {
     }
 
     /// Reports the files that were loaded implicitly and those that could not be parsed.
-    pub(super) fn tell(&self, findings: &mut Findings) {
+    pub(super) fn report_findings(&self, findings: &mut Findings) {
         for (file, (line, why)) in &self.unread {
             findings.assume(Place { file, line: *line }, format!("skipping the variables in this file: {why}"));
         }

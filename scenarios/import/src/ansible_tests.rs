@@ -146,8 +146,8 @@ fn host_variables_can_identify_brokers() {
     let template = ("server.properties.j2", "broker.id={{ kafka_id }}\nzookeeper.connect=zookeeper.connect=zoo:2181\n");
     let imported = read(&[inventory, template], &[]).unwrap();
     assert_eq!(shape(&imported), "4 a@site, 5 b@site | zoo | 1 | fixed");
-    let said = imported.remarks().join("\n");
-    assert!(said.contains("server.properties.j2:2: `zookeeper.connect=` is repeated"), "{said}");
+    let remark_text = imported.remarks().join("\n");
+    assert!(remark_text.contains("server.properties.j2:2: `zookeeper.connect=` is repeated"), "{remark_text}");
 }
 
 #[test]

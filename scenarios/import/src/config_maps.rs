@@ -31,8 +31,8 @@ pub(super) struct Entry {
 impl ConfigMaps {
     pub(super) fn new(documents: &[Document<'_>], beside: Beside<'_>) -> Self {
         let first = documents.first().map_or("", |document| document.file);
-        let told = documents.iter().filter(|document| document.node.text("kind") == Some("ConfigMap"));
-        let mut maps: Vec<ConfigMap> = told.filter_map(read).collect();
+        let declared = documents.iter().filter(|document| document.node.text("kind") == Some("ConfigMap"));
+        let mut maps: Vec<ConfigMap> = declared.filter_map(read).collect();
         let mut generate = |node: &Node| {
             let made = items(node, "configMapGenerator").iter().filter_map(|map| made(map, first, beside));
             maps.extend(made);
@@ -98,8 +98,8 @@ impl ConfigMaps {
         while let Some(name) = self.missing(pod).map(str::to_owned) {
             let others = beside("./").and_then(|text| node::documents(&text).ok()).unwrap_or_default();
             let others = others.into_iter().map(|node| Document { file, node });
-            let told = others.filter(|other| other.node.text("kind") == Some("ConfigMap"));
-            let Some(map) = told.filter_map(|other| read(&other)).find(|map| map.name == name) else { return };
+            let declared = others.filter(|other| other.node.text("kind") == Some("ConfigMap"));
+            let Some(map) = declared.filter_map(|other| read(&other)).find(|map| map.name == name) else { return };
             let text = format!("the ConfigMap `{name}` comes from another manifest in the same directory");
             findings.assume(Place { file, line: pod.at.line }, text);
             self.0.push(map);

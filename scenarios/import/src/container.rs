@@ -387,8 +387,8 @@ impl Container {
         let mut source = self.broker(&BTreeMap::new());
         let release = source.release.as_ref().and_then(|named| named.release.with_zookeeper());
         let is_old = release.is_some_and(|release| !release.has(FIRST_WITHOUT_ZOOKEEPER));
-        let is_told = |(name, ..): &(String, String, usize)| name.contains("ZOOKEEPER_");
-        let with = if self.image.has_zookeeper() || is_old || self.environment.iter().any(is_told) {
+        let mentions_zookeeper = |(name, ..): &(String, String, usize)| name.contains("ZOOKEEPER_");
+        let with = if self.image.has_zookeeper() || is_old || self.environment.iter().any(mentions_zookeeper) {
             let connect = format!("{}:2181", self.name);
             source.properties.push(Property { line: self.line, key: "zookeeper.connect".to_owned(), value: connect });
             "with a local ZooKeeper server"
@@ -497,8 +497,8 @@ impl Container {
     /// Whether it has a custom image that only its name or `CLUSTER_ID` identifies as a KRaft node.
     fn is_own_kraft(&self) -> bool {
         // Only KRaft needs the cluster id, to format its storage.
-        let is_said = self.image.program().contains("kraft") || self.image.is_kafka() && self.has(&["CLUSTER_ID"]);
-        self.image.is_own() && is_said && self.mounted.is_none()
+        let is_explicit = self.image.program().contains("kraft") || self.image.is_kafka() && self.has(&["CLUSTER_ID"]);
+        self.image.is_own() && is_explicit && self.mounted.is_none()
     }
 
     /// Whether it is a broker in ZooKeeper mode.
@@ -527,14 +527,14 @@ impl Container {
     /// Whether it is a companion program. Those may also connect to ZooKeeper, but only a broker has an id or
     /// listeners.
     fn is_kafka_companion(&self) -> bool {
-        let is_of_broker = |(name, ..): &(String, String, usize)| {
+        let is_broker_variable = |(name, ..): &(String, String, usize)| {
             let option = name.trim_start_matches("KAFKA_").trim_start_matches("CFG_");
             ["BROKER_ID", "NODE_ID", "LISTENERS", "ADVERTISED_"].iter().any(|start| option.starts_with(start))
         };
         [self.image.program(), &self.name].into_iter().any(programs::is_kafka_companion)
             && self.mounted.is_none()
             && !command::starts_server(&self.command)
-            && !self.environment.iter().any(is_of_broker)
+            && !self.environment.iter().any(is_broker_variable)
     }
 
     pub(super) fn is_broker(&self) -> bool {

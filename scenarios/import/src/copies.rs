@@ -120,13 +120,13 @@ pub(super) fn shares_port(group: &Group, servers: &[String]) -> bool {
 pub(super) fn is_reached(group: &Group, servers: &[String]) -> bool {
     servers.iter().any(|server| {
         let server = server.rsplit("://").next().unwrap_or_default();
-        is_of_operator(group, server) || group.brokers.iter().any(|broker| answers(broker, server))
+        is_operator_service(group, server) || group.brokers.iter().any(|broker| answers(broker, server))
     })
 }
 
 /// Whether `server` is an operator's bootstrap service: Strimzi's `NAME-kafka-bootstrap.NAMESPACE` or Confluent's
 /// `NAME.NAMESPACE`.
-fn is_of_operator(group: &Group, server: &str) -> bool {
+fn is_operator_service(group: &Group, server: &str) -> bool {
     let Some((name, namespace)) = group.called.as_deref().and_then(|called| called.split_once('/')) else {
         return false;
     };
@@ -138,7 +138,7 @@ fn is_of_operator(group: &Group, server: &str) -> bool {
 
 fn answers(broker: &Source, server: &str) -> bool {
     let addresses = ["advertised.listeners", "listeners", "advertised.host.name", "host.name"];
-    let mut told = addresses.iter().filter_map(|option| broker.value(option)).flat_map(|text| text.split(','));
+    let mut advertised = addresses.iter().filter_map(|option| broker.value(option)).flat_map(|text| text.split(','));
     let Some(endpoint) = Endpoint::parse(server, BROKER_PORT) else { return false };
     if !endpoint.is_known() {
         // All brokers are on `localhost`, so only the port distinguishes them.
@@ -160,7 +160,8 @@ fn answers(broker: &Source, server: &str) -> bool {
     };
     let machine = broker.machine.as_deref().map(normal);
     machine.is_some_and(|machine| is_same(&machine, host) || is_pod(&machine))
-        || told.any(|text| is_same(&normal(split_host(text.trim().rsplit("://").next().unwrap_or_default()).0), host))
+        || advertised
+            .any(|text| is_same(&normal(split_host(text.trim().rsplit("://").next().unwrap_or_default()).0), host))
 }
 
 impl Replicator {

@@ -67,7 +67,7 @@ pub(super) fn read(
             findings.error(Place { file, line }, what);
         }
         match node::documents(text) {
-            Ok(nodes) if nodes.iter().all(is_nothing) => empty = empty.or(Some(file)),
+            Ok(nodes) if nodes.iter().all(is_empty_document) => empty = empty.or(Some(file)),
             Ok(nodes) => documents.extend(nodes.into_iter().flat_map(objects).map(|node| Document { file, node })),
             Err(_) if helm::is_template(text) => findings.error(
                 Place { file, line: 1 },
@@ -183,10 +183,11 @@ pub(super) fn is_unknown(text: &str, other: fn(&Node) -> bool) -> bool {
     let known = [strimzi::is_kafka, confluent::is_its, helm::is_values, compose::is_compose, kubernetes::is_workload];
     let documents = node::documents(text).unwrap_or_default();
     let is_other = |node: &Node| other(node) && !known.iter().any(|is_known| is_known(node));
-    documents.iter().any(|node| !is_nothing(node)) && documents.iter().all(|node| is_nothing(node) || is_other(node))
+    documents.iter().any(|node| !is_empty_document(node))
+        && documents.iter().all(|node| is_empty_document(node) || is_other(node))
 }
 
 /// Whether a document is empty apart from comments.
-fn is_nothing(node: &Node) -> bool {
+fn is_empty_document(node: &Node) -> bool {
     matches!(&node.value, Value::Scalar(text) if text.trim().is_empty())
 }

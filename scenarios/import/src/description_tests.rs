@@ -2,8 +2,8 @@
 
 use faultline_scenario::Scenario;
 
-use super::tests::about_files;
 use super::tests::descriptions;
+use super::tests::file_remarks;
 use super::tests::shape;
 use super::{Answers, ImportedCluster};
 
@@ -61,7 +61,7 @@ fn a_compose_file_with_anchors_gives_its_cluster() {
     assert_eq!((imported.cluster.zookeeper.config.tick_time, imported.cluster.zookeeper.config.init_limit), (3000, 7));
     assert_eq!(imported.cluster.kafka.version, "3.3.2");
     assert_eq!(
-        about_files(&imported),
+        file_remarks(&imported),
         [
             "assumed: cluster.yaml:22: Kafka 3.3.2 with its known bugs",
             "assumed: cluster.yaml:12: ZooKeeper 3.6.3 with its known bugs",
@@ -261,7 +261,7 @@ services:
 ",
     );
     assert_eq!(
-        about_files(&imported),
+        file_remarks(&imported),
         [
             "assumed: cluster.yaml:7: `secrets.env` cannot be read; skipping its variables",
             "assumed: cluster.yaml:5: Kafka 3.3.2 with its known bugs",

@@ -10,7 +10,7 @@ use super::source::has_placeholder;
 use super::{Findings, NotModelled, Place};
 
 /// Replica count to use when it is a placeholder.
-const USUAL_REPLICAS: usize = 3;
+const DEFAULT_REPLICAS: usize = 3;
 
 /// Reason for not importing storage that does not outlive its pod.
 pub(super) const EPHEMERAL: &str = "a replaced pod loses its data, whereas simulated disks survive restarts";
@@ -114,8 +114,8 @@ impl Fields {
     pub(super) fn replicas(&self, file: &str, node: &Node, key: &str, findings: &mut Findings) -> Option<usize> {
         let place = Place { file, line: self.enter(node, &[key])?.at.line };
         if self.parsed(node, &[key], |text| has_placeholder(text).then_some(())).is_some() {
-            findings.assume(place, format!("`{key}` is a placeholder; using {USUAL_REPLICAS}"));
-            return Some(USUAL_REPLICAS);
+            findings.assume(place, format!("`{key}` is a placeholder; using {DEFAULT_REPLICAS}"));
+            return Some(DEFAULT_REPLICAS);
         }
         self.parsed(node, &[key], |text| text.trim().parse().ok()).map(|count| findings.replicas(place, count))
     }

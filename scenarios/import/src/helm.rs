@@ -39,10 +39,10 @@ const OPTIONS: &[(&str, &str)] = &[
     ("zookeeperConnectionTimeoutMs", "zookeeper.connection.timeout.ms"),
 ];
 /// Values that only a Kafka chart has.
-const SURE: &[&str] =
+const KAFKA_ONLY_VALUES: &[&str] =
     &["defaultReplicationFactor", "offsetsTopicReplicationFactor", "externalZookeeper", "kraft", "minBrokerId"];
 /// Values of which a Kafka chart has several and other charts at most one.
-const LIKELY: &[&str] = &[
+const TYPICAL_VALUES: &[&str] = &[
     "replicaCount",
     "zookeeper",
     "controller",
@@ -81,7 +81,7 @@ fn values(document: &Node) -> Option<(Chart, &Node)> {
             return Some((if is_confluents { Chart::Confluent } else { Chart::Incubator }, values));
         }
         let is_map = values.entries().iter().all(|(key, node)| key.name != "image" || node.scalar().is_none());
-        (is_map && (has(SURE) > 0 || has(LIKELY) > 1)).then_some((Chart::Bitnami, values))
+        (is_map && (has(KAFKA_ONLY_VALUES) > 0 || has(TYPICAL_VALUES) > 1)).then_some((Chart::Bitnami, values))
     })
 }
 

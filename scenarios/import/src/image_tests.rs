@@ -13,7 +13,7 @@ fn read(text: &str, others: &[(&str, &str)]) -> ImportedCluster {
     imported.unwrap_or_else(|errors| panic!("{errors:?}"))
 }
 
-fn says(imported: &ImportedCluster, text: &str) -> bool {
+fn has_remark(imported: &ImportedCluster, text: &str) -> bool {
     imported.remarks().iter().any(|remark| remark.contains(text))
 }
 
@@ -22,7 +22,7 @@ fn an_image_that_holds_all_settings_is_a_broker_by_itself() {
     let one = |image: &str| read(&format!("services:\n  stream: {{image: '{image}'}}\n"), &[]);
     let with_zookeeper = one("landoop/fast-data-dev:latest");
     assert_eq!(shape(&with_zookeeper), "1001@stream | 1@stream | 1");
-    assert!(says(&with_zookeeper, "these files have no settings for `stream`"));
+    assert!(has_remark(&with_zookeeper, "these files have no settings for `stream`"));
     for image in ["example/kafka:3.7.0", "confluentinc/confluent-local:7.7.0"] {
         let imported = one(image);
         assert_eq!(imported.cluster.kafka.version, "3.7.0", "{image}");
@@ -107,7 +107,7 @@ fn node_pools_may_be_in_a_neighbouring_manifest() {
     let others = format!("{}{}", pool("all", "log"), pool("other", "else"));
     let imported = read(kafka, &[("", &others)]);
     assert_eq!(imported.cluster.kafka.brokers.len(), 3);
-    assert!(says(&imported, "from this manifest in the same directory"));
+    assert!(has_remark(&imported, "from this manifest in the same directory"));
 }
 
 #[test]

@@ -59,7 +59,7 @@ pub(super) fn is_ini(text: &str) -> bool {
 }
 
 /// Whether a file with a YAML extension is really an INI inventory. Ansible tries each format in turn.
-pub(super) fn is_ini_in_disguise(text: &str) -> bool {
+pub(super) fn is_ini_content(text: &str) -> bool {
     let first = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with(['#', ';']));
     first.and_then(section).is_some() && is_ini(text)
 }

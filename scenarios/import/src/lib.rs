@@ -271,7 +271,7 @@ fn kind_as_written(file: &str, text: &str) -> Option<Kind> {
     if is_terraform(file) {
         return Some(Kind::Description);
     }
-    if is_yaml(file) && !inventory::is_ini_in_disguise(text) {
+    if is_yaml(file) && !inventory::is_ini_content(text) {
         let is_of_ansible = describe::is_unknown(&without_copy_artefacts(text), ansible_files::is_its);
         return Some(if is_of_ansible { Kind::Deployment } else { Kind::Description });
     }
@@ -396,7 +396,7 @@ fn import(
 fn add_missing_brokers(
     mut files: Vec<BrokerFile>,
     zoo: &ZooCfg,
-    wished: Option<u16>,
+    requested: Option<u16>,
     findings: &mut Findings,
 ) -> Vec<BrokerFile> {
     let Some(last) = files.last().cloned() else { return files };
@@ -404,14 +404,15 @@ fn add_missing_brokers(
     let asked = files.iter().map(replicas).max().unwrap_or(1).max(if files.len() == 1 { last.replicas() } else { 1 });
     let (asked, given) = (asked as usize, files.len());
     let place = last.source.place("default.replication.factor");
-    let count = match wished.map(usize::from) {
-        Some(wished) if wished < asked.max(given) => {
-            let message =
-                format!("a broker count of {wished} is too low (broker files: {given}, replication factor: {asked})");
+    let count = match requested.map(usize::from) {
+        Some(requested) if requested < asked.max(given) => {
+            let message = format!(
+                "a broker count of {requested} is too low (broker files: {given}, replication factor: {asked})"
+            );
             findings.error(place, message);
-            wished
+            requested
         }
-        Some(wished) => wished,
+        Some(requested) => requested,
         None if last.source.is_counted => {
             let topics = files.iter().map(replicas).max().unwrap_or(1) as usize;
             let in_sync = last.config.min_insync_replicas;
@@ -609,12 +610,12 @@ impl Findings {
         self.not_modelled.extend(other.not_modelled);
         self.not_simulated.extend(other.not_simulated);
         self.assumptions.extend(other.assumptions);
-        let told = |error: ImportError| Assumption {
+        let to_assumption = |error: ImportError| Assumption {
             file: error.file,
             line: error.line,
             text: format!("skipping this mirror: {}", error.message),
         };
-        self.assumptions.extend(other.errors.into_iter().map(told));
+        self.assumptions.extend(other.errors.into_iter().map(to_assumption));
     }
 
     fn error(&mut self, place: Place<'_>, message: impl Into<String>) {

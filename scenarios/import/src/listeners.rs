@@ -24,9 +24,9 @@ pub(super) enum Known {
 const LISTENERS: &str = "listeners";
 const ADVERTISED: &str = "advertised.listeners";
 const MAP: &str = "listener.security.protocol.map";
-const OF_BROKERS: &str = "inter.broker.listener.name";
+const INTER_BROKER_LISTENER: &str = "inter.broker.listener.name";
 const PROTOCOL: &str = "security.inter.broker.protocol";
-const OF_CONTROLLERS: &str = "controller.listener.names";
+const CONTROLLER_LISTENERS: &str = "controller.listener.names";
 const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
 /// The property that stops Kafka from starting, and the reason.
@@ -94,8 +94,8 @@ impl<'a> Node<'a> {
             is_broker,
             is_controller,
         };
-        let named = source.value(OF_CONTROLLERS).map(|list| parts(list).map(str::to_uppercase).collect());
-        node.controllers = named.or_else(|| node.lacks(OF_CONTROLLERS).then(Vec::new));
+        let named = source.value(CONTROLLER_LISTENERS).map(|list| parts(list).map(str::to_uppercase).collect());
+        node.controllers = named.or_else(|| node.lacks(CONTROLLER_LISTENERS).then(Vec::new));
         if node.lacks(LISTENERS) && source.known == Known::Wholly {
             node.listeners = Some(vec![Listener { name: PROTOCOLS[0].to_owned(), host: String::new(), port: 9092 }]);
         }
@@ -160,8 +160,9 @@ impl<'a> Node<'a> {
         }
         let listed = self.lists().flat_map(|(key, list)| list.iter().map(move |it| (key, &it.name)));
         let of_controllers = self.controllers.iter().flatten().filter(|_| kraft::is_kraft(self.source));
-        let (key, name) =
-            listed.chain(of_controllers.map(|name| (OF_CONTROLLERS, name))).find(|(_, name)| !mapped.contains(name))?;
+        let (key, name) = listed
+            .chain(of_controllers.map(|name| (CONTROLLER_LISTENERS, name)))
+            .find(|(_, name)| !mapped.contains(name))?;
         Some((
             if self.source.option(key).is_some() { key } else { MAP },
             format!("the listener {name} has no protocol in `{MAP}`"),
@@ -171,19 +172,22 @@ impl<'a> Node<'a> {
     fn of_controllers(&self) -> Option<Refusal> {
         let controllers = self.controllers.as_ref().filter(|_| kraft::is_kraft(self.source))?;
         if controllers.is_empty() {
-            return Some(("process.roles", format!("`{OF_CONTROLLERS}` is missing; every KRaft node requires it")));
+            return Some((
+                "process.roles",
+                format!("`{CONTROLLER_LISTENERS}` is missing; every KRaft node requires it"),
+            ));
         }
         let listeners = names(self.listeners.as_ref()?);
         let wrong = controllers.iter().find(|name| listeners.contains(&name.as_str()) != self.is_controller);
         let cause = match (wrong, listeners.iter().find(|name| !controllers.iter().any(|own| own == *name))) {
             (Some(name), _) if self.is_controller => {
-                format!("{name} is in `{OF_CONTROLLERS}` but not in `listeners`: {}", listeners.join(", "))
+                format!("{name} is in `{CONTROLLER_LISTENERS}` but not in `listeners`: {}", listeners.join(", "))
             }
             (Some(name), _) => {
-                format!("the node is not a controller, but {name} is in both `listeners` and `{OF_CONTROLLERS}`")
+                format!("the node is not a controller, but {name} is in both `listeners` and `{CONTROLLER_LISTENERS}`")
             }
             (None, Some(name)) if !self.is_broker => {
-                format!("the node is not a broker, but its listener {name} is not in `{OF_CONTROLLERS}`")
+                format!("the node is not a broker, but its listener {name} is not in `{CONTROLLER_LISTENERS}`")
             }
             (None, _) => return None,
         };
@@ -192,17 +196,20 @@ impl<'a> Node<'a> {
 
     fn of_brokers(&self) -> Option<Refusal> {
         let source = Some(self.source).filter(|_| self.is_broker)?;
-        if source.value(OF_BROKERS).is_some() && source.value(PROTOCOL).is_some() {
-            return Some((PROTOCOL, format!("only one of `{OF_BROKERS}` and `{PROTOCOL}` may be set")));
+        if source.value(INTER_BROKER_LISTENER).is_some() && source.value(PROTOCOL).is_some() {
+            return Some((PROTOCOL, format!("only one of `{INTER_BROKER_LISTENER}` and `{PROTOCOL}` may be set")));
         }
         let (key, advertised) = (self.advertising(), names(self.advertised.as_ref()?));
-        let own = source.value(OF_BROKERS).or_else(|| source.value(PROTOCOL).filter(|_| self.lacks(OF_BROKERS)));
-        let own =
-            own.or((self.lacks(OF_BROKERS) && self.lacks(PROTOCOL)).then_some(PROTOCOLS[0])).map(str::to_uppercase);
+        let own = source
+            .value(INTER_BROKER_LISTENER)
+            .or_else(|| source.value(PROTOCOL).filter(|_| self.lacks(INTER_BROKER_LISTENER)));
+        let own = own
+            .or((self.lacks(INTER_BROKER_LISTENER) && self.lacks(PROTOCOL)).then_some(PROTOCOLS[0]))
+            .map(str::to_uppercase);
         if let Some(own) = own.filter(|own| !advertised.contains(&own.as_str())) {
             let cause = format!(
                 "the inter-broker listener {own} is not advertised; advertise it or select another with \
-                 `{OF_BROKERS}`"
+                 `{INTER_BROKER_LISTENER}`"
             );
             return Some((key, cause));
         }

@@ -23,7 +23,7 @@ pub(super) fn of_brokers(brokers: &[BrokerFile], zoo: &ZooCfg, findings: &mut Fi
     if share_a_machine(&unnamed, zoo) {
         return brokers.iter().map(|broker| named(broker).unwrap_or_else(|| LOCALHOST.to_owned())).collect();
     }
-    if let Some(beside) = beside_zookeeper(brokers, zoo, &named) {
+    if let Some(beside) = colocated_hosts(brokers, zoo, &named) {
         let text = format!("each broker shares a host with a {}, in the order of their ids", zoo.called);
         findings.assume(place, text);
         return beside;
@@ -53,7 +53,7 @@ pub(super) fn of_servers(zoo: &ZooCfg, brokers: &[String], findings: &mut Findin
 
 /// Returns the servers' hosts if each also runs a broker. That is assumed if all brokers connect to ZooKeeper on
 /// `localhost`, or if all brokers with a known host are on a server's host.
-fn beside_zookeeper(
+fn colocated_hosts(
     brokers: &[BrokerFile],
     zoo: &ZooCfg,
     named: &impl Fn(&BrokerFile) -> Option<String>,
@@ -69,7 +69,7 @@ fn beside_zookeeper(
     let some_named = known.iter().any(Option::is_some);
     let mut free = free.into_iter().map(str::to_owned);
     let machines = known.into_iter().filter_map(|machine| machine.or_else(|| free.next())).collect();
-    let is_beside = |broker: &BrokerFile| broker.source.is_beside_server || is_beside_zookeeper(broker);
+    let is_beside = |broker: &BrokerFile| broker.source.is_beside_server || uses_local_zookeeper(broker);
     (some_named || brokers.iter().all(is_beside)).then_some(machines)
 }
 
@@ -79,12 +79,12 @@ fn share_a_machine(brokers: &[&BrokerFile], zoo: &ZooCfg) -> bool {
     let ports: BTreeSet<u16> = brokers.iter().map(|broker| broker.endpoint.port).collect();
     let racks: BTreeSet<_> = brokers.iter().map(|broker| broker.config.rack.as_ref().map(|rack| &rack.0)).collect();
     let reachable = ports.len() == brokers.len() && brokers.iter().all(|broker| is_local(&broker.endpoint.host));
-    let around_zookeeper = brokers.iter().all(|broker| is_beside_zookeeper(broker))
+    let around_zookeeper = brokers.iter().all(|broker| uses_local_zookeeper(broker))
         && zoo.servers.iter().all(|server| is_local(&server.host));
     racks.len() == 1 && (reachable || around_zookeeper)
 }
 
-fn is_beside_zookeeper(broker: &BrokerFile) -> bool {
+fn uses_local_zookeeper(broker: &BrokerFile) -> bool {
     !broker.connect.is_empty() && broker.connect.iter().all(|endpoint| is_local(&endpoint.host))
 }
 

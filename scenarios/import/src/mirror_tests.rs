@@ -29,10 +29,10 @@ fn the_file_alone_is_enough() {
     assert_eq!([ClusterId(0), ClusterId(1)].map(brokers), [3, 2]);
     assert_eq!(scenario.topology.sites, ["a", "b"]);
     assert!(scenario.round_trips(), "{}", scenario.to_yaml());
-    let said = |text: &str| assert!(remarks.iter().any(|remark| remark.contains(text)), "{text}: {remarks:?}");
-    said("mirroring everything");
-    said("MirrorMaker runs in b, next to cluster b");
-    said("Ignored (not simulated): config.storage.replication.factor");
+    let reported = |text: &str| assert!(remarks.iter().any(|remark| remark.contains(text)), "{text}: {remarks:?}");
+    reported("mirroring everything");
+    reported("MirrorMaker runs in b, next to cluster b");
+    reported("Ignored (not simulated): config.storage.replication.factor");
 }
 
 #[test]
@@ -102,8 +102,11 @@ fn the_example_that_kafka_ships_is_left_out() {
         mirror_makers: &[("config/connect-mirror-maker.properties", example)],
         ..Files::default()
     };
-    let (scenario, said) = clusters(&files, &|_| None, &Answers::default()).unwrap().scenario("mine").unwrap();
-    assert!(scenario.mirrors.is_empty() && said.iter().any(|remark| remark.contains("skipping this file")), "{said:?}");
+    let (scenario, reported) = clusters(&files, &|_| None, &Answers::default()).unwrap().scenario("mine").unwrap();
+    assert!(
+        scenario.mirrors.is_empty() && reported.iter().any(|remark| remark.contains("skipping this file")),
+        "{reported:?}"
+    );
 }
 
 /// One flow; further lines begin at line 5.

@@ -20,7 +20,7 @@ pub(super) struct Pool<'a> {
     pub(super) is_broker: bool,
     pub(super) is_controller: bool,
     /// Ids from the annotation.
-    wished_ids: Vec<usize>,
+    requested_ids: Vec<usize>,
 }
 
 /// Whether a document is a `KafkaNodePool`.
@@ -48,20 +48,27 @@ impl<'a> Pool<'a> {
         let has = |role| roles.iter().any(|it| fields.parsed(it, &[], |text| (text == role).then_some(())).is_some());
         let is_controller = has("controller");
         let is_broker = has("broker") || !is_controller;
-        Self { place: Place { file, line: spec.at.line }, name, spec, is_broker, is_controller, wished_ids: Vec::new() }
+        Self {
+            place: Place { file, line: spec.at.line },
+            name,
+            spec,
+            is_broker,
+            is_controller,
+            requested_ids: Vec::new(),
+        }
     }
 
     /// Reads a `KafkaNodePool` resource.
     pub(super) fn of_resource(Document { file, node }: &'a Document<'_>, fields: &Fields) -> Self {
         let spec = fields.enter(node, &["spec"]).unwrap_or(node);
         let annotation = fields.enter(node, &["metadata", "annotations", NEXT_IDS]);
-        let wished_ids = annotation.and_then(|it| ids(it).inspect(|_| _ = fields.take(it, &[]))).unwrap_or_default();
-        Self { wished_ids, ..Self::new(file, resources::name(node).unwrap_or("kafka"), spec, fields) }
+        let requested_ids = annotation.and_then(|it| ids(it).inspect(|_| _ = fields.take(it, &[]))).unwrap_or_default();
+        Self { requested_ids, ..Self::new(file, resources::name(node).unwrap_or("kafka"), spec, fields) }
     }
 
     /// Returns `count` ids that are not `taken` yet, and takes them: the annotated ones, then the lowest free ones.
     pub(super) fn take_ids(&self, count: usize, taken: &mut BTreeSet<usize>) -> Vec<usize> {
-        self.wished_ids.iter().copied().chain(0..).filter(|id| taken.insert(*id)).take(count).collect()
+        self.requested_ids.iter().copied().chain(0..).filter(|id| taken.insert(*id)).take(count).collect()
     }
 
     /// Reads the constraints of the pool's pod template, or else of the one that it inherits from `spec.kafka`.

@@ -49,7 +49,7 @@ impl TaskResults {
                 }
             }
         }
-        setup::tell(&machines, named.iter().map(|(file, _)| *file), findings);
+        setup::report_findings(&machines, named.iter().map(|(file, _)| *file), findings);
         let of = |kind: Kind, templates: &[File<'_>]| {
             let mut running = machines.running(kind);
             // An explicitly given template is used even if the conditions select another.

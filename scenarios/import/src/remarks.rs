@@ -16,7 +16,7 @@ const IGNORED: &str = "Ignored (not simulated): ";
 /// Start of the text of an [`Assumption`] about a field or a resource that the import does not reflect.
 pub(super) const NOT_IMPORTED: &str = "not imported: ";
 /// Maximum number of such remarks in a short report.
-const MOST_NOT_IMPORTED: usize = 10;
+const MAX_NOT_IMPORTED: usize = 10;
 /// Prefix of the remarks beyond that number.
 const ALSO_NOT_IMPORTED: &str = "also not imported: ";
 /// Start of a warning about a line that does not reach the process that would read it.
@@ -50,7 +50,7 @@ impl ImportedCluster {
         remarks.extend(not_simulated(&self.not_simulated));
         let (first, further) = not_imported(&self.assumptions);
         remarks.extend(first);
-        remarks.extend(self.racks_alike());
+        remarks.extend(self.similar_racks_remark());
         remarks.extend(self.differences());
         remarks.extend(assumed(&self.assumptions));
         remarks.extend(self.fewer_partitions());
@@ -67,15 +67,15 @@ impl ImportedCluster {
     fn refused(&self) -> Vec<String> {
         let mut by_cause: BTreeMap<&str, BTreeSet<&ImportError>> = BTreeMap::new();
         self.refusals.iter().for_each(|refusal| _ = by_cause.entry(&refusal.message).or_default().insert(refusal));
-        let tell = |same: &BTreeSet<&ImportError>| {
+        let format_remark = |same: &BTreeSet<&ImportError>| {
             let more = if same.len() > 1 { format!(" ({} places in all)", same.len()) } else { String::new() };
             Some(format!("Kafka would not start with this: {}{more}", same.first()?))
         };
-        by_cause.values().filter_map(tell).collect()
+        by_cause.values().filter_map(format_remark).collect()
     }
 
     /// Reports rack names that differ only in case or surrounding punctuation. Kafka compares them exactly.
-    fn racks_alike(&self) -> Option<String> {
+    fn similar_racks_remark(&self) -> Option<String> {
         let racks =
             self.cluster.kafka.brokers.iter().filter_map(|broker| Some(broker.config.rack.as_ref()?.0.as_str()));
         let racks: BTreeSet<&str> = racks.collect();
@@ -93,12 +93,12 @@ impl ImportedCluster {
             }
         }
         let differing = values.into_iter().filter(|(option, values)| values.len() > 1 && !OWN.contains(option));
-        let tell = |(option, values): (&str, BTreeMap<String, Vec<String>>)| {
+        let format_remark = |(option, values): (&str, BTreeMap<String, Vec<String>>)| {
             let values: Vec<String> =
                 values.iter().map(|(value, ids)| format!("{} on broker {}", shown(value), ids.join(", "))).collect();
             format!("brokers differ in `{option}`: {}", values.join("; "))
         };
-        differing.map(tell).collect()
+        differing.map(format_remark).collect()
     }
 
     fn fewer_partitions(&self) -> Option<String> {
@@ -152,14 +152,16 @@ impl ImportedCluster {
 
 fn likely_typos(not_modelled: &[NotModelled]) -> Vec<String> {
     let likely_typos = not_modelled.iter().filter(|found| found.nearest.is_some());
-    once_each(likely_typos, |slip| (&slip.option, &slip.file)).map(|(slip, more)| format!("{slip}{more}")).collect()
+    dedup_by_subject(likely_typos, |slip| (&slip.option, &slip.file))
+        .map(|(slip, more)| format!("{slip}{more}"))
+        .collect()
 }
 
 fn not_simulated(all: &[NotSimulatedAt]) -> Vec<String> {
     let line = |(found, more): (&NotSimulatedAt, String)| {
         format!("not simulated: {}:{}: {}{more}", found.file, found.line, found.what)
     };
-    once_each(all.iter(), |found| (&found.what.setting, &found.file)).map(line).collect()
+    dedup_by_subject(all.iter(), |found| (&found.what.setting, &found.file)).map(line).collect()
 }
 
 /// Returns the lines about what was not imported: those of a short report, and the further ones.
@@ -174,12 +176,12 @@ fn not_imported(all: &[Assumption]) -> (Vec<String>, Vec<String>) {
         places.insert((&it.file, it.line));
     }
     let lines = firsts.into_iter().enumerate().map(|(index, (Assumption { file, line, .. }, what))| {
-        let label = if index < MOST_NOT_IMPORTED { NOT_IMPORTED } else { ALSO_NOT_IMPORTED };
+        let label = if index < MAX_NOT_IMPORTED { NOT_IMPORTED } else { ALSO_NOT_IMPORTED };
         let more = Some(places[what].len()).filter(|count| *count > 1).map(|count| format!(" ({count} places in all)"));
         format!("{label}{file}:{line}: {what}{}", more.unwrap_or_default())
     });
     let mut first: Vec<String> = lines.collect();
-    let further = first.split_off(first.len().min(MOST_NOT_IMPORTED));
+    let further = first.split_off(first.len().min(MAX_NOT_IMPORTED));
     if !further.is_empty() {
         first.push(format!("{NOT_IMPORTED}{} more (`sim import` and `sim run --verbose` list them)", further.len()));
     }
@@ -188,15 +190,15 @@ fn not_imported(all: &[Assumption]) -> (Vec<String>, Vec<String>) {
 
 fn assumed(all: &[Assumption]) -> Vec<String> {
     let all = all.iter().filter(|assumption| !assumption.text.starts_with(NOT_IMPORTED));
-    let lines = once_each(all, |assumption| (&assumption.text, &assumption.file));
-    let is_warning = |text: &str| [limits::REACHED, NO_EFFECT].iter().any(|start| text.starts_with(start));
+    let lines = dedup_by_subject(all, |assumption| (&assumption.text, &assumption.file));
+    let is_warning = |text: &str| [limits::LIMIT_PREFIX, NO_EFFECT].iter().any(|start| text.starts_with(start));
     let label = |assumption: &Assumption| if is_warning(&assumption.text) { "warning" } else { "assumed" };
     lines.map(|(assumption, more)| format!("{}: {assumption}{more}", label(assumption))).collect()
 }
 
 /// Keeps the first finding of each subject, with a note on how many other files have it. `key` returns subject and
 /// file.
-fn once_each<'a, T: 'a>(
+fn dedup_by_subject<'a, T: 'a>(
     findings: impl Iterator<Item = &'a T>,
     key: impl Fn(&'a T) -> (&'a String, &'a String),
 ) -> impl Iterator<Item = (&'a T, String)> {

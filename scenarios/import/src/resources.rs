@@ -10,7 +10,7 @@ use super::{Findings, Place};
 /// Domains of the operators' API groups, labels and annotations.
 const OPERATORS: [&str; 3] = ["strimzi.io", "platform.confluent.io", "eventstreams.ibm.com"];
 /// Topic properties that affect durability.
-const OF_DURABILITY: [&str; 2] = ["min.insync.replicas", "unclean.leader.election.enable"];
+const DURABILITY_PROPERTIES: [&str; 2] = ["min.insync.replicas", "unclean.leader.election.enable"];
 
 /// Whether `document` has one of these kinds in the API group `group`.
 pub(super) fn is(document: &Node, group: &str, kinds: &[&str]) -> bool {
@@ -30,9 +30,9 @@ pub(super) fn namespace(resource: &Node) -> &str {
 
 /// Reports the unread fields of the resources that were imported, and then the Kafka resources that were not.
 pub(super) fn report(documents: &[Document<'_>], fields: &Fields, findings: &mut Findings) {
-    let is_of_operator = |text: &str| OPERATORS.iter().any(|domain| text.contains(domain));
+    let is_operator_service = |text: &str| OPERATORS.iter().any(|domain| text.contains(domain));
     let is_related = |document: &&Document<'_>| {
-        document.node.text("apiVersion").is_some_and(is_of_operator)
+        document.node.text("apiVersion").is_some_and(is_operator_service)
             || document.node.text("kind").is_some_and(|kind| kind.starts_with("Kafka"))
     };
     let (read, unread): (Vec<_>, Vec<_>) =
@@ -42,7 +42,7 @@ pub(super) fn report(documents: &[Document<'_>], fields: &Fields, findings: &mut
             // Operators take instructions from annotations in their own domain.
             if key.name == "annotations" {
                 fields.enter(node, &["metadata", "annotations"]);
-                let others = child.entries().iter().filter(|(key, _)| !is_of_operator(&key.name));
+                let others = child.entries().iter().filter(|(key, _)| !is_operator_service(&key.name));
                 others.for_each(|(_, value)| _ = fields.take(value, &[]));
             } else {
                 fields.take(node, &["metadata", &key.name]);
@@ -66,7 +66,7 @@ pub(super) fn report_topic(place: Place<'_>, kind: &str, called: &str, spec: &No
     let sizes = ["partitions", "partitionCount", "partition_count", "replicas", "replication_factor"];
     let config = spec.get("config").or(spec.get("configs"));
     let sizes = sizes.into_iter().filter_map(|key| Some((key, spec.text(key)?)));
-    let options = OF_DURABILITY.into_iter().filter_map(|key| Some((key, config?.text(key)?)));
+    let options = DURABILITY_PROPERTIES.into_iter().filter_map(|key| Some((key, config?.text(key)?)));
     let settings: Vec<String> = sizes.chain(options).map(|(key, value)| format!("{key}={value}")).collect();
     let settings = if settings.is_empty() { String::new() } else { format!(" ({})", settings.join(", ")) };
     let text = format_args!(

@@ -99,11 +99,11 @@ impl ImportedCluster {
     pub(super) fn replication_factor(&self) -> u16 {
         let brokers = self.cluster.kafka.brokers.len();
         let config = self.cluster.kafka.brokers.first().map(|broker| &broker.config);
-        let least = config.filter(|_| !release::caps_min_isr(&self.cluster.kafka.version));
-        let least = least.map_or(1, |config| config.min_insync_replicas);
-        let wished = config.map_or(1, |config| config.default_replication_factor).max(least);
-        let wished = self.answers.replication_factor.map_or(wished, u32::from);
-        usize::try_from(wished).unwrap_or(usize::MAX).min(brokers).max(1) as u16
+        let min_isr = config.filter(|_| !release::caps_min_isr(&self.cluster.kafka.version));
+        let min_isr = min_isr.map_or(1, |config| config.min_insync_replicas);
+        let requested = config.map_or(1, |config| config.default_replication_factor).max(min_isr);
+        let requested = self.answers.replication_factor.map_or(requested, u32::from);
+        usize::try_from(requested).unwrap_or(usize::MAX).min(brokers).max(1) as u16
     }
 
     fn chaos(&self) -> ChaosProfile {

@@ -30,7 +30,7 @@ fn shape(imported: &ImportedCluster, option: &str) -> String {
 }
 
 #[track_caller]
-fn assert_says(imported: &ImportedCluster, part: &str) {
+fn assert_has_remark(imported: &ImportedCluster, part: &str) {
     let remarks = imported.remarks();
     assert!(remarks.iter().any(|remark| remark.contains(part)), "{part}: {remarks:#?}");
 }
@@ -104,7 +104,7 @@ fn what_a_script_does_and_is_not_followed_is_said() {
         "a.sh:6: the output that is written here",
         "a.sh:7: this condition",
     ] {
-        assert_says(&found, part);
+        assert_has_remark(&found, part);
     }
 }
 
@@ -200,11 +200,11 @@ const ROLE: [(&str, &str); 3] = [
 fn the_tasks_of_a_template_s_role_count() {
     let found = read(&[INVENTORY, TEMPLATE], &ROLE);
     assert_eq!(shape(&found, "min.insync.replicas"), "21@k1 2, 22@k2 2 | z1 z2 z3 | fixed");
-    assert_says(
+    assert_has_remark(
         &found,
         "roles/kafka/tasks/more.yml:2: a loop over values that are only known at run time is not followed",
     );
-    assert_says(&found, "roles/kafka/tasks/more.yml:4: `num.partition` is not modelled");
+    assert_has_remark(&found, "roles/kafka/tasks/more.yml:4: `num.partition` is not modelled");
 }
 
 #[test]
@@ -221,7 +221,7 @@ fn tasks_that_make_no_cluster_are_left_out_and_that_is_said() {
     let tasks = (ROLE[0].0, "- lineinfile: {path: /etc/kafka/server.properties, line: num.partitions=many}\n");
     let found = read(&[INVENTORY, TEMPLATE], &[tasks, ROLE[2]]);
     assert_eq!(shape(&found, "num.partitions"), "1@k1 3, 2@k2 3 | z1 z2 z3 | fixed");
-    assert_says(&found, "roles/kafka/tasks/main.yml:1: skipping the changes of scripts and tasks");
+    assert_has_remark(&found, "roles/kafka/tasks/main.yml:1: skipping the changes of scripts and tasks");
 }
 
 #[test]
@@ -250,7 +250,7 @@ fn a_loop_reads_servers_from_a_file_or_assumes_them() {
 fn an_ini_inventory_may_have_a_yaml_name_and_invalid_variables_are_reported() {
     let found = read(&[("hosts.yml", INVENTORY.1), TEMPLATE], &[("group_vars/all.yml", "parts: [\n")]);
     assert_eq!(shape(&found, "num.partitions"), "1@k1 1, 2@k2 1 | z1 z2 z3 | fixed");
-    assert_says(&found, "skipping the variables in this file");
+    assert_has_remark(&found, "skipping the variables in this file");
 }
 
 #[test]
@@ -264,13 +264,13 @@ fn an_id_that_depends_on_the_machine_is_another_one_on_each() {
 #[test]
 fn a_playbook_without_effect_is_reported() {
     let found = read(&[INVENTORY, ("site.yml", "- hosts: kafka\n  roles: [acme.kafka]\n")], &[]);
-    assert_says(&found, "site.yml:2: `acme.kafka` was not found");
-    assert_says(&found, "site.yml:1: none of the evaluated tasks writes");
+    assert_has_remark(&found, "site.yml:2: `acme.kafka` was not found");
+    assert_has_remark(&found, "site.yml:1: none of the evaluated tasks writes");
     let files = Files {
         deployments: &[INVENTORY],
         descriptions: &[("site.yml", "- hosts: kafka\n\ttasks: []\n")],
         ..Files::default()
     };
     let found = clusters(&files, &|_| None, &Answers::default()).unwrap().clusters.remove(0).1;
-    assert_says(&found, "site.yml:1: skipping this file: not valid YAML");
+    assert_has_remark(&found, "site.yml:1: skipping this file: not valid YAML");
 }

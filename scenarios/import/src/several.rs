@@ -125,7 +125,8 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
             && broker.option("dataDir").is_some()
         {
             // One script writes both files.
-            let own = broker.properties.extract_if(.., |property| written::is_of_zookeeper(&property.key)).collect();
+            let own =
+                broker.properties.extract_if(.., |property| written::is_zookeeper_property(&property.key)).collect();
             ensemble.push(Source::new(&broker.file, broker.end, own));
         }
         folders::join(&brokers, &mut ensemble, &mut findings);
@@ -221,7 +222,7 @@ fn assemble(
     let mut parts: Vec<(String, Group)> = Vec::new();
     let (mut flows, mut others) = (Vec::new(), Vec::new());
     for replicator in replicators {
-        let (source, is_told) = match replicator {
+        let (source, is_explicit) = match replicator {
             Replicator::Told(source) => (source, true),
             Replicator::Found(source) => (source, false),
             Replicator::Other(other) => {
@@ -236,10 +237,10 @@ fn assemble(
             continue;
         }
         let mut found = Findings::default();
-        let placed = mirror_maker::placed(source, is_told, &mut parts, &mut own, &mut found);
+        let placed = mirror_maker::placed(source, is_explicit, &mut parts, &mut own, &mut found);
         if found.errors.is_empty() {
             flows.push(placed);
-        } else if is_told {
+        } else if is_explicit {
             return Err(found.errors);
         }
         findings.merge_optional(found);

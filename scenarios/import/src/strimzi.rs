@@ -160,7 +160,7 @@ fn resource(
     let zookeeper = zookeeper(document, spec, &pools, fields, findings);
     if pools.is_empty() {
         if zookeeper.is_none() {
-            findings.error(place, why_no_pools(name, documents));
+            findings.error(place, explain_missing_pools(name, documents));
             return None;
         }
         if kafka.text("replicas").is_none() {
@@ -255,7 +255,7 @@ fn pods(file: &str, spec: &Node, fields: &Fields, findings: &mut Findings) -> Op
 }
 
 /// Explains why the cluster `name` has no nodes.
-fn why_no_pools(name: &str, documents: &[Document<'_>]) -> String {
+fn explain_missing_pools(name: &str, documents: &[Document<'_>]) -> String {
     let nodes = || documents.iter().map(|document| &document.node);
     let exists = |cluster: &&str| nodes().any(|node| is_kafka(node) && resources::name(node) == Some(cluster));
     match nodes().filter(|node| is_pool(node)).filter_map(node_pools::cluster_of).find(|cluster| !exists(cluster)) {

@@ -226,7 +226,7 @@ impl PlaybookRunner<'_, '_> {
             }
             _ if paths::is_configuration(path) => {
                 self.machines.kafka = self.machines.kafka.take().or_else(|| self.deployment.kafka(host));
-                self.stand_in(call);
+                self.install_fallback(call);
                 modules::edit(self.machines, host, module, &arguments, origin);
             }
             _ => {}
@@ -234,12 +234,12 @@ impl PlaybookRunner<'_, '_> {
     }
 
     /// Installs the given templates, so that edits to a file that no task has created apply to them.
-    fn stand_in(&mut self, Call { host, context, .. }: &Call<'_>) {
+    fn install_fallback(&mut self, Call { host, context, .. }: &Call<'_>) {
         let of_broker = self.deployment.template(host, self.files.brokers);
         for (kind, template) in [(Kind::Broker, of_broker), (Kind::Ensemble, self.files.ensembles.first())] {
             template
                 .into_iter()
-                .for_each(|it| self.machines.stand_in(host, kind, self.deployment.rendered(it, context)));
+                .for_each(|it| self.machines.install_fallback(host, kind, self.deployment.rendered(it, context)));
         }
     }
 
@@ -253,8 +253,9 @@ impl PlaybookRunner<'_, '_> {
     fn put(&mut self, call: &Call<'_>, arguments: &Arguments) {
         let Call { task: Task { origin, .. }, scope, host, module, context, .. } = call;
         let (from, to) = (arguments.get(&["src"]).unwrap_or_default(), arguments.path());
-        let is_folder = to.ends_with('/') || !paths::name(to).contains(['.', '$']);
-        let to = if is_folder { format!("{}/{}", to.trim_end_matches('/'), paths::name(from)) } else { to.to_owned() };
+        let is_directory = to.ends_with('/') || !paths::name(to).contains(['.', '$']);
+        let to =
+            if is_directory { format!("{}/{}", to.trim_end_matches('/'), paths::name(from)) } else { to.to_owned() };
         if !paths::is_configuration(&to) && ![".sh", ".service"].iter().any(|end| to.ends_with(end)) {
             return;
         }
@@ -294,7 +295,7 @@ impl PlaybookRunner<'_, '_> {
             script = format!("cd \"{folder}\"; {script}");
         }
         if [".properties", ".cfg", ".sh"].iter().any(|end| script.contains(end)) {
-            self.stand_in(call);
+            self.install_fallback(call);
             shell::follow(self.machines, host, &script, origin);
         }
     }

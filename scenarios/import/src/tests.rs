@@ -179,7 +179,7 @@ const WITHOUT_DEFECTS: &str =
     "assumed: idealised Kafka and ZooKeeper with no known bugs (change with --kafka-version and --zookeeper-version)";
 
 /// Returns the remarks without the two that every import gets.
-pub(super) fn about_files(imported: &ImportedCluster) -> Vec<String> {
+pub(super) fn file_remarks(imported: &ImportedCluster) -> Vec<String> {
     let mut remarks = imported.remarks();
     remarks.retain(|remark| !remark.contains("--broker-start-up") && !remark.starts_with("Default health checks"));
     remarks
@@ -288,7 +288,7 @@ fn an_old_protocol_brings_the_defaults_of_its_time() {
         let broker = format!("{BROKER}listeners=PLAINTEXT://kafka1:9092\ninter.broker.protocol.version={protocol}\n");
         let imported = import(&[&broker], ZOO).unwrap();
         let config = &imported.cluster.kafka.brokers[0].config;
-        ((config.zookeeper_session_timeout_ms, config.replica_lag_time_max_ms), about_files(&imported))
+        ((config.zookeeper_session_timeout_ms, config.replica_lag_time_max_ms), file_remarks(&imported))
     };
     assert_eq!(import("3.9"), ((18_000, 30_000), vec![WITHOUT_DEFECTS.to_owned()]));
     for protocol in ["0.9.0.1", "2.3"] {
@@ -308,7 +308,7 @@ fn typos_and_differences_are_reported_first_and_once() {
     let brokers = [broker(1, "min.insync.replica=2\n"), broker(2, "min.insync.replicas=2\n")];
     let imported = import(&[&brokers[0], &brokers[1]], ZOO).unwrap();
     assert_eq!(
-        about_files(&imported),
+        file_remarks(&imported),
         [
             "b1:5: `min.insync.replica` is not modelled; did you mean `min.insync.replicas`?",
             "brokers differ in `min.insync.replicas`: 1 on broker 1; 2 on broker 2",
@@ -445,10 +445,10 @@ fn an_ensemble_at_localhost_stands_with_its_brokers_and_is_spread_as_they_are() 
 
 #[test]
 fn different_chroots_are_reported() {
-    let is_told =
+    let is_reported =
         |other: &str| import(&[BROKER, other], ZOO).unwrap().remarks().concat().contains("chroot is `/kafka`");
-    assert!(is_told("broker.id=2\nzookeeper.connect=zk1:2181/kafka\n"));
-    assert!(!is_told("broker.id=2\nzookeeper.connect=zk1:2181\n"));
+    assert!(is_reported("broker.id=2\nzookeeper.connect=zk1:2181/kafka\n"));
+    assert!(!is_reported("broker.id=2\nzookeeper.connect=zk1:2181\n"));
 }
 
 #[test]

@@ -42,12 +42,12 @@ pub(super) fn fill(text: &str, variables: &Variables) -> String {
 
 fn fill_to(text: &str, variables: &Variables, depth: usize) -> String {
     let (mut filled, mut rest) = (String::new(), text);
-    let closings = closings(text);
+    let closing_braces = closing_braces(text);
     let fits = |filled: &String, value: &String| filled.len() + value.len() <= text.len() + MAX_GROWTH;
     while let Some((before, after)) = rest.split_once('$') {
         filled.push_str(before);
         let begin = text.len() - after.len();
-        let end = closings.get(begin).copied().filter(|end| *end > 0 && depth < MAX_DEPTH);
+        let end = closing_braces.get(begin).copied().filter(|end| *end > 0 && depth < MAX_DEPTH);
         let name_ends = |text: &str| text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len());
         if let Some(after) = after.strip_prefix('$') {
             filled.push('$');
@@ -84,16 +84,16 @@ fn write(filled: &mut String, name: &str) {
 }
 
 /// Returns, at the index of each opening brace, the index of its closing brace, and 0 elsewhere.
-fn closings(text: &str) -> Vec<usize> {
-    let (mut closings, mut open) = (vec![0; text.len()], Vec::new());
+fn closing_braces(text: &str) -> Vec<usize> {
+    let (mut closing_braces, mut open) = (vec![0; text.len()], Vec::new());
     for (at, byte) in text.bytes().enumerate() {
         if byte == b'{' {
             open.push(at);
         } else if let Some(begin) = open.pop_if(|_| byte == b'}') {
-            closings[begin] = at;
+            closing_braces[begin] = at;
         }
     }
-    closings
+    closing_braces
 }
 
 #[test]

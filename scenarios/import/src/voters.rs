@@ -90,7 +90,7 @@ impl Voters {
         findings: &mut Findings,
     ) -> Vec<Server> {
         let mut reached = match self {
-            Self::Listed(voters) => return voters.iter().map(|voter| on_its_machine(voter, alone)).collect(),
+            Self::Listed(voters) => return voters.iter().map(|voter| with_machine_name(voter, alone)).collect(),
             Self::Reached(reached) => reached.clone(),
         };
         let both = brokers.iter().filter(|file| roles(&file.source).1).map(|file| (file, Some(file.config.broker_id)));
@@ -124,7 +124,7 @@ impl Voters {
 }
 
 /// Gives a voter its machine's name, if known. The voter list may use a longer name.
-fn on_its_machine(voter: &Server, alone: &[BrokerFile]) -> Server {
+fn with_machine_name(voter: &Server, alone: &[BrokerFile]) -> Server {
     let own = alone.iter().find(|file| file.id == Id::Given(voter.id as i32));
     let Some(BrokerFile { source, .. }) = own else { return voter.clone() };
     located(Server { host: source.machine.clone().unwrap_or_else(|| voter.host.clone()), ..voter.clone() }, source)

@@ -9,7 +9,7 @@ use super::variables::{self, Variables};
 pub(super) const MAX_PROPERTIES: usize = 1_000;
 
 /// ZooKeeper properties, whose names have no dots.
-const OF_ZOOKEEPER: &[&str] = &["tickTime", "initLimit", "syncLimit", "clientPort", "dataDir"];
+const ZOOKEEPER_PROPERTIES: &[&str] = &["tickTime", "initLimit", "syncLimit", "clientPort", "dataDir"];
 
 /// Whether a text is a script.
 pub(super) fn is_script(text: &str) -> bool {
@@ -17,8 +17,8 @@ pub(super) fn is_script(text: &str) -> bool {
 }
 
 /// Whether a property belongs to ZooKeeper. Used when one script writes both files.
-pub(super) fn is_of_zookeeper(key: &str) -> bool {
-    OF_ZOOKEEPER.contains(&key) || key.strip_prefix("server.").is_some_and(|id| id.parse::<u64>().is_ok())
+pub(super) fn is_zookeeper_property(key: &str) -> bool {
+    ZOOKEEPER_PROPERTIES.contains(&key) || key.strip_prefix("server.").is_some_and(|id| id.parse::<u64>().is_ok())
 }
 
 /// Returns the variables that a script sets exactly once, to a literal.
@@ -71,7 +71,7 @@ fn find(script: &str) -> Vec<(usize, String, String)> {
         let is_of_name = |c: char| c.is_ascii_alphanumeric() || c == '.';
         let key = &before[before.trim_end_matches(is_of_name).len()..];
         let before = &before[..before.len() - key.len()];
-        if !is_option(key) || is_of_tool(before) {
+        if !is_option(key) || is_tool_argument(before) {
             continue;
         }
         if is_apart && !before.is_empty() && !before.ends_with('\n') {
@@ -106,13 +106,13 @@ fn before_closing_quote(line: &str) -> &str {
 
 fn is_option(key: &str) -> bool {
     let has_dot = key.split('.').count() > 1 && key.split('.').all(|part| !part.is_empty());
-    let is_plain = key == "listeners" || OF_ZOOKEEPER.contains(&key);
+    let is_plain = key == "listeners" || ZOOKEEPER_PROPERTIES.contains(&key);
     (has_dot || is_plain) && key.starts_with(|c: char| c.is_ascii_lowercase())
 }
 
 /// Whether a setting is a tool's argument such as `--config retention.ms=1`, which belongs to a topic or is read
 /// elsewhere.
-fn is_of_tool(before: &str) -> bool {
+fn is_tool_argument(before: &str) -> bool {
     let line = before.rsplit('\n').next().unwrap_or_default();
     line.split_whitespace().next_back().is_some_and(|word| word.starts_with("--"))
 }

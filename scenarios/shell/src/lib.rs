@@ -98,7 +98,7 @@ pub enum Limit<'a> {
 impl fmt::Display for Limit<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Items(most) => write!(f, "only the first {most} values of a loop or sequence are followed"),
+            Self::Items(max_items) => write!(f, "only the first {max_items} values of a loop or sequence are followed"),
             Self::Value(name) => write!(f, "`{name}` is longer than {MAX_VALUE} bytes and is treated as unknown"),
             Self::Word => write!(f, "a word is too long to expand and is treated as unknown"),
             Self::Nesting => write!(f, "expansions nested more than {MAX_NESTING} deep are treated as unknown"),
@@ -256,11 +256,11 @@ fn bracketed(text: &str) -> Option<usize> {
 }
 
 /// Collects the first `most` items, and reports if there are more.
-pub fn capped<T>(shell: &mut impl Interpreter, items: impl IntoIterator<Item = T>, most: usize) -> Vec<T> {
-    let mut items: Vec<T> = items.into_iter().take(most + 1).collect();
-    if items.len() > most {
-        shell.report(Limit::Items(most));
-        items.truncate(most);
+pub fn capped<T>(shell: &mut impl Interpreter, items: impl IntoIterator<Item = T>, max_items: usize) -> Vec<T> {
+    let mut items: Vec<T> = items.into_iter().take(max_items + 1).collect();
+    if items.len() > max_items {
+        shell.report(Limit::Items(max_items));
+        items.truncate(max_items);
     }
     items
 }

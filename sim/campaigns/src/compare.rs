@@ -12,7 +12,7 @@ use serde::Serialize;
 /// Number of bootstrap resamples.
 const ROUNDS: u64 = 2_000;
 /// Fewest seeds for which a confidence interval is meaningful.
-pub const FEWEST_SEEDS: usize = 5;
+pub const MIN_SEEDS: usize = 5;
 
 /// A compared quantity.
 struct Metric {
@@ -119,7 +119,7 @@ impl Numbers {
 impl Difference {
     /// Returns whether enough seeds ran for a confidence interval.
     pub fn has_interval(&self) -> bool {
-        self.seeds >= FEWEST_SEEDS
+        self.seeds >= MIN_SEEDS
     }
 
     /// Returns whether there is a confidence interval and it excludes 0.
@@ -175,6 +175,6 @@ fn a_difference_is_sure_if_it_is_there_with_nearly_every_seed() {
     assert_eq!((longer.first, longer.metric), (10.0, "write outage (s)"));
     let chance = of(|seed| if seed % 2 == 0 { 3.0 } else { -3.0 });
     assert!(!chance.is_sure() && chance.more == 0.0, "{chance:?}");
-    let [few] = differences(&vec![pair(10.0, 12.0); FEWEST_SEEDS - 1]).try_into().expect("one metric is not 0");
+    let [few] = differences(&vec![pair(10.0, 12.0); MIN_SEEDS - 1]).try_into().expect("one metric is not 0");
     assert!(!few.has_interval() && !few.is_sure(), "{few:?}");
 }

@@ -31,6 +31,6 @@ pub(super) fn further_warnings(scenario: &Scenario, remarks: &[String]) -> Vec<S
 ///
 /// # Errors
 /// The output cannot be written.
-pub(super) fn tell(scenario: &Scenario, remarks: &[String], out: &mut impl Write) -> io::Result<()> {
+pub(super) fn print_remarks(scenario: &Scenario, remarks: &[String], out: &mut impl Write) -> io::Result<()> {
     further_warnings(scenario, remarks).iter().try_for_each(|warning| writeln!(out, "warning: {warning}\n"))
 }

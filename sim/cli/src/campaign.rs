@@ -58,7 +58,7 @@ impl Work {
     pub(super) fn map<T: Send>(&self, numbers: Range<u64>, task: impl Fn(u64) -> T + Sync) -> BTreeMap<u64, T> {
         let run = |number| {
             let result = task(number);
-            self.progress.one_more();
+            self.progress.increment();
             (number, result)
         };
         // `par_bridge` hands the numbers out in order, so an interrupt leaves results without gaps.
@@ -66,8 +66,8 @@ impl Work {
     }
 
     /// Calls `print` without garbling the progress line.
-    pub(super) fn aside<T>(&self, print: impl FnOnce() -> T) -> T {
-        self.progress.aside(print)
+    pub(super) fn with_progress_hidden<T>(&self, print: impl FnOnce() -> T) -> T {
+        self.progress.with_progress_hidden(print)
     }
 
     /// Ends the progress display. If the batch was interrupted, reports that and returns the exit status.

@@ -78,8 +78,8 @@ fn chart_of(path: &Path) -> Option<PathBuf> {
         return Some(path.to_owned());
     }
     if let Some(home) = home(path) {
-        let says_enough = || import::is_yaml(&path.to_string_lossy()) && !read(path).contains("{{");
-        return (path.ends_with(CHART) || !says_enough()).then_some(home);
+        let is_self_contained = || import::is_yaml(&path.to_string_lossy()) && !read(path).contains("{{");
+        return (path.ends_with(CHART) || !is_self_contained()).then_some(home);
     }
     path.parent().map(here).filter(|folder| folder.join(CHART).is_file() && is_values(path) && is_own(folder))
 }
@@ -149,8 +149,8 @@ fn render_chart<'a>(
     };
     let command = format!("helm {}", quoted(words));
     if !output.status.success() {
-        let said = String::from_utf8_lossy(&output.stderr);
-        return Err(bad(format!("`{command}` failed: {}", said.trim())));
+        let stderr_text = String::from_utf8_lossy(&output.stderr);
+        return Err(bad(format!("`{command}` failed: {}", stderr_text.trim())));
     }
     let text = String::from_utf8(output.stdout).map_err(|error| bad(error.to_string()))?;
     Ok(Some((command, text)))

@@ -112,7 +112,7 @@ impl Chosen {
     }
 
     /// Prints the remarks, if there are any.
-    pub(super) fn tell(&self, out: &mut impl Write) -> std::io::Result<()> {
+    pub(super) fn print_remarks(&self, out: &mut impl Write) -> std::io::Result<()> {
         self.remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?;
         if self.remarks.is_empty() { Ok(()) } else { writeln!(out) }
     }
@@ -206,8 +206,8 @@ impl ClusterArgs {
         remarks.extend(files.left_out());
         let of_same = |(name, other): &(String, String)| format!("Skipped {name}: {other} configures the same node");
         remarks.extend(files.variants.iter().map(of_same));
-        let told = import::clients(&mut scenario, &borrowed(&files.clients));
-        remarks.extend(told.map_err(|errors| input::list(&errors))?);
+        let client_remarks = import::clients(&mut scenario, &borrowed(&files.clients));
+        remarks.extend(client_remarks.map_err(|errors| input::list(&errors))?);
         Ok(Some((scenario, remarks)))
     }
 
@@ -389,8 +389,8 @@ impl Files {
             return Ok(None);
         }
         let beside = |path: &str| match (path.strip_suffix('/'), path.rsplit_once("*.")) {
-            (Some(folder), _) => all_in(folder, &import::is_yaml, "---\n"),
-            (_, Some((folder, suffix))) => all_in(folder, &|name| name.ends_with(&format!(".{suffix}")), ""),
+            (Some(folder), _) => concatenate_files(folder, &import::is_yaml, "---\n"),
+            (_, Some((folder, suffix))) => concatenate_files(folder, &|name| name.ends_with(&format!(".{suffix}")), ""),
             _ if Path::new(path).ends_with(".env") && self.variables.is_some() => self.variables.clone(),
             // Read regular files only: a device or a pipe may never reach end of file.
             _ => Some(Path::new(path)).filter(|path| path.is_file()).and_then(|path| input::read_properties(path).ok()),
@@ -433,7 +433,7 @@ pub(super) fn within(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
 }
 
 /// Returns the selected files of a directory as one text, each after a line with its path, with `separator` between.
-fn all_in(folder: &str, is_selected: &dyn Fn(&str) -> bool, separator: &str) -> Option<String> {
+fn concatenate_files(folder: &str, is_selected: &dyn Fn(&str) -> bool, separator: &str) -> Option<String> {
     let entries = Path::new(if folder.is_empty() { "." } else { folder }).read_dir().ok()?;
     let mut paths: Vec<PathBuf> = entries.filter_map(|entry| Some(entry.ok()?.path())).collect();
     paths.retain(|path| is_selected(&path.to_string_lossy()));

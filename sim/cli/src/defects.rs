@@ -108,7 +108,7 @@ const VERIFIED: &[Column] = &[
 
 impl Finding {
     /// Prints the result as a table row.
-    fn tell(&self, name: &str, shown: &Demonstration, seeds: u64, out: &mut impl Write) -> std::io::Result<()> {
+    fn print_result(&self, name: &str, shown: &Demonstration, seeds: u64, out: &mut impl Write) -> std::io::Result<()> {
         let on = format!("{} of {}", self.with.0, shown.within);
         let first = self.with.1.map_or_else(|| "-".to_owned(), |seed| seed.to_string());
         let off = format!("{} of {seeds}", self.without.0);
@@ -178,7 +178,9 @@ fn verify(args: &VerifyArgs) -> Result<Exit, Failure> {
             break;
         }
         clean &= finding.with.0 > 0 && finding.without.0 == 0;
-        work.aside(|| finding.tell(&scenario.name, shown, args.seeds.1 - args.seeds.0, &mut out))?;
+        work.with_progress_hidden(|| {
+            finding.print_result(&scenario.name, shown, args.seeds.1 - args.seeds.0, &mut out)
+        })?;
     }
     let verdict = if clean { Exit::Clean } else { Exit::Broken };
     Ok(work.end().unwrap_or(verdict))

@@ -172,25 +172,25 @@ impl CheckArgs {
         let mut out = output::stdout();
         for file in files {
             match read(file, given) {
-                Ok(experiment) => worst = worst.max(self.tell(file, &experiment, &mut out)?),
+                Ok(experiment) => worst = worst.max(self.print_report(file, &experiment, &mut out)?),
                 Err(problem) => unreadable.push(problem),
             }
         }
         if !unreadable.is_empty() {
             return Err(Failure::Input(unreadable.join("\n")));
         }
-        let least = if self.strict { Severity::Warning } else { Severity::Error };
-        Ok(if worst >= least { Exit::Broken } else { Exit::Clean })
+        let min_severity = if self.strict { Severity::Warning } else { Severity::Error };
+        Ok(if worst >= min_severity { Exit::Broken } else { Exit::Clean })
     }
 
-    fn tell(&self, file: &File, experiment: &Experiment, out: &mut impl Write) -> std::io::Result<Severity> {
+    fn print_report(&self, file: &File, experiment: &Experiment, out: &mut impl Write) -> std::io::Result<Severity> {
         let mut worst = Severity::Notice;
         let mut counts = [0_usize; 3];
         let remarks =
             experiment.steps.iter().flat_map(|step| step.remarks.iter().map(|remark| (step.line, &*remark.text)));
         let remarks: BTreeSet<(usize, &str)> = remarks.collect();
         // A loop can visit a line more than once.
-        let mut told = BTreeSet::new();
+        let mut reported = BTreeSet::new();
         for step in &experiment.steps {
             match &step.verdict {
                 Verdict::Aside => {}
@@ -198,14 +198,14 @@ impl CheckArgs {
                 Verdict::Differs(_) => counts[1] += 1,
                 Verdict::Refused(why) => {
                     counts[2] += 1;
-                    if !remarks.contains(&(step.line, why.as_str())) && told.insert((step.line, why.as_str())) {
+                    if !remarks.contains(&(step.line, why.as_str())) && reported.insert((step.line, why.as_str())) {
                         self.finding(out, file, step.line, Severity::Notice, &format!("not simulated: {why}"))?;
                     }
                 }
             }
             for remark in &step.remarks {
                 worst = worst.max(remark.severity);
-                if told.insert((step.line, &remark.text)) {
+                if reported.insert((step.line, &remark.text)) {
                     self.finding(out, file, step.line, remark.severity, &remark.text)?;
                 }
             }
@@ -271,12 +271,12 @@ pub(super) fn place(
     }
     for step in &experiment.steps {
         let remarkable = step.remarks.iter().filter(|remark| remark.severity > Severity::Notice);
-        let told = |remark: &experiments::Remark| {
+        let reported = |remark: &experiments::Remark| {
             format!("{}:{}: {}: {}", file.name, step.line, remark.severity.word(), remark.text)
         };
-        let told: Vec<String> = remarkable.map(told).collect();
-        differences.extend(told.iter().cloned());
-        remarks.extend(told);
+        let reported: Vec<String> = remarkable.map(reported).collect();
+        differences.extend(reported.iter().cloned());
+        remarks.extend(reported);
     }
     let import = command(["import", &file.name]);
     let imported = faultline_analysis::timeline::many(taken as u64, "line");

@@ -95,7 +95,7 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
         if args.format == Format::Text {
             writeln!(out, "\n{system}")?;
         }
-        if !judge(*system, cases, args, &work, &mut out)? {
+        if !compare_runs(*system, cases, args, &work, &mut out)? {
             failed.push(system.to_string());
         }
     }
@@ -140,7 +140,7 @@ fn measured(path: &Path) -> Result<Suite, Failure> {
 }
 
 /// Compares the cases of a system, and prints the tables and the outcome. Returns whether the models pass.
-fn judge(
+fn compare_runs(
     system: System,
     cases: &Cases<'_>,
     args: &FidelityArgs,

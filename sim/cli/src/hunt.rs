@@ -78,7 +78,7 @@ const SEED_STRIDE: u64 = 1 << 32;
 /// # Errors
 /// The input is invalid, or an output cannot be written.
 pub(super) fn hunt(args: &HuntArgs) -> Result<Exit, Failure> {
-    let hunter = Hunter::new(args)?;
+    let hunter = BugSearch::new(args)?;
     let strategies = strategies(args);
     let one_way = strategies.len() == 1 && args.campaigns == 1;
     let defects = defects(args)?;
@@ -154,7 +154,7 @@ fn tolerate_implied_violations(defect: Defect, known: &mut Vec<Invariant>) {
 }
 
 /// State shared by all searches.
-struct Hunter<'a> {
+struct BugSearch<'a> {
     args: &'a HuntArgs,
     profile: Profile,
     /// Time limit for shrinking a failure; `None` disables shrinking.
@@ -164,7 +164,7 @@ struct Hunter<'a> {
     stop: Arc<AtomicBool>,
 }
 
-impl<'a> Hunter<'a> {
+impl<'a> BugSearch<'a> {
     fn new(args: &'a HuntArgs) -> Result<Self, Failure> {
         let profile = Profile::parse(&args.profile).map_err(|error| Failure::Input(format!("--profile: {error}")))?;
         let span = length(&args.shrink).ok_or_else(|| {

@@ -101,7 +101,7 @@ fn words(odds: &Odds) -> String {
         out.push_str("  (+N): N forked runs stopped earlier, at a violation of another invariant\n");
     }
     match &odds.jump {
-        Some(jump) => out.push_str(&jump_words(jump, odds)),
+        Some(jump) => out.push_str(&describe_jump(jump, odds)),
         // After Ctrl-C there may be only one point, which cannot show a rise.
         None if odds.points.len() < 2 => {}
         None => out.push_str("\nThe probability never rises: the seeds of the forked runs do not matter here.\n"),
@@ -121,7 +121,7 @@ fn bar(point: &Point) -> String {
     format!("|{}|", (0..WIDTH).map(cell).collect::<String>())
 }
 
-fn jump_words(jump: &Jump, odds: &Odds) -> String {
+fn describe_jump(jump: &Jump, odds: &Odds) -> String {
     let mut out = String::new();
     let show = |at| moment(at, odds.start);
     let percent = |point: &Point| (point.share() * 100.0).round();

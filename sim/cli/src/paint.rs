@@ -23,7 +23,7 @@ pub(super) fn painted(line: &str) -> Cow<'_, str> {
     if HEADINGS.iter().any(|heading| line.starts_with(heading)) {
         return first(line, line.trim_end().len(), &style().bold());
     }
-    match story(line) {
+    match timeline_prefix(line) {
         Some((moment, topic)) => {
             let (before, after) = (&line[..moment], &line[topic..]);
             let word = &line[moment..topic];
@@ -42,7 +42,7 @@ fn first<'a>(line: &'a str, end: usize, style: &Style) -> Cow<'a, str> {
 }
 
 /// For a timeline line, returns the end offsets of its timestamp and of its topic.
-fn story(line: &str) -> Option<(usize, usize)> {
+fn timeline_prefix(line: &str) -> Option<(usize, usize)> {
     let text = line.trim_start_matches(' ');
     let indent = line.len() - text.len();
     let number = text.strip_prefix(['+', '-']).filter(|_| indent > 0)?;

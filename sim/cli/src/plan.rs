@@ -70,13 +70,13 @@ pub(super) fn check_memory(scenario: &Scenario, runs: u64, jobs: usize) -> Resul
 fn duration(scenario: &Scenario, text: &str) -> Result<Span, Failure> {
     let bad = |why: String| Failure::Input(format!("--duration {text}: {why}"));
     let span = length(text).ok_or_else(|| bad(format!("expected {}", expected_span(text))))?;
-    let least = scenario.faults.iter().map(Planned::last_event).max().unwrap_or(Span::ZERO);
+    let min_duration = scenario.faults.iter().map(Planned::last_event).max().unwrap_or(Span::ZERO);
     match span {
         Span::ZERO => Err(bad("expected a positive duration, such as 120s".to_owned())),
-        _ if span < least => {
-            let (name, least) = (&scenario.name, show_span(least));
+        _ if span < min_duration => {
+            let (name, min_duration) = (&scenario.name, show_span(min_duration));
             Err(bad(format!(
-                "too short for the faults of `{name}`, the last of which ends at {least}; choose {least} or more"
+                "too short for the faults of `{name}`, the last of which ends at {min_duration}; choose {min_duration} or more"
             )))
         }
         _ => Ok(span),
@@ -103,8 +103,8 @@ pub(super) fn change(scenario: &mut Scenario, changes: &Changes) -> Result<(), F
 /// One line per problem, prefixed with `context`. Line and column are omitted because there is no file.
 pub(super) fn read_back(scenario: &Scenario, context: &str) -> Result<Scenario, Failure> {
     Scenario::parse("", &scenario.to_yaml()).map_err(|errors| {
-        let said = |error: &ScenarioError| format!("{context}: {}: {}", error.field, error.message);
-        input::list(&errors.iter().map(said).collect::<Vec<_>>())
+        let format_error = |error: &ScenarioError| format!("{context}: {}: {}", error.field, error.message);
+        input::list(&errors.iter().map(format_error).collect::<Vec<_>>())
     })
 }
 

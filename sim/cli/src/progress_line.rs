@@ -12,7 +12,7 @@ use super::stopwatch::Stopwatch;
 /// Delay before any progress is shown.
 const INITIAL_DELAY: Duration = Duration::from_secs(1);
 /// Interval between progress lines when there is no terminal.
-const LINE_EVERY: Duration = Duration::from_secs(15);
+const LINE_INTERVAL: Duration = Duration::from_secs(15);
 
 /// Progress of work with a known length: a bar on a terminal, otherwise an occasional line.
 pub(super) struct ProgressLine {
@@ -33,7 +33,7 @@ impl ProgressLine {
             bar.set_style(style.progress_chars("=> "));
         }
         bar.set_message(of);
-        Self { bar, of, since: Stopwatch::start(), next_line: Mutex::new(LINE_EVERY) }
+        Self { bar, of, since: Stopwatch::start(), next_line: Mutex::new(LINE_INTERVAL) }
     }
 
     /// Sets the position, raising the total if it is exceeded.
@@ -49,13 +49,13 @@ impl ProgressLine {
     }
 
     /// Advances by one.
-    pub(super) fn one_more(&self) {
+    pub(super) fn increment(&self) {
         self.bar.inc(1);
         self.show();
     }
 
     /// Calls `print` with the bar hidden.
-    pub(super) fn aside<T>(&self, print: impl FnOnce() -> T) -> T {
+    pub(super) fn with_progress_hidden<T>(&self, print: impl FnOnce() -> T) -> T {
         self.bar.suspend(print)
     }
 
@@ -81,7 +81,7 @@ impl ProgressLine {
         }
         let mut next = self.next_line.lock().unwrap_or_else(PoisonError::into_inner);
         if elapsed >= *next {
-            *next = elapsed + LINE_EVERY;
+            *next = elapsed + LINE_INTERVAL;
             output::print_stderr(self.text());
         }
     }

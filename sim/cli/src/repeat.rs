@@ -44,10 +44,10 @@ impl RepeatCommand {
     /// Returns `sim run` with the arguments that chose the scenario and the options that affect the run. Output options
     /// are dropped.
     pub(super) fn run(chosen: &[String]) -> Self {
-        let told = OutputFlags::augment_args(Command::new(""));
-        let told = told.get_arguments().map(|option| option.get_id().as_str());
+        let output_flags = OutputFlags::augment_args(Command::new(""));
+        let output_flags = output_flags.get_arguments().map(|option| option.get_id().as_str());
         let all_but: Vec<_> =
-            told.chain(["seed", "start_up_seed", "record", "journal", "result", "check_determinism"]).collect();
+            output_flags.chain(["seed", "start_up_seed", "record", "journal", "result", "check_determinism"]).collect();
         Self([&["run".to_owned()], chosen, &options::<RunFlags>(&all_but)].concat())
     }
 

@@ -28,13 +28,13 @@ pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
     let mut notes = Vec::new();
     match args.flags.output.format {
         _ if args.flags.output.quiet => {}
-        Format::Text => chosen.tell(&mut notes)?,
+        Format::Text => chosen.print_remarks(&mut notes)?,
         Format::Json => chosen.remarks.iter().for_each(output::print_stderr),
     }
     plan::change(&mut scenario, &args.flags.changes)?;
     plan::check_memory(&scenario, 1, 1)?;
     if args.flags.output.format == Format::Text && !args.flags.output.quiet {
-        advice::tell(&scenario, &chosen.remarks, &mut notes)?;
+        advice::print_remarks(&scenario, &chosen.remarks, &mut notes)?;
     }
     let seeds = args.flags.seeds(&scenario);
     let plan = Plan::new(scenario, seeds);

@@ -6,7 +6,7 @@ use std::path::Path;
 use super::input;
 
 /// File extensions of scripts and their settings files.
-const ENDINGS: &[&str] = &[".sh", ".bash", ".env", ".conf", ".cfg", ".ini", ".yaml", ".yml", ".properties"];
+const EXTENSIONS: &[&str] = &[".sh", ".bash", ".env", ".conf", ".cfg", ".ini", ".yaml", ".yml", ".properties"];
 
 /// Maximum number of files to load.
 const MAX_SCRIPTS: usize = 32;
@@ -46,7 +46,7 @@ pub(super) fn beside(file: &Path, text: &str) -> BTreeMap<String, String> {
 /// Returns the paths of other scripts in `text`, without shell expansions: `lib/net.sh` for `"$(dirname
 /// "$0")/lib/net.sh"`.
 fn named(text: &str) -> Vec<String> {
-    let is_script = |word: &&str| ENDINGS.iter().any(|ending| word.ends_with(ending));
+    let is_script = |word: &&str| EXTENSIONS.iter().any(|ending| word.ends_with(ending));
     let known = |word: &str| {
         let known = word.rsplit(['}', ')', '"']).next().unwrap_or_default();
         // `$HERE/net.sh`

@@ -106,7 +106,7 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
     let broken = outcome.violation;
     let is_meant = |broken: &&RecordedViolation| given.law.as_ref().is_none_or(|invariant| broken.law == *invariant);
     let Some(broken) = broken.as_ref().filter(is_meant) else {
-        output::print_stderr(given.complaint(broken.as_ref()));
+        output::print_stderr(given.error_message(broken.as_ref()));
         return Ok(Exit::Broken);
     };
     let target = Target {
@@ -140,11 +140,11 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
         .map(|_| SameCause::of(&shrunk.case.scenario, case.seeds, &schedule(&shrunk.case), &shrunk.broken));
     let cause = cause.and_then(|subject| subject.cause().cloned());
     let cause = cause.or_else(|| known_defect(&shrunk.broken.law, shrunk.broken.at, shrunk.case.scenario.defects()));
-    let told = ShrinkReport { given: &given, shrunk: &shrunk, cause, files: &files, took: began.elapsed() };
+    let shrink_report = ShrinkReport { given: &given, shrunk: &shrunk, cause, files: &files, took: began.elapsed() };
     let mut stdout = output::stdout();
     match args.format {
-        Format::Text => write!(stdout, "{}", told.text())?,
-        Format::Json => writeln!(stdout, "{}", told.json())?,
+        Format::Text => write!(stdout, "{}", shrink_report.text())?,
+        Format::Json => writeln!(stdout, "{}", shrink_report.json())?,
     }
     Ok(if is_interrupted { Exit::Interrupted } else { Exit::Clean })
 }
@@ -218,7 +218,7 @@ impl ShrinkInput {
         Ok(out)
     }
 
-    fn complaint(&self, instead: Option<&RecordedViolation>) -> String {
+    fn error_message(&self, instead: Option<&RecordedViolation>) -> String {
         let found = match instead {
             Some(broken) => format!("it violates {}", when(broken, &self.case.scenario)),
             None => "no invariant or expectation failed".to_owned(),

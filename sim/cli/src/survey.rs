@@ -68,14 +68,14 @@ fn queue(word: &str) -> Result<QueueKind, String> {
 }
 
 /// Runs each seed from the start, and sums the checks of each invariant.
-struct Surveyor {
+struct SweepRunner {
     queue: QueueKind,
     /// For each invariant, in catalogue order: its id, the number of checks, and the violations that the configuration
     /// allows.
     judged: Mutex<Vec<(&'static str, u64, u64)>>,
 }
 
-impl Runner for Surveyor {
+impl Runner for SweepRunner {
     type World = ();
 
     fn start_up(&self, _scenario: &Arc<Scenario>, _seed: u64, _watcher: &mut impl Observer) {}
@@ -103,7 +103,7 @@ impl Runner for Surveyor {
     }
 }
 
-impl Surveyor {
+impl SweepRunner {
     /// Formats the totals; empty if all seeds had already been run.
     fn text(self) -> String {
         let all = self.judged.into_inner().unwrap_or_else(PoisonError::into_inner);
@@ -146,10 +146,10 @@ pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
     let session = RefCell::new(Session::new(&args.outputs, &spec, &scenario, None, args.gate.limits())?);
     let stop = threads::interruptible()?;
     let done = session.borrow().done();
-    let surveyor = Measured { inner: Surveyor { queue: args.queue, judged: Mutex::default() }, enabled: true };
+    let surveyor = Measured { inner: SweepRunner { queue: args.queue, judged: Mutex::default() }, enabled: true };
     let ran =
-        campaign::run(&spec, &swarm, &surveyor, jobs, &|seed| done.binary_search(&seed).is_ok(), &stop, &mut |news| {
-            session.borrow_mut().on_progress(news, &stop)
+        campaign::run(&spec, &swarm, &surveyor, jobs, &|seed| done.binary_search(&seed).is_ok(), &stop, &mut |event| {
+            session.borrow_mut().on_progress(event, &stop)
         });
     let ran = ran.and_then(|()| session.borrow_mut().on_progress(CampaignEvent::Tick, &stop));
     let repeat = Repeat::Run(again);

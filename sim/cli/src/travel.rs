@@ -105,12 +105,12 @@ pub(super) fn until(record: &Record, until: &str, out: &mut impl Write) -> Resul
     let run = run_of(record);
     let start = run.start();
     let until = parse_moment(until, start).map_err(flag("--until"))?;
-    let mut story = RunTimeline::new(run.deployment());
+    let mut run_timeline = RunTimeline::new(run.deployment());
     let mut head = Head::new(run);
     let mut check = Check::new(record);
-    head.advance_to(until, &mut |seen: &Observed| story.observe(seen), &mut |checkpoint| check.pass(checkpoint));
+    head.advance_to(until, &mut |seen: &Observed| run_timeline.observe(seen), &mut |checkpoint| check.pass(checkpoint));
     let now = head.run.now();
-    write!(out, "{}", text::timeline(&story.finish(now, &[]), start))?;
+    write!(out, "{}", text::timeline(&run_timeline.finish(now, &[]), start))?;
     writeln!(out, "\nAt {} ({})", moment(now, start), phase(&head.run))?;
     state(&head, out)?;
     Ok(check.verdict(out, start)?)
@@ -146,10 +146,10 @@ fn state(head: &Head, out: &mut impl Write) -> io::Result<()> {
 fn ahead(tape: &Tape, out: &mut impl Write) -> io::Result<()> {
     let next = tape.ahead(LOOKAHEAD, |noted| !matches!(noted.what, What::Effect(_)));
     writeln!(out, "{}", if next.is_empty() { "no more events" } else { "next" })?;
-    tell(tape.head(), &next, out)
+    print_position(tape.head(), &next, out)
 }
 
-fn tell(head: &Head, happened: &[NodeNoted], out: &mut impl Write) -> io::Result<()> {
+fn print_position(head: &Head, happened: &[NodeNoted], out: &mut impl Write) -> io::Result<()> {
     let run = &head.run;
     for noted in happened {
         writeln!(out, "  {:>14}  {}", moment(noted.at, run.start()), words::noted(noted, run))?;
@@ -211,7 +211,7 @@ fn go(tape: &mut Tape, command: &str, out: &mut impl Write) -> io::Result<Result
     let is_input = |noted: &NodeNoted| matches!(noted.what, What::Input(_));
     let is_observed = |noted: &NodeNoted| matches!(noted.what, What::Observed(_));
     let run = tape.head().run.clone();
-    let says = |text: &str, noted: &NodeNoted| is_observed(noted) && words::noted(noted, &run).contains(text);
+    let mentions = |text: &str, noted: &NodeNoted| is_observed(noted) && words::noted(noted, &run).contains(text);
     let (word, rest) = command.split_at(command.chars().next().map_or(0, char::len_utf8));
     let rest = rest.trim();
     match word {
@@ -229,11 +229,11 @@ fn go(tape: &mut Tape, command: &str, out: &mut impl Write) -> io::Result<Result
             }
         }
         "/" if !rest.is_empty() => {
-            let found = tape.forward(|noted| says(rest, noted));
+            let found = tape.forward(|noted| mentions(rest, noted));
             arrived(tape, found, out)?;
         }
         "?" if !rest.is_empty() => {
-            let found = tape.back(|noted| says(rest, noted));
+            let found = tape.back(|noted| mentions(rest, noted));
             arrived(tape, found, out)?;
         }
         "+" | "-" | "@" => {
@@ -257,7 +257,7 @@ fn go(tape: &mut Tape, command: &str, out: &mut impl Write) -> io::Result<Result
 
 fn arrived(tape: &Tape, found: Option<Vec<NodeNoted>>, out: &mut impl Write) -> io::Result<bool> {
     match &found {
-        Some(happened) => tell(tape.head(), happened, out)?,
+        Some(happened) => print_position(tape.head(), happened, out)?,
         None => writeln!(out, "not found")?,
     }
     place(tape, out)?;

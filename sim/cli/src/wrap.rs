@@ -85,10 +85,10 @@ fn wrapped(line: &str, width: usize) -> Cow<'_, str> {
 }
 
 /// Returns the column after the last gap of two or more spaces within the first `most` columns.
-fn text_column(text: &str, most: usize) -> usize {
+fn text_column(text: &str, max_column: usize) -> usize {
     let mut column = 0;
     let mut blanks = 2;
-    for (at, c) in text.chars().take(most + 1).enumerate() {
+    for (at, c) in text.chars().take(max_column + 1).enumerate() {
         if c == ' ' {
             blanks += 1;
             continue;
@@ -116,10 +116,10 @@ mod tests {
 
     #[test]
     fn continuation_lines_are_indented_to_the_text_column() {
-        let story = "     +39.960  clients    1024 records of producer-london-2 end without an outcome\n";
+        let timeline = "     +39.960  clients    1024 records of producer-london-2 end without an outcome\n";
         let expected = "     +39.960  clients    1024 records of\n                         producer-london-2 end\n\
                         \x20                        without an outcome\n";
-        assert_eq!(printed(story, 50), expected);
+        assert_eq!(printed(timeline, 50), expected);
         assert_eq!(printed("> ", 50), "> ");
         assert_eq!(
             printed("Größe: viele kleine Wörter, die niemand liest\n", 45).lines().count(),

@@ -172,16 +172,16 @@ impl Disk {
     }
 
     /// Returns the minimum duration of a request under the active throughput limits.
-    fn least(&self, op: Op, bytes: u64) -> Span {
+    fn min_latency(&self, op: Op, bytes: u64) -> Span {
         let second = Span::from_secs(1);
-        let least = |fault: &DiskFault| {
+        let min_latency = |fault: &DiskFault| {
             let DiskFault::Limited { read, write, iops } = *fault else { return Span::ZERO };
             let rate = if op == Op::Read { read } else { write };
             let transfer = if rate > 0 { second.scaled(bytes, rate) } else { Span::ZERO };
             let turn = if iops > 0 { second.scaled(1, u64::from(iops)) } else { Span::ZERO };
             transfer.max(turn)
         };
-        self.faults.iter().map(least).max().unwrap_or(Span::ZERO)
+        self.faults.iter().map(min_latency).max().unwrap_or(Span::ZERO)
     }
 
     /// Queues a request and returns its completion time and the queue's generation. Requests complete in order.
@@ -191,7 +191,7 @@ impl Disk {
     pub(crate) fn enqueue(&mut self, now: Instant, request: Request) -> (Instant, u32) {
         let Request { takes, bytes, op, .. } = request;
         self.waiting.push_back(request);
-        self.busy_until = self.busy_until.max(now) + takes.max(self.least(op, bytes));
+        self.busy_until = self.busy_until.max(now) + takes.max(self.min_latency(op, bytes));
         let mut end = self.busy_until;
         for fault in &self.faults {
             if let DiskFault::Slow { read, sync } = fault {

@@ -60,7 +60,7 @@ pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64
         ProcessKind::Mirror { mirror, .. } => {
             let mirror = &scenario.mirrors[*mirror];
             let spec = mirror_spec(scenario, &views, mirror);
-            Node::MirrorMaker(Box::new(MirrorMaker::within(spec, scenario.surroundings_of_mirror(mirror))))
+            Node::MirrorMaker(Box::new(MirrorMaker::within(spec, scenario.mirror_context(mirror))))
         }
         _ => views[usize::from(process.cluster.0)].node(process),
     };

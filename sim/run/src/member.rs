@@ -32,7 +32,7 @@ pub(crate) struct Members {
     clusters: PerCluster<Member>,
     mirrors: Vec<MirrorRunChecker>,
     /// Whether the clusters' checkers receive observations.
-    are_judged: bool,
+    checks_enabled: bool,
 }
 
 /// The results of all clusters and mirrors.
@@ -57,7 +57,7 @@ impl Members {
             Member { scenario, deployment, roles: Roles::default(), run_checker }
         };
         let mirrors = MirrorRunChecker::all(scenario, deployment, start);
-        Self { clusters: PerCluster::new(deployment, member), mirrors, are_judged: true }
+        Self { clusters: PerCluster::new(deployment, member), mirrors, checks_enabled: true }
     }
 
     pub(crate) fn all(&self) -> &[Member] {
@@ -77,12 +77,12 @@ impl Members {
 
     /// Disables invariant checking, for callers that need only times and record counts.
     pub(crate) fn without_invariants(&mut self) {
-        self.are_judged = false;
+        self.checks_enabled = false;
     }
 
     /// Passes an observation to the clusters and mirrors that it concerns.
     pub(crate) fn observe(&mut self, seen: &Observed) {
-        let are_checked = self.are_judged;
+        let are_checked = self.checks_enabled;
         self.clusters.show(seen, |member, seen| member.observe(seen, are_checked));
         self.mirrors.iter_mut().for_each(|mirror| mirror.observe(seen));
     }
@@ -108,14 +108,14 @@ impl Members {
 
     /// Samples recovery. Call about once a second while faults may be active.
     pub(crate) fn look_for_recovery(&mut self, now: Instant) {
-        if !self.are_judged {
+        if !self.checks_enabled {
             return;
         }
         self.clusters.all_mut().iter_mut().for_each(|member| member.run_checker.look_for_recovery(now));
     }
 
     /// Samples mirror lag. Call about once a second after the warm-up.
-    pub(crate) fn look_at_mirrors(&mut self, now: Instant) {
+    pub(crate) fn sample_mirror_lag(&mut self, now: Instant) {
         self.mirrors.iter_mut().for_each(|mirror| mirror.look(now));
     }
 

@@ -30,7 +30,7 @@ use crate::monitor::Monitors;
 /// Interval between checkpoints, and between checks of the liveness invariants.
 const CHECKPOINT_INTERVAL: Span = Span::from_secs(1);
 /// Time limit of the final read: many times a batch's retry back-off plus a fetch's long poll.
-const LAST_READ: Span = Span::from_secs(20);
+const FINAL_READ_TIMEOUT: Span = Span::from_secs(20);
 
 /// Bytes per replica in [`Run::weight`], across brokers, clients and checkers. A clone of `stretch-cluster` with its
 /// 100 partitions holds 0.8 MiB after 200 s; this estimate gives 1 MiB.
@@ -113,12 +113,12 @@ fn outcome(end: Checkpoint, judgement: &CheckResults) -> Outcome {
 }
 
 /// Passes observations to the checkers and to the caller's observer.
-struct Watching<'a> {
+struct CheckingObserver<'a> {
     clusters: &'a mut Members,
     watcher: &'a mut dyn Observer,
 }
 
-impl Observer for Watching<'_> {
+impl Observer for CheckingObserver<'_> {
     fn observe(&mut self, seen: &Observed) {
         self.clusters.observe(seen);
         self.watcher.observe(seen);
@@ -347,7 +347,7 @@ impl Run {
         }
         let due = self.due();
         let Self { sim, clusters, .. } = self;
-        if sim.step(due.min(limit), &mut Watching { clusters, watcher }) {
+        if sim.step(due.min(limit), &mut CheckingObserver { clusters, watcher }) {
             self.is_complete = false;
             return true;
         }
@@ -360,7 +360,7 @@ impl Run {
 
     fn run_until(&mut self, until: Instant, watcher: &mut dyn Observer) {
         let Self { sim, clusters, .. } = self;
-        sim.run_until(until, &mut Watching { clusters, watcher });
+        sim.run_until(until, &mut CheckingObserver { clusters, watcher });
         self.is_complete = true;
     }
 
@@ -385,7 +385,7 @@ impl Run {
                 self.clusters.look_for_recovery(self.now());
             }
             if self.phase != Phase::StartUp {
-                self.clusters.look_at_mirrors(self.now());
+                self.clusters.sample_mirror_lag(self.now());
             }
             let now = self.checkpoint();
             let enough = on_checkpoint(now).is_break();
@@ -400,7 +400,7 @@ impl Run {
 
     fn show(&mut self, watcher: &mut dyn Observer) {
         let Self { sim, clusters, .. } = self;
-        sim.show(&mut Watching { clusters, watcher });
+        sim.show(&mut CheckingObserver { clusters, watcher });
     }
 
     fn inject(&mut self) {
@@ -415,12 +415,13 @@ impl Run {
         while !self.is_over() && self.now() >= self.next_phase_check {
             match self.phase {
                 Phase::StartUp => self.begin_faults(),
-                Phase::Faults => self.begin_quiet(),
-                Phase::Quiet if self.clusters.is_settled(self.now()) => self.begin_last_read(watcher),
+                Phase::Faults => self.begin_recovery_phase(),
+                Phase::Quiet if self.clusters.is_settled(self.now()) => self.begin_final_read(watcher),
                 // Wait for recent changes to reach every process.
                 Phase::LastRead { deadline }
                     if self.now() >= deadline
-                        || self.has_read_all() && !self.clusters.waits_since(deadline - LAST_READ, self.now()) =>
+                        || self.has_read_all()
+                            && !self.clusters.waits_since(deadline - FINAL_READ_TIMEOUT, self.now()) =>
                 {
                     self.phase = Phase::Over { early: false };
                 }
@@ -441,7 +442,7 @@ impl Run {
         self.inject();
     }
 
-    fn begin_quiet(&mut self) {
+    fn begin_recovery_phase(&mut self) {
         let now = self.now();
         self.roll_back();
         self.clusters.recovery_begins(now);
@@ -461,12 +462,12 @@ impl Run {
         }
     }
 
-    fn begin_last_read(&mut self, watcher: &mut dyn Observer) {
+    fn begin_final_read(&mut self, watcher: &mut dyn Observer) {
         let now = self.now();
         // This is not a simulation event, so it does not affect the fingerprint.
         let seen = Observed { at: now, process: ProcessId(0), incarnation: 0, what: Observation::LastRead };
         let Self { clusters, .. } = self;
-        Watching { clusters, watcher }.observe(&seen);
+        CheckingObserver { clusters, watcher }.observe(&seen);
         self.clusters.producers_stop(now);
         for process in &self.deployment.processes {
             match self.sim.process_mut(process.id) {
@@ -476,7 +477,7 @@ impl Run {
             }
         }
         // The phase's end is checked again at once, since there may be nothing to wait for.
-        self.phase = Phase::LastRead { deadline: now + LAST_READ };
+        self.phase = Phase::LastRead { deadline: now + FINAL_READ_TIMEOUT };
     }
 
     fn has_read_all(&self) -> bool {

@@ -312,7 +312,7 @@ fn check_consistency(label: &str, run: &Run, summary: &Value) {
     assert!(effects.is_sorted_by_key(rank), "{label}: the worst effect is not first in {summary:#}");
     assert_eq!((&summary["status"], &summary["headline"]), (&effects[0]["status"], &effects[0]["text"]), "{label}");
     let states = |id: &str| effects.iter().any(|effect| effect["id"] == id);
-    for (figure, bad_news, good_news, symptom) in [
+    for (figure, failure_text, success_text, symptom) in [
         ("write_outage_ns", &["write-outage", "no-producer"][..], Some("no-outage"), Some("write_outage")),
         ("lost_records", &["lost-records"], Some("no-loss"), Some("lost_records")),
         ("failed_sends", &["failed-sends"], Some("no-outage"), Some("failed_sends")),
@@ -321,8 +321,8 @@ fn check_consistency(label: &str, run: &Run, summary: &Value) {
         ("duplicates", &["duplicates"], None, None),
     ] {
         let happened = number(&summary[figure]) > 0;
-        assert_eq!(bad_news.iter().any(|id| states(id)), happened, "{label}: {figure} in {summary:#}");
-        assert!(!(happened && good_news.is_some_and(states)), "{label}: {figure} is denied in {summary:#}");
+        assert_eq!(failure_text.iter().any(|id| states(id)), happened, "{label}: {figure} in {summary:#}");
+        assert!(!(happened && success_text.is_some_and(states)), "{label}: {figure} is denied in {summary:#}");
         let is_explained =
             symptom.is_none_or(|it| list(&summary["causes"]).iter().any(|cause| cause["explains"] == it));
         assert!(!happened || is_explained, "{label}: {figure} has no cause in {summary:#}");

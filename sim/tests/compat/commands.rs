@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::process::Stdio;
 
-use super::{folder, folder_with, missing, run, sim};
+use super::{folder, missing, run, sim, temp_dir_with};
 
 /// Flags of `sim run`, which `sim` also accepts without a command.
 const RUN: &str = "--seed --start-up-seed --format text json --quiet -q --check-determinism --record";
@@ -50,7 +50,7 @@ fn hidden_commands_and_flags_are_still_accepted() {
 
 #[test]
 fn each_command_of_step_is_understood() {
-    let folder = folder_with(&["tiny.yaml"]);
+    let folder = temp_dir_with(&["tiny.yaml"]);
     let (status, printed) = run(folder.path(), &["run", "tiny.yaml", "--record", "tiny.flt", "-q"]);
     assert_eq!(status, Some(0), "{printed}");
     let mut step = sim(folder.path(), &["replay", "tiny.flt", "--step"]);

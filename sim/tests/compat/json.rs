@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use super::{folder_with, sim};
+use super::{sim, temp_dir_with};
 
 /// Runs a command and returns its JSON lines.
 fn lines(folder: &Path, typed: &str) -> Vec<Value> {
@@ -27,7 +27,7 @@ fn first<'a>(lines: &'a [Value], of: &str) -> &'a Value {
 
 #[test]
 fn a_run_has_its_lines_and_fields() {
-    let folder = folder_with(&["lossy.yaml"]);
+    let folder = temp_dir_with(&["lossy.yaml"]);
     let run = lines(folder.path(), "run lossy.yaml --seed 1 --format json");
     let fields = [
         ("run", "format observations build scenario seed start_up_seed warm_up_ns faults_end_ns"),
@@ -52,7 +52,7 @@ fn a_run_has_its_lines_and_fields() {
 
 #[test]
 fn replay_odds_and_shrink_have_their_fields() {
-    let folder = folder_with(&["lossy.yaml", "tiny.yaml"]);
+    let folder = temp_dir_with(&["lossy.yaml", "tiny.yaml"]);
     let ask = |typed: &str| lines(folder.path(), typed);
     ask("run lossy.yaml --seed 1 -q --record lossy.flt --format json");
     let replay = ask("replay lossy.flt --format json");
@@ -73,22 +73,22 @@ fn replay_odds_and_shrink_have_their_fields() {
 
 #[test]
 fn a_measured_case_has_its_fields() {
-    let folder = folder_with(&[]);
+    let folder = temp_dir_with(&[]);
     let measured = include_str!("../../data/zookeeper-3.8.0.jsonl").lines().next().expect("there are measured runs");
     std::fs::write(folder.path().join("measured.jsonl"), measured).expect("a file can be written");
-    let judged = lines(folder.path(), "fidelity --data measured.jsonl --seeds 2 --format json");
-    let case = judged.iter().find(|line| line.get("case").is_some()).expect("the case is reported");
+    let checked = lines(folder.path(), "fidelity --data measured.jsonl --seeds 2 --format json");
+    let case = checked.iter().find(|line| line.get("case").is_some()).expect("the case is reported");
     assert_has_fields(
         case,
         "case real_runs simulated_runs findings/0/metric findings/0/real findings/0/simulated findings/0/agree",
     );
     assert_has_fields(case, "findings/0/remark findings/0/p");
-    assert_has_fields(judged.last().expect("the last line has the chance statistics"), "mean high");
+    assert_has_fields(checked.last().expect("the last line has the chance statistics"), "mean high");
 }
 
 #[test]
 fn a_campaign_has_its_summary_and_files() {
-    let folder = folder_with(&[]);
+    let folder = temp_dir_with(&[]);
     let wanted = "--seeds 0..2 --defect no-min-isr --duration 5s --jobs 1 --out out --json f.json --junit f.xml";
     let campaign = sim(folder.path(), &[&["fuzz"], &*wanted.split(' ').collect::<Vec<_>>()].concat()).output();
     assert_eq!(campaign.expect("the binary runs").status.code(), Some(1), "one of the seeds violates the invariant");

@@ -31,7 +31,7 @@ fn folder() -> tempfile::TempDir {
 }
 
 /// Returns a temporary directory with copies of the named data files.
-fn folder_with(names: &[&str]) -> tempfile::TempDir {
+fn temp_dir_with(names: &[&str]) -> tempfile::TempDir {
     let folder = folder();
     names.iter().for_each(|name| copy(name, folder.path()));
     folder

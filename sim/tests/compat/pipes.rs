@@ -5,7 +5,7 @@ use std::os::unix::fs::FileTypeExt;
 use std::path::Path;
 use std::process::Command;
 
-use super::{folder_with, run, sim, text};
+use super::{run, sim, temp_dir_with, text};
 
 /// Runs a command that writes to the named pipe `pipe`, and saves the pipe's output in the file `came`.
 fn run_into_pipe(folder: &Path, args: &[&str], received: &str) {
@@ -24,7 +24,7 @@ fn run_into_pipe(folder: &Path, args: &[&str], received: &str) {
 
 #[test]
 fn a_replay_file_can_be_written_to_a_pipe() {
-    let folder = folder_with(&["tiny.yaml"]);
+    let folder = temp_dir_with(&["tiny.yaml"]);
     run_into_pipe(folder.path(), &["run", "tiny.yaml", "--record", "pipe"], "came.flt");
     let (status, printed) = run(folder.path(), &["replay", "came.flt"]);
     assert_eq!(status, Some(0), "{printed}");
@@ -32,7 +32,7 @@ fn a_replay_file_can_be_written_to_a_pipe() {
 
 #[test]
 fn an_imported_cluster_can_be_written_to_a_pipe() {
-    let folder = folder_with(&[]);
+    let folder = temp_dir_with(&[]);
     let settings = "broker.id=1\nlisteners=PLAINTEXT://kafka1:9092\nzookeeper.connect=zk1:2181\n";
     std::fs::write(folder.path().join("server.properties"), settings).expect("the file can be written");
     std::fs::write(folder.path().join("zoo.cfg"), "clientPort=2181\ndataDir=/data\n").expect("the file can be written");

@@ -1,10 +1,10 @@
 //! Exit statuses, and the text that scripts look for in the output.
 
-use super::{folder_with, run};
+use super::{run, temp_dir_with};
 
 #[test]
 fn every_command_keeps_its_exit_status() {
-    let folder = folder_with(&["tiny.yaml", "lossy.yaml"]);
+    let folder = temp_dir_with(&["tiny.yaml", "lossy.yaml"]);
     // The order matters: some commands read the files of earlier ones.
     let table: &[(&str, i32, &str)] = &[
         ("--version", 0, "sim "),
@@ -47,7 +47,7 @@ fn a_campaign_ended_by_a_signal_exits_with_128_plus_the_signal() {
     use std::process::Stdio;
 
     for (signal, status) in [("-INT", 130), ("-TERM", 143)] {
-        let folder = folder_with(&[]);
+        let folder = temp_dir_with(&[]);
         let args = ["fuzz", "--for", "10m", "--jobs", "1", "--duration", "1s", "--out", "out"];
         let mut campaign = super::sim(folder.path(), &args);
         let mut campaign = campaign.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the binary runs");
@@ -78,7 +78,7 @@ fn an_interrupted_command_prints_its_partial_results() {
     use std::io::{BufRead, BufReader, Read};
     use std::process::Stdio;
 
-    let folder = folder_with(&["lossy.yaml"]);
+    let folder = temp_dir_with(&["lossy.yaml"]);
     run(folder.path(), &["run", "lossy.yaml", "--seed", "1", "-q"]);
     for (typed, part) in [
         ("odds lossy-1.flt --futures 100000", "Failure probability"),

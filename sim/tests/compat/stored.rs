@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::{data, folder_with, run};
+use super::{data, run, temp_dir_with};
 
 /// Replay files of format 3: the recorded result is reported, and the scenario runs on the current models.
 #[test]
@@ -11,20 +11,23 @@ fn old_replay_files_open_and_report_their_recorded_result() {
         [("held", "null"), ("not-met", "expect.permitted_losses"), ("broken", "R-CANDIDATE-COMPLETE")]
     {
         let path = data("recorded").join(name).with_extension("flt").display().to_string();
-        let (status, printed) = run(folder_with(&[]).path(), &["replay", &path, "--format", "json"]);
+        let (status, printed) = run(temp_dir_with(&[]).path(), &["replay", &path, "--format", "json"]);
         assert!(matches!(status, Some(0 | 1 | 3)), "{name}: a verdict, never a refusal: {status:?} {printed}");
-        let told: serde_json::Value =
+        let output_json: serde_json::Value =
             serde_json::from_str(&printed).unwrap_or_else(|error| panic!("{error}: {printed}"));
-        assert!(told["same"].is_boolean(), "{printed}");
-        assert_eq!(told["recorded_violation"].as_str().unwrap_or("null"), invariant);
-        assert!(told["recorded_by"].as_str().is_some_and(|build| build.starts_with("faultline 0.1.0")), "{printed}");
+        assert!(output_json["same"].is_boolean(), "{printed}");
+        assert_eq!(output_json["recorded_violation"].as_str().unwrap_or("null"), invariant);
+        assert!(
+            output_json["recorded_by"].as_str().is_some_and(|build| build.starts_with("faultline 0.1.0")),
+            "{printed}"
+        );
     }
 }
 
 /// The same command resumes a campaign from its directory, and runs only the missing seeds.
 #[test]
 fn an_old_campaign_resumes() {
-    let folder = folder_with(&["tiny.yaml"]);
+    let folder = temp_dir_with(&["tiny.yaml"]);
     let write =
         |name: &str, text: String| std::fs::write(folder.path().join(name), text).expect("the file can be written");
     std::fs::create_dir(folder.path().join("out")).expect("a directory can be created");

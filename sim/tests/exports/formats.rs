@@ -1,15 +1,15 @@
 //! The content of each export format. Scripts run only against stubs that record their arguments.
 
-use super::{Directory, Ran, run};
+use super::{Directory, ProcessOutput, run};
 
 const CRASH: &str = "at: 0s, for: 1m, fault: host-crash, host: b";
 const CUT: &str = "at: 0s, for: 1s, fault: cut, between: [a, b]";
 
-fn export(directory: &Directory, tool: &str, flags: &[&str]) -> Ran {
+fn export(directory: &Directory, tool: &str, flags: &[&str]) -> ProcessOutput {
     directory.sim(&[&["export", "--to", tool, "s.yaml"], flags].concat())
 }
 
-fn exported(tool: &str, faults: &[&str], flags: &[&str]) -> Ran {
+fn exported(tool: &str, faults: &[&str], flags: &[&str]) -> ProcessOutput {
     let directory = Directory::new();
     directory.scenario(faults);
     export(&directory, tool, flags)
@@ -57,7 +57,7 @@ fn the_shell_export_uses_the_bridges_commands() {
         ("link-down, host: a", "lose_route 1 unreachable ${ADDRESS_1}/32"),
         ("stall-disk, host: a", "fsfreeze --freeze"),
     ] {
-        let Ran { status, out, err } = exported("shell", &[&format!("at: 0s, for: 5s, fault: {fault}")], &[]);
+        let ProcessOutput { status, out, err } = exported("shell", &[&format!("at: 0s, for: 5s, fault: {fault}")], &[]);
         assert!(status == Some(0) && out.contains(expected), "{fault}: {err}");
         assert!(["conntrack", "link set", "systemctl mask", "mountpoint -d"].iter().all(|old| !out.contains(old)));
     }
@@ -105,7 +105,8 @@ fn chaos_mesh_gets_the_disk_calls_and_its_limits_are_reported() {
         ("impair, between: [a, b], rate: 10mbit", "rate: 10mbit", "Chaos Mesh 2.7.0"),
         ("impair, between: [a, b], delay: 200ms", "latency: 200ms", "exceeds 5000 packets/s"),
     ] {
-        let Ran { out, err, .. } = exported("chaos-mesh", &[&format!("at: 0s, for: 5s, fault: {fault}")], &[]);
+        let ProcessOutput { out, err, .. } =
+            exported("chaos-mesh", &[&format!("at: 0s, for: 5s, fault: {fault}")], &[]);
         assert!(out.contains(written) && err.contains(noted), "{fault}: {out}{err}");
     }
     let directory = Directory::new();

@@ -8,7 +8,7 @@ use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use super::{Directory, Ran, run};
+use super::{Directory, ProcessOutput, run};
 
 /// Makes the hosts. `a` has what an operator would have set up, including a root qdisc; `b` has the default qdisc.
 const SET_UP: &str = r#"set -e
@@ -127,7 +127,7 @@ impl Lab {
         command
     }
 
-    fn sh(&self, script: &str) -> Ran {
+    fn sh(&self, script: &str) -> ProcessOutput {
         run(self.command("sh").args(["-c", script]))
     }
 
@@ -227,7 +227,7 @@ fn a_host_with_its_own_root_qdisc_stops_the_script_before_any_fault() {
     let Some(mut lab) = Lab::new("own", &faults) else { return };
     assert_eq!(lab.sh("tc -n ${LAB}b qdisc add dev eth0 root handle 2: htb").status, Some(0));
     lab.before = lab.state();
-    let Ran { status, err, .. } = lab.sh("sh x.sh");
+    let ProcessOutput { status, err, .. } = lab.sh("sh x.sh");
     assert!(
         status == Some(1)
             && err.contains("b: eth0 already has a custom qdisc")
@@ -244,7 +244,7 @@ fn a_failed_step_is_reported_and_the_operators_route_stays() {
     assert_eq!(lab.sh("sh x.sh").status, Some(0));
     assert_eq!(lab.sh("ip -n ${LAB}a route add 10.77.0.2/32 dev eth0").status, Some(0));
     lab.before = lab.state();
-    let Ran { status, out, .. } = lab.sh("sh x.sh");
+    let ProcessOutput { status, out, .. } = lab.sh("sh x.sh");
     assert!(status == Some(1) && out.contains("a: 0 s: begin 1 failed"), "{out}");
     lab.assert_clean("failed");
 }
@@ -258,7 +258,7 @@ fn a_reboot_rolls_back_persistent_faults_first_and_then_runs_the_remaining_steps
         "at: 1s, for: 2s, fault: host-crash, host: b",
     ];
     let Some(lab) = Lab::new("boot", &faults) else { return };
-    let Ran { status, out, err } = lab.sh("sh x.sh");
+    let ProcessOutput { status, out, err } = lab.sh("sh x.sh");
     assert_eq!(status, Some(0), "{out}{err}");
     assert_eq!(lab.directory.read("reboot"), "b\n");
     let calls = lab.directory.read("calls").replace(".000000000 seconds", "");

@@ -226,12 +226,12 @@ impl Session<'_> {
 
     /// Copies a server's standard error to its log, and records its registration.
     fn listen(&self, child: &mut Child, name: &str) -> Result<()> {
-        let said = child.stderr.take().context("the server's standard error is not piped")?;
+        let child_stderr = child.stderr.take().context("the server's standard error is not piped")?;
         let mut log = log(&self.servers.work.join(name))?;
         let name = name.to_owned();
         let lines: Sender<Line> = self.watch.observers.sender();
         thread::spawn(move || {
-            for line in BufReader::new(said).lines().map_while(Result::ok) {
+            for line in BufReader::new(child_stderr).lines().map_while(Result::ok) {
                 if let Some(epoch) = line.split_once(EPOCH).and_then(|(_, rest)| rest.split(' ').next()?.parse().ok()) {
                     let entry = Entry { at_us: now_us(), of: name.clone(), saw: Saw::Registered { epoch } };
                     // The run may be over.

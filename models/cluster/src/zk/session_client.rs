@@ -307,9 +307,9 @@ const PARENTS: usize = 3;
 mod tests {
     use super::*;
     use crate::testing::Harness;
-    use crate::zk::client::scripted::{Cast, Conduct, ScriptedServer, server_address};
+    use crate::zk::client::scripted::{ScriptedServer, ServerBehaviour, TestNode, server_address};
 
-    fn stage() -> Harness<Cast<SessionClient>> {
+    fn stage() -> Harness<TestNode<SessionClient>> {
         let spec = SessionSpec {
             name: "a".into(),
             servers: [server_address(0)].into(),
@@ -319,11 +319,14 @@ mod tests {
             gives_up: false,
             thread_delay: Span::ZERO,
         };
-        Harness::new(vec![Cast::Server(ScriptedServer::new(Conduct::Serve)), Cast::Subject(SessionClient::new(spec))])
+        Harness::new(vec![
+            TestNode::Server(ScriptedServer::new(ServerBehaviour::Serve)),
+            TestNode::Subject(SessionClient::new(spec)),
+        ])
     }
 
     /// Returns the number and error of each write, in order.
-    fn writes(h: &Harness<Cast<SessionClient>>) -> Vec<(u64, Option<ZkError>)> {
+    fn writes(h: &Harness<TestNode<SessionClient>>) -> Vec<(u64, Option<ZkError>)> {
         let write = |seen: &faultline_types::observation::Observed| match seen.what {
             Observation::ZkWrite { number, error, .. } => Some((number, error)),
             _ => None,
@@ -340,9 +343,9 @@ mod tests {
         let owner = h.process_mut(0).server().nodes["/eph/a"].1.ephemeral_owner;
         assert_eq!(owner, h.process(1).subject().zk.session());
 
-        h.process_mut(0).server().conduct = Conduct::Mute;
+        h.process_mut(0).server().behaviour = ServerBehaviour::Mute;
         h.run_for(Span::from_ms(12_200));
-        h.process_mut(0).server().conduct = Conduct::Serve;
+        h.process_mut(0).server().behaviour = ServerBehaviour::Serve;
         h.run_for(Span::from_ms(5_000));
         let later = writes(&h).split_off(done.len());
         let lost = later.iter().position(|(_, error)| *error == Some(ZkError::ConnectionLoss)).expect("one was lost");
@@ -358,12 +361,12 @@ mod tests {
         let old = h.process(1).subject().zk.session();
         let server = h.process_mut(0).server();
         server.end(old);
-        server.conduct = Conduct::Expire;
+        server.behaviour = ServerBehaviour::Expire;
         // The next write finds the connection closed, and the reconnect reports the expiry.
         h.crash(0, Loss::Memory);
         h.restart(0);
         h.run_for(Span::from_ms(2_500));
-        h.process_mut(0).server().conduct = Conduct::Serve;
+        h.process_mut(0).server().behaviour = ServerBehaviour::Serve;
         h.run_for(Span::from_ms(5_000));
         let new = h.process(1).subject().zk.session();
         assert_ne!(new, old);

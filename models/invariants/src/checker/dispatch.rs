@@ -22,10 +22,10 @@ use crate::replicas::candidate_complete;
 use crate::replicas::leader_in_isr;
 use crate::replicas::{committed_read_only, consistent_read, isr_logs, quorum_superset};
 use crate::views::records::Ack;
+use crate::views::records::Evidence;
+use crate::views::records::ObservedValue;
 use crate::views::records::Sent;
-use crate::views::records::Sighting;
 use crate::views::records::Value;
-use crate::views::records::Witness;
 use crate::views::store::StoreEvent;
 use crate::zookeeper::committed_monotonic;
 use crate::zookeeper::ephemeral_gone;
@@ -60,7 +60,7 @@ impl InvariantChecker {
                     let ack = Ack { at, by: process, offset: *offset, acks: *acks };
                     let record = self.records[partition].on_ack(*value, ack);
                     realtime::on_ack(partition, record, ack, self.seen.views(at, process), &mut self.check_log);
-                    let by = if *acks == Acks::All { Witness::Isr } else { Witness::Leader };
+                    let by = if *acks == Acks::All { Evidence::Isr } else { Evidence::Leader };
                     if let Some(offset) = offset.filter(|_| *acks != Acks::None) {
                         self.place(at, process, partition, (*value, offset), by);
                     }
@@ -128,7 +128,7 @@ impl InvariantChecker {
         let Read { base_offset, values, .. } = read;
         let mut first = None;
         for (offset, value) in (base_offset..).zip(values) {
-            let record = self.place(at, process, partition, (*value, offset), Witness::Poll);
+            let record = self.place(at, process, partition, (*value, offset), Evidence::Poll);
             first.get_or_insert(record);
             aborted_read::check(partition, *value, record.failed, self.seen.views(at, process), &mut self.check_log);
         }
@@ -164,17 +164,17 @@ impl InvariantChecker {
         process: ProcessId,
         partition: usize,
         (value, offset): (ValueId, u64),
-        by: Witness,
+        by: Evidence,
     ) -> Value {
         let placement = self.records[partition].place(value, offset, by);
         let views = self.seen.views(at, process);
         self.check_log.record_checks(Invariant::Duplicate, 1);
         self.check_log.record_checks(Invariant::InconsistentOffsets, u64::from(placement.before.is_some()));
-        if by == Witness::Poll {
+        if by == Evidence::Poll {
             phantom::check(partition, (value, offset), placement.value, views, &mut self.check_log);
         }
         duplicate::check(partition, (value, offset), placement, views, &mut self.check_log);
-        let now = Sighting { value, by };
+        let now = ObservedValue { value, by };
         inconsistent_offsets::check(partition, now, offset, placement, views, &mut self.check_log);
         placement.value
     }
@@ -337,7 +337,7 @@ impl InvariantChecker {
         let views = self.seen.views(at, process);
         self.all_registered.on_change(broker, views);
         self.isr_members.on_registration(broker, views);
-        let calm = self.deadline.calm_since(&self.seen.roster.facts, at);
+        let calm = self.deadline.fault_free_since(&self.seen.roster.facts, at);
         if let Some(calm) = calm.filter(|_| views.store.broker_epoch(broker).is_none()) {
             stability::on_unregistered(broker, calm, views, &mut self.check_log);
         }

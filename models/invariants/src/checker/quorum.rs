@@ -17,7 +17,7 @@ impl InvariantChecker {
         let Observation::MetadataCommitted { base_offset, epoch, records } = &observed.what else {
             if let Some(end) = self.quorum.forgets(&observed.what, process) {
                 self.quorum.on_forgotten(end);
-                self.seen.store.read_again_from(end);
+                self.seen.store.rewind_to(end);
                 self.check_log.on_forgotten(LostTransactions::Kafkas);
                 (0..self.seen.roster.facts.partitions.len())
                     .for_each(|partition| self.seen.preconditions.on_forgotten(partition));

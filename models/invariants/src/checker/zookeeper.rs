@@ -187,8 +187,8 @@ impl InvariantChecker {
         local_primary_order::check(&delivery, views, &mut self.check_log);
         global_primary_order::check(&delivery, views, &mut self.check_log);
         total_order::check(&delivery, views, &mut self.check_log);
-        let other_alone = self.zookeeper.deliveries.other_alone(server);
-        agreement::check(&delivery, other_alone, views, &mut self.check_log);
+        let delivered_only_by_another = self.zookeeper.deliveries.delivered_only_by_another(server);
+        agreement::check(&delivery, delivered_only_by_another, views, &mut self.check_log);
         if let Some(tree) = tree {
             self.zookeeper.replicas_equal.check(zxid, tree, views, &mut self.check_log);
         }

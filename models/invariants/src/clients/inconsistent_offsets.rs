@@ -4,16 +4,16 @@ use faultline_types::id::ValueId;
 
 use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
+use crate::views::records::Evidence;
+use crate::views::records::ObservedValue;
 use crate::views::records::Placement;
-use crate::views::records::Sighting;
-use crate::views::records::Witness;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, inconsistent-offsets";
 
 /// Checks a sighting of `now` at `offset`. The caller counts the check.
 pub(crate) fn check(
     partition: usize,
-    now: Sighting,
+    now: ObservedValue,
     offset: u64,
     placement: Placement,
     views: Views<'_>,
@@ -22,7 +22,7 @@ pub(crate) fn check(
     let Some(before) = placement.before.filter(|before| before.value != now.value) else { return };
     // A record that only the leader has is not guaranteed, unless it was seen below a high watermark.
     let committed = views.logs.committed(partition).value(offset);
-    let single = |witness: Sighting| witness.by == Witness::Leader && committed != Some(witness.value);
+    let single = |witness: ObservedValue| witness.by == Evidence::Leader && committed != Some(witness.value);
     let permit = if single(before) || single(now) {
         Some(Permit::AcksLeader)
     } else {

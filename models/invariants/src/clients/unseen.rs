@@ -12,10 +12,10 @@ pub(crate) const SOURCE: &str = "Jepsen tests/kafka, unseen (final polls); preco
 /// Checks a partition's complete history. Returns whether a consumer reached the end; if none did, the liveness
 /// invariants report the missing final read.
 pub(crate) fn check(partition: usize, records: &Records, views: Views<'_>, check_log: &mut CheckLog) -> bool {
-    let Some((end, told)) = records.caught_up() else { return false };
+    let Some((end, reported)) = records.caught_up() else { return false };
     for (id, value, ack) in records.acknowledged() {
         let below_end = ack.offset.is_some_and(|offset| offset < end);
-        if !below_end && ack.at + END_OFFSET_MAX_AGE > told {
+        if !below_end && ack.at + END_OFFSET_MAX_AGE > reported {
             continue;
         }
         check_log.record_checks(Invariant::Unseen, 1);
@@ -33,7 +33,11 @@ pub(crate) fn check(partition: usize, records: &Records, views: Views<'_>, check
             );
             (
                 what,
-                format!("end offset {end}, reported at {}; {}", views.moment(told), views.partition_state(partition)),
+                format!(
+                    "end offset {end}, reported at {}; {}",
+                    views.moment(reported),
+                    views.partition_state(partition)
+                ),
             )
         });
     }

@@ -129,8 +129,9 @@ impl Committed {
         // this.
         let Some(accepted) = self.accepted.filter(|accepted| leader_epoch >= accepted.leader_epoch) else { return };
         check_log.record_checks(Invariant::CommitDurable, 1);
-        let sound = |offset| offset == accepted.offset || self.attempts.iter().any(|attempt| attempt.offset == offset);
-        if served.is_some_and(sound) {
+        let is_valid =
+            |offset| offset == accepted.offset || self.attempts.iter().any(|attempt| attempt.offset == offset);
+        if served.is_some_and(is_valid) {
             return;
         }
         let permit = views.roster.partition(home).and_then(|index| {
@@ -145,9 +146,9 @@ impl Committed {
         });
         check_log.record_violation(Invariant::CommitDurable, permit, views.at, views.process, || {
             let Accepted { offset, at, by, at_offset, .. } = accepted;
-            let (told, at, by) = (format::or_none(served), views.moment(at), views.roster.process_name(by));
+            let (served_text, at, by) = (format::or_none(served), views.moment(at), views.roster.process_name(by));
             let what = format!(
-                "group {group}: the coordinator returned committed offset {told} for {of}, but {offset} was \
+                "group {group}: the coordinator returned committed offset {served_text} for {of}, but {offset} was \
                  acknowledged at {at}"
             );
             let state =

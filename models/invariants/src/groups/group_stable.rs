@@ -103,9 +103,10 @@ impl GroupStable {
                 coordinators.loaded.get(&process).is_some_and(|epoch| *epoch >= coordinators.newest)
             })
         };
-        let said = self.groups.iter().filter(|((known, process), seen)| known == group && is_newest(*process, seen));
+        let reported =
+            self.groups.iter().filter(|((known, process), seen)| known == group && is_newest(*process, seen));
         // If no load was observed (on real hosts), use the most recent state.
-        said.map(|(_, seen)| seen).max_by_key(|seen| seen.since)
+        reported.map(|(_, seen)| seen).max_by_key(|seen| seen.since)
     }
 
     pub(super) fn on_down(&mut self, process: ProcessId, at: Instant) {

@@ -119,15 +119,15 @@ impl NoSilentSkip {
             });
             return before.next;
         }
-        if let (Some(last), Some(stands)) = (before.last, read.predecessor(partition, views))
+        if let (Some(last), Some(log_predecessor)) = (before.last, read.predecessor(partition, views))
             && offset == expected
-            && last != stands
+            && last != log_predecessor
         {
             check_log.record_violation(Invariant::NoSilentSkip, None, views.at, views.process, || {
                 let name = views.roster.name(partition);
                 let what = format!(
                     "{name}: the consumer continued at offset {offset} after reading {last}, but the preceding \
-                     record is now {stands}"
+                     record is now {log_predecessor}"
                 );
                 (what, views.partition_state(partition))
             });

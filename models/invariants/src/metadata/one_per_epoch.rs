@@ -21,14 +21,23 @@ impl OnePerEpoch {
         let process = views.process;
         match self.claims.iter().rev().find(|(e, ..)| *e == epoch) {
             None => self.claims.push((epoch, process, incarnation)),
-            Some((_, other, life)) if (*other, *life) != (process, incarnation) => {
+            Some((_, other, process_incarnation)) if (*other, *process_incarnation) != (process, incarnation) => {
                 check_log.record_violation(Invariant::OnePerEpoch, None, views.at, process, || {
                     let (process, other) = (views.who(), views.roster.process_name(*other));
                     let what = format!("{process} is controller in epoch {epoch}, which {other} has already claimed");
-                    let claims = self.claims.iter().map(|(epoch, process, life)| {
-                        format!("epoch {epoch} by {} (incarnation {life})", views.roster.process_name(*process))
+                    let claims = self.claims.iter().map(|(epoch, process, process_incarnation)| {
+                        format!(
+                            "epoch {epoch} by {} (incarnation {process_incarnation})",
+                            views.roster.process_name(*process)
+                        )
                     });
-                    (what, format!("incarnations {incarnation} and {life}; all claims: {}", format::list(claims)))
+                    (
+                        what,
+                        format!(
+                            "incarnations {incarnation} and {process_incarnation}; all claims: {}",
+                            format::list(claims)
+                        ),
+                    )
                 });
             }
             Some(_) => {}

@@ -21,7 +21,7 @@ impl Reload {
         let Some(epoch) = views.store.controller_epoch() else { return };
         let partitions = 0..views.roster.facts.partitions.len();
         let version = |partition| views.store.partition(partition).map(|state| state.partition_epoch);
-        if self.elections.len() == REMEMBERED {
+        if self.elections.len() == MAX_RECENT_ELECTIONS {
             self.elections.remove(0);
         }
         self.elections.push((epoch, partitions.map(version).collect()));
@@ -55,4 +55,4 @@ impl Reload {
 }
 
 /// Number of recent elections kept, since their failover may still be in progress.
-const REMEMBERED: usize = 8;
+const MAX_RECENT_ELECTIONS: usize = 8;

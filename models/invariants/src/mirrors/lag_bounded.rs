@@ -16,7 +16,7 @@ pub(super) fn look(facts: &MirrorInfo, lag: Lag, now: Instant, why: impl FnOnce(
     }
     check_log.record_checks(Invariant::LagBounded, 1);
     let Lag { records, age } = lag;
-    let too_many = facts.most_records.filter(|most| records > *most).map(|most| format!("{most} records"));
+    let too_many = facts.most_records.filter(|limit| records > *limit).map(|limit| format!("{limit} records"));
     let too_old = facts.longest.filter(|longest| age > *longest).map(|longest| longest.to_string());
     if let Some(bound) = too_old.or(too_many) {
         check_log.record_violation(Invariant::LagBounded, None, now, ProcessId(0), || {

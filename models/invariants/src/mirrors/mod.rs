@@ -87,7 +87,7 @@ pub struct Heartbeats {
 
 impl Heartbeats {
     /// Ends the current gap. Time before `start` is not measured.
-    fn end_silence(&mut self, now: Instant, start: Instant) {
+    fn end_gap(&mut self, now: Instant, start: Instant) {
         let Some(since) = self.last.map(|last| last.max(start)).filter(|since| *since < now) else { return };
         if self.silence.is_none_or(|(_, longest)| now - since > longest) {
             self.silence = Some((since, now - since));
@@ -266,7 +266,7 @@ impl MirrorChecker {
                 self.moved.insert(group.clone());
             }
             Observation::SendOk { partition, .. } if partition.topic.is_copy_of_heartbeats() => {
-                self.figures.heartbeats.end_silence(seen.at, self.facts.start);
+                self.figures.heartbeats.end_gap(seen.at, self.facts.start);
                 self.figures.heartbeats.last = Some(seen.at);
             }
             Observation::SendOk { partition, value, offset: mirrored_to, .. } => {
@@ -311,7 +311,7 @@ impl MirrorChecker {
         self.looked = (self.figures.copied, self.figures.copied - self.looked.0);
         if lag.age > Span::from_secs(1) {
             self.behind = now;
-            self.positions.excuse_all();
+            self.positions.drop_pending_checks();
         } else if now.since(self.behind) > reread_bound::STEADY {
             let known = (self.copies.as_slice(), &self.checkpoints);
             self.positions.look(&self.facts, known, self.looked.1, now, &mut self.check_log);
@@ -361,7 +361,7 @@ impl MirrorChecker {
     /// eventual properties are not checked.
     pub fn finish(mut self, now: Instant, early: bool) -> (Vec<InvariantReport>, MirrorFigures) {
         let why = self.progress.words(now, self.facts.start);
-        self.figures.heartbeats.end_silence(now, self.facts.start);
+        self.figures.heartbeats.end_gap(now, self.facts.start);
         self.figures.missing = self.copies.iter().map(|copies| copies.behind().0).sum();
         for (name, copies) in self.facts.partitions.iter().zip(&self.copies) {
             no_loss::finish(*name, copies, now, &mut self.check_log);

@@ -63,7 +63,7 @@ impl Positions {
     }
 
     /// Drops all pending checks, because the mirror is lagging.
-    pub(super) fn excuse_all(&mut self) {
+    pub(super) fn drop_pending_checks(&mut self) {
         self.due.clear();
     }
 
@@ -118,11 +118,11 @@ impl Position {
     ) {
         let Some((again, _)) = copies.read_again(self.upstream, resume_offset) else { return };
         check_log.record_checks(Invariant::RereadBound, 1);
-        let most = 2 * lag_max + 4 * self.behind + recent;
-        if again > most {
+        let limit = 2 * lag_max + 4 * self.behind + recent;
+        if again > limit {
             check_log.record_violation(Invariant::RereadBound, None, now, ProcessId(0), || {
                 let what =
-                    format!("group {group} would re-read {again} records of {name} at the target (limit: {most})");
+                    format!("group {group} would re-read {again} records of {name} at the target (limit: {limit})");
                 let state = format!(
                     "it had read the source up to offset {} as of {} ago, and would resume at offset {resume_offset}",
                     self.upstream,

@@ -37,7 +37,7 @@ impl Deadline {
     /// outage.
     pub(crate) fn fault_is_permanent(&mut self, at: Instant) {
         self.fault_ends(at);
-        self.longest = self.longest.max(LONGEST_RETRANSMISSION);
+        self.longest = self.longest.max(TCP_RTO_MAX);
         self.permanent = Some(at);
     }
 
@@ -67,7 +67,7 @@ impl Deadline {
     }
 
     /// Returns the time since which no fault has been active, if the cluster must have recovered by now.
-    pub(crate) fn calm_since(&self, facts: &CheckerConfig, now: Instant) -> Option<Instant> {
+    pub(crate) fn fault_free_since(&self, facts: &CheckerConfig, now: Instant) -> Option<Instant> {
         let since = self.quiet.max(self.ended).unwrap_or(facts.start).max(facts.start);
         let calm = self.active == 0 || self.quiet.is_some();
         Some(since).filter(|since| calm && now > *since + bound(facts, self.longest))
@@ -82,7 +82,7 @@ impl Deadline {
 /// `B = B_link + B_zk + B_session + B_link + B_isr`, plus `B_group` where there are groups, after an outage of
 /// `outage`.
 fn bound(facts: &CheckerConfig, outage: Span) -> Span {
-    let link = outage.min(LONGEST_RETRANSMISSION) + RECONNECT_BACKOFF;
+    let link = outage.min(TCP_RTO_MAX) + RECONNECT_BACKOFF;
     // A member may notice a lost coordinator only when its request times out; the rebalance then waits for all members.
     let group = facts.groups.iter().map(|group| group.session_timeout + group.rebalance_timeout).max();
     link + failover(facts) + link + group.map_or(Span::ZERO, |group| group + JOIN_LAPSE)
@@ -90,16 +90,16 @@ fn bound(facts: &CheckerConfig, outage: Span) -> Span {
 
 /// `B_zk + B_session + B_isr`.
 fn failover(facts: &CheckerConfig) -> Span {
-    let zk = ELECTION_SETTLES + LONGEST_NOTIFICATION + facts.tick * u64::from(facts.init_limit);
+    let zk = FINALIZE_WAIT + MAX_NOTIFICATION_INTERVAL + facts.tick * u64::from(facts.init_limit);
     let session = facts.broker_start_up + facts.session_timeout + SESSION_CREATION;
     let isr = facts.replica_lag + FETCH_BACKOFF + BACKLOG;
     zk + session + isr
 }
 
-const LONGEST_RETRANSMISSION: Span = Span::from_secs(120); // TCP_RTO_MAX: a stream notices a healed link no later.
+const TCP_RTO_MAX: Span = Span::from_secs(120); // TCP_RTO_MAX: a stream notices a healed link no later.
 const RECONNECT_BACKOFF: Span = Span::from_secs(1); // reconnect.backoff.max.ms; ZooKeeper clients pause as long.
-const ELECTION_SETTLES: Span = Span::from_ms(200); // finalizeWait.
-const LONGEST_NOTIFICATION: Span = Span::from_secs(60); // maxNotificationInterval.
+const FINALIZE_WAIT: Span = Span::from_ms(200); // finalizeWait.
+const MAX_NOTIFICATION_INTERVAL: Span = Span::from_secs(60); // maxNotificationInterval.
 const SESSION_CREATION: Span = Span::from_secs(2); // Connection attempts to half-dead servers, registration.
 const FETCH_BACKOFF: Span = Span::from_secs(1); // replica.fetch.backoff.ms.
 const JOIN_LAPSE: Span = Span::from_secs(5); // JOIN_GROUP_TIMEOUT_LAPSE.

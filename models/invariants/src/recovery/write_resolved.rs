@@ -12,10 +12,10 @@ pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, chec
     let limit = views.roster.facts.delivery;
     for (id, value) in records.sent() {
         let Some((process, incarnation)) = value.sender else { continue };
-        let lives = views.processes.is_up(process)
+        let is_alive = views.processes.is_up(process)
             && views.processes.incarnation(process) == incarnation
             && !views.roster.is_lost(process);
-        if value.resolved.is_none() && (!lives || views.at - value.sent_at <= limit) {
+        if value.resolved.is_none() && (!is_alive || views.at - value.sent_at <= limit) {
             continue;
         }
         check_log.record_checks(Invariant::WriteResolved, 1);

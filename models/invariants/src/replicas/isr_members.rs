@@ -58,8 +58,9 @@ impl IsrMembers {
 
     /// Records the live brokers in a broker's metadata.
     pub(crate) fn on_alive_brokers(&mut self, broker: usize, alive: &[BrokerId], views: Views<'_>) {
-        let told = self.known_dead_since.chunks_exact_mut(views.roster.brokers.len()).nth(broker).into_iter().flatten();
-        for (since, (id, _)) in told.zip(&views.roster.brokers) {
+        let notified_since =
+            self.known_dead_since.chunks_exact_mut(views.roster.brokers.len()).nth(broker).into_iter().flatten();
+        for (since, (id, _)) in notified_since.zip(&views.roster.brokers) {
             *since = if alive.contains(id) { None } else { since.or(Some(views.at)) };
         }
     }
@@ -169,8 +170,8 @@ impl IsrMembers {
         let numbers = writer.and_then(|leader| views.roster.broker_number(leader)).zip(views.roster.broker_number(id));
         numbers.is_some_and(|(leader, member)| {
             let began = views.leaders.term(leader, partition).and_then(|term| term.changing_since);
-            let told = self.known_dead_since[leader * self.gone_since.len() + member];
-            told.is_none_or(|told| began.is_none_or(|began| began < told))
+            let notified_since = self.known_dead_since[leader * self.gone_since.len() + member];
+            notified_since.is_none_or(|notified_since| began.is_none_or(|began| began < notified_since))
         })
     }
 }

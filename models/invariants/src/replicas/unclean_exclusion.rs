@@ -42,9 +42,9 @@ impl UncleanExclusion {
     pub(crate) fn on_lossy_down(&mut self, broker: usize, views: Views<'_>) {
         let id = views.roster.brokers[broker].0;
         for partition in 0..self.partitions {
-            let stands = views.store.partition(partition).is_some_and(|state| state.isr.contains(&id));
+            let is_in_isr = views.store.partition(partition).is_some_and(|state| state.isr.contains(&id));
             if self.mark(partition, broker) == Mark::Clean {
-                self.set(partition, broker, Mark::Crashed { left: !stands, crossed: false });
+                self.set(partition, broker, Mark::Crashed { left: !is_in_isr, crossed: false });
             }
         }
     }

@@ -42,11 +42,11 @@ impl History {
         self.see(process, Observation::Assigned { group: group(), member, generation, partitions: [P].into() });
     }
 
-    fn ask_commit(&mut self, offset: u64) {
-        self.ask_as(7, 1, offset);
+    fn request_commit(&mut self, offset: u64) {
+        self.request_commit_as(7, 1, offset);
     }
 
-    fn ask_as(&mut self, process: u16, generation: i32, offset: u64) {
+    fn request_commit_as(&mut self, process: u16, generation: i32, offset: u64) {
         self.see(process, Observation::Commit { group: group(), generation, offsets: [(P, offset)].into() });
     }
 
@@ -76,15 +76,15 @@ impl History {
     }
 
     /// Observes a heartbeat at a broker with an accurate clock.
-    fn heard(&mut self, broker: u16, generation: i32) {
-        self.heard_at(broker, generation, self.now());
+    fn heartbeat(&mut self, broker: u16, generation: i32) {
+        self.heartbeat_at(broker, generation, self.now());
     }
 
     fn removed(&mut self, broker: u16, reason: RemovalReason) {
         self.removed_at(broker, reason, self.now());
     }
 
-    fn heard_at(&mut self, broker: u16, generation: i32, clock: Instant) {
+    fn heartbeat_at(&mut self, broker: u16, generation: i32, clock: Instant) {
         self.broker(broker, Observation::MemberHeard { group: group(), member: MEMBER, generation, clock });
     }
 
@@ -95,14 +95,14 @@ impl History {
     /// Observes a heartbeat, and the member's expiry `seconds` later (`ms` later on the broker's clock).
     fn silent(&mut self, broker: u16, seconds: u64, ms: u64) {
         let clock = Instant::ZERO + Span::from_secs(1_000);
-        self.heard_at(broker, 1, clock);
+        self.heartbeat_at(broker, 1, clock);
         self.pass(seconds);
         self.removed_at(broker, RemovalReason::SessionTimeout, clock + Span::from_ms(ms));
     }
 
     /// Observes an unanswered commit, followed by `more` others, each one offset higher.
     fn commit_unanswered(&mut self, offset: u64, more: u64) {
-        (offset..=offset + more).for_each(|offset| self.ask_commit(offset));
+        (offset..=offset + more).for_each(|offset| self.request_commit(offset));
     }
 
     fn loaded(&mut self, broker: u16, leader_epoch: i32) {
@@ -122,9 +122,9 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.told(0, 9);
             h.subscribe();
             h.told(0, 9);
-            h.ask_commit(3);
+            h.request_commit(3);
             h.accept(1, (1, 0), 3);
-            h.ask_commit(5);
+            h.request_commit(5);
             h.accept(1, (1, 1), 5);
             h.serve_offsets(2, 2, Some(3));
         },
@@ -132,11 +132,11 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| {
             h.subscribe();
             h.told(0, 9);
-            h.ask_commit(3);
+            h.request_commit(3);
             h.accept(1, (1, 0), 3);
-            h.ask_commit(5);
+            h.request_commit(5);
             h.accept(2, (2, 1), 5);
-            h.ask_commit(7);
+            h.request_commit(7);
             h.serve_offsets(2, 2, Some(7));
             h.serve_offsets(1, 1, Some(3));
             h.serve_offsets(2, 2, Some(5));
@@ -147,7 +147,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| {
             h.subscribe();
             h.told(0, 9);
-            h.ask_commit(3);
+            h.request_commit(3);
             h.accept(1, (1, 0), 3);
             h.serve_offsets(1, 1, None);
         },
@@ -159,8 +159,8 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| {
             h.subscribe();
             h.told(0, 9_999);
-            h.ask_commit(5);
-            h.ask_commit(6);
+            h.request_commit(5);
+            h.request_commit(6);
             h.accept(1, (1, 1), 6);
             h.commit_unanswered(7, 500);
             h.serve_offsets(2, 2, Some(5));
@@ -169,7 +169,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| {
             h.subscribe();
             h.told(0, 9_999);
-            h.ask_commit(4);
+            h.request_commit(4);
             h.accept(1, (1, 0), 4);
             h.commit_unanswered(5, 500);
             h.serve_offsets(2, 2, Some(5));
@@ -183,9 +183,9 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| {
             h.subscribe();
             h.told(0, 9);
-            h.ask_commit(5);
+            h.request_commit(5);
             h.accept(1, (1, 0), 5);
-            h.ask_as(6, 1, 4);
+            h.request_commit_as(6, 1, 4);
             h.accept(1, (1, 1), 4);
             h.serve_offsets(1, 1, Some(5));
         },
@@ -193,10 +193,10 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| {
             h.subscribe();
             h.told(0, 9);
-            h.ask_commit(5);
-            h.ask_commit(5);
+            h.request_commit(5);
+            h.request_commit(5);
             h.accept(1, (1, 0), 5);
-            h.ask_as(6, 1, 4);
+            h.request_commit_as(6, 1, 4);
             h.accept(1, (1, 1), 4);
             h.serve_offsets(1, 1, Some(5));
         },
@@ -207,16 +207,16 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| {
             h.subscribe();
             h.told(0, 9);
-            h.ask_commit(5);
-            h.ask_as(6, 2, 4);
+            h.request_commit(5);
+            h.request_commit_as(6, 2, 4);
             h.accept_in(2, 1, (1, 1), 4);
             h.serve_offsets(1, 1, Some(5));
         },
         |h| {
             h.subscribe();
             h.told(0, 9);
-            h.ask_as(7, 2, 5);
-            h.ask_as(6, 2, 4);
+            h.request_commit_as(7, 2, 5);
+            h.request_commit_as(6, 2, 4);
             h.accept_in(2, 1, (1, 1), 4);
             h.serve_offsets(1, 1, Some(5));
         },
@@ -225,14 +225,14 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         Invariant::GenerationFence,
         |h| {
             h.group_state(1, GroupState::Stable, 2);
-            h.heard(1, 1);
+            h.heartbeat(1, 1);
         },
         // Another coordinator may still be in the older generation.
         |h| {
             h.group_state(1, GroupState::Stable, 2);
-            h.heard(1, 2);
+            h.heartbeat(1, 2);
             h.group_state(2, GroupState::Stable, 1);
-            h.heard(2, 1);
+            h.heartbeat(2, 1);
         },
     ),
     (
@@ -240,7 +240,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| {
             h.group_state(1, GroupState::Stable, 2);
             h.removed(1, RemovalReason::Left);
-            h.heard(1, 2);
+            h.heartbeat(1, 2);
         },
         // The removal was never persisted.
         |h| {
@@ -248,7 +248,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.removed(1, RemovalReason::Left);
             h.loaded(1, 3);
             h.group_state(1, GroupState::Stable, 2);
-            h.heard(1, 2);
+            h.heartbeat(1, 2);
         },
     ),
     (
@@ -326,15 +326,15 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
     (
         Invariant::MemberFencing,
         |h| {
-            h.heard(1, 1);
+            h.heartbeat(1, 1);
             h.pass(44);
             h.removed(1, RemovalReason::SessionTimeout);
         },
         |h| {
-            h.heard(1, 1);
+            h.heartbeat(1, 1);
             h.pass(10);
             h.removed(1, RemovalReason::Left);
-            h.heard(2, 1);
+            h.heartbeat(2, 1);
             h.pass(45);
             h.removed(2, RemovalReason::SessionTimeout);
         },
@@ -356,7 +356,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.subscribe();
             h.told(0, 0);
             h.poll(0, &[1, 2]);
-            h.ask_commit(3);
+            h.request_commit(3);
             h.accept(1, (1, 0), 3);
         },
         |h| {
@@ -511,7 +511,7 @@ fn groups_are_waited_for() {
 /// Assigns a partition twice in one generation, after the last replica of the offsets partition lost its second record
 /// in a power failure. The generation was first seen after `after_records` records. Returns whether that is a
 /// violation, and the number of allowed violations.
-fn handed_out_again(after_records: usize) -> (bool, u64) {
+fn assign_twice(after_records: usize) -> (bool, u64) {
     let partitions = vec![PartitionInfo { partition: HOME, replication_factor: 3 }];
     let mut h = History::started(CheckerConfig { partitions, ..grouped() });
     let told = |h: &mut History, member| {
@@ -542,6 +542,6 @@ fn handed_out_again(after_records: usize) -> (bool, u64) {
 
 #[test]
 fn a_generation_whose_record_was_lost_is_counted_again() {
-    assert_eq!(handed_out_again(2), (false, 1), "its record is lost");
-    assert_eq!(handed_out_again(1), (true, 0), "its record precedes the lost one");
+    assert_eq!(assign_twice(2), (false, 1), "its record is lost");
+    assert_eq!(assign_twice(1), (true, 0), "its record precedes the lost one");
 }

@@ -98,7 +98,11 @@ const CASES: &[(Invariant, Script, &str)] = &[
 
 /// Returns the invariants that this file violates on purpose.
 pub(super) fn planted() -> Vec<Invariant> {
-    CASES.iter().map(|(invariant, ..)| *invariant).chain(CALM.iter().map(|(invariant, ..)| *invariant)).collect()
+    CASES
+        .iter()
+        .map(|(invariant, ..)| *invariant)
+        .chain(AFTER_RECOVERY_CASES.iter().map(|(invariant, ..)| *invariant))
+        .collect()
 }
 
 fn healed() -> History {
@@ -157,7 +161,7 @@ fn a_run_aborted_before_the_deadline_violates_no_liveness_invariant() {
 }
 
 /// Each invariant, with an event that is forbidden long after the last fault and one that is allowed.
-const CALM: &[(Invariant, Script, Script)] = &[
+const AFTER_RECOVERY_CASES: &[(Invariant, Script, Script)] = &[
     (Invariant::NoChurn, |h| h.elect_controller(2, 2), |_| {}),
     (Invariant::NoChurn, |h| h.zk_leader(2, 2, Zxid::new(1, 99)), |h| h.state(Some(1), 0, &[1, 2])),
     (Invariant::NoChurn, |h| h.state(Some(2), 1, &[1, 2, 3]), |h| h.state(None, 1, &[1, 2, 3])),
@@ -173,7 +177,7 @@ const CALM: &[(Invariant, Script, Script)] = &[
 
 #[test]
 fn elections_and_fencing_after_the_deadline_are_violations() {
-    for (invariant, bad, good) in CALM {
+    for (invariant, bad, good) in AFTER_RECOVERY_CASES {
         for (script, stirs) in [(bad, true), (good, false)] {
             let mut history = healed();
             let deadline = history.checker.deadline().expect("the faults are over");
@@ -273,8 +277,11 @@ fn a_failing_producer_is_reported_while_others_succeed() {
     history.see(7, Observation::SendUnknown { partition: super::P, value: ValueId(90), error });
     assert_eq!(waits(&mut history), [""; 0], "nothing was sent since");
     history.see(7, send(91));
-    let told = waits(&mut history);
-    assert!(told.len() == 1 && told[0].contains("is waiting for an acknowledgement from topic-0-0"), "{told:?}");
+    let messages = waits(&mut history);
+    assert!(
+        messages.len() == 1 && messages[0].contains("is waiting for an acknowledgement from topic-0-0"),
+        "{messages:?}"
+    );
     history.see(7, Observation::Down { lossy: false, cause: DownCause::Killed });
     assert_eq!(waits(&mut history), [""; 0], "it is gone");
 }

@@ -96,7 +96,7 @@ impl Mirror {
     }
 
     /// A coordinator serves the group's committed offset at the source.
-    fn tells(&mut self, upstream: u64) {
+    fn emit_checkpoint(&mut self, upstream: u64) {
         let what = Observation::OffsetsServed {
             partition: FROM,
             leader_epoch: 0,
@@ -247,7 +247,7 @@ fn a_mirror_catches_up_when_the_faults_are_over() {
 
 /// Returns the invariants that these checkpoints violate, after 100 records were mirrored and the mirror has been idle
 /// for a while.
-fn broken_by(checkpoints: &[(u64, u64)]) -> Vec<Invariant> {
+fn violated_by(checkpoints: &[(u64, u64)]) -> Vec<Invariant> {
     let mut mirror = Mirror::new();
     mirror.acknowledged(0..100);
     mirror.copies(0..100, &(0..100).collect::<Vec<_>>());
@@ -257,33 +257,33 @@ fn broken_by(checkpoints: &[(u64, u64)]) -> Vec<Invariant> {
         mirror.checkpoint(*upstream, *downstream);
     }
     mirror.pass(1);
-    mirror.tells(checkpoints[checkpoints.len() - 1].0);
+    mirror.emit_checkpoint(checkpoints[checkpoints.len() - 1].0);
     mirror.pass(7);
     mirror.finish(false).0
 }
 
 #[test]
 fn a_checkpoint_skips_nothing_stays_in_the_log_and_rewinds_only_with_its_group() {
-    assert_eq!(broken_by(&[(90, 88), (95, 95), (100, 100)]), []);
-    assert_eq!(broken_by(&[(90, 91)]), [Invariant::CheckpointSafe], "record 90 is skipped");
-    assert_eq!(broken_by(&[(101, 101)]), [Invariant::CheckpointInLog]);
-    assert_eq!(broken_by(&[(95, 95), (96, 94)]), [Invariant::CheckpointMonotonic]);
-    assert_eq!(broken_by(&[(95, 95), (90, 90)]), [], "the group went back itself");
+    assert_eq!(violated_by(&[(90, 88), (95, 95), (100, 100)]), []);
+    assert_eq!(violated_by(&[(90, 91)]), [Invariant::CheckpointSafe], "record 90 is skipped");
+    assert_eq!(violated_by(&[(101, 101)]), [Invariant::CheckpointInLog]);
+    assert_eq!(violated_by(&[(95, 95), (96, 94)]), [Invariant::CheckpointMonotonic]);
+    assert_eq!(violated_by(&[(95, 95), (90, 90)]), [], "the group went back itself");
 }
 
 #[test]
 fn a_checkpoint_bounds_the_records_that_are_re_read() {
     // The limit is twice `offset.lag.max`, plus four times the distance from the end of the remote partition.
-    assert_eq!([broken_by(&[(100, 96)]), broken_by(&[(98, 86)])], [vec![], vec![]]);
+    assert_eq!([violated_by(&[(100, 96)]), violated_by(&[(98, 86)])], [vec![], vec![]]);
     assert_eq!(
-        [broken_by(&[(100, 95)]), broken_by(&[(98, 85)])],
+        [violated_by(&[(100, 95)]), violated_by(&[(98, 85)])],
         [vec![Invariant::RereadBound], vec![Invariant::RereadBound]]
     );
 }
 
 #[test]
 fn a_mirror_translates_the_offset_that_the_coordinator_serves() {
-    let broken = |told: u64| {
+    let broken = |reported: u64| {
         let mut mirror = Mirror::new();
         mirror.acknowledged(0..100);
         mirror.copies(0..100, &(0..100).collect::<Vec<_>>());
@@ -293,7 +293,7 @@ fn a_mirror_translates_the_offset_that_the_coordinator_serves() {
         mirror.commits(100);
         for _ in 0..4 {
             mirror.pass(3);
-            mirror.tells(told);
+            mirror.emit_checkpoint(reported);
         }
         mirror.finish(false).0
     };

@@ -355,8 +355,8 @@ const CASES: &[Case] = &[
 
 #[test]
 fn each_safety_invariant_fails_only_on_its_own_violation() {
-    let stories = [CASES, replicas::CASES, clients::CASES, metadata::CASES, zookeeper::CASES, quorum::CASES].concat();
-    let complaints: Vec<String> = stories
+    let all_cases = [CASES, replicas::CASES, clients::CASES, metadata::CASES, zookeeper::CASES, quorum::CASES].concat();
+    let error_messages: Vec<String> = all_cases
         .iter()
         .flat_map(|(invariant, bad, good)| {
             let fires = Expect { broken: Some(*invariant), permitted: &[] };
@@ -366,11 +366,11 @@ fn each_safety_invariant_fails_only_on_its_own_violation() {
         })
         .flatten()
         .collect();
-    assert!(complaints.is_empty(), "{complaints:#?}");
+    assert!(error_messages.is_empty(), "{error_messages:#?}");
     let elsewhere = [liveness::planted().as_slice(), REPORTED, groups::LIVENESS, mirrors::PLANTED].concat();
     for invariant in Invariant::ALL.iter().filter(|invariant| !elsewhere.contains(invariant)) {
-        let stories = || stories.iter().chain(groups::CASES);
-        assert!(stories().any(|(planted, ..)| planted == invariant), "{invariant} has no violating history");
+        let all_cases = || all_cases.iter().chain(groups::CASES);
+        assert!(all_cases().any(|(planted, ..)| planted == invariant), "{invariant} has no violating history");
     }
 }
 

@@ -239,7 +239,7 @@ fn acknowledged_by_two(h: &mut History) {
 
 /// Runs a history with unclean elections enabled. Returns whether the invariant is violated, and the number of allowed
 /// violations.
-fn where_unclean(invariant: Invariant, script: impl FnOnce(&mut History)) -> (bool, u64) {
+fn with_unclean_elections(invariant: Invariant, script: impl FnOnce(&mut History)) -> (bool, u64) {
     let mut history = History::started(UNCLEAN());
     script(&mut history);
     let reports = history.checker.finish(history.now());
@@ -248,7 +248,7 @@ fn where_unclean(invariant: Invariant, script: impl FnOnce(&mut History)) -> (bo
 }
 
 fn lost_writes(script: impl FnOnce(&mut History)) -> (bool, u64) {
-    where_unclean(Invariant::LostWrite, script)
+    with_unclean_elections(Invariant::LostWrite, script)
 }
 
 /// A consumer has read two records from broker 1. Broker 3, which has only the first, is elected and appends two
@@ -267,7 +267,7 @@ fn read_and_replaced(h: &mut History) {
 
 #[test]
 fn a_consumer_needs_a_reset_before_it_continues_in_a_diverged_log() {
-    let skips = |script: Script| where_unclean(Invariant::NoSilentSkip, script);
+    let skips = |script: Script| with_unclean_elections(Invariant::NoSilentSkip, script);
     let from_the_new: Script = |h| {
         read_and_replaced(h);
         h.poll_from(3, 2, &[5]);
@@ -439,7 +439,7 @@ fn a_leader_may_rely_on_a_crashed_followers_offset_until_its_next_fetch() {
 }
 
 /// Broker 3 is unregistered for longer than any session timeout, and the leader adds it back to the ISR.
-fn re_add_dead_broker(h: &mut History, told_before: bool) {
+fn re_add_dead_broker(h: &mut History, notified_before: bool) {
     let told = |h: &mut History| {
         let brokers = znode::brokers(&[1, 2]);
         h.broker(1, Observation::AliveServed { brokers });
@@ -448,11 +448,11 @@ fn re_add_dead_broker(h: &mut History, told_before: bool) {
     h.state(Some(1), 0, &[1, 2]);
     h.expire(3);
     h.pass(21);
-    if told_before {
+    if notified_before {
         told(h);
     }
     h.broker(1, Observation::IsrChange { partition: P, leader_epoch: 0, isr: znode::brokers(&[1, 2, 3]) });
-    if !told_before {
+    if !notified_before {
         // The write was already in flight.
         told(h);
     }
@@ -525,7 +525,7 @@ fn a_known_violation_is_counted_and_does_not_hide_another() {
 
 /// The session of broker 1, the last ISR member, has expired, but no controller has reacted. It adds broker 2 to the
 /// ISR.
-fn take_in_while_gone(h: &mut History, told: bool) {
+fn expand_isr_after_session_expiry(h: &mut History, told: bool) {
     h.broker(1, Observation::AliveServed { brokers: znode::brokers(&[1, 2, 3]) });
     h.state(Some(1), 0, &[1]);
     h.expire(1);
@@ -562,10 +562,10 @@ fn a_controller_may_be_stale_for_up_to_its_own_session_timeout() {
 fn a_leader_that_writes_the_isr_is_in_it_though_its_session_has_ended() {
     let old = || CheckerConfig { isr_writers: vec![BrokerId(1)], ..facts() };
     let permitted = Expect { broken: None, permitted: &[(Invariant::NoFencedInIsr, "KIP-497")] };
-    check("not told", old(), |h| take_in_while_gone(h, false), &permitted);
+    check("not told", old(), |h| expand_isr_after_session_expiry(h, false), &permitted);
     let broken = Expect { broken: Some(Invariant::NoFencedInIsr), permitted: &[] };
-    check("told", old(), |h| take_in_while_gone(h, true), &broken);
-    check("the controller decides", facts(), |h| take_in_while_gone(h, false), &broken);
+    check("told", old(), |h| expand_isr_after_session_expiry(h, true), &broken);
+    check("the controller decides", facts(), |h| expand_isr_after_session_expiry(h, false), &broken);
     // The exception does not cover members kept by another leader.
     let elected: Script = |h| {
         h.state(Some(1), 0, &[1]);

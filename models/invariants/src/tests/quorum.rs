@@ -134,7 +134,7 @@ fn records_become_partition_states_registrations_and_controllers() {
     let mut facts: CheckerConfig = facts();
     (0..3).for_each(|voter| facts.processes[voter].kind = ProcessKind::Controller(BrokerId(101 + voter as i32)));
     let mut checker = InvariantChecker::new(facts);
-    let tell = |checker: &mut InvariantChecker, process, base_offset, records: Vec<Record>| {
+    let observe_records = |checker: &mut InvariantChecker, process, base_offset, records: Vec<Record>| {
         let what = Observation::MetadataCommitted { base_offset, epoch: 3, records: records.into() };
         checker.observe(&Observed { at: Instant::ZERO, process: ProcessId(process), incarnation: 1, what });
     };
@@ -152,21 +152,21 @@ fn records_become_partition_states_registrations_and_controllers() {
     let registered =
         Record::RegisterBroker { broker, broker_epoch: 1, incarnation: 9, fenced: true, shutting_down: false };
     let change = |fenced| Record::BrokerChange { broker, broker_epoch: 1, fenced: Some(fenced), shutting_down: false };
-    tell(&mut checker, 0, 0, vec![Record::LeaderChange { leader: BrokerId(101) }]);
-    tell(&mut checker, 0, 1, vec![registered]);
+    observe_records(&mut checker, 0, 0, vec![Record::LeaderChange { leader: BrokerId(101) }]);
+    observe_records(&mut checker, 0, 1, vec![registered]);
     assert_eq!(checker.store().broker_epoch(1), None, "a fenced broker is not electable");
     let replicas: Arc<[BrokerId]> = [BrokerId(1), broker].into();
     let created = Record::Partition { partition: P, replicas, state: state(1, 0) };
-    tell(&mut checker, 0, 2, vec![change(false), created]);
+    observe_records(&mut checker, 0, 2, vec![change(false), created]);
     // Another controller reports a subset of the same records.
-    tell(&mut checker, 1, 2, vec![change(false)]);
+    observe_records(&mut checker, 1, 2, vec![change(false)]);
     let store = checker.store();
     assert_eq!((store.controller(), store.controller_epoch()), (Some(BrokerId(101)), Some(3)));
     assert_eq!((store.broker_epoch(1), store.summary().registrations), (Some(1), 1));
     assert_eq!(store.partition(0).and_then(|state| state.leader), Some(BrokerId(1)));
     let changed =
         Record::PartitionChange { partition: P, state: state(2, 1), eligible: [].into(), last_known_leader: None };
-    tell(&mut checker, 1, 4, vec![changed, change(true)]);
+    observe_records(&mut checker, 1, 4, vec![changed, change(true)]);
     let store = checker.store();
     assert_eq!(store.partition(0).and_then(|state| state.leader), Some(broker));
     assert_eq!((store.broker_epoch(1), store.summary().sessions_expired), (None, 1));
@@ -174,7 +174,7 @@ fn records_become_partition_states_registrations_and_controllers() {
 
 /// Elects broker 2 after the ISR shrank to broker 1 and then became empty, with these eligible leader replicas. Returns
 /// whether that is a violation, and the number of allowed violations.
-fn elected_beside_the_isr(eligible: &[i32], last_known_leader: Option<i32>) -> (bool, u64) {
+fn elect_outside_isr(eligible: &[i32], last_known_leader: Option<i32>) -> (bool, u64) {
     let mut checker = InvariantChecker::new(facts());
     let ids = |ids: &[i32]| ids.iter().copied().map(BrokerId).collect::<Arc<[BrokerId]>>();
     let state = |leader: Option<i32>, isr: &[i32], epoch| {
@@ -202,10 +202,10 @@ fn elected_beside_the_isr(eligible: &[i32], last_known_leader: Option<i32>) -> (
 
 #[test]
 fn an_eligible_leader_replica_may_be_elected() {
-    assert_eq!(elected_beside_the_isr(&[2], None), (false, 0));
-    assert_eq!(elected_beside_the_isr(&[3], None), (true, 0));
-    assert_eq!(elected_beside_the_isr(&[], Some(2)), (false, 1), "by design in this version");
-    assert_eq!(elected_beside_the_isr(&[3], Some(2)), (false, 1), "once 3 has come back without its newest records");
+    assert_eq!(elect_outside_isr(&[2], None), (false, 0));
+    assert_eq!(elect_outside_isr(&[3], None), (true, 0));
+    assert_eq!(elect_outside_isr(&[], Some(2)), (false, 1), "by design in this version");
+    assert_eq!(elect_outside_isr(&[3], Some(2)), (false, 1), "once 3 has come back without its newest records");
 }
 
 /// Broker 3 lacks committed records. With unclean elections enabled, one batch unfences it and makes it the leader.
@@ -267,7 +267,7 @@ fn unfencing_and_electing_a_broker_in_one_batch_is_an_unclean_election() {
 }
 
 /// A majority commits one record. One of its members goes down with `cause`, and a voter without the record is elected.
-fn led_without_what_is_committed(cause: DownCause) -> (bool, u64) {
+fn elect_without_committed_record(cause: DownCause) -> (bool, u64) {
     let mut h = History::started(facts());
     append(&mut h, &[0, 1], 1, 7);
     commit(&mut h, 0, 1, true);
@@ -327,7 +327,7 @@ fn replaying_old_voter_records_does_not_restore_a_lost_voter() {
 
 #[test]
 fn a_voter_that_has_lost_its_disk_excuses_what_the_quorum_forgets() {
-    assert_eq!(led_without_what_is_committed(DownCause::HostCrash), (true, 0), "it had flushed the record");
-    let (is_broken, _) = led_without_what_is_committed(DownCause::DiskLost);
+    assert_eq!(elect_without_committed_record(DownCause::HostCrash), (true, 0), "it had flushed the record");
+    let (is_broken, _) = elect_without_committed_record(DownCause::DiskLost);
     assert!(!is_broken);
 }

@@ -46,7 +46,7 @@ struct Partition {
     /// Whether ZooKeeper lost one of its states, so that an election may use an older one.
     is_forgotten: bool,
     unclean: Vec<Unclean>,
-    hazards: Vec<Hazard>,
+    hazards: Vec<LossWindow>,
 }
 
 /// A leader from outside the ISR was elected.
@@ -61,14 +61,14 @@ struct Unclean {
 impl Unclean {
     /// Returns whether this election may lose a record acknowledged in epoch `acked_in`. That includes records that the
     /// deposed leader acknowledges after the election. Records acknowledged from the new epoch on are guaranteed.
-    fn excuses(&self, acked_in: i32, offset: u64) -> bool {
+    fn allows_loss_of(&self, acked_in: i32, offset: u64) -> bool {
         acked_in < self.epoch && self.kept_to.is_none_or(|kept_to| offset >= kept_to)
     }
 }
 
 /// Records from `from` on that were acknowledged up to `until` may be lost.
 #[derive(Clone, Copy, Debug)]
-struct Hazard {
+struct LossWindow {
     broker: usize,
     from: u64,
     until: Instant,
@@ -218,11 +218,11 @@ impl Preconditions {
         }
         let Partition { unclean, hazards, .. } = &self.partitions[partition];
         let offset = offset.unwrap_or(u64::MAX);
-        let excuses = |unclean: &Unclean| match acked_in {
-            Some(epoch) => unclean.excuses(epoch, offset),
+        let allows_loss_of = |unclean: &Unclean| match acked_in {
+            Some(epoch) => unclean.allows_loss_of(epoch, offset),
             None => unclean.at >= acked_at,
         };
-        if self.unclean_allowed && unclean.iter().any(excuses) {
+        if self.unclean_allowed && unclean.iter().any(allows_loss_of) {
             return Some(Permit::UncleanElection);
         }
         let hazard = hazards.iter().find(|hazard| hazard.from <= offset && hazard.until >= acked_at);
@@ -251,8 +251,8 @@ impl Preconditions {
             };
             let hazards = &mut self.partitions[partition].hazards;
             match hazards.iter_mut().find(|hazard| hazard.broker == broker) {
-                Some(hazard) => *hazard = Hazard { from: hazard.from.min(from), until: at, ..*hazard },
-                None => hazards.push(Hazard { broker, from, until: at, permit }),
+                Some(hazard) => *hazard = LossWindow { from: hazard.from.min(from), until: at, ..*hazard },
+                None => hazards.push(LossWindow { broker, from, until: at, permit }),
             }
         }
     }

@@ -11,7 +11,7 @@ use crate::visibility::Visibility;
 pub(crate) struct ProcessView {
     up: Vec<bool>,
     /// The current or last incarnation of each, with its start time.
-    lives: Vec<(u32, Instant)>,
+    incarnations: Vec<(u32, Instant)>,
     /// The broker epoch that each broker's current incarnation has learned, by broker index.
     broker_epochs: Vec<Option<i64>>,
 }
@@ -23,15 +23,15 @@ impl ProcessView {
         let up = !roster.facts.sight.contains(Visibility::PROCESSES);
         Self {
             up: vec![up; processes],
-            lives: vec![(0, Instant::ZERO); processes],
+            incarnations: vec![(0, Instant::ZERO); processes],
             broker_epochs: vec![None; roster.brokers.len()],
         }
     }
 
     pub(crate) fn on_up(&mut self, process: ProcessId, incarnation: u32, at: Instant) {
         let index = usize::from(process.0);
-        if let (Some(up), Some(lives)) = (self.up.get_mut(index), self.lives.get_mut(index)) {
-            (*up, *lives) = (true, (incarnation, at));
+        if let (Some(up), Some(incarnations)) = (self.up.get_mut(index), self.incarnations.get_mut(index)) {
+            (*up, *incarnations) = (true, (incarnation, at));
         }
     }
 
@@ -55,12 +55,12 @@ impl ProcessView {
 
     /// Returns the current or last incarnation of a process, starting at 1.
     pub(crate) fn incarnation(&self, process: ProcessId) -> u32 {
-        self.lives.get(usize::from(process.0)).map_or(0, |(incarnation, _)| *incarnation)
+        self.incarnations.get(usize::from(process.0)).map_or(0, |(incarnation, _)| *incarnation)
     }
 
     /// Returns the start time of that incarnation.
     pub(crate) fn up_since(&self, process: ProcessId) -> Instant {
-        self.lives.get(usize::from(process.0)).map_or(Instant::ZERO, |(_, since)| *since)
+        self.incarnations.get(usize::from(process.0)).map_or(Instant::ZERO, |(_, since)| *since)
     }
 
     /// Returns the epoch that a broker believes it is registered with.

@@ -59,14 +59,14 @@ pub(crate) struct Ack {
 
 /// The value seen at an offset, and how it was seen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Sighting {
+pub(crate) struct ObservedValue {
     pub(crate) value: ValueId,
-    pub(crate) by: Witness,
+    pub(crate) by: Evidence,
 }
 
 /// The evidence that a value is at an offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Witness {
+pub(crate) enum Evidence {
     /// An `acks=1` acknowledgement.
     Leader,
     /// An `acks=all` acknowledgement.
@@ -75,7 +75,7 @@ pub(crate) enum Witness {
     Poll,
 }
 
-impl Witness {
+impl Evidence {
     /// Describes the evidence for a message.
     pub(crate) fn words(self) -> &'static str {
         match self {
@@ -90,7 +90,7 @@ impl Witness {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Placement {
     /// The value previously seen at that offset.
-    pub(crate) before: Option<Sighting>,
+    pub(crate) before: Option<ObservedValue>,
     /// Another offset that still holds the same value.
     pub(crate) elsewhere: Option<u64>,
     /// The value's history.
@@ -102,7 +102,7 @@ pub(crate) struct Placement {
 pub(crate) struct Records {
     /// Sparse, because a partition gets only some of a producer's value ids.
     values: Sparse<Value>,
-    by_offset: Pages<Option<Sighting>>,
+    by_offset: Pages<Option<ObservedValue>>,
     /// End offset of the furthest poll.
     pub(crate) read_to: u64,
     /// End offset of the records acknowledged with `acks=all`.
@@ -166,15 +166,15 @@ impl Records {
     }
 
     /// Records that `value` was seen at `offset`.
-    pub(crate) fn place(&mut self, value: ValueId, offset: u64, by: Witness) -> Placement {
+    pub(crate) fn place(&mut self, value: ValueId, offset: u64, by: Evidence) -> Placement {
         let by_offset = self.by_offset.entry(offset);
         let before = *by_offset;
-        if before.is_none_or(|before| before.value != value || before.by == Witness::Leader) {
-            *by_offset = Some(Sighting { value, by });
+        if before.is_none_or(|before| before.value != value || before.by == Evidence::Leader) {
+            *by_offset = Some(ObservedValue { value, by });
         }
         let entry = self.values.entry(value.0);
         let seen = entry.seen.replace(offset);
-        entry.read |= by == Witness::Poll;
+        entry.read |= by == Evidence::Poll;
         let record = *entry;
         let elsewhere = seen
             .filter(|seen| *seen != offset)
@@ -211,8 +211,9 @@ impl Records {
 
     /// Returns whether every consumer with a known start position skipped this offset.
     pub(crate) fn is_skipped(&self, offset: u64) -> bool {
-        let mut told = self.readers.iter().filter_map(|reader| reader.skipped.as_ref()).peekable();
-        told.peek().is_some() && told.all(|spans| spans.iter().any(|(from, to)| (*from..*to).contains(&offset)))
+        let mut reported_skips = self.readers.iter().filter_map(|reader| reader.skipped.as_ref()).peekable();
+        reported_skips.peek().is_some()
+            && reported_skips.all(|spans| spans.iter().any(|(from, to)| (*from..*to).contains(&offset)))
     }
 
     fn reader(&mut self, consumer: ProcessId) -> &mut Reader {

@@ -47,7 +47,7 @@ impl ZkDeliveries {
     }
 
     /// Returns a transaction that only one server, other than `server`, has delivered.
-    pub(crate) fn other_alone(&self, server: usize) -> Option<Zxid> {
+    pub(crate) fn delivered_only_by_another(&self, server: usize) -> Option<Zxid> {
         let others = self.servers.iter().enumerate().filter(|(other, _)| *other != server);
         others.filter(|_| self.diverged).find_map(|(_, other)| other.alone)
     }

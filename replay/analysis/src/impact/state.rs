@@ -72,18 +72,18 @@ pub(super) struct Partition {
     pub(super) isr: Vec<ProcessId>,
     /// Producers whose last write was rejected with INVALID_TIMESTAMP.
     pub(super) rejects_timestamps_of: BTreeSet<ProcessId>,
-    under_replicated: Spell,
-    under_min_isr: Spell,
+    under_replicated: LongestStreak,
+    under_min_isr: LongestStreak,
 }
 
 /// The longest uninterrupted time for which a condition held.
 #[derive(Clone, Copy, Debug, Default)]
-struct Spell {
+struct LongestStreak {
     since: Option<Instant>,
     longest: Span,
 }
 
-impl Spell {
+impl LongestStreak {
     fn set(&mut self, holds: bool, now: Instant) {
         self.longest = self.longest(now);
         self.since = holds.then(|| self.since.unwrap_or(now));
@@ -228,7 +228,7 @@ impl State {
 
     /// Replication health of the workload's partitions up to `now`.
     pub(super) fn replication(&self, now: Instant) -> Replication {
-        let tally = |spell: fn(&Partition) -> Spell| {
+        let tally = |spell: fn(&Partition) -> LongestStreak| {
             let partitions = self.scenario.workload.all_partitions().filter_map(|id| self.partitions.get(&id));
             let spells = partitions.map(|it| spell(it).longest(now)).filter(|longest| *longest > Span::ZERO);
             spells.fold((0, Span::ZERO), |(count, max), longest| (count + 1, max.max(longest)))

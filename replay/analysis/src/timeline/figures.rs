@@ -16,7 +16,7 @@ use crate::verdict::losses::{Loss, Losses, Lost};
 use crate::verdict::sends::{Early, Waiting};
 
 /// A record acknowledged later than this counts as unavailability, since an application would notice.
-const PROMPT: Span = Span::from_secs(1);
+const MAX_ACK_LATENCY: Span = Span::from_secs(1);
 /// Upper bound of the latency histogram, which has three significant digits: one hour, in microseconds.
 const LATENCY_CEILING_US: u64 = 3_600_000_000;
 
@@ -225,7 +225,7 @@ impl Figures {
                 self.producers.entry(seen.process).or_default().ends(seen.at);
                 if !early {
                     self.acknowledged(*latency);
-                    self.phases.acknowledged(seen.at, *latency, *latency <= PROMPT);
+                    self.phases.acknowledged(seen.at, *latency, *latency <= MAX_ACK_LATENCY);
                 }
             }
             Observation::SendFail { error, .. } if counting && !early => {
@@ -288,7 +288,7 @@ impl Figures {
 
     fn acknowledged(&mut self, latency: Span) {
         self.counts.acknowledged += 1;
-        self.counts.acknowledged_promptly += u64::from(latency <= PROMPT);
+        self.counts.acknowledged_promptly += u64::from(latency <= MAX_ACK_LATENCY);
         let us = (latency.as_ns() / 1_000).clamp(1, LATENCY_CEILING_US);
         self.latency.record(us).expect("the value was clamped to the histogram's bounds");
     }
@@ -326,14 +326,14 @@ impl Figures {
             phases: self.phases.summary(),
             balance: Balance {
                 partitions: self.leaders.len() as u64,
-                most_led_before: most_led(&self.first_leaders),
-                most_led_after: most_led(&self.leaders),
+                most_led_before: max_partitions_led(&self.first_leaders),
+                most_led_after: max_partitions_led(&self.leaders),
             },
         }
     }
 }
 
-fn most_led(leaders: &BTreeMap<TopicPartition, ProcessId>) -> u64 {
+fn max_partitions_led(leaders: &BTreeMap<TopicPartition, ProcessId>) -> u64 {
     let mut led: BTreeMap<ProcessId, u64> = BTreeMap::new();
     leaders.values().for_each(|leader| *led.entry(*leader).or_default() += 1);
     led.into_values().max().unwrap_or(0)

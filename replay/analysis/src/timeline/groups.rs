@@ -12,7 +12,7 @@ use super::event::{Event, GroupChange};
 use super::names::Names;
 
 /// Interval between lag samples.
-const LOOK: Span = Span::from_secs(1);
+const SAMPLE_INTERVAL: Span = Span::from_secs(1);
 
 /// Collects the timeline events of consumer groups.
 #[derive(Clone, Debug)]
@@ -104,7 +104,7 @@ impl GroupTimeline {
             }
             _ => self.on_coordinator(seen),
         }
-        if at.since(self.looked_at) >= LOOK {
+        if at.since(self.looked_at) >= SAMPLE_INTERVAL {
             self.look(at);
         }
     }
@@ -169,11 +169,11 @@ impl GroupTimeline {
     fn look(&mut self, now: Instant) {
         self.looked_at = now;
         self.looks.push_back(self.ends.clone());
-        if self.looks.len() as u64 * LOOK.as_ns() <= OUTAGE.as_ns() {
+        if self.looks.len() as u64 * SAMPLE_INTERVAL.as_ns() <= OUTAGE.as_ns() {
             return;
         }
         let Some(old) = self.looks.pop_front() else { return };
-        let mut told = Vec::new();
+        let mut reported = Vec::new();
         for (group, reading) in &mut self.groups {
             let is_late =
                 |(partition, position): (&TopicPartition, &u64)| old.get(partition).is_some_and(|end| end > position);
@@ -184,18 +184,18 @@ impl GroupTimeline {
                 .map(|(partition, position)| self.ends.get(partition).map_or(0, |end| end.saturating_sub(*position)));
             let unread: u64 = unread.sum();
             match (reading.lag.take(), late) {
-                (None, true) => told.push((group.clone(), None, unread)),
+                (None, true) => reported.push((group.clone(), None, unread)),
                 (Some(lag), true) => {
                     let worst = lag.worst.max(unread);
                     self.entries[lag.line].2 =
                         Event::Group { group: group.clone(), change: GroupChange::Lagging { records: worst } };
                     reading.lag = Some(Episode { worst, ..lag });
                 }
-                (Some(lag), false) => told.push((group.clone(), Some(lag), 0)),
+                (Some(lag), false) => reported.push((group.clone(), Some(lag), 0)),
                 (None, false) => {}
             }
         }
-        for (group, ended, unread) in told {
+        for (group, ended, unread) in reported {
             match ended {
                 Some(Episode { line, skipped, .. }) => {
                     self.push(now, group, GroupChange::LagEnded { after: now - self.entries[line].0, skipped });
@@ -232,14 +232,14 @@ mod tests {
     const PRODUCER: ProcessId = ProcessId(1);
     const READER: ProcessId = ProcessId(2);
 
-    fn story(seen: impl IntoIterator<Item = (u64, ProcessId, Observation)>) -> Vec<String> {
+    fn timeline_of(seen: impl IntoIterator<Item = (u64, ProcessId, Observation)>) -> Vec<String> {
         let names = ["broker1", "producer", "reader"].map(str::to_owned);
-        let mut story = GroupTimeline::new(Names::new(names));
+        let mut timeline_of = GroupTimeline::new(Names::new(names));
         let at = |second| Instant::ZERO + Span::from_secs(second);
         for (second, process, what) in seen {
-            story.observe(&Observed { at: at(second), process, incarnation: 1, what });
+            timeline_of.observe(&Observed { at: at(second), process, incarnation: 1, what });
         }
-        story.finish(at(99)).into_iter().map(|line| line.text).collect()
+        timeline_of.finish(at(99)).into_iter().map(|line| line.text).collect()
     }
 
     fn subscribe() -> (u64, ProcessId, Observation) {
@@ -254,7 +254,7 @@ mod tests {
         let stable = Observation::GroupState { partition: home, group: group(), state, generation: 1, members: 1 };
         let failed = || Observation::CommitFailed { group: group(), generation: 1, error: ErrorCode::RequestTimedOut };
         let down = Observation::Down { lossy: false, cause: DownCause::Killed };
-        let told = story([
+        let reported = timeline_of([
             subscribe(),
             (1, BROKER, stable),
             (2, BROKER, down.clone()),
@@ -263,7 +263,7 @@ mod tests {
             (5, BROKER, down),
         ]);
         assert_eq!(
-            told,
+            reported,
             ["readers has lost its coordinator, broker1", "readers: 2 commits failed (REQUEST_TIMED_OUT)"]
         );
     }
@@ -273,8 +273,8 @@ mod tests {
         let errors = [ErrorCode::RequestTimedOut, ErrorCode::RequestTimedOut, ErrorCode::UnknownMemberId];
         let failed =
             |error| (3, READER, Observation::CommitFailed { group: Group("readers".into()), generation: 1, error });
-        let told = story([subscribe()].into_iter().chain(errors.map(failed)));
-        assert_eq!(told, ["readers: 3 commits failed (2 REQUEST_TIMED_OUT, 1 UNKNOWN_MEMBER_ID)"]);
+        let reported = timeline_of([subscribe()].into_iter().chain(errors.map(failed)));
+        assert_eq!(reported, ["readers: 3 commits failed (2 REQUEST_TIMED_OUT, 1 UNKNOWN_MEMBER_ID)"]);
     }
 
     #[test]
@@ -289,12 +289,15 @@ mod tests {
             (second, READER, Observation::Poll { partition: PARTITION, base_offset, values, replica })
         };
         let promptly = (1..20).flat_map(|second| [written(second), read(second, 10 * second)]);
-        assert_eq!(story([subscribe()].into_iter().chain(promptly)), Vec::<String>::new());
+        assert_eq!(timeline_of([subscribe()].into_iter().chain(promptly)), Vec::<String>::new());
 
         let silent = [subscribe(), written(1), read(1, 10)].into_iter().chain((2..9).map(written));
         let caught_up = [read(9, 80), written(10), written(11)];
-        let told = story(silent.chain(caught_up));
-        assert_eq!(told.len(), 2, "{told:#?}");
-        assert!(told[0].starts_with("readers falls behind, by up to ") && told[1].starts_with("readers has caught up"));
+        let reported = timeline_of(silent.chain(caught_up));
+        assert_eq!(reported.len(), 2, "{reported:#?}");
+        assert!(
+            reported[0].starts_with("readers falls behind, by up to ")
+                && reported[1].starts_with("readers has caught up")
+        );
     }
 }

@@ -37,14 +37,14 @@ fn a_mirror_falls_behind_when_the_first_record_is_left_waiting() {
     let at = |second| Instant::ZERO + Span::from_secs(second);
     let lag = |(second, age): (u64, u64)| (at(20 + second), Lag { records: age * 100, age: Span::from_secs(age) });
     let figures = MirrorFigures { lag: (0..).zip(ages).map(lag).collect(), ..MirrorFigures::default() };
-    let told = lags(&MirrorVerdict { name: "a-b".to_owned(), reports: Vec::new(), figures });
-    let told: Vec<(Instant, &str)> = told.iter().map(|line| (line.at, &*line.text)).collect();
+    let timeline_lines = lags(&MirrorVerdict { name: "a-b".to_owned(), reports: Vec::new(), figures });
+    let timeline_lines: Vec<(Instant, &str)> = timeline_lines.iter().map(|line| (line.at, &*line.text)).collect();
     let expected = [
         (at(13), "a-b falls behind, by up to 1,200 records or 12 s"),
         (at(26), "a-b has caught up, after 13 s"),
         (at(15), "a-b falls behind, by up to 1,300 records or 13 s"),
     ];
-    assert_eq!(told, expected);
+    assert_eq!(timeline_lines, expected);
 }
 
 /// Returns the timeline text for a mirror worker's own observation, or `None` for any other.

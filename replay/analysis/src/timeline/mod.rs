@@ -45,8 +45,8 @@ pub use self::{builder as timeline, per_cluster as apart};
 
 #[test]
 fn large_numbers_have_thousands_separators() {
-    let told = [0, 999, 1_000, 66_200, 1_498_491].map(grouped);
-    assert_eq!(told, ["0", "999", "1,000", "66,200", "1,498,491"]);
+    let formatted = [0, 999, 1_000, 66_200, 1_498_491].map(grouped);
+    assert_eq!(formatted, ["0", "999", "1,000", "66,200", "1,498,491"]);
     assert_eq!([many(1, "record"), many(12_000, "record")], ["1 record", "12,000 records"]);
 }
 

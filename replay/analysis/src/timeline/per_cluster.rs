@@ -116,8 +116,8 @@ impl RunTimeline {
     /// Returns the lines in time order, including the lag of `mirrors` if their results are available.
     pub fn finish(self, now: Instant, mirrors: &[MirrorVerdict]) -> Vec<Line> {
         let Self { clusters, names } = self;
-        let stories = clusters.into_all().into_iter().zip(&names);
-        let lines = stories
+        let timelines = clusters.into_all().into_iter().zip(&names);
+        let lines = timelines
             .flat_map(|((_, timeline), name)| timeline.finish(now).into_iter().map(move |line| of_cluster(line, name)));
         let mut lines: Vec<Line> = lines.chain(mirrors.iter().flat_map(mirrors::lags)).collect();
         lines.sort_by_key(|line| line.at);
@@ -142,9 +142,9 @@ impl RunTimeline {
 
 /// Prefixes a line with its cluster's name, unless a process name in it already shows the cluster.
 fn of_cluster(line: Line, name: &str) -> Line {
-    let is_told =
+    let is_reported =
         name.is_empty() || matches!(line.topic, "fault" | "mirror") || line.text.contains(&format!("{name}."));
-    if is_told { line } else { Line { text: format!("{name}: {}", line.text), ..line } }
+    if is_reported { line } else { Line { text: format!("{name}: {}", line.text), ..line } }
 }
 
 // Former names, kept for compatibility.
@@ -153,14 +153,14 @@ pub use self::{PerCluster as Apart, RunTimeline as Story};
 
 #[test]
 fn lines_that_name_no_process_name_their_cluster() {
-    let told = |topic, text: &str| {
+    let timeline_line = |topic, text: &str| {
         let event = super::event::Event::StallsEnded { resumed: true };
         let line = Line { at: Instant::ZERO, until: Instant::ZERO, topic, text: text.to_owned(), event };
         of_cluster(line, "west").text
     };
-    assert_eq!(told("monitor", "ActiveControllerCount is 0"), "west: ActiveControllerCount is 0");
-    assert_eq!(told("session", "connected: west.broker1"), "connected: west.broker1");
-    assert_eq!(told("fault", "f0 ends"), "f0 ends");
+    assert_eq!(timeline_line("monitor", "ActiveControllerCount is 0"), "west: ActiveControllerCount is 0");
+    assert_eq!(timeline_line("session", "connected: west.broker1"), "connected: west.broker1");
+    assert_eq!(timeline_line("fault", "f0 ends"), "f0 ends");
 }
 
 impl PerCluster<Figures> {

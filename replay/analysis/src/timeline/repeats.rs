@@ -5,9 +5,9 @@ use super::event::Event;
 use super::names::Names;
 
 /// Longest cycle that is collapsed, in lines.
-const LONGEST: usize = 24;
+const MAX_CYCLE_LINES: usize = 24;
 /// Minimum number of lines that collapsing must save.
-const LEAST: usize = 4;
+const MIN_LINES: usize = 4;
 
 /// Returns the lines with each cycle shown once, followed by its number of repeats.
 pub fn collapse_repeats(lines: &[Line]) -> Vec<Line> {
@@ -15,10 +15,10 @@ pub fn collapse_repeats(lines: &[Line]) -> Vec<Line> {
     let mut out = Vec::new();
     let mut at = 0;
     while at < lines.len() {
-        let cycles = (1..=LONGEST).map(|length| (length, again(&shapes[at..], length)));
+        let cycles = (1..=MAX_CYCLE_LINES).map(|length| (length, again(&shapes[at..], length)));
         // Prefer the cycle that saves the most lines, then the shortest.
         let best = cycles.max_by_key(|(length, times)| (length * times, std::cmp::Reverse(*length)));
-        let (length, times) = best.filter(|(length, times)| length * times >= LEAST).unwrap_or((1, 0));
+        let (length, times) = best.filter(|(length, times)| length * times >= MIN_LINES).unwrap_or((1, 0));
         out.extend_from_slice(&lines[at..at + length]);
         let repeated = &lines[at + length..at + length * (times + 1)];
         if let [first, .., last] = repeated {
@@ -74,7 +74,7 @@ mod tests {
         (0..).zip(texts).map(line).collect()
     }
 
-    fn told(texts: &[&str]) -> Vec<String> {
+    fn collapsed(texts: &[&str]) -> Vec<String> {
         collapse_repeats(&lines(texts)).into_iter().map(|line| line.text).collect()
     }
 
@@ -83,19 +83,19 @@ mod tests {
         let cycle = ["broker1 goes", "broker1 comes back after 3.5 s"];
         let flaps = [&["begins"], &cycle[..], &cycle, &["broker1 goes", "broker1 comes back after 12 s"], &["ends"]];
         let expected = ["begins", cycle[0], cycle[1], "previous 2 lines repeated 2 more times", "ends"];
-        assert_eq!(told(&flaps.concat()), expected);
+        assert_eq!(collapsed(&flaps.concat()), expected);
         let different =
             ["broker1 goes", "broker2 goes", "broker3 goes", "broker4 goes", "broker5 goes", "broker6 goes"];
-        assert_eq!(told(&different), different);
-        assert_eq!(told(&["a", "b", "a", "b"]), ["a", "b", "a", "b"], "nothing would be saved");
-        assert_eq!(told(&["x"; 9]), ["x", "previous line repeated 8 more times"]);
-        assert_eq!(told(&[]), [""; 0]);
+        assert_eq!(collapsed(&different), different);
+        assert_eq!(collapsed(&["a", "b", "a", "b"]), ["a", "b", "a", "b"], "nothing would be saved");
+        assert_eq!(collapsed(&["x"; 9]), ["x", "previous line repeated 8 more times"]);
+        assert_eq!(collapsed(&[]), [""; 0]);
     }
 
     #[test]
     fn the_repeat_line_covers_all_repeats() {
         let all = lines(&["x"; 9]);
-        let told = collapse_repeats(&all);
-        assert_eq!((told[1].at, told[1].until), (all[1].at, all[8].until));
+        let collapsed = collapse_repeats(&all);
+        assert_eq!((collapsed[1].at, collapsed[1].until), (all[1].at, all[8].until));
     }
 }

@@ -18,7 +18,7 @@ use faultline_types::kafka::config::{Acks, ConsumerConfig, ProducerConfig};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
-use crate::verdict::expectations::{Met, Meter, OfSurvivors};
+use crate::verdict::expectations::{Met, Meter, SurvivorAdjustment};
 use crate::verdict::permanent::{self, PermanentFaults};
 use crate::verdict::recovery::{Recovery, Watch};
 
@@ -152,7 +152,7 @@ impl RunChecker {
     }
 
     /// Returns the value of each gauge as if the lost processes had never been expected; empty if none is lost.
-    fn gauges_of_survivors(&self, store: &StoreSummary) -> Vec<(Gauge, OfSurvivors)> {
+    fn gauges_of_survivors(&self, store: &StoreSummary) -> Vec<(Gauge, SurvivorAdjustment)> {
         let processes = (0..).map(ProcessId).zip(&self.checker.facts().processes);
         let lost: Vec<Kind> = processes.filter(|(id, _)| self.is_lost(*id)).map(|(_, process)| process.kind).collect();
         if lost.is_empty() {
@@ -162,10 +162,10 @@ impl RunChecker {
         let servers = lost.iter().filter(|kind| matches!(kind, Kind::ZooKeeper(_))).count() as u64;
         let under_replicated = store.under_replicated.min(self.checker.under_replicated_survivors() as u64);
         vec![
-            (Gauge::Controllers, OfSurvivors::Value(self.checker.surviving_controllers() as u64)),
-            (Gauge::UnderReplicated, OfSurvivors::Value(under_replicated)),
-            (Gauge::Brokers, OfSurvivors::Lost(brokers)),
-            (Gauge::ZooKeeperServing, OfSurvivors::Lost(servers)),
+            (Gauge::Controllers, SurvivorAdjustment::Value(self.checker.surviving_controllers() as u64)),
+            (Gauge::UnderReplicated, SurvivorAdjustment::Value(under_replicated)),
+            (Gauge::Brokers, SurvivorAdjustment::Lost(brokers)),
+            (Gauge::ZooKeeperServing, SurvivorAdjustment::Lost(servers)),
         ]
     }
 

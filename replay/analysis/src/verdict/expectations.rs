@@ -67,12 +67,12 @@ pub struct Meter {
     /// Kept only where losses are bounded.
     losses: Option<Losses>,
     checks: Checks,
-    survivors: Vec<(Gauge, OfSurvivors)>,
+    survivors: Vec<(Gauge, SurvivorAdjustment)>,
 }
 
 /// Correction of a gauge for the processes that permanent faults have removed.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum OfSurvivors {
+pub(super) enum SurvivorAdjustment {
     /// Value of the gauge among the surviving processes.
     Value(u64),
     /// Number of lost processes that the gauge would otherwise count.
@@ -122,7 +122,7 @@ impl Meter {
     }
 
     /// Lets an `at_end` expectation that was written for the whole cluster pass if the surviving part meets it.
-    pub(super) fn set_survivors(&mut self, survivors: Vec<(Gauge, OfSurvivors)>) {
+    pub(super) fn set_survivors(&mut self, survivors: Vec<(Gauge, SurvivorAdjustment)>) {
         self.survivors = survivors;
     }
 
@@ -186,8 +186,10 @@ impl Meter {
         for (gauge, bound) in &self.expect.at_end {
             let value = self.gauge(*gauge, controllers, store);
             let corrected = self.survivors.iter().find(|(of, _)| of == gauge).map(|(_, survivors)| match *survivors {
-                OfSurvivors::Value(value) => (value, "at the end, among the survivors".to_owned()),
-                OfSurvivors::Lost(lost) => (value + lost, format!("at the end, including {lost} permanently lost")),
+                SurvivorAdjustment::Value(value) => (value, "at the end, among the survivors".to_owned()),
+                SurvivorAdjustment::Lost(lost) => {
+                    (value + lost, format!("at the end, including {lost} permanently lost"))
+                }
             });
             let corrected = corrected.filter(|(corrected, _)| !bound.holds(value) && bound.holds(*corrected));
             let (value, when) = corrected.unwrap_or_else(|| (value, "at the end".to_owned()));
@@ -197,8 +199,8 @@ impl Meter {
             let value = self.total(*total, store, recovery, service);
             all.push(met("totals", total.word(), *bound, total.unit(), value, "over the run"));
         }
-        if let Some((most, losses)) = self.expect.permitted_losses.zip(self.losses.as_ref()) {
-            let bound = Bound { min: 0, max: most };
+        if let Some((max_losses, losses)) = self.expect.permitted_losses.zip(self.losses.as_ref()) {
+            let bound = Bound { min: 0, max: max_losses };
             let unit = Unit::Count;
             all.push(met(
                 "expect",

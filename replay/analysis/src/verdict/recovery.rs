@@ -9,7 +9,7 @@ use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
 /// Minimum hold time. Just after a fault ends, some invariants cannot yet reflect its effects.
-const SHORTEST_HOLD: Span = Span::from_secs(2);
+const MIN_HOLD: Span = Span::from_secs(2);
 
 /// Tracks faults and unmet liveness conditions.
 #[derive(Clone, Debug)]
@@ -44,7 +44,7 @@ impl Watch {
     /// Creates a tracker. A cluster has recovered once all invariants have held for `hold`, over more than one check.
     pub fn new(hold: Span) -> Self {
         Self {
-            hold: hold.max(SHORTEST_HOLD),
+            hold: hold.max(MIN_HOLD),
             active: 0,
             any_fault: false,
             healed: None,

@@ -1,7 +1,7 @@
 use super::draft::needs_service;
 use super::{Engine, Find, HostAccess, Inside, Inventory, Service, Transport, draft};
 
-fn complaints(text: &str) -> Vec<String> {
+fn error_messages(text: &str) -> Vec<String> {
     let errors = Inventory::parse("h.yaml", text).expect_err("the text is not valid");
     errors.iter().map(ToString::to_string).collect()
 }
@@ -51,7 +51,7 @@ fn a_host_is_a_machine_or_something_on_one() {
 
 #[test]
 fn errors_name_the_line_the_field_and_what_would_be_valid() {
-    let one = |fields: &str| complaints(&format!("hosts:\n  a: {{{fields}}}\n"));
+    let one = |fields: &str| error_messages(&format!("hosts:\n  a: {{{fields}}}\n"));
     let table = [
         (
             "address: 10.0.0.1",
@@ -73,12 +73,12 @@ fn errors_name_the_line_the_field_and_what_would_be_valid() {
         ("kubernetes: kafka/kafka-0, interface: eth0", "unknown field `interface`"),
     ];
     for (fields, expected) in table {
-        let said = one(fields);
-        assert!(said.iter().any(|line| line.contains(expected)), "{fields}: {said:?}");
+        let messages = one(fields);
+        assert!(messages.iter().any(|line| line.contains(expected)), "{fields}: {messages:?}");
     }
-    let twice = complaints("hosts:\n  a: {ssh: a, address: 10.0.0.1}\n  b: {ssh: b, address: 10.0.0.1}\n");
+    let twice = error_messages("hosts:\n  a: {ssh: a, address: 10.0.0.1}\n  b: {ssh: b, address: 10.0.0.1}\n");
     assert_eq!(twice, ["h.yaml:3:6: hosts.b: 10.0.0.1 is also the address of `a`"]);
-    let mixed = complaints("hosts:\n  a: {ssh: a, address: 10.0.0.1}\n  b: {kubernetes: kafka/b}\n");
+    let mixed = error_messages("hosts:\n  a: {ssh: a, address: 10.0.0.1}\n  b: {kubernetes: kafka/b}\n");
     assert!(mixed[0].starts_with("h.yaml:3:6: hosts.b: cannot mix Kubernetes pods with other hosts"), "{mixed:?}");
-    assert_eq!(complaints(""), ["h.yaml:1:1: the file is empty; expected a host list"]);
+    assert_eq!(error_messages(""), ["h.yaml:1:1: the file is empty; expected a host list"]);
 }

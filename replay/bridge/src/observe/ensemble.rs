@@ -15,7 +15,7 @@ use super::history::{Phase, Saw};
 
 /// Time without faults after which a silent server counts as not serving. An observer's probe that began during a fault
 /// takes up to 2 s to time out.
-const LONGEST_SILENCE: Span = Span::from_secs(3);
+const MAX_SILENCE: Span = Span::from_secs(3);
 
 /// State of the ensemble as its observers know it.
 #[derive(Clone, Debug, Default)]
@@ -42,9 +42,9 @@ impl Ensemble {
     /// passed.
     pub(super) fn take(&mut self, at: Instant, process: ProcessId, saw: &Saw) -> Changes {
         let mut changes = Changes::new();
-        if self.faults.is_empty() && at - self.last_fault_end >= LONGEST_SILENCE {
+        if self.faults.is_empty() && at - self.last_fault_end >= MAX_SILENCE {
             for (id, server) in &mut self.servers {
-                if server.silent_since.is_some_and(|since| at - since >= LONGEST_SILENCE) {
+                if server.silent_since.is_some_and(|since| at - since >= MAX_SILENCE) {
                     server.stop_serving(*id, &mut changes);
                 }
             }

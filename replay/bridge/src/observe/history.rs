@@ -21,7 +21,7 @@ use super::words::{Partition, ProtocolError};
 /// Version of the format that is written. Older ones are read too.
 pub const FORMAT: u32 = 2;
 /// Maximum length of a run. Later entries are rejected.
-const LONGEST: Span = Span::from_secs(24 * 3_600);
+const MAX_RUN_LENGTH: Span = Span::from_secs(24 * 3_600);
 
 /// Metadata of the whole run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -296,7 +296,7 @@ impl Header {
 impl Clock {
     /// Converts a wall-clock time to the checker's time base.
     pub fn instant(&self, at_us: u64) -> Instant {
-        Instant::ZERO + Span::from_us(at_us.saturating_sub(self.began_us).min(LONGEST.as_ns() / 1_000))
+        Instant::ZERO + Span::from_us(at_us.saturating_sub(self.began_us).min(MAX_RUN_LENGTH.as_ns() / 1_000))
     }
 }
 
@@ -396,10 +396,10 @@ fn check(entry: &Entry, clock: &Clock, deployment: &Deployment) -> Result<(), (&
             format!("{} is before the start of the history, {began} (`clock.began_us`)", entry.at_us),
         ));
     }
-    if Span::from_us((entry.at_us - began).min(u64::MAX / 1_000)) > LONGEST {
+    if Span::from_us((entry.at_us - began).min(u64::MAX / 1_000)) > MAX_RUN_LENGTH {
         return Err((
             "at_us",
-            format!("{} is more than {LONGEST} after the start of the history, {began}", entry.at_us),
+            format!("{} is more than {MAX_RUN_LENGTH} after the start of the history, {began}", entry.at_us),
         ));
     }
     Ok(())

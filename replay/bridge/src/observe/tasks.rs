@@ -145,10 +145,10 @@ impl TaskWriter<'_> {
         if workload.admin == host {
             let (topics, partitions, replicas) = (workload.topics, workload.partitions, workload.replication_factor);
             // The brokers may take a while to start.
-            let patience = "\t:default.api.timeout.ms=300000";
+            let timeouts = "\t:default.api.timeout.ms=300000";
             writeln!(
                 out,
-                "topics\ttopics={topics}\tpartitions={partitions}\treplicas={replicas}{bootstrap}{patience}"
+                "topics\ttopics={topics}\tpartitions={partitions}\treplicas={replicas}{bootstrap}{timeouts}"
             )?;
         }
         for Process { name, kind, .. } in deployment.on_host(host) {

@@ -15,7 +15,7 @@ use super::trial::Source;
 use super::watch::{Lead, Observers, Watch};
 use crate::inventory::Inventory;
 
-const BEGAN: u64 = 1_700_000_000_000_000;
+const START_US: u64 = 1_700_000_000_000_000;
 
 fn header() -> Value {
     let scenario = faultline_scenario::library::find("stretch-cluster").expect("it is built in").scenario();
@@ -25,14 +25,14 @@ fn header() -> Value {
         "seed": 0,
         "releases": {"kafka": "3.6.2", "zookeeper": "3.8.4"},
         "hosts": {"kafka1.lon": "10.90.1.11"},
-        "clock": {"began_us": BEGAN, "apart_us": 0},
+        "clock": {"began_us": START_US, "apart_us": 0},
         "sees": ["clients", "znodes", "brokers"],
     })
 }
 
 /// An entry `ms` after the beginning.
 fn entry(ms: u64, of: &str, saw: &Value) -> Value {
-    json!({"at_us": BEGAN + 1_000 * ms, "of": of, "saw": saw})
+    json!({"at_us": START_US + 1_000 * ms, "of": of, "saw": saw})
 }
 
 fn read(lines: &[Value]) -> Result<History, HistoryError> {
@@ -77,8 +77,8 @@ fn errors_name_the_file_line_and_field() {
         (json!([1]), "invalid length 1"),
     ];
     for (line, expected) in bad {
-        let told = refusal(&[header(), good.clone(), line]);
-        assert!(told.starts_with("h.jsonl:3: ") && told.contains(expected), "{told}");
+        let reported = refusal(&[header(), good.clone(), line]);
+        assert!(reported.starts_with("h.jsonl:3: ") && reported.contains(expected), "{reported}");
     }
 
     let mut other = header();
@@ -93,9 +93,9 @@ fn errors_name_the_file_line_and_field() {
     assert_eq!(refusal(&[]), "h.jsonl:1: expected a history, found nothing");
     // A truncated line that is not the last, and one that is nested too deeply.
     for (line, expected) in [("{\"at_us\":".to_owned(), "EOF"), ("[".repeat(100_000), "invalid type: sequence")] {
-        let told =
+        let reported =
             History::read("h.jsonl", &format!("{}\n{line}\n{good}", header())).expect_err("it is no entry").to_string();
-        assert!(told.starts_with("h.jsonl:2: ") && told.contains(expected), "{told}");
+        assert!(reported.starts_with("h.jsonl:2: ") && reported.contains(expected), "{reported}");
     }
 }
 
@@ -103,17 +103,18 @@ fn errors_name_the_file_line_and_field() {
 fn no_prefix_of_a_history_is_complete() {
     let failed =
         json!({"failed": {"partition": "topic-0-3", "record": 1, "error": "REQUEST_TIMED_OUT", "certainly": false}});
-    let tells = json!({"tells": {"partition": "topic-0-3", "leader": null, "leader_epoch": -1, "isr": [1]}});
-    let (failed, tells) = (entry(1, "producer-london-1", &failed), entry(2, "broker1", &tells));
+    let state_report = json!({"tells": {"partition": "topic-0-3", "leader": null, "leader_epoch": -1, "isr": [1]}});
+    let (failed, state_report) = (entry(1, "producer-london-1", &failed), entry(2, "broker1", &state_report));
     let (header, end) = (header(), entry(3, "run", &json!({"phase": "end"})));
-    let entries = format!("{failed}\n{tells}\n{end}");
+    let entries = format!("{failed}\n{state_report}\n{end}");
     let read = |entries: &str| History::read("h.jsonl", &format!("{header}\n{entries}"));
     assert_eq!(read(&entries).expect("it is valid").cut_short(), None);
     for length in 0..entries.len() {
         assert!(read(&entries[..length]).expect("its whole lines are valid").cut_short().is_some(), "{length}");
     }
     // Files of several observers may follow each other in any order.
-    let error = read(&format!("{end}\n{}", &tells.to_string()[..30])).expect_err("an observer's entries are missing");
+    let error =
+        read(&format!("{end}\n{}", &state_report.to_string()[..30])).expect_err("an observer's entries are missing");
     assert!(error.to_string().starts_with("h.jsonl:3: ") && error.what.starts_with("the line is cut short"), "{error}");
 }
 
@@ -220,9 +221,9 @@ fn served_metadata_gets_the_version_of_the_matching_stored_state() {
         let path = "/brokers/topics/topic-0/partitions/3/state";
         json!({"znode": {"path": path, "created": 100, "zxid": 100 + version, "version": version, "data": data, "owner": 0}})
     };
-    let tells = json!({"tells": {"partition": "topic-0-3", "leader": 1, "leader_epoch": 0, "isr": [2, 1]}});
+    let state_report = json!({"tells": {"partition": "topic-0-3", "leader": 1, "leader_epoch": 0, "isr": [2, 1]}});
     let seen = observations(&[
-        entry(1, "broker4", &tells),
+        entry(1, "broker4", &state_report),
         entry(2, "admin", &state(0, &[1, 2])),
         entry(3, "admin", &state(1, &[1])),
         entry(4, "admin", &state(2, &[1, 2])),
@@ -254,9 +255,9 @@ fn a_lost_record_is_found_and_unobservable_invariants_are_not_checked() {
             entry(40_000, "consumer-london-1", &json!({"end": {"partition": partition, "offset": 2}})),
         ]
     };
-    let judge = |read: &[u64]| self::read(&lines(read)).expect("it is valid").check(&mut |_, _| {}).judgement;
-    assert_eq!(judge(&[1, 2]).broken().map(|(invariant, _)| invariant).collect::<Vec<_>>(), [""; 0]);
-    let judgement = judge(&[1, 1]);
+    let check_history = |read: &[u64]| self::read(&lines(read)).expect("it is valid").check(&mut |_, _| {}).judgement;
+    assert_eq!(check_history(&[1, 2]).broken().map(|(invariant, _)| invariant).collect::<Vec<_>>(), [""; 0]);
+    let judgement = check_history(&[1, 1]);
     let broken: Vec<_> = judgement.broken().map(|(invariant, _)| invariant).collect();
     assert!(broken.contains(&"J-LOST-WRITE") || broken.contains(&"J-INCONSISTENT-OFFSETS"), "{broken:?}");
     let unchecked = judgement.reports.iter().filter(|report| matches!(report.outcome, Outcome::NotJudged(_)));
@@ -277,9 +278,9 @@ fn observer_tasks_use_the_real_addresses() {
     });
     let inventory = Inventory::parse("h.yaml", &format!("hosts:\n{}", hosts.collect::<String>())).expect("it is valid");
     let clients = tasks::hosts(&deployment);
-    let told: Vec<String> =
+    let reported: Vec<String> =
         clients.iter().map(|host| tasks::of_host(*host, &scenario, &deployment, &inventory)).collect();
-    let lines: Vec<&str> = told.iter().flat_map(|tasks| tasks.lines()).collect();
+    let lines: Vec<&str> = reported.iter().flat_map(|tasks| tasks.lines()).collect();
     let count = |word: &str| lines.iter().filter(|line| line.starts_with(word)).count();
     let servers = (deployment.brokers().count(), deployment.zookeepers().count());
     assert_eq!((count("broker\t"), count("zookeeper\t"), count("topics\t")), (servers.0, servers.1, 1));
@@ -315,14 +316,14 @@ fn entry_times_are_corrected_for_the_observers_clock_offset() {
     watch.observers.set_clock(host).expect("it answers");
     let before = now_us();
     watch.observers.tell(host, "").expect("it listens");
-    let patience = Moment::now() + Duration::from_secs(60);
+    let deadline = Moment::now() + Duration::from_secs(60);
     let entry: Value = loop {
         watch.listen(Moment::now() + Duration::from_millis(50)).expect("all is well");
         let written = std::fs::read_to_string(file.path()).expect("it is text");
         if let Some(line) = written.lines().nth(1) {
             break serde_json::from_str(line).expect("it is JSON");
         }
-        assert!(Moment::now() < patience, "the observer wrote no entry");
+        assert!(Moment::now() < deadline, "the observer wrote no entry");
     };
     assert!(watch.observers.has_said(host, "ready"));
     let apart = entry["at_us"].as_u64().expect("a time").abs_diff(before);
@@ -333,7 +334,7 @@ fn entry_times_are_corrected_for_the_observers_clock_offset() {
         if let Err(error) = watch.listen(Moment::now() + Duration::from_millis(50)) {
             break error.to_string();
         }
-        assert!(Moment::now() < patience, "the observer's exit was not noticed");
+        assert!(Moment::now() < deadline, "the observer's exit was not noticed");
     };
     assert_eq!(error, "an observer failed, exit status: 3: out of memory");
 }

@@ -19,7 +19,7 @@ use super::ensemble::Ensemble;
 use super::history::{Clock, Entry, Phase, Saw};
 
 /// Consumers do not learn which replica served them.
-const SOME_BROKER: BrokerId = BrokerId(-1);
+const UNKNOWN_BROKER: BrokerId = BrokerId(-1);
 
 /// Leader, leader epoch and ISR of a partition.
 type State = (Option<BrokerId>, i32, Arc<[BrokerId]>);
@@ -55,7 +55,7 @@ pub struct Translator {
     /// The stored state of each partition, with its version.
     stored: BTreeMap<TopicPartition, (State, i32)>,
     /// The metadata that each broker serves.
-    told: BTreeMap<(TopicPartition, ProcessId), State>,
+    reported: BTreeMap<(TopicPartition, ProcessId), State>,
     controller: Option<(Zxid, BrokerId)>,
     controller_epoch: Option<(Zxid, i32)>,
     elected: Option<Elected>,
@@ -71,7 +71,7 @@ impl Translator {
             clock,
             znodes: BTreeMap::new(),
             stored: BTreeMap::new(),
-            told: BTreeMap::new(),
+            reported: BTreeMap::new(),
             controller: None,
             controller_epoch: None,
             elected: None,
@@ -122,9 +122,10 @@ impl Translator {
                 self.conclude(at, &path, data.as_deref(), (*zxid, *version), out);
             }
             Saw::Tells { partition, leader, leader_epoch, isr } => {
-                let told: State = (leader.map(BrokerId), *leader_epoch, isr.iter().copied().map(BrokerId).collect());
-                let served = self.served(partition.0, &told);
-                self.told.insert((partition.0, process), told);
+                let reported: State =
+                    (leader.map(BrokerId), *leader_epoch, isr.iter().copied().map(BrokerId).collect());
+                let served = self.served(partition.0, &reported);
+                self.reported.insert((partition.0, process), reported);
                 self.see(at, process, served, out);
             }
             Saw::Controller { active } => {
@@ -176,9 +177,10 @@ impl Translator {
             self.stored.insert(partition, ((state.leader, state.leader_epoch, state.isr), version));
             // A broker keeps serving its last reported state, which may now match the stored one.
             let first = (partition, ProcessId(0));
-            let told = self.told.range(first..=(partition, ProcessId(u16::MAX)));
-            let told: Vec<_> = told.map(|((_, broker), told)| (*broker, self.served(partition, told))).collect();
-            for (broker, served) in told {
+            let reported = self.reported.range(first..=(partition, ProcessId(u16::MAX)));
+            let reported: Vec<_> =
+                reported.map(|((_, broker), reported)| (*broker, self.served(partition, reported))).collect();
+            for (broker, served) in reported {
                 self.see(at, broker, served, out);
             }
         }
@@ -204,9 +206,9 @@ impl Translator {
 
     /// Returns the observation of the partition state that a broker serves. Its version is -1 if that is not the stored
     /// state.
-    fn served(&self, partition: TopicPartition, told: &State) -> Observation {
-        let (leader, leader_epoch, isr) = told.clone();
-        let stored = self.stored.get(&partition).filter(|(state, _)| same(state, told));
+    fn served(&self, partition: TopicPartition, reported: &State) -> Observation {
+        let (leader, leader_epoch, isr) = reported.clone();
+        let stored = self.stored.get(&partition).filter(|(state, _)| same(state, reported));
         // The ISR's order is irrelevant, but brokers keep the stored order.
         let isr = stored.map_or(isr, |((_, _, isr), _)| isr.clone());
         let partition_epoch = stored.map_or(-1, |(_, version)| *version);
@@ -261,7 +263,7 @@ impl Translator {
                 partition: partition.0,
                 base_offset: *offset,
                 values: records.iter().copied().map(ValueId).collect(),
-                replica: SOME_BROKER,
+                replica: UNKNOWN_BROKER,
             },
             Saw::End { partition, offset } => Observation::EndOffset { partition: partition.0, offset: *offset },
             Saw::Session { state, session } => Observation::ZkClient { state: *state, session: *session },

@@ -23,13 +23,13 @@ const RECOVERY: Duration = Duration::from_secs(1_200);
 /// Interval between progress reports during a wait.
 const PROGRESS: Duration = Duration::from_secs(20);
 /// Time allowed for the clients to finish.
-const LAST_READ: Duration = Duration::from_secs(120);
+const FINAL_READ_TIMEOUT: Duration = Duration::from_secs(120);
 /// Time allowed for an observer to start.
 const START: Duration = Duration::from_secs(60);
 /// Number of clock probes per observer. The one with the shortest round trip is used.
 const CLOCK_PROBES: usize = 5;
 /// Number of an observer's earlier stderr lines kept for error messages.
-const KEPT: usize = 5;
+const MAX_STDERR_LINES: usize = 5;
 
 /// A line received from an observer or another source.
 #[derive(Debug)]
@@ -59,13 +59,13 @@ struct Observer {
 #[derive(Debug)]
 pub struct Observers {
     all: Vec<Observer>,
-    said: Vec<(HostId, String)>,
+    observer_output: Vec<(HostId, String)>,
     lines: (Sender<Line>, Receiver<Line>),
 }
 
 impl Default for Observers {
     fn default() -> Self {
-        Self { all: Vec::new(), said: Vec::new(), lines: mpsc::channel() }
+        Self { all: Vec::new(), observer_output: Vec::new(), lines: mpsc::channel() }
     }
 }
 
@@ -91,10 +91,10 @@ impl Observers {
         tracing::debug!(host = host.0, pid = child.id(), "started an observer");
         let missing = || io::Error::other("an observer has no pipes");
         let orders = child.stdin.take().ok_or_else(missing)?;
-        let said = child.stdout.take().ok_or_else(missing)?;
+        let observer_output = child.stdout.take().ok_or_else(missing)?;
         let remarks = child.stderr.take().ok_or_else(missing)?;
-        self.listen(said, move |line| match line.strip_prefix("# ") {
-            Some(said) => Line::Said(host, said.to_owned()),
+        self.listen(observer_output, move |line| match line.strip_prefix("# ") {
+            Some(observer_output) => Line::Said(host, observer_output.to_owned()),
             None => Line::Entry(host, line),
         });
         self.listen(remarks, move |line| {
@@ -131,7 +131,7 @@ impl Observers {
             let there = self.clock(host)?;
             let round_trip = now_us().saturating_sub(asked);
             let ahead = there as i64 - (asked + round_trip / 2) as i64;
-            best = best.filter(|(least, _)| *least <= round_trip).or(Some((round_trip, ahead)));
+            best = best.filter(|(min_round_trip, _)| *min_round_trip <= round_trip).or(Some((round_trip, ahead)));
         }
         let (round_trip, ahead) = best.unwrap_or_default();
         if let Some(observer) = self.all.iter_mut().find(|observer| observer.host == host) {
@@ -144,8 +144,8 @@ impl Observers {
         let until = Instant::now() + START;
         loop {
             match self.lines.1.recv_timeout(until.saturating_duration_since(Instant::now())) {
-                Ok(Line::Said(by, said)) if by == host => {
-                    if let Some(Ok(time)) = said.strip_prefix("clock ").map(str::parse) {
+                Ok(Line::Said(by, observer_output)) if by == host => {
+                    if let Some(Ok(time)) = observer_output.strip_prefix("clock ").map(str::parse) {
                         return Ok(time);
                     }
                 }
@@ -168,13 +168,13 @@ impl Observers {
             return Err(io::Error::other("that host has no observer"));
         };
         tracing::trace!(host = host.0, what, "sending to an observer");
-        let told = writeln!(observer.orders, "{what}").and_then(|()| observer.orders.flush());
-        told.map_err(|_| io::Error::other(format!("an observer exited early{}", self.stderr_tail(host))))
+        let written = writeln!(observer.orders, "{what}").and_then(|()| observer.orders.flush());
+        written.map_err(|_| io::Error::other(format!("an observer exited early{}", self.stderr_tail(host))))
     }
 
     /// Returns whether an observer has sent this control message.
     pub fn has_said(&self, host: HostId, what: &str) -> bool {
-        self.said.iter().any(|(by, said)| *by == host && said == what)
+        self.observer_output.iter().any(|(by, observer_output)| *by == host && observer_output == what)
     }
 
     /// Processes incoming lines until the given time. Returns whether there were any.
@@ -190,7 +190,7 @@ impl Observers {
                     record.take(entry)?;
                 }
                 Ok(Line::Seen(entry)) => record.take(entry)?,
-                Ok(Line::Said(host, what)) => self.said.push((host, what)),
+                Ok(Line::Said(host, what)) => self.observer_output.push((host, what)),
                 Ok(Line::Remark(host, line)) => self.keep(host, line),
                 Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => return Ok(count > 0),
             }
@@ -200,7 +200,7 @@ impl Observers {
 
     fn keep(&mut self, host: HostId, line: String) {
         if let Some(observer) = self.all.iter_mut().find(|observer| observer.host == host) {
-            observer.remarks.truncate(KEPT);
+            observer.remarks.truncate(MAX_STDERR_LINES);
             observer.remarks.push_front(line);
         }
     }
@@ -257,10 +257,10 @@ impl Watch {
     /// # Errors
     /// An observer failed, or the history cannot be written.
     pub fn listen(&mut self, until: Instant) -> io::Result<bool> {
-        let heard = self.observers.receive(until, &mut self.record)?;
+        let received = self.observers.receive(until, &mut self.record)?;
         self.observers.check_health()?;
         self.record.look()?;
-        Ok(heard)
+        Ok(received)
     }
 }
 
@@ -281,16 +281,16 @@ pub trait Lead {
     /// Waits until `holds` returns true.
     ///
     /// # Errors
-    /// It did not within `at_most`, or the run cannot continue.
-    fn until(&mut self, what: &str, at_most: Duration, mut holds: impl FnMut(&mut Watch) -> bool) -> io::Result<()> {
+    /// It did not within `timeout`, or the run cannot continue.
+    fn until(&mut self, what: &str, timeout: Duration, mut holds: impl FnMut(&mut Watch) -> bool) -> io::Result<()> {
         let (began, mut next_report) = (Instant::now(), PROGRESS);
         while !holds(self.watch()) {
             let waited = began.elapsed();
-            if waited > at_most.min(next_report) {
+            if waited > timeout.min(next_report) {
                 let waits = self.watch().record.bench().waits();
                 let why = waits.first().map_or_else(String::new, |wait| format!(": {}: {}", wait.law, wait.what));
                 let text = format!("waited {} s for {what}{why}", waited.as_secs());
-                if waited > at_most {
+                if waited > timeout {
                     return Err(io::Error::other(text));
                 }
                 self.progress(&text);
@@ -301,17 +301,17 @@ pub trait Lead {
         Ok(())
     }
 
-    /// Waits until the scenario's `phases.warm_up` has passed and the cluster has been healthy for a while. `at_most`
+    /// Waits until the scenario's `phases.warm_up` has passed and the cluster has been healthy for a while. `timeout`
     /// counts from the end of that phase.
     ///
     /// # Errors
     /// See [`Lead::until`].
-    fn until_sound(&mut self, at_most: Duration) -> io::Result<()> {
+    fn until_sound(&mut self, timeout: Duration) -> io::Result<()> {
         let mut since: Option<Instant> = None;
-        let at_most = at_most + self.watch().record.warm_up_left();
-        self.until("the end of the warm-up and a healthy cluster", at_most, |watch| {
-            let sound = watch.record.bench().waits().is_empty();
-            since = since.filter(|_| sound).or(sound.then(Instant::now));
+        let timeout = timeout + self.watch().record.warm_up_left();
+        self.until("the end of the warm-up and a healthy cluster", timeout, |watch| {
+            let is_healthy = watch.record.bench().waits().is_empty();
+            since = since.filter(|_| is_healthy).or(is_healthy.then(Instant::now));
             since.is_some_and(|since| since.elapsed() >= STEADY) && watch.record.warm_up_left().is_zero()
         })
     }
@@ -336,11 +336,11 @@ pub trait Lead {
         self.watch().record.enter(Phase::LastRead)?;
         let hosts: Vec<HostId> = self.watch().observers.all.iter().map(|observer| observer.host).collect();
         hosts.iter().try_for_each(|host| self.watch().observers.tell(*host, "stop"))?;
-        self.until("the producers to stop", LAST_READ, |watch| {
+        self.until("the producers to stop", FINAL_READ_TIMEOUT, |watch| {
             hosts.iter().all(|host| watch.observers.has_said(*host, "stopped"))
         })?;
         hosts.iter().try_for_each(|host| self.watch().observers.tell(*host, "drain"))?;
-        let deadline = Instant::now() + LAST_READ;
+        let deadline = Instant::now() + FINAL_READ_TIMEOUT;
         while !self.watch().observers.check_health()? {
             if Instant::now() > deadline {
                 return Err(io::Error::other("the consumers did not finish the final read in time"));

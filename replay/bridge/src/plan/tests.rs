@@ -221,9 +221,9 @@ fn user_input_is_never_executed() {
     let path = folder.path().join("script");
     std::fs::write(&path, text).expect("there is room");
     // Without a command, the script only prints its usage.
-    let said = Command::new("sh").arg(&path).current_dir(&folder).output().expect("there is a shell");
-    assert_eq!(said.status.code(), Some(2), "{said:?}");
-    assert!(String::from_utf8_lossy(&said.stderr).starts_with("usage: "), "{said:?}");
+    let script_output = Command::new("sh").arg(&path).current_dir(&folder).output().expect("there is a shell");
+    assert_eq!(script_output.status.code(), Some(2), "{script_output:?}");
+    assert!(String::from_utf8_lossy(&script_output.stderr).starts_with("usage: "), "{script_output:?}");
     let files = std::fs::read_dir(&folder).expect("it is there").count();
     assert_eq!(files, 1, "only the script is there");
 }

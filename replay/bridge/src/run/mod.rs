@@ -124,42 +124,42 @@ pub trait Desk {
 ///
 /// # Errors
 /// Everything that went wrong. Changes may remain on a host only after [`Trouble::Left`].
-pub fn run(plan: &Plan, desk: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
+pub fn run(plan: &Plan, frontend: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
     let scripts = plan.hosts.iter().map(|host| (&host.host, script::script(&plan.scenario, host))).collect();
     let mut hosts = Hosts::open(scripts).map_err(|error| vec![Trouble::Failed(error.to_string())])?;
     // Return without a rollback: any changes found belong to another run.
-    hosts.check(desk).map_err(|trouble| vec![trouble])?;
-    let mut troubles: Vec<Trouble> = Vec::new();
-    troubles.extend(hosts.execute(plan, desk).err());
-    troubles.extend(hosts.roll_back(desk).err());
-    if troubles.is_empty() { Ok(()) } else { Err(troubles) }
+    hosts.check(frontend).map_err(|failure| vec![failure])?;
+    let mut failures: Vec<Trouble> = Vec::new();
+    failures.extend(hosts.execute(plan, frontend).err());
+    failures.extend(hosts.roll_back(frontend).err());
+    if failures.is_empty() { Ok(()) } else { Err(failures) }
 }
 
 /// Checks that every host has the prerequisites of its steps. Changes nothing.
 ///
 /// # Errors
 /// The missing prerequisites.
-pub fn check(plan: &Plan, desk: &mut dyn Desk) -> Result<(), Trouble> {
+pub fn check(plan: &Plan, frontend: &mut dyn Desk) -> Result<(), Trouble> {
     let scripts = plan.hosts.iter().map(|host| (&host.host, script::script(&plan.scenario, host))).collect();
     let mut hosts = Hosts::open(scripts).map_err(|error| Trouble::Failed(error.to_string()))?;
     hosts.check_prerequisites("check")?;
-    if desk.is_over() { Err(Trouble::Interrupted) } else { Ok(()) }
+    if frontend.is_over() { Err(Trouble::Interrupted) } else { Ok(()) }
 }
 
 /// Rolls back whatever any plan has left on the hosts. Idempotent, and safe in any state.
 ///
 /// # Errors
 /// Hosts on which changes may remain.
-pub fn clean(inventory: &Inventory, desk: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
+pub fn clean(inventory: &Inventory, frontend: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
     let scripts = inventory.hosts.iter().map(|host| (host, script::cleanup_script(host))).collect();
     let mut hosts = Hosts::open(scripts).map_err(|error| vec![Trouble::Failed(error.to_string())])?;
-    hosts.roll_back(desk).map_err(|trouble| vec![trouble])
+    hosts.roll_back(frontend).map_err(|failure| vec![failure])
 }
 
 /// All hosts of a run.
 struct Hosts<'a> {
     hosts: Vec<Host<'a>>,
-    said: Receiver<Said>,
+    host_output: Receiver<Said>,
 }
 
 struct Host<'a> {
@@ -196,28 +196,28 @@ struct Answered {
 
 impl<'a> Hosts<'a> {
     fn open(scripts: Vec<(&'a RealHost, String)>) -> io::Result<Self> {
-        let (to, said) = mpsc::channel();
+        let (to, host_output) = mpsc::channel();
         let mut hosts = Vec::new();
         for (number, (real, script)) in scripts.into_iter().enumerate() {
             let session = Session::open(number, real, &script, &to)?;
             hosts.push(Host { real, session, open: VecDeque::new(), remarks: Vec::new(), is_gone: false });
         }
-        Ok(Self { hosts, said })
+        Ok(Self { hosts, host_output })
     }
 
     /// Returns the next response, if one arrives within the timeout.
     fn next(&mut self, timeout: Duration) -> Option<Answered> {
         let until = Instant::now() + timeout;
         loop {
-            let said = match self.said.recv_timeout(until.saturating_duration_since(Instant::now())) {
-                Ok(said) => said,
+            let host_output = match self.host_output.recv_timeout(until.saturating_duration_since(Instant::now())) {
+                Ok(host_output) => host_output,
                 Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => return None,
             };
-            let host = &mut self.hosts[said.host];
-            match said.what {
+            let host = &mut self.hosts[host_output.host];
+            match host_output.what {
                 HostOutput::Answer(answer) => {
                     let Some((_, given)) = host.open.pop_front() else { continue };
-                    return Some(Answered { host: said.host, answer, given, at: Instant::now() });
+                    return Some(Answered { host: host_output.host, answer, given, at: Instant::now() });
                 }
                 HostOutput::Remark(line) => host.remarks.push(line),
                 HostOutput::Gone => {
@@ -245,7 +245,7 @@ impl<'a> Hosts<'a> {
     }
 
     /// Checks each host's prerequisites, arms it and measures its clock.
-    fn check(&mut self, desk: &mut dyn Desk) -> Result<(), Trouble> {
+    fn check(&mut self, frontend: &mut dyn Desk) -> Result<(), Trouble> {
         self.check_prerequisites("check")?;
         self.check_prerequisites("arm")?;
         for Answered { host, answer, given, at } in self.ask("clock", RESPONSE_TIMEOUT) {
@@ -255,7 +255,7 @@ impl<'a> Hosts<'a> {
                 since_epoch().as_nanos() as i128 - at.elapsed().as_nanos() as i128 - round_trip.as_nanos() as i128 / 2;
             let clock_ahead_ms =
                 there.map(|there| (((there - here) / 1_000_000) as i64, round_trip.as_millis() as u64 / 2 + 1));
-            desk.tell(&Event::Ready { host: self.hosts[host].real.name.clone(), clock_ahead_ms });
+            frontend.tell(&Event::Ready { host: self.hosts[host].real.name.clone(), clock_ahead_ms });
         }
         Ok(())
     }
@@ -277,7 +277,7 @@ impl<'a> Hosts<'a> {
         gone.map(|host| format!("{}: {}", host.real.name, host.stderr_tail())).collect()
     }
 
-    fn execute(&mut self, plan: &Plan, desk: &mut dyn Desk) -> Result<(), Trouble> {
+    fn execute(&mut self, plan: &Plan, frontend: &mut dyn Desk) -> Result<(), Trouble> {
         let mut due: Vec<(Duration, usize, bool, usize)> = Vec::new();
         for (host, part) in plan.hosts.iter().enumerate() {
             let of_host = events(&part.steps).into_iter();
@@ -286,17 +286,19 @@ impl<'a> Hosts<'a> {
         // The stable sort keeps each host's own order.
         due.sort_by_key(|(at, ..)| *at);
         let mut due = VecDeque::from(due);
-        let mut cast: BTreeMap<(FaultId, String), Option<String>> = BTreeMap::new();
+        let mut role_holders: BTreeMap<(FaultId, String), Option<String>> = BTreeMap::new();
         let mut begun: BTreeSet<(usize, usize)> = BTreeSet::new();
         let start = Instant::now();
-        desk.tell(&Event::Started { at: since_epoch().as_millis() as u64 });
+        frontend.tell(&Event::Started { at: since_epoch().as_millis() as u64 });
         let mut last_keep_alive = start;
         loop {
             while let Some((_, host, is_begin, number)) = due.pop_front_if(|(at, ..)| *at <= start.elapsed()) {
                 let step = &plan.hosts[host].steps[number - 1];
                 if !is_begin && begun.remove(&(host, number)) {
                     self.hosts[host].order(format!("end {number}"));
-                } else if is_begin && step.only_if.iter().all(|holder| holds_role(step, holder, &mut cast, desk)) {
+                } else if is_begin
+                    && step.only_if.iter().all(|holder| holds_role(step, holder, &mut role_holders, frontend))
+                {
                     begun.insert((host, number));
                     self.hosts[host].order(format!("begin {number}"));
                 }
@@ -310,14 +312,14 @@ impl<'a> Hosts<'a> {
             }
             let next = due.front().map_or(TICK, |(at, ..)| at.saturating_sub(start.elapsed()).min(TICK));
             if let Some(answered) = self.next(next) {
-                self.note(plan, &answered, start, desk)?;
+                self.note(plan, &answered, start, frontend)?;
             }
-            self.check_health(desk)?;
+            self.check_health(frontend)?;
         }
     }
 
     /// Reports a step that was applied or rolled back.
-    fn note(&self, plan: &Plan, answered: &Answered, start: Instant, desk: &mut dyn Desk) -> Result<(), Trouble> {
+    fn note(&self, plan: &Plan, answered: &Answered, start: Instant, frontend: &mut dyn Desk) -> Result<(), Trouble> {
         let Answered { host, answer, given, at } = answered;
         let name = &self.hosts[*host].real.name;
         if !answer.is_done {
@@ -332,7 +334,7 @@ impl<'a> Hosts<'a> {
         };
         let is_begin = verb == "begin";
         let ms = |instant: &Instant| instant.saturating_duration_since(start).as_millis() as u64;
-        desk.tell(&Event::Step {
+        frontend.tell(&Event::Step {
             host: name.clone(),
             step: number,
             faults: step.faults.clone(),
@@ -345,8 +347,8 @@ impl<'a> Hosts<'a> {
     }
 
     /// Fails if the run was interrupted, or a host has disconnected or stopped responding.
-    fn check_health(&self, desk: &mut dyn Desk) -> Result<(), Trouble> {
-        if desk.is_over() {
+    fn check_health(&self, frontend: &mut dyn Desk) -> Result<(), Trouble> {
+        if frontend.is_over() {
             return Err(Trouble::Interrupted);
         }
         let gone = self.gone();
@@ -365,7 +367,7 @@ impl<'a> Hosts<'a> {
     }
 
     /// Rolls back every host and verifies that nothing remains.
-    fn roll_back(&mut self, desk: &mut dyn Desk) -> Result<(), Trouble> {
+    fn roll_back(&mut self, frontend: &mut dyn Desk) -> Result<(), Trouble> {
         let mut left: Vec<String> = Vec::new();
         let mut clean: Vec<usize> = Vec::new();
         for Answered { host, answer, .. } in self.ask("undo", LONG_RESPONSE_TIMEOUT) {
@@ -375,7 +377,7 @@ impl<'a> Hosts<'a> {
         for Answered { host, answer, .. } in self.ask("left", RESPONSE_TIMEOUT) {
             let name = &self.hosts[host].real.name;
             match answer.lines.is_empty() {
-                true if clean.contains(&host) => desk.tell(&Event::Clean { host: name.clone() }),
+                true if clean.contains(&host) => frontend.tell(&Event::Clean { host: name.clone() }),
                 true => {}
                 false => left.push(format!("{name}: not rolled back: {}", answer.lines.join("; "))),
             }
@@ -407,13 +409,13 @@ impl Drop for Hosts<'_> {
 fn holds_role(
     step: &Step,
     holder: &Holder,
-    cast: &mut BTreeMap<(FaultId, String), Option<String>>,
-    desk: &mut dyn Desk,
+    role_holders: &mut BTreeMap<(FaultId, String), Option<String>>,
+    frontend: &mut dyn Desk,
 ) -> bool {
     let Some(fault) = step.faults.first() else { return false };
-    let who = cast.entry((*fault, holder.role.clone())).or_insert_with(|| {
-        let process = desk.who_is(&holder.role);
-        desk.tell(&Event::Role { role: holder.role.clone(), process: process.clone() });
+    let who = role_holders.entry((*fault, holder.role.clone())).or_insert_with(|| {
+        let process = frontend.who_is(&holder.role);
+        frontend.tell(&Event::Role { role: holder.role.clone(), process: process.clone() });
         process
     });
     who.as_ref() == Some(&holder.process)

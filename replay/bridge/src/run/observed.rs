@@ -49,24 +49,24 @@ pub fn is_observed(inventory: &Inventory) -> bool {
 ///
 /// # Errors
 /// Everything that went wrong. Changes may remain on a host only after [`Trouble::Left`].
-pub fn run_observed(subject: &Subject<'_>, history: File, desk: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
+pub fn run_observed(subject: &Subject<'_>, history: File, frontend: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
     let deployment = subject.scenario.deployment();
     let hosts = observers(subject, &deployment).map_err(|missing| vec![Trouble::Missing(missing)])?;
-    check(subject.plan, desk).map_err(|trouble| vec![trouble])?;
+    check(subject.plan, frontend).map_err(|failure| vec![failure])?;
     for warning in tasks::unobserved_sites(subject.scenario, &deployment) {
-        desk.remark(&format!("warning: {warning}"));
+        frontend.remark(&format!("warning: {warning}"));
     }
     let mut leader =
-        ObservedRun::new(subject, &deployment, &hosts, history, desk).map_err(|error| vec![trouble(&error)])?;
-    leader.begin(&hosts).map_err(|error| vec![trouble(&error)])?;
+        ObservedRun::new(subject, &deployment, &hosts, history, frontend).map_err(|error| vec![failure(&error)])?;
+    leader.begin(&hosts).map_err(|error| vec![failure(&error)])?;
     let done = run(subject.plan, &mut leader);
     if let Some(error) = leader.failed.take() {
         // This error ended the run, so report it first.
-        let others = done.err().into_iter().flatten().filter(|trouble| *trouble != Trouble::Interrupted);
-        return Err([trouble(&error)].into_iter().chain(others).collect());
+        let others = done.err().into_iter().flatten().filter(|failure| *failure != Trouble::Interrupted);
+        return Err([failure(&error)].into_iter().chain(others).collect());
     }
     done?;
-    leader.end().map_err(|error| vec![trouble(&error)])
+    leader.end().map_err(|error| vec![failure(&error)])
 }
 
 /// Returns the hosts with clients, each of which needs an observer in the inventory.
@@ -85,14 +85,14 @@ fn observers<'a>(subject: &Subject<'a>, deployment: &Deployment) -> Result<Vec<(
     if missing.is_empty() { Ok(found) } else { Err(missing) }
 }
 
-fn trouble(error: &io::Error) -> Trouble {
+fn failure(error: &io::Error) -> Trouble {
     if error.kind() == io::ErrorKind::Interrupted { Trouble::Interrupted } else { Trouble::Failed(error.to_string()) }
 }
 
 /// Drives the run through its phases and records the bridge's own actions in the history.
 struct ObservedRun<'a> {
     subject: &'a Subject<'a>,
-    desk: &'a mut dyn Desk,
+    frontend: &'a mut dyn Desk,
     deployment: &'a Deployment,
     watch: Watch,
     /// The faults that have a step, by their position in the history.
@@ -110,13 +110,13 @@ impl<'a> ObservedRun<'a> {
         deployment: &'a Deployment,
         hosts: &[(HostId, &RealHost)],
         history: File,
-        desk: &'a mut dyn Desk,
+        frontend: &'a mut dyn Desk,
     ) -> io::Result<Self> {
         let began_us = now_us();
         let mut observers = Observers::default();
         for (id, host) in hosts {
             let command = host.observer.as_deref().unwrap_or_default();
-            observers.open(*id, &mut session::command_there(host, command), None)?;
+            observers.open(*id, &mut session::remote_command(host, command), None)?;
         }
         let mut apart_us = 0;
         for (id, host) in hosts {
@@ -130,7 +130,7 @@ impl<'a> ObservedRun<'a> {
         let done = Schedule { faults: done.collect() };
         let mut done_scenario = Scenario::clone(scenario);
         if !plan.refused.is_empty() {
-            done_scenario.drop_schedule_expectations().inspect(|remark| desk.remark(remark));
+            done_scenario.drop_schedule_expectations().inspect(|remark| frontend.remark(remark));
         }
         let done_scenario = done.written_into(&done_scenario);
         let cluster = &scenario.cluster;
@@ -151,7 +151,7 @@ impl<'a> ObservedRun<'a> {
             Record::new(history, &header, &done_scenario, deployment)?.with_registrations_from_store(deployment);
         Ok(Self {
             subject,
-            desk,
+            frontend,
             deployment,
             watch: Watch { observers, record },
             faults: done.faults.iter().map(|timed| timed.id).collect(),
@@ -184,9 +184,9 @@ impl<'a> ObservedRun<'a> {
             self.tick()?;
         }
         self.note_ended_faults()?;
-        self.desk.tell(&Event::Phase { phase: Phase::Quiet });
+        self.frontend.tell(&Event::Phase { phase: Phase::Quiet });
         self.recover()?;
-        self.desk.tell(&Event::Phase { phase: Phase::LastRead });
+        self.frontend.tell(&Event::Phase { phase: Phase::LastRead });
         self.read_all()?;
         // Flush the history before it is read.
         self.watch.record.look()
@@ -259,7 +259,7 @@ impl Lead for ObservedRun<'_> {
     }
 
     fn tick(&mut self) -> io::Result<()> {
-        if self.desk.is_over() {
+        if self.frontend.is_over() {
             return Err(io::ErrorKind::Interrupted.into());
         }
         self.watch.listen(Instant::now() + TICK)?;
@@ -267,7 +267,7 @@ impl Lead for ObservedRun<'_> {
     }
 
     fn progress(&mut self, text: &str) {
-        self.desk.remark(text);
+        self.frontend.remark(text);
     }
 }
 
@@ -278,22 +278,22 @@ impl Desk for ObservedRun<'_> {
             let process = self.watch.record.roles().resolve(plan::role(role)?, self.deployment)?;
             Some(self.deployment.name(process).to_owned())
         };
-        self.desk.who_is(role).or_else(seen)
+        self.frontend.who_is(role).or_else(seen)
     }
 
     fn tell(&mut self, event: &Event) {
         if let Event::Started { .. } = event {
-            self.desk.tell(&Event::Phase { phase: Phase::Faults });
+            self.frontend.tell(&Event::Phase { phase: Phase::Faults });
         }
         let noted = self.note(event);
         self.failed = self.failed.take().or(noted.err());
-        self.desk.tell(event);
+        self.frontend.tell(event);
     }
 
     /// Also processes the observers' output, since it is called repeatedly while steps execute.
     fn is_over(&mut self) -> bool {
-        let heard = self.watch.listen(Instant::now()).and_then(|_| self.note_ended_faults());
-        self.failed = self.failed.take().or(heard.err());
-        self.failed.is_some() || self.desk.is_over()
+        let listen_result = self.watch.listen(Instant::now()).and_then(|_| self.note_ended_faults());
+        self.failed = self.failed.take().or(listen_result.err());
+        self.failed.is_some() || self.frontend.is_over()
     }
 }

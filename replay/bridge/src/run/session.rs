@@ -154,7 +154,7 @@ fn command(host: &RealHost) -> Command {
 }
 
 /// Returns a command that runs the user's `command` on the host.
-pub(super) fn command_there(host: &RealHost, command: &str) -> Command {
+pub(super) fn remote_command(host: &RealHost, command: &str) -> Command {
     let root = "s=; [ \"$(id -u)\" = 0 ] || s='sudo -n'; exec $s";
     let inside = match &host.way.inside {
         Inside::Machine => command.to_owned(),

@@ -17,7 +17,7 @@ use crate::inventory::{Engine, Inventory, Transport, draft};
 use crate::plan::compile;
 
 /// Stub for a container engine with one container, and for every other program that would change this machine.
-const STAND_IN: &str = r#"#!/bin/sh
+const STUB_SCRIPT: &str = r#"#!/bin/sh
 here=${0%/*} name=${0##*/}
 echo "$name $*" >>"$here/told"
 case "$name $*" in
@@ -30,7 +30,7 @@ case "$name $*" in
     *"address show") echo "2: eth0 inet 198.18.0.2/24" ;;
 esac
 "#;
-const STOOD_FOR: [&str; 12] =
+const STUBBED_PROGRAMS: [&str; 12] =
     ["docker", "podman", "nsenter", "id", "nft", "tc", "ip", "unshare", "flock", "setsid", "systemd-run", "systemctl"];
 
 /// Sends commands to a script and returns its responses.
@@ -51,8 +51,8 @@ fn serve(shell: &[&str], folder: &Path, text: &str, orders: &[&str]) -> Vec<Stri
     let mut input = host.stdin.take().expect("it was asked for");
     orders.iter().for_each(|order| writeln!(input, "{order}").expect("it listens"));
     drop(input);
-    let said = host.wait_with_output().expect("it ends").stdout;
-    String::from_utf8_lossy(&said).lines().map(|line| line.trim_end().to_owned()).collect()
+    let script_output = host.wait_with_output().expect("it ends").stdout;
+    String::from_utf8_lossy(&script_output).lines().map(|line| line.trim_end().to_owned()).collect()
 }
 
 #[test]
@@ -74,9 +74,9 @@ fn containers_are_ended_paused_and_started_by_their_engine() {
         let folder = tempfile::tempdir().expect("there is room");
         let folder = folder.path();
         let program = folder.join("stand-in");
-        fs::write(&program, STAND_IN).expect("there is room");
+        fs::write(&program, STUB_SCRIPT).expect("there is room");
         fs::set_permissions(&program, fs::Permissions::from_mode(0o755)).expect("it is ours");
-        STOOD_FOR.iter().for_each(|name| symlink(&program, folder.join(name)).expect("there is room"));
+        STUBBED_PROGRAMS.iter().for_each(|name| symlink(&program, folder.join(name)).expect("there is room"));
         fs::write(folder.join("status"), "running").expect("there is room");
 
         let orders =
@@ -85,13 +85,13 @@ fn containers_are_ended_paused_and_started_by_their_engine() {
         let done = orders.map(|order| format!("{order}{} 0", if order.contains(' ') { "" } else { " -" }));
         assert_eq!(answers, done);
 
-        let told = fs::read_to_string(folder.join("told")).expect("it was told something");
+        let logged = fs::read_to_string(folder.join("told")).expect("it was told something");
         let engine = engine.command();
-        let done: Vec<&str> = told.lines().filter_map(|line| line.strip_prefix(engine)?.strip_prefix(' ')).collect();
+        let done: Vec<&str> = logged.lines().filter_map(|line| line.strip_prefix(engine)?.strip_prefix(' ')).collect();
         let done: Vec<&str> = done.into_iter().filter(|line| !line.starts_with("inspect")).collect();
         let paused = ["pause kafka1.lon", "unpause kafka1.lon"];
         assert_eq!(done, [&["kill --signal=KILL kafka1.lon", "start kafka1.lon"], &paused[..], &paused[..]].concat());
-        let inside: Vec<&str> = told.lines().filter(|line| line.starts_with("nsenter ")).collect();
+        let inside: Vec<&str> = logged.lines().filter(|line| line.starts_with("nsenter ")).collect();
         assert!(inside.iter().any(|line| line.ends_with(" nft -f -")), "{inside:?}");
         assert!(inside.iter().all(|line| line.starts_with("nsenter --net=/proc/4711/ns/net ")), "{inside:?}");
         assert!(!folder.join("run/kafka1.lon").exists() && !folder.join("run/kafka1.lon.lock").exists());

@@ -54,7 +54,7 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
     /// If the smallest case is not robust, restarts from the smallest earlier case that is. If there is none, keeps the
     /// smallest.
     pub(super) fn make_robust(&mut self) -> Result<(), BudgetExhausted> {
-        self.trials.also_under(disturbed);
+        self.trials.require_failure_under(disturbed);
         self.trials.limit = Instant::MAX;
         let smallest_first: Vec<Scenario> = self.trail.iter().rev().map(|(scenario, _)| scenario.clone()).collect();
         let found = self.trials.first(&smallest_first)?;

@@ -10,7 +10,7 @@ use crate::record::RecordedViolation;
 use crate::subject::Subject;
 
 /// The shortest fault that is tried, and the finest round time.
-const SHORTEST: Span = Span::from_ms(10);
+const MIN_DURATION: Span = Span::from_ms(10);
 /// Leading digits of the durations that are tried: round, but close enough together to be useful.
 const DIGITS: [u64; 8] = [10, 15, 20, 30, 40, 50, 60, 80];
 /// Round times.
@@ -58,7 +58,7 @@ pub(super) fn earlier(scenario: &Scenario) -> Vec<Scenario> {
         let [begins, ends] = previous;
         let targets = [begins, begins + SECOND, ends, ends + SECOND, begins + (fault.at.saturating_sub(begins)) / 2];
         for target in targets {
-            let shift = fault.at.saturating_sub(down(target, SHORTEST));
+            let shift = fault.at.saturating_sub(down(target, MIN_DURATION));
             if shift > Span::ZERO {
                 let mut form = scenario.clone();
                 form.faults[index..].iter_mut().for_each(|fault| fault.at = fault.at.saturating_sub(shift));
@@ -86,7 +86,7 @@ pub(super) fn rounder(scenario: &Scenario) -> Vec<Scenario> {
         for at in round(fault.at) {
             add(at, fault.duration);
         }
-        if !fault.is_permanent() && !is_short_to_write(fault.duration) {
+        if !fault.is_permanent() && !is_round(fault.duration) {
             for duration in round(fault.duration).into_iter().filter(|duration| *duration > Span::ZERO) {
                 add(fault.at, duration);
             }
@@ -96,7 +96,7 @@ pub(super) fn rounder(scenario: &Scenario) -> Vec<Scenario> {
 }
 
 /// Returns whether a duration has at most two significant digits.
-fn is_short_to_write(span: Span) -> bool {
+fn is_round(span: Span) -> bool {
     let mut value = span.as_ns();
     while value > 0 && value.is_multiple_of(10) {
         value /= 10;
@@ -119,8 +119,8 @@ fn up(span: Span, grid: Span) -> Span {
 }
 
 /// Round durations below `span`, ascending.
-fn ladder(span: Span) -> Vec<Span> {
-    let scales = std::iter::successors(Some(SHORTEST.as_ns() / 10), |scale| scale.checked_mul(10));
+fn round_durations_below(span: Span) -> Vec<Span> {
+    let scales = std::iter::successors(Some(MIN_DURATION.as_ns() / 10), |scale| scale.checked_mul(10));
     let scales = scales.take_while(|scale| *scale * 10 < span.as_ns());
     let rungs = scales.flat_map(|scale| DIGITS.map(|digit| Span::from_ns(scale * digit)));
     rungs.filter(|rung| *rung < span).collect()
@@ -131,7 +131,7 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
     pub(super) fn durations(&mut self) -> Result<(), BudgetExhausted> {
         for index in 0..self.current().faults.len() {
             let (fault, phase) = (&self.current().faults[index], self.current().phases.faults);
-            let mut rungs = ladder(if fault.is_permanent() { phase - fault.at } else { fault.duration });
+            let mut rungs = round_durations_below(if fault.is_permanent() { phase - fault.at } else { fault.duration });
             while !rungs.is_empty() {
                 // Try two durations at once, the shorter first, so that they can run in parallel.
                 let probes = [rungs.len() / 3, rungs.len() * 2 / 3];
@@ -157,12 +157,12 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
 
 #[test]
 fn durations_are_tried_in_round_steps() {
-    let rungs = ladder(Span::from_ms(101));
-    assert_eq!(rungs.first(), Some(&SHORTEST));
+    let rungs = round_durations_below(Span::from_ms(101));
+    assert_eq!(rungs.first(), Some(&MIN_DURATION));
     assert_eq!(rungs.last(), Some(&Span::from_ms(100)));
     assert!(rungs.is_sorted());
-    assert_eq!(ladder(SHORTEST), Vec::<Span>::new());
+    assert_eq!(round_durations_below(MIN_DURATION), Vec::<Span>::new());
     assert_eq!(round(Span::from_ms(12_340))[..2], [Span::from_secs(10), Span::from_secs(20)]);
     assert_eq!(round(Span::from_secs(20)), Vec::<Span>::new());
-    assert!(is_short_to_write(Span::from_ms(1_500)) && !is_short_to_write(Span::from_ms(1_510)));
+    assert!(is_round(Span::from_ms(1_500)) && !is_round(Span::from_ms(1_510)));
 }

@@ -35,7 +35,7 @@ enum Known {
 
 /// The result of trying a candidate.
 #[derive(Clone, Debug)]
-struct Tried {
+struct TrialResult {
     /// Its violation, if any.
     broken: Option<RecordedViolation>,
     /// The runs that this took, in order.
@@ -90,7 +90,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
     }
 
     /// Requires future candidates to also fail under every perturbation.
-    pub(super) fn also_under(&mut self, disturb: fn(&Scenario) -> Vec<Scenario>) {
+    pub(super) fn require_failure_under(&mut self, disturb: fn(&Scenario) -> Vec<Scenario>) {
         self.disturb = Some(disturb);
     }
 
@@ -141,7 +141,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
     }
 
     /// Tries candidates until all before the first success have been tried.
-    fn try_all(&self, candidates: &[Scenario]) -> BTreeMap<usize, Tried> {
+    fn try_all(&self, candidates: &[Scenario]) -> BTreeMap<usize, TrialResult> {
         let best = AtomicUsize::new(usize::MAX);
         let is_cancelled = |index: usize| best.load(Ordering::Relaxed) < index || self.budget.is_over();
         let attempt = |(index, candidate): (usize, &Scenario)| {
@@ -157,8 +157,8 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
     }
 
     /// Tries a candidate and its perturbed copies until one passes. Returns `None` if it was cancelled.
-    fn try_one(&self, candidate: &Scenario, is_cancelled: &dyn Fn() -> bool) -> Option<Tried> {
-        let mut tried = Tried { broken: None, runs: Vec::new() };
+    fn try_one(&self, candidate: &Scenario, is_cancelled: &dyn Fn() -> bool) -> Option<TrialResult> {
+        let mut tried = TrialResult { broken: None, runs: Vec::new() };
         if !candidate.round_trips() {
             return Some(tried);
         }

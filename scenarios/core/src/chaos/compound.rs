@@ -32,13 +32,13 @@ const LOSS: (u64, u64) = (10, 60);
 /// Time for which a link stays degraded.
 const DEGRADED: (Span, Span) = (Span::from_secs(3), Span::from_secs(45));
 /// Delay between the parts of a compound fault: from less than a round trip to more than a timeout.
-const SOON: (Span, Span) = (Span::from_ms(20), Span::from_secs(20));
+const STEP_DELAY: (Span, Span) = (Span::from_ms(20), Span::from_secs(20));
 /// Time for which only responses are dropped.
 const RESPONSE_LOSS: (Span, Span) = (Span::from_ms(100), Span::from_secs(8));
 /// Latency of a disk that is busy with recovery.
 const DISK: (Span, Span) = (Span::from_secs(1), Span::from_secs(30));
 /// Time for which a disk stays busy after a broker takes over from others.
-const TAKING_OVER: (Span, Span) = (Span::from_ms(200), Span::from_secs(30));
+const TAKEOVER_LOAD_DURATION: (Span, Span) = (Span::from_ms(200), Span::from_secs(30));
 /// Latency of a disk during catch-up. A group commit takes longer the more writers wait for it.
 const BUSY: (Span, Span) = (Span::from_ms(50), Span::from_secs(3));
 /// Delay between a server's return and its next fault, which may hit during catch-up, or before or after it leads
@@ -89,7 +89,7 @@ impl<'a> CompoundFault<'a> {
         let route = self.to_ensemble(controller);
         self.slow(Span::ZERO, length, route, SLOW);
         for _ in 0..self.random.within(1, 3) {
-            let (after, who) = (self.within(length / 2), self.a_broker());
+            let (after, who) = (self.within(length / 2), self.random_broker());
             self.outage(after, who);
         }
         for _ in 0..self.random.within(1, 3) {
@@ -111,8 +111,8 @@ impl<'a> CompoundFault<'a> {
     pub(super) fn bad_return(mut self) -> Vec<Planned> {
         let broker = match self.targeting.broker(self.random) {
             // The role may move to another broker before the compound fault ends.
-            ProcessSelector::Controller => self.a_broker(),
-            ProcessSelector::LeaderOf(_) if self.scenario.cluster.kafka.quorum.is_some() => self.a_broker(),
+            ProcessSelector::Controller => self.random_broker(),
+            ProcessSelector::LeaderOf(_) if self.scenario.cluster.kafka.quorum.is_some() => self.random_broker(),
             broker => broker,
         };
         let route = self.to_ensemble(broker);
@@ -124,13 +124,13 @@ impl<'a> CompoundFault<'a> {
             self.add(from, length, Fault::Impair { route: route.clone(), netem: Netem::delay(delay) });
         }
         let answers = Route { from: route.to.clone(), to: route.from.clone(), both_ways: false, ..Route::default() };
-        let after = away + self.log(SOON);
+        let after = away + self.log(STEP_DELAY);
         // Each of the next few round trips has a different request in flight.
         let uptime = delay.scaled(self.random.log_uniform(200, 1_500), 100);
         match self.random.below(3) {
             0 => {
                 for _ in 0..self.random.within(1, 3) {
-                    let (after, length) = (away + self.log(SOON), self.log(RESPONSE_LOSS));
+                    let (after, length) = (away + self.log(STEP_DELAY), self.log(RESPONSE_LOSS));
                     self.add(after, length, Fault::cut(answers.clone()));
                 }
             }
@@ -156,7 +156,7 @@ impl<'a> CompoundFault<'a> {
         if slow {
             // The new leader reads cold data, perhaps from storage shared by all other brokers, and has not finished
             // when leadership moves back.
-            let length = self.log(TAKING_OVER);
+            let length = self.log(TAKEOVER_LOAD_DURATION);
             let after = begin - self.within(length.min(begin));
             let (latency, all) = (self.log(DISK), self.random.chance(2, 3));
             for id in self.ids() {
@@ -259,7 +259,7 @@ impl<'a> CompoundFault<'a> {
         let bad_from = away.scaled(self.random.within(0, 100), 100);
         self.add(bad_from, length, Fault::Impair { route: route.clone(), netem });
         for _ in 0..self.random.within(1, 6) {
-            let after = away + self.log(SOON);
+            let after = away + self.log(STEP_DELAY);
             match self.random.weighted(&[4, 1, 1]) {
                 0 => self.add(after, MOMENT, Fault::ResetConnections(route.clone())),
                 1 => self.add(after, MOMENT, Fault::Kill { process }),
@@ -298,11 +298,11 @@ impl<'a> CompoundFault<'a> {
             let begin = away.scaled(self.random.within(0, 100), 100);
             self.add(begin, length, Fault::SlowDisk { host, read: Span::ZERO, sync: latency });
         }
-        let power_loss = away + self.log(SOON);
+        let power_loss = away + self.log(STEP_DELAY);
         let down = self.log(DOWNTIME);
         self.power_loss(power_loss, down, process);
         if let Some(other) = peers.get(1).copied().filter(|_| self.random.chance(1, 2)) {
-            let after = power_loss + self.log(SOON);
+            let after = power_loss + self.log(STEP_DELAY);
             self.power_loss(after, down, other);
         }
         self.finish()
@@ -360,7 +360,7 @@ impl<'a> CompoundFault<'a> {
         self.scenario.cluster.kafka.brokers.iter().map(|broker| broker.id).collect()
     }
 
-    fn a_broker(&mut self) -> ProcessSelector {
+    fn random_broker(&mut self) -> ProcessSelector {
         let ids = self.ids();
         ProcessSelector::Broker(*self.random.pick(&ids))
     }

@@ -49,7 +49,7 @@ pub(super) const MOMENT: Span = Span::from_ms(1);
 impl ChaosProfile {
     /// Generates the faults for `kind` with the given start and duration: usually one, or one per machine if several
     /// fail together. Changing the order of RNG calls changes every schedule.
-    pub(super) fn draw_kind(
+    pub(super) fn generate_kind(
         &self,
         kind: ChaosKind,
         scenario: &Scenario,
@@ -61,7 +61,7 @@ impl ChaosProfile {
         let host = |random: &mut Random| HostSelector::Of(targeting.server(random));
         let on_wan = |netem, random: &mut Random| Fault::Impair { route: mostly_both_ways(scenario, random), netem };
         let split = |shapes: &[Shape], random: &mut Random| split(shapes, scenario, random);
-        let story = |random| CompoundFault::new(scenario, targeting, at, random);
+        let compound_fault = |random| CompoundFault::new(scenario, targeting, at, random);
         let fault = match kind {
             ChaosKind::WanCut => Fault::cut(wan(scenario, true, random)),
             ChaosKind::OneWayCut => Fault::cut(wan(scenario, false, random)),
@@ -206,12 +206,12 @@ impl ChaosProfile {
                 Fault::ClockDrift { host: host(random), ppm }
             }
 
-            ChaosKind::OustedController => return story(random).ousted_controller(),
-            ChaosKind::BadReturn => return story(random).bad_return(),
-            ChaosKind::SeeSaw => return story(random).see_saw(),
-            ChaosKind::DeafBroker => return story(random).deaf_broker(),
-            ChaosKind::RoughSync => return story(random).rough_sync(),
-            ChaosKind::DarkReturn => return story(random).dark_return(),
+            ChaosKind::OustedController => return compound_fault(random).ousted_controller(),
+            ChaosKind::BadReturn => return compound_fault(random).bad_return(),
+            ChaosKind::SeeSaw => return compound_fault(random).see_saw(),
+            ChaosKind::DeafBroker => return compound_fault(random).deaf_broker(),
+            ChaosKind::RoughSync => return compound_fault(random).rough_sync(),
+            ChaosKind::DarkReturn => return compound_fault(random).dark_return(),
         };
         vec![Planned::new(at, duration, fault)]
     }

@@ -108,7 +108,7 @@ impl ChaosProfile {
         let (kinds, weights): (Vec<ChaosKind>, Vec<u64>) =
             self.weights.iter().map(|(kind, weight)| (kind, u64::from(weight))).unzip();
         let kind = kinds[random.weighted(&weights)];
-        self.draw_kind(kind, scenario, &targeting, (at, duration), &mut random)
+        self.generate_kind(kind, scenario, &targeting, (at, duration), &mut random)
     }
 
     /// Picks a start time during or shortly after the anchor. With a window, it is close to the anchor's start or end.

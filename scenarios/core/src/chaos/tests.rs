@@ -118,7 +118,7 @@ fn faults_with_one_victim_hit_no_other_process() {
 }
 
 /// Returns the faults of 200 seeds, each with one compound fault of this kind.
-fn stories(kind: super::ChaosKind) -> Vec<Vec<crate::schedule::Planned>> {
+fn compound_faults(kind: super::ChaosKind) -> Vec<Vec<crate::schedule::Planned>> {
     let mut scenario = stretch_cluster();
     scenario.phases.faults = Span::from_secs(120);
     let profile = super::ChaosProfile {
@@ -153,7 +153,7 @@ fn a_compound_fault_has_all_its_parts_within_the_phase() {
         (DarkReturn, &["kill", "cut", "slow-disk", "host-crash"]),
     ];
     for (kind, parts) in parts {
-        let schedules = stories(kind);
+        let schedules = compound_faults(kind);
         let mut seen = std::collections::BTreeSet::new();
         for faults in &schedules {
             assert!(faults.len() > 1, "{kind:?}: {faults:?}");
@@ -169,7 +169,7 @@ fn a_compound_fault_has_all_its_parts_within_the_phase() {
 #[test]
 fn a_broker_has_lost_its_session_when_its_return_is_disturbed() {
     let session = Span::from_secs(18);
-    let schedules = stories(super::ChaosKind::BadReturn);
+    let schedules = compound_faults(super::ChaosKind::BadReturn);
     let lost = schedules.iter().filter(|faults| faults[0].duration > session);
     // A later fault hits its link.
     let disturbed =
@@ -181,7 +181,7 @@ fn a_broker_has_lost_its_session_when_its_return_is_disturbed() {
 fn few_compound_faults_are_cut_off_by_the_end_of_the_phase() {
     let phase = Span::from_secs(120);
     for kind in [super::ChaosKind::SeeSaw, super::ChaosKind::BadReturn, super::ChaosKind::DarkReturn] {
-        let schedules = stories(kind);
+        let schedules = compound_faults(kind);
         // A fault at the very end of the phase was clamped to fit.
         let cut_off =
             schedules.iter().filter(|faults| faults.iter().any(|planned| planned.at + Span::from_ms(1) >= phase));

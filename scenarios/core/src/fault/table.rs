@@ -33,7 +33,7 @@ use crate::chaos::ChaosKind;
 use crate::netem::Netem;
 use crate::reduce::only_process;
 use crate::scenario::Scenario;
-use crate::units::{Share, say_signed_span, say_span, show_size};
+use crate::units::{Share, display_signed_span, say_span, show_size};
 use crate::yaml::written::{self, Written, span};
 
 faults! {
@@ -553,8 +553,8 @@ faults! {
         /// Offset in nanoseconds; positive is forward.
         by_ns: i64,
     } hits Host(host) {
-        says: format!("clock of {} jumps by {}", names.host_text(*host), say_signed_span(*by_ns)),
-        writes: vec![("by", say_signed_span(*by_ns))],
+        says: format!("clock of {} jumps by {}", names.host_text(*host), display_signed_span(*by_ns)),
+        writes: vec![("by", display_signed_span(*by_ns))],
         simpler: vec![],
         rounds: [],
         drawn: [ClockJump],
@@ -588,7 +588,7 @@ faults! {
         period: Span,
     } hits Host(host) {
         says: text::clock_strobe(&names.host_text(*host), *by_ns, *period),
-        writes: vec![("by", say_signed_span(*by_ns)), span("period", *period)],
+        writes: vec![("by", display_signed_span(*by_ns)), span("period", *period)],
         simpler: vec![Fault::ClockJump { host: *host, by_ns: *by_ns }],
         rounds: [period],
         drawn: [ClockStrobe],

@@ -18,15 +18,15 @@ fn errors_of(kind: &Kind, fields: &str) -> String {
 fn each_kind_reads_the_fields_that_its_row_lists() {
     for kind in Kind::ALL {
         for param in kind.params {
-            let said = errors_of(kind, &format!(", {}: x", param.name));
-            assert!(!said.contains(&format!("unknown field `{}`", param.name)), "{}: {said}", kind.word);
+            let messages = errors_of(kind, &format!(", {}: x", param.name));
+            assert!(!messages.contains(&format!("unknown field `{}`", param.name)), "{}: {messages}", kind.word);
         }
-        let said = errors_of(kind, ", nobody-asks: 1");
+        let messages = errors_of(kind, ", nobody-asks: 1");
         let valid =
-            said.lines().find_map(|line| line.split_once("unknown field `nobody-asks`")?.1.split_once("valid: "));
+            messages.lines().find_map(|line| line.split_once("unknown field `nobody-asks`")?.1.split_once("valid: "));
         // Errors omit long lists of valid fields.
         let Some((_, valid)) = valid else {
-            assert!(kind.params.len() > 12, "{}: {said}", kind.word);
+            assert!(kind.params.len() > 12, "{}: {messages}", kind.word);
             continue;
         };
         let of_all: &[&str] = &["id", "at", "after", "for", "fault", "cluster"];
@@ -78,11 +78,11 @@ fn drawn(kind: ChaosKind) -> Vec<Fault> {
 fn faults_are_generated_by_the_kinds_that_their_rows_name() {
     let mut by_word: BTreeMap<&str, (&[ChaosKind], BTreeSet<ChaosKind>)> = BTreeMap::new();
     for kind in ChaosKind::ALL {
-        let is_story = kind.groups().iter().any(|(group, _)| *group == Group::Stories);
+        let is_compound = kind.groups().iter().any(|(group, _)| *group == Group::Stories);
         for fault in drawn(*kind) {
             let named = fault.drawn_as();
             // A compound fault consists of faults of other kinds.
-            assert!(is_story || named.contains(kind), "{kind:?} draws {fault:?}");
+            assert!(is_compound || named.contains(kind), "{kind:?} draws {fault:?}");
             by_word.entry(fault.word()).or_insert((named, BTreeSet::new())).1.insert(*kind);
         }
     }

@@ -6,7 +6,7 @@ use faultline_types::time::Span;
 use super::{DiskOps, DnsAnswer, Errno, Fault, HostSelector, Mode, Place, Ports, ProcessSelector, Route, Unsynced};
 use crate::deployment::Deployment;
 use crate::scenario::Scenario;
-use crate::units::{Share, say_signed_span, say_span, show_rate_of_bytes};
+use crate::units::{Share, display_signed_span, say_span, show_rate_of_bytes};
 
 impl Route {
     pub(super) fn text(&self, names: &Names<'_>) -> String {
@@ -122,7 +122,7 @@ pub(super) fn fail_disk(host: &str, dir: Option<&str>, errno: Errno, ops: DiskOp
 }
 
 pub(super) fn clock_strobe(host: &str, by_ns: i64, period: Span) -> String {
-    format!("clock of {host} jumps by {} and back every {}", say_signed_span(by_ns), say_span(period))
+    format!("clock of {host} jumps by {} and back every {}", display_signed_span(by_ns), say_span(period))
 }
 
 pub(super) fn reconfigure(servers: &[Sid], names: &Names<'_>) -> String {

@@ -154,8 +154,8 @@ impl Renumbering {
             gone.iter().any(|process| process.host == host) && !stay.iter().any(|process| process.host == host)
         };
         let hosts = number(scenario.topology.host_ids().map(|h| !removal.hosts.contains(&h) && !empty(h)), HostId);
-        let inhabited = |site| scenario.topology.hosts_of(site).any(|host| hosts[usize::from(host.0)].is_some());
-        let sites = number(scenario.topology.site_ids().map(inhabited), SiteId);
+        let sites_with_hosts = |site| scenario.topology.hosts_of(site).any(|host| hosts[usize::from(host.0)].is_some());
+        let sites = number(scenario.topology.site_ids().map(sites_with_hosts), SiteId);
         let own = || stay.iter().filter(|process| process.cluster == deployment.cluster);
         let brokers = own().filter_map(|process| match process.kind {
             ProcessKind::Broker { broker } => Some((broker, broker)),
@@ -416,10 +416,10 @@ impl Fault {
 
 impl Route {
     fn relocate(&mut self, moves: &Renumbering) -> bool {
-        let everybody_else = self.to.is_empty();
+        let to_all_others = self.to.is_empty();
         for places in [&mut self.from, &mut self.to] {
             *places = places.iter().filter_map(|place| moves.place(*place)).collect();
         }
-        !self.from.is_empty() && (everybody_else || !self.to.is_empty())
+        !self.from.is_empty() && (to_all_others || !self.to.is_empty())
     }
 }

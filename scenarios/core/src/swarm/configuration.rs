@@ -116,8 +116,8 @@ fn zookeeper_settings(scenario: &mut Scenario, random: &mut Random) {
 fn broker_settings(scenario: &Scenario, brokers: u32, random: &mut Random) -> BrokerConfig {
     let kafka = &scenario.cluster.kafka;
     let mut config = kafka.brokers.first().map(|broker| broker.config.clone()).unwrap_or_default();
-    let most = u64::from(brokers.min(5));
-    let replicas = random.within(most.min(2), most) as u32;
+    let max_factor = u64::from(brokers.min(5));
+    let replicas = random.within(max_factor.min(2), max_factor) as u32;
     // Operators usually require at least a majority; lower values exercise the invariants' preconditions.
     let min_isr = match random.weighted(&[30, 45, 25]) {
         0 => random.within(1, replicas.into()) as u32,

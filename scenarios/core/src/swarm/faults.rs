@@ -76,11 +76,11 @@ pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosPr
         on = [always].into_iter().collect();
     }
     let short = profile == Profile::Flap;
-    let most = random.log_uniform(if short { 4 } else { 3 }, if short { 30 } else { 24 }) as u32;
+    let max_faults = random.log_uniform(if short { 4 } else { 3 }, if short { 30 } else { 24 }) as u32;
     // A compound fault already has several parts, and is easiest to understand on its own.
     let only_compound = on.iter().all(|(kind, _)| kind.groups().iter().any(|(group, _)| *group == Group::Stories));
     ChaosProfile {
-        faults: (1, if only_compound { most.min(MAX_COMPOUND_FAULTS) } else { most }),
+        faults: (1, if only_compound { max_faults.min(MAX_COMPOUND_FAULTS) } else { max_faults }),
         lengths: lengths(short, scenario.phases.faults, random),
         loss: loss(random),
         delay: spread((Span::from_ms(20), Span::from_secs(8)), random),

@@ -152,7 +152,7 @@ impl Swarm {
         });
         match self.configuration {
             Configuration::Drawn if scenario.others.is_empty() => configuration::draw(&mut scenario, world),
-            Configuration::Drawn => scenario = draw_clusters(&scenario, world),
+            Configuration::Drawn => scenario = generate_clusters(&scenario, world),
             Configuration::Kept | Configuration::AsWritten => {}
         }
         scenario.description = format!("World {world} of the profile `{}` on {}.", self.profile.word(), self.base.name);
@@ -179,7 +179,7 @@ impl Swarm {
 }
 
 /// Generates each cluster's configuration independently, and merges the clusters into one scenario.
-fn draw_clusters(base: &Scenario, world: u64) -> Scenario {
+fn generate_clusters(base: &Scenario, world: u64) -> Scenario {
     let one = |cluster: ClusterId| {
         let mut scenario = base.seen_from(cluster);
         scenario.others.clear();

@@ -14,7 +14,7 @@ use crate::schedule::{Planned, Schedule, Timed};
 /// Maximum number of faults; more would mask each other.
 const MAX_FAULTS: usize = 24;
 /// Minimum time by which a fault is moved. The maximum is the length of the fault phase.
-const SHORTEST_MOVE: Span = Span::from_ms(20);
+const MIN_SHIFT: Span = Span::from_ms(20);
 /// Offset of an aligned fault from its event, equally likely before or after it.
 const NEAR: (Span, Span) = (Span::from_ms(1), Span::from_secs(3));
 
@@ -89,8 +89,8 @@ fn apply(change: Change, faults: &mut Vec<Planned>, material: Material<'_>, rand
             faults.remove(index);
         }
         Change::Move => {
-            let (index, longest) = (chosen(random), phase.max(SHORTEST_MOVE).as_ns());
-            let by = Span::from_ns(random.log_uniform(SHORTEST_MOVE.as_ns(), longest));
+            let (index, longest) = (chosen(random), phase.max(MIN_SHIFT).as_ns());
+            let by = Span::from_ns(random.log_uniform(MIN_SHIFT.as_ns(), longest));
             let fault = &mut faults[index];
             fault.at = if random.chance(1, 2) { fault.at + by } else { fault.at.saturating_sub(by) };
         }
@@ -159,8 +159,8 @@ fn seen_from(scenario: &Scenario, cluster: ClusterId) -> Cow<'_, Scenario> {
 
 /// Retargets the fault at `process` or its host, if that is a valid target for it.
 fn with_target(fault: &Fault, process: ProcessSelector, scenario: &Scenario) -> Fault {
-    if is_of_a_broker(fault, scenario) && scenario.is_in_ensemble(process)
-        || is_of_a_controller(fault) && !scenario.is_in_ensemble(process)
+    if targets_brokers_only(fault, scenario) && scenario.is_in_ensemble(process)
+        || changes_voter_set(fault) && !scenario.is_in_ensemble(process)
     {
         fault.clone()
     } else if fault.process().is_some() {
@@ -173,13 +173,13 @@ fn with_target(fault: &Fault, process: ProcessSelector, scenario: &Scenario) -> 
 }
 
 /// Returns whether a generated fault may only target brokers.
-fn is_of_a_broker(fault: &Fault, scenario: &Scenario) -> bool {
+fn targets_brokers_only(fault: &Fault, scenario: &Scenario) -> bool {
     matches!(fault, Fault::AuthFailed { .. } | Fault::DamageIndexes { .. })
         || matches!(fault, Fault::LoseDisk { .. }) && scenario.cluster.kafka.quorum.is_some()
 }
 
 /// Returns whether a generated fault changes the voter set.
-fn is_of_a_controller(fault: &Fault) -> bool {
+fn changes_voter_set(fault: &Fault) -> bool {
     matches!(fault, Fault::AddController { .. } | Fault::RemoveController { .. })
 }
 
@@ -218,7 +218,7 @@ fn retarget(fault: &Fault, scenario: &Scenario, random: &mut Random) -> Fault {
         let partitions: Vec<_> = scenario.workload.all_partitions().collect();
         targets.push(ProcessSelector::LeaderOf(*random.pick(&partitions)));
     }
-    if !is_of_a_broker(fault, scenario) {
+    if !targets_brokers_only(fault, scenario) {
         targets.push(scenario.ensemble_leader());
         targets.extend(scenario.ensemble().into_iter().map(|member| member.process));
     }

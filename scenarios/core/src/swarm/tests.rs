@@ -80,9 +80,9 @@ fn worlds_of_a_cluster_without_zookeeper_have_none() {
 
 #[test]
 fn the_warm_up_outlasts_a_leader_that_no_follower_joins() {
-    let worlds = |base| (0..60).map(move |world| swarm(base, Profile::Everything).world(world));
+    let configurations = |base| (0..60).map(move |world| swarm(base, Profile::Everything).world(world));
     let mut longer = 0;
-    for world in worlds("stretch-cluster").chain(worlds("zookeeper-2-2-cut")) {
+    for world in configurations("stretch-cluster").chain(configurations("zookeeper-2-2-cut")) {
         let config = &world.cluster.zookeeper.config;
         let alone = Span::from_ms(u64::from(config.init_limit) * u64::from(config.tick_time));
         assert!(world.phases.warm_up >= Span::from_secs(30).max(world.start_up.1 + alone + Span::from_secs(10)));
@@ -111,8 +111,8 @@ fn worlds_reach_every_size_and_switch_kinds_off() {
     let (mut brokers, mut servers, mut sites, mut shapes) =
         (BTreeSet::new(), BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
     let (mut on, mut unclean) = (std::collections::BTreeMap::new(), 0);
-    const WORLDS: u32 = 400;
-    for world in 0..WORLDS {
+    const CONFIGURATIONS: u32 = 400;
+    for world in 0..CONFIGURATIONS {
         let drawn = swarm.world(world.into());
         brokers.insert(drawn.cluster.kafka.brokers.len());
         servers.insert(drawn.cluster.zookeeper.servers.len());
@@ -125,13 +125,16 @@ fn worlds_reach_every_size_and_switch_kinds_off() {
             *on.entry(kind).or_insert(0u32) += 1;
         }
     }
-    assert!((WORLDS / 20..WORLDS / 5).contains(&unclean), "{unclean}");
+    assert!((CONFIGURATIONS / 20..CONFIGURATIONS / 5).contains(&unclean), "{unclean}");
     assert_eq!(brokers, BTreeSet::from([1, 2, 3, 4, 5, 6]));
     assert_eq!(servers, BTreeSet::from([3, 4, 5]));
     assert_eq!(sites, BTreeSet::from([1, 2, 3]));
     assert!(shapes.len() > 10, "{shapes:?}");
     assert!(on.len() > 20, "{on:?}");
-    assert!(on.values().all(|worlds| (WORLDS / 20..WORLDS / 2).contains(worlds)), "{on:?}");
+    assert!(
+        on.values().all(|configurations| (CONFIGURATIONS / 20..CONFIGURATIONS / 2).contains(configurations)),
+        "{on:?}"
+    );
 }
 
 #[test]

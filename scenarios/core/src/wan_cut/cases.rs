@@ -31,7 +31,7 @@ impl Case {
     /// site, the cut of each link, and the cut of all links. Empty for a single site.
     pub fn all(base: &Scenario) -> Vec<Self> {
         let topology = &base.topology;
-        let sites = wan::inhabited(topology);
+        let sites = wan::sites_with_hosts(topology);
         if sites.len() <= 2 {
             let case =
                 |it: Variant| Self { name: it.word().to_owned(), text: it.text().to_owned(), kind: Kind::TwoSites(it) };
@@ -72,7 +72,7 @@ impl Case {
     /// Returns the default durations for the layout of `base`. With three or more sites they include [`FOREVER`], since
     /// such a cluster is built to outlive a site.
     pub fn durations(base: &Scenario) -> Vec<Span> {
-        LENGTHS.into_iter().chain((wan::inhabited(&base.topology).len() > 2).then_some(FOREVER)).collect()
+        LENGTHS.into_iter().chain((wan::sites_with_hosts(&base.topology).len() > 2).then_some(FOREVER)).collect()
     }
 
     /// Returns `base` with a light load and this case as its only fault; `None` if the case does not fit the cluster or

@@ -285,8 +285,8 @@ impl Sides {
     /// Returns `None` unless exactly two sites have hosts.
     fn of(scenario: &Scenario) -> Option<Self> {
         let topology = &scenario.topology;
-        let inhabited = topology.site_ids().filter(|site| topology.hosts_of(*site).next().is_some());
-        let sites: [SiteId; 2] = inhabited.collect::<Vec<_>>().try_into().ok()?;
+        let sites_with_hosts = topology.site_ids().filter(|site| topology.hosts_of(*site).next().is_some());
+        let sites: [SiteId; 2] = sites_with_hosts.collect::<Vec<_>>().try_into().ok()?;
         let here =
             |hosts: Vec<HostId>| sites.map(|site| topology.hosts_of(site).filter(|h| hosts.contains(h)).collect());
         Some(Self {

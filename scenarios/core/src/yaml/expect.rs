@@ -157,10 +157,10 @@ fn read_bound(item: &Item<'_>, unit: Unit) -> Option<Bound> {
         Unit::Share => units::parse_share(text.trim()).map(|share| share.ppm().into()),
     };
     item.parsed(&format!("a bound `X`, `<= X`, `>= X` or `X..Y` with {values}"), |text| {
-        if let Some(most) = text.strip_prefix("<=") {
-            Some(Bound { min: 0, max: value(most)? })
-        } else if let Some(least) = text.strip_prefix(">=") {
-            Some(Bound { min: value(least)?, max: u64::MAX })
+        if let Some(upper_bound) = text.strip_prefix("<=") {
+            Some(Bound { min: 0, max: value(upper_bound)? })
+        } else if let Some(lower_bound) = text.strip_prefix(">=") {
+            Some(Bound { min: value(lower_bound)?, max: u64::MAX })
         } else if let Some((low, high)) = text.split_once("..") {
             Some(Bound { min: value(low)?, max: value(high)? }).filter(|bound| bound.min <= bound.max)
         } else {

@@ -131,7 +131,7 @@ fn every_fault_is_described_and_survives_printing() {
 }
 
 /// Invalid entries and their error messages.
-const MISTAKES: &[(&str, &str)] = &[
+const INVALID_ENTRIES: &[(&str, &str)] = &[
     (
         "fault: cut, from: k1, ports: [9192]",
         "unknown port `9192`; did you mean `9092`?; valid: 9092, 9093, 2181, 2888, 3888, kafka",
@@ -181,7 +181,7 @@ const MISTAKES: &[(&str, &str)] = &[
 
 #[test]
 fn mistakes_are_named() {
-    for (line, expected) in MISTAKES {
+    for (line, expected) in INVALID_ENTRIES {
         let errors = read(&[&format!("at: 1s, for: 10s, {line}")]).err().unwrap_or_default();
         assert!(errors.iter().any(|error| error.contains(expected)), "{line}\n{expected}\n{errors:#?}");
     }
@@ -305,11 +305,11 @@ fn shapes_split_the_servers_as_their_names_say() {
         assert!(splits.len() > 3, "{shape}: {splits:?}");
     }
     let scenario = read(&["at: 1s, for: 10s, fault: partition, shape: primaries"]).unwrap();
-    let whom = |seed| match Schedule::draw(&scenario, seed).faults.remove(0).fault {
+    let target_of = |seed| match Schedule::draw(&scenario, seed).faults.remove(0).fault {
         Fault::Cut { route, mode: Mode::Silent } if route.to.len() == 5 && route.both_ways => route.from,
         other => panic!("{other:?}"),
     };
-    let drawn: Vec<Vec<Place>> = (0..20).map(whom).collect();
+    let drawn: Vec<Vec<Place>> = (0..20).map(target_of).collect();
     assert!(drawn.iter().any(|from| from.len() == 2) && drawn.iter().any(|from| from.len() == 1));
 }
 
@@ -334,10 +334,11 @@ schedule:
     };
     let kafka = "  kafka: {brokers: {1: k1}}";
     assert_eq!(read("frankfurt", kafka, "see-saw: 1, wan-cut: 1"), Vec::<String>::new());
-    let stories = read("frankfurt", "", "see-saw: 1, kill: 1, bad-return: 2, deaf-broker: 1, ousted-controller: 1");
-    assert_eq!(stories.len(), 1, "{stories:?}");
+    let compound_faults =
+        read("frankfurt", "", "see-saw: 1, kill: 1, bad-return: 2, deaf-broker: 1, ousted-controller: 1");
+    assert_eq!(compound_faults.len(), 1, "{compound_faults:?}");
     assert!(
-        stories[0].ends_with("bad-return, see-saw, deaf-broker need brokers; set their weights to 0"),
-        "{stories:?}"
+        compound_faults[0].ends_with("bad-return, see-saw, deaf-broker need brokers; set their weights to 0"),
+        "{compound_faults:?}"
     );
 }

@@ -10,7 +10,7 @@ use crate::mirror::{LagBound, Mirror};
 use crate::scenario::Scenario;
 
 /// Values of `begins`, and whether each means standby.
-pub(in crate::yaml) const BEGINNINGS: &[(&str, bool)] = &[("at-once", false), ("by-hand", true)];
+pub(in crate::yaml) const START_MODES: &[(&str, bool)] = &[("at-once", false), ("by-hand", true)];
 /// Maximum number of workers per flow.
 const MAX_WORKERS: usize = 100;
 
@@ -51,7 +51,7 @@ fn read_one(item: &Item<'_>, scenario: &Scenario) -> Option<Mirror> {
         apply_named(&options, &names, |name, value| config.set(name, value));
     }
     let lag = fields.optional("lag").map_or_else(LagBound::default, |item| read_lag(&item));
-    let stands_by = fields.optional("begins").and_then(|word| word.choice(BEGINNINGS)).unwrap_or(false);
+    let stands_by = fields.optional("begins").and_then(|word| word.choice(START_MODES)).unwrap_or(false);
     fields.finish();
     let mirror = Mirror { from: from?, to: to?, workers: workers?, config, lag, stands_by };
     check(item, scenario, &mirror);
@@ -78,7 +78,7 @@ fn read_release(item: &Item<'_>) -> Option<KraftRelease> {
 
 fn read_lag(item: &Item<'_>) -> LagBound {
     let mut fields = item.fields();
-    let records = fields.optional("records").and_then(|most| most.integer(0..=u64::MAX));
+    let records = fields.optional("records").and_then(|limit| limit.integer(0..=u64::MAX));
     let time = fields.optional("time").and_then(|longest| longest.positive_span());
     fields.finish();
     if records.is_none() && time.is_none() && item.report.is_clean() {
@@ -99,8 +99,8 @@ fn check(item: &Item<'_>, scenario: &Scenario, mirror: &Mirror) {
         }
     }
     if mirror.from.max(mirror.to).0 >= Topic::MIRRORED_CLUSTERS {
-        let most = Topic::MIRRORED_CLUSTERS;
-        return item.error(format!("only the first {most} clusters of a scenario can have mirrors"));
+        let limit = Topic::MIRRORED_CLUSTERS;
+        return item.error(format!("only the first {limit} clusters of a scenario can have mirrors"));
     }
     let partitions = u32::from(source.workload.topics) * u32::from(source.workload.partitions);
     if partitions > MOST_PARTITIONS {
@@ -128,9 +128,9 @@ fn check(item: &Item<'_>, scenario: &Scenario, mirror: &Mirror) {
     if factor as usize > brokers.len() {
         refuse("replication.factor", factor);
     }
-    if let Some(least) = scenario.unreachable_min_isr(mirror) {
+    if let Some(min_isr) = scenario.unreachable_min_isr(mirror) {
         item.error(format!(
-            "`replication.factor` is {factor}, and `min.insync.replicas` of cluster {} is {least}: before Kafka \
+            "`replication.factor` is {factor}, and `min.insync.replicas` of cluster {} is {min_isr}: before Kafka \
              3.7, every write would fail",
             target.cluster_name
         ));

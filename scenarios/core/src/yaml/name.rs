@@ -7,7 +7,7 @@ use super::fields::Item;
 /// Expected format of a name, for error messages.
 const EXPECTED: &str = "a name of lower-case letters, digits and `-`";
 /// Maximum length of a scenario name, in bytes.
-const LONGEST: usize = 100;
+const MAX_NAME_BYTES: usize = 100;
 
 /// Returns whether a word is a valid name.
 pub(super) fn is_name(word: &str) -> bool {
@@ -16,7 +16,7 @@ pub(super) fn is_name(word: &str) -> bool {
 
 /// Reads the name of a scenario.
 pub(super) fn read(item: &Item<'_>) -> Option<String> {
-    item.parsed(EXPECTED, |text| (text.len() <= LONGEST && is_name(text)).then(|| text.to_owned()))
+    item.parsed(EXPECTED, |text| (text.len() <= MAX_NAME_BYTES && is_name(text)).then(|| text.to_owned()))
 }
 
 /// Derives a scenario name from a file name: `conf/My_Cluster 2.yaml` becomes `my-cluster-2`. Returns `None` if the
@@ -25,7 +25,7 @@ pub fn of_file(file: &str) -> Option<String> {
     let stem = Path::new(file).file_stem()?.to_str()?.to_ascii_lowercase();
     let words = stem.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
     let mut name = words.collect::<Vec<_>>().join("-");
-    name.truncate(LONGEST);
+    name.truncate(MAX_NAME_BYTES);
     (!name.is_empty()).then_some(name)
 }
 
@@ -41,5 +41,5 @@ fn a_scenario_is_named_after_its_file() {
     ] {
         assert_eq!(of_file(file).as_deref(), name, "{file}");
     }
-    assert!(of_file(&"x".repeat(500)).is_some_and(|name| name.len() == LONGEST && is_name(&name)));
+    assert!(of_file(&"x".repeat(500)).is_some_and(|name| name.len() == MAX_NAME_BYTES && is_name(&name)));
 }

@@ -14,7 +14,7 @@ use crate::workload::{ClientGroup, SessionConfig, Workload};
 /// Values of `topic_creation`, and whether each means automatic creation.
 const TOPIC_CREATION: &[(&str, bool)] = &[("admin", false), ("auto", true)];
 /// Values of `begins`, and whether each means standby.
-const BEGINNINGS: &[(&str, bool)] = &[("at-once", false), ("fail-over", true)];
+const START_MODES: &[(&str, bool)] = &[("at-once", false), ("fail-over", true)];
 /// Bytes of a record if `record_size` is missing.
 const DEFAULT_RECORD_SIZE: u32 = 1_000;
 
@@ -65,7 +65,7 @@ fn read_kafka(item: &Item<'_>, fields: &mut Fields<'_>, topology: &Topology, clu
             .optional("topic_creation")
             .and_then(|word| word.choice(TOPIC_CREATION))
             .unwrap_or(false),
-        stands_by: fields.optional("begins").and_then(|word| word.choice(BEGINNINGS)).unwrap_or(false),
+        stands_by: fields.optional("begins").and_then(|word| word.choice(START_MODES)).unwrap_or(false),
         ..no_workload()
     };
     if let Err(message) = workload.check_size() {
@@ -114,8 +114,8 @@ fn check_auto_creation(item: &Item<'_>, workload: &Workload, cluster: &Cluster) 
     }
 }
 
-fn count(fields: &mut Fields<'_>, name: &'static str, most: u16) -> u16 {
-    fields.required(name).and_then(|item| item.integer(1..=most)).unwrap_or(1)
+fn count(fields: &mut Fields<'_>, name: &'static str, limit: u16) -> u16 {
+    fields.required(name).and_then(|item| item.integer(1..=limit)).unwrap_or(1)
 }
 
 fn read_replication(fields: &mut Fields<'_>, cluster: &Cluster) -> u16 {
@@ -125,21 +125,21 @@ fn read_replication(fields: &mut Fields<'_>, cluster: &Cluster) -> u16 {
     if usize::from(factor) > brokers && brokers > 0 {
         item.error(format!("{factor} replicas need {factor} brokers, but there are {brokers}"));
     }
-    if let Some(least) = cluster.kafka.unreachable_min_isr(factor.into()) {
+    if let Some(minimum) = cluster.kafka.unreachable_min_isr(factor.into()) {
         item.error(format!(
-            "`min.insync.replicas` is {least}: with {factor} replicas no acks=all write could succeed before Kafka 3.7"
+            "`min.insync.replicas` is {minimum}: with {factor} replicas no acks=all write could succeed before Kafka 3.7"
         ));
     }
     factor
 }
 
 fn read_size(fields: &mut Fields<'_>, cluster: &Cluster) -> u32 {
-    let most = cluster.kafka.brokers.iter().map(|broker| broker.config.message_max_bytes).min().unwrap_or(u32::MAX);
-    let Some(item) = fields.optional("record_size") else { return DEFAULT_RECORD_SIZE.min(most).max(1) };
+    let limit = cluster.kafka.brokers.iter().map(|broker| broker.config.message_max_bytes).min().unwrap_or(u32::MAX);
+    let Some(item) = fields.optional("record_size") else { return DEFAULT_RECORD_SIZE.min(limit).max(1) };
     let size = item.parsed(units::SIZE, |text| units::parse_size(text).and_then(|size| u32::try_from(size).ok()));
     let Some(size) = size else { return 1 };
-    if size == 0 || size > most {
-        item.error(format!("a record must have 1 to {most} bytes (`message.max.bytes`)"));
+    if size == 0 || size > limit {
+        item.error(format!("a record must have 1 to {limit} bytes (`message.max.bytes`)"));
     }
     size
 }
@@ -179,9 +179,9 @@ fn check_groups(item: &Item<'_>, workload: &Workload, cluster: &Cluster) {
             ));
             return;
         }
-        if let Some(least) = cluster.kafka.unreachable_min_isr(factor) {
+        if let Some(minimum) = cluster.kafka.unreachable_min_isr(factor) {
             item.error(format!(
-                "group `{group}` could never commit: `min.insync.replicas` is {least}, `offsets.topic.replication.factor` {factor}"
+                "group `{group}` could never commit: `min.insync.replicas` is {minimum}, `offsets.topic.replication.factor` {factor}"
             ));
             return;
         }
@@ -252,13 +252,13 @@ fn read_producer(item: &Item<'_>, mut config: ProducerConfig) -> ProducerConfig 
             config.enable_idempotence = false;
         }
     }
-    let least = u64::from(config.linger_ms) + u64::from(config.request_timeout_ms);
-    if u64::from(config.delivery_timeout_ms) < least {
+    let minimum = u64::from(config.linger_ms) + u64::from(config.request_timeout_ms);
+    if u64::from(config.delivery_timeout_ms) < minimum {
         if given("delivery.timeout.ms") {
-            let message = format!("must be at least `linger.ms` + `request.timeout.ms`, {least}");
+            let message = format!("must be at least `linger.ms` + `request.timeout.ms`, {minimum}");
             item.error(format!("`delivery.timeout.ms` is {}; it {message}", config.delivery_timeout_ms));
         } else {
-            config.delivery_timeout_ms = u32::try_from(least).unwrap_or(u32::MAX);
+            config.delivery_timeout_ms = u32::try_from(minimum).unwrap_or(u32::MAX);
         }
     }
     config

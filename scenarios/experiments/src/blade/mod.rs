@@ -65,7 +65,7 @@ pub(super) fn create(words: &[String], here: &str) -> Result<ToolAction, (Severi
     // `pod-network`, `node-cpu`, `container-process`
     let target = ["pod-", "node-", "container-"].iter().find_map(|scope| target.strip_prefix(scope)).unwrap_or(target);
     let action = operands.next().unwrap_or(if target == "mem" || target == "cpu" { "load" } else { "" });
-    deed(target, action, &flags, whom)
+    tool_action(target, action, &flags, whom)
 }
 
 fn whom(flags: &Flags, here: &str) -> TargetSelector {
@@ -88,7 +88,12 @@ fn whom(flags: &Flags, here: &str) -> TargetSelector {
     TargetSelector { names, program: None, pick }
 }
 
-fn deed(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
+fn tool_action(
+    target: &str,
+    action: &str,
+    flags: &Flags,
+    whom: TargetSelector,
+) -> Result<ToolAction, (Severity, String)> {
     let wrong = |text: String| Err((Severity::Error, text));
     let Some((_, _, own, shapes)) = ACTIONS.iter().find(|(t, a, ..)| *t == target && *a == action) else {
         let of_target: Vec<&str> = ACTIONS.iter().filter(|(t, ..)| *t == target).map(|(_, a, ..)| *a).collect();
@@ -143,8 +148,8 @@ fn deed(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> Resu
         "container" => Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO)),
         _ => machine(target, action, flags, whom),
     };
-    let deed = done?;
-    Ok(ToolAction { length: deed.length.or(length), ..deed })
+    let tool_action = done?;
+    Ok(ToolAction { length: tool_action.length.or(length), ..tool_action })
 }
 
 fn needed<'a>(flags: &'a Flags, name: &str) -> Result<&'a str, (Severity, String)> {
@@ -197,9 +202,10 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
         let route = Route { ports, both_ways: get("network-traffic").is_none(), ..Route::default() };
         let fault = Fault::Cut { route, mode: Mode::Silent };
         let incoming = get("network-traffic") == Some("in");
-        let deed = if incoming { ToolAction::on(fault, peers, whom) } else { ToolAction::on(fault, whom, peers) };
+        let tool_action =
+            if incoming { ToolAction::on(fault, peers, whom) } else { ToolAction::on(fault, whom, peers) };
         let text = "its rules are appended to the existing ones, so they have no effect after an ACCEPT";
-        return Ok(ToolAction { differences, ..deed }.remark(Severity::Notice, text));
+        return Ok(ToolAction { differences, ..tool_action }.remark(Severity::Notice, text));
     }
     if matches!(action, "dns" | "dns_down") {
         let name = get("domain").unwrap_or_default();
@@ -241,14 +247,16 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
     };
     let toward = TargetSelector { names: peers("destination-ip"), ..TargetSelector::default() };
     let excludes = get("exclude-ip").or(get("exclude-port")).is_some();
-    let mut deed = ToolAction::on(Fault::Impair { route: Route { ports, ..Route::default() }, netem }, whom, toward);
-    deed.differences = differences;
+    let mut tool_action =
+        ToolAction::on(Fault::Impair { route: Route { ports, ..Route::default() }, netem }, whom, toward);
+    tool_action.differences = differences;
     if excludes {
         let text = "with exclusions, the fault also affects ARP, so the host may become unreachable after a minute. Select \
              the peers with `--destination-ip` instead";
-        deed = deed.remark(Severity::Warning, text).differs("all peers are affected, including the excluded ones");
+        tool_action =
+            tool_action.remark(Severity::Warning, text).differs("all peers are affected, including the excluded ones");
     }
-    Ok(deed)
+    Ok(tool_action)
 }
 
 fn process(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
@@ -303,14 +311,14 @@ fn machine(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> R
                 flags.get("syscall-name").or_else(|| flags.get("method")).map(String::as_str).unwrap_or_default();
             let only = |meant: bool| if meant { delay } else { Span::ZERO };
             let (read, sync) = (only(!call.contains("write") && !call.contains("sync")), only(!call.contains("read")));
-            let mut deed = ToolAction::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
+            let mut tool_action = ToolAction::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
             if let Some(percent) = flags.get("percent").filter(|percent| *percent != "100") {
-                deed = deed.differs(format!("all calls are delayed, not {percent}%"));
+                tool_action = tool_action.differs(format!("all calls are delayed, not {percent}%"));
             }
             if flags.get("errno").is_some_and(|errno| !errno.is_empty()) {
-                deed = deed.differs("no call fails; use `fail-disk` to simulate I/O errors");
+                tool_action = tool_action.differs("no call fails; use `fail-disk` to simulate I/O errors");
             }
-            Ok(deed)
+            Ok(tool_action)
         }
         _ => Err((Severity::Notice, format!("`{target} {action}` is not simulated"))),
     }
@@ -359,10 +367,10 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
                 .map(|name| if name.contains('=') { name.clone() } else { format!("{prefix}{name}") })
                 .collect();
             let words = format!("{scope} {target} {action}");
-            match deed(target, action, &flags, whom) {
-                Ok(deed) => {
-                    let until = deed.length;
-                    for effect in deed.effects {
+            match tool_action(target, action, &flags, whom) {
+                Ok(tool_action) => {
+                    let until = tool_action.length;
+                    for effect in tool_action.effects {
                         let (fault, whom, toward) = (effect.fault, effect.whom, effect.toward);
                         source.hits.push(Hit {
                             line: experiment.at.line,
@@ -374,13 +382,13 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
                             toward,
                         });
                     }
-                    for remark in deed.remarks {
+                    for remark in tool_action.remarks {
                         source.remark(experiment.at, remark.severity, remark.text);
                     }
-                    let verdict = if deed.differences.is_empty() {
+                    let verdict = if tool_action.differences.is_empty() {
                         Verdict::Taken
                     } else {
-                        Verdict::Differs(deed.differences.join("; "))
+                        Verdict::Differs(tool_action.differences.join("; "))
                     };
                     source.step(experiment.at, words, verdict);
                 }

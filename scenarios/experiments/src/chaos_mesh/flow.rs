@@ -14,7 +14,7 @@ const ROUNDS: u64 = 3;
 /// Maximum number of repetitions if a deadline limits the duration.
 const MAX_ROUNDS: u64 = 100;
 /// A schedule with at least this period runs only once.
-const OFTEN: Span = Span::from_secs(3_600);
+const MIN_ONE_SHOT_PERIOD: Span = Span::from_secs(3_600);
 /// Maximum nesting depth of templates.
 const MAX_DEPTH: usize = 16;
 /// Maximum number of workflow nodes to import.
@@ -53,7 +53,7 @@ fn period(schedule: &str) -> Option<Span> {
         field.strip_prefix("*/").and_then(|n| n.parse::<u16>().ok()).map(u64::from).or((field == "*").then_some(1))
     };
     match (schedule, &fields[..]) {
-        ("@hourly", _) => Some(OFTEN),
+        ("@hourly", _) => Some(MIN_ONE_SHOT_PERIOD),
         (_, [minute, "*", "*", "*", "*"]) => step(minute).map(|n| Span::from_secs(60 * n)),
         (_, [second, minute, "*", "*", "*", "*"]) if *minute == "*" => step(second).map(Span::from_secs),
         (_, ["0", minute, "*", "*", "*", "*"]) => step(minute).map(|n| Span::from_secs(60 * n)),
@@ -104,7 +104,7 @@ pub(super) fn rounds(
     may_overlap: bool,
     run: impl Fn(&mut Source<'_>, When),
 ) -> u64 {
-    let Some(every) = period(schedule).filter(|every| *every > Span::ZERO && *every < OFTEN) else {
+    let Some(every) = period(schedule).filter(|every| *every > Span::ZERO && *every < MIN_ONE_SHOT_PERIOD) else {
         run(source, when);
         source.step(
             at,
@@ -113,9 +113,9 @@ pub(super) fn rounds(
         );
         return 1;
     };
-    let most = if when.limit.is_some() { MAX_ROUNDS } else { ROUNDS };
+    let max_rounds = if when.limit.is_some() { MAX_ROUNDS } else { ROUNDS };
     let (mut count, mut waits) = (0, false);
-    while count < most && when.limit.is_none_or(|limit| when.at < limit) {
+    while count < max_rounds && when.limit.is_none_or(|limit| when.at < limit) {
         let before = source.hits.len();
         run(source, when);
         count += 1;

@@ -188,7 +188,7 @@ fn chaos(source: &mut Source<'_>, kind: &str, spec: &Node, at: faultline_scenari
     source.only(spec, &known, kind);
     let action = spec.text("action").unwrap_or_default().to_owned();
     let words = format!("{kind} {action}");
-    let deed = match kind {
+    let tool_action = match kind {
         "NetworkChaos" => network::read(source, spec, &action),
         "DNSChaos" => network::dns(source, spec, &action),
         "PodChaos" => pod::read(source, spec, &action),
@@ -209,27 +209,31 @@ fn chaos(source: &mut Source<'_>, kind: &str, spec: &Node, at: faultline_scenari
             if text.bytes().all(|b| b.is_ascii_digit()) { None } else { seconds(text) }
         })
     });
-    let deed = match deed {
-        Ok(deed) => deed,
+    let tool_action = match tool_action {
+        Ok(tool_action) => tool_action,
         Err(why) => return source.step(at, words, Verdict::Refused(why)),
     };
-    if deed.length.is_some() && duration.is_some() && when.length.is_none() {
+    if tool_action.length.is_some() && duration.is_some() && when.length.is_none() {
         let place = spec.get("duration").map_or(at, |node| node.at);
         source.warn(place, format!("`duration` has no effect here: `{action}` happens once"));
     }
-    if deed.length.is_none() && duration.is_none() && when.limited(when.length).is_none() && !source.tracks_deletion {
+    if tool_action.length.is_none()
+        && duration.is_none()
+        && when.limited(when.length).is_none()
+        && !source.tracks_deletion
+    {
         source.warn(at, "without `duration` the fault lasts until the resource is deleted");
     }
-    let length = deed.length.or(when.length).or(duration);
-    for Effect { fault, whom, toward } in deed.effects {
+    let length = tool_action.length.or(when.length).or(duration);
+    for Effect { fault, whom, toward } in tool_action.effects {
         let until = length.map(|length| when.at + length);
         // A deadline cannot cut a one-off action short.
-        let until = if deed.length.is_some() { until } else { when.limited(until) };
+        let until = if tool_action.length.is_some() { until } else { when.limited(until) };
         source.hits.push(Hit { line: at.line, words: String::new(), at: when.at, until, fault, whom, toward });
     }
-    let verdict = match deed.differences.is_empty() {
+    let verdict = match tool_action.differences.is_empty() {
         true => Verdict::Taken,
-        false => Verdict::Differs(deed.differences.join("; ")),
+        false => Verdict::Differs(tool_action.differences.join("; ")),
     };
     source.step(at, words, verdict);
 }

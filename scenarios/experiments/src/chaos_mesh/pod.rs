@@ -60,9 +60,10 @@ pub(super) fn stress(source: &mut Source<'_>, spec: &Node) -> Result<ToolAction,
         return Err(MEMORY.to_owned());
     }
     let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
-    let deed = ToolAction::one(fault, whom).differs("CPU load is simulated as 1ms of extra processing time per event");
+    let tool_action =
+        ToolAction::one(fault, whom).differs("CPU load is simulated as 1ms of extra processing time per event");
     let has_memory = stressors.is_some_and(|stressors| stressors.get("memory").is_some());
-    Ok(if has_memory { deed.differs("memory stress is not simulated") } else { deed })
+    Ok(if has_memory { tool_action.differs("memory stress is not simulated") } else { tool_action })
 }
 
 /// Translates a `TimeChaos` spec.

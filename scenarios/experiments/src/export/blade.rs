@@ -16,23 +16,27 @@ use super::{Writer, quoted};
 const SYSTEMD_GRACE: Span = Span::from_secs(90);
 
 /// Writes a script.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
+pub(super) fn write(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) -> String {
     let mut calls = Vec::new();
-    for (index, deed) in deeds.iter().enumerate() {
-        if writer.skip_if_overlapping(deed, &deeds[..index]) {
+    for (index, resolved_fault) in resolved_faults.iter().enumerate() {
+        if writer.skip_if_overlapping(resolved_fault, &resolved_faults[..index]) {
             continue;
         }
-        let length = deed.end - deed.at;
+        let length = resolved_fault.end - resolved_fault.at;
         if length > Span::ZERO && !length.as_ns().is_multiple_of(1_000_000_000) {
-            writer.differs(deed, "timeouts are in whole seconds");
+            writer.differs(resolved_fault, "timeouts are in whole seconds");
         }
         let timeout = length.as_ns().div_ceil(1_000_000_000);
-        let texts: Vec<(HostId, String)> = match &deed.does {
-            Does::Packets { pairs, fault } => packets(writer, deed, pairs, fault),
-            Does::Process { process, fault } => process_text(writer, deed, *process, fault).into_iter().collect(),
-            Does::Host { host, fault } => machine(writer, deed, fault).into_iter().map(|text| (*host, text)).collect(),
+        let texts: Vec<(HostId, String)> = match &resolved_fault.does {
+            Does::Packets { pairs, fault } => packets(writer, resolved_fault, pairs, fault),
+            Does::Process { process, fault } => {
+                process_text(writer, resolved_fault, *process, fault).into_iter().collect()
+            }
+            Does::Host { host, fault } => {
+                machine(writer, resolved_fault, fault).into_iter().map(|text| (*host, text)).collect()
+            }
             Does::Operator(_) => {
-                writer.missing(deed, "ChaosBlade has no equivalent");
+                writer.missing(resolved_fault, "ChaosBlade has no equivalent");
                 Vec::new()
             }
         };
@@ -40,15 +44,21 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String 
             let ends = if text.starts_with("process kill") { String::new() } else { format!(" --timeout {timeout}") };
             // The double quotes expand only address variables: `machine` escapes the one text that the user gives.
             let text = format!("ssh -n -- {} \"blade create {text}{ends}\"", quoted(&writer.host(host)));
-            calls.push(Call { at: deed.at, text, begins: Some(index) });
+            calls.push(Call { at: resolved_fault.at, text, begins: Some(index) });
         }
     }
-    script(writer, "faults for hosts with ChaosBlade, which ends each by itself", Lookup::Resolver, deeds, calls)
+    script(
+        writer,
+        "faults for hosts with ChaosBlade, which ends each by itself",
+        Lookup::Resolver,
+        resolved_faults,
+        calls,
+    )
 }
 
 fn packets(
     writer: &mut Writer<'_>,
-    deed: &ResolvedFault,
+    resolved_fault: &ResolvedFault,
     pairs: &[(HostId, HostId)],
     fault: &Fault,
 ) -> Vec<(HostId, String)> {
@@ -68,12 +78,15 @@ fn packets(
         Fault::Impair { netem, .. } => match shaped(netem) {
             Some(action) => action,
             None => {
-                writer.missing(deed, "ChaosBlade applies one impairment at a time, in whole milliseconds and percent");
+                writer.missing(
+                    resolved_fault,
+                    "ChaosBlade applies one impairment at a time, in whole milliseconds and percent",
+                );
                 return texts;
             }
         },
         _ => {
-            writer.missing(deed, "ChaosBlade can only drop packets silently");
+            writer.missing(resolved_fault, "ChaosBlade can only drop packets silently");
             return texts;
         }
     };
@@ -111,7 +124,7 @@ fn shaped(netem: &Netem) -> Option<String> {
 
 fn process_text(
     writer: &mut Writer<'_>,
-    deed: &ResolvedFault,
+    resolved_fault: &ResolvedFault,
     process: faultline_types::id::ProcessId,
     fault: &Fault,
 ) -> Option<(HostId, String)> {
@@ -121,14 +134,14 @@ fn process_text(
         ProcessKind::Broker { .. } | ProcessKind::Controller { .. } => "kafka.Kafka",
         ProcessKind::ZooKeeper { .. } => "QuorumPeerMain",
         _ => {
-            writer.missing(deed, "the process name of a client is unknown");
+            writer.missing(resolved_fault, "the process name of a client is unknown");
             return None;
         }
     };
     let text = match fault {
         Fault::Kill { .. } => {
-            if deed.end > deed.at {
-                writer.differs(deed, "the supervisor restarts the process immediately");
+            if resolved_fault.end > resolved_fault.at {
+                writer.differs(resolved_fault, "the supervisor restarts the process immediately");
             }
             format!("process kill --process {program}")
         }
@@ -136,23 +149,23 @@ fn process_text(
         Fault::Stop { grace, .. } => {
             let unit = if program == "kafka.Kafka" { "kafka" } else { "zookeeper" };
             if *grace != SYSTEMD_GRACE {
-                writer.differs(deed, "the unit's TimeoutStopSec determines the grace period");
+                writer.differs(resolved_fault, "the unit's TimeoutStopSec determines the grace period");
             }
             format!("systemd stop --service {unit}")
         }
         _ => {
-            writer.missing(deed, "ChaosBlade has no equivalent");
+            writer.missing(resolved_fault, "ChaosBlade has no equivalent");
             return None;
         }
     };
     Some((process.host, text))
 }
 
-fn machine(writer: &mut Writer<'_>, deed: &ResolvedFault, fault: &Fault) -> Option<String> {
+fn machine(writer: &mut Writer<'_>, resolved_fault: &ResolvedFault, fault: &Fault) -> Option<String> {
     match fault {
         Fault::FillDisk { leave, .. } => {
             if *leave > 0 {
-                writer.differs(deed, "the disk is filled completely, with no space left");
+                writer.differs(resolved_fault, "the disk is filled completely, with no space left");
             }
             // Quoted for the remote shell, then escaped for the local double quotes.
             let escape = |text: String, c| text.replace(c, &format!("\\{c}"));
@@ -164,7 +177,7 @@ fn machine(writer: &mut Writer<'_>, deed: &ResolvedFault, fault: &Fault) -> Opti
             Some(format!("time travel --offset {sign}{}s --disableNtp true", by_ns.unsigned_abs() / 1_000_000_000))
         }
         _ => {
-            writer.missing(deed, "ChaosBlade has no equivalent");
+            writer.missing(resolved_fault, "ChaosBlade has no equivalent");
             None
         }
     }

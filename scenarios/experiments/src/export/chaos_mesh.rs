@@ -44,14 +44,14 @@ impl Chaos {
 }
 
 /// Writes the workflow.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
+pub(super) fn write(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) -> String {
     let mut templates = Vec::new();
     let mut children = Vec::new();
-    for (index, deed) in deeds.iter().enumerate() {
-        let length = deed.end - deed.at;
-        for (part, chaos) in chaos(writer, deed).into_iter().enumerate() {
+    for (index, resolved_fault) in resolved_faults.iter().enumerate() {
+        let length = resolved_fault.end - resolved_fault.at;
+        for (part, chaos) in chaos(writer, resolved_fault).into_iter().enumerate() {
             let name = format!("fault-{}-{}", index + 1, part + 1);
-            let at = deed.at + chaos.after;
+            let at = resolved_fault.at + chaos.after;
             let mut own = vec![name.clone()];
             if at > Span::ZERO {
                 own.insert(0, format!("{name}-wait"));
@@ -64,7 +64,7 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String 
             let spec: String = chaos.spec.iter().map(|line| format!("      {line}\n")).collect();
             templates.push(format!(
                 "  - name: {name} # {}\n    templateType: {}\n    deadline: {}\n    {}:\n{spec}",
-                writer.comment(deed),
+                writer.comment(resolved_fault),
                 chaos.kind,
                 duration(deadline),
                 chaos.field
@@ -116,10 +116,10 @@ fn hosts(writer: &Writer<'_>, hosts: &[HostId]) -> Vec<Vec<Pods>> {
     together(hosts.iter().map(|host| writer.options.pods(writer.scenario.topology.host_name(*host))))
 }
 
-fn chaos(writer: &mut Writer<'_>, deed: &ResolvedFault) -> Vec<Chaos> {
-    match &deed.does {
+fn chaos(writer: &mut Writer<'_>, resolved_fault: &ResolvedFault) -> Vec<Chaos> {
+    match &resolved_fault.does {
         Does::Packets { pairs, fault } => {
-            let Some(action) = network(writer, deed, fault) else { return Vec::new() };
+            let Some(action) = network(writer, resolved_fault, fault) else { return Vec::new() };
             let mut all = Vec::new();
             for (from, to, both) in products(pairs) {
                 let to = hosts(writer, &to);
@@ -137,42 +137,48 @@ fn chaos(writer: &mut Writer<'_>, deed: &ResolvedFault) -> Vec<Chaos> {
         Does::Process { process, fault } => {
             let deployment = writer.scenario.deployment();
             let pods = writer.options.pods(deployment.name(*process));
-            let lasts = deed.end > deed.at;
+            let lasts = resolved_fault.end > resolved_fault.at;
             match fault {
                 Fault::Kill { .. } if !lasts => vec![Chaos::pod(&pods, &["action: pod-kill"]).once()],
-                Fault::Kill { .. } => {
-                    kill(writer, deed, &pods, deployment.process(*process).and_then(|process| unit(&process.kind)))
-                }
+                Fault::Kill { .. } => kill(
+                    writer,
+                    resolved_fault,
+                    &pods,
+                    deployment.process(*process).and_then(|process| unit(&process.kind)),
+                ),
                 Fault::Stop { .. } if lasts => {
-                    writer.differs(deed, "the grace period is the pod's terminationGracePeriodSeconds");
+                    writer.differs(resolved_fault, "the grace period is the pod's terminationGracePeriodSeconds");
                     vec![Chaos::pod(&pods, &["action: pod-failure"])]
                 }
                 Fault::Stop { grace, .. } | Fault::Restart { grace, .. } => {
                     if matches!(fault, Fault::Restart { delay, .. } if *delay > Span::ZERO) {
-                        writer.differs(deed, "Kubernetes restarts the pod without the delay");
+                        writer.differs(resolved_fault, "Kubernetes restarts the pod without the delay");
                     }
                     let seconds = grace.as_ns().div_ceil(1_000_000_000).max(1);
                     if Span::from_secs(seconds) != *grace {
-                        writer.differs(deed, "the grace period is rounded up to whole seconds");
+                        writer.differs(resolved_fault, "the grace period is rounded up to whole seconds");
                     }
                     vec![Chaos::pod(&pods, &["action: pod-kill", &format!("gracePeriod: {seconds}")]).once()]
                 }
                 _ => {
-                    writer.missing(deed, "Chaos Mesh has no equivalent");
+                    writer.missing(resolved_fault, "Chaos Mesh has no equivalent");
                     Vec::new()
                 }
             }
         }
         Does::Host { host, fault: Fault::HostCrash { .. } } => {
-            writer.differs(deed, "only the server's container is killed: the node stays up and loses no unsynced data");
+            writer.differs(
+                resolved_fault,
+                "only the server's container is killed: the node stays up and loses no unsynced data",
+            );
             let deployment = writer.scenario.deployment();
             let container = deployment.on_host(*host).find_map(|process| unit(&process.kind));
             let pods = writer.options.pods(writer.scenario.topology.host_name(*host));
-            kill(writer, deed, &pods, container)
+            kill(writer, resolved_fault, &pods, container)
         }
-        Does::Host { host, fault } => machine(writer, deed, *host, fault).into_iter().collect(),
+        Does::Host { host, fault } => machine(writer, resolved_fault, *host, fault).into_iter().collect(),
         Does::Operator(_) => {
-            writer.missing(deed, "Chaos Mesh has no equivalent");
+            writer.missing(resolved_fault, "Chaos Mesh has no equivalent");
             Vec::new()
         }
     }
@@ -180,40 +186,43 @@ fn chaos(writer: &mut Writer<'_>, deed: &ResolvedFault) -> Vec<Chaos> {
 
 /// Sends SIGKILL and keeps the pod down. `pod-failure` alone replaces the image, upon which the kubelet sends SIGTERM
 /// and the broker shuts down cleanly. So `container-kill` comes first, and `pod-failure` stops the restarted server.
-fn kill(writer: &mut Writer<'_>, deed: &ResolvedFault, pods: &Pods, usual: Option<&str>) -> Vec<Chaos> {
+fn kill(writer: &mut Writer<'_>, resolved_fault: &ResolvedFault, pods: &Pods, usual: Option<&str>) -> Vec<Chaos> {
     let kill = match writer.settings.container.as_deref().or(usual) {
         Some(container) => {
             writer.differs(
-                deed,
+                resolved_fault,
                 format!("assumes that the container is called `{container}`; set it with `--container`"),
             );
             Chaos::pod(pods, &["action: container-kill", &format!("containerNames: [{}]", quoted(container))])
         }
         None => Chaos::pod(pods, &["action: pod-kill"]),
     };
-    if deed.end - deed.at <= MOMENT {
-        writer.differs(deed, "the container restarts at once");
+    if resolved_fault.end - resolved_fault.at <= MOMENT {
+        writer.differs(resolved_fault, "the container restarts at once");
         return vec![kill.once()];
     }
-    writer.differs(deed, "the container restarts after the SIGKILL, until `pod-failure` stops it about 1 s later");
+    writer.differs(
+        resolved_fault,
+        "the container restarts after the SIGKILL, until `pod-failure` stops it about 1 s later",
+    );
     vec![kill.once(), Chaos { after: MOMENT, ..Chaos::pod(pods, &["action: pod-failure"]) }]
 }
 
 /// Returns the spec lines for a network fault.
-fn network(writer: &mut Writer<'_>, deed: &ResolvedFault, fault: &Fault) -> Option<Vec<String>> {
+fn network(writer: &mut Writer<'_>, resolved_fault: &ResolvedFault, fault: &Fault) -> Option<Vec<String>> {
     if ports(fault) != Ports::default() {
-        writer.missing(deed, "NetworkChaos cannot select ports");
+        writer.missing(resolved_fault, "NetworkChaos cannot select ports");
         return None;
     }
     match fault {
         Fault::Cut { mode: Mode::Silent, .. } => Some(vec!["action: partition".to_owned()]),
         Fault::Cut { .. } => {
-            writer.missing(deed, "a Chaos Mesh partition can only drop packets silently");
+            writer.missing(resolved_fault, "a Chaos Mesh partition can only drop packets silently");
             None
         }
-        Fault::Impair { netem, .. } => shaped(writer, deed, netem),
+        Fault::Impair { netem, .. } => shaped(writer, resolved_fault, netem),
         _ => {
-            writer.missing(deed, "NetworkChaos has no equivalent");
+            writer.missing(resolved_fault, "NetworkChaos has no equivalent");
             None
         }
     }
@@ -223,7 +232,7 @@ fn percent(share: Share) -> String {
     format!("\"{}\"", share.to_string().trim_end_matches('%'))
 }
 
-fn shaped(writer: &mut Writer<'_>, deed: &ResolvedFault, netem: &Netem) -> Option<Vec<String>> {
+fn shaped(writer: &mut Writer<'_>, resolved_fault: &ResolvedFault, netem: &Netem) -> Option<Vec<String>> {
     let known = Netem {
         delay: netem.delay,
         jitter: netem.jitter,
@@ -237,20 +246,20 @@ fn shaped(writer: &mut Writer<'_>, deed: &ResolvedFault, netem: &Netem) -> Optio
         ..Netem::default()
     };
     let Loss::Random(loss) = netem.loss else {
-        writer.missing(deed, "NetworkChaos does not support burst loss models");
+        writer.missing(resolved_fault, "NetworkChaos does not support burst loss models");
         return None;
     };
     if netem.distribution != Distribution::Uniform || netem.slot.is_some() {
-        writer.missing(deed, "NetworkChaos has neither distributions nor slots");
+        writer.missing(resolved_fault, "NetworkChaos has neither distributions nor slots");
         return None;
     }
     if netem.duplicate.correlation != Share::NONE {
-        writer.differs(deed, "Chaos Mesh duplicates packets without correlation");
+        writer.differs(resolved_fault, "Chaos Mesh duplicates packets without correlation");
     }
     if known != *netem {
-        writer.differs(deed, "the queue limit, packet ordering and per-packet overhead are not exported");
+        writer.differs(resolved_fault, "the queue limit, packet ordering and per-packet overhead are not exported");
     }
-    writer.note_default_queue(deed, netem.delay);
+    writer.note_default_queue(resolved_fault, netem.delay);
     let mut lines = vec!["action: netem".to_owned()];
     if netem.delay != Span::ZERO {
         lines.extend([
@@ -275,7 +284,7 @@ fn shaped(writer: &mut Writer<'_>, deed: &ResolvedFault, netem: &Netem) -> Optio
         }
     }
     if let Some(rate) = netem.rate {
-        writer.differs(deed, "`rate` needs Chaos Mesh 2.7.0 or later");
+        writer.differs(resolved_fault, "`rate` needs Chaos Mesh 2.7.0 or later");
         let units = [("gbit", 1_000_000_000), ("mbit", 1_000_000), ("kbit", 1_000), ("bit", 1)];
         let (name, unit) = units.into_iter().find(|(_, unit)| rate.is_multiple_of(*unit)).unwrap_or(("bit", 1));
         lines.extend(["rate:".to_owned(), format!("  rate: {}{name}", rate / unit)]);
@@ -283,7 +292,7 @@ fn shaped(writer: &mut Writer<'_>, deed: &ResolvedFault, netem: &Netem) -> Optio
     Some(lines)
 }
 
-fn machine(writer: &mut Writer<'_>, deed: &ResolvedFault, host: HostId, fault: &Fault) -> Option<Chaos> {
+fn machine(writer: &mut Writer<'_>, resolved_fault: &ResolvedFault, host: HostId, fault: &Fault) -> Option<Chaos> {
     let mut spec = selector(&[writer.options.pods(writer.scenario.topology.host_name(host))], "");
     let volume = format!("volumePath: {}", quoted(&writer.settings.data_dir));
     // Without `methods`, IOChaos affects every call, including opens and lookups.
@@ -291,12 +300,15 @@ fn machine(writer: &mut Writer<'_>, deed: &ResolvedFault, host: HostId, fault: &
         let methods = [(read, "read"), (write, "write"), (sync, "fsync")].into_iter().filter(|(applies, _)| *applies);
         let methods: Vec<&str> = methods.map(|(_, name)| name).collect();
         if methods.is_empty() {
-            writer.missing(deed, "it affects no disk operation");
+            writer.missing(resolved_fault, "it affects no disk operation");
             return None;
         }
         if writer.settings.data_dir == super::Settings::default().data_dir {
             let path = &writer.settings.data_dir;
-            writer.differs(deed, format!("assumes that the volume is mounted at {path}; set it with `--data-dir`"));
+            writer.differs(
+                resolved_fault,
+                format!("assumes that the volume is mounted at {path}; set it with `--data-dir`"),
+            );
         }
         spec.push(format!("methods: [{}]", methods.join(", ")));
         Some(Chaos::new("IOChaos", "ioChaos", spec))
@@ -304,7 +316,7 @@ fn machine(writer: &mut Writer<'_>, deed: &ResolvedFault, host: HostId, fault: &
     match fault {
         Fault::SlowDisk { read, sync, .. } => {
             if read != sync && *read.min(sync) != Span::ZERO {
-                writer.differs(deed, "reads and fsyncs both get the longer of the two delays");
+                writer.differs(resolved_fault, "reads and fsyncs both get the longer of the two delays");
             }
             spec.extend(["action: latency".to_owned(), volume, format!("delay: {}", tc::time((*read).max(*sync)))]);
             io(writer, spec, [*read != Span::ZERO, false, *sync != Span::ZERO])
@@ -317,19 +329,19 @@ fn machine(writer: &mut Writer<'_>, deed: &ResolvedFault, host: HostId, fault: &
             };
             spec.extend(["action: fault".to_owned(), volume, format!("errno: {number}")]);
             if *share != Share::ALL {
-                writer.differs(deed, "the share is rounded to a whole percentage");
+                writer.differs(resolved_fault, "the share is rounded to a whole percentage");
                 spec.push(format!("percent: {}", (share.ppm() / 10_000).max(1)));
             }
             io(writer, spec, [ops.read, ops.write, ops.sync])
         }
         Fault::ClockJump { by_ns, .. } => {
-            writer.differs(deed, "only the clock of the container's first process jumps");
+            writer.differs(resolved_fault, "only the clock of the container's first process jumps");
             let sign = if *by_ns < 0 { "-" } else { "" };
             spec.push(format!("timeOffset: \"{sign}{}\"", tc::time(Span::from_ns(by_ns.unsigned_abs()))));
             Some(Chaos::new("TimeChaos", "timeChaos", spec))
         }
         _ => {
-            writer.missing(deed, "Chaos Mesh has no equivalent for pods");
+            writer.missing(resolved_fault, "Chaos Mesh has no equivalent for pods");
             None
         }
     }

@@ -30,14 +30,20 @@ struct Entry {
 }
 
 /// Appends the list and the checksum to a script.
-pub(super) fn append(mut script: String, writer: &Writer<'_>, deeds: &[&ResolvedFault]) -> String {
+pub(super) fn append(mut script: String, writer: &Writer<'_>, resolved_faults: &[&ResolvedFault]) -> String {
     let (topology, deployment) = (&writer.scenario.topology, writer.scenario.deployment());
     let names = |hosts: &[HostId]| hosts.iter().map(|host| topology.host_name(*host).to_owned()).collect();
     script.push_str("\n# ---- The faults as data, for `sim import` ----\n");
-    for deed in deeds {
-        let entry =
-            |on, toward, fault| Entry { text: writer.comment(deed), at: deed.at, until: deed.end, on, toward, fault };
-        let entries = match &deed.does {
+    for resolved_fault in resolved_faults {
+        let entry = |on, toward, fault| Entry {
+            text: writer.comment(resolved_fault),
+            at: resolved_fault.at,
+            until: resolved_fault.end,
+            on,
+            toward,
+            fault,
+        };
+        let entries = match &resolved_fault.does {
             Does::Packets { pairs, fault } => (products(pairs).into_iter())
                 .map(|(from, to, both)| {
                     entry(names(&from), names(&to), fault.with_route(|route| route.both_ways = both))

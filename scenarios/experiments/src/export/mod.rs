@@ -202,44 +202,49 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
-    fn note(&mut self, deed: &ResolvedFault, why: impl Into<String>, missing: bool) {
-        let what = self.schedule.faults.get(deed.fault).map(|timed| timed.text(self.scenario)).unwrap_or_default();
-        let note = Note { fault: deed.fault, what, why: why.into(), missing };
+    fn note(&mut self, resolved_fault: &ResolvedFault, why: impl Into<String>, missing: bool) {
+        let what =
+            self.schedule.faults.get(resolved_fault.fault).map(|timed| timed.text(self.scenario)).unwrap_or_default();
+        let note = Note { fault: resolved_fault.fault, what, why: why.into(), missing };
         if !self.notes.contains(&note) {
             self.notes.push(note);
         }
     }
 
     /// Notes that the fault is skipped.
-    fn missing(&mut self, deed: &ResolvedFault, why: impl Into<String>) {
-        self.note(deed, why, true);
+    fn missing(&mut self, resolved_fault: &ResolvedFault, why: impl Into<String>) {
+        self.note(resolved_fault, why, true);
     }
 
     /// Notes that the fault is approximated.
-    fn differs(&mut self, deed: &ResolvedFault, why: impl Into<String>) {
-        self.note(deed, why, false);
+    fn differs(&mut self, resolved_fault: &ResolvedFault, why: impl Into<String>) {
+        self.note(resolved_fault, why, false);
     }
 
     /// Notes that a tool leaves netem's queue at its default length, so that a delay also drops packets under load.
-    fn note_default_queue(&mut self, deed: &ResolvedFault, delay: Span) {
+    fn note_default_queue(&mut self, resolved_fault: &ResolvedFault, delay: Span) {
         if let Some(rate) = (1_000 * Span::from_secs(1).as_ns()).checked_div(delay.as_ns()) {
             self.differs(
-                deed,
+                resolved_fault,
                 format!("{DEFAULT_QUEUE}: with this delay, a sender loses what exceeds {rate} packets/s"),
             );
         }
     }
 
-    fn is_missing(&self, deed: &ResolvedFault) -> bool {
-        self.notes.iter().any(|note| note.missing && note.fault == deed.fault)
+    fn is_missing(&self, resolved_fault: &ResolvedFault) -> bool {
+        self.notes.iter().any(|note| note.missing && note.fault == resolved_fault.fault)
     }
 
     /// Skips a fault if an earlier one is still active on the same target, since rolling back either would end both.
     /// Returns whether it is skipped.
-    fn skip_if_overlapping(&mut self, deed: &ResolvedFault, before: &[ResolvedFault]) -> bool {
-        let overlaps = before.iter().any(|other| other.end >= deed.at && resolved::holds(other, deed));
+    fn skip_if_overlapping(&mut self, resolved_fault: &ResolvedFault, before: &[ResolvedFault]) -> bool {
+        let overlaps =
+            before.iter().any(|other| other.end >= resolved_fault.at && resolved::holds(other, resolved_fault));
         if overlaps {
-            self.missing(deed, "another fault is active on the same target, and rolling back either would end both");
+            self.missing(
+                resolved_fault,
+                "another fault is active on the same target, and rolling back either would end both",
+            );
         }
         overlaps
     }
@@ -249,8 +254,9 @@ impl Writer<'_> {
     }
 
     /// Returns a one-line description of the fault, for comments.
-    fn comment(&self, deed: &ResolvedFault) -> String {
-        let text = self.schedule.faults.get(deed.fault).map(|timed| timed.text(self.scenario)).unwrap_or_default();
+    fn comment(&self, resolved_fault: &ResolvedFault) -> String {
+        let text =
+            self.schedule.faults.get(resolved_fault.fault).map(|timed| timed.text(self.scenario)).unwrap_or_default();
         comment(&text).split_whitespace().collect::<Vec<_>>().join(" ")
     }
 

@@ -12,26 +12,29 @@ use super::timed::{Call, script};
 use super::{Writer, quoted, tc};
 
 /// Writes a script.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
+pub(super) fn write(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) -> String {
     let mut calls = Vec::new();
-    for (index, deed) in deeds.iter().enumerate() {
-        if writer.skip_if_overlapping(deed, &deeds[..index]) {
+    for (index, resolved_fault) in resolved_faults.iter().enumerate() {
+        if writer.skip_if_overlapping(resolved_fault, &resolved_faults[..index]) {
             continue;
         }
         let begins = Some(index);
         let mut call = |at, text: String, begins| calls.push(Call { at, text, begins });
-        let length = tc::time(deed.end - deed.at);
-        match &deed.does {
+        let length = tc::time(resolved_fault.end - resolved_fault.at);
+        match &resolved_fault.does {
             Does::Packets { pairs, fault } => {
-                if deeds[..index].iter().any(|other| shares_a_sender(other, deed) && !writer.is_missing(other)) {
+                if resolved_faults[..index]
+                    .iter()
+                    .any(|other| shares_a_sender(other, resolved_fault) && !writer.is_missing(other))
+                {
                     writer.missing(
-                        deed,
+                        resolved_fault,
                         "pumba owns a container's root qdisc, which another fault is using at that time",
                     );
                     continue;
                 }
-                for text in packets(writer, deed, pairs, fault) {
-                    call(deed.at, in_background(&format!("pumba netem --duration {length} {text}")), begins);
+                for text in packets(writer, resolved_fault, pairs, fault) {
+                    call(resolved_fault.at, in_background(&format!("pumba netem --duration {length} {text}")), begins);
                 }
             }
             Does::Process { process, fault } => {
@@ -39,40 +42,51 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String 
                 let name = quoted(writer.options.name(deployment.name(*process)));
                 let start = format!("docker start {name}");
                 match fault {
-                    Fault::Kill { .. } if deed.end == deed.at => {
-                        writer.differs(deed, "Docker does not restart a killed container, so the script restarts it");
-                        call(deed.at, format!("pumba kill {name}"), begins);
-                        call(deed.at, start, begins);
+                    Fault::Kill { .. } if resolved_fault.end == resolved_fault.at => {
+                        writer.differs(
+                            resolved_fault,
+                            "Docker does not restart a killed container, so the script restarts it",
+                        );
+                        call(resolved_fault.at, format!("pumba kill {name}"), begins);
+                        call(resolved_fault.at, start, begins);
                     }
                     Fault::Kill { .. } => {
-                        call(deed.at, format!("pumba kill {name}"), begins);
-                        call(deed.end, start, None);
+                        call(resolved_fault.at, format!("pumba kill {name}"), begins);
+                        call(resolved_fault.end, start, None);
                     }
                     Fault::Stop { grace, .. } => {
                         if !grace.as_ns().is_multiple_of(1_000_000_000) {
-                            writer.differs(deed, "the grace period is rounded down to whole seconds");
+                            writer.differs(resolved_fault, "the grace period is rounded down to whole seconds");
                         }
                         let grace = grace.as_ns() / 1_000_000_000;
-                        call(deed.at, format!("pumba stop --time {grace} {name}"), begins);
-                        call(deed.end, start, None);
+                        call(resolved_fault.at, format!("pumba stop --time {grace} {name}"), begins);
+                        call(resolved_fault.end, start, None);
                     }
                     Fault::Restart { grace, delay, .. } if *delay == Span::ZERO => {
-                        writer.differs(deed, "the grace period is rounded down to whole seconds");
-                        call(deed.at, format!("docker restart -t {} {name}", grace.as_ns() / 1_000_000_000), begins);
+                        writer.differs(resolved_fault, "the grace period is rounded down to whole seconds");
+                        call(
+                            resolved_fault.at,
+                            format!("docker restart -t {} {name}", grace.as_ns() / 1_000_000_000),
+                            begins,
+                        );
                     }
                     Fault::Pause { .. } => {
-                        call(deed.at, in_background(&format!("pumba pause --duration {length} {name}")), begins);
+                        call(
+                            resolved_fault.at,
+                            in_background(&format!("pumba pause --duration {length} {name}")),
+                            begins,
+                        );
                     }
-                    _ => writer.missing(deed, "pumba has no equivalent"),
+                    _ => writer.missing(resolved_fault, "pumba has no equivalent"),
                 }
             }
             Does::Host { .. } | Does::Operator(_) => {
-                writer.missing(deed, "pumba supports only container and network faults");
+                writer.missing(resolved_fault, "pumba supports only container and network faults");
             }
         }
     }
     let head = "faults for containers, by pumba; network faults need tc in the containers";
-    script(writer, head, Lookup::Docker, deeds, calls)
+    script(writer, head, Lookup::Docker, resolved_faults, calls)
         + "for job in ${JOBS:-}; do wait \"$job\" || FAILED=1; done\nexit \"${FAILED:-0}\"\n"
 }
 
@@ -82,32 +96,38 @@ fn in_background(command: &str) -> String {
 }
 
 /// Whether an earlier network fault is still active on a sender of `deed`.
-fn shares_a_sender(earlier: &ResolvedFault, deed: &ResolvedFault) -> bool {
-    let (Does::Packets { pairs: others, .. }, Does::Packets { pairs, .. }) = (&earlier.does, &deed.does) else {
+fn shares_a_sender(earlier: &ResolvedFault, resolved_fault: &ResolvedFault) -> bool {
+    let (Does::Packets { pairs: others, .. }, Does::Packets { pairs, .. }) = (&earlier.does, &resolved_fault.does)
+    else {
         return false;
     };
-    earlier.end > deed.at && others.iter().any(|(other, _)| pairs.iter().any(|(sender, _)| sender == other))
+    earlier.end > resolved_fault.at && others.iter().any(|(other, _)| pairs.iter().any(|(sender, _)| sender == other))
 }
 
-fn packets(writer: &mut Writer<'_>, deed: &ResolvedFault, pairs: &[(HostId, HostId)], fault: &Fault) -> Vec<String> {
+fn packets(
+    writer: &mut Writer<'_>,
+    resolved_fault: &ResolvedFault,
+    pairs: &[(HostId, HostId)],
+    fault: &Fault,
+) -> Vec<String> {
     let netem = match fault {
         Fault::Cut { mode: Mode::Silent, .. } => Netem::loss(Share::ALL),
         Fault::Impair { netem, .. } => netem.clone(),
         _ => {
-            writer.missing(deed, "pumba can only delay or drop packets silently");
+            writer.missing(resolved_fault, "pumba can only delay or drop packets silently");
             return Vec::new();
         }
     };
     if ports(fault) != Ports::default() {
-        writer.missing(deed, "port selection differs between pumba versions");
+        writer.missing(resolved_fault, "port selection differs between pumba versions");
         return Vec::new();
     }
     let shapes = shapes(&netem);
     let [shape] = &shapes[..] else {
-        writer.missing(deed, "pumba applies one impairment at a time");
+        writer.missing(resolved_fault, "pumba applies one impairment at a time");
         return Vec::new();
     };
-    writer.note_default_queue(deed, netem.delay);
+    writer.note_default_queue(resolved_fault, netem.delay);
     let mut texts = Vec::new();
     for (from, to, both) in products(pairs) {
         for (from, to) in [(&from, &to), (&to, &from)].into_iter().take(1 + usize::from(both)) {

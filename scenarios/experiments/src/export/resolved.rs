@@ -76,7 +76,7 @@ pub fn deeds(scenario: &Scenario, schedule: &Schedule) -> (Vec<ResolvedFault>, V
             Err(why) => notes.push(Note { fault, what: timed.text(scenario), why, missing: true }),
         }
     }
-    deeds.sort_by_key(|deed| (deed.at, deed.fault));
+    deeds.sort_by_key(|resolved_fault| (resolved_fault.at, resolved_fault.fault));
     (deeds, notes)
 }
 
@@ -88,27 +88,27 @@ pub(super) fn rollback_time(scenario: &Scenario, schedule: &Schedule, timed: &Ti
 const ROLE: &str = "the holder of this role is only known on a running cluster; specify a process in the scenario file";
 
 fn of(timed: &Timed, fault: usize, scenario: &Scenario, deployment: &Deployment) -> Result<Vec<ResolvedFault>, String> {
-    let deed = |does| ResolvedFault { fault, at: timed.at, end: timed.end(), does };
+    let resolved_fault = |does| ResolvedFault { fault, at: timed.at, end: timed.end(), does };
     let host = |selector: HostSelector| selector.fixed(deployment);
     if let Some(process) = timed.fault.process() {
         let process = process.fixed(deployment).ok_or(ROLE)?;
         let plain = timed.fault.with_process(NO_PROCESS);
         if let Fault::Gc { pause, period, .. } = plain {
             let does = Does::Process { process, fault: Fault::Pause { process: NO_PROCESS } };
-            return rounds(&deed(does), pause, period);
+            return rounds(&resolved_fault(does), pause, period);
         }
-        return Ok(vec![deed(Does::Process { process, fault: plain })]);
+        return Ok(vec![resolved_fault(Does::Process { process, fault: plain })]);
     }
     if let Some(selector) = timed.fault.host() {
         let host = host(selector).ok_or(ROLE)?;
-        return Ok(vec![deed(Does::Host { host, fault: timed.fault.with_host(NO_HOST) })]);
+        return Ok(vec![resolved_fault(Does::Host { host, fault: timed.fault.with_host(NO_HOST) })]);
     }
     if let Fault::Partition { groups, mode } = &timed.fault {
         let pairs = partitioned_pairs(groups, scenario, &host)?;
         let fault = Fault::Cut { route: Route::default(), mode: *mode };
-        return Ok(vec![deed(Does::Packets { pairs, fault })]);
+        return Ok(vec![resolved_fault(Does::Packets { pairs, fault })]);
     }
-    let Some(route) = timed.fault.route() else { return Ok(vec![deed(Does::Operator(timed.fault.clone()))]) };
+    let Some(route) = timed.fault.route() else { return Ok(vec![resolved_fault(Does::Operator(timed.fault.clone()))]) };
     let mut known = true;
     let pairs = route.pairs(scenario, |selector| {
         known &= host(selector).is_some();
@@ -121,20 +121,20 @@ fn of(timed: &Timed, fault: usize, scenario: &Scenario, deployment: &Deployment)
     let plain = timed.fault.with_route(|route| *route = Route { ports, ..Route::default() });
     if let Fault::Flap { route, down, up } = plain {
         let fault = Fault::Cut { route, mode: Mode::Silent };
-        return rounds(&deed(Does::Packets { pairs, fault }), down, down + up);
+        return rounds(&resolved_fault(Does::Packets { pairs, fault }), down, down + up);
     }
-    Ok(vec![deed(Does::Packets { pairs, fault: plain })])
+    Ok(vec![resolved_fault(Does::Packets { pairs, fault: plain })])
 }
 
 /// Repeats an effect for `length` every `period`, until its end.
-fn rounds(deed: &ResolvedFault, length: Span, period: Span) -> Result<Vec<ResolvedFault>, String> {
+fn rounds(resolved_fault: &ResolvedFault, length: Span, period: Span) -> Result<Vec<ResolvedFault>, String> {
     if length < REACH || period.saturating_sub(length) < REACH {
         return Err("an export needs at least 1 s between two changes of a periodic fault".to_owned());
     }
     let mut rounds = Vec::new();
-    let mut at = deed.at;
-    while at < deed.end {
-        rounds.push(ResolvedFault { at, end: (at + length).min(deed.end), ..deed.clone() });
+    let mut at = resolved_fault.at;
+    while at < resolved_fault.end {
+        rounds.push(ResolvedFault { at, end: (at + length).min(resolved_fault.end), ..resolved_fault.clone() });
         at += period;
     }
     Ok(rounds)
@@ -188,9 +188,9 @@ pub(super) fn products(pairs: &[(HostId, HostId)]) -> Vec<(Vec<HostId>, Vec<Host
 }
 
 /// Whether rolling back one effect would also end the other.
-pub(super) fn holds(other: &ResolvedFault, deed: &ResolvedFault) -> bool {
+pub(super) fn holds(other: &ResolvedFault, resolved_fault: &ResolvedFault) -> bool {
     let kind = |fault: &Fault| std::mem::discriminant(fault);
-    match (&other.does, &deed.does) {
+    match (&other.does, &resolved_fault.does) {
         (Does::Process { process: a, .. }, Does::Process { process: b, .. }) => a == b,
         (Does::Host { host: a, fault: x }, Does::Host { host: b, fault: y }) => a == b && kind(x) == kind(y),
         (

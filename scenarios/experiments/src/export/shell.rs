@@ -14,14 +14,15 @@ use super::{Writer, manifest, quoted};
 const DRIVER: &str = include_str!("driver.sh");
 
 /// Writes the script.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
-    let parts = parts(writer, deeds);
-    script(writer, deeds, &parts)
+pub(super) fn write(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) -> String {
+    let parts = parts(writer, resolved_faults);
+    script(writer, resolved_faults, &parts)
 }
 
 /// Renders the script for compiled parts.
-pub(super) fn script(writer: &Writer<'_>, deeds: &[ResolvedFault], parts: &[Part]) -> String {
-    let exported: Vec<&ResolvedFault> = deeds.iter().filter(|deed| !writer.is_missing(deed)).collect();
+pub(super) fn script(writer: &Writer<'_>, resolved_faults: &[ResolvedFault], parts: &[Part]) -> String {
+    let exported: Vec<&ResolvedFault> =
+        resolved_faults.iter().filter(|resolved_fault| !writer.is_missing(resolved_fault)).collect();
     let mut out = String::new();
     // Writing to a string cannot fail.
     let _ = head(&mut out, writer, &exported, parts).and_then(|()| body(&mut out, writer, parts));
@@ -34,14 +35,18 @@ pub(super) fn directory(part: &Part) -> String {
     part.host.name.chars().enumerate().map(|(index, c)| if is_plain((index, c)) { c } else { '_' }).collect()
 }
 
-fn head(out: &mut String, writer: &Writer<'_>, deeds: &[&ResolvedFault], parts: &[Part]) -> std::fmt::Result {
+fn head(out: &mut String, writer: &Writer<'_>, resolved_faults: &[&ResolvedFault], parts: &[Part]) -> std::fmt::Result {
     writeln!(
         out,
         "#!/bin/sh\n# {}: faults for hosts that ssh reaches as root. Read it before you run it.\n#",
         writer.title()
     )?;
-    for (_, timed) in
-        writer.schedule.faults.iter().enumerate().filter(|(index, _)| deeds.iter().any(|deed| deed.fault == *index))
+    for (_, timed) in writer
+        .schedule
+        .faults
+        .iter()
+        .enumerate()
+        .filter(|(index, _)| resolved_faults.iter().any(|resolved_fault| resolved_fault.fault == *index))
     {
         writeln!(out, "#   {}", comment(&timed.text(writer.scenario)))?;
     }

@@ -49,16 +49,16 @@ struct Step {
 }
 
 /// Compiles the faults, and notes those that are skipped or approximated.
-pub(super) fn parts(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> Vec<Part> {
+pub(super) fn parts(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) -> Vec<Part> {
     let inventory = inventory(writer);
     let mut steps: BTreeMap<HostId, Vec<Step>> = BTreeMap::new();
     // A periodic fault has many effects but is compiled once. Its id here is its index in the schedule.
     let mut planned: BTreeMap<usize, (&ResolvedFault, Timed)> = BTreeMap::new();
-    for (index, deed) in deeds.iter().enumerate() {
+    for (index, deed) in resolved_faults.iter().enumerate() {
         match &deed.does {
             Does::Host { fault: Fault::HostCrash { .. } | Fault::StallDisk { .. }, .. }
             | Does::Operator(Fault::DeleteController) => {
-                if let Some((host, work)) = own_work(writer, deed, &deeds[..index], deeds) {
+                if let Some((host, work)) = own_work(writer, deed, &resolved_faults[..index], resolved_faults) {
                     let step = Step { at: deed.at, until: deed.end, text: writer.comment(deed), work };
                     steps.entry(host).or_default().push(step);
                 }

@@ -23,16 +23,16 @@ fn cluster() -> Scenario {
 }
 
 /// Merges overlapping intervals: a second cut of the same packets adds nothing.
-fn united(mut times: Vec<(Span, Span)>) -> Vec<(Span, Span)> {
+fn merge_intervals(mut times: Vec<(Span, Span)>) -> Vec<(Span, Span)> {
     times.sort_unstable();
-    let mut united: Vec<(Span, Span)> = Vec::new();
+    let mut merge_intervals: Vec<(Span, Span)> = Vec::new();
     for (at, end) in times {
-        match united.last_mut().filter(|last| at <= last.1) {
+        match merge_intervals.last_mut().filter(|last| at <= last.1) {
             Some(last) => last.1 = last.1.max(end),
-            None => united.push((at, end)),
+            None => merge_intervals.push((at, end)),
         }
     }
-    united
+    merge_intervals
 }
 
 /// Removes settings that have no effect, such as a correlation without jitter or a cell size without a rate.
@@ -55,13 +55,15 @@ fn plain(mut fault: Fault) -> Fault {
 /// Returns the intervals of each effect on each target, regardless of which faults cause it.
 fn meaning(deeds: &[ResolvedFault]) -> BTreeMap<String, Vec<(Span, Span)>> {
     let mut all: BTreeMap<String, Vec<(Span, Span)>> = BTreeMap::new();
-    let mut add = |text: String, deed: &ResolvedFault| {
+    let mut add = |text: String, resolved_fault: &ResolvedFault| {
         // An instantaneous fault has no separate end.
         let momentary = ["ResetConnections", "DeleteController", "Restart"].iter().any(|word| text.contains(word));
-        all.entry(text).or_default().push((deed.at, if momentary { deed.at } else { deed.end }));
+        all.entry(text)
+            .or_default()
+            .push((resolved_fault.at, if momentary { resolved_fault.at } else { resolved_fault.end }));
     };
-    for deed in deeds {
-        match &deed.does {
+    for resolved_fault in deeds {
+        match &resolved_fault.does {
             Does::Packets { pairs, fault } => {
                 let ports = super::resolved::ports(fault);
                 // Ports on either side match, so each side and port may become a separate fault.
@@ -76,15 +78,15 @@ fn meaning(deeds: &[ResolvedFault]) -> BTreeMap<String, Vec<(Span, Span)>> {
                     let both_ends = matches!(fault, Fault::ResetConnections(_));
                     // Both ends of a connection are reset, whichever sent first.
                     let pair = |(a, b): &(HostId, HostId)| if both_ends { (*a.min(b), *a.max(b)) } else { (*a, *b) };
-                    pairs.iter().for_each(|one| add(format!("{:?} {fault:?}", pair(one)), deed));
+                    pairs.iter().for_each(|one| add(format!("{:?} {fault:?}", pair(one)), resolved_fault));
                 }
             }
-            Does::Process { process, fault } => add(format!("{process:?} {fault:?}"), deed),
-            Does::Host { host, fault } => add(format!("{host:?} {fault:?}"), deed),
-            Does::Operator(fault) => add(format!("{fault:?}"), deed),
+            Does::Process { process, fault } => add(format!("{process:?} {fault:?}"), resolved_fault),
+            Does::Host { host, fault } => add(format!("{host:?} {fault:?}"), resolved_fault),
+            Does::Operator(fault) => add(format!("{fault:?}"), resolved_fault),
         }
     }
-    all.into_iter().map(|(what, times)| (what, united(times))).collect()
+    all.into_iter().map(|(what, times)| (what, merge_intervals(times))).collect()
 }
 
 /// Rounds the schedule up to whole seconds, which some tools require.
@@ -111,18 +113,18 @@ fn called(scenario: &Scenario) -> (Options, Given) {
 /// Returns the schedule without the faults that the export skips or approximates.
 fn exactly_exportable(target: Target, scenario: &Scenario, mut schedule: Schedule, options: &Options) -> Schedule {
     loop {
-        let told = write(target, scenario, &schedule, options).notes;
+        let reported = write(target, scenario, &schedule, options).notes;
         // A script's own list of faults is exact, and a caveat about the tool changes nothing that is written.
         let is_listed = matches!(target, Target::Shell | Target::ChaosToolkit);
         let is_caveat = |why: &str| {
             [super::DEFAULT_QUEUE, "assumes that", "`rate` needs"].iter().any(|start| why.starts_with(start))
         };
-        let told = told.iter().filter(|note| note.missing || !(is_listed || is_caveat(&note.why)));
-        let told: BTreeSet<usize> = told.map(|note| note.fault).collect();
-        if told.is_empty() {
+        let reported = reported.iter().filter(|note| note.missing || !(is_listed || is_caveat(&note.why)));
+        let reported: BTreeSet<usize> = reported.map(|note| note.fault).collect();
+        if reported.is_empty() {
             return schedule;
         }
-        let kept = schedule.faults.iter().enumerate().filter(|(index, _)| !told.contains(index));
+        let kept = schedule.faults.iter().enumerate().filter(|(index, _)| !reported.contains(index));
         schedule.faults = kept.map(|(_, timed)| timed.clone()).collect();
     }
 }
@@ -244,7 +246,7 @@ fn faults_that_a_tool_cannot_express_are_reported() {
         let missing: BTreeSet<usize> =
             exported.notes.iter().filter(|note| note.missing).map(|note| note.fault).collect();
         let written: BTreeSet<usize> =
-            deeds.iter().map(|deed| deed.fault).filter(|fault| !missing.contains(fault)).collect();
+            deeds.iter().map(|resolved_fault| resolved_fault.fault).filter(|fault| !missing.contains(fault)).collect();
         assert!(missing.len() >= roles.len(), "{word}");
         assert_eq!(missing.len() + written.len(), schedule.faults.len(), "{word}: {:?}", exported.notes);
     }

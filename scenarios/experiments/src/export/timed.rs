@@ -20,7 +20,7 @@ pub(super) fn script(
     writer: &Writer<'_>,
     head: &str,
     lookup: Lookup,
-    deeds: &[ResolvedFault],
+    resolved_faults: &[ResolvedFault],
     mut calls: Vec<Call>,
 ) -> String {
     calls.sort_by_key(|call| (call.at, call.begins.is_some(), call.begins));
@@ -40,7 +40,9 @@ pub(super) fn script(
         }
         if begins.is_some() && told != begins {
             told = begins;
-            let comment = begins.and_then(|index| deeds.get(index)).map(|deed| writer.comment(deed));
+            let comment = begins
+                .and_then(|index| resolved_faults.get(index))
+                .map(|resolved_fault| writer.comment(resolved_fault));
             script.push_str(&format!("# {}\n", comment.unwrap_or_default()));
         }
         script.push_str(&format!("{text}\n"));

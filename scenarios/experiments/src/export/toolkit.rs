@@ -22,9 +22,9 @@ pub(crate) fn is_rollback(command: &str) -> bool {
 }
 
 /// Writes the file.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
-    let parts = parts(writer, deeds);
-    let script = shell::script(writer, deeds, &parts);
+pub(super) fn write(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) -> String {
+    let parts = parts(writer, resolved_faults);
+    let script = shell::script(writer, resolved_faults, &parts);
     let mut arguments =
         vec!["-c".to_owned(), literal(LAUNCHER), "faultline".to_owned(), "${DEV}".to_owned(), "${DATA}".to_owned()];
     arguments.extend(script.lines().filter(|line| !line.is_empty()).map(literal));

@@ -10,14 +10,14 @@ use super::timed::{Call, script};
 use super::{Writer, quoted};
 
 /// Writes a script.
-pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String {
+pub(super) fn write(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) -> String {
     let mut calls = Vec::new();
-    for (index, deed) in deeds.iter().enumerate() {
-        let Does::Packets { pairs, fault } = &deed.does else {
-            writer.missing(deed, "toxiproxy supports only connection faults");
+    for (index, resolved_fault) in resolved_faults.iter().enumerate() {
+        let Does::Packets { pairs, fault } = &resolved_fault.does else {
+            writer.missing(resolved_fault, "toxiproxy supports only connection faults");
             continue;
         };
-        let Some(toxic) = toxic(writer, deed, fault) else { continue };
+        let Some(toxic) = toxic(writer, resolved_fault, fault) else { continue };
         let deployment = writer.scenario.deployment();
         let all = writer.scenario.topology.hosts.len();
         for (from, to, both) in products(pairs) {
@@ -30,7 +30,7 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String 
                 servers.len() == 1 && clients.len() + 1 == all && near.len() == 1 && far.is_empty();
             if both || !is_all_that_connects {
                 let text = "a proxy affects all connections to a server, and none that the server opens itself";
-                writer.differs(deed, text);
+                writer.differs(resolved_fault, text);
             }
             for process in deployment.processes.iter().filter(|process| servers.contains(&process.host)) {
                 if !process.is_server() {
@@ -42,10 +42,14 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String 
                     let (flag, way) = if upstream { ("--upstream", "up") } else { ("--downstream", "down") };
                     let name = format!("fault-{}-{way}", index + 1);
                     let add = format!("toxiproxy-cli toxic add {flag} -n {name} {toxic} {proxy}");
-                    calls.push(Call { at: deed.at, text: add, begins: Some(index) });
+                    calls.push(Call { at: resolved_fault.at, text: add, begins: Some(index) });
                     calls.push(Call {
                         // A toxic without a duration would be removed before it is added.
-                        at: if deed.end > deed.at { deed.end } else { deed.at + Span::from_secs(1) },
+                        at: if resolved_fault.end > resolved_fault.at {
+                            resolved_fault.end
+                        } else {
+                            resolved_fault.at + Span::from_secs(1)
+                        },
                         text: format!("toxiproxy-cli toxic remove -n {name} {proxy}"),
                         begins: None,
                     });
@@ -54,16 +58,16 @@ pub(super) fn write(writer: &mut Writer<'_>, deeds: &[ResolvedFault]) -> String 
         }
     }
     let head = "toxics for a proxy in front of each server, called as the server: toxiproxy-cli create -l LISTEN -u SERVER broker1";
-    script(writer, head, Lookup::Resolver, deeds, calls)
+    script(writer, head, Lookup::Resolver, resolved_faults, calls)
 }
 
-fn toxic(writer: &mut Writer<'_>, deed: &ResolvedFault, fault: &Fault) -> Option<String> {
+fn toxic(writer: &mut Writer<'_>, resolved_fault: &ResolvedFault, fault: &Fault) -> Option<String> {
     if ports(fault) != Ports::default() {
-        writer.differs(deed, "a proxy covers only one port");
+        writer.differs(resolved_fault, "a proxy covers only one port");
     }
     match fault {
         Fault::Cut { mode: Mode::Silent, .. } => {
-            writer.differs(deed, "the proxy discards data that TCP would retransmit");
+            writer.differs(resolved_fault, "the proxy discards data that TCP would retransmit");
             Some("-t timeout -a timeout=0".to_owned())
         }
         Fault::Cut { mode: Mode::Reset, .. } | Fault::ResetConnections(_) => {
@@ -79,11 +83,11 @@ fn toxic(writer: &mut Writer<'_>, deed: &ResolvedFault, fault: &Fault) -> Option
             if *netem == (Netem { rate: netem.rate, ..Netem::default() }) {
                 return Some(format!("-t bandwidth -a rate={}", (netem.rate? / 8_000).max(1)));
             }
-            writer.missing(deed, "a TCP proxy cannot affect individual packets");
+            writer.missing(resolved_fault, "a TCP proxy cannot affect individual packets");
             None
         }
         _ => {
-            writer.missing(deed, "toxiproxy has no equivalent");
+            writer.missing(resolved_fault, "toxiproxy has no equivalent");
             None
         }
     }

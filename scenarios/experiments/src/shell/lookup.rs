@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 /// Programs that extract the value from the matched line.
-const CUTTERS: &[&str] = &["sed", "cut", "awk", "tr", "xargs"];
+const TEXT_FILTERS: &[&str] = &["sed", "cut", "awk", "tr", "xargs"];
 
 /// Maximum size of a file that is searched, since a loop may repeat the lookup many times.
 const MAX_LENGTH: usize = 50_000;
@@ -13,7 +13,7 @@ pub(super) fn value(commands: &str, files: &BTreeMap<String, String>) -> Option<
     let (search, word_after) = commands.split_once('|')?;
     let cutter = word_after.split_whitespace().next()?;
     let mut words = search.split_whitespace();
-    if words.next()? != "grep" || !CUTTERS.contains(&cutter) {
+    if words.next()? != "grep" || !TEXT_FILTERS.contains(&cutter) {
         return None;
     }
     let mut words = words.filter(|word| !word.starts_with('-'));

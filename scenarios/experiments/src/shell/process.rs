@@ -212,7 +212,7 @@ pub(super) fn signalled(
         }
         "CONT" | "18" => {
             // A final clean-up may resume a process that the script has already resumed.
-            if !shell.timeline.has_been(&Fault::Pause { process: NO_PROCESS }, &whom) {
+            if !shell.timeline.was_applied(&Fault::Pause { process: NO_PROCESS }, &whom) {
                 shell.warn("this resumes a process that the script never paused");
             }
             shell.timeline.set(&paused(&whom), Vec::new(), line);
@@ -245,7 +245,7 @@ fn down_key(whom: &TargetSelector) -> String {
 pub(super) fn down(shell: &mut Shell, line: usize, effect: Effect, is_supervised: bool) {
     let state = down_key(&effect.whom);
     if is_supervised {
-        shell.timeline.fleeting(&state, effect, line);
+        shell.timeline.add_momentary(&state, effect, line);
     } else {
         shell.timeline.set(&state, vec![effect], line);
     }

@@ -151,7 +151,7 @@ impl Interpreter for Shell {
         if self.timeline.now != start {
             return status;
         }
-        if matches!(of, Node::While { condition, .. } if asks_clock(condition)) {
+        if matches!(of, Node::While { condition, .. } if reads_clock(condition)) {
             // A busy loop runs until its deadline, however many iterations that takes.
             self.timeline.wait(Span::from_secs(1));
         } else if of.is_endless_loop() && matches!(self.state.jump, None | Some(Jump::Continue(1))) {
@@ -434,7 +434,7 @@ impl Shell {
 
     /// Runs a pipeline of several commands, as a single command if it has a known form.
     fn pipe(&mut self, commands: &[Simple], expanded: &[Command]) {
-        if let Some((simple, words)) = commands.last().zip(fused(expanded)) {
+        if let Some((simple, words)) = commands.last().zip(fuse_pipeline(expanded)) {
             if self.count_command() {
                 self.dispatch(simple.line, &words);
             }
@@ -529,7 +529,7 @@ impl Shell {
 }
 
 /// Rewrites a pipeline as one command: `A | xargs B` as `B $(A)`, and `A | tee FILE` as `A > FILE`.
-fn fused(commands: &[Command]) -> Option<Vec<String>> {
+fn fuse_pipeline(commands: &[Command]) -> Option<Vec<String>> {
     let (last, before) = commands.split_last()?;
     let first = &before.first()?.words;
     let last: Vec<String> = last.words.iter().skip_while(|word| *word == "sudo").cloned().collect();
@@ -638,7 +638,7 @@ fn is_tests(nodes: &[Node]) -> bool {
 }
 
 /// Returns whether a condition reads the clock.
-fn asks_clock(condition: &[Node]) -> bool {
+fn reads_clock(condition: &[Node]) -> bool {
     let [Node::Pipeline(commands)] = condition else { return false };
     commands.iter().flat_map(|command| &command.words).flatten().any(|part| match part {
         Part::Command(text, _) | Part::Arithmetic(text) => text.contains("date") || text.contains("SECONDS"),

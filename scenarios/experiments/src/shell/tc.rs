@@ -166,7 +166,7 @@ fn discipline(shell: &mut Shell, device: &mut Device, line: usize, verb: &str, w
     }
     let shapes = |at: usize| device.disciplines[at].since == shell.timeline.now && device.disciplines[at].shapes();
     if there.is_some_and(shapes) {
-        shell.timeline.meanwhile();
+        shell.timeline.assume_wait();
     }
     let kind = kind(shell, device, there.filter(|_| verb != "add"), words)?;
     if let Kind::Netem(netem) = &kind {

@@ -642,14 +642,14 @@ docker stop kafka-ui
 ";
     let given = Given::default();
     let placed = onto(&read(text, &given).unwrap(), &cluster(), &given).unwrap();
-    let told: Vec<String> = placed.lines.iter().map(|line| format!("{}: {}", line.line, line.text)).collect();
-    assert_eq!(placed.scenario.faults.len(), 10, "{told:?}");
-    assert!(told[0].contains("50MiB is too small"), "{told:?}");
+    let printed: Vec<String> = placed.lines.iter().map(|line| format!("{}: {}", line.line, line.text)).collect();
+    assert_eq!(placed.scenario.faults.len(), 10, "{printed:?}");
+    assert!(printed[0].contains("50MiB is too small"), "{printed:?}");
     assert!(
-        told[1].starts_with("5: taken with a difference") && told[1].contains("simulating 10 iterations"),
-        "{told:?}"
+        printed[1].starts_with("5: taken with a difference") && printed[1].contains("simulating 10 iterations"),
+        "{printed:?}"
     );
-    assert!(told[3].starts_with("8: not taken: docker stop kafka-ui"), "{told:?}");
+    assert!(printed[3].starts_with("8: not taken: docker stop kafka-ui"), "{printed:?}");
     assert!(placed.assumed.iter().any(|text| text.contains("`kafka-ui` is no server")), "{:?}", placed.assumed);
 }
 

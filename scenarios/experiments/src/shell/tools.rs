@@ -31,7 +31,7 @@ impl Shell {
     }
 
     /// Rewinds the time after an action that ran in the background.
-    pub(crate) fn back_to(&mut self, now: Span) {
+    pub(crate) fn rewind_to(&mut self, now: Span) {
         self.timeline.now = now;
     }
 
@@ -68,18 +68,18 @@ impl Shell {
     }
 
     /// Records an action that is not a shell command. `state` is its timeline key.
-    pub(crate) fn deed(
+    pub(crate) fn tool_action(
         &mut self,
         line: usize,
         words: &str,
         state: &str,
-        deed: std::result::Result<ToolAction, (Severity, String)>,
+        tool_action: std::result::Result<ToolAction, (Severity, String)>,
     ) {
         self.timeline.words = crate::shortened(words);
-        let (verdict, remarks) = match deed {
-            Ok(deed) => {
-                let (mut differences, remarks) = (deed.differences.clone(), deed.remarks.clone());
-                self.does(line, state, ToolAction { remarks: Vec::new(), differences: Vec::new(), ..deed });
+        let (verdict, remarks) = match tool_action {
+            Ok(tool_action) => {
+                let (mut differences, remarks) = (tool_action.differences.clone(), tool_action.remarks.clone());
+                self.does(line, state, ToolAction { remarks: Vec::new(), differences: Vec::new(), ..tool_action });
                 if std::mem::take(&mut self.timeline.assumed) {
                     differences.push(super::ASSUMED_DURATION.to_owned());
                 }
@@ -94,12 +94,12 @@ impl Shell {
     }
 
     /// Starts a tool's faults. They last for their own duration, or else until `state` is ended.
-    pub(super) fn does(&mut self, line: usize, state: &str, deed: ToolAction) {
-        self.remarks.extend(deed.remarks);
-        deed.differences.into_iter().for_each(|text| self.differs(text));
-        match deed.length {
-            Some(length) => deed.effects.into_iter().for_each(|effect| self.timeline.once(effect, length, line)),
-            None => self.timeline.set(state, deed.effects, line),
+    pub(super) fn does(&mut self, line: usize, state: &str, tool_action: ToolAction) {
+        self.remarks.extend(tool_action.remarks);
+        tool_action.differences.into_iter().for_each(|text| self.differs(text));
+        match tool_action.length {
+            Some(length) => tool_action.effects.into_iter().for_each(|effect| self.timeline.once(effect, length, line)),
+            None => self.timeline.set(state, tool_action.effects, line),
         }
     }
 }
@@ -109,8 +109,8 @@ pub(super) fn blade(shell: &mut Shell, line: usize, words: &[String]) -> Result 
     match words.first().map(String::as_str) {
         Some("create" | "c") => {
             let here = shell.here.clone();
-            let deed = blade::create(&words[1..], &here).or_else(refused)?;
-            shell.does(line, &format!("{BLADE}{}", words[1..].join(" ")), deed);
+            let tool_action = blade::create(&words[1..], &here).or_else(refused)?;
+            shell.does(line, &format!("{BLADE}{}", words[1..].join(" ")), tool_action);
             Ok(Done::Taken)
         }
         Some("destroy" | "d") => {
@@ -143,7 +143,7 @@ const PERMANENT: Span = Span::from_secs(24 * 3_600);
 
 /// Simulates a command such as `pumba netem --duration 5m delay ...`, which blocks for its duration.
 pub(super) fn pumba(shell: &mut Shell, line: usize, words: &[String]) -> Result {
-    let deed = pumba::run(&pumba_words(words)).or_else(refused)?;
+    let tool_action = pumba::run(&pumba_words(words)).or_else(refused)?;
     let every = match super::command::option(words, &["--interval", "-i"]) {
         Some(text) => {
             Some(seconds(text).ok_or_else(|| format!("`--interval {text}`: expected a duration such as 30s"))?)
@@ -156,19 +156,26 @@ pub(super) fn pumba(shell: &mut Shell, line: usize, words: &[String]) -> Result 
     let from = shell.timeline.now;
     for round in 0..every.map_or(1, |_| ROUNDS) {
         shell.timeline.now = from + every.unwrap_or_default() * round;
-        let deed = deed.clone();
-        match deed.length {
+        let tool_action = tool_action.clone();
+        match tool_action.length {
             Some(length) if length < PERMANENT => {
-                shell.does(line, "", deed);
+                shell.does(line, "", tool_action);
                 shell.timeline.wait(length);
             }
             Some(_) => {
-                shell.does(line, &format!("pumba:{line}:{}", words.join(" ")), ToolAction { length: None, ..deed });
+                shell.does(
+                    line,
+                    &format!("pumba:{line}:{}", words.join(" ")),
+                    ToolAction { length: None, ..tool_action },
+                );
             }
             None => {
                 // A killed or stopped container stays down until it is started, unless the action repeats.
-                shell.remarks.extend(deed.remarks);
-                deed.effects.into_iter().for_each(|effect| super::process::down(shell, line, effect, every.is_some()));
+                shell.remarks.extend(tool_action.remarks);
+                tool_action
+                    .effects
+                    .into_iter()
+                    .for_each(|effect| super::process::down(shell, line, effect, every.is_some()));
             }
         }
     }
@@ -217,15 +224,15 @@ pub(super) fn unknown(shell: &mut Shell, line: usize, name: &str, words: &[Strin
     let server = if matches!(host, "localhost" | "127.0.0.1") { shell.here.clone() } else { host.to_owned() };
     let route = Route { ports: ports::both(list), both_ways: true, ..Route::default() };
     shell.differs(format!("`{name}` is not a known tool; its effect is inferred from its flags"));
-    let deed = ToolAction::one(Fault::Impair { route, netem }, TargetSelector::named(server));
-    shell.does(line, &format!("{name}:{upstream}"), deed);
+    let tool_action = ToolAction::one(Fault::Impair { route, netem }, TargetSelector::named(server));
+    shell.does(line, &format!("{name}:{upstream}"), tool_action);
     Ok(Done::Taken)
 }
 
 /// Simulates a command such as `toxiproxy-cli toxic add ...`.
 pub(super) fn toxiproxy(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     match toxiproxy::command(words).or_else(refused)? {
-        toxiproxy::Command::Begin(state, deed) => shell.does(line, &state, deed),
+        toxiproxy::Command::Begin(state, tool_action) => shell.does(line, &state, tool_action),
         toxiproxy::Command::End(state) => {
             if shell.timeline.of(&state).is_empty() {
                 shell.warn(
@@ -237,8 +244,8 @@ pub(super) fn toxiproxy(shell: &mut Shell, line: usize, words: &[String]) -> Res
         toxiproxy::Command::Toggle(proxy) => {
             let state = format!("proxy:{proxy}");
             let is_down = !shell.timeline.of(&state).is_empty();
-            let deed = if is_down { ToolAction::default() } else { toxiproxy::down(&proxy) };
-            shell.does(line, &state, deed);
+            let tool_action = if is_down { ToolAction::default() } else { toxiproxy::down(&proxy) };
+            shell.does(line, &state, tool_action);
         }
         toxiproxy::Command::Aside => return Ok(Done::Aside),
     }
@@ -272,10 +279,10 @@ pub(super) fn curl(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         (Some("toxics"), None, "POST") => {
             let (kind, upstream) = (text("type"), text("stream") == "upstream");
             let attribute = |name: &str| body?.get("attributes")?.text(name)?.parse().ok();
-            let deed = toxiproxy::toxic(kind, upstream, proxy, attribute).or_else(refused)?;
+            let tool_action = toxiproxy::toxic(kind, upstream, proxy, attribute).or_else(refused)?;
             let way = if upstream { "upstream" } else { "downstream" };
             let name = if text("name").is_empty() { format!("{kind}_{way}") } else { text("name").to_owned() };
-            shell.does(line, &format!("toxic:{proxy}:{name}"), deed);
+            shell.does(line, &format!("toxic:{proxy}:{name}"), tool_action);
         }
         (None, ..) if text("enabled") == "false" => shell.does(line, &format!("proxy:{proxy}"), toxiproxy::down(proxy)),
         (None, ..) if text("enabled") == "true" => shell.timeline.set(&format!("proxy:{proxy}"), Vec::new(), line),

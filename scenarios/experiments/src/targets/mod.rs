@@ -16,7 +16,7 @@ use super::role_names::{Kind, is_client, is_companion, kind_of, names_a_site, nu
 use super::step::{HERE, TargetSelector};
 
 /// The `--target` value that excludes a name.
-const NOBODY: &str = "nobody";
+const NO_TARGET: &str = "nobody";
 
 /// A name that cannot be resolved in the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -79,7 +79,7 @@ impl<'a> TargetResolver<'a> {
         let servers = self.deployment.own().filter(|process| process.is_server()).map(|process| process.name.as_str());
         let places =
             topology.hosts.iter().map(|host| host.name.as_str()).chain(topology.sites.iter().map(String::as_str));
-        servers.chain(places).chain(["brokers", "zookeepers", "controller", "zk-leader", NOBODY]).collect()
+        servers.chain(places).chain(["brokers", "zookeepers", "controller", "zk-leader", NO_TARGET]).collect()
     }
 
     /// Resolves each name of a selector, omitting excluded ones.
@@ -89,7 +89,7 @@ impl<'a> TargetResolver<'a> {
         let mut found = Vec::new();
         for name in &whom.names {
             if let Some(answer) = self.answers.get(name).or_else(|| self.answers.get(name.rsplit('/').next()?)) {
-                if answer != NOBODY {
+                if answer != NO_TARGET {
                     found.push(self.answered(name, answer)?);
                 }
             } else if name == HERE {
@@ -291,8 +291,8 @@ impl<'a> TargetResolver<'a> {
     pub(super) fn processes(&self, whom: &TargetSelector) -> Result<Vec<ProcessSelector>, Question> {
         let found = self.find(whom, false)?;
         let mut processes: Vec<ProcessSelector> = Vec::new();
-        let everybody = whom.names.is_empty();
-        let all = if everybody { self.nodes() } else { Vec::new() };
+        let targets_all = whom.names.is_empty();
+        let all = if targets_all { self.nodes() } else { Vec::new() };
         for process in found.iter().flat_map(|found| self.servers(found)).chain(all) {
             if !processes.contains(&process) {
                 processes.push(process);
@@ -300,7 +300,7 @@ impl<'a> TargetResolver<'a> {
         }
         let Some(program) = &whom.program else { return Ok(processes) };
         let kind = match (kind_of(program), self.answers.get(program)) {
-            (_, Some(answer)) if answer == NOBODY => return Ok(Vec::new()),
+            (_, Some(answer)) if answer == NO_TARGET => return Ok(Vec::new()),
             (_, Some(answer)) => return Ok(self.servers(&self.answered(program, answer)?)),
             (Some(kind), None) => kind,
             (None, None) if is_companion(program) => {

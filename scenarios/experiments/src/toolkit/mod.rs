@@ -120,7 +120,7 @@ fn wishes(
     end: Span,
 ) -> (Vec<ImportedAssertion>, Vec<[Option<usize>; 3]>) {
     let mut wishes = Vec::new();
-    let mut wish = |is_due: bool, line: usize, check: Check| {
+    let mut assertion = |is_due: bool, line: usize, check: Check| {
         is_due.then(|| {
             wishes.push(ImportedAssertion { line, what: AssertionKind::Check(check) });
             wishes.len() - 1
@@ -130,9 +130,9 @@ fn wishes(
         let Some(check) = check else { return [None; 3] };
         let throughout = Check { until: Some(end), ..check.clone() };
         [
-            wish(asks.before, *line, check.clone().at(Span::ZERO)),
-            wish(asks.during, *line, throughout),
-            wish(asks.after, *line, check.clone().at(end)),
+            assertion(asks.before, *line, check.clone().at(Span::ZERO)),
+            assertion(asks.during, *line, throughout),
+            assertion(asks.after, *line, check.clone().at(end)),
         ]
     });
     let answers = answers.collect();
@@ -208,14 +208,14 @@ impl<'a> Reading<'a> {
             self.source.warn(hypothesis.at, "a hypothesis without probes always holds");
         }
         for probe in probes {
-            let meant = self.meant(probe);
-            match meant.get("tolerance") {
-                Some(tolerance) => tolerance::check_tolerance(&mut self.source, meant, tolerance),
+            let resolved_activity = self.resolved_activity(probe);
+            match resolved_activity.get("tolerance") {
+                Some(tolerance) => tolerance::check_tolerance(&mut self.source, resolved_activity, tolerance),
                 None => self.source.wrong(probe.at, "a probe of the hypothesis needs a `tolerance`"),
             }
-            let name = meant.text("name").unwrap_or_default();
-            let command = self.filled(&meant.get("provider").map(flat).unwrap_or_default());
-            let number = meant.text("tolerance").and_then(|text| text.parse().ok());
+            let name = resolved_activity.text("name").unwrap_or_default();
+            let command = self.filled(&resolved_activity.get("provider").map(flat).unwrap_or_default());
+            let number = resolved_activity.text("tolerance").and_then(|text| text.parse().ok());
             let probe_check = expected::probe_check(&command, number);
             let verdict = match &probe_check {
                 Some(ProbeCheck { difference: None, .. }) => Verdict::Taken,
@@ -224,7 +224,7 @@ impl<'a> Reading<'a> {
             };
             self.looks.push((probe.at.line, probe_check.map(|probe_check| probe_check.check.named(name))));
             self.probes.push(Activity {
-                json: outline::json(meant, &self.source),
+                json: outline::json(resolved_activity, &self.source),
                 refused: refused([&verdict]),
                 at: Span::ZERO,
                 until: Span::ZERO,
@@ -234,7 +234,7 @@ impl<'a> Reading<'a> {
     }
 
     /// Resolves an entry's `ref`, or returns the entry itself.
-    fn meant<'n>(&mut self, activity: &'n Node) -> &'n Node
+    fn resolved_activity<'n>(&mut self, activity: &'n Node) -> &'n Node
     where
         'a: 'n,
     {
@@ -268,7 +268,7 @@ impl<'a> Reading<'a> {
     }
 
     fn activity(&mut self, entry: &'a Node, rolls_back: bool) -> Option<Activity> {
-        let activity = self.meant(entry);
+        let activity = self.resolved_activity(entry);
         self.source.only(activity, ACTIVITY, "an activity");
         let (name, kind) =
             (activity.text("name").unwrap_or_default().to_owned(), activity.text("type").unwrap_or_default());
@@ -304,7 +304,7 @@ impl<'a> Reading<'a> {
         let refused = refused(told.map(|step| &step.verdict));
         let until = self.shell.now();
         if activity.text("background") == Some("true") {
-            self.shell.back_to(now);
+            self.shell.rewind_to(now);
         }
         self.pause(activity, "after");
         Some(Activity { json: outline::json(activity, &self.source), refused, at: now, until })

@@ -50,7 +50,7 @@ pub(super) fn call(
     };
     let title = format!("{module}.{function}");
     if let Some(state) = ended {
-        shell.deed(line, &title, &state, Ok(ToolAction::default()));
+        shell.tool_action(line, &title, &state, Ok(ToolAction::default()));
         return Some(Ok(()));
     }
     // `start_services` ends what `kill_services` started.
@@ -59,7 +59,7 @@ pub(super) fn call(
         && ["start", "resume", "unpause", "reconnect", "heal"].contains(&verb)
     {
         shell.undo(&if package == "chaosaws" { "aws:stop".to_owned() } else { format!("own:{noun}:") }, line);
-        shell.deed(line, &title, "", Ok(ToolAction::default()));
+        shell.tool_action(line, &title, "", Ok(ToolAction::default()));
         return Some(Ok(()));
     }
     if (package, function) == ("chaosk8s", "exec_in_pods") {
@@ -67,7 +67,7 @@ pub(super) fn call(
         shell.at(&pod, line, get(&["cmd"]).unwrap_or_default());
         return Some(Ok(()));
     }
-    let (state, deed) = match package {
+    let (state, tool_action) = match package {
         "chaosk8s" => kubernetes(function, &get)?,
         "chaostoxi" => toxic(function, &get)?,
         "chaosaws" if function == "reboot_msk_broker" => {
@@ -76,8 +76,9 @@ pub(super) fn call(
                 .map(|id| format!("broker{}", id.trim_matches([' ', '[', ']', '"'])))
                 .collect();
             let fault = Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO };
-            let deed = ToolAction::one(fault, TargetSelector { names, ..TargetSelector::default() }).lasting(GRACE);
-            ("aws:msk".to_owned(), Ok(deed))
+            let tool_action =
+                ToolAction::one(fault, TargetSelector { names, ..TargetSelector::default() }).lasting(GRACE);
+            ("aws:msk".to_owned(), Ok(tool_action))
         }
         "chaosaws" => {
             let names = get(&["instance_id", "instance_ids", "asg_names", "az"])?;
@@ -91,8 +92,9 @@ pub(super) fn call(
             };
             let whom = TargetSelector { names, pick, program: None };
             let fault = Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Keep };
-            let deed = ToolAction::one(fault, whom);
-            let deed = if function.starts_with("restart") { deed.lasting(Span::from_secs(60)) } else { deed };
+            let tool_action = ToolAction::one(fault, whom);
+            let tool_action =
+                if function.starts_with("restart") { tool_action.lasting(Span::from_secs(60)) } else { tool_action };
             let known = [
                 "stop_instance",
                 "stop_instances",
@@ -102,11 +104,11 @@ pub(super) fn call(
                 "stop_random_instances",
                 "terminate_random_instances",
             ];
-            (format!("aws:{function}"), known.contains(&function).then_some(Ok(deed))?)
+            (format!("aws:{function}"), known.contains(&function).then_some(Ok(tool_action))?)
         }
         _ => by_name(function, &get, line)?,
     };
-    shell.deed(line, &title, &state, deed);
+    shell.tool_action(line, &title, &state, tool_action);
     Some(Ok(()))
 }
 
@@ -183,18 +185,18 @@ fn kubernetes(function: &str, get: &Get<'_>) -> Option<StateAndAction> {
         let length = get(&["duration"]).and_then(seconds);
         let targets =
             get(&["external_targets"]).into_iter().flat_map(|text| text.split(',')).map(str::to_owned).collect();
-        let deed = ToolAction::on(
+        let tool_action = ToolAction::on(
             Fault::Impair { route, netem },
             whom,
             TargetSelector { names: targets, ..TargetSelector::default() },
         );
-        Ok(ToolAction { length, ..deed })
+        Ok(ToolAction { length, ..tool_action })
     };
     let share = |field: &str| Correlated {
         share: get(&[field, "percent"]).and_then(percent).unwrap_or_default(),
         correlation: get(&["correlation"]).and_then(percent).unwrap_or_default(),
     };
-    let deed = match function {
+    let tool_action = match function {
         "terminate_pods" | "delete_pods" => {
             let count = get(&["qty"]).and_then(|count| count.parse().ok()).unwrap_or(1);
             let is_drawn = get(&["rand"]).is_some_and(|rand| rand.eq_ignore_ascii_case("true"));
@@ -239,7 +241,7 @@ fn kubernetes(function: &str, get: &Get<'_>) -> Option<StateAndAction> {
         _ => return None,
     };
     let is_policy = function.starts_with("deny_all_");
-    Some((if is_policy { function.to_owned() } else { format!("mesh:{name}") }, deed))
+    Some((if is_policy { function.to_owned() } else { format!("mesh:{name}") }, tool_action))
 }
 
 fn toxic(function: &str, get: &Get<'_>) -> Option<StateAndAction> {

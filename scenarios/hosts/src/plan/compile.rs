@@ -65,11 +65,11 @@ impl<'a> PlanContext<'a> {
     /// The active periods of a periodic fault, relative to its beginning.
     pub(super) fn cycles(&self, duration: Span, on: Span, off: Span) -> Result<Vec<(Span, Span)>, String> {
         // The bridge sends an order for each step; an exported script runs them on the host.
-        let most = if self.purpose == Purpose::Export { 10_000 } else { 200 };
+        let max_cycles = if self.purpose == Purpose::Export { 10_000 } else { 200 };
         let period = on + off;
-        if period == Span::ZERO || duration.as_ns() / period.as_ns() >= most || on < Span::from_ms(100) {
+        if period == Span::ZERO || duration.as_ns() / period.as_ns() >= max_cycles || on < Span::from_ms(100) {
             return Err(format!(
-                "the fault cycles too fast: the limit is {most} cycles, each active for at least 100ms"
+                "the fault cycles too fast: the limit is {max_cycles} cycles, each active for at least 100ms"
             ));
         }
         let starts = (0..).map(|cycle| period * cycle).take_while(|start| *start < duration);
@@ -207,9 +207,9 @@ fn actions(
         return Err("a fault on real hosts is always rolled back: replace `for: forever` with a duration".to_owned());
     }
     let (mut all, mut has_effect) = (Vec::new(), false);
-    for cast in role_assignments(&timed.fault, context.deployment)? {
+    for assignment in role_assignments(&timed.fault, context.deployment)? {
         let (scope, text) = scope::of(&timed.fault, context.scenario, context.deployment, |selector| {
-            cast.resolve(selector, context.deployment)
+            assignment.resolve(selector, context.deployment)
         });
         // Under this assignment both ends are the same host. The other assignments still apply.
         let joins_hosts = timed.fault.route().is_some() || matches!(timed.fault, Fault::Partition { .. });
@@ -233,7 +233,7 @@ fn actions(
             | Fault::ResetConnections(_) => cut::actions(timed, &scope.links, context, remarks)?,
             _ => server::actions(timed, &scope, context, remarks)?,
         };
-        all.extend(actions.into_iter().map(|one| (cast.holders.clone(), text.clone(), one)));
+        all.extend(actions.into_iter().map(|one| (assignment.holders.clone(), text.clone(), one)));
     }
     match (all.is_empty(), has_effect) {
         (false, _) => Ok(all),

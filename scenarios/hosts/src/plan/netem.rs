@@ -12,18 +12,18 @@ use faultline_types::time::Span;
 /// packets.
 const QUEUE: u32 = 1_000_000;
 /// tc before 6.9 stores delays as a 32-bit count of 64 ns ticks.
-const LONGEST_DELAY: Span = Span::from_secs(274);
+const MAX_DELAY: Span = Span::from_secs(274);
 /// The kernel silently clamps jitter to this value.
-const LONGEST_JITTER: Span = Span::from_ms(2_147);
+const MAX_JITTER: Span = Span::from_ms(2_147);
 /// A rate faster than any link. Its only effect is to preserve packet order.
 const IN_ORDER: &str = "rate 100gbit";
 
 /// Returns the arguments that follow `netem`.
 pub(super) fn arguments(netem: &Netem) -> Result<String, String> {
-    if netem.delay > LONGEST_DELAY {
+    if netem.delay > MAX_DELAY {
         return Err("tc supports delays of at most 274s".to_owned());
     }
-    if netem.jitter > LONGEST_JITTER {
+    if netem.jitter > MAX_JITTER {
         return Err("the kernel supports jitter of at most 2.147s".to_owned());
     }
     if netem.distribution != Distribution::Uniform && netem.delay == Span::ZERO {

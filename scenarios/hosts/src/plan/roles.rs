@@ -42,19 +42,19 @@ pub(super) fn role_assignments(fault: &Fault, deployment: &Deployment) -> Result
             }
             _ => deployment.brokers().map(|(_, process)| process).collect(),
         };
-        let with = |cast: &Vec<_>| -> Vec<Vec<_>> {
-            candidates.iter().map(|process| [&cast[..], &[(selector, *process)]].concat()).collect()
+        let with = |assignment: &Vec<_>| -> Vec<Vec<_>> {
+            candidates.iter().map(|process| [&assignment[..], &[(selector, *process)]].concat()).collect()
         };
         role_assignments = role_assignments.iter().flat_map(with).collect();
         if role_assignments.len() > MAX_ASSIGNMENTS {
             return Err("the fault targets too many roles at once".to_owned());
         }
     }
-    let cast = |cast: Vec<(ProcessSelector, ProcessId)>| {
+    let assignment = |assignment: Vec<(ProcessSelector, ProcessId)>| {
         let holder = |(role, process)| Holder { role: word(role), process: deployment.name(process).to_owned() };
-        RoleAssignment { holders: cast.iter().copied().map(holder).collect(), roles: cast }
+        RoleAssignment { holders: assignment.iter().copied().map(holder).collect(), roles: assignment }
     };
-    Ok(role_assignments.into_iter().map(cast).collect())
+    Ok(role_assignments.into_iter().map(assignment).collect())
 }
 
 /// Returns the single-word name of a role.

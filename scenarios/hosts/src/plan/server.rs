@@ -162,13 +162,13 @@ fn on_processes(
 fn on_hosts(
     hosts: &[HostId],
     context: &PlanContext<'_>,
-    deeds: impl Fn(&RealHost) -> Result<Vec<HostAction>, String>,
+    host_actions: impl Fn(&RealHost) -> Result<Vec<HostAction>, String>,
 ) -> Result<Vec<PlacedAction>, String> {
     let mut actions = Vec::new();
     for host in hosts {
         let name = context.scenario.topology.host_name(*host);
         let real = context.host(*host).ok_or_else(|| format!("{name} is not in the inventory"))?;
-        actions.extend(deeds(real)?.into_iter().map(|deed| PlacedAction::new(*host, deed)));
+        actions.extend(host_actions(real)?.into_iter().map(|deed| PlacedAction::new(*host, deed)));
     }
     Ok(actions)
 }

@@ -23,12 +23,12 @@ impl Shell {
 }
 
 /// Renders the commands of step `number`.
-pub fn shell(number: usize, deed: &HostAction, purpose: Purpose) -> Shell {
+pub fn shell(number: usize, host_action: &HostAction, purpose: Purpose) -> Shell {
     // An export's rules and filters contain variables to expand, and no text of the user's.
     let expands = purpose == Purpose::Export;
     let directory_word = |directory: &str| if expands { "\"$DISK\"".to_owned() } else { quoted(directory) };
     let need = |words: &str| vec![words.to_owned()];
-    match deed {
+    match host_action {
         HostAction::Filter { rules, silences } => {
             let chain = format!("inet faultline step_{number}");
             let rules: String = rules.iter().map(|rule| format!("add rule {chain} {rule}\n")).collect();

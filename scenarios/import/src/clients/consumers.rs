@@ -13,7 +13,7 @@ pub(super) const GROUP: &str = "group.id";
 pub(super) const RACK: &str = "client.rack";
 const ASSIGNORS: &str = "partition.assignment.strategy";
 /// Name of the group if `group.id` is a placeholder.
-const SOME_GROUP: &str = "consumers";
+const DEFAULT_GROUP: &str = "consumers";
 
 /// Whether a simulated consumer reads the Java property `name`.
 pub(super) fn reads(name: &str) -> bool {
@@ -82,7 +82,7 @@ fn join_group(scenario: &mut Scenario, setting: &Setting<'_>, findings: &mut Fin
     }
     let mut name = setting.value.as_str();
     if has_placeholder(name) {
-        name = SOME_GROUP;
+        name = DEFAULT_GROUP;
         findings.assume(setting.place, format!("`{GROUP}` is a placeholder; the group is called `{name}`"));
     }
     scenario.workload.consumers.iter_mut().for_each(|entry| entry.group = Some(Group(name.into())));

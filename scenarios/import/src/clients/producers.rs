@@ -65,8 +65,8 @@ fn resolve_idempotence(config: &mut ProducerConfig, settings: &Settings<'_>, fin
 
 /// Makes the delivery timeout cover one request, as `KafkaProducer.configureDeliveryTimeout` demands.
 fn resolve_timeouts(config: &mut ProducerConfig, settings: &Settings<'_>, findings: &mut Findings) {
-    let least = config.linger_ms.saturating_add(config.request_timeout_ms);
-    if config.delivery_timeout_ms >= least {
+    let min_timeout_ms = config.linger_ms.saturating_add(config.request_timeout_ms);
+    if config.delivery_timeout_ms >= min_timeout_ms {
         return;
     }
     match settings.get("delivery.timeout.ms") {
@@ -77,10 +77,10 @@ fn resolve_timeouts(config: &mut ProducerConfig, settings: &Settings<'_>, findin
         Some(given) => {
             let expected = match settings.is_librdkafka {
                 true => format!("more than `linger.ms`, {}", config.linger_ms),
-                false => format!("at least `linger.ms` + `request.timeout.ms`, {least}"),
+                false => format!("at least `linger.ms` + `request.timeout.ms`, {min_timeout_ms}"),
             };
             findings.invalid(given.place, &given.written, &given.value, &expected);
         }
-        None => config.delivery_timeout_ms = least,
+        None => config.delivery_timeout_ms = min_timeout_ms,
     }
 }

@@ -279,9 +279,9 @@ pub(super) fn check(source: &Source, scenario: &Scenario, mirror: &Mirror, findi
     if factor as usize > brokers.len() {
         let message = format!("`replication.factor` is {factor}, but cluster {name} has {} brokers", brokers.len());
         findings.error(source.place("replication.factor"), message);
-    } else if let Some(least) = scenario.unreachable_min_isr(mirror) {
+    } else if let Some(min_isr) = scenario.unreachable_min_isr(mirror) {
         let message = format!(
-            "`replication.factor` is {factor}, but cluster {name} has `min.insync.replicas` {least}: before \
+            "`replication.factor` is {factor}, but cluster {name} has `min.insync.replicas` {min_isr}: before \
              Kafka 3.7 nothing could be written to the remote topics"
         );
         findings.error(source.place("replication.factor"), message);

@@ -242,7 +242,7 @@ impl<'a> File<'a> {
     pub(super) fn report_unread(&self, findings: &mut Findings) {
         for line in self.lines.iter().filter(|line| !self.read.contains(line.key)) {
             let (key, place) = (line.key, self.source.place(line.key));
-            let Some(flow) = self.flow_meant(line) else { continue };
+            let Some(flow) = self.intended_flow(line) else { continue };
             match (line.scope, line.rest, line.reader) {
                 (Scope::Top, "clusters" | "enabled", _)
                 | (Scope::Cluster(_), "bootstrap.servers", _)
@@ -261,7 +261,7 @@ impl<'a> File<'a> {
     }
 
     /// The enabled flow that a line is most likely meant for. `None` if the line is for a flow that is switched off.
-    fn flow_meant(&self, line: &Line<'_>) -> Option<Flow<'a>> {
+    fn intended_flow(&self, line: &Line<'_>) -> Option<Flow<'a>> {
         let flows = || self.flows.iter().copied();
         match line.scope {
             Scope::Flow(named) => flows().find(|flow| *flow == named),

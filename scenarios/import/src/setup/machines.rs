@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_scenario::limits;
 use faultline_types::zk::release::ZooKeeperRelease;
 
-use super::paths::{self, is_configuration, likeness, name};
+use super::paths::{self, common_suffix_len, is_configuration, name};
 use super::shipped;
 use super::text::{Origin, Text};
 use crate::images::Image;
@@ -120,7 +120,7 @@ impl<'a> Machines<'a> {
         self.zookeeper = self.zookeeper.or_else(|| word.contains("zookeeper-3.").then(zookeeper).flatten());
     }
 
-    pub(crate) fn stand_in(&mut self, host: &str, kind: Kind, text: Text) {
+    pub(crate) fn install_fallback(&mut self, host: &str, kind: Kind, text: Text) {
         self.stand_ins.retain(|(its, of, _)| its != host || *of != kind);
         self.stand_ins.push((host.to_owned(), kind, text));
     }
@@ -128,8 +128,8 @@ impl<'a> Machines<'a> {
     /// Returns the latest file at `path`, or else the one with the most similar path.
     fn find(&self, host: &str, path: &str) -> Option<&Stored> {
         let own = self.files.iter().filter(|file| file.host == host);
-        let alike = own.filter_map(|file| Some(((file.path == path, likeness(&file.path, path)?), file)));
-        alike.max_by_key(|(likeness, _)| *likeness).map(|(_, file)| file)
+        let alike = own.filter_map(|file| Some(((file.path == path, common_suffix_len(&file.path, path)?), file)));
+        alike.max_by_key(|(common_suffix_len, _)| *common_suffix_len).map(|(_, file)| file)
     }
 
     /// Returns whether a file is known to exist.
@@ -139,9 +139,10 @@ impl<'a> Machines<'a> {
 
     /// Returns the user's file that corresponds to a path on a host. `by` is the command that refers to it.
     pub(crate) fn user_file(&mut self, path: &str, by: &Origin) -> Option<Text> {
-        let alike = self.named.iter().filter_map(|(file, text)| Some((likeness(file, path)?, *file, *text)));
-        let named =
-            alike.max_by_key(|(likeness, ..)| *likeness).map(|(_, file, text)| (file.to_owned(), text.to_owned()));
+        let alike = self.named.iter().filter_map(|(file, text)| Some((common_suffix_len(file, path)?, *file, *text)));
+        let named = alike
+            .max_by_key(|(common_suffix_len, ..)| *common_suffix_len)
+            .map(|(_, file, text)| (file.to_owned(), text.to_owned()));
         // The project directory has another name on the host, such as `/vagrant`.
         let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
         let ends = (parts.len().saturating_sub(4)..parts.len()).map(|from| parts[from..].join("/"));
@@ -181,7 +182,7 @@ impl<'a> Machines<'a> {
         if let Some(stored) = stored.filter(|stored| stored.path == path || !is_beside) {
             return Some(stored.text);
         }
-        let text = self.stood_in(host, path).or_else(|| self.user_file(path, by)).or_else(|| {
+        let text = self.fallback_text(host, path).or_else(|| self.user_file(path, by)).or_else(|| {
             let text = Text::written(&shipped::file(path, self.kafka.as_ref())?, by);
             Some(Text { is_shipped: true, ..text })
         })?;
@@ -189,7 +190,7 @@ impl<'a> Machines<'a> {
         Some(text)
     }
 
-    fn stood_in(&self, host: &str, path: &str) -> Option<Text> {
+    fn fallback_text(&self, host: &str, path: &str) -> Option<Text> {
         let kind = kind_of_options(path, &shipped::file(path, None)?)?;
         self.stand_ins.iter().find(|(its, of, _)| its == host && *of == kind).map(|(.., text)| text.clone())
     }

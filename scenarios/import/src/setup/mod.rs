@@ -80,7 +80,7 @@ pub(super) fn read(
         }
         taken.extend(machines.taken.iter().cloned());
         (kafka, zookeeper) = (machines.kafka.clone(), zookeeper.or(machines.zookeeper));
-        tell(&machines, others.iter().map(|(file, _)| *file), &mut found);
+        report_findings(&machines, others.iter().map(|(file, _)| *file), &mut found);
     }
     if brokers.is_empty() && ensemble.is_empty() {
         findings.merge_errors_and_assumptions(found);
@@ -97,7 +97,11 @@ pub(super) fn read(
 }
 
 /// Reports the commands that were skipped, and the files that were read although the user did not give them.
-pub(super) fn tell<'a>(machines: &Machines<'_>, named: impl Iterator<Item = &'a str>, findings: &mut Findings) {
+pub(super) fn report_findings<'a>(
+    machines: &Machines<'_>,
+    named: impl Iterator<Item = &'a str>,
+    findings: &mut Findings,
+) {
     findings.assumptions.extend(machines.remarks.iter().cloned());
     let named: Vec<String> = named.map(super::project::normal).collect();
     let is_new = |file: &&String| !named.contains(&super::project::normal(file));

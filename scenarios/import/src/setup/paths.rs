@@ -10,7 +10,7 @@ pub(crate) fn name(path: &str) -> &str {
 }
 
 /// Returns whether a file is in the directory in which Kafka ships its KRaft configuration.
-pub(super) fn is_of_kraft(path: &str) -> bool {
+pub(super) fn is_kraft_config(path: &str) -> bool {
     path.rsplit('/').nth(1) == Some("kraft")
 }
 
@@ -45,7 +45,7 @@ pub(super) fn within(folder: &str, path: &str) -> String {
 }
 
 /// Returns the number of trailing components that two paths share, if they may refer to the same file.
-pub(super) fn likeness(a: &str, b: &str) -> Option<usize> {
+pub(super) fn common_suffix_len(a: &str, b: &str) -> Option<usize> {
     let pairs = || a.rsplit('/').zip(b.rsplit('/'));
     let is_as_deep = a.split('/').count() == b.split('/').count();
     // `kafka` may be a link to `kafka_2.13-3.6.1`, but `node1` is not `node2`.
@@ -54,7 +54,8 @@ pub(super) fn likeness(a: &str, b: &str) -> Option<usize> {
     let is_other = |(a, b): (&str, &str)| a != b && is_plain(a) && is_plain(b) && letters(a) == letters(b);
     let differing: Vec<(&str, &str)> = pairs().filter(|(a, b)| a != b).collect();
     let is_sibling = is_as_deep && matches!(differing[..], [(a, b)] if is_plain(a) && is_plain(b));
-    let may_be = name(a) == name(b) && is_of_kraft(a) == is_of_kraft(b) && !is_sibling && !pairs().any(is_other);
+    let may_be =
+        name(a) == name(b) && is_kraft_config(a) == is_kraft_config(b) && !is_sibling && !pairs().any(is_other);
     may_be.then(|| pairs().take_while(|(a, b)| a == b).count())
 }
 
@@ -68,6 +69,6 @@ fn one_file_may_have_several_paths() {
         ("node1/config/a", "/srv/node2/config/a", None),
         ("config/kraft/a", "/opt/config/a", None),
     ] {
-        assert_eq!(likeness(a, b), expected, "{a} {b}");
+        assert_eq!(common_suffix_len(a, b), expected, "{a} {b}");
     }
 }

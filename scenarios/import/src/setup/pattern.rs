@@ -168,8 +168,9 @@ fn translate(text: &str, dialect: Dialect) -> Option<String> {
 /// Parses the text after the `{` of `{2}`, `{2,}` or `{2,5}`. Returns the bounds and the remaining text.
 fn interval(text: &str, is_extended: bool) -> Option<(&str, &str)> {
     let (bounds, rest) = text.split_once(if is_extended { "}" } else { "\\}" })?;
-    let (least, most) = bounds.split_once(',').unwrap_or((bounds, ""));
-    (least.parse::<u8>().is_ok() && (most.is_empty() || most.parse::<u8>().is_ok())).then_some((bounds, rest))
+    let (min_repeats, max_repeats) = bounds.split_once(',').unwrap_or((bounds, ""));
+    (min_repeats.parse::<u8>().is_ok() && (max_repeats.is_empty() || max_repeats.parse::<u8>().is_ok()))
+        .then_some((bounds, rest))
 }
 
 /// Translates the rest of a bracket expression.

@@ -1,6 +1,6 @@
 //! The default configuration files of Kafka and ZooKeeper, reduced to their active and commented-out properties.
 
-use super::paths::{is_of_kraft, name};
+use super::paths::{is_kraft_config, name};
 use crate::release::Named;
 
 const WITH_ZOOKEEPER: &str = "\
@@ -10,13 +10,13 @@ broker.id=0
 #listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL
 ";
 /// Additional commented-out properties in versions before 0.10.
-const OF_OLD: &str = "\
+const PRE_0_10_PROPERTIES: &str = "\
 #port=9092
 #host.name=localhost
 #advertised.host.name=<hostname routable by clients>
 #advertised.port=<port accessible by clients>
 ";
-const OF_ALL: &str = "\
+const COMMON_PROPERTIES: &str = "\
 num.network.threads=3
 num.io.threads=8
 socket.send.buffer.bytes=102400
@@ -34,7 +34,7 @@ log.retention.hours=168
 log.segment.bytes=1073741824
 log.retention.check.interval.ms=300000
 ";
-const OF_KRAFT_BROKER: &str = "\
+const KRAFT_BROKER_PROPERTIES: &str = "\
 inter.broker.listener.name=PLAINTEXT
 advertised.listeners=PLAINTEXT://localhost:9092
 listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL
@@ -63,21 +63,21 @@ pub(super) fn file(path: &str, release: Option<&Named>) -> Option<String> {
         let folder = if roles.contains(',') { "combined" } else { roles };
         format!(
             "process.roles={roles}\nnode.id={id}\ncontroller.quorum.{quorum}\nlisteners={listeners}\n\
-             controller.listener.names=CONTROLLER\n{more}log.dirs=/tmp/kraft-{folder}-logs\n{OF_ALL}"
+             controller.listener.names=CONTROLLER\n{more}log.dirs=/tmp/kraft-{folder}-logs\n{COMMON_PROPERTIES}"
         )
     };
     Some(match name(path) {
-        "server.properties" if is_of_kraft(path) || is_later => {
-            node("broker,controller", 1, "PLAINTEXT://:9092,CONTROLLER://:9093", OF_KRAFT_BROKER)
+        "server.properties" if is_kraft_config(path) || is_later => {
+            node("broker,controller", 1, "PLAINTEXT://:9092,CONTROLLER://:9093", KRAFT_BROKER_PROPERTIES)
         }
-        "broker.properties" => node("broker", 2, "PLAINTEXT://localhost:9092", OF_KRAFT_BROKER),
+        "broker.properties" => node("broker", 2, "PLAINTEXT://localhost:9092", KRAFT_BROKER_PROPERTIES),
         "controller.properties" => node("controller", 1, "CONTROLLER://:9093", ""),
         "server.properties" => {
             // The oldest supported version represents all earlier ones.
-            let old = if is_before("0.11.0.1") { OF_OLD } else { "" };
+            let old = if is_before("0.11.0.1") { PRE_0_10_PROPERTIES } else { "" };
             let timeout = if is_before("2.5.0") { 6000 } else { 18000 };
             format!(
-                "{WITH_ZOOKEEPER}{old}log.dirs=/tmp/kafka-logs\n{OF_ALL}zookeeper.connect=localhost:2181\n\
+                "{WITH_ZOOKEEPER}{old}log.dirs=/tmp/kafka-logs\n{COMMON_PROPERTIES}zookeeper.connect=localhost:2181\n\
                  zookeeper.connection.timeout.ms={timeout}\ngroup.initial.rebalance.delay.ms=0\n"
             )
         }

@@ -20,7 +20,7 @@ const WITNESS: &str = "witness";
 /// One-way latency between new availability zones.
 const ZONE_DELAY: Span = Span::from_ms(1);
 /// Lowest timeout that is proposed. Below it, a GC pause looks like a failure.
-const SHORTEST_TIMEOUT_MS: u64 = 4_000;
+const MIN_TIMEOUT_MS: u64 = 4_000;
 
 /// A change of a cluster's settings or topology.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -124,7 +124,7 @@ impl Change {
     }
 
     /// Describes the trade-off of the change that the simulation does not measure.
-    pub fn price(&self, cluster: &Scenario) -> Option<String> {
+    pub fn trade_off(&self, cluster: &Scenario) -> Option<String> {
         Some(match self {
             Self::Setting { key: "min.insync.replicas", value } => {
                 format!(
@@ -171,7 +171,7 @@ pub(super) fn proposals(cluster: &Scenario, causes: &[CauseId], max_outage: Span
     };
     let shorter = |key: &'static str| {
         let now: u64 = cluster.setting_values().get(key)?.split(", ").filter_map(|value| value.parse().ok()).max()?;
-        let lower = (now / 2).min(max_outage.as_ms() / 2).max(SHORTEST_TIMEOUT_MS);
+        let lower = (now / 2).min(max_outage.as_ms() / 2).max(MIN_TIMEOUT_MS);
         (lower < now).then(|| set(key, &lower))
     };
     let session = if cluster.is_kraft() { "broker.session.timeout.ms" } else { "zookeeper.session.timeout.ms" };

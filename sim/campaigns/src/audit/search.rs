@@ -9,7 +9,7 @@ use super::change::{Change, proposals};
 use super::{Audit, Interrupted, Outcome, failure};
 
 /// Maximum number of cluster variants that one search simulates.
-pub const MOST_CANDIDATES: usize = 40;
+pub const MAX_CANDIDATES: usize = 40;
 
 /// Changes that were simulated and met the goal.
 #[derive(Clone, Debug)]
@@ -29,7 +29,7 @@ pub struct Search {
     pub recommendation: Option<Recommendation>,
     /// Number of variants that were simulated.
     pub tried: usize,
-    /// Whether it stopped at [`MOST_CANDIDATES`] with candidates left.
+    /// Whether it stopped at [`MAX_CANDIDATES`] with candidates left.
     pub hit_limit: bool,
 }
 
@@ -56,7 +56,7 @@ impl Audit<'_> {
                     queue.insert((all.iter().map(Change::cost).sum(), seen.len()), (all, next));
                 }
             }
-            search.hit_limit = search.tried == MOST_CANDIDATES && !queue.is_empty();
+            search.hit_limit = search.tried == MAX_CANDIDATES && !queue.is_empty();
             let Some((_, next)) = queue.pop_first().filter(|_| !search.hit_limit) else { return Ok(search) };
             (changes, current) = next;
             search.tried += 1;

@@ -30,7 +30,7 @@ pub enum CampaignEvent {
 struct Work<'a> {
     spec: &'a Spec,
     is_done: &'a (dyn Fn(u64) -> bool + Sync),
-    next_world: AtomicU64,
+    next_configuration: AtomicU64,
     stop: &'a AtomicBool,
 }
 
@@ -38,7 +38,7 @@ impl Work<'_> {
     /// Returns the next configuration that has seeds left, with those seeds; `None` when all are done.
     fn next(&self) -> Option<(u64, Vec<u64>)> {
         while !self.stop.load(Ordering::Relaxed) {
-            let world = self.next_world.fetch_add(1, Ordering::Relaxed);
+            let world = self.next_configuration.fetch_add(1, Ordering::Relaxed);
             let share = self.spec.configuration.seeds_per_world();
             let first = world.checked_mul(share)?;
             if self.spec.to.is_some_and(|to| to <= first) {
@@ -69,21 +69,21 @@ pub fn run<R: Runner, E>(
     stop: &AtomicBool,
     on_progress: &mut dyn FnMut(CampaignEvent) -> Result<(), E>,
 ) -> Result<(), E> {
-    let work = Work { spec, is_done, next_world: AtomicU64::new(spec.world_of(spec.from)), stop };
+    let work = Work { spec, is_done, next_configuration: AtomicU64::new(spec.world_of(spec.from)), stop };
     std::thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
         for _ in 0..jobs.max(1) {
             let (sender, work) = (sender.clone(), &work);
-            scope.spawn(move || run_worlds(swarm, runner, work, &sender));
+            scope.spawn(move || run_configurations(swarm, runner, work, &sender));
         }
         drop(sender);
         loop {
-            let news = match receiver.recv_timeout(TICK) {
+            let event = match receiver.recv_timeout(TICK) {
                 Ok((result, record)) => CampaignEvent::Finished(result, record),
                 Err(RecvTimeoutError::Timeout) => CampaignEvent::Tick,
                 Err(RecvTimeoutError::Disconnected) => return Ok(()),
             };
-            if let Err(error) = on_progress(news) {
+            if let Err(error) = on_progress(event) {
                 stop.store(true, Ordering::Relaxed);
                 return Err(error);
             }
@@ -93,7 +93,7 @@ pub fn run<R: Runner, E>(
 
 type Sender = mpsc::Sender<(CaseResult, Option<Box<Record>>)>;
 
-fn run_worlds<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sender: &Sender) {
+fn run_configurations<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sender: &Sender) {
     while let Some((world, seeds)) = work.next() {
         tracing::debug!(configuration = world, "warming up");
         let scenario = Arc::new(swarm.world(world));

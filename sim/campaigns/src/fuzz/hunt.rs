@@ -137,8 +137,8 @@ fn random<R: Runner>(
         let part = Spec { from, to: Some(from + block), ..spec.clone() };
         let mut ran = BTreeMap::new();
         let before = hunt.schedules;
-        let Ok(()) = campaign::run(&part, swarm, runner, jobs, &|_| false, stop, &mut |news| {
-            if let CampaignEvent::Finished(result, record) = news {
+        let Ok(()) = campaign::run(&part, swarm, runner, jobs, &|_| false, stop, &mut |event| {
+            if let CampaignEvent::Finished(result, record) = event {
                 ran.insert(result.seed, (result, record));
                 on_run(before + ran.len() as u64);
             }
@@ -157,25 +157,25 @@ fn guided<R: Runner>(
     on_run: &mut dyn FnMut(u64),
 ) -> Hunt {
     /// Stops a search that has reached its limits.
-    struct Enough;
+    struct LimitReached;
 
     let whole = Spec { to: Some(spec.from + limits.within), ..spec.clone() };
     let hunt = std::cell::RefCell::new(Hunt::default());
-    let (Ok(()) | Err(Enough)) = guided::run(
+    let (Ok(()) | Err(LimitReached)) = guided::run(
         (&whole, swarm),
         runner,
         jobs,
         &mut Corpus::default(),
         (&|_| false, stop),
-        &mut |news| {
-            if let CampaignEvent::Finished(result, record) = news {
+        &mut |event| {
+            if let CampaignEvent::Finished(result, record) = event {
                 let mut hunt = hunt.borrow_mut();
                 hunt.add(spec.from, (result, record), target);
                 on_run(hunt.schedules);
             }
             Ok(())
         },
-        &mut |_, _| if hunt.borrow().is_over(limits) { Err(Enough) } else { Ok(()) },
+        &mut |_, _| if hunt.borrow().is_over(limits) { Err(LimitReached) } else { Ok(()) },
     );
     hunt.into_inner()
 }

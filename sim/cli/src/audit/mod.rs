@@ -26,7 +26,7 @@ use super::{Exit, Failure, gate, input, output, plan, repeat};
 /// Maximum number of seeds per failure.
 const MAX_SEEDS: u64 = 1_000;
 /// Longest outage that a goal may allow. Every failure is simulated for longer than that.
-const LONGEST_GOAL: Span = Span::from_secs(3_600);
+const MAX_GOAL_OUTAGE: Span = Span::from_secs(3_600);
 /// Partitions per broker in the default workload, so that every broker leads and follows.
 const PARTITIONS_PER_BROKER: usize = 2;
 
@@ -159,7 +159,7 @@ fn prepare(scenario: Scenario, args: &AuditArgs) -> Result<Scenario, Failure> {
             "--duration: the failures of an audit last as long as --max-outage requires".to_owned(),
         ));
     }
-    if args.max_outage > LONGEST_GOAL {
+    if args.max_outage > MAX_GOAL_OUTAGE {
         return Err(Failure::Input("--max-outage: expected at most 1h".to_owned()));
     }
     let mut cluster = failure::without_faults(&scenario);

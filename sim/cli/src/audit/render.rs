@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_campaigns::audit::change::Change;
 use faultline_campaigns::audit::failure::{Kind, length};
-use faultline_campaigns::audit::search::{MOST_CANDIDATES, Recommendation, Search, meets_goal};
+use faultline_campaigns::audit::search::{MAX_CANDIDATES, Recommendation, Search, meets_goal};
 use faultline_campaigns::audit::{Goal, Outcome};
 use faultline_report::page::Command;
 use faultline_report::page::sheet::{self, Cell, Grid, Part, Row, Sheet, Tone};
@@ -86,7 +86,7 @@ impl Findings<'_> {
 
     fn no_fix(&self) -> String {
         let limit =
-            if self.search.hit_limit { format!("; the search stops at {MOST_CANDIDATES}") } else { String::new() };
+            if self.search.hit_limit { format!("; the search stops at {MAX_CANDIDATES}") } else { String::new() };
         format!(
             "None found: no change of settings, voters or brokers met the goal ({} simulated{limit}).",
             many(self.search.tried as u64, "variant")
@@ -155,12 +155,12 @@ impl Findings<'_> {
         [
             ("Change", changes),
             ("Effect", compared.collect()),
-            ("Price", self.price(found)),
+            ("Price", self.trade_off(found)),
             ("Edit", self.edits.iter().map(ToString::to_string).collect()),
         ]
     }
 
-    fn price(&self, found: &Recommendation) -> Vec<String> {
+    fn trade_off(&self, found: &Recommendation) -> Vec<String> {
         let latency = |matrix: &[Outcome]| about(matrix.iter().map(|it| it.latency_ns).max().unwrap_or_default());
         let added =
             found.changes.iter().filter(|it| matches!(it, Change::AddVoter { .. } | Change::AddBroker { .. })).count();
@@ -168,8 +168,8 @@ impl Findings<'_> {
             format!("latency: median write {} -> {}", latency(self.matrix), latency(&found.matrix)),
             if added == 0 { "machines: none added".to_owned() } else { format!("machines: {added} more") },
         ];
-        for price in found.changes.iter().filter_map(|change| change.price(self.cluster)) {
-            lines.extend((!lines.contains(&price)).then_some(price));
+        for trade_off in found.changes.iter().filter_map(|change| change.trade_off(self.cluster)) {
+            lines.extend((!lines.contains(&trade_off)).then_some(trade_off));
         }
         lines
     }
@@ -183,7 +183,7 @@ impl Findings<'_> {
         let recommendation = self.search.recommendation.as_ref().map(|found| {
             let texts: Vec<String> = found.changes.iter().map(|change| change.text(self.cluster)).collect();
             json!({
-                "type": "recommendation", "changes": found.changes, "text": texts, "price": self.price(found), "edits": self.edits,
+                "type": "recommendation", "changes": found.changes, "text": texts, "price": self.trade_off(found), "edits": self.edits,
                 "after": found.matrix, "scenario": found.cluster.to_yaml(),
             })
         });

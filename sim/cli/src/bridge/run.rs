@@ -77,22 +77,22 @@ pub(super) fn run(args: &RunCommand) -> Result<Exit, Failure> {
     }
     let roles = roles(&args.roles, observed || args.ask.is_some(), &plan)?;
     let (ask, stop) = (args.ask.clone(), campaign::interruptible()?);
-    let mut desk = ConsoleFrontend { out: output::stdout(), format: args.format, roles, ask, stop };
+    let mut frontend = ConsoleFrontend { out: output::stdout(), format: args.format, roles, ask, stop };
     if args.format == Format::Text {
-        write!(desk.out, "{}", overview(&plan))?;
-        desk.out.flush()?;
+        write!(frontend.out, "{}", overview(&plan))?;
+        frontend.out.flush()?;
     }
     if plan.hosts.is_empty() {
         return Err(Failure::Input("no fault of this schedule can be applied to real hosts".to_owned()));
     }
     if !observed {
-        return end(run::run(&plan, &mut desk));
+        return end(run::run(&plan, &mut frontend));
     }
     let (path, file) = new_history(args, &given.scenario.name)?;
     let PlanInputs { scenario, schedule, seed, inventory } = &given;
     let subject = Subject { scenario, schedule, seed: *seed, plan: &plan, inventory };
-    let ended = end(run::run_observed(&subject, file, &mut desk))?;
-    drop(desk);
+    let ended = end(run::run_observed(&subject, file, &mut frontend))?;
+    drop(frontend);
     if ended != Exit::Clean { Ok(ended) } else { tell(args, path) }
 }
 
@@ -121,13 +121,13 @@ fn tell(args: &RunCommand, history: PathBuf) -> Result<Exit, Failure> {
         writeln!(output::stdout(), "\nhistory    {}", history.display())?;
     }
     let output = OutputFlags { format: args.format, no_observations: true, quiet: false, laws: false };
-    let judged = checker::judge(&JudgeArgs { history: history.clone(), output })?;
-    let Some(seeds) = args.compare else { return Ok(judged) };
+    let check_result = checker::judge(&JudgeArgs { history: history.clone(), output })?;
+    let Some(seeds) = args.compare else { return Ok(check_result) };
     if args.format == Format::Text {
         writeln!(output::stdout())?;
     }
     let compared = compare::compare(&CompareArgs { histories: vec![history], seeds, jobs: 0, format: args.format })?;
-    Ok(if judged == Exit::Clean { compared } else { judged })
+    Ok(if check_result == Exit::Clean { compared } else { check_result })
 }
 
 /// Rolls back any faults left on the hosts.
@@ -138,17 +138,17 @@ pub(super) fn clean(args: &CleanCommand) -> Result<Exit, Failure> {
     let inventory = inventory(&args.inventory)?;
     refuse_pods(&args.inventory, &inventory)?;
     let stop = campaign::interruptible()?;
-    let mut desk =
+    let mut frontend =
         ConsoleFrontend { out: output::stdout(), format: Format::Text, roles: BTreeMap::new(), ask: None, stop };
-    end(run::clean(&inventory, &mut desk))
+    end(run::clean(&inventory, &mut frontend))
 }
 
 fn end(result: Result<(), Vec<Trouble>>) -> Result<Exit, Failure> {
-    let Err(troubles) = result else { return Ok(Exit::Clean) };
-    if troubles == [Trouble::Interrupted] {
+    let Err(failures) = result else { return Ok(Exit::Clean) };
+    if failures == [Trouble::Interrupted] {
         return Ok(Exit::Interrupted);
     }
-    Err(Failure::Input(troubles.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")))
+    Err(Failure::Input(failures.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")))
 }
 
 /// Parses the `--role` arguments. Unless `can_ask` is set, they must cover every role in the plan.
@@ -179,13 +179,13 @@ fn ask(command: &str, role: &str) -> Option<String> {
     asked.args(["-c", command, "sh", role]).stdin(Stdio::null()).stdout(Stdio::piped());
     let mut asked = run::apart(&mut asked).spawn().ok()?;
     let answer = asked.stdout.take()?;
-    let (to, said) = mpsc::channel();
+    let (to, receiver) = mpsc::channel();
     thread::spawn(move || {
         let line = BufReader::new(answer).lines().map_while(Result::ok).find(|line| !line.trim().is_empty());
         // The receiver may have timed out.
         let _ = to.send(line);
     });
-    let name = said.recv_timeout(ASK_TIMEOUT).ok().flatten().map(|line| line.trim().to_owned());
+    let name = receiver.recv_timeout(ASK_TIMEOUT).ok().flatten().map(|line| line.trim().to_owned());
     // Only the first line is needed.
     let _ = asked.kill().and_then(|()| asked.wait());
     name

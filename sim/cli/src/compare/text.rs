@@ -3,12 +3,12 @@
 use std::io::{self, Write};
 
 use faultline_analysis::timeline::many;
-use faultline_campaigns::compare::FEWEST_SEEDS;
+use faultline_campaigns::compare::MIN_SEEDS;
 
 use super::results::{self, Comparison, SUMMARY};
 
 /// Widest value in the table of settings. A setting with a longer one gets a line for each variant.
-const WIDEST_VALUE: usize = 40;
+const MAX_VALUE_WIDTH: usize = 40;
 
 /// Writes what was run, the settings that differ, the results with their causes, and the differences.
 pub(super) fn write(comparison: &Comparison, out: &mut impl Write) -> io::Result<()> {
@@ -46,8 +46,8 @@ pub(super) fn write(comparison: &Comparison, out: &mut impl Write) -> io::Result
             out,
         )?;
     }
-    if comparison.seeds < FEWEST_SEEDS as u64 {
-        writeln!(out, "\nThe differences may be chance: confidence intervals need at least {FEWEST_SEEDS} seeds.")?;
+    if comparison.seeds < MIN_SEEDS as u64 {
+        writeln!(out, "\nThe differences may be chance: confidence intervals need at least {MIN_SEEDS} seeds.")?;
     }
     Ok(())
 }
@@ -63,7 +63,7 @@ fn settings(comparison: &Comparison, out: &mut impl Write) -> io::Result<()> {
         .iter()
         .map(|it| row(&it.key, it.values.iter().map(|it| it.as_deref().unwrap_or("-").to_owned())));
     let (short, long): (Vec<_>, Vec<_>) =
-        rows.partition(|row| row[1..].iter().all(|value| value.chars().count() <= WIDEST_VALUE));
+        rows.partition(|row| row[1..].iter().all(|value| value.chars().count() <= MAX_VALUE_WIDTH));
     if !short.is_empty() {
         let by_setting = [vec![row("", names.clone())], short].concat();
         let by_variant: Vec<Vec<String>> =

@@ -226,7 +226,7 @@ fn csv(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
                 f.between_sites,
                 f.copies,
                 f.apart,
-                back_as_values(f.back),
+                failback_columns(f.back),
                 f.write_outage.as_ms()
             )?;
         }
@@ -259,7 +259,7 @@ fn range(text: &str) -> Result<(Span, Span), String> {
 }
 
 /// Formats the failback columns, which are empty without a failback.
-fn back_as_values(back: Option<Failback>) -> String {
+fn failback_columns(back: Option<Failback>) -> String {
     let Some(Failback { copied, rto, left, duplicates, reordered, again }) = back else { return ",,,,,".to_owned() };
     let ms = |span: Option<Span>| span.map_or_else(String::new, |span| span.as_ms().to_string());
     format!("{},{},{left},{duplicates},{reordered},{again}", ms(copied), ms(rto))

@@ -51,7 +51,7 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     let jobs = threads::threads(args.jobs);
     let ran = match spec.strategy {
         Strategy::Random => {
-            let on_progress = &mut |news| session.borrow_mut().on_progress(news, &stop);
+            let on_progress = &mut |event| session.borrow_mut().on_progress(event, &stop);
             campaign::run(&spec, &swarm, &runner, jobs, &is_done, &stop, on_progress)
         }
         Strategy::Guided => {
@@ -62,7 +62,7 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
                 jobs,
                 &mut corpus,
                 (&is_done, &stop),
-                &mut |news| session.borrow_mut().on_progress(news, &stop),
+                &mut |event| session.borrow_mut().on_progress(event, &stop),
                 &mut |corpus, admitted| session.borrow().keep_corpus(corpus, admitted),
             )
         }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 /// Interval between progress lines when there is no terminal.
-const LINE_EVERY: Duration = Duration::from_secs(15);
+const LINE_INTERVAL: Duration = Duration::from_secs(15);
 
 /// Progress on standard error.
 pub(super) struct Progress {
@@ -54,7 +54,7 @@ impl Progress {
             self.bar.tick();
             return None;
         }
-        if elapsed - self.last_line < LINE_EVERY {
+        if elapsed - self.last_line < LINE_INTERVAL {
             return None;
         }
         self.last_line = elapsed;

@@ -116,8 +116,8 @@ impl Session {
         Ok(self.store.as_ref().map_or(Ok(()), |store| store.keep_corpus(corpus, admitted))?)
     }
 
-    pub(crate) fn on_progress(&mut self, news: CampaignEvent, stop: &AtomicBool) -> Result<(), Failure> {
-        if let CampaignEvent::Finished(mut result, record) = news {
+    pub(crate) fn on_progress(&mut self, event: CampaignEvent, stop: &AtomicBool) -> Result<(), Failure> {
+        if let CampaignEvent::Finished(mut result, record) = event {
             let kept = match &mut self.store {
                 Some(store) => store.keep(&mut result, record.as_deref()),
                 None => {
@@ -154,7 +154,7 @@ impl Session {
     }
 
     /// Writes the kept recordings to the current directory. Returns the errors for those that could not be written.
-    fn write_held(&mut self) -> Vec<Failure> {
+    fn write_kept_recordings(&mut self) -> Vec<Failure> {
         let mut missing = Vec::new();
         for (seed, record) in std::mem::take(&mut self.records).into_values() {
             let name = recording::default_file_name(&record);
@@ -187,7 +187,7 @@ impl Session {
         more: &str,
     ) -> Result<Exit, Failure> {
         self.progress.clear();
-        let mut missing = self.write_held();
+        let mut missing = self.write_kept_recordings();
         let summary = Summary::of(&self.results);
         let speed = Speed { cases: self.ran.0, inputs: self.ran.1, elapsed: self.stopwatch.elapsed() };
         let folder = self.store.as_ref().map(Store::folder);

@@ -63,7 +63,7 @@ pub(super) fn outcomes(args: &OutcomesArgs) -> Result<Exit, Failure> {
     let mut out = output::stdout();
     let chosen = args.cluster.choose_with_wan(args.scenario.as_deref(), ARTICLE, true)?;
     if !args.show {
-        chosen.tell(&mut out)?;
+        chosen.print_remarks(&mut out)?;
     }
     let base = chosen.scenario;
     if !base.others.is_empty() {
@@ -89,7 +89,7 @@ pub(super) fn outcomes(args: &OutcomesArgs) -> Result<Exit, Failure> {
         rows.iter().flat_map(|(_, scenarios)| scenarios).try_for_each(|it| write!(out, "{}", it.to_yaml()))?;
         return Ok(Exit::Clean);
     }
-    advice::tell(&base, &[], &mut out)?;
+    advice::print_remarks(&base, &[], &mut out)?;
     out.flush()?;
     let seeds = args.seeds.1 - args.seeds.0;
     let work = Work::new(((rows.len() * durations.len()) as u64).saturating_mul(seeds), args.jobs)?;

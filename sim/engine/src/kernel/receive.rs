@@ -127,7 +127,7 @@ impl<P: Process> Simulation<P> {
         let info = if half.refused { AckInfo::WindowClosed } else { AckInfo::Nothing };
         self.send_ack(conn, side, info, fin || info == AckInfo::WindowClosed);
         for body in arrivals.drain(..) {
-            self.hand_over(conn, receiver, body);
+            self.deliver_to_process(conn, receiver, body);
         }
         self.arrivals = arrivals;
     }
@@ -154,11 +154,11 @@ impl<P: Process> Simulation<P> {
         segment.arrived = true;
         let body = std::mem::replace(&mut segment.body, Body::Taken);
         self.send_ack(conn, side, AckInfo::Nothing, matches!(body, Body::Fin));
-        self.hand_over(conn, 1 - side, body);
+        self.deliver_to_process(conn, 1 - side, body);
     }
 
     /// Delivers in-order data to the process at the end `side`.
-    fn hand_over(&mut self, conn: ConnRef, side: Side, body: Body<P::Message>) {
+    fn deliver_to_process(&mut self, conn: ConnRef, side: Side, body: Body<P::Message>) {
         if self.end_state(conn, side) != Some(EndState::Established) {
             return;
         }
@@ -205,9 +205,10 @@ impl<P: Process> Simulation<P> {
         };
         let half = &mut known.halves[usize::from(side)];
         if is_event {
-            let patience = if let AckInfo::Selective(_) = info { half.rtt.reordering_window() } else { Span::ZERO };
+            let reorder_delay =
+                if let AckInfo::Selective(_) = info { half.rtt.reordering_window() } else { Span::ZERO };
             let packet = Packet::Ack { ack, info };
-            self.queue.push(at + patience, Event::Packet { conn, side: 1 - side, packet });
+            self.queue.push(at + reorder_delay, Event::Packet { conn, side: 1 - side, packet });
             if at > half.deadline {
                 self.arm_retransmit_timer(conn, side);
             }

@@ -83,7 +83,7 @@ impl<P: Process> Simulation<P> {
                 return;
             }
             let sequence = half.next;
-            half.sends_new(now, &hosts[usize::from(ends[usize::from(side)].host.0)].tcp);
+            half.on_new_data_sent(now, &hosts[usize::from(ends[usize::from(side)].host.0)].tcp);
             let more = if unsent == Unsent::Queued { half.queued_together() } else { 0 };
             half.next += 1 + u32::from(more);
             let leaves = self.transmit(conn, side, sequence, more);

@@ -16,7 +16,7 @@ pub(crate) const FULL_SEGMENT: u32 = 1_448;
 /// `TCP_INIT_CWND`.
 const INITIAL: u32 = 10 * FULL_SEGMENT;
 /// Maximum send buffer size, which bounds the window (`net.ipv4.tcp_wmem[2]`).
-const LARGEST: u32 = 4 << 20;
+const MAX_SEND_BUFFER: u32 = 4 << 20;
 
 /// The window of one direction. Packets that leave at once count as full ones, since Linux counts packets; those that
 /// wait are merged and count by their bytes.
@@ -53,7 +53,7 @@ impl Window {
         while self.used > self.size {
             self.used -= self.size;
             self.round += rtt;
-            self.size = self.size.saturating_mul(2).min(LARGEST);
+            self.size = self.size.saturating_mul(2).min(MAX_SEND_BUFFER);
         }
         self.round.max(now)
     }
@@ -62,7 +62,7 @@ impl Window {
     fn on_all_acknowledged(&mut self) {
         let used = std::mem::take(&mut self.used);
         if used >= self.size / 2 {
-            self.size = (self.size + used).min(LARGEST);
+            self.size = (self.size + used).min(MAX_SEND_BUFFER);
         }
     }
 

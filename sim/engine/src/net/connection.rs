@@ -248,7 +248,7 @@ impl<M> Half<M> {
 
     /// Updates the timers before new data is sent. After a probe, the deadline is reset from the oldest segment's age
     /// (`tcp_rearm_rto`).
-    pub(crate) fn sends_new(&mut self, now: Instant, tcp: &TcpConfig) {
+    pub(crate) fn on_new_data_sent(&mut self, now: Instant, tcp: &TcpConfig) {
         self.probe_from = now;
         if self.probed && self.backoff == 0 && self.is_outstanding() {
             let head = self.segments[0].sent_at + self.rtt.timeout(tcp);
@@ -258,7 +258,7 @@ impl<M> Half<M> {
 
     /// Returns when the congestion window lets the last of `bytes` sent at `now` leave.
     pub(crate) fn departure(&mut self, now: Instant, bytes: u32) -> Instant {
-        self.window.departure(now, bytes, self.rtt.least())
+        self.window.departure(now, bytes, self.rtt.min_rtt())
     }
 
     /// Restarts the window if the process writes after an idle period.
@@ -380,17 +380,17 @@ impl<M> Half<M> {
     /// Returns how many following segments are merged into a retransmission of `sequence` (`tcp_retrans_try_collapse`).
     /// They must have been sent before, fit in the packet, and not be known to have arrived.
     pub(crate) fn collapsible(&self, sequence: u32) -> u16 {
-        self.fitting_behind(sequence, self.next)
+        self.coalescible_segments(sequence, self.next)
     }
 
     /// Returns how many queued segments share a packet with the next new one, since the kernel appends writes to the
     /// last unsent packet (`tcp_sendmsg_locked`). They get one ACK and one RTT sample.
     pub(crate) fn queued_together(&self) -> u16 {
-        self.fitting_behind(self.next, self.end())
+        self.coalescible_segments(self.next, self.end())
     }
 
     /// Returns how many of the segments between `sequence` and `end` fit into the packet of the first.
-    fn fitting_behind(&self, sequence: u32, end: u32) -> u16 {
+    fn coalescible_segments(&self, sequence: u32, end: u32) -> u16 {
         let mut from = self.segments.range((sequence - self.una) as usize..(end - self.una) as usize);
         let mut room = from.next().map_or(0, |head| FULL_SEGMENT.saturating_sub(head.bytes));
         let fits = |segment: &&Segment<M>| {

@@ -128,7 +128,7 @@ pub(crate) struct RttEstimator {
     /// End of the round trip that `deviation4_max` covers.
     round_ends: Instant,
     /// The minimum sample; 0 before the first.
-    least: u64,
+    min_rtt: u64,
     /// The resulting timeout in whole ticks, cached because it is read more often than it changes.
     timeout: Span,
 }
@@ -141,7 +141,7 @@ impl RttEstimator {
 
     fn estimate(&mut self, now: Instant, rtt: Span, rto_min: Span) {
         let (rtt_ns, floor) = (rtt.as_ns().max(1), rto_min.as_ns());
-        self.least = if self.least == 0 { rtt_ns } else { self.least.min(rtt_ns) };
+        self.min_rtt = if self.min_rtt == 0 { rtt_ns } else { self.min_rtt.min(rtt_ns) };
         if self.srtt8 == 0 {
             self.srtt8 = rtt_ns << 3;
             self.deviation4 = rtt_ns << 1;
@@ -171,8 +171,8 @@ impl RttEstimator {
 
     /// Returns the minimum round trip measured (`tcp_min_rtt`), which excludes ACK delays. Zero before the first
     /// sample.
-    pub(crate) fn least(&self) -> Span {
-        Span::from_ns(self.least)
+    pub(crate) fn min_rtt(&self) -> Span {
+        Span::from_ns(self.min_rtt)
     }
 
     /// The smoothed round trip (`srtt`). Zero before the first measurement.

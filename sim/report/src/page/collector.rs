@@ -149,13 +149,13 @@ impl Collector {
 
 /// Lists the violations in the order of the verdict: by time, then by position in the catalogue.
 fn violations(judgement: &CheckResults, start: Instant) -> Vec<ViolationMarker> {
-    let breach = |(report, violation): (&InvariantReport, &Violation)| ViolationMarker {
+    let marker = |(report, violation): (&InvariantReport, &Violation)| ViolationMarker {
         law: report.name.to_owned(),
         says: report.law.description().to_owned(),
         at: seconds(violation.at, start),
         what: violation.what.clone(),
     };
-    crate::report::violations::in_order(judgement).into_iter().map(breach).collect()
+    crate::report::violations::in_order(judgement).into_iter().map(marker).collect()
 }
 
 impl Observer for Collector {

@@ -42,8 +42,8 @@ pub fn trace(page: &Page) -> String {
             }
         }
     }
-    for breach in &page.broken {
-        events.push(json!({"ph": "i", "s": "g", "name": format!("VIOLATED {}", breach.law), "pid": 0, "tid": 0, "ts": us(breach.at)}));
+    for violation in &page.broken {
+        events.push(json!({"ph": "i", "s": "g", "name": format!("VIOLATED {}", violation.law), "pid": 0, "tid": 0, "ts": us(violation.at)}));
     }
     format!("{}\n", json!({"displayTimeUnit": "ms", "traceEvents": events}))
 }

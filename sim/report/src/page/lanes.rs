@@ -234,6 +234,6 @@ fn a_state_that_does_not_change_is_one_stretch() {
     for (second, state) in [(1, "up"), (2, "up"), (5, "down"), (5, "up"), (7, "paused")] {
         track.set(at(second), state, String::new());
     }
-    let told: Vec<_> = track.finish(at(9), at(1)).iter().map(|one| (one.from, one.to, one.state)).collect();
-    assert_eq!(told, [(0.0, 6.0, "up"), (6.0, 8.0, "paused")]);
+    let intervals: Vec<_> = track.finish(at(9), at(1)).iter().map(|one| (one.from, one.to, one.state)).collect();
+    assert_eq!(intervals, [(0.0, 6.0, "up"), (6.0, 8.0, "paused")]);
 }

@@ -20,7 +20,7 @@ const BOUNDS: [(&str, u64); 9] = [
     ("30.0", 30_000),
 ];
 /// Interval between samples.
-const EVERY: Span = Span::from_secs(5);
+const SAMPLE_INTERVAL: Span = Span::from_secs(5);
 const NAME: &str = "faultline_producer_latency_seconds";
 
 /// Totals since the start of the run.
@@ -38,14 +38,14 @@ struct Counts {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Latencies {
     now: Counts,
-    /// Totals at each multiple of [`EVERY`] that has passed.
+    /// Totals at each multiple of [`SAMPLE_INTERVAL`] that has passed.
     samples: Vec<Counts>,
 }
 
 impl Latencies {
     pub(super) fn observe(&mut self, seen: &Observed) {
         // Samples continue through an outage, so that `rate()` shows zero instead of a gap.
-        while Instant::ZERO + EVERY * (self.samples.len() as u64) < seen.at {
+        while Instant::ZERO + SAMPLE_INTERVAL * (self.samples.len() as u64) < seen.at {
             self.samples.push(self.now);
         }
         match &seen.what {
@@ -65,7 +65,8 @@ impl Latencies {
         if self.now.all + self.now.failed == 0 {
             return String::new();
         }
-        let samples = || (0..).map(|index| decimal(EVERY * index)).zip(self.samples.iter().chain([&self.now]));
+        let samples =
+            || (0..).map(|index| decimal(SAMPLE_INTERVAL * index)).zip(self.samples.iter().chain([&self.now]));
         // Writing to a string cannot fail.
         let mut out = format!("# TYPE {NAME} histogram\n# UNIT {NAME} seconds\n");
         for (at, counts) in samples() {

@@ -38,13 +38,13 @@ pub struct Messages {
 pub(super) fn messages(mut run: Run, moments: &[Instant]) -> Messages {
     let start = run.start();
     let windows = windows(moments);
-    let most = MAX_MESSAGES / windows.len().max(1);
+    let max_per_window = MAX_MESSAGES / windows.len().max(1);
     let mut mail = MessageLog { start, names: BTreeMap::new(), under_way: InFlight::default(), sent: Vec::new() };
     let mut ignore = |_: &Observed| {};
     for (from, to) in windows {
         run.advance_to(from, &mut ignore, &mut |_| ControlFlow::Continue(()));
         run.simulation_mut().start_trace();
-        let full = mail.sent.len() + most;
+        let full = mail.sent.len() + max_per_window;
         while mail.sent.len() < full && run.step_until(to, &mut ignore, &mut |_| ControlFlow::Continue(())) {
             for noted in run.simulation_mut().take_trace() {
                 mail.take(&noted, &run);

@@ -49,12 +49,12 @@ pub fn add_details(page: Page, plan: &Plan, mut run: Run) -> Page {
 /// Returns the causal chain of a failing run's first violation, from `begin` on.
 fn causes(page: &Page, run: &Run, begin: Instant) -> Vec<Cause> {
     let start = run.start();
-    let breach = match &page.broken[..] {
+    let violation_at = match &page.broken[..] {
         [_, ..] => cause::ExplainedViolation::Law,
         [] if !page.clean && page.story.iter().any(|line| line.topic == "LOSS") => cause::ExplainedViolation::Loss,
         [] => return Vec::new(),
     };
-    let links = cause::of_violation(run.clone(), breach).into_iter().filter(|link| link.at >= begin);
+    let links = cause::of_violation(run.clone(), violation_at).into_iter().filter(|link| link.at >= begin);
     let cause = |link: cause::Link| Cause {
         from: seconds(link.since.max(begin), start),
         to: seconds(link.at, start),
@@ -69,9 +69,10 @@ fn causes(page: &Page, run: &Run, begin: Instant) -> Vec<Cause> {
 fn moments(plan: &Plan, page: &Page) -> Vec<Instant> {
     let start = Instant::ZERO + plan.scenario.phases.warm_up;
     let faults = plan.schedule.faults.iter().flat_map(|timed| [start + timed.at, start + timed.last_event()]);
-    let breach = page.broken.first().map(|breach| breach.at).or_else(|| page.causes.last().map(|cause| cause.to));
-    let breach = breach.map(|at| start + Span::from_ms((at.max(0.0) * 1_000.0) as u64));
-    faults.chain(breach).collect()
+    let violation_at =
+        page.broken.first().map(|violation_at| violation_at.at).or_else(|| page.causes.last().map(|cause| cause.to));
+    let violation_at = violation_at.map(|at| start + Span::from_ms((at.max(0.0) * 1_000.0) as u64));
+    faults.chain(violation_at).collect()
 }
 
 /// Renders the page as one self-contained HTML file.

@@ -58,8 +58,8 @@ impl Series {
 
     fn count(&mut self) {
         let sum = self.active.values().filter(|active| **active).count() as u64;
-        let (least, most) = self.now.controllers;
-        self.now.controllers = (least.min(sum), most.max(sum));
+        let (minimum, maximum) = self.now.controllers;
+        self.now.controllers = (minimum.min(sum), maximum.max(sum));
     }
 
     /// Closes the current second.
@@ -98,8 +98,8 @@ impl Series {
         let (waiting, failed) = self.writes.curves(name);
         // A moment with two controllers must show, and otherwise a moment with none.
         let controllers = count("controllers", None, |second| match second.controllers {
-            (_, most) if most > 1 => most,
-            (least, _) => least,
+            (_, maximum) if maximum > 1 => maximum,
+            (minimum, _) => minimum,
         });
         let under_replicated = count("partitions", None, |second| second.under_replicated);
         vec![

@@ -15,9 +15,9 @@ use super::limits::Limits;
 use super::{effects, violations};
 
 /// Longest write stall of a run that passes. An ordinary failover takes less.
-pub const LONGEST_PASSING_OUTAGE: Span = Span::from_secs(30);
+pub const MAX_PASSING_OUTAGE: Span = Span::from_secs(30);
 /// Consumer delay and metadata stalls below this need no explanation next to the verdict.
-const WORTH_A_CAUSE: Span = Span::from_secs(10);
+const MIN_EXPLAINED_DELAY: Span = Span::from_secs(10);
 /// A cause of stalls is minor if it explains less than this fraction of the worst one.
 const MINOR_SHARE: u64 = 5;
 
@@ -187,14 +187,15 @@ fn is_main(cause: &Cause, impact: &Impact) -> bool {
     match cause.explains {
         Symptom::WriteOutage => {
             cause.duration * MINOR_SHARE >= impact.write_outage()
-                || cause.duration > LONGEST_PASSING_OUTAGE
+                || cause.duration > MAX_PASSING_OUTAGE
                 || impact.worst_stall().is_some_and(|stall| stall.causes.contains(&cause.id))
         }
         // Consumers are bound to be late during a write outage.
         Symptom::ConsumerDelay => {
-            cause.duration >= WORTH_A_CAUSE && impact.consumer_delay() > impact.write_outage() + WORTH_A_CAUSE
+            cause.duration >= MIN_EXPLAINED_DELAY
+                && impact.consumer_delay() > impact.write_outage() + MIN_EXPLAINED_DELAY
         }
-        Symptom::MetadataStall => cause.duration >= WORTH_A_CAUSE.max(impact.write_outage() * 2),
+        Symptom::MetadataStall => cause.duration >= MIN_EXPLAINED_DELAY.max(impact.write_outage() * 2),
         _ => true,
     }
 }

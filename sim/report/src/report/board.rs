@@ -203,8 +203,8 @@ impl Board {
             if let Some(since) = self.paused.get(&who) {
                 let _ = writeln!(out, "  process      {name} paused since {}", moment(*since, start));
             } else if !sim.is_up(who) {
-                let life = sim.incarnation(who);
-                let _ = writeln!(out, "  process      {name} is down (incarnation {life})");
+                let restart_count = sim.incarnation(who);
+                let _ = writeln!(out, "  process      {name} is down (incarnation {restart_count})");
             }
             if let Some((state, session)) = self.sessions.get(&who) {
                 let state = format!("{state:?}").to_lowercase();

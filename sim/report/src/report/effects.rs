@@ -15,7 +15,7 @@ use faultline_scenario::schedule::Planned;
 use faultline_types::id::{ClusterId, ProcessId};
 use faultline_types::time::Span;
 
-use super::answer::{Effect, LONGEST_PASSING_OUTAGE, Status};
+use super::answer::{Effect, MAX_PASSING_OUTAGE, Status};
 use super::numbers::percent;
 
 /// Maximum number of names to list; longer lists become a count.
@@ -51,7 +51,7 @@ pub(super) fn of(scenario: &Scenario, finished: &Finished, impact: &Impact) -> V
     }
     list.consumers();
     list.all.extend(finished.mirrors.iter().filter_map(mirror));
-    list.good_news(finished);
+    list.add_positive_results(finished);
     list.all
 }
 
@@ -100,11 +100,7 @@ impl Effects<'_> {
         let impact = self.impact;
         let idle = impact.longest_without_producer();
         if idle > Span::ZERO {
-            self.add(
-                "no-producer",
-                idle > LONGEST_PASSING_OUTAGE,
-                format!("no producer was running for {}", outage(idle)),
-            );
+            self.add("no-producer", idle > MAX_PASSING_OUTAGE, format!("no producer was running for {}", outage(idle)));
         }
         let longest = impact.worst_stall().map_or(Span::ZERO, |stall| stall.duration());
         // Producers share a line if they lost equally many partitions, for a similar time and on the same side of the
@@ -113,7 +109,7 @@ impl Effects<'_> {
         for (producer, Stalled { partitions: count, longest: worst, .. }) in by_producer(&impact.write_stalls) {
             let cluster = self.deployment.process(producer).map(|process| process.cluster).unwrap_or_default();
             let (producers, most) =
-                alike.entry((cluster, count, worst > LONGEST_PASSING_OUTAGE, worst * 2 >= longest)).or_default();
+                alike.entry((cluster, count, worst > MAX_PASSING_OUTAGE, worst * 2 >= longest)).or_default();
             producers.push(producer);
             *most = (*most).max(worst);
         }
@@ -185,7 +181,7 @@ impl Effects<'_> {
         let unsent = many(blocked.iter().map(|it| it.unsent).sum(), "record");
         let text =
             format!("{who} {were} blocked in send() for {up_to}{} and could not hand over {unsent}", outage(longest));
-        self.add("blocked-sends", longest > LONGEST_PASSING_OUTAGE, text);
+        self.add("blocked-sends", longest > MAX_PASSING_OUTAGE, text);
     }
 
     fn failed_sends(&mut self) {
@@ -291,7 +287,7 @@ impl Effects<'_> {
     }
 
     /// Adds statements about what did not go wrong, each only if it was measured.
-    fn good_news(&mut self, finished: &Finished) {
+    fn add_positive_results(&mut self, finished: &Finished) {
         let impact = self.impact;
         if impact.summary.counts.sent == 0 {
             let has_sessions = impact.summary.sessions.writes > 0;
@@ -314,7 +310,7 @@ impl Effects<'_> {
 
 /// Formats the length of an outage. Rounding must not make one that degrades the run look like one that passes.
 fn outage(length: Span) -> String {
-    let is_just_above = length > LONGEST_PASSING_OUTAGE && about(length) == about(LONGEST_PASSING_OUTAGE);
+    let is_just_above = length > MAX_PASSING_OUTAGE && about(length) == about(MAX_PASSING_OUTAGE);
     if is_just_above { length.to_string() } else { about(length) }
 }
 

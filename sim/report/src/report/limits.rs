@@ -38,19 +38,23 @@ impl Limits {
             let measured = measured.or_else(|| metrics.availability_ppm.is_none().then(unmeasured));
             exceeded.extend(measured.map(|measured| (flag, format!("{measured} (limit: {flag} {limit})"))));
         };
-        if let Some(most) = self.max_lost {
-            let lost = Some(metrics.lost_records).filter(|lost| *lost > most);
-            add("--max-lost", most.to_string(), lost.map(|lost| format!("{} lost", many(lost, "acknowledged record"))));
+        if let Some(maximum) = self.max_lost {
+            let lost = Some(metrics.lost_records).filter(|lost| *lost > maximum);
+            add(
+                "--max-lost",
+                maximum.to_string(),
+                lost.map(|lost| format!("{} lost", many(lost, "acknowledged record"))),
+            );
         }
-        if let Some(most) = self.max_outage {
-            let outage = Some(metrics.write_outage_ns).filter(|outage| *outage > most);
+        if let Some(maximum) = self.max_outage {
+            let outage = Some(metrics.write_outage_ns).filter(|outage| *outage > maximum);
             // Rounding must not make the outage look equal to its limit.
-            let shown = |outage: Span| if about(outage) == about(most) { outage.to_string() } else { about(outage) };
-            add("--max-outage", show_span(most), outage.map(|outage| format!("write outage of {}", shown(outage))));
+            let shown = |outage: Span| if about(outage) == about(maximum) { outage.to_string() } else { about(outage) };
+            add("--max-outage", show_span(maximum), outage.map(|outage| format!("write outage of {}", shown(outage))));
         }
-        if let Some(least) = self.min_availability_ppm {
-            let share = metrics.availability_ppm.filter(|share| *share < least);
-            let limit = faultline_scenario::expect::Unit::Share.show(least);
+        if let Some(minimum) = self.min_availability_ppm {
+            let share = metrics.availability_ppm.filter(|share| *share < minimum);
+            let limit = faultline_scenario::expect::Unit::Share.show(minimum);
             add(
                 "--min-availability",
                 limit,

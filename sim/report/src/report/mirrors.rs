@@ -32,10 +32,10 @@ pub fn text(mirrors: &[MirrorVerdict], start: Instant) -> String {
 
 /// Shortest heartbeat gap that is reported. Short gaps are normal: a fetch may wait half a second, and a heartbeat for
 /// the next fetch.
-const SILENCE: Span = Span::from_secs(5);
+const MIN_REPORTED_GAP: Span = Span::from_secs(5);
 
 fn heartbeats(out: &mut String, heartbeats: &Heartbeats, start: Instant) {
-    if let Some((since, silence)) = heartbeats.silence.filter(|(_, silence)| *silence >= SILENCE) {
+    if let Some((since, silence)) = heartbeats.silence.filter(|(_, silence)| *silence >= MIN_REPORTED_GAP) {
         let _ = writeln!(
             out,
             "  heartbeats       none arrived for {}, starting at {} s",
@@ -46,19 +46,19 @@ fn heartbeats(out: &mut String, heartbeats: &Heartbeats, start: Instant) {
 }
 
 fn lag(out: &mut String, figures: &MirrorFigures, start: Instant) {
-    let Some((at, most)) = figures.lag.iter().max_by_key(|(_, lag)| lag.records) else { return };
+    let Some((at, max_lag)) = figures.lag.iter().max_by_key(|(_, lag)| lag.records) else { return };
     let oldest = figures.lag.iter().map(|(_, lag)| lag.age).max().unwrap_or_default();
     let median = median(&figures.lag);
     let _ = writeln!(
         out,
         "  lag              median {}, maximum {} (at {} s); the oldest waited {}",
         many(median, "record"),
-        many(most.records, "record"),
+        many(max_lag.records, "record"),
         moment(*at, start),
         about(oldest),
     );
-    if most.records > 0 {
-        let _ = writeln!(out, "                   {}", chart(&figures.lag, most.records));
+    if max_lag.records > 0 {
+        let _ = writeln!(out, "                   {}", chart(&figures.lag, max_lag.records));
     }
 }
 
@@ -69,10 +69,10 @@ fn median(lag: &[(Instant, Lag)]) -> u64 {
 }
 
 /// Draws the whole run as a sparkline. Each column is the maximum of its interval, and blank if there was no lag.
-fn chart(lag: &[(Instant, Lag)], most: u64) -> String {
+fn chart(lag: &[(Instant, Lag)], max_lag: u64) -> String {
     let level = |records: u64| match records {
         0 => ' ',
-        _ => LEVELS[((records * LEVELS.len() as u64).div_ceil(most) as usize - 1).min(LEVELS.len() - 1)],
+        _ => LEVELS[((records * LEVELS.len() as u64).div_ceil(max_lag) as usize - 1).min(LEVELS.len() - 1)],
     };
     let worst = |part: &[(Instant, Lag)]| part.iter().map(|(_, lag)| lag.records).max().unwrap_or(0);
     lag.chunks(lag.len().div_ceil(COLUMNS).max(1)).map(|part| level(worst(part))).collect()

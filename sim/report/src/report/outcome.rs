@@ -18,7 +18,7 @@ use super::{invariants, mirrors, numbers, text, verdict};
 #[derive(Clone, Debug)]
 pub struct Reporter {
     scenario: Scenario,
-    story: RunTimeline,
+    run_timeline: RunTimeline,
     recorder: Recorder,
 }
 
@@ -34,21 +34,24 @@ pub struct Report {
 impl Reporter {
     /// Creates a reporter for a run of `scenario`.
     pub fn new(scenario: &Scenario) -> Self {
-        let story = RunTimeline::starting_at(&scenario.deployment(), Instant::ZERO + scenario.phases.warm_up);
-        Self { scenario: scenario.clone(), story, recorder: Recorder::new(scenario) }
+        let run_timeline = RunTimeline::starting_at(&scenario.deployment(), Instant::ZERO + scenario.phases.warm_up);
+        Self { scenario: scenario.clone(), run_timeline, recorder: Recorder::new(scenario) }
     }
 
     /// Returns the report of the finished run.
     pub fn finish(self, finished: &Finished) -> Report {
         let answer = Answer::new(&self.scenario, finished, self.recorder);
         let (ended, deployment) = (finished.outcome.ended, self.scenario.deployment());
-        Report { timeline: self.story.finish_with(ended, &finished.mirrors, &answer.impact, &deployment), answer }
+        Report {
+            timeline: self.run_timeline.finish_with(ended, &finished.mirrors, &answer.impact, &deployment),
+            answer,
+        }
     }
 }
 
 impl Observer for Reporter {
     fn observe(&mut self, seen: &Observed) {
-        self.story.observe(seen);
+        self.run_timeline.observe(seen);
         self.recorder.observe(seen);
     }
 }

@@ -42,10 +42,11 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
     out.push_str(&links(&scenario.topology));
     let (warm_up, faults) = (about(scenario.phases.warm_up), about(scenario.phases.faults));
     let _ = writeln!(out, "phases     {warm_up} of warm-up, {faults} of faults, then recovery and a final read");
-    if let (least, most) = scenario.broker_restart_time()
-        && most > Span::ZERO
+    if let (minimum, maximum) = scenario.broker_restart_time()
+        && maximum > Span::ZERO
     {
-        let range = if least == most { about(most) } else { format!("{} to {}", about(least), about(most)) };
+        let range =
+            if minimum == maximum { about(maximum) } else { format!("{} to {}", about(minimum), about(maximum)) };
         let who = if scenario.broker_start_up.is_some() { "a restarted broker" } else { "a server" };
         let _ = writeln!(out, "start-up   {who} takes {range} to start");
     } else if schedule.faults.iter().any(|timed| matches!(timed.fault, Fault::Restart { .. })) {
@@ -172,19 +173,19 @@ fn workload(scenario: &Scenario) -> String {
 /// Formats the timeline, with repeated events merged. Of the warm-up, only the elected leaders are shown.
 pub fn timeline(lines: &[Line], start: Instant) -> String {
     let mut out = String::from("\nTimeline (in seconds from the end of the warm-up)\n");
-    let (starting, story) = lines.split_at(lines.partition_point(|line| line.at < start));
+    let (starting, timeline_lines) = lines.split_at(lines.partition_point(|line| line.at < start));
     warm_up_leaders(starting).into_iter().for_each(|line| write_line(&mut out, line, start));
-    let story = collapse_repeats(story);
-    let (first, last) = match story.len() {
-        0..=MAX_LINES => (&story[..], &[][..]),
-        all => (&story[..MAX_LINES / 2], &story[all - MAX_LINES / 2..]),
+    let timeline_lines = collapse_repeats(timeline_lines);
+    let (first, last) = match timeline_lines.len() {
+        0..=MAX_LINES => (&timeline_lines[..], &[][..]),
+        all => (&timeline_lines[..MAX_LINES / 2], &timeline_lines[all - MAX_LINES / 2..]),
     };
     first.iter().for_each(|line| write_line(&mut out, line, start));
     if !last.is_empty() {
-        let _ = writeln!(out, "  ... {} lines left out (see --format json) ...", story.len() - MAX_LINES);
+        let _ = writeln!(out, "  ... {} lines left out (see --format json) ...", timeline_lines.len() - MAX_LINES);
     }
     last.iter().for_each(|line| write_line(&mut out, line, start));
-    if story.is_empty() {
+    if timeline_lines.is_empty() {
         let _ = writeln!(out, "  {:>10}  no events", "");
     }
     out

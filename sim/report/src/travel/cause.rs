@@ -22,7 +22,7 @@ use super::tape::NodeNoted;
 use super::words;
 
 /// Maximum length of a chain. Of a longer one, only the end is followed.
-const LONGEST: usize = 20_000;
+const MAX_CHAIN_LENGTH: usize = 20_000;
 
 /// A step of the chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,8 +50,8 @@ pub enum ExplainedViolation {
 
 /// Returns the chain from the current state of `run` to the first such event. Empty if no step causes it, as when an
 /// invariant is checked by a deadline or at the end.
-pub fn of_violation(run: Run, breach: ExplainedViolation) -> Vec<Link> {
-    let chain = Steps::up_to(breach, run.clone()).chain();
+pub fn of_violation(run: Run, violation: ExplainedViolation) -> Vec<Link> {
+    let chain = Steps::up_to(violation, run.clone()).chain();
     links(run, &chain)
 }
 
@@ -66,7 +66,7 @@ struct Steps {
     asked: BTreeMap<(ProcessId, Pending), u32>,
     /// The step that last opened a connection between two processes.
     dialled: BTreeMap<(ProcessId, ProcessId), u32>,
-    breach: Option<u32>,
+    violation: Option<u32>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -77,7 +77,7 @@ enum Pending {
 }
 
 impl Steps {
-    fn up_to(breach: ExplainedViolation, mut run: Run) -> Self {
+    fn up_to(violation: ExplainedViolation, mut run: Run) -> Self {
         let mut steps = Self::default();
         let mut losses = Losses::default();
         run.simulation_mut().start_trace();
@@ -92,12 +92,12 @@ impl Steps {
             // Deadlines and faults are not steps.
             let step = (steps.trigger.len() > before).then(|| steps.trigger.len() as u32 - 1);
             if run.is_broken() {
-                steps.breach = step;
+                steps.violation = step;
                 break;
             }
-            if std::mem::take(&mut lost) && steps.breach.is_none() {
-                steps.breach = step;
-                if breach == ExplainedViolation::Loss {
+            if std::mem::take(&mut lost) && steps.violation.is_none() {
+                steps.violation = step;
+                if violation == ExplainedViolation::Loss {
                     break;
                 }
             }
@@ -162,7 +162,7 @@ impl Steps {
     /// Returns the steps that led to the violation, in chronological order.
     fn chain(&self) -> Vec<u32> {
         let next = |step: &u32| self.trigger[*step as usize];
-        let mut chain: Vec<u32> = std::iter::successors(self.breach, next).take(LONGEST).collect();
+        let mut chain: Vec<u32> = std::iter::successors(self.violation, next).take(MAX_CHAIN_LENGTH).collect();
         chain.reverse();
         chain
     }

@@ -24,7 +24,7 @@ use crate::report::board::moment;
 /// Length of the intervals in which runs are compared.
 const STRETCH: Span = Span::from_secs(1);
 /// Number of intervals that one run may be ahead of the other.
-const AHEAD: usize = 4;
+const MAX_LEAD: usize = 4;
 
 /// A simulation that can be checked for determinism.
 pub trait Examinable {
@@ -204,7 +204,7 @@ pub fn compare_runs<P: Examinable>(
 ) -> Diagnosis<P::Message, P::Timer> {
     let makers = (first, second);
     std::thread::scope(|scope| {
-        let [(one, first), (two, second)] = [(); 2].map(|()| sync_channel(AHEAD));
+        let [(one, first), (two, second)] = [(); 2].map(|()| sync_channel(MAX_LEAD));
         let runs = [
             scope.spawn(move || act(makers.0(), limit, &one)),
             scope.spawn(move || {
@@ -337,13 +337,14 @@ pub fn sides<M: Debug, T: Debug>(
     name: &impl Fn(ProcessId) -> String,
 ) -> String {
     let names = Unconnected(name);
-    let say = |noted: &Option<TraceEntry<M, T>>| match noted {
+    let describe = |noted: &Option<TraceEntry<M, T>>| match noted {
         Some(noted) => format!("{}  {}", moment(noted.at, start), words::noted(noted, &names)),
         None => "nothing more happens in this second".to_owned(),
     };
-    let mut out = format!("  one run    {}\n  the other  {}\n", say(&difference.first), say(&difference.second));
+    let mut out =
+        format!("  one run    {}\n  the other  {}\n", describe(&difference.first), describe(&difference.second));
     if difference.handling.is_some() {
-        out += &format!("  handling   {}\n", say(&difference.handling));
+        out += &format!("  handling   {}\n", describe(&difference.handling));
     }
     out
 }

@@ -95,9 +95,9 @@ impl Tape {
     ///
     /// # Panics
     /// If `most` is less than 2.
-    pub fn record(run: Run, most: usize, on_checkpoint: &mut dyn FnMut(Checkpoint)) -> Self {
-        assert!(most >= 2, "seeking needs at least two snapshots");
-        let most = most.min(Self::room(&run));
+    pub fn record(run: Run, max_count: usize, on_checkpoint: &mut dyn FnMut(Checkpoint)) -> Self {
+        assert!(max_count >= 2, "seeking needs at least two snapshots");
+        let max_count = max_count.min(Self::room(&run));
         let mut head = Head::new(run);
         let mut snapshots = vec![head.clone()];
         let mut distance = FIRST_DISTANCE;
@@ -112,7 +112,7 @@ impl Tape {
             }
             *steps += 1;
             if steps.is_multiple_of(distance) {
-                if snapshots.len() == most {
+                if snapshots.len() == max_count {
                     distance *= 2;
                     snapshots.retain(|kept| kept.steps.is_multiple_of(distance));
                 }
@@ -212,14 +212,14 @@ impl Tape {
     }
 
     /// Returns the next `most` events that match `wanted`, without moving.
-    pub fn ahead(&self, most: usize, wanted: impl Fn(&NodeNoted) -> bool) -> Vec<NodeNoted> {
+    pub fn ahead(&self, max_count: usize, wanted: impl Fn(&NodeNoted) -> bool) -> Vec<NodeNoted> {
         let mut head = self.head.clone();
         head.run.simulation_mut().start_trace();
         let mut found = Vec::new();
-        while found.len() < most && head.step(Instant::MAX, &mut |_| {}) {
+        while found.len() < max_count && head.step(Instant::MAX, &mut |_| {}) {
             found.extend(head.run.simulation_mut().take_trace().into_iter().filter(&wanted));
         }
-        found.truncate(most);
+        found.truncate(max_count);
         found
     }
 }

@@ -11,7 +11,7 @@ use faultline_types::process::{Effect, Input};
 use crate::report::plain::{plain, spaced};
 
 /// Maximum line length. Some messages carry a whole cluster's metadata.
-const LONGEST: usize = 240;
+const MAX_LINE_LENGTH: usize = 240;
 
 /// Resolves process names and connection peers.
 pub trait Names {
@@ -125,8 +125,8 @@ pub fn observation(what: &Observation) -> String {
 }
 
 fn shortened(mut text: String) -> String {
-    if text.len() > LONGEST {
-        let end = (0..=LONGEST).rev().find(|end| text.is_char_boundary(*end)).unwrap_or(0);
+    if text.len() > MAX_LINE_LENGTH {
+        let end = (0..=MAX_LINE_LENGTH).rev().find(|end| text.is_char_boundary(*end)).unwrap_or(0);
         text.truncate(end);
         text.push_str(" ...");
     }

@@ -73,7 +73,7 @@ impl Injector {
             }
             Fault::AddController { .. } | Fault::RemoveController { .. } | Fault::UpgradeKraftVersion => {
                 if let Some(controller) = scope.processes.first() {
-                    self.ask_quorum(index, *controller, sim);
+                    self.start_voter_request(index, *controller, sim);
                 }
                 Vec::new()
             }
@@ -126,8 +126,8 @@ impl Injector {
                 // error.
                 let Some(host) = fault_host(&scope.links) else { return Vec::new() };
                 let (own, others): (Vec<_>, Vec<_>) = scope.links.iter().copied().partition(|(from, _)| *from == host);
-                let told = add_rules(sim, &own, &ports, Effect::NoRoute);
-                vec![Undo::Rules(told), Undo::Rules(add_rules(sim, &others, &ports, Effect::Cut))]
+                let no_route_rules = add_rules(sim, &own, &ports, Effect::NoRoute);
+                vec![Undo::Rules(no_route_rules), Undo::Rules(add_rules(sim, &others, &ports, Effect::Cut))]
             }
             Fault::Flap { down, up, .. } => {
                 self.start_intermittent(index, IntermittentFault::Cut(scope.links.clone(), ports), *down, *up, sim)
@@ -247,7 +247,7 @@ impl Injector {
             let before = sim.set_disk_capacity(*host, capacity);
             let room = self.room.entry(*host).or_insert(Stacked { without: before, faults: Vec::new() });
             room.faults.push(capacity);
-            sim.set_disk_capacity(*host, room.least());
+            sim.set_disk_capacity(*host, room.min_capacity());
             Undo::Room(*host, capacity)
         };
         hosts.iter().map(fill).collect()

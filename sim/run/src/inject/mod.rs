@@ -31,7 +31,7 @@ use faultline_analysis::timeline::scope;
 const POLL_INTERVAL: Span = Span::from_ms(100);
 
 /// Lowest total clock drift, in parts per billion. A clock must keep advancing.
-const SLOWEST: i32 = -999_000_000;
+const MIN_DRIFT_PPB: i32 = -999_000_000;
 
 /// A scheduled action of the injector.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -135,14 +135,14 @@ impl<T: Copy + PartialEq> Stacked<T> {
 }
 
 impl Stacked<u64> {
-    fn least(&self) -> u64 {
+    fn min_capacity(&self) -> u64 {
         self.faults.iter().copied().fold(self.without, u64::min)
     }
 }
 
 impl Stacked<i32> {
     fn sum(&self) -> i32 {
-        self.faults.iter().fold(self.without, |sum, more| sum.saturating_add(*more)).max(SLOWEST)
+        self.faults.iter().fold(self.without, |sum, more| sum.saturating_add(*more)).max(MIN_DRIFT_PPB)
     }
 }
 
@@ -280,7 +280,7 @@ impl Injector {
             Undo::Room(host, capacity) => {
                 if let Some(room) = self.room.get_mut(&host) {
                     room.remove(capacity);
-                    sim.set_disk_capacity(host, room.least());
+                    sim.set_disk_capacity(host, room.min_capacity());
                 }
             }
             Undo::Ensemble(whole, processes) => self.reconfigure(sim, &whole, &processes),
@@ -298,7 +298,7 @@ impl Injector {
 
     /// Switches an intermittent fault on or off, and schedules its next step.
     fn cycle(&mut self, index: usize, on: bool, sim: &mut Simulation<Node>) {
-        let Some(Cycle { what, on: strikes_for, off: sound_for }) = self.cycles.get(&index).cloned() else { return };
+        let Some(Cycle { what, on: active_for, off: inactive_for }) = self.cycles.get(&index).cloned() else { return };
         let (rest, next) = if on {
             let undo = match what {
                 IntermittentFault::Cut(links, ports) => vec![Undo::Rules(add_rules(sim, &links, &ports, Effect::Cut))],
@@ -309,12 +309,12 @@ impl Injector {
                 }
             };
             self.undo.entry(index).or_default().extend(undo);
-            (strikes_for, Step::Off(index))
+            (active_for, Step::Off(index))
         } else {
             for undo in self.undo.get_mut(&index).map(std::mem::take).unwrap_or_default() {
                 self.undo(undo, sim);
             }
-            (sound_for, Step::On(index))
+            (inactive_for, Step::On(index))
         };
         // A cycle of zero length would stop time from advancing.
         self.steps.insert((sim.now() + rest.max(Span::from_ms(1)), next), ());

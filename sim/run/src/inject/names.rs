@@ -27,8 +27,8 @@ impl Injector {
 
     /// Makes a client's resolver return the other cluster's address from now on.
     pub(super) fn learn_name(&mut self, client: ProcessId, instead: ProcessId, sim: &mut Simulation<Node>) {
-        self.lead_back(instead, sim);
-        self.lead_away(client, instead, sim);
+        self.restore_client(instead, sim);
+        self.redirect_client(client, instead, sim);
         self.steps.insert((sim.now() + POLL_INTERVAL, Step::LooksUpName(client)), ());
     }
 
@@ -46,7 +46,7 @@ impl Injector {
     /// Stops the clients. Their counterparts start when everything that they wrote has been mirrored.
     pub(super) fn fail_back(&mut self, index: usize, clients: &[Moves], sim: &mut Simulation<Node>) {
         for (client, instead) in clients {
-            self.lead_away(*client, *instead, sim);
+            self.redirect_client(*client, *instead, sim);
             sim.terminate(*client);
         }
         self.steps.insert((sim.now() + POLL_INTERVAL, Step::LooksForCopies(index)), ());
@@ -69,7 +69,7 @@ impl Injector {
         }
         let own: Vec<ProcessId> = deployment.clients().map(|process| process.id).collect();
         for (after, client) in spread(within, &own) {
-            self.lead_back(*client, sim);
+            self.restore_client(*client, sim);
             self.steps.insert((sim.now() + after, Step::FirstStart(*client)), ());
         }
     }
@@ -82,16 +82,16 @@ impl Injector {
         }
     }
 
-    fn lead_away(&mut self, client: ProcessId, instead: ProcessId, sim: &mut Simulation<Node>) {
+    fn redirect_client(&mut self, client: ProcessId, instead: ProcessId, sim: &mut Simulation<Node>) {
         self.away.insert(client, instead);
-        tell(client, true, sim);
+        set_redirected(client, true, sim);
         // Neither its supervisor nor its host starts it again.
         sim.hold_down(client);
     }
 
-    fn lead_back(&mut self, client: ProcessId, sim: &mut Simulation<Node>) {
+    fn restore_client(&mut self, client: ProcessId, sim: &mut Simulation<Node>) {
         if self.away.remove(&client).is_some() {
-            tell(client, false, sim);
+            set_redirected(client, false, sim);
             if sim.is_up(client) {
                 sim.release(client);
             }
@@ -99,7 +99,7 @@ impl Injector {
     }
 }
 
-fn tell(client: ProcessId, elsewhere: bool, sim: &mut Simulation<Node>) {
+fn set_redirected(client: ProcessId, elsewhere: bool, sim: &mut Simulation<Node>) {
     match sim.process_mut(client) {
         Node::Producer(producer) => producer.set_bootstrap_redirected(elsewhere),
         Node::Consumer(consumer) => consumer.set_bootstrap_redirected(elsewhere),

@@ -33,7 +33,7 @@ pub(super) struct VoterRequest {
 
 impl Injector {
     /// Starts the request by looking for the leader.
-    pub(super) fn ask_quorum(&mut self, index: usize, controller: ProcessId, sim: &Simulation<Node>) {
+    pub(super) fn start_voter_request(&mut self, index: usize, controller: ProcessId, sim: &Simulation<Node>) {
         self.voter_requests.insert(index, VoterRequest { controller, since: sim.now(), leader: None });
         self.steps.insert((sim.now(), Step::LooksAtQuorum(index)), ());
     }
@@ -41,8 +41,8 @@ impl Injector {
     /// Polls for the response, or for a leader to send the request to. If the leader has resigned meanwhile, retries.
     pub(super) fn poll_voter_change(&mut self, index: usize, deployment: &Deployment, sim: &mut Simulation<Node>) {
         let Some(VoterRequest { controller, since, leader }) = self.voter_requests.get(&index).cloned() else { return };
-        let end = leader.and_then(|(leader, life)| {
-            let is_there = sim.is_up(leader) && sim.incarnation(leader) == life;
+        let end = leader.and_then(|(leader, leader_incarnation)| {
+            let is_there = sim.is_up(leader) && sim.incarnation(leader) == leader_incarnation;
             let lost = Some(VoterChangeEnd::LeaderGone);
             if is_there { raft(sim, leader).and_then(Raft::voter_change_end) } else { lost }
         });

@@ -21,7 +21,7 @@ pub(super) fn figures(
     operator: &Operator,
     seed: u64,
 ) -> Figures {
-    let restores = course.disaster.takes_the_site() || course.disaster == Disaster::Emptied;
+    let restores = course.disaster.is_site_loss() || course.disaster == Disaster::Emptied;
     let size = u64::from(service.scenario.workload.record_size);
     if !restores {
         return alive;

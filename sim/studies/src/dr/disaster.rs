@@ -42,7 +42,7 @@ impl Disaster {
     }
 
     /// Returns whether the site stays down for too long to wait for it.
-    pub(super) fn takes_the_site(self) -> bool {
+    pub(super) fn is_site_loss(self) -> bool {
         matches!(self, Self::SiteLost | Self::SiteDestroyed | Self::NarrowThenDestroyed)
     }
 }

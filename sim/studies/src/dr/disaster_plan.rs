@@ -18,22 +18,22 @@ use super::strategy::Strategy;
 
 /// Earliest start of a disaster after the warm-up. By then MirrorMaker has translated the groups' offsets, some time
 /// ago.
-const BEGINS: Span = Span::from_secs(180);
+const EARLIEST_START: Span = Span::from_secs(180);
 /// Range of the random extra delay. MirrorMaker commits and translates offsets every minute, and producers write at
 /// regular times, so a fixed start would always hit the same phase.
 const WITHIN: Span = Span::from_secs(60);
 /// Time that a run continues after the last action. It exceeds the clients' request timeouts.
-const SETTLES: Span = Span::from_secs(90);
+const SETTLE_TIME: Span = Span::from_secs(90);
 /// Duration of the bandwidth limit before the site behind it is lost.
-const NARROW_FOR: Span = Span::from_secs(600);
+const THROTTLE_DURATION: Span = Span::from_secs(600);
 /// Bandwidth of the limited link, as a percentage of the service's traffic.
-const NARROW_PERCENT: u64 = 60;
+const THROTTLE_PERCENT: u64 = 60;
 /// The limited link's queue holds one second of packets divided by this.
 const QUEUE_PER_SECOND: u64 = 5;
 /// Size of a full packet in bytes.
 const PACKET: u64 = 1_500;
 /// Time from a site's return until failback. By then its brokers are in sync, and offsets have been translated twice.
-const TRUSTED_AFTER: Span = Span::from_secs(180);
+const FAILBACK_DELAY: Span = Span::from_secs(180);
 /// Time from the return of a site or its link until the mirrors that reconcile two clusters start.
 const MIRRORS_AFTER: Span = Span::from_secs(30);
 /// Time allowed for mirrors to copy an hour of records.
@@ -103,7 +103,7 @@ impl Service {
     }
 
     /// Returns the time up to which runs with this seed are identical for all disasters.
-    pub(super) fn calm_until(&self, seed: u64) -> Instant {
+    pub(super) fn common_prefix_end(&self, seed: u64) -> Instant {
         self.at(begins(seed))
     }
 
@@ -114,8 +114,8 @@ impl Service {
     /// Returns the schedule of `disaster` for this seed.
     pub(super) fn course(&self, disaster: Disaster, operator: &Operator, seed: u64) -> DisasterPlan {
         let begins = begins(seed);
-        let disaster_at = if disaster == Disaster::NarrowThenDestroyed { begins + NARROW_FOR } else { begins };
-        let fails_over = self.strategy == Strategy::ActivePassive && disaster.takes_the_site();
+        let disaster_at = if disaster == Disaster::NarrowThenDestroyed { begins + THROTTLE_DURATION } else { begins };
+        let fails_over = self.strategy == Strategy::ActivePassive && disaster.is_site_loss();
         let moments =
             Moments { begins, disaster_at, acts: fails_over.then(|| disaster_at + operator.reacts_after(seed)) };
         let (mut faults, returns) = self.disaster(disaster, &moments, operator, seed);
@@ -125,7 +125,7 @@ impl Service {
         let ends = match failback {
             Some(FailbackPlan { moves: Some(_), .. }) => last + operator.names.1 + COPIES,
             Some(_) => last + COPIES,
-            None => last.max(disaster_at) + SETTLES,
+            None => last.max(disaster_at) + SETTLE_TIME,
         };
         DisasterPlan {
             disaster,
@@ -161,8 +161,8 @@ impl Service {
                 let gone = returns.map_or(ONE_DAY, |returns| returns - disaster_at);
                 let mut faults = Vec::new();
                 if disaster == Disaster::NarrowThenDestroyed {
-                    let netem = narrow(&self.scenario.seen_from(self.used));
-                    faults.push(Planned::new(begins, NARROW_FOR, Fault::Impair { route: around(), netem }));
+                    let netem = throttled_link(&self.scenario.seen_from(self.used));
+                    faults.push(Planned::new(begins, THROTTLE_DURATION, Fault::Impair { route: around(), netem }));
                 }
                 let hosts: Vec<_> = self.scenario.topology.hosts_of(self.site).collect();
                 for host in &hosts {
@@ -209,7 +209,7 @@ impl Service {
         let standby = self.scenario.mirrors.first()?.to;
         let step = |at, cluster, fault| Planned { cluster, ..Planned::new(at, Span::ZERO, fault) };
         let acts = moments.acts?;
-        let moves = returns + TRUSTED_AFTER;
+        let moves = returns + FAILBACK_DELAY;
         // From then on, clients that start at the old site connect to the new one.
         faults.push(step(acts, standby, Fault::Redirect { first: Span::ZERO, last: Span::ZERO }));
         faults.push(step(acts, standby, Fault::FailOver { first, last }));
@@ -243,7 +243,7 @@ impl Service {
 }
 
 fn begins(seed: u64) -> Span {
-    BEGINS + Operator::draw(seed, 5, (Span::ZERO, WITHIN))
+    EARLIEST_START + Operator::draw(seed, 5, (Span::ZERO, WITHIN))
 }
 
 fn lose_disk(process: faultline_types::id::ProcessId) -> Fault {
@@ -311,10 +311,10 @@ fn site_of_brokers(scenario: &Scenario) -> Option<SiteId> {
 }
 
 /// Returns a link whose bandwidth is below the cluster's write traffic.
-fn narrow(scenario: &Scenario) -> Netem {
+fn throttled_link(scenario: &Scenario) -> Netem {
     let workload = &scenario.workload;
     let bits = u64::from(workload.records_per_second) * u64::from(workload.record_size) * 8;
-    let rate = (bits * NARROW_PERCENT / 100).max(8_000);
+    let rate = (bits * THROTTLE_PERCENT / 100).max(8_000);
     let queue = (rate / 8 / PACKET / QUEUE_PER_SECOND).max(10);
     Netem { rate: Some(rate), limit: Some(u32::try_from(queue).unwrap_or(u32::MAX)), shared: true, ..Netem::default() }
 }

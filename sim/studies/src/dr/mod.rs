@@ -46,7 +46,7 @@ pub fn measure(
     let go_on = &mut |_| ControlFlow::Continue(());
     let mut so_far = Observers { tracker: RecordTracker::new(&service), recorder: Recorder::new(&service.scenario) };
     let mut calm = Run::new(service.scenario.clone(), seed, &Schedule::default()).without_invariants();
-    calm.advance_to(service.calm_until(seed), &mut so_far, go_on);
+    calm.advance_to(service.common_prefix_end(seed), &mut so_far, go_on);
     let after = |disaster: &Disaster| {
         let course = service.course(*disaster, operator, seed);
         let mut observers =

@@ -177,7 +177,7 @@ impl RecordTracker {
     /// Returns whether a surviving reader read the record from a cluster that still has it.
     fn stands(&self, fate: &RecordState, course: &DisasterPlan) -> bool {
         let counts = |kind: &u8| {
-            let is_gone = course.disaster.takes_the_site() && kind & 2 != 0;
+            let is_gone = course.disaster.is_site_loss() && kind & 2 != 0;
             // Records read before the topics were emptied no longer exist.
             let is_emptied = self.emptied != 0 && kind & 4 != 0 && kind & 1 != 0;
             !is_gone && !is_emptied

@@ -54,11 +54,11 @@ impl Chance {
     pub fn explains(&self, reports: &[CaseReport]) -> bool {
         let findings = reports.iter().flat_map(|report| &report.findings);
         let disagreeing = findings.clone().filter(|finding| !finding.agree).count();
-        unlikely(reports).is_empty() && disagreeing <= self.most_disagreements(findings.count())
+        unlikely(reports).is_empty() && disagreeing <= self.max_disagreements(findings.count())
     }
 
     /// Returns the largest number of disagreements among `findings` that chance explains.
-    pub fn most_disagreements(&self, findings: usize) -> usize {
+    pub fn max_disagreements(&self, findings: usize) -> usize {
         (self.high * findings as f64).floor() as usize
     }
 }
@@ -66,8 +66,8 @@ impl Chance {
 /// Returns the disagreements that chance cannot explain even individually, each with its case.
 pub fn unlikely(reports: &[CaseReport]) -> Vec<(&str, &Finding)> {
     let findings = reports.iter().flat_map(|report| report.findings.iter().map(|one| (report.case.as_str(), one)));
-    let least = SIGNIFICANCE / findings.clone().count().max(1) as f64;
-    findings.filter(|(_, finding)| !finding.agree && finding.p.is_none_or(|p| p < least)).collect()
+    let threshold = SIGNIFICANCE / findings.clone().count().max(1) as f64;
+    findings.filter(|(_, finding)| !finding.agree && finding.p.is_none_or(|p| p < threshold)).collect()
 }
 
 /// Returns the share of disagreeing findings when randomly chosen simulated runs stand in for the measured ones.

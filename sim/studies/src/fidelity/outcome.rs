@@ -46,7 +46,7 @@ impl Outcome {
                 ),
             ),
             (None, Some(chance)) => {
-                let most = chance.most_disagreements(total);
+                let most = chance.max_disagreements(total);
                 let reason = match unlikely(reports).len() {
                     0 => format!("{}; chance explains up to {most}", disagreements(disagreeing)),
                     count => {

@@ -298,9 +298,9 @@ impl Broker {
     /// Processes the mode's pending events. Returns whether there were any.
     fn poll_event(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let mut any = false;
-        while let Some(heard) = self.mode.poll_event(ctx, &mut self.parts) {
+        while let Some(mode_event) = self.mode.poll_event(ctx, &mut self.parts) {
             any = true;
-            if heard == ModeEvent::Unlocked {
+            if mode_event == ModeEvent::Unlocked {
                 self.serve_blocked(ctx);
             }
         }

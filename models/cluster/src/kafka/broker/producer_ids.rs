@@ -45,7 +45,7 @@ impl ProducerIdManager {
     }
 
     /// Returns whether a new block must be requested, and clears the flag.
-    pub(super) fn take_demand(&mut self) -> bool {
+    pub(super) fn take_block_request(&mut self) -> bool {
         std::mem::take(&mut self.demand)
     }
 
@@ -88,7 +88,7 @@ fn a_block_is_requested_when_nine_tenths_are_used() {
     let mut ids = ProducerIdManager::default();
     let at = Instant::from_ns(1);
     let demand = |ids: &mut ProducerIdManager, count| {
-        let got: Vec<_> = (0..count).map(|_| (ids.generate(at).map(|id| id.0), ids.take_demand())).collect();
+        let got: Vec<_> = (0..count).map(|_| (ids.generate(at).map(|id| id.0), ids.take_block_request())).collect();
         (got.first().copied(), got.last().copied(), got.iter().filter(|(_, demand)| *demand).count())
     };
     let empty = Err(ErrorCode::CoordinatorLoadInProgress);
@@ -101,8 +101,11 @@ fn a_block_is_requested_when_nine_tenths_are_used() {
     assert_eq!(ids.generate(at), Err(ErrorCode::CoordinatorLoadInProgress));
 
     ids.on_block(at, Err(ErrorCode::StaleBrokerEpoch));
-    assert!(ids.generate(at + RETRY_BACKOFF - Span::from_ns(1)).is_err() && !ids.take_demand(), "not before 50 ms");
-    assert!(ids.generate(at + RETRY_BACKOFF).is_err() && ids.take_demand());
+    assert!(
+        ids.generate(at + RETRY_BACKOFF - Span::from_ns(1)).is_err() && !ids.take_block_request(),
+        "not before 50 ms"
+    );
+    assert!(ids.generate(at + RETRY_BACKOFF).is_err() && ids.take_block_request());
     ids.on_block(at, Ok((9_000, 1_000)));
     assert_eq!(ids.generate(at), Ok(ProducerId(9_000)));
 }

@@ -104,7 +104,7 @@ impl Broker {
     fn init_producer_id(&mut self, ctx: &mut Ctx<'_>, origin: Origin) {
         let answer = self.producer_ids.generate(ctx.now);
         self.respond(ctx, origin, Response::InitProducerId(answer.map(|id| (id, 0))));
-        if self.producer_ids.take_demand() {
+        if self.producer_ids.take_block_request() {
             let (broker, broker_epoch) = (self.parts.spec.id(), self.mode.broker_epoch());
             self.allocate_ids.ask(ctx, Request::AllocateProducerIds { broker, broker_epoch });
             self.after_allocate_ids(ctx, None);

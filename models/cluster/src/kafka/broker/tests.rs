@@ -11,7 +11,7 @@ use crate::kafka::protocol::{
 };
 use crate::testing::Harness;
 use crate::world::KAFKA_PORT;
-use crate::zk::client::scripted::{Cast, Conduct, ScriptedServer, server_address};
+use crate::zk::client::scripted::{ScriptedServer, ServerBehaviour, TestNode, server_address};
 
 /// Scripted peer. Forwards requests injected by datagram to broker `to`, and answers incoming requests from a list
 /// until that is empty.
@@ -65,14 +65,14 @@ impl Peer {
 
 /// Test process with only a controller channel. A datagram makes it send a request.
 #[derive(Clone, Debug, Hash)]
-struct Asker {
+struct ChannelClient {
     channel: ToController,
     /// The known active controller.
     controller: Option<(BrokerId, Address)>,
     answers: Vec<Response>,
 }
 
-impl Asker {
+impl ChannelClient {
     fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
         let answer = match input {
             Input::Datagram { message: Message::Kafka(Frame { body: Body::Request(request), .. }), .. } => {
@@ -104,7 +104,7 @@ impl Asker {
 enum Actor {
     Broker(Broker),
     Peer(Peer),
-    Asker(Asker),
+    ChannelClient(ChannelClient),
 }
 
 impl Process for Actor {
@@ -115,7 +115,7 @@ impl Process for Actor {
         match self {
             Self::Broker(broker) => broker.on_input(input, ctx),
             Self::Peer(peer) => peer.on_input(input, ctx),
-            Self::Asker(asker) => asker.on_input(input, ctx),
+            Self::ChannelClient(asker) => asker.on_input(input, ctx),
         }
     }
 
@@ -128,7 +128,7 @@ impl Process for Actor {
     }
 }
 
-type Stage = Harness<Cast<Actor>>;
+type Stage = Harness<TestNode<Actor>>;
 
 fn kafka_address(process: u16) -> Address {
     Address { process: ProcessId(process), port: KAFKA_PORT }
@@ -138,8 +138,8 @@ fn addresses(brokers: &[(i32, u16)]) -> Addresses {
     Arc::new(brokers.iter().map(|(id, process)| (BrokerId(*id), kafka_address(*process))).collect::<BTreeMap<_, _>>())
 }
 
-fn peer(to: u16) -> Cast<Actor> {
-    Cast::Subject(Actor::Peer(Peer {
+fn peer(to: u16) -> TestNode<Actor> {
+    TestNode::Subject(Actor::Peer(Peer {
         to: kafka_address(to),
         conn: None,
         correlation: 0,
@@ -164,9 +164,9 @@ fn spec(id: i32) -> BrokerSpec {
 }
 
 /// ZooKeeper (0), broker 5 (1), a peer of it (2).
-fn broker_stage(conduct: Conduct) -> Stage {
-    let broker = Cast::Subject(Actor::Broker(Broker::new(spec(5))));
-    Harness::new(vec![Cast::Server(ScriptedServer::new(conduct)), broker, peer(1)])
+fn broker_stage(behaviour: ServerBehaviour) -> Stage {
+    let broker = TestNode::Subject(Actor::Broker(Broker::new(spec(5))));
+    Harness::new(vec![TestNode::Server(ScriptedServer::new(behaviour)), broker, peer(1)])
 }
 
 fn run_ms(stage: &mut Stage, ms: u64) {
@@ -216,13 +216,13 @@ fn broker_epochs(stage: &Stage) -> Vec<i64> {
 
 #[test]
 fn start_up_fails_without_zookeeper_and_while_the_previous_registration_exists() {
-    let mut stage = broker_stage(Conduct::HangUp);
+    let mut stage = broker_stage(ServerBehaviour::HangUp);
     run_ms(&mut stage, 17_999);
     assert_eq!(exits(&stage), []);
     run_ms(&mut stage, 1);
     assert_eq!(exits(&stage), [(18_000, "ZooKeeperClientTimeoutException")]);
 
-    stage.process_mut(0).server().conduct = Conduct::Serve;
+    stage.process_mut(0).server().behaviour = ServerBehaviour::Serve;
     stage.restart(1);
     run_ms(&mut stage, 2_000);
     assert_eq!(broker_epochs(&stage).len(), 1, "registered");
@@ -246,16 +246,16 @@ fn start_up_fails_without_zookeeper_and_while_the_previous_registration_exists()
 
 #[test]
 fn a_broker_registers_again_after_its_session_expired_and_serves_meanwhile() {
-    let mut stage = broker_stage(Conduct::Serve);
+    let mut stage = broker_stage(ServerBehaviour::Serve);
     run_ms(&mut stage, 2_000);
     let first = stage.process_mut(0).server().nodes["/brokers/ids/5"].1.ephemeral_owner;
     stage.process_mut(0).server().end(first);
-    stage.process_mut(0).server().conduct = Conduct::HangUp;
+    stage.process_mut(0).server().behaviour = ServerBehaviour::HangUp;
     run_ms(&mut stage, 30_000);
     inject(&mut stage, 2, Request::Metadata { topics: None, allow_auto_topic_creation: false });
     run_ms(&mut stage, 10);
     assert_eq!((responses(&mut stage, 2).len(), broker_epochs(&stage).len()), (1, 1));
-    stage.process_mut(0).server().conduct = Conduct::Expire;
+    stage.process_mut(0).server().behaviour = ServerBehaviour::Expire;
     run_ms(&mut stage, 10_000);
     assert_eq!(broker_epochs(&stage).len(), 2);
     assert_ne!(stage.process_mut(0).server().nodes["/brokers/ids/5"].1.ephemeral_owner, first);
@@ -263,11 +263,11 @@ fn a_broker_registers_again_after_its_session_expired_and_serves_meanwhile() {
 
 /// Returns the time at which a broker closes its logs, if it gets SIGTERM at 2 s and can reach neither ZooKeeper nor
 /// the controller.
-fn closes_its_logs_at(release: &str) -> Option<u64> {
+fn log_close_time(release: &str) -> Option<u64> {
     let release = Some(KafkaRelease::parse(release).expect("a release"));
     let spec = BrokerSpec { addresses: addresses(&[(5, 1), (8, 2)]), release, ..spec(5) };
-    let broker = Cast::Subject(Actor::Broker(Broker::new(spec)));
-    let mut stage = Harness::new(vec![Cast::Server(ScriptedServer::new(Conduct::Serve)), broker, peer(1)]);
+    let broker = TestNode::Subject(Actor::Broker(Broker::new(spec)));
+    let mut stage = Harness::new(vec![TestNode::Server(ScriptedServer::new(ServerBehaviour::Serve)), broker, peer(1)]);
     run_ms(&mut stage, 2_000);
     let epoch = broker_epochs(&stage)[0];
     inject(&mut stage, 2, Request::UpdateMetadata(update(8, 1, epoch, &[5, 8]).into()));
@@ -282,14 +282,14 @@ fn closes_its_logs_at(release: &str) -> Option<u64> {
 #[test]
 fn without_zookeeper_a_broker_stops_cleanly_once_controlled_shutdown_has_failed() {
     // Three attempts of `request.timeout.ms`, and two pauses of 5 s.
-    let closed = closes_its_logs_at("3.0.0").expect("it closes its logs");
+    let closed = log_close_time("3.0.0").expect("it closes its logs");
     assert!((102_010..102_050).contains(&closed), "{closed}");
-    assert_eq!(closes_its_logs_at("2.8.2"), None, "it asks ZooKeeper who is controller");
+    assert_eq!(log_close_time("2.8.2"), None, "it asks ZooKeeper who is controller");
 }
 
 #[test]
 fn control_requests_with_a_stale_controller_or_broker_epoch_are_rejected() {
-    let mut stage = broker_stage(Conduct::Serve);
+    let mut stage = broker_stage(ServerBehaviour::Serve);
     run_ms(&mut stage, 2_000);
     let epoch = broker_epochs(&stage)[0];
     let fine = ErrorCode::None;
@@ -365,14 +365,14 @@ fn requests_of_a_connection_are_handled_one_after_the_other() {
 
 #[test]
 fn the_channel_keeps_its_controller_until_it_fails() {
-    let asker = Asker {
+    let asker = ChannelClient {
         channel: ToController::new(ALLOCATE_PRODUCER_IDS, &BrokerConfig::default(), None),
         controller: None,
         answers: Vec::new(),
     };
-    let mut stage: Stage = Harness::new(vec![Cast::Subject(Actor::Asker(asker)), peer(0), peer(0)]);
+    let mut stage: Stage = Harness::new(vec![TestNode::Subject(Actor::ChannelClient(asker)), peer(0), peer(0)]);
     let name = |stage: &mut Stage, controller| {
-        let Actor::Asker(asker) = stage.process_mut(0).subject_mut() else { panic!("no asker") };
+        let Actor::ChannelClient(asker) = stage.process_mut(0).subject_mut() else { panic!("no asker") };
         asker.controller = Some(controller);
     };
     let asked = |stage: &mut Stage| {
@@ -397,7 +397,7 @@ fn the_channel_keeps_its_controller_until_it_fails() {
     let [first, second] = asked(&mut stage);
     assert_eq!((first.len(), second.len()), (1, 2), "NOT_CONTROLLER is retried");
     assert!((40..=70).contains(&(second[1] - second[0])), "after the reconnect back-off: {second:?}");
-    let Actor::Asker(asker) = stage.process(0).subject() else { panic!("no asker") };
+    let Actor::ChannelClient(asker) = stage.process(0).subject() else { panic!("no asker") };
     assert_eq!(asker.answers, [refusal(ErrorCode::StaleBrokerEpoch)]);
     assert!(!asker.channel.is_busy());
 }

@@ -189,7 +189,7 @@ impl Network {
     /// (`NetworkClient.isReady`); otherwise a busy producer would never learn of a new leader.
     pub(in crate::kafka) fn ready_on(&mut self, ctx: &mut Ctx<'_>, node: Node) -> bool {
         if self.is_update_due(ctx.now) {
-            self.ask_for_metadata(ctx);
+            self.request_metadata(ctx);
         }
         self.connect(ctx, node) && !self.is_update_due(ctx.now)
     }
@@ -371,11 +371,11 @@ impl Network {
             self.alarm.at(ctx, due);
             return;
         }
-        self.ask_for_metadata(ctx);
+        self.request_metadata(ctx);
     }
 
     /// Sends a metadata request. If no node is ready, the next channel event triggers another attempt.
-    fn ask_for_metadata(&mut self, ctx: &mut Ctx<'_>) {
+    fn request_metadata(&mut self, ctx: &mut Ctx<'_>) {
         if self.recovery.is_on() {
             self.recovery.tries(ctx.now);
         }

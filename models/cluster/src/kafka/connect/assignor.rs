@@ -71,7 +71,7 @@ impl Assignor {
             revoked.extend(surplus(assignment_input.tasks, reported, &revoked));
         }
         for task in new {
-            give(&mut shares, task);
+            assign_to_least_loaded(&mut shares, task);
         }
         for share in shares.values_mut() {
             share.retain(|task| !revoked.contains(task));
@@ -146,12 +146,12 @@ fn surplus(tasks: u16, reported: &TaskAssignments, revoked: &BTreeSet<u16>) -> V
     if shares.iter().all(Vec::is_empty) || !shares.iter().any(Vec::is_empty) {
         return Vec::new();
     }
-    let most = usize::from(tasks).div_ceil(shares.len());
-    shares.iter().flat_map(|share| share.iter().take(share.len().saturating_sub(most))).copied().collect()
+    let max_share = usize::from(tasks).div_ceil(shares.len());
+    shares.iter().flat_map(|share| share.iter().take(share.len().saturating_sub(max_share))).copied().collect()
 }
 
 /// Gives a task to the member with the fewest.
-fn give(shares: &mut TaskAssignments, task: u16) {
+fn assign_to_least_loaded(shares: &mut TaskAssignments, task: u16) {
     if let Some(share) = shares.values_mut().min_by_key(|share| share.len()) {
         share.insert(task);
     }

@@ -44,17 +44,18 @@ impl LogReader {
             Some((since, asked)) => (since, Some(asked)),
             None => (ctx.now, None),
         };
-        let told =
-            |partition| self.consumer.last_end_offset(partition).filter(|(told, _)| *told > since).map(|(_, end)| end);
+        let fetched_end = |partition| {
+            self.consumer.last_end_offset(partition).filter(|(fetched_end, _)| *fetched_end > since).map(|(_, end)| end)
+        };
         let is_read = self.partitions.iter().all(|partition| {
             let position = self.consumer.position(*partition);
-            told(*partition).is_some_and(|end| position.is_some_and(|position| position >= end))
+            fetched_end(*partition).is_some_and(|end| position.is_some_and(|position| position >= end))
         });
         if is_read {
             self.waits = None;
             return true;
         }
-        let has_end_offsets = self.partitions.iter().all(|partition| told(*partition).is_some());
+        let has_end_offsets = self.partitions.iter().all(|partition| fetched_end(*partition).is_some());
         let asks = !has_end_offsets && asked.is_none_or(|asked| ctx.now >= asked + END_OFFSETS_RETRY);
         if asks {
             self.consumer.ask_end_offsets(ctx);

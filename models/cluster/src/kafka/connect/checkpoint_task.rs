@@ -266,10 +266,10 @@ impl CheckpointTask {
             let passes = |downstream: &u64| *downstream > 0 || !self.defects.has(Defect::ZeroOffsetNotCheckpointed);
             let Some(downstream) = downstream.filter(passes) else { continue };
             let key = (group.clone(), *partition);
-            let is_news =
+            let has_changed =
                 self.last.get(&key).is_none_or(|last| upstream < last.upstream || downstream > last.downstream);
             let record = encode(number, OffsetSync { upstream, downstream });
-            if is_news && self.log.write(ctx, place as u32, record, RECORD_SIZE) {
+            if has_changed && self.log.write(ctx, place as u32, record, RECORD_SIZE) {
                 self.last.insert(key, OffsetSync { upstream, downstream });
                 ctx.observe(Observation::MirrorCheckpoint {
                     group: group.clone(),

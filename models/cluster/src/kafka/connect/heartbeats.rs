@@ -65,7 +65,7 @@ impl Heartbeats {
     /// Must be called after each input. Returns the time of its next timed action.
     pub(super) fn run(&mut self, ctx: &mut Ctx<'_>) -> Option<Instant> {
         self.group.run(ctx, false);
-        if self.group.mine().is_empty() {
+        if self.group.assigned_tasks().is_empty() {
             self.stop(ctx);
             return None;
         }

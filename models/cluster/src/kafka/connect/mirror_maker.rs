@@ -12,8 +12,8 @@ use faultline_types::process::{Loss, Process, TERMINATED};
 use faultline_types::random::Random;
 use faultline_types::time::{Instant, Span};
 
+use super::DeploymentContext;
 use super::MirrorConfig;
-use super::Surroundings;
 use super::backing_log::BackingLog;
 use super::checkpoint_task::{CheckpointSpec, CheckpointTask};
 use super::group_offsets::GroupOffsets;
@@ -151,7 +151,7 @@ impl MirrorSpec {
         TopicPartition { topic: Topic::of_mirror(MirrorTopic::OffsetSyncs, self.target), partition: 0 }
     }
 
-    fn checkpoints(&self, surroundings: &Surroundings) -> CheckpointSpec {
+    fn checkpoints(&self, surroundings: &DeploymentContext) -> CheckpointSpec {
         let [syncs, reader, writer, source, target] = CHECKPOINTS;
         // `offsetSyncsTopicConsumerConfig`: the options of all consumers at the source. The topic is read from its
         // start.
@@ -207,7 +207,7 @@ enum Phase {
 #[derive(Clone, Debug, Hash)]
 pub struct MirrorMaker {
     spec: MirrorSpec,
-    surroundings: Surroundings,
+    surroundings: DeploymentContext,
     phase: Phase,
     store: OffsetStore,
     group: WorkerGroup,
@@ -223,11 +223,11 @@ pub struct MirrorMaker {
 impl MirrorMaker {
     /// Creates an unstarted worker.
     pub fn new(spec: MirrorSpec) -> Self {
-        Self::within(spec, Surroundings::default())
+        Self::within(spec, DeploymentContext::default())
     }
 
     /// Creates an unstarted worker that is part of a larger deployment.
-    pub fn within(spec: MirrorSpec, surroundings: Surroundings) -> Self {
+    pub fn within(spec: MirrorSpec, surroundings: DeploymentContext) -> Self {
         let connect = Arc::new(spec.config.connect.clone());
         let client = spec.plain_client(WORKER, &spec.target_brokers);
         Self {
@@ -384,15 +384,15 @@ impl MirrorMaker {
 
     /// Starts and stops tasks to match the group's assignment.
     fn start_and_stop(&mut self, ctx: &mut Ctx<'_>) {
-        let mine = self.group.mine();
+        let assigned_tasks = self.group.assigned_tasks();
         let grace = MirrorConfig::ms(self.spec.config.connect.task_shutdown_graceful_timeout_ms);
         for (number, task) in &mut self.tasks {
-            if !mine.contains(number) && task.stops_by.is_none() {
+            if !assigned_tasks.contains(number) && task.stops_by.is_none() {
                 task.stops_by = Some(ctx.now + grace);
                 self.alarm.at(ctx, ctx.now);
             }
         }
-        let new: Vec<u16> = mine.iter().copied().filter(|task| !self.tasks.contains_key(task)).collect();
+        let new: Vec<u16> = assigned_tasks.iter().copied().filter(|task| !self.tasks.contains_key(task)).collect();
         if new.is_empty() {
             return;
         }
@@ -410,11 +410,11 @@ impl MirrorMaker {
 
     fn report(&mut self, ctx: &mut Ctx<'_>) {
         // Newly assigned tasks are about to start.
-        if self.group.mine().iter().any(|task| !self.tasks.contains_key(task)) {
+        if self.group.assigned_tasks().iter().any(|task| !self.tasks.contains_key(task)) {
             return;
         }
         let tasks = self.tasks.values().filter(|task| task.stops_by.is_none() && task.failed.is_none()).count() as u16;
-        let now = (tasks, self.group.holds_back_until());
+        let now = (tasks, self.group.delayed_rebalance_until());
         if now != self.reported {
             self.reported = now;
             let held_back = now.1.map(|until| until.max(ctx.now) - ctx.now);

@@ -20,7 +20,7 @@ mod source_task;
 mod worker_group;
 
 pub use faultline_types::kafka::connect::{
-    ConnectConfig, MOST_PARTITIONS, MirrorConfig, NameFilter, Reader, ReplicationPolicy, SourceWorkerConfig,
-    Surroundings,
+    ConnectConfig, DeploymentContext, MOST_PARTITIONS, MirrorConfig, NameFilter, Reader, ReplicationPolicy,
+    SourceWorkerConfig,
 };
 pub use mirror_maker::{MirrorMaker, MirrorSpec};

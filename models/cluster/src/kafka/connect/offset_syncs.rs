@@ -38,10 +38,10 @@ impl SyncWriter {
     /// Records an acknowledged record and returns whether a sync must be emitted now.
     pub(super) fn copied(&mut self, sync: OffsetSync, rule: SyncRule) -> bool {
         let is_far = self.published.is_none_or(|last| match rule {
-            SyncRule::Distance(most) => sync.downstream.saturating_sub(last.downstream + 1) >= most,
-            SyncRule::Drift(most) => {
+            SyncRule::Distance(max_lag) => sync.downstream.saturating_sub(last.downstream + 1) >= max_lag,
+            SyncRule::Drift(max_lag) => {
                 let expected = last.downstream + sync.upstream.saturating_sub(last.upstream);
-                expected.abs_diff(sync.downstream) >= most
+                expected.abs_diff(sync.downstream) >= max_lag
             }
         });
         let jumps = self

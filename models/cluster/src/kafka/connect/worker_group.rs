@@ -79,7 +79,7 @@ pub(super) struct WorkerGroup {
     /// The last generation whose assignment was received.
     completed: Option<i32>,
     /// The tasks assigned to this worker.
-    mine: BTreeSet<u16>,
+    assigned_tasks: BTreeSet<u16>,
     heartbeat: Option<u32>,
     heartbeat_due: Instant,
     /// The session counts as lost if no heartbeat succeeds by this time.
@@ -121,7 +121,7 @@ impl WorkerGroup {
             member: None,
             generation: None,
             completed: None,
-            mine: BTreeSet::new(),
+            assigned_tasks: BTreeSet::new(),
             heartbeat: None,
             heartbeat_due: Instant::ZERO,
             session_until: Instant::ZERO,
@@ -140,8 +140,8 @@ impl WorkerGroup {
     }
 
     /// Returns the tasks that the worker should be running.
-    pub(super) fn mine(&self) -> &BTreeSet<u16> {
-        &self.mine
+    pub(super) fn assigned_tasks(&self) -> &BTreeSet<u16> {
+        &self.assigned_tasks
     }
 
     /// Returns the total number of tasks.
@@ -150,7 +150,7 @@ impl WorkerGroup {
     }
 
     /// Returns the time until which this worker, as leader, withholds a departed worker's tasks.
-    pub(super) fn holds_back_until(&self) -> Option<Instant> {
+    pub(super) fn delayed_rebalance_until(&self) -> Option<Instant> {
         self.scheduled_rebalance_at
     }
 
@@ -200,7 +200,7 @@ impl WorkerGroup {
         }
         self.network.shut(ctx);
         self.alarm.cancel(ctx);
-        self.mine.clear();
+        self.assigned_tasks.clear();
         self.started = false;
     }
 
@@ -238,7 +238,7 @@ impl WorkerGroup {
         }
         let Some(coordinator) = self.coordinator else {
             if self.revoke_tasks_at.take_if(|until| now >= *until).is_some() {
-                self.mine.clear();
+                self.assigned_tasks.clear();
                 self.rejoin();
             }
             return self.find_coordinator(ctx);
@@ -318,7 +318,7 @@ impl WorkerGroup {
             session_timeout: MirrorConfig::ms(self.config.session_timeout_ms),
             rebalance_timeout,
             strategies: [PROTOCOL].into(),
-            subscription: Subscription { topics: Arc::default(), owned: to_partitions(&self.mine) },
+            subscription: Subscription { topics: Arc::default(), owned: to_partitions(&self.assigned_tasks) },
         };
         let timeout = (rebalance_timeout + JOIN_LAPSE).max(REQUEST_TIMEOUT);
         let request = Request::Group(Box::new(GroupRequest::Join(join)));
@@ -401,7 +401,8 @@ impl WorkerGroup {
     }
 
     fn assign_tasks(&mut self, now: Instant, joined: &Joined) -> Assignment {
-        let reported: TaskAssignments = joined.members.iter().map(|(id, told)| (*id, to_tasks(&told.owned))).collect();
+        let reported: TaskAssignments =
+            joined.members.iter().map(|(id, member_metadata)| (*id, to_tasks(&member_metadata.owned))).collect();
         let (shares, delay) = self.assignor.assign(AssignmentInput {
             now,
             tasks: self.tasks,
@@ -424,9 +425,9 @@ impl WorkerGroup {
             }
         };
         // A worker that had tasks revoked rejoins immediately, so that they can be reassigned.
-        let gave_up = !self.mine.is_subset(&share);
+        let gave_up = !self.assigned_tasks.is_subset(&share);
         self.stage = if gave_up { Stage::Unjoined } else { Stage::Stable };
-        self.mine = share;
+        self.assigned_tasks = share;
         self.completed = self.generation;
         self.scheduled_rebalance_at = self.pending_rebalance_at;
     }

@@ -29,7 +29,7 @@ pub(super) struct Alteration {
 impl KafkaController {
     /// `tryProcessAlterPartition` up to the writes.
     pub(super) fn alter_partition(&mut self, io: &mut Io<'_, '_>, origin: Origin, request: &AlterPartitionRequest) {
-        let refusal = if !self.believes_it_is_active() {
+        let refusal = if !self.passes_active_check() {
             Some(ErrorCode::NotController)
         } else if self.context.live_brokers.get(&request.broker) != Some(&request.broker_epoch) {
             Some(ErrorCode::StaleBrokerEpoch)
@@ -60,7 +60,7 @@ impl KafkaController {
         // Kafka catches every exception here, including a failed epoch check, so a zombie does not resign on
         // AlterPartition.
         self.thread.push([Frame::Guard(Guard::AlterPartition(origin))]);
-        self.ask_fenced(io, ops, Continuation::AlterWrites(alteration));
+        self.submit_fenced(io, ops, Continuation::AlterWrites(alteration));
     }
 
     fn validate_change(&self, leader: BrokerId, item: &AlterPartitionItem) -> Validation {

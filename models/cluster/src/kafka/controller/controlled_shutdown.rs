@@ -61,7 +61,7 @@ impl KafkaController {
 
     /// Responds with the number of replicated partitions that the broker still leads. The broker retries until it is
     /// zero.
-    pub(super) fn answer_controlled_shutdown(&mut self, io: &mut Io<'_, '_>, origin: Origin, broker: BrokerId) {
+    pub(super) fn respond_to_controlled_shutdown(&mut self, io: &mut Io<'_, '_>, origin: Origin, broker: BrokerId) {
         let led = self.context.partitions().values().filter(|info| {
             info.replicas.len() > 1 && info.leadership.as_ref().is_some_and(|l| l.state.leader == Some(broker))
         });

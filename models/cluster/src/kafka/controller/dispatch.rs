@@ -37,7 +37,7 @@ impl KafkaController {
                 self.controlled_shutdown(io, origin, broker, broker_epoch);
             }
             // Everything below is for the active controller only.
-            _ if !self.believes_it_is_active() => {}
+            _ if !self.passes_active_check() => {}
             Event::BrokerChange => self.read_brokers(io, BrokersFor::Change),
             Event::TopicChange => {
                 let list = Op::GetChildren { path: znode::TOPICS.into(), watch: true };
@@ -63,7 +63,7 @@ impl KafkaController {
             Call::FollowEpoch => self.read_new_epoch(io),
             Call::RemoveInertController => self.remove_inert_controller(io),
             Call::TriggerControllerMove => self.trigger_controller_move(io),
-            Call::Failover(step) => self.failover_ask(io, step),
+            Call::Failover(step) => self.request_failover_step(io, step),
             Call::ReplicaStateMachineStartup => self.replica_state_machine_startup(),
             Call::PartitionStateMachineStartup => self.partition_state_machine_startup(),
             Call::BrokerStartup(brokers) => self.broker_startup(io, brokers),
@@ -84,7 +84,9 @@ impl KafkaController {
             Call::DeleteIsrChanges(names) => self.delete_isr_changes(io, &names),
             Call::ReadProducerIdBlock { origin, broker } => self.read_producer_id_block(io, origin, broker),
             Call::StopFollowing { broker, partitions } => self.stop_following(io, broker, partitions),
-            Call::AnswerControlledShutdown { origin, broker } => self.answer_controlled_shutdown(io, origin, broker),
+            Call::AnswerControlledShutdown { origin, broker } => {
+                self.respond_to_controlled_shutdown(io, origin, broker);
+            }
             Call::DeleteLogDirEvents(paths) => self.delete_log_dir_events(io, paths),
         }
         Ok(())

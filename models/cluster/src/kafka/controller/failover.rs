@@ -40,7 +40,7 @@ const NOTIFICATIONS: [&str; 2] = [znode::LOG_DIR_EVENT_NOTIFICATION, znode::ISR_
 const FEATURES: &str = r#"{"version":2,"status":1,"features":{}}"#;
 
 impl KafkaController {
-    pub(super) fn failover_ask(&mut self, io: &mut Io<'_, '_>, step: FailoverStep) {
+    pub(super) fn request_failover_step(&mut self, io: &mut Io<'_, '_>, step: FailoverStep) {
         let get = |path: &str| vec![Op::GetData { path: path.into(), watch: false }];
         let exists = |path: &str| vec![Op::Exists { path: path.into(), watch: false }];
         let children = |path: &str, watch| vec![Op::GetChildren { path: path.into(), watch }];
@@ -68,7 +68,7 @@ impl KafkaController {
             FailoverStep::PreferredElectionDelete => (true, vec![delete(znode::PREFERRED_REPLICA_ELECTION.into())]),
         };
         if fenced {
-            self.ask_fenced(io, ops, Continuation::Failover(step));
+            self.submit_fenced(io, ops, Continuation::Failover(step));
         } else {
             self.ask(io, ops, Continuation::Failover(step));
         }
@@ -115,7 +115,7 @@ impl KafkaController {
             }
             FailoverStep::States(partitions) => {
                 self.load_states(&partitions, &results)?;
-                self.set_aside_unnoticed_restarts(&partitions, &results);
+                self.treat_restarted_brokers_as_dead(&partitions, &results);
                 for broker in self.context.live_brokers.keys().chain(self.context.unnoticed_restarts.keys()) {
                     self.channels.add_broker(*broker);
                 }
@@ -165,7 +165,7 @@ impl KafkaController {
 
     /// Treats brokers that registered after the last write of an ISR containing them as dead until the state machines
     /// have started, and then as newly started. See [`Defect::UnnoticedRestart`].
-    fn set_aside_unnoticed_restarts(&mut self, partitions: &[TopicPartition], results: &Results) {
+    fn treat_restarted_brokers_as_dead(&mut self, partitions: &[TopicPartition], results: &Results) {
         if self.defects.has(Defect::UnnoticedRestart) {
             return;
         }

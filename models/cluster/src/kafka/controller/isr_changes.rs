@@ -62,7 +62,7 @@ impl KafkaController {
     /// Deletes the listed notifications, whether or not processing succeeded.
     pub(super) fn delete_isr_changes(&mut self, io: &mut Io<'_, '_>, names: &[Path]) {
         let deletes = names.iter().map(|name| Op::Delete { path: child(name), version: ANY_VERSION }).collect();
-        self.ask_fenced(io, deletes, Continuation::Ignore);
+        self.submit_fenced(io, deletes, Continuation::Ignore);
     }
 }
 

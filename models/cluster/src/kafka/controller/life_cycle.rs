@@ -241,7 +241,7 @@ impl KafkaController {
             self.resign(io);
             self.thread.push([Frame::Guard(Guard::Move)]);
             let delete = Op::Delete { path: znode::CONTROLLER.into(), version: ANY_VERSION };
-            self.ask_fenced_by(io, epoch, version, vec![delete], Continuation::Ignore);
+            self.submit_fenced_by(io, epoch, version, vec![delete], Continuation::Ignore);
         }
         Ok(())
     }

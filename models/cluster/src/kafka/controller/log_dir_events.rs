@@ -58,6 +58,6 @@ impl KafkaController {
 
     pub(super) fn delete_log_dir_events(&mut self, io: &mut Io<'_, '_>, paths: Vec<Path>) {
         let deletes = paths.into_iter().map(|path| Op::Delete { path, version: ANY_VERSION }).collect();
-        self.ask_fenced(io, deletes, Continuation::Ignore);
+        self.submit_fenced(io, deletes, Continuation::Ignore);
     }
 }

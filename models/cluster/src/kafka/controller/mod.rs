@@ -274,7 +274,7 @@ impl KafkaController {
 
     /// The check at the start of every handler. With `Defect::ResignedControllerStillListens`, listeners of an earlier
     /// term skip it (KAFKA-4447).
-    fn believes_it_is_active(&self) -> bool {
+    fn passes_active_check(&self) -> bool {
         self.is_active() || self.in_former_term
     }
 

@@ -100,7 +100,7 @@ impl KafkaController {
         let init: Initialization = partitions.iter().filter_map(first_state).collect();
         let topics: BTreeSet<Topic> = init.iter().map(|(partition, _)| partition.topic).collect();
         let parents = topics.iter().map(|topic| create(&format!("{}/partitions", znode::topic_path(*topic)), ""));
-        self.ask_fenced(io, parents.collect(), Continuation::InitTopics(init));
+        self.submit_fenced(io, parents.collect(), Continuation::InitTopics(init));
     }
 
     pub(super) fn on_init_topics(
@@ -113,7 +113,7 @@ impl KafkaController {
             let parents = init
                 .iter()
                 .map(|(p, _)| create(&format!("{}/partitions/{}", znode::topic_path(p.topic), p.partition), ""));
-            self.ask_fenced(io, parents.collect(), Continuation::InitPartitions(init));
+            self.submit_fenced(io, parents.collect(), Continuation::InitPartitions(init));
         }
         Ok(())
     }
@@ -128,7 +128,7 @@ impl KafkaController {
             let epoch = self.context.epoch;
             let states =
                 init.iter().map(|(p, state)| create(&znode::partition_state_path(*p), &state_data(state, epoch)));
-            self.ask_fenced(io, states.collect(), Continuation::InitStates(init));
+            self.submit_fenced(io, states.collect(), Continuation::InitStates(init));
         }
         Ok(())
     }
@@ -258,7 +258,7 @@ impl KafkaController {
         let epoch = self.context.epoch;
         let ops = writes.iter().map(|(partition, state, _)| write_state(*partition, state, epoch)).collect();
         let writes = Election { strategy: valid.strategy, partitions: writes };
-        self.ask_fenced(io, ops, Continuation::ElectionWrites { writes });
+        self.submit_fenced(io, ops, Continuation::ElectionWrites { writes });
         Ok(())
     }
 

@@ -30,7 +30,7 @@ impl KafkaController {
         broker: BrokerId,
         broker_epoch: i64,
     ) {
-        let refusal = if !self.believes_it_is_active() {
+        let refusal = if !self.passes_active_check() {
             Some(ErrorCode::NotController)
         } else if self.context.live_brokers.get(&broker) != Some(&broker_epoch) {
             Some(ErrorCode::StaleBrokerEpoch)

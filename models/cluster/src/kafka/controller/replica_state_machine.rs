@@ -128,7 +128,7 @@ impl KafkaController {
             }
         }
         let ops = removal.writes.iter().map(|(partition, state)| write_state(*partition, state, epoch)).collect();
-        self.ask_fenced(io, ops, Continuation::RemovalWrites(removal));
+        self.submit_fenced(io, ops, Continuation::RemovalWrites(removal));
         Ok(())
     }
 

@@ -368,13 +368,13 @@ impl KafkaController {
 
     /// Submits writes that succeed only while this controller's epoch is the latest, and blocks
     /// (`wrapRequestWithControllerEpochCheck`, KAFKA-6082).
-    pub(super) fn ask_fenced(&mut self, io: &mut Io<'_, '_>, ops: Vec<Op>, then: Continuation) {
+    pub(super) fn submit_fenced(&mut self, io: &mut Io<'_, '_>, ops: Vec<Op>, then: Continuation) {
         let (epoch, version) = (self.context.epoch, self.context.epoch_zk_version);
-        self.ask_fenced_by(io, epoch, version, ops, then);
+        self.submit_fenced_by(io, epoch, version, ops, then);
     }
 
-    /// As [`Self::ask_fenced`], with an epoch that this controller no longer has.
-    pub(super) fn ask_fenced_by(
+    /// As [`Self::submit_fenced`], with an epoch that this controller no longer has.
+    pub(super) fn submit_fenced_by(
         &mut self,
         io: &mut Io<'_, '_>,
         epoch: i32,

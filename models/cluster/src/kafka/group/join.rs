@@ -25,8 +25,11 @@ impl GroupCoordinator {
     fn try_join(&mut self, host: &mut Host<'_, '_>, origin: Origin, join: JoinGroup) -> Result<(), JoinRefused> {
         let refuse = |error| JoinRefused { error, member: None };
         self.check(&join.group).map_err(refuse)?;
-        let (least, most) = (self.config.group_min_session_timeout_ms, self.config.group_max_session_timeout_ms);
-        if join.session_timeout < Span::from_ms(least.into()) || join.session_timeout > Span::from_ms(most.into()) {
+        let (min_timeout_ms, max_timeout_ms) =
+            (self.config.group_min_session_timeout_ms, self.config.group_max_session_timeout_ms);
+        if join.session_timeout < Span::from_ms(min_timeout_ms.into())
+            || join.session_timeout > Span::from_ms(max_timeout_ms.into())
+        {
             return Err(refuse(ErrorCode::InvalidSessionTimeout));
         }
         let Some(id) = join.member else { return Err(self.admit(host.ctx, &join)) };

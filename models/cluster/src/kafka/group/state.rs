@@ -173,20 +173,21 @@ impl GroupMetadata {
 
     /// Returns whether all members support at least one of `strategies` (`supportsProtocols`).
     pub(super) fn supports(&self, strategies: &[Strategy]) -> bool {
-        !strategies.is_empty() && (self.members.is_empty() || strategies.iter().any(|s| self.known_to_all(*s)))
+        !strategies.is_empty() && (self.members.is_empty() || strategies.iter().any(|s| self.is_supported_by_all(*s)))
     }
 
-    fn known_to_all(&self, strategy: Strategy) -> bool {
+    fn is_supported_by_all(&self, strategy: Strategy) -> bool {
         self.members.values().all(|member| member.strategies.contains(&strategy))
     }
 
     /// `selectProtocol`: each member votes for the first of its strategies that all members support.
     pub(super) fn elect_strategy(&self) -> Option<Strategy> {
-        let votes = self.members.values().filter_map(|m| m.strategies.iter().copied().find(|s| self.known_to_all(*s)));
+        let votes =
+            self.members.values().filter_map(|m| m.strategies.iter().copied().find(|s| self.is_supported_by_all(*s)));
         let mut counts: BTreeMap<Strategy, u32> = BTreeMap::new();
         votes.for_each(|vote| *counts.entry(vote).or_default() += 1);
-        let most = counts.values().copied().max()?;
-        counts.into_iter().find(|(_, count)| *count == most).map(|(strategy, _)| strategy)
+        let max_votes = counts.values().copied().max()?;
+        counts.into_iter().find(|(_, count)| *count == max_votes).map(|(strategy, _)| strategy)
     }
 
     /// Returns whether all members have rejoined and no member id is pending.

@@ -203,7 +203,7 @@ impl Cluster {
     }
 
     /// Notifies brokers of a new leader.
-    fn elect(&mut self, told: &[i32], ids: &[TopicPartition], leader: i32, leader_epoch: i32) {
+    fn elect(&mut self, notified: &[i32], ids: &[TopicPartition], leader: i32, leader_epoch: i32) {
         self.partition_epoch += 1;
         let all: Arc<[_]> = BROKERS.iter().map(|id| BrokerId(*id)).collect();
         let state = LeaderAndIsr {
@@ -222,7 +222,7 @@ impl Cluster {
         };
         let partitions: Vec<_> = ids.iter().map(leadership).collect();
         let (controller, controller_epoch, broker_epoch) = (BrokerId(0), 1, 0);
-        for broker in told {
+        for broker in notified {
             self.ask(
                 *broker,
                 Request::UpdateMetadata(Arc::new(UpdateMetadataRequest {

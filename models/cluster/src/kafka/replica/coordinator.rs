@@ -76,7 +76,7 @@ impl ReplicaManager {
         append: u64,
     ) {
         let (batch, deadline) = (self.coordinator_batch(ctx, id, records), ctx.now + timeout);
-        self.append_and_answer(ctx, cache, Requester::Coordinator(append), Acks::All, deadline, &[(id, batch)]);
+        self.append_and_respond(ctx, cache, Requester::Coordinator(append), Acks::All, deadline, &[(id, batch)]);
     }
 
     /// Appends regardless of the ISR size. [`CoordinatorEvent::Appended`] follows, without a timeout, once the high
@@ -90,7 +90,7 @@ impl ReplicaManager {
         append: u64,
     ) {
         let batch = self.coordinator_batch(ctx, id, records);
-        self.append_and_answer(
+        self.append_and_respond(
             ctx,
             cache,
             Requester::CoordinatorRuntime(append),

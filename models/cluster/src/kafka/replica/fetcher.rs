@@ -291,7 +291,7 @@ impl Fetcher {
     }
 
     /// Advances or resets the session after a fetch response.
-    pub(super) fn on_session_answer(&mut self, session: u32, failed: bool) {
+    pub(super) fn on_session_response(&mut self, session: u32, failed: bool) {
         if failed {
             self.reset_session();
         } else if !self.rules.has_sessions {

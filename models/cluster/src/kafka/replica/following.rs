@@ -112,7 +112,7 @@ impl ReplicaManager {
     fn on_fetched(&mut self, ctx: &mut Ctx<'_>, key: FetcherId, response: FetchResponse) {
         let Some(fetcher) = self.fetchers.get_mut(key) else { return };
         let failed = response.error != ErrorCode::None;
-        fetcher.on_session_answer(response.session, failed);
+        fetcher.on_session_response(response.session, failed);
         if failed {
             return;
         }

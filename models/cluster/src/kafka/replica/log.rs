@@ -274,7 +274,7 @@ impl Log {
     }
 
     /// Returns and resets the disk space used by a torn batch and by records lost in a power loss.
-    pub(super) fn take_garbage(&mut self) -> u64 {
+    pub(super) fn take_wasted_bytes(&mut self) -> u64 {
         std::mem::take(&mut self.torn) + self.lost.as_mut().map_or(0, |lost| std::mem::take(&mut lost.bytes))
     }
 

@@ -180,7 +180,7 @@ impl ReplicaManager {
             let end = log.log_end();
             log.epochs_mut().truncate_from_end(end);
             log.set_high_watermark(checkpointed(&high_watermarks, partition.id));
-            ctx.free(log.take_garbage());
+            ctx.free(log.take_wasted_bytes());
             if let Some(lost) = log.lost.take() {
                 ctx.observe(Observation::Truncate {
                     partition: partition.id,
@@ -225,11 +225,11 @@ impl ReplicaManager {
     /// Handles the failures reported since the last call (`LogDirFailureHandler`). Call it after every input. Returns
     /// whether the controller must be notified, because a directory went offline and others remain.
     pub fn handle_log_dir_failures(&mut self, ctx: &mut Ctx<'_>) -> bool {
-        let mut tell = false;
+        let mut should_notify = false;
         for (dir, error) in std::mem::take(&mut self.shared.storage.dirs.reported) {
-            tell |= self.take_dir_offline(ctx, dir, error);
+            should_notify |= self.take_dir_offline(ctx, dir, error);
         }
-        tell
+        should_notify
     }
 
     /// Returns the numbers of the log directories that have failed since the start.
@@ -336,7 +336,7 @@ fn end_recovery_of(ctx: &mut Ctx<'_>, partition: &mut Partition) -> Result<(), R
         ctx.write_to(partition.dir, pages).map_err(|_| RecoveryError::Index)?;
         partition.log.files.index_written();
     }
-    ctx.free(partition.log.take_garbage());
+    ctx.free(partition.log.take_wasted_bytes());
     close_small_files(ctx, partition).map_err(RecoveryError::Dir)
 }
 

@@ -56,11 +56,11 @@ impl ReplicaManager {
             let replicas = partition.remotes.len() + 1;
             let in_sync = partition.isr.isr().len();
             // `effectiveMinIsr`.
-            let least = min_isr.min(replicas);
+            let effective_min_isr = min_isr.min(replicas);
             led += 1;
             under_replicated += u64::from(in_sync < replicas);
-            under_min += u64::from(in_sync < least);
-            at_min += u64::from(in_sync == least);
+            under_min += u64::from(in_sync < effective_min_isr);
+            at_min += u64::from(in_sync == effective_min_isr);
         }
         // A replica without an assigned role is not in `allPartitions`.
         let has_role = |partition: &&Partition| partition.leader_epoch >= 0;

@@ -20,11 +20,11 @@ impl ReplicaManager {
     /// for `acks=all`. With `acks=0` there is no response, and an error closes the connection.
     pub fn produce(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, origin: Origin, request: ProduceRequest) {
         let deadline = ctx.now + request.timeout;
-        self.append_and_answer(ctx, cache, Requester::Client(origin), request.acks, deadline, &request.batches);
+        self.append_and_respond(ctx, cache, Requester::Client(origin), request.acks, deadline, &request.batches);
     }
 
     /// Appends for a client or for the broker's own coordinator (`ReplicaManager.appendRecords`).
-    pub(super) fn append_and_answer(
+    pub(super) fn append_and_respond(
         &mut self,
         ctx: &mut Ctx<'_>,
         cache: &MetadataCache,

@@ -122,7 +122,7 @@ impl Segments {
         (log_start, high_watermark, log_end): (u64, u64, u64),
         wall: Instant,
     ) -> Option<u64> {
-        let mut excess = retention.bytes.and_then(|most| self.bytes().checked_sub(most));
+        let mut excess = retention.bytes.and_then(|max_bytes| self.bytes().checked_sub(max_bytes));
         let mut keep_from = None;
         for (index, segment) in self.0.iter().enumerate() {
             let end = self.0.get(index + 1).map_or(log_end, |next| next.base_offset);

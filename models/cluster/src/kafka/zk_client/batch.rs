@@ -79,7 +79,7 @@ impl Batches {
     }
 
     /// Whether the controller's event thread waits for a request.
-    pub(super) fn is_controllers(&self, request: ZkRequestId) -> bool {
+    pub(super) fn is_controller_request(&self, request: ZkRequestId) -> bool {
         let batch = self.in_flight.get(&request).and_then(|(number, _)| self.batches.get(number));
         batch.is_some_and(|batch| batch.requester != Requester::User(super::ZkUser::Broker))
     }

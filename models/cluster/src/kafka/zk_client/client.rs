@@ -233,7 +233,7 @@ impl KafkaZkClient {
     /// between those two steps.
     fn is_reply_lost(&mut self, ctx: &mut Ctx<'_>, request: ZkRequestId) -> bool {
         self.spec.defects.has(Defect::HungEventThread)
-            && self.batches.is_controllers(request)
+            && self.batches.is_controller_request(request)
             && self.expired_at.take() == Some(ctx.now)
             && ctx.random.chance(1, 3)
     }

@@ -14,7 +14,7 @@ use crate::kafka::config::BrokerConfig;
 use crate::testing::Harness;
 use crate::world::{In, Message, Timer};
 use crate::zk::client::ClientCnxnSocket;
-use crate::zk::client::scripted::{Cast, Conduct, ScriptedServer, server_address};
+use crate::zk::client::scripted::{ScriptedServer, ServerBehaviour, TestNode, server_address};
 use crate::zk::protocol::ClientMessage;
 
 /// Test process with only a ZooKeeper client, which it reinitializes after each expiry. A datagram makes it submit a
@@ -83,7 +83,7 @@ impl Process for User {
 const USER: u16 = 1;
 const NODE: &str = "/brokers/ids/5";
 
-struct Stage(Harness<Cast<User>>);
+struct Stage(Harness<TestNode<User>>);
 
 impl Stage {
     fn new(socket: ClientCnxnSocket, defects: Defects) -> Self {
@@ -91,7 +91,7 @@ impl Stage {
         let spec =
             KafkaZkSpec { broker: BrokerId(5), config: config.into(), zookeeper: [server_address(0)].into(), defects };
         let user = User { zk: KafkaZkClient::new(spec), notices: Vec::new(), resubmits: false };
-        Self(Harness::new(vec![Cast::Server(ScriptedServer::new(Conduct::Serve)), Cast::Subject(user)]))
+        Self(Harness::new(vec![TestNode::Server(ScriptedServer::new(ServerBehaviour::Serve)), TestNode::Subject(user)]))
     }
 
     fn server(&mut self) -> &mut ScriptedServer {
@@ -102,12 +102,12 @@ impl Stage {
         self.0.run_for(Span::from_ms(ms));
     }
 
-    fn tell(&mut self, message: ClientMessage) {
+    fn deliver(&mut self, message: ClientMessage) {
         self.0.input(USER, Input::Datagram { from: ProcessId(USER), message: Message::Zk(Box::new(message)) });
     }
 
     fn batch(&mut self, ops: Vec<Op>) {
-        self.tell(ClientMessage::Request { xid: 0, op: Op::Multi(ops) });
+        self.deliver(ClientMessage::Request { xid: 0, op: Op::Multi(ops) });
     }
 
     fn session(&self) -> SessionId {
@@ -117,13 +117,13 @@ impl Stage {
     /// Expires the client's session and lets it get a new one, while `meanwhile` changes the tree. Returns the client's
     /// responses.
     fn expire(&mut self, meanwhile: impl FnOnce(&mut ScriptedServer)) -> Vec<ZkAnswer> {
-        self.server().conduct = Conduct::HangUp;
+        self.server().behaviour = ServerBehaviour::HangUp;
         self.batch(vec![read()]);
         self.run_ms(3_000);
-        self.server().conduct = Conduct::Expire;
+        self.server().behaviour = ServerBehaviour::Expire;
         meanwhile(self.server());
         self.run_ms(10_000);
-        self.server().conduct = Conduct::Serve;
+        self.server().behaviour = ServerBehaviour::Serve;
         self.take_answers()
     }
 
@@ -150,13 +150,13 @@ fn a_batch_is_answered_in_order_after_a_connection_is_lost_and_never_more_than_t
         data: "".into(),
         mode: crate::zk::protocol::CreateMode::Persistent,
     };
-    stage.server().conduct = Conduct::Mute;
+    stage.server().behaviour = ServerBehaviour::Mute;
     stage.batch((0..25).map(create).collect());
     stage.run_ms(11_000);
     assert_eq!(stage.server().nodes.len(), 10, "the other requests wait for a permit");
     stage.run_ms(10_000);
     assert_eq!(stage.take_answers(), [], "connection loss is not an answer");
-    stage.server().conduct = Conduct::Serve;
+    stage.server().behaviour = ServerBehaviour::Serve;
     stage.run_ms(40_000);
 
     let answers = stage.take_answers();
@@ -173,10 +173,10 @@ fn expiry_ends_batches_that_wait_for_a_connection_and_a_new_handle_serves_later_
     let mut stage = Stage::new(ClientCnxnSocket::Nio, Defects::NONE);
     stage.run_ms(10);
     let before = stage.session();
-    stage.server().conduct = Conduct::HangUp;
+    stage.server().behaviour = ServerBehaviour::HangUp;
     stage.batch(vec![read(), read()]);
     stage.run_ms(5_000);
-    stage.server().conduct = Conduct::Expire;
+    stage.server().behaviour = ServerBehaviour::Expire;
     stage.run_ms(10_000);
     assert_eq!(stage.take_answers(), [ZkAnswer::SessionExpired(ZkBatch(1))]);
     assert_ne!(stage.session(), before);
@@ -227,10 +227,10 @@ fn registration_of_a_fresh_process_fails_while_the_znode_of_an_earlier_incarnati
     for defects in [Defects::NONE, Defects::NONE.with(Defect::LostRegistration)] {
         let mut stage = Stage::new(ClientCnxnSocket::Nio, defects);
         stage.server().plant(NODE, 0x77);
-        stage.tell(ClientMessage::Ping);
+        stage.deliver(ClientMessage::Ping);
         assert_eq!(outcome(&mut stage), refused(), "case A, and F");
         stage.server().end(SessionId(0x77));
-        stage.tell(ClientMessage::Ping);
+        stage.deliver(ClientMessage::Ping);
         assert_eq!(outcome(&mut stage), Some(Ok(3)));
     }
 }
@@ -239,7 +239,7 @@ fn registration_of_a_fresh_process_fails_while_the_znode_of_an_earlier_incarnati
 fn registration_after_expiry_makes_a_new_node_whether_the_old_one_is_gone_or_orphaned() {
     for orphan in [false, true] {
         let mut stage = Stage::new(ClientCnxnSocket::Nio, Defects::NONE);
-        stage.tell(ClientMessage::Ping);
+        stage.deliver(ClientMessage::Ping);
         assert_eq!(outcome(&mut stage), Some(Ok(1)));
         let first = stage.session();
         stage.expire(|server| {
@@ -247,7 +247,7 @@ fn registration_after_expiry_makes_a_new_node_whether_the_old_one_is_gone_or_orp
                 server.end(first);
             }
         });
-        stage.tell(ClientMessage::Ping);
+        stage.deliver(ClientMessage::Ping);
         let Some(Ok(epoch)) = outcome(&mut stage) else { panic!("cases B and C") };
         assert!(epoch > 1);
         let second = stage.session();
@@ -255,7 +255,7 @@ fn registration_after_expiry_makes_a_new_node_whether_the_old_one_is_gone_or_orp
         assert_eq!((owner(&mut stage), second == first), (second, false));
 
         // As after a lost answer: the node that is there turns out to be its own.
-        stage.tell(ClientMessage::Ping);
+        stage.deliver(ClientMessage::Ping);
         assert_eq!(outcome(&mut stage), Some(Ok(epoch)), "same session, same czxid");
     }
 }
@@ -265,25 +265,25 @@ fn registration_by_a_session_that_the_client_never_heard_of_is_lost_only_with_th
     for defect in [true, false] {
         let defects = if defect { Defects::NONE.with(Defect::LostRegistration) } else { Defects::NONE };
         let mut stage = Stage::new(ClientCnxnSocket::Netty, defects);
-        stage.tell(ClientMessage::Ping);
+        stage.deliver(ClientMessage::Ping);
         assert_eq!(outcome(&mut stage), Some(Ok(1)));
         let first = stage.session();
 
         // Expired; the new handle's ConnectRequest and the create behind it work, but nothing comes back.
-        stage.server().conduct = Conduct::HangUp;
+        stage.server().behaviour = ServerBehaviour::HangUp;
         stage.batch(vec![read()]);
         stage.run_ms(3_000);
         stage.server().end(first);
-        stage.server().conduct = Conduct::Expire;
+        stage.server().behaviour = ServerBehaviour::Expire;
         while !stage.0.process(USER).subject().notices.contains(&ZkNotice::Expired) {
             stage.run_ms(1);
         }
         stage.take_answers();
-        stage.server().conduct = Conduct::Mute;
-        stage.tell(ClientMessage::Ping);
+        stage.server().behaviour = ServerBehaviour::Mute;
+        stage.deliver(ClientMessage::Ping);
         stage.run_ms(1_000);
         let unknown = stage.server().nodes[NODE].1.ephemeral_owner;
-        stage.server().conduct = Conduct::Serve;
+        stage.server().behaviour = ServerBehaviour::Serve;
         assert_eq!(outcome(&mut stage), if defect { refused() } else { None }, "case D");
         assert_ne!(stage.session(), unknown);
 
@@ -301,7 +301,7 @@ fn registration_whose_obstacle_vanishes_is_tried_again_unless_it_meets_the_null_
         let mut stage = Stage::new(ClientCnxnSocket::Nio, defects);
         stage.server().plant(NODE, 0x77);
         stage.run_ms(10);
-        stage.tell(ClientMessage::Ping);
+        stage.deliver(ClientMessage::Ping);
         // The create was refused 0.5 ms after it was sent; the read arrives 1 ms later.
         stage.run_ms(1);
         stage.server().end(SessionId(0x77));

@@ -17,7 +17,7 @@ use std::collections::VecDeque;
 
 use self::hosts::HostProvider;
 pub use self::spec::ZkClientSpec;
-use self::watches::{WatchTables, Watching};
+use self::watches::{RequestedWatch, WatchTables};
 pub use super::config::ClientCnxnSocket;
 use super::protocol::{ClientMessage, Op, OpResult, Path, WatchKind, ZkError};
 use crate::world::{Ctx, Message, Timer};
@@ -107,7 +107,7 @@ struct Packet {
 struct Pending {
     xid: i32,
     request: ZkRequestId,
-    watching: Option<Watching>,
+    watching: Option<RequestedWatch>,
 }
 
 /// One client handle.
@@ -495,7 +495,7 @@ impl ZooKeeper {
         while let Some(Packet { request, op }) = self.outgoing.pop_front() {
             self.next_xid += 1;
             let xid = self.next_xid;
-            self.pending.push_back(Pending { xid, request, watching: Watching::of(&op) });
+            self.pending.push_back(Pending { xid, request, watching: RequestedWatch::of(&op) });
             self.transmit(ctx, conn, ClientMessage::Request { xid, op });
         }
     }

@@ -14,7 +14,7 @@ use crate::zk::protocol::{ANY_VERSION, ClientMessage, CreateMode, Data, Op, OpRe
 
 /// The server's current behaviour towards its clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Conduct {
+pub(crate) enum ServerBehaviour {
     /// It serves requests normally.
     Serve,
     /// It applies requests but never responds.
@@ -28,9 +28,9 @@ pub(crate) enum Conduct {
 /// A server with a tree of its own.
 #[derive(Clone, Debug, Hash)]
 pub(crate) struct ScriptedServer {
-    pub(crate) conduct: Conduct,
+    pub(crate) behaviour: ServerBehaviour,
     /// Every message received from clients, with its time.
-    pub(crate) heard: Vec<(Instant, ClientMessage)>,
+    pub(crate) received: Vec<(Instant, ClientMessage)>,
     /// The times at which clients connected.
     pub(crate) dialled: Vec<Instant>,
     pub(crate) nodes: BTreeMap<Path, (Data, Stat)>,
@@ -41,10 +41,10 @@ pub(crate) struct ScriptedServer {
 }
 
 impl ScriptedServer {
-    pub(crate) fn new(conduct: Conduct) -> Self {
+    pub(crate) fn new(behaviour: ServerBehaviour) -> Self {
         Self {
-            conduct,
-            heard: Vec::new(),
+            behaviour,
+            received: Vec::new(),
             dialled: Vec::new(),
             nodes: BTreeMap::new(),
             sessions: BTreeMap::new(),
@@ -80,8 +80,8 @@ impl ScriptedServer {
     }
 
     fn on_message(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, message: ClientMessage) {
-        self.heard.push((ctx.now, message.clone()));
-        if self.conduct == Conduct::HangUp {
+        self.received.push((ctx.now, message.clone()));
+        if self.behaviour == ServerBehaviour::HangUp {
             ctx.close(conn);
             return;
         }
@@ -91,10 +91,10 @@ impl ScriptedServer {
                 self.last_session += 1;
                 let granted = if known { session } else { SessionId(self.last_session) };
                 self.sessions.insert(conn, granted);
-                let timeout = if known && self.conduct == Conduct::Expire { Span::ZERO } else { timeout };
-                self.say(ctx, conn, ClientMessage::ConnectResponse { timeout, session: granted, password: 7 });
+                let timeout = if known && self.behaviour == ServerBehaviour::Expire { Span::ZERO } else { timeout };
+                self.send_message(ctx, conn, ClientMessage::ConnectResponse { timeout, session: granted, password: 7 });
             }
-            ClientMessage::Ping => self.say(ctx, conn, ClientMessage::Pong),
+            ClientMessage::Ping => self.send_message(ctx, conn, ClientMessage::Pong),
             ClientMessage::Request { xid, op } => {
                 let watched = match &op {
                     Op::Exists { path, watch: true } | Op::GetData { path, watch: true } => Some(path.clone()),
@@ -104,14 +104,14 @@ impl ScriptedServer {
                 let result = self.apply(ctx, session, &op);
                 self.watches.extend(watched.map(|path| (path, conn)));
                 let zxid = Zxid(self.zxid);
-                self.say(ctx, conn, ClientMessage::Reply { xid, zxid, result });
+                self.send_message(ctx, conn, ClientMessage::Reply { xid, zxid, result });
             }
             _ => {}
         }
     }
 
-    fn say(&self, ctx: &mut Ctx<'_>, conn: ConnId, message: ClientMessage) {
-        if self.conduct != Conduct::Mute {
+    fn send_message(&self, ctx: &mut Ctx<'_>, conn: ConnId, message: ClientMessage) {
+        if self.behaviour != ServerBehaviour::Mute {
             ctx.send(conn, Message::Zk(Box::new(message)));
         }
     }
@@ -139,7 +139,7 @@ impl ScriptedServer {
                 for (watched, conn) in self.watches.clone() {
                     if watched == *path {
                         let event = ClientMessage::Event { path: watched.clone(), kind: WatchKind::DataChanged };
-                        self.say(ctx, conn, event);
+                        self.send_message(ctx, conn, event);
                         self.watches.remove(&(watched, conn));
                     }
                 }
@@ -181,12 +181,12 @@ pub(crate) fn server_address(process: u16) -> Address {
 
 /// A server or the process under test.
 #[derive(Clone, Debug, Hash)]
-pub(crate) enum Cast<P> {
+pub(crate) enum TestNode<P> {
     Server(ScriptedServer),
     Subject(P),
 }
 
-impl<P> Cast<P> {
+impl<P> TestNode<P> {
     pub(crate) fn server(&mut self) -> &mut ScriptedServer {
         let Self::Server(server) = self else { panic!("this process is not a server") };
         server
@@ -203,7 +203,7 @@ impl<P> Cast<P> {
     }
 }
 
-impl<P: Process<Message = Message, Timer = Timer> + Hash> Process for Cast<P> {
+impl<P: Process<Message = Message, Timer = Timer> + Hash> Process for TestNode<P> {
     type Message = Message;
     type Timer = Timer;
 

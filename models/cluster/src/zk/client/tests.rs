@@ -7,7 +7,7 @@ use faultline_types::options::OptionValue;
 use faultline_types::process::{Input, Loss, Process};
 use faultline_types::random::Random;
 
-use super::scripted::{Cast, Conduct, ScriptedServer, server_address};
+use super::scripted::{ScriptedServer, ServerBehaviour, TestNode, server_address};
 use super::*;
 use crate::testing::{Harness, LATENCY};
 use crate::world::In;
@@ -56,16 +56,16 @@ impl Process for Client {
     }
 }
 
-struct Stage(Harness<Cast<Client>>);
+struct Stage(Harness<TestNode<Client>>);
 
 impl Stage {
     /// Builds servers 0, 1, ... with the given behaviours, followed by the client.
-    fn new(socket: ClientCnxnSocket, conducts: &[Conduct]) -> Self {
-        Self::with(socket, conducts, false)
+    fn new(socket: ClientCnxnSocket, behaviours: &[ServerBehaviour]) -> Self {
+        Self::with(socket, behaviours, false)
     }
 
-    fn with(socket: ClientCnxnSocket, conducts: &[Conduct], gives_up: bool) -> Self {
-        let servers: Arc<[_]> = (0..conducts.len() as u16).map(server_address).collect();
+    fn with(socket: ClientCnxnSocket, behaviours: &[ServerBehaviour], gives_up: bool) -> Self {
+        let servers: Arc<[_]> = (0..behaviours.len() as u16).map(server_address).collect();
         let spec = ZkClientSpec {
             servers,
             session_timeout: Span::from_ms(18_000),
@@ -73,9 +73,10 @@ impl Stage {
             gives_up,
             thread_delay: Span::ZERO,
         };
-        let mut cast: Vec<_> = conducts.iter().map(|conduct| Cast::Server(ScriptedServer::new(*conduct))).collect();
-        cast.push(Cast::Subject(Client { zk: ZooKeeper::new(1, spec), events: Vec::new() }));
-        Self(Harness::new(cast))
+        let mut actors: Vec<_> =
+            behaviours.iter().map(|behaviour| TestNode::Server(ScriptedServer::new(*behaviour))).collect();
+        actors.push(TestNode::Subject(Client { zk: ZooKeeper::new(1, spec), events: Vec::new() }));
+        Self(Harness::new(actors))
     }
 
     fn server(&mut self, id: u16) -> &mut ScriptedServer {
@@ -108,7 +109,7 @@ fn lost(request: u64, error: ZkError) -> ZkClientEvent {
 
 #[test]
 fn silent_servers_cost_a_share_of_the_session_timeout_each_and_a_round_costs_a_second() {
-    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[Conduct::Mute; 4]);
+    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[ServerBehaviour::Mute; 4]);
     stage.run_ms(60_000);
     let mut dialled: Vec<_> =
         (0..4).flat_map(|id| stage.server(id).dialled.clone().into_iter().map(move |at| (at, id))).collect();
@@ -126,15 +127,15 @@ fn silent_servers_cost_a_share_of_the_session_timeout_each_and_a_round_costs_a_s
 
 #[test]
 fn an_idle_connection_is_pinged_after_half_the_read_timeout_and_dropped_after_all_of_it() {
-    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[Conduct::Serve]);
+    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[ServerBehaviour::Serve]);
     stage.run_ms(19_000);
     let pings: Vec<_> =
-        stage.server(0).heard.iter().filter(|(_, m)| *m == ClientMessage::Ping).map(|(at, _)| at.as_ms()).collect();
+        stage.server(0).received.iter().filter(|(_, m)| *m == ClientMessage::Ping).map(|(at, _)| at.as_ms()).collect();
     assert_eq!(pings, [6_001, 12_001, 18_001]);
     assert_eq!(stage.events(1), [(2, ZkClientEvent::Connected)]);
 
     // The last message received is the pong at 18 s.
-    stage.server(0).conduct = Conduct::Mute;
+    stage.server(0).behaviour = ServerBehaviour::Mute;
     stage.submit(1, read("/a"));
     stage.run_ms(11_001);
     assert_eq!(stage.events(1), []);
@@ -155,9 +156,9 @@ fn an_idle_connection_is_pinged_after_half_the_read_timeout_and_dropped_after_al
 
 #[test]
 fn what_is_queued_while_disconnected_shares_the_fate_of_the_next_attempt() {
-    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[Conduct::Serve]);
+    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[ServerBehaviour::Serve]);
     stage.run_ms(10);
-    stage.server(0).conduct = Conduct::HangUp;
+    stage.server(0).behaviour = ServerBehaviour::HangUp;
     stage.submit(1, read("/a"));
     stage.run_ms(110);
     stage.submit(1, read("/b"));
@@ -169,7 +170,7 @@ fn what_is_queued_while_disconnected_shares_the_fate_of_the_next_attempt() {
     assert!(!stage.0.process(1).subject().zk.is_connected());
 
     stage.submit(1, read("/c"));
-    stage.server(0).conduct = Conduct::Serve;
+    stage.server(0).behaviour = ServerBehaviour::Serve;
     stage.run_ms(4_500);
     let events: Vec<_> = stage.events(1).into_iter().map(|(_, event)| event).collect();
     let answer = ZkClientEvent::Reply { request: ZkRequestId(3), zxid: Zxid::ZERO, result: Err(ZkError::NoNode) };
@@ -183,14 +184,14 @@ fn what_is_queued_while_disconnected_shares_the_fate_of_the_next_attempt() {
 
 #[test]
 fn only_a_server_ends_a_session_and_the_end_is_permanent() {
-    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[Conduct::Serve]);
+    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[ServerBehaviour::Serve]);
     stage.run_ms(10);
-    stage.server(0).conduct = Conduct::Mute;
+    stage.server(0).behaviour = ServerBehaviour::Mute;
     stage.run_ms(600_000);
     let events: Vec<_> = stage.events(1).into_iter().map(|(_, event)| event).collect();
     assert_eq!(events, [ZkClientEvent::Connected, ZkClientEvent::Disconnected]);
 
-    stage.server(0).conduct = Conduct::Expire;
+    stage.server(0).behaviour = ServerBehaviour::Expire;
     stage.run_ms(25_000);
     assert_eq!(stage.events(1).into_iter().map(|(_, event)| event).collect::<Vec<_>>(), [ZkClientEvent::Expired]);
     assert!(!stage.0.process(1).subject().zk.is_alive());
@@ -204,9 +205,9 @@ fn only_a_server_ends_a_session_and_the_end_is_permanent() {
 #[test]
 fn zookeeper_4508_a_fixed_client_gives_up_after_four_thirds_of_the_session_timeout() {
     let expired_at = |gives_up: bool| {
-        let mut stage = Stage::with(ClientCnxnSocket::Nio, &[Conduct::Serve], gives_up);
+        let mut stage = Stage::with(ClientCnxnSocket::Nio, &[ServerBehaviour::Serve], gives_up);
         stage.run_ms(10_000);
-        stage.server(0).conduct = Conduct::Mute;
+        stage.server(0).behaviour = ServerBehaviour::Mute;
         stage.run_ms(600_000);
         stage.events(1).into_iter().find(|(_, event)| *event == ZkClientEvent::Expired).map(|(at, _)| at)
     };
@@ -218,7 +219,7 @@ fn zookeeper_4508_a_fixed_client_gives_up_after_four_thirds_of_the_session_timeo
 
 #[test]
 fn watches_fire_once_and_are_set_again_after_a_reconnect() {
-    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[Conduct::Serve]);
+    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[ServerBehaviour::Serve]);
     stage.server(0).plant("/a", 0);
     stage.run_ms(10);
     for path in ["/a", "/missing"] {
@@ -226,12 +227,12 @@ fn watches_fire_once_and_are_set_again_after_a_reconnect() {
     }
     stage.submit(1, Op::GetData { path: "/none".into(), watch: true });
     stage.run_ms(10);
-    stage.server(0).conduct = Conduct::HangUp;
+    stage.server(0).behaviour = ServerBehaviour::HangUp;
     stage.submit(1, read("/a"));
     stage.run_ms(50);
-    stage.server(0).conduct = Conduct::Serve;
+    stage.server(0).behaviour = ServerBehaviour::Serve;
     stage.run_ms(10_000);
-    let set = stage.server(0).heard.iter().filter_map(|(_, m)| match m {
+    let set = stage.server(0).received.iter().filter_map(|(_, m)| match m {
         ClientMessage::SetWatches { relative_zxid, data, exist, child } => {
             Some((*relative_zxid, data.clone(), exist.clone(), child.clone()))
         }
@@ -254,10 +255,11 @@ const ANY: i32 = crate::zk::protocol::ANY_VERSION;
 #[test]
 fn netty_sends_behind_the_connect_request_and_nio_does_not() {
     for (socket, pipelined) in [(ClientCnxnSocket::Nio, 0), (ClientCnxnSocket::Netty, 1)] {
-        let mut stage = Stage::new(socket, &[Conduct::Mute]);
+        let mut stage = Stage::new(socket, &[ServerBehaviour::Mute]);
         stage.submit(1, read("/a"));
         stage.run_ms(1_000);
-        let requests = stage.server(0).heard.iter().filter(|(_, m)| matches!(m, ClientMessage::Request { .. })).count();
+        let requests =
+            stage.server(0).received.iter().filter(|(_, m)| matches!(m, ClientMessage::Request { .. })).count();
         assert_eq!(requests, pipelined, "{socket:?}");
         assert_eq!(ClientCnxnSocket::parse(&socket.show()), Ok(socket));
     }
@@ -267,7 +269,7 @@ fn netty_sends_behind_the_connect_request_and_nio_does_not() {
 /// `startConnect` sleeps up to a second before every attempt but a handle's first.
 #[test]
 fn attempts_to_connect_are_spread_over_a_second_and_the_first_comes_at_once() {
-    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[Conduct::HangUp]);
+    let mut stage = Stage::new(ClientCnxnSocket::Nio, &[ServerBehaviour::HangUp]);
     stage.run_ms(600_000);
     let dialled = stage.server(0).dialled.clone();
     assert!(dialled[0].as_ms() <= 1, "the first attempt, after {} ms", dialled[0].as_ms());

@@ -8,13 +8,13 @@ use crate::zk::protocol::{ClientMessage, Op, OpResult, Path, WatchKind, ZkError}
 
 /// The watch that an operation asks for.
 #[derive(Clone, Debug, Hash)]
-pub(super) enum Watching {
+pub(super) enum RequestedWatch {
     Exists(Path),
     Data(Path),
     Children(Path),
 }
 
-impl Watching {
+impl RequestedWatch {
     pub(super) fn of(op: &Op) -> Option<Self> {
         match op {
             Op::Exists { path, watch: true } => Some(Self::Exists(path.clone())),
@@ -35,11 +35,11 @@ pub(super) struct WatchTables {
 
 impl WatchTables {
     /// `WatchRegistration.register`: the result decides which table gets the watch, if any.
-    pub(super) fn register(&mut self, watching: Watching, result: &Result<OpResult, ZkError>) {
+    pub(super) fn register(&mut self, watching: RequestedWatch, result: &Result<OpResult, ZkError>) {
         match (watching, result) {
-            (Watching::Exists(path) | Watching::Data(path), Ok(_)) => self.data.insert(path),
-            (Watching::Exists(path), Err(ZkError::NoNode)) => self.exist.insert(path),
-            (Watching::Children(path), Ok(_)) => self.child.insert(path),
+            (RequestedWatch::Exists(path) | RequestedWatch::Data(path), Ok(_)) => self.data.insert(path),
+            (RequestedWatch::Exists(path), Err(ZkError::NoNode)) => self.exist.insert(path),
+            (RequestedWatch::Children(path), Ok(_)) => self.child.insert(path),
             (_, Err(_)) => false,
         };
     }

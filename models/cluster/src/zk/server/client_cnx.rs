@@ -243,7 +243,7 @@ impl Server {
             }
             ClientMessage::Request { .. } | ClientMessage::Ping | ClientMessage::SetWatches { .. } => {
                 if cnx.pending.is_empty() {
-                    self.answer_locally(ctx, conn, message);
+                    self.respond_locally(ctx, conn, message);
                 } else {
                     cnx.pending.push_back(Pending::Local(message));
                 }
@@ -258,7 +258,7 @@ impl Server {
             && matches!(cnx.pending.front(), Some(Pending::Local(_)))
             && let Some(Pending::Local(message)) = cnx.pending.pop_front()
         {
-            self.answer_locally(ctx, conn, message);
+            self.respond_locally(ctx, conn, message);
         }
     }
 
@@ -302,7 +302,7 @@ impl Server {
         }
     }
 
-    fn answer_locally(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, message: ClientMessage) {
+    fn respond_locally(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, message: ClientMessage) {
         match message {
             ClientMessage::Ping => ctx.send(conn, Message::Zk(Box::new(ClientMessage::Pong))),
             ClientMessage::SetWatches { relative_zxid, data, exist, child } => {

@@ -128,7 +128,7 @@ impl CnxManager {
     }
 
     /// Handles the greeting on an accepted connection (`handleConnection`).
-    pub(super) fn greeted(&mut self, ctx: &mut Ctx<'_>, members: Members<'_>, conn: ConnId, sid: Sid) {
+    pub(super) fn on_greeting(&mut self, ctx: &mut Ctx<'_>, members: Members<'_>, conn: ConnId, sid: Sid) {
         let Some(timer) = self.unidentified.remove(&conn) else { return };
         ctx.cancel(timer);
         if sid < members.me {

@@ -481,7 +481,7 @@ impl Server {
             Message::Quorum(packet) => self.handler_packet(ctx, conn, packet),
             Message::Election(ElectionPacket::Greeting { sid }) => {
                 let mut cnx = std::mem::take(&mut self.cnx);
-                cnx.greeted(ctx, self.members(), conn, sid);
+                cnx.on_greeting(ctx, self.members(), conn, sid);
                 self.cnx = cnx;
             }
             Message::Election(ElectionPacket::Notification(notification)) => {

@@ -205,9 +205,9 @@ impl Server {
         }
     }
 
-    /// Puts the election thread to sleep until a notification arrives, for at most `at_most` plus a wait for a core.
-    fn poll(&mut self, ctx: &mut Ctx<'_>, at_most: Span) {
-        let until = at_most + ctx.random.wait(self.spec.thread_delay);
+    /// Puts the election thread to sleep until a notification arrives, for at most `max_wait` plus a wait for a core.
+    fn poll(&mut self, ctx: &mut Ctx<'_>, max_wait: Span) {
+        let until = max_wait + ctx.random.wait(self.spec.thread_delay);
         if let Role::Looking(looking) = &mut self.role {
             looking.timer = Some(ctx.set_timer(until, Timer::ZkServer(ZkServerTimer::Election)));
         }

@@ -37,7 +37,7 @@ impl StoreView {
     }
 
     /// Rewinds to `end` after the quorum lost committed records, which others will replace.
-    pub(crate) fn read_again_from(&mut self, end: u64) {
+    pub(crate) fn rewind_to(&mut self, end: u64) {
         self.read.next_offset = self.read.next_offset.min(end);
     }
 

@@ -23,7 +23,7 @@ pub const MOST_PARTITIONS: u32 = (1 << (u64::BITS - UPSTREAM_BITS - SHIFT_BITS))
 
 /// Facts about the rest of the deployment that a flow's workers depend on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Surroundings {
+pub struct DeploymentContext {
     /// Whether the opposite direction is mirrored too. A real process then runs a worker for it, with or without
     /// heartbeats.
     pub has_opposite_flow: bool,

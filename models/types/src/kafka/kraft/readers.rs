@@ -53,7 +53,7 @@ const EVERY_NODE: &[&str] = &[
 ];
 
 /// Options of ZooKeeper mode, in addition to those that start with `zookeeper.`.
-const NOBODY: &[&str] = &[
+const ZOOKEEPER_ONLY: &[&str] = &[
     "controlled.shutdown.max.retries",
     "controlled.shutdown.retry.backoff.ms",
     "inter.broker.protocol.version",
@@ -70,7 +70,7 @@ impl KraftRelease {
             "min.insync.replicas" if rules.eligible_replicas => Reader::Controllers,
             "unclean.leader.election.enable" if !rules.unclean_elections => Reader::Nobody,
             "log.dir.failure.timeout.ms" if !rules.log_dir_failure_deadline => Reader::Nobody,
-            _ if option.starts_with("zookeeper.") || NOBODY.contains(&option) => Reader::Nobody,
+            _ if option.starts_with("zookeeper.") || ZOOKEEPER_ONLY.contains(&option) => Reader::Nobody,
             _ if CONTROLLERS.contains(&option) => Reader::Controllers,
             _ if EVERY_NODE.contains(&option) => Reader::EveryNode,
             _ => Reader::Brokers,
@@ -87,7 +87,7 @@ mod tests {
     #[test]
     fn every_listed_option_exists() {
         let known: Vec<_> = BrokerConfig::table().into_iter().chain(QuorumConfig::table()).map(|it| it.name).collect();
-        for option in [CONTROLLERS, EVERY_NODE, NOBODY].concat() {
+        for option in [CONTROLLERS, EVERY_NODE, ZOOKEEPER_ONLY].concat() {
             assert!(known.contains(&option), "{option}");
         }
     }

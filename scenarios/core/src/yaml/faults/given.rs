@@ -185,16 +185,16 @@ impl<'t, 'f> Given<'t, 'f> {
     /// Reads `grace` and `delay` of a restart, whose sum is at most the fault's duration.
     pub(crate) fn grace_and_delay(&mut self) -> Option<(Span, Span)> {
         let delay = self.fields.span("delay", Span::ZERO);
-        let most = self.length.map(|length| length.saturating_sub(delay));
+        let max_length = self.length.map(|length| length.saturating_sub(delay));
         let grace = self.fields.optional("grace");
         let given = grace.as_ref().and_then(Item::span);
-        let grace = match (given, most) {
-            (Some(given), Some(most)) if given > most => {
+        let grace = match (given, max_length) {
+            (Some(given), Some(max_length)) if given > max_length => {
                 grace.as_ref()?.error("`grace` and `delay` together are longer than the fault itself");
                 given
             }
             (Some(given), _) => given,
-            (None, most) => DEFAULT_GRACE.min(most.unwrap_or(DEFAULT_GRACE)),
+            (None, max_length) => DEFAULT_GRACE.min(max_length.unwrap_or(DEFAULT_GRACE)),
         };
         Some((grace, delay))
     }

@@ -29,8 +29,8 @@ pub(super) fn any_of<T>(item: &Item<'_>, read: impl Fn(&Item<'_>) -> Vec<T>) -> 
     let count = fields.required("any");
     let of: Vec<T> = fields.required("of").iter().flat_map(Item::list).flat_map(|item| read(&item)).collect();
     fields.finish();
-    let most = u32::try_from(of.len()).unwrap_or(u32::MAX).max(1);
-    let count = count.and_then(|count| count.integer(1..=most)).unwrap_or(1);
+    let max_count = u32::try_from(of.len()).unwrap_or(u32::MAX).max(1);
+    let count = count.and_then(|count| count.integer(1..=max_count)).unwrap_or(1);
     if of.is_empty() && item.report.is_clean() {
         item.error("`of` has no candidates to choose from");
     }
@@ -166,8 +166,8 @@ impl Targets<'_> {
         named.dedup();
         let count = if hosts.is_some() { named.len() } else { server_hosts(self.scenario).len() };
         if item.report.is_clean() && count < shape.least_hosts() {
-            let (word, least) = (shape.word(), shape.least_hosts());
-            item.error(format!("`{word}` needs {least} hosts or more to split; there are {count}"));
+            let (word, min_hosts) = (shape.word(), shape.least_hosts());
+            item.error(format!("`{word}` needs {min_hosts} hosts or more to split; there are {count}"));
         }
         Choice::Split { shape, hosts: named }
     }

@@ -24,7 +24,7 @@ pub(super) fn mirrors(out: &mut Text, scenario: &Scenario) {
                     out.field(name, scalar(value));
                 }
             });
-            let records = mirror.lag.records.map(|most| ("records", most.to_string()));
+            let records = mirror.lag.records.map(|max_records| ("records", max_records.to_string()));
             let bounds: Vec<_> =
                 records.into_iter().chain(mirror.lag.time.map(|longest| ("time", show_span(longest)))).collect();
             if !bounds.is_empty() {

@@ -178,8 +178,8 @@ impl Shell<'_, '_> {
         if files.is_empty() && (is_wanted || self.machines.has(&host, &path)) {
             let text = self.machines.read(&host, &path, &self.origin).unwrap_or_else(Text::unknown);
             let name = paths::name(&target);
-            let is_folder = to.ends_with(['/', '.', ':']) || !name.contains('.') || name.contains("kafka_2.");
-            files.push((if is_folder { paths::name(&path).to_owned() } else { String::new() }, text));
+            let is_directory = to.ends_with(['/', '.', ':']) || !name.contains('.') || name.contains("kafka_2.");
+            files.push((if is_directory { paths::name(&path).to_owned() } else { String::new() }, text));
         }
         for (name, text) in files {
             if moves {

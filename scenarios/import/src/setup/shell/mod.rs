@@ -63,9 +63,10 @@ impl Interpreter for Shell<'_, '_> {
 
     fn report(&mut self, limit: Limit<'_>) {
         match limit {
-            Limit::Items(most) => self
-                .machines
-                .limit(&self.origin, format_args!("only the first {most} elements of a list or loop are followed")),
+            Limit::Items(max_items) => self.machines.limit(
+                &self.origin,
+                format_args!("only the first {max_items} elements of a list or loop are followed"),
+            ),
             limit => self.machines.limit(&self.origin, limit),
         }
     }
@@ -140,7 +141,7 @@ impl Interpreter for Shell<'_, '_> {
     fn dynamic_variable(&self, name: &str) -> Option<String> {
         match name {
             "0" | "BASH_SOURCE" => Some("./script".to_owned()),
-            "PWD" => Some(self.working_folder()),
+            "PWD" => Some(self.working_directory()),
             _ => None,
         }
     }
@@ -178,7 +179,7 @@ impl Interpreter for Shell<'_, '_> {
     fn assumes_arm(&mut self, arms: &[IfArm], otherwise: &[Node]) -> bool {
         let Some((condition, body)) = arms.first() else { return false };
         // The host is assumed to be fresh: the files that the script would install do not exist yet.
-        if condition.iter().any(asks_for_file) && !self.is_idle(otherwise) {
+        if condition.iter().any(tests_file_existence) && !self.is_idle(otherwise) {
             return false;
         }
         if self.is_idle(body) {
@@ -257,7 +258,7 @@ impl Shell<'_, '_> {
         Some(text.lines.into_iter().rev().map(|line| line.text).collect())
     }
 
-    fn working_folder(&self) -> String {
+    fn working_directory(&self) -> String {
         if self.folder.is_empty() { ".".to_owned() } else { self.folder.clone() }
     }
 
@@ -329,7 +330,7 @@ fn first_word(node: &Node) -> &str {
 }
 
 /// Returns whether a condition tests that a file or directory exists.
-fn asks_for_file(node: &Node) -> bool {
+fn tests_file_existence(node: &Node) -> bool {
     let Node::Pipeline(commands) = node else { return false };
     let second = commands.first().and_then(|command| command.words.get(1));
     is_test(node) && second.is_some_and(|word| ["-f", "-d", "-e"].iter().any(|flag| is_word(word, flag)))

@@ -128,7 +128,7 @@ impl Shell<'_, '_> {
             "expr" => run::subshell(self, |shell| arithmetic::expansion(shell, &arguments.join(" "))),
             "seq" => builtin::seq(self, arguments).unwrap_or_else(|| words::open("seq")),
             "hostname" if !self.host.is_empty() => self.host.clone(),
-            "pwd" => self.working_folder(),
+            "pwd" => self.working_directory(),
             "dirname" => first.rsplit_once('/').map_or(".", |(folder, _)| folder).to_owned(),
             "basename" => paths::name(first).to_owned(),
             "realpath" | "readlink" => arguments.last()?.clone(),

@@ -50,7 +50,7 @@ struct Planned {
 }
 
 /// Result of a planned case.
-struct Ran {
+struct CaseOutcome {
     index: usize,
     result: CaseResult,
     record: Option<Box<Record>>,
@@ -79,8 +79,8 @@ pub fn run<R: Runner, E>(
         }
         let planned: Vec<Planned> = (first..end).map(|number| plan(swarm, corpus, number)).collect();
         let mut ran: BTreeMap<usize, Trace> = BTreeMap::new();
-        run_generation(&planned, runner, jobs, stop, &mut |news| match news {
-            Some(Ran { index, result, record, trace }) => {
+        run_generation(&planned, runner, jobs, stop, &mut |event| match event {
+            Some(CaseOutcome { index, result, record, trace }) => {
                 ran.insert(index, trace);
                 if is_done(result.seed) { Ok(()) } else { on_progress(CampaignEvent::Finished(result, record)) }
             }
@@ -136,20 +136,20 @@ fn run_generation<R: Runner, E>(
     runner: &R,
     jobs: usize,
     stop: &AtomicBool,
-    on_ran: &mut dyn FnMut(Option<Ran>) -> Result<(), E>,
+    on_ran: &mut dyn FnMut(Option<CaseOutcome>) -> Result<(), E>,
 ) -> Result<(), E> {
-    let mut worlds: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
+    let mut configurations: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
     for (index, planned) in planned.iter().enumerate() {
-        worlds.entry(planned.case.seeds.start_up).or_default().push(index);
+        configurations.entry(planned.case.seeds.start_up).or_default().push(index);
     }
-    let worlds: Vec<(u64, Vec<usize>)> = worlds.into_iter().collect();
+    let configurations: Vec<(u64, Vec<usize>)> = configurations.into_iter().collect();
     let next = AtomicUsize::new(0);
     std::thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
         for _ in 0..jobs.max(1) {
-            let (sender, worlds, next) = (sender.clone(), &worlds, &next);
+            let (sender, configurations, next) = (sender.clone(), &configurations, &next);
             scope.spawn(move || {
-                while let Some((world, indices)) = worlds.get(next.fetch_add(1, Ordering::Relaxed)) {
+                while let Some((world, indices)) = configurations.get(next.fetch_add(1, Ordering::Relaxed)) {
                     let scenario = &planned[indices[0]].case.scenario;
                     let mut started_up = Trace::new(scenario);
                     let started = runner.start_up(scenario, *world, &mut started_up);
@@ -160,7 +160,7 @@ fn run_generation<R: Runner, E>(
                         let Planned { number, case, .. } = &planned[index];
                         let mut trace = started_up.clone();
                         let (result, record) = case::run(runner, &started, *number, case, &mut trace);
-                        if sender.send(Ran { index, result, record, trace }).is_err() {
+                        if sender.send(CaseOutcome { index, result, record, trace }).is_err() {
                             return;
                         }
                     }
@@ -169,12 +169,12 @@ fn run_generation<R: Runner, E>(
         }
         drop(sender);
         loop {
-            let news = match receiver.recv_timeout(TICK) {
+            let event = match receiver.recv_timeout(TICK) {
                 Ok(ran) => Some(ran),
                 Err(RecvTimeoutError::Timeout) => None,
                 Err(RecvTimeoutError::Disconnected) => return Ok(()),
             };
-            if let Err(error) = on_ran(news) {
+            if let Err(error) = on_ran(event) {
                 stop.store(true, Ordering::Relaxed);
                 return Err(error);
             }

@@ -201,7 +201,7 @@ impl Trace {
             }
             Observation::ZkClient { state, .. } => cluster.sessions.insert(process, *state) != Some(*state),
             Observation::MetadataServed { states } | Observation::ControllerLoaded { states, .. } => {
-                states.iter().for_each(|state| cluster.tell(state));
+                states.iter().for_each(|state| cluster.record_state(state));
                 false
             }
             Observation::LeaderBegin { partition, leader_epoch, .. } => {
@@ -223,7 +223,7 @@ impl Trace {
 }
 
 impl Cluster {
-    fn tell(&mut self, state: &ServedState) {
+    fn record_state(&mut self, state: &ServedState) {
         let partition = self.partitions.entry(state.partition).or_default();
         partition.published_epoch = partition.published_epoch.max(state.leader_epoch);
     }

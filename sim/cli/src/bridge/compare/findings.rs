@@ -50,12 +50,12 @@ impl Test {
     }
 
     /// Tests the rank of the real value (the median, if there are several) among the simulated ones.
-    fn of_values(real: &[f64], simulated: &[f64], least_tolerance: f64) -> Self {
+    fn of_values(real: &[f64], simulated: &[f64], min_tolerance: f64) -> Self {
         let mut real = real.to_vec();
         real.sort_by(f64::total_cmp);
         // Of two middle values, each side takes the one that is nearer to the other side.
         let (upper, lower) = (real[real.len() / 2], real[(real.len() - 1) / 2]);
-        let tolerance = |value: f64| least_tolerance.max(SHARE * value);
+        let tolerance = |value: f64| min_tolerance.max(SHARE * value);
         let below = simulated.iter().filter(|value| **value <= upper + tolerance(upper)).count();
         let above = simulated.iter().filter(|value| **value >= lower - tolerance(lower)).count();
         let beyond = below.min(above);

@@ -71,7 +71,7 @@ impl Start {
             }
         });
         let mut scenario = checker::actual_scenario(history);
-        let zookeeper = real.zookeeper.and_then(|leader| favour(leader, &mut scenario));
+        let zookeeper = real.zookeeper.and_then(|leader| bias_first_election(leader, &mut scenario));
         let name = |process: Option<ProcessId>| process.map_or("unknown", |process| history.deployment.name(process));
         let mut text = format!(
             "{} of warm-up, controller {}, ZooKeeper leader {}",
@@ -128,7 +128,7 @@ impl Start {
 ///
 /// Among empty servers the highest id of the first quorum wins (`FastLeaderElection.totalOrderPredicate`), so the lower
 /// half of the ids never can. Another server of the same site then stands in, if there is one.
-fn favour(leader: ProcessId, scenario: &mut Scenario) -> Option<ProcessId> {
+fn bias_first_election(leader: ProcessId, scenario: &mut Scenario) -> Option<ProcessId> {
     let deployment = scenario.deployment();
     let site = |process: ProcessId| Some(scenario.topology.site_name_of(deployment.process(process)?.host));
     let mut servers: Vec<_> = deployment.zookeepers().collect();

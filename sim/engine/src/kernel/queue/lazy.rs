@@ -106,12 +106,12 @@ impl Quaternary {
         loop {
             let first = index * CHILDREN + 1;
             let children = first..(first + CHILDREN).min(self.0.len());
-            let Some(least) = children.min_by_key(|child| self.0[*child]) else { break };
-            if self.0[least] >= key {
+            let Some(smallest) = children.min_by_key(|child| self.0[*child]) else { break };
+            if self.0[smallest] >= key {
                 break;
             }
-            self.0[index] = self.0[least];
-            index = least;
+            self.0[index] = self.0[smallest];
+            index = smallest;
         }
         self.0[index] = key;
     }

@@ -15,7 +15,7 @@ const SLOTS: usize = 1 << LEVEL_BITS;
 /// Enough levels to cover the whole time range.
 const LEVELS: usize = (u64::BITS - TICK_BITS).div_ceil(LEVEL_BITS) as usize;
 /// Number of sorted keys up to which insertion is linear.
-const FEW: usize = 8;
+const LINEAR_INSERT_LIMIT: usize = 8;
 /// Sentinel slot for a key in the sorted list.
 const NEAR: u32 = u32::MAX;
 /// Sentinel for the end of a list.
@@ -74,7 +74,7 @@ impl Wheel {
     /// move.
     fn insert_near(&mut self, key: Key) {
         let mut place = self.near.len();
-        if place > FEW {
+        if place > LINEAR_INSERT_LIMIT {
             return self.near.insert(self.near.partition_point(|other| *other > key), key);
         }
         self.near.push(key);

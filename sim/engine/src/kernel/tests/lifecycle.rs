@@ -38,10 +38,10 @@ fn a_timer_follows_its_hosts_clock_when_the_drift_changes() {
             let log = &world.sim.process(ProcessId(process)).log;
             log.iter().find(|(_, note)| *note == Note::Timer(1)).map(|(at, _)| at.as_ns())
         };
-        let (drifting, sound) = (fired(0).expect("it fires"), fired(1));
+        let (drifting, accurate) = (fired(0).expect("it fires"), fired(1));
         // By the clock of its own host, which is what is logged. It is never early.
         assert!((1_000_000_000..1_000_000_010).contains(&drifting), "{drift_ppb} ppb: {drifting}");
-        assert_eq!(sound, Some(1_000_000_000), "another host's timer stays");
+        assert_eq!(accurate, Some(1_000_000_000), "another host's timer stays");
     }
 }
 
@@ -231,11 +231,11 @@ fn joined_processes_start_and_end_together() {
         assert_eq!(up(&world), [true, true], "one supervisor starts both");
     }
     [whole, part].into_iter().for_each(|id| world.sim.terminate(id));
-    let told = |world: &World| [0, 1].map(|id| world.when(id, Note::Terminate).is_some());
-    assert_eq!(told(&world), [false, true], "the part is signalled first");
+    let got_sigterm = |world: &World| [0, 1].map(|id| world.when(id, Note::Terminate).is_some());
+    assert_eq!(got_sigterm(&world), [false, true], "the part is signalled first");
     world.act(1, timer(2, 10, 97));
     world.run_to(world.sim.now().as_ms() + 1_000);
-    assert_eq!((up(&world), told(&world)), ([true, false], [true, true]), "and passes it on");
+    assert_eq!((up(&world), got_sigterm(&world)), ([true, false], [true, true]), "and passes it on");
     world.act(0, timer(2, 10, 97));
     world.run_to(world.sim.now().as_ms() + 6_000);
     assert_eq!(up(&world), [true, true]);

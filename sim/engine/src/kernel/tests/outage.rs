@@ -4,29 +4,29 @@ use super::*;
 
 /// Partitions a busy connection, sends a message, and heals the partition. Returns the message's extra delivery delay
 /// in ms.
-fn delivered_after(rtt_ms: u64, talk: Talk, cut_ms: u64) -> u64 {
+fn delivered_after(rtt_ms: u64, talk: TrafficPattern, cut_ms: u64) -> u64 {
     let mut world = World::new(2, Span::from_ms(rtt_ms));
     let conn = world.open(0, 1);
-    world.sim.process_mut(ProcessId(1)).echo = talk == Talk::Answered;
+    world.sim.process_mut(ProcessId(1)).echo = talk == TrafficPattern::Answered;
     for n in 0..20 {
         world.send(0, conn, n..n + 1);
         let now = world.sim.now().as_ms();
         world.run_to(now + 300);
     }
     let rules = [world.cut(0, 1), world.cut(1, 0)];
-    let said_at = world.sim.now().as_ms();
+    let sent_at = world.sim.now().as_ms();
     world.send(0, conn, 100..102);
-    world.run_to(said_at + cut_ms);
+    world.run_to(sent_at + cut_ms);
     for rule in rules {
         assert!(world.sim.remove_rule(rule));
     }
-    world.run_to(said_at + cut_ms + 200_000);
+    world.run_to(sent_at + cut_ms + 200_000);
     assert_eq!(world.received(1).last(), Some(&101), "everything arrives eventually, in order");
-    world.when(1, Note::Received(100)).expect("it arrived") - said_at - rtt_ms / 2
+    world.when(1, Note::Received(100)).expect("it arrived") - sent_at - rtt_ms / 2
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Talk {
+enum TrafficPattern {
     OneWay,
     Answered,
 }
@@ -50,16 +50,17 @@ fn due(rtt_ms: u64, k: u32) -> std::ops::RangeInclusive<u64> {
 #[test]
 fn after_a_silent_cut_the_stream_moves_at_the_next_doubled_timeout() {
     for rtt_ms in [0, 80] {
-        for talk in [Talk::OneWay, Talk::Answered] {
+        for talk in [TrafficPattern::OneWay, TrafficPattern::Answered] {
             for cut_ms in [1, 100, 400, 1_000, 30_000, 40_000] {
-                let heard = delivered_after(rtt_ms, talk, cut_ms);
+                let delivered = delivered_after(rtt_ms, talk, cut_ms);
                 let next = (0..).find(|k| *due(rtt_ms, *k).end() >= cut_ms).expect("it doubles");
                 // If the partition heals while a timer is late, either of two timeouts may be the one.
                 let open = *due(rtt_ms, next).start() < cut_ms;
-                let right = due(rtt_ms, next).contains(&heard) || open && due(rtt_ms, next + 1).contains(&heard);
+                let right =
+                    due(rtt_ms, next).contains(&delivered) || open && due(rtt_ms, next + 1).contains(&delivered);
                 assert!(
-                    right && heard >= cut_ms,
-                    "RTT {rtt_ms}, cut {cut_ms}: heard after {heard}, not {:?}",
+                    right && delivered >= cut_ms,
+                    "RTT {rtt_ms}, cut {cut_ms}: heard after {delivered}, not {:?}",
                     due(rtt_ms, next)
                 );
             }
@@ -100,7 +101,7 @@ fn retransmissions_come_when_a_real_kernel_sends_them() {
 /// has replied before.
 #[test]
 fn a_timeout_sends_again_all_that_fits_in_a_packet_and_its_ack_may_wait() {
-    let heard = |lost: u32, answers: bool| {
+    let delivered = |lost: u32, answers: bool| {
         let mut world = World::new(2, Span::ZERO);
         let conn = world.open(0, 1);
         world.sim.process_mut(ProcessId(1)).echo = answers;
@@ -117,15 +118,15 @@ fn a_timeout_sends_again_all_that_fits_in_a_packet_and_its_ack_may_wait() {
         let at: Vec<u64> = (SHORT..SHORT + lost + 2).filter_map(|word| world.when(1, Note::Received(word))).collect();
         at.iter().map(|ms| ms - at[0]).collect::<Vec<_>>()
     };
-    assert_eq!(heard(5, false), [0; 7], "a receiver that never replies does not delay its ACKs");
-    assert_eq!(heard(5, true), [0, 0, 0, 0, 0, 40, 40]);
-    let full = heard(20, true);
+    assert_eq!(delivered(5, false), [0; 7], "a receiver that never replies does not delay its ACKs");
+    assert_eq!(delivered(5, true), [0, 0, 0, 0, 0, 40, 40]);
+    let full = delivered(20, true);
     assert_eq!((full[13], full[14], full[21]), (0, 40, 40), "1,448 bytes are a packet");
 }
 
 #[test]
 fn recovery_is_not_monotonic_in_the_length_of_the_cut() {
-    let late = |cut_ms| delivered_after(0, Talk::OneWay, cut_ms) - cut_ms;
+    let late = |cut_ms| delivered_after(0, TrafficPattern::OneWay, cut_ms) - cut_ms;
     // With an RTO of 0.21 s, retransmissions are due about 27, 54 and 108 s after the write.
     assert!(late(20_000) < late(30_000) && late(50_000) < late(20_000) && late(58_000) > 45_000);
 }
@@ -239,7 +240,7 @@ fn no_round_trip_is_measured_shorter_than_the_link() {
         world.run_to(10_000);
         world.send(0, conn, 6..7);
         let rtt = &world.sim.conns[0].halves[0].rtt;
-        assert_eq!((rtt.least().as_ms(), rtt.smoothed().as_ms()), (30, 30), "after {pause} ms");
+        assert_eq!((rtt.min_rtt().as_ms(), rtt.smoothed().as_ms()), (30, 30), "after {pause} ms");
     }
 }
 

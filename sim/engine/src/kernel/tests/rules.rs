@@ -19,10 +19,10 @@ fn closed(world: &World, id: u16) -> Vec<(u64, CloseReason)> {
 #[test]
 fn each_blocking_rule_has_its_own_symptoms() {
     let silence = (vec![], false);
-    let told = |reason| (vec![(2_000, reason)], false);
+    let closed_with = |reason| (vec![(2_000, reason)], false);
     for (effect, dialled, in_place) in [
         (Stop::Cut, vec![], silence.clone()),
-        (Stop::Reset, vec![(2_000, CloseReason::Refused)], told(CloseReason::Reset)),
+        (Stop::Reset, vec![(2_000, CloseReason::Refused)], closed_with(CloseReason::Reset)),
         (Stop::RefuseNew, vec![(2_000, CloseReason::Refused)], (vec![], true)),
         (Stop::DropNew, vec![], (vec![], true)),
         (Stop::NoRoute, vec![(2_000, CloseReason::Unreachable)], silence),

@@ -193,12 +193,12 @@ fn bulk_data_arrives_in_windows_that_double_each_round_trip() {
     let mut world = World::new(2, Span::from_ms(10));
     let conn = world.open(0, 1);
     world.send(0, conn, 0..100);
-    let mut heard = Vec::new();
+    let mut deliveries = Vec::new();
     for round in 0..4 {
         world.run_to(1_006 + 10 * round);
-        heard.push(world.received(1).len());
+        deliveries.push(world.received(1).len());
     }
-    assert_eq!(heard, [10, 38, 96, 100]);
+    assert_eq!(deliveries, [10, 38, 96, 100]);
     assert_eq!(world.sim.counts.retransmissions, 0, "what has not left is not late");
 }
 
@@ -215,11 +215,11 @@ fn after_a_timeout_what_was_lost_follows_in_windows_that_double() {
         world.run_to(now + 1);
     }
     let first = world.sim.now().as_ms();
-    let mut heard = Vec::new();
+    let mut deliveries = Vec::new();
     for round in 0..4 {
         world.run_to(first + 1 + 10 * round);
-        heard.push(world.received(1).len());
+        deliveries.push(world.received(1).len());
     }
     // Four packets hold almost six messages.
-    assert_eq!(heard, [1, 3, 8, 10]);
+    assert_eq!(deliveries, [1, 3, 8, 10]);
 }

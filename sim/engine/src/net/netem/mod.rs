@@ -139,7 +139,7 @@ pub(crate) type Departures = [Option<Instant>; 2];
 
 impl Netem {
     /// Returns a packet's transmission time (`packet_time_ns`).
-    fn line_time(&self, bytes: u32) -> Span {
+    fn transmission_time(&self, bytes: u32) -> Span {
         if self.rate == 0 {
             return Span::ZERO;
         }
@@ -219,7 +219,7 @@ impl NetemState {
             self.since_reordered = self.since_reordered.saturating_add(1);
             let mut at = now + self.delay(netem, random);
             if netem.rate > 0 || netem.keep_order {
-                at = at.max(self.last_departure) + netem.line_time(bytes);
+                at = at.max(self.last_departure) + netem.transmission_time(bytes);
                 self.last_departure = at;
             }
             at

@@ -51,7 +51,7 @@ impl Produced {
         self.first_after.values().copied().max().filter(|_| self.first_after.len() == partitions)
     }
 
-    pub(super) fn into_story(self) -> Producer {
+    pub(super) fn into_events(self) -> Producer {
         self.story
     }
 }

@@ -127,8 +127,8 @@ impl Metric {
 pub fn measure(story: &RunEvents) -> Measures {
     let mut numbers = BTreeMap::new();
     let mut put = |metric: Metric, value: Option<f64>| {
-        let judged = !(metric.is_duration() && story.all_started_anew);
-        let happened = value.filter(|value| judged && (*value > 0.0 || metric == Metric::QuorumLost));
+        let is_compared = !(metric.is_duration() && story.all_started_anew);
+        let happened = value.filter(|value| is_compared && (*value > 0.0 || metric == Metric::QuorumLost));
         numbers.extend(happened.map(|value| (metrics::Metric::Kafka(metric), value)));
     };
     let (after, znodes) = (&story.after_heal, &story.znodes);

@@ -34,7 +34,7 @@ const JITTER: Span = Span::from_us(200);
 /// Block size in bytes that `mkfs.ext4` chooses for a 400 MB image.
 const SMALL_BLOCK: u64 = 1_024;
 /// Free bytes left on a filled disk.
-const LEFT: u64 = 1_000_000;
+const FREE_BYTES: u64 = 1_000_000;
 /// Delay after which the rig's supervisor restarts a broker that has exited.
 const SUPERVISOR: Span = Span::from_secs(5);
 /// `initLimit` and `syncLimit` of every run.
@@ -72,7 +72,7 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
     let faults: Vec<Planned> = faults
         .into_iter()
         .map(|fault| {
-            let late = down_longer(&fault, &starts, start_up);
+            let late = extra_downtime(&fault, &starts, start_up);
             Planned::new(at, duration + late, fault)
         })
         .collect();
@@ -118,7 +118,7 @@ fn beyond(ms: f64, start_up: (Span, Span)) -> Span {
 }
 
 /// Returns the extra downtime that makes a killed process come back when it did in the measured run.
-fn down_longer(fault: &Fault, starts: &Starts, start_up: (Span, Span)) -> Span {
+fn extra_downtime(fault: &Fault, starts: &Starts, start_up: (Span, Span)) -> Span {
     let took = match fault {
         Fault::Kill { process: ProcessSelector::Broker(id) } => starts.brokers.get(&(id.0 as u8)),
         Fault::Kill { process: ProcessSelector::ZooKeeper(sid) } => starts.servers.get(&sid.0),
@@ -326,10 +326,10 @@ fn events(run: &KafkaRun) -> Result<Events, String> {
             }
             "diskfull" => {
                 let (victim, host) = victim()?;
-                let faults = vec![Fault::FillDisk { host, leave: LEFT }];
+                let faults = vec![Fault::FillDisk { host, leave: FREE_BYTES }];
                 return Ok(Events { faults, supervised: false, started: Some(victim) });
             }
-            "diskloop" => Fault::FillDisk { host: victim()?.1, leave: LEFT },
+            "diskloop" => Fault::FillDisk { host: victim()?.1, leave: FREE_BYTES },
             _ => continue,
         };
         return Ok(events(vec![fault]));

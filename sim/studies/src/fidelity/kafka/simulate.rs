@@ -252,7 +252,7 @@ impl Recorder {
         let mut clients: BTreeMap<Site, Clients> = BTreeMap::new();
         for (site, patient, produced) in self.producers.into_values() {
             let clients = clients.entry(site).or_default();
-            *(if patient { &mut clients.patient } else { &mut clients.impatient }) = produced.into_story();
+            *(if patient { &mut clients.patient } else { &mut clients.impatient }) = produced.into_events();
         }
         for (site, consumed) in self.consumers.into_values() {
             clients.entry(site).or_default().consumer_outage_ms = ms(consumed.outage);

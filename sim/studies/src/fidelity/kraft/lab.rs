@@ -90,7 +90,7 @@ const SURVIVING: &str = "surviving side/t";
 const MIN_RESOLUTION_MS: f64 = 100.0;
 /// Maximum time between the end of a fault and the next one in a session, in ms. A longer gap means that a fault of
 /// another case came in between.
-const LONGEST_PAUSE: f64 = 150_000.0;
+const MAX_FAULT_GAP_MS: f64 = 150_000.0;
 
 impl KraftRun {
     /// Adds the effects of the session's earlier runs: a broker that was cut off has lost its leaderships, and regains
@@ -102,7 +102,7 @@ impl KraftRun {
         earlier.sort_by(|a, b| a.fault_epoch_ms.total_cmp(&b.fault_epoch_ms));
         let mut displaced: Vec<Vec<i32>> = earlier.iter().map(|run| run.brokers()).collect();
         let pause = earlier.last().map(|last| self.fault_epoch_ms - last.fault_epoch_ms - last.t_heal);
-        if pause.is_some_and(|pause| pause > LONGEST_PAUSE) {
+        if pause.is_some_and(|pause| pause > MAX_FAULT_GAP_MS) {
             // The fault in between hit the site of the then active controller, which has since been replaced.
             displaced.push(BROKERS.filter(|node| site(*node) != site(self.leader_before)).collect());
         }

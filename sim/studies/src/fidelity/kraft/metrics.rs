@@ -104,46 +104,47 @@ impl Metric {
 }
 
 /// Computes the metrics of a run.
-pub fn measure(story: &RunEvents) -> Measures {
+pub fn measure(run_events: &RunEvents) -> Measures {
     let first =
-        |wanted: &dyn Fn(&Event) -> bool| story.events.iter().find(|(_, event)| wanted(event)).map(|(at, _)| *at);
+        |wanted: &dyn Fn(&Event) -> bool| run_events.events.iter().find(|(_, event)| wanted(event)).map(|(at, _)| *at);
     let times = |wanted: fn(i32) -> Event| -> Vec<f64> {
-        let events = story.cut_off.iter().map(|broker| wanted(*broker));
+        let events = run_events.cut_off.iter().map(|broker| wanted(*broker));
         events.filter_map(|event| first(&|other| *other == event)).collect()
     };
     let fenced = times(Event::Fenced);
-    let least = |times: &[f64]| times.iter().copied().reduce(f64::min);
-    let most = |times: &[f64]| times.iter().copied().reduce(f64::max);
-    let claim = first(&|event| matches!(event, Event::Active(node) if *node != story.leader));
+    let min_of = |times: &[f64]| times.iter().copied().reduce(f64::min);
+    let max_of = |times: &[f64]| times.iter().copied().reduce(f64::max);
+    let claim = first(&|event| matches!(event, Event::Active(node) if *node != run_events.leader));
     // A new controller gives every broker a new session.
     let after_claim = |at: f64| at - claim.filter(|claim| *claim < at).unwrap_or(0.0);
-    let left = |event: &Event| matches!(event, Event::Role { node, leads: false, .. } if *node == story.leader);
-    let led = |event: &Event| matches!(event, Event::Role { node, leads: true, .. } if *node != story.leader);
-    let epochs = story.events.iter().filter_map(|(_, event)| match event {
+    let left = |event: &Event| matches!(event, Event::Role { node, leads: false, .. } if *node == run_events.leader);
+    let led = |event: &Event| matches!(event, Event::Role { node, leads: true, .. } if *node != run_events.leader);
+    let epochs = run_events.events.iter().filter_map(|(_, event)| match event {
         Event::Role { epoch, .. } => Some(*epoch),
         _ => None,
     });
     let given_up = first(&left);
     let elected = claim.and_then(|claim| {
         let leads = |event: &Event| matches!(event, Event::Role { leads: true, .. });
-        let before = story.events.iter().rev().find(|(at, event)| *at <= claim && leads(event));
+        let before = run_events.events.iter().rev().find(|(at, event)| *at <= claim && leads(event));
         before.map(|(at, _)| claim - at)
     });
-    let back = most(&times(Event::Admitted)).map(|at| {
-        let from = given_up.filter(|end| *end < at).map_or(story.heal, |end| end.max(story.heal));
+    let back = max_of(&times(Event::Admitted)).map(|at| {
+        let from = given_up.filter(|end| *end < at).map_or(run_events.heal, |end| end.max(run_events.heal));
         at - from
     });
-    let elections = story.events.iter().filter(|(_, event)| matches!(event, Event::Role { leads: true, .. })).count();
+    let elections =
+        run_events.events.iter().filter(|(_, event)| matches!(event, Event::Role { leads: true, .. })).count();
     let found = [
-        (Metric::StepDown, given_up.filter(|_| !story.is_killed)),
+        (Metric::StepDown, given_up.filter(|_| !run_events.is_killed)),
         (Metric::NewLeader, first(&led)),
         (Metric::NewController, elected),
-        (Metric::Epochs, Some(f64::from(epochs.max().map_or(0, |epoch| epoch - story.epoch)))),
-        (Metric::FirstFenced, least(&fenced).map(after_claim)),
-        (Metric::LastFenced, most(&fenced).map(after_claim)),
+        (Metric::Epochs, Some(f64::from(epochs.max().map_or(0, |epoch| epoch - run_events.epoch)))),
+        (Metric::FirstFenced, min_of(&fenced).map(after_claim)),
+        (Metric::LastFenced, max_of(&fenced).map(after_claim)),
         (Metric::LastAdmitted, back),
-        (Metric::FirstAnswer, story.silence.zip(most(&fenced)).map(|(silence, fenced)| silence - fenced)),
-        (Metric::Gap, story.gap),
+        (Metric::FirstAnswer, run_events.silence.zip(max_of(&fenced)).map(|(silence, fenced)| silence - fenced)),
+        (Metric::Gap, run_events.gap),
     ];
     let numbers = found.into_iter().filter_map(|(metric, value)| Some((metrics::Metric::Kraft(metric), value?)));
     let branch = match elections {

@@ -82,12 +82,12 @@ struct Recorder {
     /// The producer next to the brokers that are not cut off.
     client: Option<ProcessId>,
     /// Time of its last acknowledgement. `answered` has the same for each partition.
-    heard: Option<Instant>,
+    last_contact: Option<Instant>,
     answered: BTreeMap<TopicPartition, Instant>,
     gaps: BTreeMap<TopicPartition, f64>,
     /// Offset up to which metadata records were processed; every controller reports each of them.
     read: u64,
-    story: RunEvents,
+    run_events: RunEvents,
 }
 
 impl Recorder {
@@ -120,11 +120,11 @@ impl Recorder {
             heal: fault + last.duration,
             controllers: deployment.controllers().map(|(node, process)| (process, node)).collect(),
             client: deployment.processes.iter().find(survives).map(|process| process.id),
-            heard: None,
+            last_contact: None,
             answered: BTreeMap::new(),
             gaps: BTreeMap::new(),
             read: 0,
-            story: RunEvents {
+            run_events: RunEvents {
                 is_killed: matches!(last.fault, Fault::Kill { .. }),
                 cut_off: cut_off.collect(),
                 heal: ms(last.duration),
@@ -135,9 +135,9 @@ impl Recorder {
 
     fn note(&mut self, at: Instant, event: Event) {
         if at >= self.fault {
-            self.story.events.push((ms(at - self.fault), event));
+            self.run_events.events.push((ms(at - self.fault), event));
         } else if let Event::Role { node, epoch, leads: true } = event {
-            (self.story.leader, self.story.epoch) = (node, epoch);
+            (self.run_events.leader, self.run_events.epoch) = (node, epoch);
         }
     }
 
@@ -147,9 +147,9 @@ impl Recorder {
     }
 
     fn answer(&mut self, at: Instant, partition: TopicPartition) {
-        let heard = self.heard.replace(at);
-        if let Some(gap) = self.gap(heard, at) {
-            self.story.silence = Some(self.story.silence.map_or(gap, |longest| longest.max(gap)));
+        let last_contact = self.last_contact.replace(at);
+        if let Some(gap) = self.gap(last_contact, at) {
+            self.run_events.silence = Some(self.run_events.silence.map_or(gap, |longest| longest.max(gap)));
         }
         let before = self.answered.insert(partition, at);
         if let Some(gap) = self.gap(before, at) {
@@ -161,8 +161,8 @@ impl Recorder {
     fn finish(mut self) -> RunEvents {
         let mut gaps: Vec<f64> = self.gaps.into_values().collect();
         gaps.sort_by(f64::total_cmp);
-        self.story.gap = gaps.get(gaps.len() / 2).copied();
-        self.story
+        self.run_events.gap = gaps.get(gaps.len() / 2).copied();
+        self.run_events
     }
 }
 

@@ -14,8 +14,8 @@ fn every_measured_case_is_repeated_by_its_rig() {
         assert_eq!(*system, System::Kraft);
         let rig = runs[0].scenario(0).unwrap_or_else(|what| panic!("{case}: {what}"));
         assert_eq!(Scenario::parse("rig.yaml", &rig.to_yaml()).as_ref(), Ok(&rig), "{case}: an ordinary scenario");
-        let told = runs[0].simulate(0).unwrap_or_else(|what| panic!("{case}: {what}"));
-        let number = |metric: Metric| told.numbers.get(&metrics::Metric::Kraft(metric)).copied();
+        let simulated = runs[0].simulate(0).unwrap_or_else(|what| panic!("{case}: {what}"));
+        let number = |metric: Metric| simulated.numbers.get(&metrics::Metric::Kraft(metric)).copied();
         let within = |metric, from: f64, to: f64| {
             let value = number(metric);
             assert!(value.is_some_and(|value| (from..to).contains(&value)), "{case}: {metric:?} is {value:?}");
@@ -33,7 +33,7 @@ fn every_measured_case_is_repeated_by_its_rig() {
                 within(Metric::Gap, 9_000.0, 31_000.0);
             }
             "kraft-4.1.1/cut-follower-site-30s" | "kraft-4.1.1/isolate-one-broker-30s" => {
-                assert_eq!(told.branch, Branch::NoElection, "pre-vote keeps the leader");
+                assert_eq!(simulated.branch, Branch::NoElection, "pre-vote keeps the leader");
                 // A 9 s session whose last heartbeat is up to 2 s before the partition, checked up to 1.1 s after it
                 // expires.
                 within(Metric::LastFenced, 7_000.0, 10_200.0);

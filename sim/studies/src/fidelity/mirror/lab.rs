@@ -94,9 +94,9 @@ impl MirrorRun {
     /// Returns whether the run recorded a metric, with or without a value.
     pub fn tells(&self, metric: Metric) -> bool {
         // JVM startup time on a loaded machine says nothing about Kafka.
-        let judged = !self.fault().starts_with("kill") || metric == self.duplicates();
+        let is_compared = !self.fault().starts_with("kill") || metric == self.duplicates();
         let metric = if metric == self.duplicates() { Metric::Duplicates } else { metric };
-        judged && NAMES.iter().any(|(name, of, _)| *of == metric && self.metrics.contains_key(*name))
+        is_compared && NAMES.iter().any(|(name, of, _)| *of == metric && self.metrics.contains_key(*name))
     }
 
     /// Returns the metric under which this run's duplicates are counted.

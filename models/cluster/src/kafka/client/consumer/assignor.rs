@@ -68,14 +68,14 @@ fn sticky(
         return;
     }
     let mut free: BTreeSet<_> = partitions.iter().copied().collect();
-    let (least, mut larger) = (partitions.len() / readers.len(), partitions.len() % readers.len());
+    let (base_share, mut larger) = (partitions.len() / readers.len(), partitions.len() % readers.len());
     for (id, subscription) in &readers {
         let kept: Vec<_> = subscription.owned.iter().filter(|partition| free.contains(partition)).copied().collect();
-        let quota = if kept.len() > least && larger > 0 {
+        let quota = if kept.len() > base_share && larger > 0 {
             larger -= 1;
-            least + 1
+            base_share + 1
         } else {
-            least
+            base_share
         };
         let share = shares.entry(*id).or_default();
         share.extend(kept.into_iter().take(quota));
@@ -86,12 +86,12 @@ fn sticky(
     let mut free = free.into_iter();
     for (id, _) in &readers {
         let share = shares.entry(*id).or_default();
-        let missing = least.saturating_sub(share.len());
+        let missing = base_share.saturating_sub(share.len());
         share.extend(free.by_ref().take(missing));
     }
     for (id, _) in &readers {
         let share = shares.entry(*id).or_default();
-        if share.len() == least && larger > 0 {
+        if share.len() == base_share && larger > 0 {
             larger -= 1;
             share.extend(free.next());
         }

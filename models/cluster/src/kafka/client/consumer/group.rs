@@ -160,7 +160,13 @@ impl KafkaConsumer {
     }
 
     /// Handles a response from the coordinator, or to FindCoordinator.
-    pub(super) fn on_group_answer(&mut self, ctx: &mut Ctx<'_>, from: Node, correlation: u32, response: GroupResponse) {
+    pub(super) fn on_group_response(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        from: Node,
+        correlation: u32,
+        response: GroupResponse,
+    ) {
         let Some(mut member) = self.member.take() else { return };
         match response {
             GroupResponse::Coordinator(answer) if member.finding == Some((from, correlation)) => {

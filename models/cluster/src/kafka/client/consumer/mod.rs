@@ -273,7 +273,7 @@ impl KafkaConsumer {
     fn on_network(&mut self, ctx: &mut Ctx<'_>, event: NetworkEvent) {
         match event {
             NetworkEvent::Answer { from, correlation, response: Response::Group(response) } => {
-                self.on_group_answer(ctx, from, correlation, response);
+                self.on_group_response(ctx, from, correlation, response);
             }
             NetworkEvent::Lost { from: from @ (Node::Coordinator(_) | Node::Bootstrap(_)), .. } => {
                 self.on_group_lost(ctx, from);

@@ -20,7 +20,7 @@ use crate::world::{Ctx, In, Message, Timer};
 /// Values of one client are numbered with this many bits; the bits above hold [`ProducerSpec::client`].
 const VALUE_BITS: u32 = ValueId::PRODUCER_SHIFT;
 /// Minimum send interval. With zero, simulated time would never advance.
-const SHORTEST_INTERVAL: Span = Span::from_us(1);
+const MIN_SEND_INTERVAL: Span = Span::from_us(1);
 
 /// Configuration of a producer application.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -111,7 +111,7 @@ impl Producer {
             Span::ZERO => self.spec.interval,
             _ => ctx.random.span(self.spec.interval - jitter, self.spec.interval + jitter),
         };
-        ctx.set_timer(pause.max(SHORTEST_INTERVAL), Timer::Kafka(KafkaTimer::Client(ClientTimer::Application)));
+        ctx.set_timer(pause.max(MIN_SEND_INTERVAL), Timer::Kafka(KafkaTimer::Client(ClientTimer::Application)));
         if self.client.is_blocked() {
             return;
         }

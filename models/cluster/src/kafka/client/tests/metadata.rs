@@ -56,9 +56,9 @@ fn a_refresh_is_due_when_asked_for_or_old_and_never_within_the_backoff() {
     assert_eq!(metadata.due(), now + age);
     metadata.request_update();
     assert_eq!(metadata.due(), now + backoff);
-    let nobody = MetadataResponse { brokers: Vec::new(), ..response_with(2, 9) };
+    let no_brokers = MetadataResponse { brokers: Vec::new(), ..response_with(2, 9) };
     metadata.asked();
-    assert!(metadata.update(now + age, &nobody, &mut random).is_empty(), "an answer without brokers is no answer");
+    assert!(metadata.update(now + age, &no_brokers, &mut random).is_empty(), "an answer without brokers is no answer");
     assert_eq!((metadata.leader(0), metadata.due()), (Some(BrokerId(1)), now + age + backoff));
 }
 

@@ -38,7 +38,7 @@ fn producer(n: u16, interval: Span, options: &[(&str, &str)]) -> Harness<Node> {
     cluster(Node::Producer(Box::new(Producer::new(spec))), n)
 }
 
-fn the_producer(harness: &mut Harness<Node>) -> &mut Producer {
+fn producer_mut(harness: &mut Harness<Node>) -> &mut Producer {
     let Node::Producer(producer) = harness.process_mut(0) else { panic!("process 0 is the client") };
     producer
 }
@@ -48,7 +48,7 @@ fn send(harness: &mut Harness<Node>, n: usize) {
     while sent(harness).len() < n {
         harness.run_for(Span::from_ms(1));
     }
-    the_producer(harness).stop_sending();
+    producer_mut(harness).stop_sending();
 }
 
 fn sent(harness: &Harness<Node>) -> Vec<ValueId> {
@@ -85,7 +85,7 @@ fn every_record_is_acknowledged_once_and_numbered_per_partition() {
     let mut harness = producer(3, Span::from_ms(10), &[]);
     send(&mut harness, 9);
     harness.run_for(SECOND);
-    assert!(the_producer(&mut harness).is_drained());
+    assert!(producer_mut(&mut harness).is_drained());
     assert_eq!(sent(&harness), (0..9).map(|n| ValueId((3 << 40) | n)).collect::<Vec<_>>());
     let offsets: Vec<_> = outcomes(&harness).into_iter().map(|(_, outcome)| outcome).collect();
     assert_eq!(offsets, [0, 0, 0, 1, 1, 1, 2, 2, 2].map(|offset| Outcome::Ok(Some(offset))));
@@ -229,7 +229,7 @@ fn delivery_timeout_leaves_the_outcome_unknown_and_bumps_the_epoch() {
     harness.run_for(Span::from_ms(20));
     assert_eq!(outcomes(&harness), [(ValueId(3 << 40), Outcome::Unknown(ErrorCode::RequestTimedOut))]);
     assert!(harness.observed.last().is_some_and(|o| o.at - begun >= Span::from_ms(119_998)));
-    assert!(the_producer(&mut harness).is_drained());
+    assert!(producer_mut(&mut harness).is_drained());
 
     // A second record, sent after the first has expired, starts a new epoch.
     let mut harness = producer(1, Span::from_secs(125), &[]);

@@ -29,7 +29,7 @@ fn saw(cluster: &Cluster, id: i32, wanted: &Observation) -> bool {
 fn the_first_broker_becomes_controller_and_creates_the_first_states() {
     let cluster = settled(Defects::NONE);
     assert_eq!(epoch(&cluster), "1");
-    let life: Vec<_> = cluster.nodes[&1]
+    let lifecycle_events: Vec<_> = cluster.nodes[&1]
         .observed
         .iter()
         .filter(|o| !matches!(o, Observation::ControllerEffect { .. }))
@@ -42,7 +42,7 @@ fn the_first_broker_becomes_controller_and_creates_the_first_states() {
         Observation::ControllerReady { epoch: 1 },
         Observation::ControllerActed { epoch: 1 },
     ];
-    assert_eq!(life, expected);
+    assert_eq!(lifecycle_events, expected);
     for (partition, leader) in [(0, 1), (1, 2), (2, 3)] {
         assert_eq!(cluster.state(partition), (leader, 0, THREE[partition as usize].to_vec(), 0));
     }

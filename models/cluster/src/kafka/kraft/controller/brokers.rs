@@ -65,7 +65,7 @@ impl QuorumController {
                 Control::Fenced | Control::ShutDownNow => records = self.fencing(broker, broker_epoch),
                 Control::Unfenced => {
                     records.push(change(broker, broker_epoch, Some(false), false));
-                    records.extend(self.after_return(broker));
+                    records.extend(self.handle_broker_unfenced(broker));
                 }
                 Control::ShuttingDown => {
                     records.push(change(broker, broker_epoch, None, true));

@@ -22,7 +22,7 @@ pub(super) enum Control {
 #[derive(Clone, Copy, Debug, Hash)]
 struct BrokerSession {
     /// Time of the last session renewal; `None` if the broker has no session.
-    heard: Option<Instant>,
+    last_contact: Option<Instant>,
     fenced: bool,
     /// The last offset that it has applied.
     metadata_offset: i64,
@@ -43,8 +43,8 @@ impl Heartbeats {
     /// (`ClusterControlManager.activate`).
     pub(super) fn new(image: &Image, session_timeout: Span, rules: Rules, now: Instant) -> Self {
         let beat = |fenced: bool| {
-            let heard = Some(now).filter(|_| !fenced || rules.fenced_have_sessions);
-            BrokerSession { heard, fenced, metadata_offset: -1, shutdown_offset: None }
+            let last_contact = Some(now).filter(|_| !fenced || rules.fenced_have_sessions);
+            BrokerSession { last_contact, fenced, metadata_offset: -1, shutdown_offset: None }
         };
         Self { session_timeout, rules, brokers: image.brokers().map(|(id, known)| (id, beat(known.fenced))).collect() }
     }
@@ -53,14 +53,15 @@ impl Heartbeats {
     pub(super) fn has_session(&self, broker: BrokerId, now: Instant) -> bool {
         self.brokers.get(&broker).is_some_and(|beat| {
             let counts = !beat.fenced || self.rules.sessions_outlive_brokers;
-            counts && beat.heard.is_some_and(|heard| now.since(heard) <= self.session_timeout)
+            counts && beat.last_contact.is_some_and(|last_contact| now.since(last_contact) <= self.session_timeout)
         })
     }
 
     /// Records a broker's registration.
     pub(super) fn register(&mut self, broker: BrokerId, fenced: bool, is_new: bool) {
         let known = self.brokers.get(&broker).copied().filter(|_| !is_new);
-        let known = known.unwrap_or(BrokerSession { heard: None, fenced, metadata_offset: -1, shutdown_offset: None });
+        let known =
+            known.unwrap_or(BrokerSession { last_contact: None, fenced, metadata_offset: -1, shutdown_offset: None });
         self.brokers.insert(broker, BrokerSession { fenced, ..known });
     }
 
@@ -68,7 +69,7 @@ impl Heartbeats {
     pub(super) fn touch(&mut self, broker: BrokerId, fenced: bool, metadata_offset: i64, now: Instant) {
         if let Some(beat) = self.brokers.get_mut(&broker) {
             let shutdown_offset = beat.shutdown_offset.filter(|_| !fenced);
-            *beat = BrokerSession { heard: Some(now), fenced, metadata_offset, shutdown_offset };
+            *beat = BrokerSession { last_contact: Some(now), fenced, metadata_offset, shutdown_offset };
         }
     }
 
@@ -87,19 +88,19 @@ impl Heartbeats {
 
     /// Returns the unfenced broker with the oldest heartbeat, if its session has expired.
     pub(super) fn stale(&self, now: Instant) -> Option<BrokerId> {
-        let (heard, broker) = self.longest_silent()?;
-        (now.since(heard) > self.session_timeout).then_some(broker)
+        let (last_contact, broker) = self.longest_silent()?;
+        (now.since(last_contact) > self.session_timeout).then_some(broker)
     }
 
     /// Returns the earliest time at which a session can expire.
     pub(super) fn next_check(&self) -> Option<Instant> {
         // `hasValidSession` includes the last nanosecond.
-        self.longest_silent().map(|(heard, _)| heard + self.session_timeout + Span::from_ns(1))
+        self.longest_silent().map(|(last_contact, _)| last_contact + self.session_timeout + Span::from_ns(1))
     }
 
     fn longest_silent(&self) -> Option<(Instant, BrokerId)> {
         let unfenced = self.brokers.iter().filter(|(_, beat)| !beat.fenced);
-        unfenced.filter_map(|(id, beat)| Some((beat.heard?, *id))).min()
+        unfenced.filter_map(|(id, beat)| Some((beat.last_contact?, *id))).min()
     }
 
     /// `calculateNextBrokerState`: returns the broker's current and next state. `registered` is the offset of its

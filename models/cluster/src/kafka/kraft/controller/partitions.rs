@@ -55,7 +55,7 @@ impl QuorumController {
     }
 
     /// `handleBrokerUnfenced`: lets a returning broker lead leaderless partitions.
-    pub(super) fn after_return(&self, broker: BrokerId) -> Vec<Record> {
+    pub(super) fn handle_broker_unfenced(&self, broker: BrokerId) -> Vec<Record> {
         self.updates(|_, partition| partition.state.leader.is_none(), None, Some(broker), None)
     }
 

@@ -47,8 +47,8 @@ impl Raft {
     }
 
     pub(super) fn begin_change(&mut self, ctx: &mut Ctx<'_>, what: VoterChange, requester: Requester) {
-        if let Some(end) = self.obstacle(ctx.now, what) {
-            return self.answer_change(ctx, what, requester, end);
+        if let Some(end) = self.rejection_reason(ctx.now, what) {
+            return self.respond_to_voter_change(ctx, what, requester, end);
         }
         let until = ctx.now + ms(self.spec.config.request_timeout_ms);
         let mut change = Change { what, requester, until, record: None };
@@ -64,7 +64,7 @@ impl Raft {
     }
 
     /// Returns the reason a change cannot start now, if any.
-    fn obstacle(&self, now: Instant, what: VoterChange) -> Option<VoterChangeEnd> {
+    fn rejection_reason(&self, now: Instant, what: VoterChange) -> Option<VoterChangeEnd> {
         let Role::Leader(leading) = &self.role else { return Some(VoterChangeEnd::LeaderGone) };
         if leading.change.is_some() {
             return Some(VoterChangeEnd::OtherUnderWay);
@@ -88,13 +88,13 @@ impl Raft {
     }
 
     /// Returns whether the leader is waiting for `node` to answer ApiVersions before adding it as a voter.
-    pub(super) fn awaits_newcomer(&self, node: faultline_types::id::BrokerId) -> bool {
+    pub(super) fn awaits_new_voter(&self, node: faultline_types::id::BrokerId) -> bool {
         let Role::Leader(leading) = &self.role else { return false };
         matches!(leading.change, Some(Change { what: VoterChange::Add(replica), record: None, .. }) if replica.node == node)
     }
 
     /// Handles the new voter's response, or the failure to reach it (`handleApiVersionsResponse`).
-    pub(super) fn on_newcomer(&mut self, ctx: &mut Ctx<'_>, has_answered: bool) {
+    pub(super) fn on_new_voter_response(&mut self, ctx: &mut Ctx<'_>, has_answered: bool) {
         let Role::Leader(leading) = &self.role else { return };
         let Some(mut change) = leading.change else { return };
         let VoterChange::Add(replica) = change.what else { return };
@@ -104,7 +104,7 @@ impl Raft {
         }
         change.record = self.append_voters(ctx, |voters| voters.with(replica));
         if let Requester::Joiner(origin) = change.requester {
-            self.answer_joiner(ctx, origin);
+            self.respond_to_auto_join(ctx, origin);
         }
         if let Role::Leader(leading) = &mut self.role {
             leading.change = Some(change);
@@ -119,7 +119,7 @@ impl Raft {
     ) -> Option<u64> {
         let voters = change(self.voters());
         let Role::Leader(leading) = &mut self.role else { return None };
-        Some(leading.add_at_once(super::Record::Voters(voters), ctx.now))
+        Some(leading.add_without_linger(super::Record::Voters(voters), ctx.now))
     }
 
     /// Completes the pending change if the leader's high watermark has passed its record.
@@ -164,23 +164,29 @@ impl Raft {
                 || change.record.is_none()
                 || matches!(change.what, VoterChange::Remove(_))
             {
-                self.answer_change(ctx, change.what, change.requester, end);
+                self.respond_to_voter_change(ctx, change.what, change.requester, end);
             }
         }
     }
 
-    fn answer_change(&mut self, ctx: &mut Ctx<'_>, what: VoterChange, requester: Requester, end: VoterChangeEnd) {
+    fn respond_to_voter_change(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        what: VoterChange,
+        requester: Requester,
+        end: VoterChangeEnd,
+    ) {
         match requester {
             Requester::Operator => {
                 self.change_end = Some(end);
                 ctx.observe(Observation::QuorumVoterChange { change: what, end });
             }
-            Requester::Joiner(origin) => self.answer_joiner(ctx, origin),
+            Requester::Joiner(origin) => self.respond_to_auto_join(ctx, origin),
         }
     }
 
     /// Responds to an auto-joining controller, which retries later regardless of the outcome.
-    fn answer_joiner(&mut self, ctx: &mut Ctx<'_>, origin: Origin) {
+    fn respond_to_auto_join(&mut self, ctx: &mut Ctx<'_>, origin: Origin) {
         let response = self.response(ErrorCode::None, RaftAnswer::VotersAsked);
         self.respond(ctx, origin, response);
     }

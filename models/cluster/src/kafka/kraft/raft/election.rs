@@ -28,8 +28,9 @@ impl Raft {
             return self.become_leader(ctx);
         }
         // Since 4.0 a node's vote for itself is stored alongside the election's winner, and takes precedence.
-        let stands = voted == Some(me) && (leader.is_none() || self.spec.rules.pre_vote);
-        if stands && !self.is_voter() && leader != Some(me) && self.spec.defects.has(Defect::RemovedCandidate) {
+        let is_own_candidacy = voted == Some(me) && (leader.is_none() || self.spec.rules.pre_vote);
+        if is_own_candidacy && !self.is_voter() && leader != Some(me) && self.spec.defects.has(Defect::RemovedCandidate)
+        {
             return ctx.exit(NO_VOTER);
         }
         let deadline = self.election_deadline(ctx);
@@ -38,7 +39,7 @@ impl Raft {
             // A former leader that is no longer a voter also gets a deadline.
             let deadline = if self.is_voter() { deadline } else { self.random_deadline(ctx) };
             Role::Resigned { unacknowledged, successors: Vec::new(), deadline }
-        } else if stands && self.is_voter() {
+        } else if is_own_candidacy && self.is_voter() {
             self.disk.election.leader = None;
             Role::Candidate(Nomination::new(me, self.voters().len(), 1, deadline))
         } else if let Some(leader) = leader.filter(|leader| self.voters().of(*leader).is_some()) {
@@ -85,7 +86,7 @@ impl Raft {
             }
             RaftRequest::EndQuorumEpoch { leader, epoch, successors } => {
                 self.learn(ctx, Some(*leader), *epoch);
-                let wait = self.succession_wait(successors);
+                let wait = self.successor_backoff(successors);
                 if let Role::Follower { leader: followed, deadline, .. } = &mut self.role
                     && followed == leader
                 {
@@ -383,21 +384,21 @@ impl Raft {
 
     /// `binaryExponentialElectionBackoffMs`.
     pub(super) fn election_pause(&self, ctx: &mut Ctx<'_>, attempt: u32) -> Span {
-        let most = 2u64 << attempt.saturating_sub(1).min(20);
-        (ELECTION_BACKOFF * ctx.random.below(most)).min(ms(self.spec.config.election_backoff_max_ms))
+        let upper_bound = 2u64 << attempt.saturating_sub(1).min(20);
+        (ELECTION_BACKOFF * ctx.random.below(upper_bound)).min(ms(self.spec.config.election_backoff_max_ms))
     }
 
     /// `strictExponentialElectionBackoffMs`: the first successor starts an election immediately, and the others later,
     /// in order.
-    fn succession_wait(&self, successors: &[BrokerId]) -> Span {
-        let most = self.spec.config.election_backoff_max_ms;
+    fn successor_backoff(&self, successors: &[BrokerId]) -> Span {
+        let upper_bound = self.spec.config.election_backoff_max_ms;
         match successors.iter().position(|successor| *successor == self.spec.me) {
             Some(0) => Span::ZERO,
             Some(position) => {
-                let first = u64::from(most) >> (successors.len() - 1).min(32);
-                Span::from_ms((first << (position - 1).min(31)).min(most.into()))
+                let first = u64::from(upper_bound) >> (successors.len() - 1).min(32);
+                Span::from_ms((first << (position - 1).min(31)).min(upper_bound.into()))
             }
-            None => ms(most),
+            None => ms(upper_bound),
         }
     }
 }

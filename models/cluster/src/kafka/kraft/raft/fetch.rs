@@ -43,8 +43,8 @@ impl Raft {
         let response = self.answer_fetch(ctx, fetch);
         let waits = match &response.answer {
             RaftAnswer::Fetch { diverging: None, batches, high_watermark: known } => {
-                let news = self.spec.rules.wake_on_high_watermark && *known > high_watermark;
-                response.error == ErrorCode::None && batches.is_empty() && !news
+                let high_watermark_changed = self.spec.rules.wake_on_high_watermark && *known > high_watermark;
+                response.error == ErrorCode::None && batches.is_empty() && !high_watermark_changed
             }
             _ => false,
         };

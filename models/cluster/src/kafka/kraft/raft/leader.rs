@@ -87,7 +87,7 @@ impl LeaderState {
     }
 
     /// Adds a record and makes the whole pending batch due immediately.
-    pub(super) fn add_at_once(&mut self, record: Record, now: Instant) -> u64 {
+    pub(super) fn add_without_linger(&mut self, record: Record, now: Instant) -> u64 {
         let offset = self.add(vec![record], now);
         self.write_at = Some(now);
         offset

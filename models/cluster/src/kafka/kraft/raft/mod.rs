@@ -328,8 +328,8 @@ impl Raft {
                 Some(Inbound::Upgrade) => self.begin_upgrade(ctx),
                 Some(Inbound::Outcome(outcome)) => {
                     let is_awaited = self.network.accept(ctx.now, &outcome);
-                    if is_awaited && self.awaits_newcomer(outcome.from) {
-                        self.on_newcomer(ctx, outcome.response.is_some());
+                    if is_awaited && self.awaits_new_voter(outcome.from) {
+                        self.on_new_voter_response(ctx, outcome.response.is_some());
                     } else if is_awaited && let Some(response) = outcome.response {
                         let (before, refused) = (self.leadership(), response.error != ErrorCode::None);
                         self.on_response(ctx, outcome.from, response);
@@ -389,7 +389,7 @@ impl Raft {
             RaftAnswer::Fetch { high_watermark, diverging, batches } => {
                 self.on_fetched(ctx, high_watermark, diverging, batches);
             }
-            RaftAnswer::Behind(snapshot) => self.on_behind(ctx, snapshot),
+            RaftAnswer::Behind(snapshot) => self.on_snapshot_required(ctx, snapshot),
             RaftAnswer::Snapshot(snapshot) => self.on_snapshot(ctx, snapshot),
             RaftAnswer::VotersAsked => {}
             RaftAnswer::Heard => match &mut self.role {

@@ -26,7 +26,7 @@ pub(super) struct Outcome {
 
 /// The Raft thread's request state for a node (`ConnectionState`). The connection may still carry a forgotten request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-enum Expecting {
+enum RequestState {
     #[default]
     Nothing,
     Answer {
@@ -45,7 +45,7 @@ struct Peer {
     unsent: VecDeque<(u64, RaftRequest, Instant)>,
     /// The request in flight: its correlation id and our request number.
     sent: Option<(u32, u64)>,
-    expecting: Expecting,
+    expecting: RequestState,
 }
 
 /// The Raft client's connections and outstanding requests.
@@ -97,42 +97,42 @@ impl Network {
 
     /// Returns the earliest time a request can be sent to a node, which may be in the past.
     pub(super) fn ready_at(&self, to: BrokerId) -> Instant {
-        match self.peers.get(&to).map_or(Expecting::Nothing, |peer| peer.expecting) {
-            Expecting::Nothing => Instant::ZERO,
-            Expecting::Answer { since, .. } => since + self.request_timeout,
-            Expecting::BackOff { since } => since + self.retry_backoff,
+        match self.peers.get(&to).map_or(RequestState::Nothing, |peer| peer.expecting) {
+            RequestState::Nothing => Instant::ZERO,
+            RequestState::Answer { since, .. } => since + self.request_timeout,
+            RequestState::BackOff { since } => since + self.retry_backoff,
         }
     }
 
     /// Returns whether the request to a node has timed out.
     pub(super) fn has_timed_out(&self, node: BrokerId, now: Instant) -> bool {
         let expecting = self.peers.get(&node).map(|peer| peer.expecting);
-        matches!(expecting, Some(Expecting::Answer { .. })) && self.ready_at(node) <= now
+        matches!(expecting, Some(RequestState::Answer { .. })) && self.ready_at(node) <= now
     }
 
     /// Returns whether a node is in backoff after a failed request.
     pub(super) fn is_backing_off(&self, node: BrokerId, now: Instant) -> bool {
         let expecting = self.peers.get(&node).map(|peer| peer.expecting);
-        matches!(expecting, Some(Expecting::BackOff { .. })) && self.ready_at(node) > now
+        matches!(expecting, Some(RequestState::BackOff { .. })) && self.ready_at(node) > now
     }
 
     /// Returns the earliest timeout among the outstanding requests, if any.
     pub(super) fn waits_until(&self, now: Instant) -> Option<Instant> {
         let waits = |(id, peer): (&BrokerId, &Peer)| {
-            matches!(peer.expecting, Expecting::Answer { .. }).then(|| self.ready_at(*id)).filter(|at| *at > now)
+            matches!(peer.expecting, RequestState::Answer { .. }).then(|| self.ready_at(*id)).filter(|at| *at > now)
         };
         self.peers.iter().filter_map(waits).min()
     }
 
     /// Forgets all outstanding requests (`resetAll`); their responses are ignored.
     pub(super) fn forget_all(&mut self) {
-        self.peers.values_mut().for_each(|peer| peer.expecting = Expecting::Nothing);
+        self.peers.values_mut().for_each(|peer| peer.expecting = RequestState::Nothing);
     }
 
     /// Forgets the outstanding request to one node.
     pub(super) fn forget(&mut self, node: BrokerId) {
         if let Some(peer) = self.peers.get_mut(&node) {
-            peer.expecting = Expecting::Nothing;
+            peer.expecting = RequestState::Nothing;
         }
     }
 
@@ -143,7 +143,7 @@ impl Network {
         self.last += 1;
         let number = self.last;
         let peer = self.peers.entry(to).or_insert_with(|| Peer::new(to, address, self.limits, self.request_timeout));
-        peer.expecting = Expecting::Answer { number, since: ctx.now };
+        peer.expecting = RequestState::Answer { number, since: ctx.now };
         // `InterBrokerSendThread.checkDisconnects`: requests fail during the reconnect backoff.
         if !peer.channel.is_idle() && peer.channel.conn().is_none() {
             failed.push(Outcome { from: to, number, response: None });
@@ -157,18 +157,18 @@ impl Network {
     /// Returns whether the thread still expects this outcome. A failed request starts the retry backoff.
     pub(super) fn accept(&mut self, now: Instant, outcome: &Outcome) -> bool {
         let Some(peer) = self.peers.get_mut(&outcome.from) else { return false };
-        let waits = matches!(peer.expecting, Expecting::Answer { number, .. } if number == outcome.number);
+        let waits = matches!(peer.expecting, RequestState::Answer { number, .. } if number == outcome.number);
         if waits {
             let failed = outcome.response.is_none();
-            peer.expecting = if failed { Expecting::BackOff { since: now } } else { Expecting::Nothing };
+            peer.expecting = if failed { RequestState::BackOff { since: now } } else { RequestState::Nothing };
         }
         waits
     }
 
     /// Starts the retry backoff for a node.
     pub(super) fn back_off(&mut self, now: Instant, node: BrokerId) {
-        if let Some(peer) = self.peers.get_mut(&node).filter(|peer| peer.expecting == Expecting::Nothing) {
-            peer.expecting = Expecting::BackOff { since: now };
+        if let Some(peer) = self.peers.get_mut(&node).filter(|peer| peer.expecting == RequestState::Nothing) {
+            peer.expecting = RequestState::BackOff { since: now };
         }
     }
 
@@ -223,7 +223,7 @@ impl Peer {
             channel: Channel::new(ChannelId::Quorum(node), Some(node), to, limits).discovering_versions(timeout),
             unsent: VecDeque::new(),
             sent: None,
-            expecting: Expecting::Nothing,
+            expecting: RequestState::Nothing,
         }
     }
 

@@ -135,7 +135,7 @@ impl Raft {
             // Only a response from the leader ends this state, and the leader may not be a bootstrap server.
             return Some(self.fetch_from_any(ctx));
         }
-        if !voter && let Some(until) = self.ask_to_join(ctx, leader) {
+        if !voter && let Some(until) = self.request_auto_join(ctx, leader) {
             return Some(until);
         }
         let next = if voter && !self.spec.rules.fetch_from_any {
@@ -148,7 +148,7 @@ impl Raft {
 
     /// Sends a non-voting controller's auto-join request if it is due. Returns the time until which the leader's
     /// connection is busy with it.
-    fn ask_to_join(&mut self, ctx: &mut Ctx<'_>, leader: BrokerId) -> Option<Instant> {
+    fn request_auto_join(&mut self, ctx: &mut Ctx<'_>, leader: BrokerId) -> Option<Instant> {
         let change = self.auto_join_change()?;
         let is_free = self.network.ready_at(leader) <= ctx.now;
         let Role::Follower { joins_at, .. } = &mut self.role else { return None };

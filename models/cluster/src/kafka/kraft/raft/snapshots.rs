@@ -56,7 +56,7 @@ impl Raft {
     }
 
     /// Handles a fetch response that announces a snapshot instead of records.
-    pub(super) fn on_behind(&mut self, ctx: &mut Ctx<'_>, id: EpochEnd) {
+    pub(super) fn on_snapshot_required(&mut self, ctx: &mut Ctx<'_>, id: EpochEnd) {
         if let Role::Follower { snapshot, .. } = &mut self.role {
             *snapshot = Some(id);
         }

@@ -24,8 +24,8 @@ impl Raft {
     }
 
     pub(super) fn begin_upgrade(&mut self, ctx: &mut Ctx<'_>) {
-        if let Some(end) = self.answer_at_once(ctx.now) {
-            return self.answer_upgrade(ctx, end);
+        if let Some(end) = self.immediate_outcome(ctx.now) {
+            return self.respond_to_upgrade(ctx, end);
         }
         let record = self.append_voters(ctx, Voters::clone);
         if let Role::Leader(leading) = &mut self.role {
@@ -34,7 +34,7 @@ impl Raft {
     }
 
     /// Returns the outcome if no record needs to be written.
-    fn answer_at_once(&self, now: Instant) -> Option<VoterChangeEnd> {
+    fn immediate_outcome(&self, now: Instant) -> Option<VoterChangeEnd> {
         let Role::Leader(leading) = &self.role else { return Some(VoterChangeEnd::LeaderGone) };
         let rules = self.spec.rules;
         if !rules.knows_version {
@@ -69,11 +69,11 @@ impl Raft {
         if let Role::Leader(leading) = &mut self.role
             && leading.upgrade.take().is_some()
         {
-            self.answer_upgrade(ctx, end);
+            self.respond_to_upgrade(ctx, end);
         }
     }
 
-    fn answer_upgrade(&mut self, ctx: &mut Ctx<'_>, end: VoterChangeEnd) {
+    fn respond_to_upgrade(&mut self, ctx: &mut Ctx<'_>, end: VoterChangeEnd) {
         self.change_end = Some(end);
         ctx.observe(Observation::KraftVersionUpgrade { end });
     }

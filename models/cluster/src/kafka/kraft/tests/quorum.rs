@@ -131,11 +131,11 @@ fn a_stopping_candidate_continues_its_election() {
         let (ending, other) = ((old + 1) % 3, (old + 2) % 3);
         [old, other].iter().for_each(|voter| cluster.harness.crash(*voter, Loss::Memory));
         cluster.run_for(SECOND * 5);
-        let told = cluster.harness.now();
+        let signalled_at = cluster.harness.now();
         cluster.harness.input(ending, Input::Terminate);
         cluster.harness.restart(other);
         cluster.run_for(SECOND * 4);
-        let took = |role| cluster.took(ending, role, told);
+        let took = |role| cluster.took(ending, role, signalled_at);
         assert!(took(QuorumRole::Leader).is_some_and(|won| took(QuorumRole::Resigned) > Some(won)), "{release}");
     }
 }

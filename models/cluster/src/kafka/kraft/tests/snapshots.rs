@@ -32,7 +32,7 @@ fn taken(cluster: &Cluster, controller: u16) -> Vec<(u64, u64)> {
 }
 
 /// Takes a follower down for 100 s, during which another broker registers. Returns the snapshots it fetches on return.
-fn back_after_a_while(cluster: &mut Cluster, loss: Loss) -> Vec<(u64, u64)> {
+fn snapshots_fetched_after_outage(cluster: &mut Cluster, loss: Loss) -> Vec<(u64, u64)> {
     cluster.run_for(SECOND * 10);
     cluster.join(1, 7);
     let away = (cluster.leader() + 1) % 3;
@@ -53,19 +53,23 @@ fn back_after_a_while(cluster: &mut Cluster, loss: Loss) -> Vec<(u64, u64)> {
 #[test]
 fn a_node_that_was_down_while_the_log_was_cleaned_resumes_from_a_snapshot() {
     let mut kept = cluster(-1, None);
-    assert_eq!(back_after_a_while(&mut kept, Loss::Memory), [], "all records are there");
+    assert_eq!(snapshots_fetched_after_outage(&mut kept, Loss::Memory), [], "all records are there");
     let mut cleaned = cluster(1_000, None);
-    let taken = back_after_a_while(&mut cleaned, Loss::Memory);
+    let taken = snapshots_fetched_after_outage(&mut cleaned, Loss::Memory);
     assert!(matches!(taken[..], [(from, end)] if from > 10 && end > from + 100), "{taken:?}");
 }
 
 #[test]
 fn a_node_with_an_empty_disk_fetches_a_snapshot_if_there_is_one() {
     let mut kept = cluster(-1, None);
-    let taken = back_after_a_while(&mut kept, Loss::Disk);
+    let taken = snapshots_fetched_after_outage(&mut kept, Loss::Disk);
     assert!(matches!(taken[..], [(0, end)] if end > 100), "{taken:?}");
     let mut young = Cluster::new(3, "4.1.0");
-    assert_eq!(back_after_a_while(&mut young, Loss::Disk), [], "the first snapshot is written after an hour");
+    assert_eq!(
+        snapshots_fetched_after_outage(&mut young, Loss::Disk),
+        [],
+        "the first snapshot is written after an hour"
+    );
 }
 
 #[test]

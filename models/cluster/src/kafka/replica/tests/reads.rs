@@ -6,7 +6,7 @@ use super::*;
 use crate::kafka::config::ReplicaSelector;
 
 /// Configures segments of two batches and a retention of one and a half segments.
-fn keep_little(config: &mut BrokerConfig) {
+fn set_short_retention(config: &mut BrokerConfig) {
     config.log_segment_bytes = 250;
     config.log_retention_bytes = 300;
     config.log_retention_check_interval_ms = 1_000;
@@ -18,7 +18,7 @@ fn starts(cluster: &Cluster) -> [u64; 3] {
 
 #[test]
 fn every_replica_deletes_whole_segments_below_its_high_watermark() {
-    let mut cluster = Cluster::led_by_0(keep_little);
+    let mut cluster = Cluster::led_by_0(set_short_retention);
     (0..10).for_each(|_| cluster.produce(0, Acks::All, 1));
     cluster.run_ms(29_000);
     assert_eq!(starts(&cluster), [0, 0, 0], "background tasks begin after half a minute");
@@ -43,7 +43,7 @@ fn every_replica_deletes_whole_segments_below_its_high_watermark() {
 #[test]
 fn a_follower_that_retention_overtook_begins_where_its_leader_does() {
     for (defects, during) in [(Defects::NONE, 6), (Defects::NONE.with(Defect::StaleHwAfterFullTruncation), 0)] {
-        let mut cluster = Cluster::with_defects(keep_little, defects);
+        let mut cluster = Cluster::with_defects(set_short_retention, defects);
         cluster.harness.hold(0, 2); // Before it fetches once: its leader would propose it for the ISR.
         cluster.elect(&ALL, 0, 1, &[0, 1]);
         cluster.run_ms(100);

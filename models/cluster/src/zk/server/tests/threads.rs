@@ -211,9 +211,9 @@ fn a_follower_gives_up_its_leader_a_little_after_the_sync_limit() {
         let commits = |seen: &&faultline_types::observation::Observed| {
             seen.process.0 == 0 && matches!(seen.what, Observation::ZkApply { .. })
         };
-        let heard = e.h.observed.iter().rfind(commits).expect("it has heard of the write").at;
+        let committed_at = e.h.observed.iter().rfind(commits).expect("it has heard of the write").at;
         e.ms(11_000);
-        after.push(e.role_after(0, ZkRole::Looking, heard));
+        after.push(e.role_after(0, ZkRole::Looking, committed_at));
         e.release_between(&[0], &[1, 2]);
         e.ms(5_000);
     }

@@ -24,7 +24,7 @@ enum State {
     Running,
     /// In controlled shutdown. `heard` is set once the controller has responded in this state.
     Leaving {
-        heard: bool,
+        acknowledged: bool,
     },
 }
 
@@ -119,7 +119,7 @@ impl Lifecycle {
 
     /// `beginControlledShutdown`.
     pub(super) fn leave(&mut self, ctx: &mut Ctx<'_>) {
-        self.state = State::Leaving { heard: false };
+        self.state = State::Leaving { acknowledged: false };
         self.schedule(ctx, Span::ZERO);
     }
 
@@ -192,17 +192,17 @@ impl Lifecycle {
         let (next, milestone) = match self.state {
             State::Starting if answer.is_caught_up => {
                 self.state = State::Recovery;
-                (STARTING_PAUSE, Some(Milestone::CaughtUp))
+                (STARTUP_HEARTBEAT_INTERVAL, Some(Milestone::CaughtUp))
             }
-            State::Starting => (STARTING_PAUSE, None),
+            State::Starting => (STARTUP_HEARTBEAT_INTERVAL, None),
             State::Recovery if !answer.is_fenced => {
                 self.state = State::Running;
                 (interval, Some(Milestone::Unfenced))
             }
             State::Leaving { .. } if answer.should_shut_down => return Some(Milestone::Released),
-            State::Leaving { heard } => {
-                self.state = State::Leaving { heard: true };
-                (if heard { interval } else { LEAVING_PAUSE }, None)
+            State::Leaving { acknowledged } => {
+                self.state = State::Leaving { acknowledged: true };
+                (if acknowledged { interval } else { SHUTDOWN_HEARTBEAT_DELAY }, None)
             }
             State::Recovery | State::Running => (interval, None),
         };
@@ -229,6 +229,6 @@ const NO_EPOCH: i64 = -1;
 /// Initial backoff after a failure.
 const RESEND_PAUSE: Span = Span::from_ms(100);
 /// Heartbeat interval while the broker catches up.
-const STARTING_PAUSE: Span = Span::from_ms(10);
+const STARTUP_HEARTBEAT_INTERVAL: Span = Span::from_ms(10);
 /// Delay before the second heartbeat of a controlled shutdown.
-const LEAVING_PAUSE: Span = Span::from_ms(50);
+const SHUTDOWN_HEARTBEAT_DELAY: Span = Span::from_ms(50);

@@ -308,7 +308,7 @@ impl Coordination for KraftMode {
     }
 
     fn is_creating(&self, topic: Topic) -> bool {
-        self.creations.iter().any(|creation| creation.topics.iter().any(|(wished, ..)| *wished == topic))
+        self.creations.iter().any(|creation| creation.topics.iter().any(|(requested, ..)| *requested == topic))
     }
 
     fn is_active_controller(&self) -> bool {

@@ -57,7 +57,7 @@ impl ZooKeeperMode {
         if let Some(id) = parts.cache.controller().filter(|id| parts.cache.is_alive(*id)) {
             self.connect_to_controller(ctx, parts, id);
         }
-        self.ask_controller(ctx, parts);
+        self.request_controlled_shutdown(ctx, parts);
     }
 
     fn read(&mut self, ctx: &mut Ctx<'_>, path: Path) -> ZkBatch {
@@ -65,7 +65,7 @@ impl ZooKeeperMode {
     }
 
     /// Handles a ZooKeeper response. Returns it if it belongs to another component.
-    pub(super) fn on_shutdown_answer(
+    pub(super) fn on_shutdown_zk_response(
         &mut self,
         ctx: &mut Ctx<'_>,
         parts: &mut Parts,
@@ -96,10 +96,10 @@ impl ZooKeeperMode {
             }
             (Step::FindingBroker(_, id), Some(_)) => {
                 self.connect_to_controller(ctx, parts, id);
-                self.ask_controller(ctx, parts);
+                self.request_controlled_shutdown(ctx, parts);
             }
             // There is no controller, or it is not registered: use the one from an earlier attempt.
-            _ => self.ask_controller(ctx, parts),
+            _ => self.request_controlled_shutdown(ctx, parts),
         }
     }
 
@@ -131,7 +131,7 @@ impl ZooKeeperMode {
         shutdown.controller = Some((id, channel));
     }
 
-    fn ask_controller(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+    fn request_controlled_shutdown(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         let (broker, broker_epoch) = (parts.spec.id(), self.controller.broker_epoch());
         let Some(ControlledShutdown { step, controller, .. }) = &mut self.shutdown else { return };
         let Some((_, channel)) = controller else { return self.end_attempt(ctx, parts, None) };
@@ -159,7 +159,7 @@ impl ZooKeeperMode {
     fn on_shutdown_channel(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, event: ChannelEvent) {
         let Some(step) = self.shutdown.as_ref().map(|shutdown| shutdown.step) else { return };
         match (step, event) {
-            (Step::Connecting, ChannelEvent::Connected) => self.ask_controller(ctx, parts),
+            (Step::Connecting, ChannelEvent::Connected) => self.request_controlled_shutdown(ctx, parts),
             (Step::Connecting | Step::Asked(_), ChannelEvent::Disconnected { .. }) => {
                 self.end_attempt(ctx, parts, None);
             }

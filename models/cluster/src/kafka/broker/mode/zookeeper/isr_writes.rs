@@ -171,11 +171,11 @@ impl IsrWrites {
         if self.changed.is_empty() || self.notifying.is_some() || !due {
             return;
         }
-        let told = std::mem::take(&mut self.changed);
-        let data = znode::encode(&IsrChangeZnode::new(told.iter().copied()));
+        let to_propagate = std::mem::take(&mut self.changed);
+        let data = znode::encode(&IsrChangeZnode::new(to_propagate.iter().copied()));
         let path = format!("{}/{}", znode::ISR_CHANGE_NOTIFICATION, znode::ISR_CHANGE_PREFIX).into();
         let create = Op::Create { path, data, mode: CreateMode::PersistentSequential };
-        self.notifying = Some((zk.submit(ctx, ZkUser::Broker, vec![create]), told));
+        self.notifying = Some((zk.submit(ctx, ZkUser::Broker, vec![create]), to_propagate));
         self.last_propagation = ctx.now;
     }
 }

@@ -89,15 +89,15 @@ impl ZooKeeperMode {
         call(&mut self.controller, &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() });
     }
 
-    fn on_own_answer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, answer: ZkAnswer) -> ModeEvent {
+    fn on_own_zk_response(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, answer: ZkAnswer) -> ModeEvent {
         if parts.phase.is_stopping() {
             return ModeEvent::Handled;
         }
         if !parts.phase.is_running() {
-            self.on_startup_answer(ctx, parts, answer);
+            self.on_startup_zk_response(ctx, parts, answer);
             return ModeEvent::Handled;
         }
-        let Some(answer) = self.on_shutdown_answer(ctx, parts, answer) else { return ModeEvent::Handled };
+        let Some(answer) = self.on_shutdown_zk_response(ctx, parts, answer) else { return ModeEvent::Handled };
         if let Some(writes) = &mut self.isr_writes
             && let Some(Outcome { item, answer }) = writes.on_answer(ctx, &mut self.zk, parts.spec.defects, &answer)
         {
@@ -274,7 +274,7 @@ impl Coordination for ZooKeeperMode {
             ZkNotice::Answer(ZkUser::Controller, answer) => {
                 self.with_controller(ctx, parts, |controller, io| controller.on_zk_answer(io, answer));
             }
-            ZkNotice::Answer(ZkUser::Broker, answer) => return Some(self.on_own_answer(ctx, parts, answer)),
+            ZkNotice::Answer(ZkUser::Broker, answer) => return Some(self.on_own_zk_response(ctx, parts, answer)),
         }
         Some(ModeEvent::Handled)
     }

@@ -50,7 +50,7 @@ impl ZooKeeperMode {
     }
 
     /// Handles the response to a start-up step.
-    pub(super) fn on_startup_answer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, answer: ZkAnswer) {
+    pub(super) fn on_startup_zk_response(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, answer: ZkAnswer) {
         match answer {
             ZkAnswer::Replies(_, replies) => {
                 let reply = replies.into_iter().next().expect("each step of start-up is one request");

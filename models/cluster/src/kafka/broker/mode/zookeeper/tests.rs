@@ -17,7 +17,7 @@ use crate::kafka::protocol::{
 use crate::kafka::{Addresses, Racks, znode};
 use crate::testing::Harness;
 use crate::world::In;
-use crate::zk::client::scripted::{Cast, Conduct, ScriptedServer, server_address};
+use crate::zk::client::scripted::{ScriptedServer, ServerBehaviour, TestNode, server_address};
 
 /// Test process that runs topic creation on a ZooKeeper client. Datagrams request topics or update the metadata.
 #[derive(Clone, Debug, Hash)]
@@ -82,7 +82,7 @@ impl Process for Creator {
     }
 }
 
-fn inject(stage: &mut Harness<Cast<Creator>>, request: Request) {
+fn inject(stage: &mut Harness<TestNode<Creator>>, request: Request) {
     let message = Message::Kafka(Frame::request(0, request));
     stage.input(1, Input::Datagram { from: ProcessId(1), message });
 }
@@ -113,15 +113,15 @@ fn create_topics_completes_when_partitions_have_leaders_or_the_request_times_out
         is_controller: true,
         answers: Vec::new(),
     };
-    let server = Cast::Server(ScriptedServer::new(Conduct::Serve));
-    let mut stage: Harness<Cast<Creator>> = Harness::new(vec![server, Cast::Subject(creator)]);
+    let server = TestNode::Server(ScriptedServer::new(ServerBehaviour::Serve));
+    let mut stage: Harness<TestNode<Creator>> = Harness::new(vec![server, TestNode::Subject(creator)]);
     stage.run_for(Span::from_ms(100));
     inject(&mut stage, Request::UpdateMetadata(metadata(Vec::new()).into()));
-    let create = |stage: &mut Harness<Cast<Creator>>, topics: &[(u16, u16, u16)]| {
+    let create = |stage: &mut Harness<TestNode<Creator>>, topics: &[(u16, u16, u16)]| {
         let topics = topics.iter().map(|(topic, partitions, factor)| (Topic(*topic), *partitions, *factor)).collect();
         inject(stage, Request::CreateTopics { topics, timeout: Span::from_ms(5_000) });
     };
-    let answers = |stage: &mut Harness<Cast<Creator>>| {
+    let answers = |stage: &mut Harness<TestNode<Creator>>| {
         let creator = stage.process_mut(1).subject_mut();
         let answers = std::mem::take(&mut creator.answers).into_iter().map(|(at, response)| match response {
             Response::CreateTopics(results) => {

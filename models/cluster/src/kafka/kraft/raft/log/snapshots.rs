@@ -66,7 +66,8 @@ impl Log {
         let mut kept: u64 = self.snapshots.iter().map(size).sum();
         let mut freed = 0;
         while let [oldest, next, ..] = &self.snapshots[..] {
-            let is_too_much = u64::try_from(config.retention_bytes).is_ok_and(|most| self.bytes + kept > most);
+            let is_too_much =
+                u64::try_from(config.retention_bytes).is_ok_and(|max_bytes| self.bytes + kept > max_bytes);
             let is_too_old = config.retention().is_some_and(|longest| now.since(oldest.at) > longest);
             if !is_too_much && !is_too_old {
                 break;
