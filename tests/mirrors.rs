@@ -182,5 +182,5 @@ fn two_mirrors_with_identity_policy_form_a_loop() {
     let workers = vec![scenario.seen_from(there.from).workload.admin];
     scenario.mirrors.push(Mirror { from: there.to, to: there.from, workers, ..there });
     let round = failures(&run(&scenario, 0));
-    assert!(round.iter().any(|broken| broken.contains("M-NO-LOOP") && broken.contains("first")), "{round:?}");
+    assert!(round.iter().any(|broken| broken.contains("M-NO-LOOP") && broken.contains("mirrored back")), "{round:?}");
 }

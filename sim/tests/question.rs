@@ -147,7 +147,7 @@ fn refuses(table: &[(&[&str], &str)]) {
 #[test]
 fn an_invalid_cut_is_refused_with_what_would_be_valid() {
     let table: &[(&[&str], &str)] = &[
-        (&["--cut", "soon"], "--cut soon: expected a positive duration"),
+        (&["--cut", "soon"], "--cut soon: expected a number with a unit"),
         (&["--cut", "0s"], "--cut 0s: expected"),
         (&["--cut", "40s", "--cut-site", "lodnon"], "did you mean `london`?"),
         (&["run", "last-replica-standing", "--cut", "40s"], "all hosts are in one site, london"),

@@ -1,6 +1,7 @@
 //! Builder API for adding faults to a library or file scenario from Rust.
 //!
 //! ```
+//! # use faultline_scenario as scenarios;
 //! use scenarios::Scenario;
 //! use scenarios::build::{at, cut, kill, lasting};
 //!

@@ -1,11 +1,9 @@
 //! Runs scenarios from your own Rust test suite.
 //!
 //! ```no_run
-//! # use sim as faultline;
-//! #[test]
-//! fn survives() {
-//!     faultline::check("stretch.yaml").seeds(0..200).assert_passes();
-//! }
+//! # use faultline_campaigns::check as faultline;
+//! // In a `#[test]` function:
+//! faultline::check("stretch.yaml").seeds(0..200).assert_passes();
 //! ```
 
 use std::fmt;

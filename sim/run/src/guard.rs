@@ -85,6 +85,6 @@ fn a_panic_becomes_a_value_with_its_place() {
     assert_eq!(guard(|| 7), Ok(7));
     let panicked = guard(|| panic!("planted {}", 1)).unwrap_err();
     assert_eq!(panicked.message, "planted 1");
-    assert!(panicked.place.starts_with("sim/src/guard.rs:"), "{}", panicked.place);
+    assert!(panicked.place.starts_with(concat!(file!(), ":")), "{}", panicked.place);
     assert_eq!(guard(|| guard(|| panic!("inner")).unwrap_err().message), Ok("inner".to_owned()));
 }

@@ -56,7 +56,7 @@ fn a_second_add_is_an_error_as_in_tc() {
     assert!(remarks_on(&found, 2).contains("error: a qdisc already exists, from line 1"), "{found:?}");
     assert!(matches!(found.steps[1].verdict, Verdict::Differs(_)));
     let found = script("tc qdisc add dev eth0 root netem loss 10% 25%");
-    assert!(remarks_on(&found, 1).contains("loses 1."), "{found:?}");
+    assert!(remarks_on(&found, 1).contains("actually drops 1."), "{found:?}");
     let text = "\
 tc qdisc add dev eth0 root netem corrupt 3% rate 1mbit
 sleep 1
@@ -646,10 +646,10 @@ docker stop kafka-ui
     assert_eq!(placed.scenario.faults.len(), 10, "{printed:?}");
     assert!(printed[0].contains("50MiB is too small"), "{printed:?}");
     assert!(
-        printed[1].starts_with("5: taken with a difference") && printed[1].contains("simulating 10 iterations"),
+        printed[1].starts_with("5: approximated") && printed[1].contains("simulating 10 iterations"),
         "{printed:?}"
     );
-    assert!(printed[3].starts_with("8: not taken: docker stop kafka-ui"), "{printed:?}");
+    assert!(printed[3].starts_with("8: skipped: docker stop kafka-ui"), "{printed:?}");
     assert!(placed.assumed.iter().any(|text| text.contains("`kafka-ui` is no server")), "{:?}", placed.assumed);
 }
 
