@@ -71,6 +71,7 @@ impl Fingerprint {
     }
 
     /// Folds one word in: a 64x64 to 128 bit multiply, both halves kept (the mixing step of wyhash).
+    #[inline]
     pub const fn fold(&mut self, word: u64) {
         let product = (self.0 ^ 0x9e37_79b9_7f4a_7c15) as u128 * ((word ^ 0xa076_1d64_78bd_642f) as u128);
         // Adding the word keeps a zero product from forgetting it.
@@ -92,42 +93,52 @@ impl Hasher for Fingerprint {
         self.fold(bytes.len() as u64);
     }
 
+    #[inline]
     fn write_u8(&mut self, i: u8) {
         self.fold(u64::from(i));
     }
 
+    #[inline]
     fn write_u16(&mut self, i: u16) {
         self.fold(u64::from(i));
     }
 
+    #[inline]
     fn write_u32(&mut self, i: u32) {
         self.fold(u64::from(i));
     }
 
+    #[inline]
     fn write_u64(&mut self, i: u64) {
         self.fold(i);
     }
 
+    #[inline]
     fn write_usize(&mut self, i: usize) {
         self.fold(i as u64);
     }
 
+    #[inline]
     fn write_i8(&mut self, i: i8) {
         self.fold(i as u64);
     }
 
+    #[inline]
     fn write_i16(&mut self, i: i16) {
         self.fold(i as u64);
     }
 
+    #[inline]
     fn write_i32(&mut self, i: i32) {
         self.fold(i as u64);
     }
 
+    #[inline]
     fn write_i64(&mut self, i: i64) {
         self.fold(i as u64);
     }
 
+    #[inline]
     fn write_isize(&mut self, i: isize) {
         self.fold(i as u64);
     }

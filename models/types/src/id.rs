@@ -343,18 +343,21 @@ pub struct TopicPartition {
 
 impl TopicPartition {
     /// Packs both fields into one number, because partitions are compared on the hot path.
+    #[inline]
     const fn rank(self) -> u32 {
         (self.topic.0 as u32) << 16 | self.partition as u32
     }
 }
 
 impl PartialOrd for TopicPartition {
+    #[inline]
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
 }
 
 impl Ord for TopicPartition {
+    #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
         self.rank().cmp(&other.rank())
     }

@@ -22,6 +22,7 @@ impl<T> Default for SharedLog<T> {
 
 impl<T: Copy> SharedLog<T> {
     /// Returns the number of values.
+    #[inline]
     pub fn len(&self) -> usize {
         self.sealed.len() * CHUNK_LEN + self.open.len()
     }
@@ -32,6 +33,7 @@ impl<T: Copy> SharedLog<T> {
     }
 
     /// Returns the value at `index`, or `None` past the end.
+    #[inline]
     pub fn get(&self, index: usize) -> Option<T> {
         match index.checked_sub(self.sealed.len() * CHUNK_LEN) {
             Some(index) => self.open.get(index).copied(),
@@ -40,6 +42,7 @@ impl<T: Copy> SharedLog<T> {
     }
 
     /// Returns the last value.
+    #[inline]
     pub fn last(&self) -> Option<T> {
         self.get(self.len().checked_sub(1)?)
     }
@@ -50,6 +53,7 @@ impl<T: Copy> SharedLog<T> {
     }
 
     /// Appends a value.
+    #[inline]
     pub fn push(&mut self, value: T) {
         self.open.push(value);
         if self.open.len() == CHUNK_LEN {

@@ -94,12 +94,14 @@ impl Span {
 
 impl Add<Span> for Instant {
     type Output = Self;
+    #[inline]
     fn add(self, rhs: Span) -> Self {
         Self(self.0.saturating_add(rhs.0))
     }
 }
 
 impl AddAssign<Span> for Instant {
+    #[inline]
     fn add_assign(&mut self, rhs: Span) {
         *self = *self + rhs;
     }
@@ -107,6 +109,7 @@ impl AddAssign<Span> for Instant {
 
 impl Sub<Span> for Instant {
     type Output = Self;
+    #[inline]
     fn sub(self, rhs: Span) -> Self {
         Self(self.0.saturating_sub(rhs.0))
     }
@@ -114,6 +117,7 @@ impl Sub<Span> for Instant {
 
 impl Sub for Instant {
     type Output = Span;
+    #[inline]
     fn sub(self, rhs: Self) -> Span {
         self.since(rhs)
     }
@@ -121,12 +125,14 @@ impl Sub for Instant {
 
 impl Add for Span {
     type Output = Self;
+    #[inline]
     fn add(self, rhs: Self) -> Self {
         Self(self.0.saturating_add(rhs.0))
     }
 }
 
 impl AddAssign for Span {
+    #[inline]
     fn add_assign(&mut self, rhs: Self) {
         *self = *self + rhs;
     }
@@ -134,6 +140,7 @@ impl AddAssign for Span {
 
 impl Sub for Span {
     type Output = Self;
+    #[inline]
     fn sub(self, rhs: Self) -> Self {
         self.saturating_sub(rhs)
     }
@@ -141,6 +148,7 @@ impl Sub for Span {
 
 impl Mul<u64> for Span {
     type Output = Self;
+    #[inline]
     fn mul(self, rhs: u64) -> Self {
         Self(self.0.saturating_mul(rhs))
     }
@@ -148,6 +156,7 @@ impl Mul<u64> for Span {
 
 impl Div<u64> for Span {
     type Output = Self;
+    #[inline]
     fn div(self, rhs: u64) -> Self {
         Self(self.0 / rhs)
     }

@@ -23,6 +23,7 @@ impl<V> Default for ByPartition<V> {
 }
 
 /// Returns a topic's block and its index within the block.
+#[inline]
 const fn place(Topic(number): Topic) -> (usize, usize) {
     // Fast path: nearly all topics belong to the workload, and this runs several times per record.
     if (number as usize) < BLOCK {
@@ -51,16 +52,19 @@ impl<V> ByPartition<V> {
     }
 
     /// Returns whether the partition has an entry.
+    #[inline]
     pub fn contains_key(&self, id: TopicPartition) -> bool {
         self.get(id).is_some()
     }
 
     /// Returns the partition's value.
+    #[inline]
     pub fn get(&self, id: TopicPartition) -> Option<&V> {
         self.topic(id.topic)?.get(usize::from(id.partition))?.as_ref()
     }
 
     /// Returns the partition's value mutably.
+    #[inline]
     pub fn get_mut(&mut self, id: TopicPartition) -> Option<&mut V> {
         self.topic_mut(id.topic)?.get_mut(usize::from(id.partition))?.as_mut()
     }
@@ -110,11 +114,13 @@ impl<V> ByPartition<V> {
         self.topic(topic).into_iter().flatten().flatten()
     }
 
+    #[inline]
     fn topic(&self, topic: Topic) -> Option<&Vec<Option<V>>> {
         let (block, topic) = place(topic);
         self.blocks[block].get(topic)
     }
 
+    #[inline]
     fn topic_mut(&mut self, topic: Topic) -> Option<&mut Vec<Option<V>>> {
         let (block, topic) = place(topic);
         self.blocks[block].get_mut(topic)
