@@ -16,8 +16,9 @@ pub enum Settled {
     HungUp(ConnId),
 }
 
-/// A broker's response sender. Responses are sent immediately, in order with the other effects. The broker later
-/// collects the completed requests, because it handles a connection's next request only then.
+/// A broker's response sender. Responses are sent immediately, in order with the broker's other effects. Completed
+/// requests are also queued here, because the broker handles a connection's next request only after the previous one
+/// has completed.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Answers(VecDeque<Settled>);
 

@@ -44,7 +44,7 @@ impl MetadataCache {
     }
 
     /// Returns whether the request has an older state of some partition than the cache. That happens when the kernel
-    /// delivers it late, on a connection that the controller has already closed.
+    /// delivers the request late, on a connection that the controller has already closed.
     pub fn is_stale_update(&self, request: &UpdateMetadataRequest) -> bool {
         request.partitions.iter().any(|incoming| {
             self.partitions.get(incoming.partition).is_some_and(|known| {

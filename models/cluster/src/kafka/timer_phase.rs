@@ -1,8 +1,8 @@
-//! The phase of a broker's periodic timers.
+//! The initial offset of a broker's periodic timers within their periods.
 //!
-//! A real fault meets a broker that has run for an unknown time, so it falls anywhere between two ISR checks,
-//! heartbeats or pings. In a run the faults follow the start-up after a fixed warm-up: without a random phase, every
-//! seed would show the same detection time, such as 44 s for an ISR shrink that really takes 30 to 45 s.
+//! A real broker has run for an unknown time when a fault occurs, so the fault falls anywhere between two ISR checks,
+//! heartbeats or pings. In a simulation, faults start a fixed time after start-up. Without a random offset, every seed
+//! would show the same detection time, such as 44 s for an ISR shrink that really takes 30 to 45 s.
 
 use faultline_types::time::Span;
 

@@ -225,7 +225,7 @@ impl SessionClient {
         let (zxid, error) = self.result;
         self.step = Step::Pause;
         ctx.observe(Observation::ZkWrite { number: self.number, took: ctx.now - self.began, zxid, error });
-        // A sleep ends when its thread has a core again.
+        // The pause is extended by the thread's scheduling delay.
         let pause = self.spec.pause + ctx.random.wait(self.spec.thread_delay);
         ctx.set_timer(pause, Timer::SessionClient);
     }

@@ -11,7 +11,7 @@ use crate::kafka::protocol::{Body, CurrentLeader, ErrorCode, Frame, Response};
 use crate::world::{Ctx, Message};
 
 impl Parts {
-    /// Completes the responses that the current input has caused.
+    /// Adds leader hints to the responses that the current input has produced.
     pub(super) fn add_leader_hints(&self, ctx: &mut Ctx<'_>) {
         for effect in ctx.effects.iter_mut() {
             let Effect::Send { message: Message::Kafka(Frame { body: Body::Response(response), .. }), .. } = effect

@@ -54,7 +54,7 @@ faultline_types::numbered! {
         ZkAuthFailed = 1,
         /// `scheduleReinitialize`.
         ZkReinitialize = 2,
-        /// Start-up waited `zookeeper.connection.timeout.ms` for a session.
+        /// Start-up has timed out after waiting `zookeeper.connection.timeout.ms` for a session.
         ZkConnectDeadline = 3,
         /// A broker-to-controller channel retries its controller lookup.
         ControllerLookup(u8) = 4,
@@ -68,7 +68,7 @@ faultline_types::numbered! {
         IsrChangePropagation = 8,
         /// A CreateTopics request, identified by its number, times out while a topic still has no leader.
         CreateTopicsTimeout(u32) = 9,
-        /// A single extra ZooKeeper ping, which gives the regular ones a random phase.
+        /// A single extra ZooKeeper ping, which shifts all later pings to a random point of the ping interval.
         ZkPing = 10,
     }
 }
@@ -123,7 +123,7 @@ impl Broker {
         self.parts.replicas.damage_indexes();
     }
 
-    /// Returns whether a log directory has failed since its start.
+    /// Returns whether a log directory has failed since the broker started.
     pub fn has_offline_log_dir(&self) -> bool {
         self.parts.replicas.offline_dirs().next().is_some()
     }
@@ -152,8 +152,8 @@ impl Broker {
         }
     }
 
-    /// Starts the periodic timers of its first incarnation at random points of their periods, as if it had been running
-    /// for a long time.
+    /// Makes the periodic timers of the broker's first incarnation start at random points of their periods, as if the
+    /// broker had been running for a long time.
     #[must_use]
     pub fn with_random_timer_phase(mut self) -> Self {
         self.parts.timer_phase = TimerPhase::Random;
@@ -197,7 +197,7 @@ impl Broker {
                 }
             }
             Phase::Leaving | Phase::Stopping(_) => {}
-            // `shutdown` throws while the server starts, and the shutdown hook halts the JVM.
+            // During start-up, Kafka's `shutdown` throws an exception, and the shutdown hook then halts the JVM.
             Phase::Down | Phase::Starting | Phase::Recovering | Phase::Registering => {
                 ctx.exit("terminated during start-up");
             }
@@ -206,7 +206,7 @@ impl Broker {
 
     fn on_frame(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, frame: Frame) {
         match frame.body {
-            // Its connection is closed already.
+            // A stopping broker has already closed the request's connection, so the request is dropped.
             Body::Request(_) if self.parts.phase.is_stopping() => {}
             Body::Request(_) if self.is_misrouted(&frame) => {
                 ctx.close(conn);
@@ -233,7 +233,8 @@ impl Broker {
         !spec.defects.has(Defect::MisroutedConnection) && frame.meant_for.is_some_and(|broker| broker != spec.id())
     }
 
-    /// Handles an event on an outgoing connection. During shutdown only the mode still uses its connections.
+    /// Handles an event on an outgoing connection. During shutdown, only the ZooKeeper or KRaft connections are still
+    /// in use.
     fn on_conn(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) {
         let Self { parts, mode, .. } = self;
         if parts.phase.is_stopping() {
@@ -307,7 +308,7 @@ impl Broker {
         any
     }
 
-    /// Registers once all logs are loaded.
+    /// Registers the broker once all logs are loaded.
     fn after_recovery(&mut self, ctx: &mut Ctx<'_>) {
         let Self { parts, mode, .. } = self;
         if parts.phase == Phase::Recovering && parts.replicas.is_loaded() {

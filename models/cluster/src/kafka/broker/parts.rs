@@ -124,7 +124,8 @@ impl Parts {
         self.replicas.close_logs(ctx);
     }
 
-    /// Begins to shut a running broker down. Returns whether the mode has to move leadership away first.
+    /// Begins to shut down a running broker. Returns whether a controlled shutdown must move its leaderships away
+    /// first.
     pub(crate) fn begin_shutdown(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let config = &self.spec.config;
         // KRaft mode does not read `controlled.shutdown.max.retries`.

@@ -261,8 +261,8 @@ fn a_broker_registers_again_after_its_session_expired_and_serves_meanwhile() {
     assert_ne!(stage.process_mut(0).server().nodes["/brokers/ids/5"].1.ephemeral_owner, first);
 }
 
-/// Returns the time at which a broker closes its logs, if it gets SIGTERM at 2 s and can reach neither ZooKeeper nor
-/// the controller.
+/// Returns the time at which a broker closes its logs. The broker gets SIGTERM at 2 s and can reach neither ZooKeeper
+/// nor the controller.
 fn log_close_time(release: &str) -> Option<u64> {
     let release = Some(KafkaRelease::parse(release).expect("a release"));
     let spec = BrokerSpec { addresses: addresses(&[(5, 1), (8, 2)]), release, ..spec(5) };
@@ -386,7 +386,8 @@ fn the_channel_keeps_its_controller_until_it_fails() {
     run_ms(&mut stage, 4_000);
     assert_eq!(asked(&mut stage), [vec![1_102], vec![]]);
 
-    // Broker 8 does not respond. The move of the controller to 9 only takes effect once the request times out.
+    // Broker 8 does not respond. The channel switches to the new controller, broker 9, only after the request times
+    // out.
     name(&mut stage, (BrokerId(9), kafka_address(2)));
     let refusal = |error| Response::AllocateProducerIds(Err(error));
     peer_mut(&mut stage, 2).answers =

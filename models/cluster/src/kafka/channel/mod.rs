@@ -32,8 +32,8 @@ pub enum ChannelId {
     ToController(u8),
     /// A client's connection to a broker.
     Client(ClientId, BrokerId),
-    /// A consumer's separate connection to its group coordinator, which a join can block for minutes
-    /// (`ConsumerCoordinator`, node id `Integer.MAX_VALUE - id`).
+    /// A consumer's connection to its group coordinator (`ConsumerCoordinator`, node id `Integer.MAX_VALUE - id`). It
+    /// is separate because a JoinGroup request can block a connection for minutes.
     Coordinator(ClientId, BrokerId),
     /// A client's connection to a bootstrap server, by its position in the list.
     Bootstrap(ClientId, u16),
@@ -217,8 +217,8 @@ impl Channel {
         }
     }
 
-    /// Enables `discoverBrokerVersions`: a connection is ready only once ApiVersions is answered, within `timeout`. No
-    /// request is therefore sent to a paused process whose kernel still accepts connections.
+    /// Enables `discoverBrokerVersions`: a connection becomes ready only if ApiVersions is answered within `timeout`. A
+    /// paused process therefore receives no further requests, although its kernel still accepts connections.
     pub fn discovering_versions(self, timeout: Span) -> Self {
         Self { versions_timeout: Some(timeout), ..self }
     }
@@ -445,9 +445,9 @@ impl Channel {
 }
 
 /// Added to every request timeout. A request expires only when *more* than its timeout has passed, in whole
-/// milliseconds (`InFlightRequests.hasExpiredRequest`), and `NetworkClient.poll` reads responses before checking. So
-/// when a nearby broker times a write out after the same duration, the producer gets the error and keeps its
-/// connection.
+/// milliseconds (`InFlightRequests.hasExpiredRequest`), and `NetworkClient.poll` reads responses before it checks
+/// timeouts. So if a write times out on a nearby broker after the same duration, the producer receives the broker's
+/// error and keeps its connection.
 const CLOCK_TICK: Span = Span::from_ms(1);
 
 /// `ExponentialBackoff` as `ClusterConnectionStates` uses it: `first`, doubled per failure up to `max`, with 20 %

@@ -130,7 +130,7 @@ fn a_client_sends_nothing_until_api_versions_is_answered() {
     let mut stage = stage_of(channel(limits).discovering_versions(Span::from_secs(30)));
     stage.run_for(Span::from_secs(130));
     assert_eq!(stage.process(0).connected, []);
-    // Each attempt lasts for the request timeout, not the setup timeout, and the backoff grows because none succeeds.
+    // Each attempt lasts for the request timeout, not the setup timeout. The backoff grows because no attempt succeeds.
     let lost: Vec<u64> = stage.process(0).lost.iter().map(|at| at.as_ms() / 100).collect();
     let expected = [300..=300, 608..=612, 924..=936, 1_256..=1_284];
     assert!(lost.len() == 4 && expected.iter().zip(&lost).all(|(range, at)| range.contains(at)), "{lost:?}");

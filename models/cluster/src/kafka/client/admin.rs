@@ -26,7 +26,7 @@ const RETRY_BACKOFF: Span = Span::from_ms(100);
 const REQUEST_TIMEOUT: Span = Span::from_secs(30);
 /// `metadata.max.age.ms`.
 const METADATA_MAX_AGE: Span = Span::from_secs(300);
-/// One request per connection (`KafkaAdminClient.createInternal`), the other limits at their defaults.
+/// Allows one in-flight request per connection (`KafkaAdminClient.createInternal`). The other limits are the defaults.
 const LIMITS: ChannelLimits = ChannelLimits {
     setup_timeout: Span::from_secs(10),
     setup_timeout_max: Span::from_secs(30),
@@ -155,8 +155,9 @@ impl AdminClient {
         }
     }
 
-    /// Retries a topic after any error, because the workload needs it. Too few brokers for the replication factor is
-    /// fatal for the Java client, but can be transient while the cluster starts.
+    /// Handles the CreateTopics results. A topic is retried after any error, because the workload needs it. The Java
+    /// client gives up if there are too few brokers for the replication factor, but that can be transient while the
+    /// cluster starts.
     fn on_created(&mut self, ctx: &mut Ctx<'_>, results: &[(Topic, ErrorCode)]) {
         let created = |topic: Topic| {
             results.iter().any(|&(answered, error)| {

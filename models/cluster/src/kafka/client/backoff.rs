@@ -27,7 +27,7 @@ impl Backoff {
     pub(in crate::kafka) fn after(self, failures: u32, random: &mut Random) -> Span {
         match self.longest {
             None => self.first,
-            // The Java client uses a constant backoff if the maximum is below the initial value.
+            // If the maximum does not exceed the initial backoff, the Java client always waits for the maximum.
             Some(longest) if longest <= self.first => longest,
             Some(longest) => {
                 let mean = (self.first * (1 << failures.saturating_sub(1).min(20))).min(longest);

@@ -34,8 +34,8 @@ pub(super) const fn is_invalid_metadata(error: ErrorCode) -> bool {
 
 /// Returns whether this produce error proves that the attempt appended nothing.
 ///
-/// NOT_LEADER_OR_FOLLOWER and UNKNOWN_TOPIC_OR_PARTITION do not: a broker also returns them for an appended write that
-/// was still waiting when the broker lost the partition (`DelayedProduce`).
+/// NOT_LEADER_OR_FOLLOWER and UNKNOWN_TOPIC_OR_PARTITION are no such proof. A broker also returns them for a write that
+/// was appended and still awaited replication when the broker lost the partition (`DelayedProduce`).
 pub(super) const fn is_definite_rejection(error: ErrorCode) -> bool {
     matches!(
         error,

@@ -24,7 +24,8 @@ pub(in crate::kafka) struct Metadata {
     partitions: Arc<[TopicPartition]>,
     topics: Option<Arc<[Topic]>>,
     leaders: Vec<Leadership>,
-    /// Whether each partition is in the current snapshot. Its last seen epoch outlives a rebootstrap; this does not.
+    /// Whether each partition is in the current metadata snapshot. A rebootstrap clears these flags, but keeps the last
+    /// seen leader epochs.
     listed: Vec<bool>,
     /// Whether the client follows the leader hints of KIP-951.
     pub(in crate::kafka) follows_hints: bool,
@@ -142,7 +143,7 @@ impl Metadata {
         allowed.max(expires)
     }
 
-    /// Records that a request was sent. Later update requests need another one.
+    /// Records that a metadata request was sent. An update that is requested after this needs a new request.
     pub(in crate::kafka) const fn asked(&mut self) {
         self.requested = false;
     }
@@ -168,7 +169,8 @@ impl Metadata {
         newer
     }
 
-    /// Follows a leader hint if its epoch is newer (`Metadata.updatePartitionLeadership`). Returns whether it was.
+    /// Adopts a leader hint if its epoch is newer (`Metadata.updatePartitionLeadership`). Returns whether it was
+    /// adopted.
     pub(in crate::kafka) fn follow(&mut self, index: u32, hint: Option<CurrentLeader>) -> bool {
         let is_newer = |hint: &CurrentLeader| self.lists(index) && hint.leader_epoch > self.leadership(index).epoch;
         let Some(CurrentLeader { leader, leader_epoch }) = hint.filter(|hint| self.follows_hints && is_newer(hint))

@@ -85,8 +85,8 @@ pub enum ClientTimer {
 }
 
 impl Hash for ClientTimer {
-    /// Hashes a fixed number per variant, as [`numbered!`](faultline_types::numbered) does. [`Wake`] uses the remaining
-    /// numbers.
+    /// Hashes a fixed number per variant, as [`numbered!`](faultline_types::numbered) does. The variants of [`Wake`]
+    /// use the numbers that are skipped here.
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
             Self::Application => state.write_u8(0),

@@ -19,7 +19,8 @@ use crate::world::{Ctx, In, Message, Timer};
 pub(in crate::kafka) enum Node {
     /// A broker.
     Broker(BrokerId),
-    /// The group coordinator. It has a separate connection because a join can block one for minutes.
+    /// The group coordinator. It has a separate connection because a JoinGroup request can block a connection for
+    /// minutes.
     Coordinator(BrokerId),
     /// A bootstrap server, by its position in the list.
     Bootstrap(u16),
@@ -34,7 +35,7 @@ impl Node {
         }
     }
 
-    /// Returns whether metadata with these brokers list the node. Metadata without brokers list the bootstrap servers.
+    /// Returns whether this node is one of `brokers`. If `brokers` is empty, the bootstrap servers take their place.
     fn is_among(self, brokers: &[BrokerId]) -> bool {
         match self {
             Self::Broker(broker) => brokers.contains(&broker),
@@ -73,7 +74,7 @@ pub(in crate::kafka) enum NetworkEvent {
         /// Whether the client closed the connection because a request timed out.
         timed_out: bool,
     },
-    /// The metadata were refreshed.
+    /// The metadata was refreshed.
     Metadata {
         /// Partitions whose leader or epoch changed.
         changed: Vec<u32>,
@@ -338,8 +339,8 @@ impl Network {
         NetworkEvent::Metadata { changed, response }
     }
 
-    /// Closes idle bootstrap connections once the brokers are known. The Java client leaves them to the idle timeout;
-    /// only the kernel can tell the difference.
+    /// Closes idle bootstrap connections once the brokers are known. The Java client leaves them open until the idle
+    /// timeout, which makes no difference above the TCP layer.
     fn drop_bootstrap(&mut self, ctx: &mut Ctx<'_>) {
         if self.metadata.nodes().is_empty() {
             return;
@@ -403,7 +404,8 @@ impl Network {
             return Vec::new();
         }
         if self.recovery.bootstrap_redirected {
-            // The next incarnation starts in the other cluster.
+            // The bootstrap name now resolves to another cluster. The process exits, and restarts as a client of that
+            // cluster.
             self.is_open = false;
             ctx.exit("the name of its bootstrap servers leads to another cluster");
             return Vec::new();
@@ -419,8 +421,8 @@ impl Network {
         events
     }
 
-    /// Closes the connections to all nodes of the metadata, which fails their requests in flight
-    /// (`NetworkClient.handleRebootstrap`). The connection to a group coordinator is not among them.
+    /// Closes the connections to all nodes listed in the metadata, which fails their in-flight requests
+    /// (`NetworkClient.handleRebootstrap`). The connection to a group coordinator stays open.
     fn close_nodes(&mut self, ctx: &mut Ctx<'_>) -> Vec<NetworkEvent> {
         let mut events = Vec::new();
         for at in 0..self.links.len() {

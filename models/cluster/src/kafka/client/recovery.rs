@@ -25,7 +25,7 @@ impl Recovery {
         self.trigger.is_some()
     }
 
-    /// Starts the clock for a metadata attempt, unless it is already running.
+    /// Records the start of an attempt to get metadata, unless one is already in progress.
     pub(in crate::kafka) fn tries(&mut self, now: Instant) {
         self.since.get_or_insert(now);
     }
@@ -40,7 +40,7 @@ impl Recovery {
         self.since = Some(now);
     }
 
-    /// Returns when the client rebootstraps unless metadata arrive: 1 ms after the trigger time.
+    /// Returns when the client rebootstraps unless metadata arrives first: 1 ms after `trigger` has elapsed.
     pub(in crate::kafka) fn due(&self) -> Option<Instant> {
         Some(self.since? + self.trigger? + Span::from_ms(1))
     }

@@ -68,7 +68,8 @@ impl ZooKeeperShell {
         while !events.is_empty() {
             for event in std::mem::take(&mut events) {
                 match event {
-                    // The outcome is unknown, so retry. At worst this finds no znode, or deletes the next controller's.
+                    // The outcome is unknown, so retry. At worst the retry finds no znode, or deletes the next
+                    // controller's znode.
                     ZkClientEvent::Reply { result: Err(ZkError::ConnectionLoss), .. } => {
                         zk.submit(ctx, delete(), &mut events);
                     }

@@ -1,9 +1,9 @@
 //! `IncrementalCooperativeAssignor`: assigns tasks to workers (KIP-415).
 //!
-//! The tasks of a departed worker are withheld for a while in case it returns. The assignor knows the previous
-//! assignment only from its own memory, which is lost with its process, and a returning worker has a new member id. So
-//! a group's only worker waits for itself after briefly losing its membership, while a restarted process gets all tasks
-//! immediately.
+//! The tasks of a departed worker are withheld for a while in case it returns. The assignor keeps the previous
+//! assignment only in memory, and a returning worker has a new member id. So if a group's only worker briefly loses its
+//! membership, it treats its old member id as a departed worker and withholds its own tasks. A restarted worker
+//! remembers nothing, and gets all tasks immediately.
 //!
 //! Connectors are not modelled, only their tasks.
 
@@ -97,7 +97,8 @@ impl Assignor {
             return None;
         }
         match self.due {
-            // No member left, so one of them missed its assignment.
+            // All previous members are still present, so one of them must have missed its assignment. Reassign without
+            // delay.
             None if self.members.iter().all(|member| reported.contains_key(member)) => {
                 new.extend(lost);
                 None
@@ -139,7 +140,8 @@ fn duplicated_tasks(reported: &TaskAssignments) -> BTreeSet<u16> {
     reported.values().flatten().filter(|task| !seen.insert(**task)).copied().collect()
 }
 
-/// `performTaskRevocation`: if some members are idle, returns the tasks that the others have above the average.
+/// `performTaskRevocation`: if some members are idle, returns the tasks to revoke from members with more than the
+/// average.
 fn surplus(tasks: u16, reported: &TaskAssignments, revoked: &BTreeSet<u16>) -> Vec<u16> {
     let own = |share: &BTreeSet<u16>| -> Vec<u16> { share.difference(revoked).copied().collect() };
     let shares: Vec<Vec<u16>> = reported.values().map(own).collect();

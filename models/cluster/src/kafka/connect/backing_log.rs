@@ -37,8 +37,8 @@ impl LogReader {
         self.consumer.close(ctx);
     }
 
-    /// `readToEnd`: the first call requests the end offsets; returns true once they have been reached. The caller must
-    /// poll at least once a second.
+    /// `readToEnd`: returns true once the reader has reached the end offsets, which the first call requests. The caller
+    /// must poll at least once a second.
     pub(super) fn is_read_to_end(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let (since, asked) = match self.waits {
             Some((since, asked)) => (since, Some(asked)),

@@ -55,7 +55,8 @@ pub(super) struct CheckpointTask {
     partitions: Arc<[TopicPartition]>,
     copies: Arc<[TopicPartition]>,
     groups: Arc<[Group]>,
-    /// Groups that the connector has not found yet, and the partitions whose offsets would reveal them.
+    /// Groups that the connector has not found yet. It looks for their committed offsets on the partitions in
+    /// `revealing`.
     unknown: BTreeSet<Group>,
     revealing: Arc<[TopicPartition]>,
     /// Time of the next group refresh; `refresh_every` is its interval.
@@ -65,8 +66,9 @@ pub(super) struct CheckpointTask {
     stores: BTreeMap<u32, SyncStore>,
     syncs: LogReader,
     log: BackingLog,
-    /// Whether it has loaded the offset syncs that existed at startup, without which it would translate with stale ones
-    /// (KAFKA-13659), and whether it has loaded the earlier checkpoints (`CheckpointStore`, KAFKA-15905).
+    /// Two flags. The first is set once the offset syncs that existed at startup are loaded; before that, translation
+    /// would use stale syncs (KAFKA-13659). The second is set once the earlier checkpoints are loaded
+    /// (`CheckpointStore`, KAFKA-15905).
     loaded: (bool, bool),
     source: GroupOffsets,
     target: GroupOffsets,
@@ -207,7 +209,8 @@ impl CheckpointTask {
     }
 
     fn act(&mut self, ctx: &mut Ctx<'_>) {
-        // The sync uses earlier checkpoints only: both timers run on the same clock, and this one comes first.
+        // The group offset sync runs before the next translation round if both are due, so it uses only earlier
+        // checkpoints.
         if let Some((due, every)) = &mut self.sync
             && ctx.now >= *due
         {
@@ -293,7 +296,7 @@ impl CheckpointTask {
         }
     }
 
-    /// Moves a group forward to its checkpoints, never back (`syncGroupOffset`).
+    /// Advances a group's committed offsets on the target to its checkpoints; never rewinds them (`syncGroupOffset`).
     fn write_positions(&mut self, group: &Group, positions: &CommittedOffsets) {
         let behind = |(partition, (copy, position)): (&TopicPartition, &(TopicPartition, Option<Position>))| {
             let checkpoint = self.last.get(&(group.clone(), *partition))?;

@@ -1,10 +1,10 @@
 //! `MirrorHeartbeatConnector`: writes a record every second to the source's `heartbeats` topic, which is mirrored like
-//! any other. MirrorMaker's metrics keep their last values when no records arrive, so only this topic distinguishes a
-//! dead flow from an idle one.
+//! any other topic. MirrorMaker's metrics keep their last values when no records arrive, so only this topic
+//! distinguishes a dead flow from an idle one.
 //!
-//! In dedicated mode, heartbeats are written by the workers of the opposite direction, which run even if nothing is
-//! mirrored that way. Their group is on the source, so heartbeats fail independently: after a network partition they
-//! may stay absent much longer than other records.
+//! In dedicated mode, heartbeats are written by the workers of the opposite direction (target to source), which run
+//! even if nothing is mirrored that way. Those workers form their own group on the source cluster, so heartbeats fail
+//! independently of the mirrored data. After a network partition, heartbeats may resume much later than other records.
 
 use std::hash::Hash;
 

@@ -85,7 +85,8 @@ pub struct MirrorSpec {
 }
 
 impl MirrorSpec {
-    /// A client for MirrorMaker's own purposes, with the consumer defaults of its release.
+    /// Returns the configuration of one of MirrorMaker's internal clients, with the consumer defaults of its Kafka
+    /// version.
     fn plain_client(&self, number: ClientId, at: &Addresses) -> ClientSpec<ConsumerConfig> {
         self.client(number, at, self.consumer_defaults(), [].into())
     }
@@ -134,7 +135,7 @@ impl MirrorSpec {
             } else {
                 SyncRule::Distance(self.config.connect.offset_lag_max)
             },
-            // Both bugs predate that change.
+            // Both bugs exist only in versions before KAFKA-15906 added these syncs.
             syncs_quiet_tails: self.syncs_quiet_tails
                 && !self.defects.has(Defect::SyncIntervalMismatch)
                 && !self.defects.has(Defect::OffsetSyncDropped),
@@ -153,8 +154,8 @@ impl MirrorSpec {
 
     fn checkpoints(&self, surroundings: &DeploymentContext) -> CheckpointSpec {
         let [syncs, reader, writer, source, target] = CHECKPOINTS;
-        // `offsetSyncsTopicConsumerConfig`: the options of all consumers at the source. The topic is read from its
-        // start.
+        // `offsetSyncsTopicConsumerConfig`: uses the properties of the other source consumers, but reads the topic from
+        // the beginning.
         let from_start = ConsumerConfig { auto_offset_reset: OffsetReset::Earliest, ..self.config.consumer.clone() };
         CheckpointSpec {
             partitions: self.partitions.iter().map(|from| (*from, self.copy_of(*from))).collect(),
@@ -195,7 +196,8 @@ impl MirrorSpec {
 enum Phase {
     /// Not started.
     Idle,
-    /// Waiting until the deadline for the target to respond, and for the source too while its probe client exists.
+    /// Waiting for the target cluster to respond, and also for the source cluster while `source` is set. `until` is the
+    /// deadline.
     Starting { until: Instant, source: Option<Box<KafkaConsumer>> },
     /// A member of the group, or trying to join it.
     Member,
@@ -215,7 +217,7 @@ pub struct MirrorMaker {
     /// Runs alongside the first task. In Kafka it belongs to a separate connector and may run on any worker.
     checkpoints: Option<Box<CheckpointTask>>,
     heartbeats: Option<Box<Heartbeats>>,
-    /// The last reported state: the number of running tasks, and the time until which others are withheld.
+    /// The last reported state: the number of running tasks, and the time until which unassigned tasks are withheld.
     reported: (u16, Option<Instant>),
     alarm: Alarm,
 }

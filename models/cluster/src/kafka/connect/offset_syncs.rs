@@ -71,9 +71,9 @@ const SLOTS: usize = 64;
 
 /// The offset syncs of one partition, used for translation.
 ///
-/// For any two slots `i < j` with different syncs, the older is at most `2^j - 2^i` and at least `2^(i - 2)` records
-/// behind the newer. Translation is therefore exact near the end of the log, and further back an offset is rewound by
-/// roughly its own lag.
+/// For any two slots `i < j` with different syncs, the older sync is at most `2^j - 2^i` and at least `2^(i - 2)`
+/// records behind the newer one. Translation is therefore exact near the end of the log. For a lagging group, the
+/// translated offset is too low by roughly the group's lag.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct SyncStore(Box<[OffsetSync]>);
 

@@ -86,8 +86,8 @@ pub(super) struct WorkerGroup {
     session_until: Instant,
     /// The worker revokes its tasks if it has no coordinator by this time.
     revoke_tasks_at: Option<Instant>,
-    /// Time of the rebalance scheduled for withheld tasks. `pending_rebalance_at` is the same for the assignment in
-    /// flight.
+    /// Time of the rebalance scheduled for withheld tasks. `pending_rebalance_at` holds that time for an assignment
+    /// that is still in flight.
     scheduled_rebalance_at: Option<Instant>,
     pending_rebalance_at: Option<Instant>,
     not_before: Instant,
@@ -285,9 +285,9 @@ impl WorkerGroup {
         }
     }
 
-    /// `markCoordinatorUnknown`. The worker's thread notices at the end of its poll, when the next heartbeat is due,
-    /// and looks for a coordinator for one heartbeat interval. While joining, it looks indefinitely and its tasks keep
-    /// running.
+    /// `markCoordinatorUnknown`. The worker's thread notices the loss at the end of its poll, when the next heartbeat
+    /// is due. It then looks for a coordinator for one heartbeat interval before it revokes its tasks. A worker that is
+    /// joining looks indefinitely, and its tasks keep running.
     fn lose_coordinator(&mut self, ctx: &mut Ctx<'_>, disconnect: bool) {
         let Some(old) = self.coordinator.take() else { return };
         if disconnect {
@@ -299,7 +299,7 @@ impl WorkerGroup {
         } else {
             self.stage = Stage::Unjoined;
         }
-        // `Heartbeat.failHeartbeat`: one that was in flight is repeated after the back-off.
+        // `Heartbeat.failHeartbeat`: a heartbeat that was in flight is resent after the backoff.
         if self.heartbeat.take().is_some() {
             self.heartbeat_due = ctx.now + RETRY_BACKOFF;
         }

@@ -20,7 +20,7 @@ pub(super) struct Alteration {
     origin: Origin,
     answers: BTreeMap<TopicPartition, Result<LeaderAndIsr, ErrorCode>>,
     writes: Vec<(TopicPartition, LeaderAndIsr)>,
-    /// Partitions that are to be read again.
+    /// Partitions whose state is reread from ZooKeeper after the writes.
     written: Vec<TopicPartition>,
     /// Writes that hit a version conflict, with another writer or with their own first attempt.
     conflicted: Vec<(TopicPartition, LeaderAndIsr)>,
@@ -57,7 +57,7 @@ impl KafkaController {
         }
         let epoch = self.context.epoch;
         let ops = alteration.writes.iter().map(|(partition, state)| write_state(*partition, state, epoch)).collect();
-        // Kafka catches every exception here, including a failed epoch check, so a zombie does not resign on
+        // Kafka catches every exception here, including a failed epoch check, so a zombie controller does not resign on
         // AlterPartition.
         self.thread.push([Frame::Guard(Guard::AlterPartition(origin))]);
         self.submit_fenced(io, ops, Continuation::AlterWrites(alteration));

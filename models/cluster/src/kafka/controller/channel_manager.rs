@@ -21,7 +21,7 @@ pub(super) struct ControllerChannelManager {
 }
 
 /// `RequestSendThread`: retries the head of its queue until it is answered. An unreachable broker blocks only its own
-/// queue, and receives all of it, in order and unchanged, once it is reachable again.
+/// queue. Once reachable again, the broker receives all queued requests, in order and unchanged.
 #[derive(Clone, Debug, Hash)]
 struct RequestSendThread {
     channel: Channel,

@@ -63,7 +63,7 @@ pub(super) struct ControllerContext {
     pub(super) live_brokers: BTreeMap<BrokerId, i64>,
     /// Live brokers that have requested a controlled shutdown.
     pub(super) shutting_down: BTreeSet<BrokerId>,
-    /// Live brokers held back until the state machines have started; empty except during a failover. See
+    /// Live brokers that are treated as dead until the state machines have started; empty except during a failover. See
     /// [`faultline_types::defect::Defect::UnnoticedRestart`].
     pub(super) unnoticed_restarts: BTreeMap<BrokerId, i64>,
     /// Topics as last read.

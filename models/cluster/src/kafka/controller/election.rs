@@ -10,9 +10,9 @@ use crate::kafka::protocol::LeaderAndIsr;
 pub(super) enum Strategy {
     /// The leader is dead or there never was one.
     Offline,
-    /// Back to the first replica of the assignment.
+    /// Moves leadership back to the first replica of the assignment.
     Preferred,
-    /// Away from brokers that are about to stop.
+    /// Moves leadership away from brokers that are about to stop.
     ControlledShutdown,
 }
 

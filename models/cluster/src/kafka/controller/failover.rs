@@ -22,7 +22,7 @@ pub(super) enum FailoverStep {
     FeatureCreate,
     PreferredElectionExists,
     ReassignmentExists,
-    /// 0: log dir events, 1: ISR changes.
+    /// Lists pending notifications: 0 for log directory events, 1 for ISR changes.
     Notifications(u8),
     NotificationsPurge(u8, Vec<Path>),
     Topics,
@@ -163,8 +163,8 @@ impl KafkaController {
         io.ctx.observe(Observation::ControllerLoaded { epoch: self.context.epoch, states });
     }
 
-    /// Treats brokers that registered after the last write of an ISR containing them as dead until the state machines
-    /// have started, and then as newly started. See [`Defect::UnnoticedRestart`].
+    /// Finds brokers that registered after the last write of an ISR that contains them. They are treated as dead until
+    /// the state machines have started, and then as newly started. See [`Defect::UnnoticedRestart`].
     fn treat_restarted_brokers_as_dead(&mut self, partitions: &[TopicPartition], results: &Results) {
         if self.defects.has(Defect::UnnoticedRestart) {
             return;

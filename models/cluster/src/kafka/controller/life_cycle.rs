@@ -55,8 +55,9 @@ impl KafkaController {
 
     /// `processControllerChange`, and the `ControllerMovedException` handlers in `process` and `elect`.
     ///
-    /// With `Defect::ControllerVacancyMissed` they only resign, assuming that the watch on `/controller` triggers an
-    /// election when the znode is deleted. But the znode's creation consumed that watch, and it is only re-armed now.
+    /// With `Defect::ControllerVacancyMissed`, these handlers only resign. They rely on the watch on `/controller` to
+    /// trigger an election when the znode is deleted. But the znode's creation consumed that watch, so a deletion
+    /// before the watch is re-armed here goes unnoticed.
     pub(super) fn follow_controller_change(&mut self) {
         if self.defects.has(Defect::ControllerVacancyMissed) {
             self.thread.call(Call::MaybeResign);
@@ -261,8 +262,9 @@ impl KafkaController {
             self.former = Some(context);
         }
         self.context.changed = true;
-        // `Defect::PoisonedRequestBatch` (KAFKA-12315): the batches keep requests from the last term, so `newBatch`
-        // fails in the next. The fix, as proposed in PR #10089, clears them on resignation.
+        // `Defect::PoisonedRequestBatch` (KAFKA-12315): the batches keep unsent requests after a resignation, so
+        // `newBatch` fails once this broker is elected again. The fix, as proposed in PR #10089, clears them on
+        // resignation.
         if !self.defects.has(Defect::PoisonedRequestBatch) {
             self.partition_batch.clear();
             self.replica_batch.clear();
@@ -278,20 +280,22 @@ impl KafkaController {
         }
     }
 
-    /// Returns whether `/controller` names this broker although no controller runs here. Always false with the bug.
+    /// Returns whether `/controller` names this broker although no controller runs here. Always false with
+    /// `Defect::InertController` (KAFKA-13461, KAFKA-13407), where the broker trusts the id: ActiveControllerCount is
+    /// 1, but nothing works.
     ///
-    /// With `Defect::InertController` (KAFKA-13461, KAFKA-13407) the broker trusts the id: the gauge shows 1, but
-    /// nothing works. The fix is our own: a broker that finds its own id without having won that election deletes the
-    /// znode and runs for election. It does so whether the znode belongs to its own session (an election whose result
-    /// it never learnt) or to another (an orphan, or an earlier incarnation's session). That is safe because its
+    /// The fix is Faultline's own. A broker that finds its own id without having won that election deletes the znode
+    /// and runs for election. The znode may belong to the current session (an election whose result the broker never
+    /// learnt) or to another session (an orphan, or an earlier incarnation). Deleting it is safe in both cases: the
     /// current session holds the registration under `/brokers/ids`, so no other process can be this broker.
     /// [`Self::remove_inert_controller`] guards against concurrent elections.
     fn is_inert(&self, stored: Option<BrokerId>) -> bool {
         stored == Some(self.broker) && !self.runs() && !self.defects.has(Defect::InertController)
     }
 
-    /// Deletes an inert `/controller`. Every election rewrites `/controller_epoch`, so the deletion is conditional on
-    /// that znode's version and never removes a controller elected in between.
+    /// Deletes a `/controller` znode that names this broker although no controller runs here. Every election rewrites
+    /// `/controller_epoch`, so the deletion is conditional on the version of `/controller_epoch` and never removes a
+    /// controller elected in between.
     pub(super) fn remove_inert_controller(&mut self, io: &mut Io<'_, '_>) {
         self.ask(io, vec![read_epoch()], Continuation::InertEpochRead);
     }

@@ -33,7 +33,7 @@ const IDLE: u64 = 0;
 const CONTROLLER_CHANGE: u64 = 1;
 const BROKER_CHANGE: u64 = 2;
 
-/// The event in progress, for its timer.
+/// The event in progress, tracked for its duration metric.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(super) struct InProgress {
     state: u64,

@@ -126,8 +126,9 @@ impl KafkaController {
         if self.defects.has(Defect::ResignedControllerStillListens) {
             self.thread.keep();
         } else {
-            // The expiry wakes two threads: the event thread, if it is waiting for a connection, and the one that
-            // clears the queue.
+            // The expiry wakes two threads, which race: the event thread, if it is waiting for a connection, and the
+            // thread that clears the queue. If the event thread wins, it takes one more event before the queue is
+            // cleared.
             let is_first = io.zk.wakes_controller() && io.ctx.random.chance(1, 2);
             let begun = if is_first { self.thread.take_first() } else { None };
             self.preempt(io);
@@ -138,7 +139,8 @@ impl KafkaController {
         self.put(io, Event::Expire);
     }
 
-    /// Returns whether the thread has started on the last [`Self::expire`]; false while an earlier event blocks it.
+    /// Returns whether the event thread has started to process the last [`Self::expire`]; false while an earlier event
+    /// blocks the thread.
     pub fn expire_started(&self) -> bool {
         !self.thread.expire_pending
     }
@@ -226,7 +228,7 @@ impl KafkaController {
 
     /// Handles an event on one of the controller's connections.
     pub fn on_conn(&mut self, io: &mut Io<'_, '_>, input: ConnInput) {
-        // Responses to UpdateMetadata and StopReplica would be events that do nothing but log.
+        // Responses to UpdateMetadata and StopReplica are ignored, because Kafka only logs them.
         let answer = self.channels.on_conn(io.ctx, input);
         if let Some((broker, Response::LeaderAndIsr { error, partitions })) = answer {
             self.put(io, Event::LeaderAndIsrResponse { broker, error, partitions });

@@ -86,7 +86,7 @@ impl KafkaController {
             let info = self.context.partition(*partition)?;
             let live = info.replicas.iter().copied().filter(|broker| self.context.is_online(*broker, *partition));
             let isr: Vec<BrokerId> = live.collect();
-            // Without a live replica it stays New.
+            // A partition without a live replica stays New.
             let leader = *isr.first()?;
             let state = LeaderAndIsr {
                 leader: Some(leader),
@@ -242,7 +242,7 @@ impl KafkaController {
         let mut writes = Vec::new();
         for (partition, state, _) in valid.partitions {
             let allowed = match unclean.get(&partition.topic) {
-                // The configuration could not be read: the election fails, if it depends on it.
+                // The topic configuration could not be read, so an election that would have to be unclean fails.
                 Some(None) if !election::has_live_isr(&self.context, partition, &state) => continue,
                 Some(Some(allowed)) => *allowed || always,
                 _ => false,

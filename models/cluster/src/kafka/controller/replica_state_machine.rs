@@ -118,7 +118,8 @@ impl KafkaController {
         let results = absorb(outcome, removal.remaining.len())?;
         let epoch = self.context.epoch;
         for (partition, result) in std::mem::take(&mut removal.remaining).into_iter().zip(&results) {
-            // Unreadable, or written by a newer controller: logged, the replica keeps its state.
+            // The state is unreadable or was written by a newer controller. Kafka logs the error, and the replica keeps
+            // its state.
             let Some(state) = writable_state(result, epoch) else { continue };
             if state.isr.contains(&removal.broker) {
                 removal.writes.push((partition, without(&state, removal.broker)));
@@ -184,8 +185,8 @@ impl KafkaController {
     }
 }
 
-/// Returns the state without the `dead` broker. The partition loses its leader if that was `dead`, but the ISR never
-/// becomes empty. The leader epoch increases even if the leader stays.
+/// Returns the partition state without the broker `dead`. If that broker was the leader, the partition becomes
+/// leaderless. The last ISR member is never removed. The leader epoch increases even if the leader stays.
 fn without(state: &LeaderAndIsr, dead: BrokerId) -> LeaderAndIsr {
     let isr = if state.isr.len() == 1 {
         std::sync::Arc::clone(&state.isr)

@@ -16,14 +16,14 @@ use crate::world::Ctx;
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct RequestBatch {
     leader_and_isr: BTreeMap<BrokerId, BTreeMap<TopicPartition, PartitionLeadership>>,
-    /// Leader epoch, whether to delete.
+    /// For each broker and partition: the leader epoch, and whether to delete the replica.
     stop_replica: BTreeMap<BrokerId, BTreeMap<TopicPartition, (i32, bool)>>,
     metadata_brokers: BTreeSet<BrokerId>,
     metadata_partitions: BTreeMap<TopicPartition, PartitionLeadership>,
 }
 
 impl RequestBatch {
-    /// Whether `newBatch` would accept it; otherwise it throws `IllegalStateException`.
+    /// Returns whether the batch is empty. If it is not, Kafka's `newBatch` throws `IllegalStateException`.
     pub(super) fn is_empty(&self) -> bool {
         self.leader_and_isr.is_empty() && self.stop_replica.is_empty() && self.metadata_brokers.is_empty()
     }

@@ -252,7 +252,7 @@ pub(super) struct EventThread {
     queue: VecDeque<(Instant, Event)>,
     /// Events from before a resignation that still run; only with `Defect::ResignedControllerStillListens`.
     kept: VecDeque<(Instant, Event)>,
-    /// Whether the new session exists, so that they can run.
+    /// Whether the new session exists, so that the events in `kept` can run.
     pub(super) kept_may_run: bool,
     /// Whether an event is in progress.
     busy: bool,
@@ -277,9 +277,9 @@ impl EventThread {
         self.queue.pop_front()
     }
 
-    /// First half of `ControllerEventManager.clearAndPut`: drains and returns the queue. Few modelled events respond
-    /// when preempted, so a leader whose AlterPartition is drained waits for its own timeout (KAFKA-10193 covers
-    /// others).
+    /// First half of `ControllerEventManager.clearAndPut`: drains and returns the queue. Few of the modelled events
+    /// send a response when they are dropped, so a leader whose AlterPartition is dropped waits for its own timeout.
+    /// (KAFKA-10193 added responses for other events.)
     pub(super) fn clear(&mut self) -> VecDeque<(Instant, Event)> {
         std::mem::take(&mut self.queue)
     }

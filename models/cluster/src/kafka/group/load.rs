@@ -45,7 +45,8 @@ impl GroupCoordinator {
         if !self.is_next(partition, Some(leader_epoch)) {
             return;
         }
-        // With the bug, a load still in progress replaces this one (`addLoadingPartition`).
+        // With `Defect::UnorderedCoordinatorLoad`, the new load is skipped if an earlier one is still in progress
+        // (`addLoadingPartition`).
         let loading = self.partitions.get(&partition) == Some(&Role::Loading);
         if loading && self.defects.has(Defect::UnorderedCoordinatorLoad) {
             return;
@@ -64,7 +65,7 @@ impl GroupCoordinator {
         }
         let owned = match self.partitions.get(&partition) {
             Some(Role::Owned { leader_epoch }) => Some(*leader_epoch),
-            // With the bug, the load is not cancelled and takes ownership of the partition when it completes.
+            // With this bug the load is not cancelled, so the coordinator owns the partition once the load completes.
             Some(Role::Loading) if self.defects.has(Defect::UnorderedCoordinatorLoad) => return,
             Some(Role::Loading) | None => None,
         };

@@ -161,7 +161,7 @@ impl GroupCoordinator {
                     result @ (ErrorCode::None | ErrorCode::RebalanceInProgress) => {
                         self.reply(host, origin, membership.group, Reply::Heartbeat(result));
                     }
-                    // A request that fails validation waits for nothing.
+                    // A request that fails validation is answered immediately, without waiting for earlier writes.
                     error => host.respond(origin, GroupResponse::Heartbeat(error)),
                 }
             }

@@ -31,7 +31,7 @@ struct Waiting {
     /// The append that it waits for.
     append: u64,
     until: Instant,
-    /// `None` for the request that caused the append.
+    /// The response to send; `None` if this entry is the timeout of the request that caused the append.
     reply: Option<(Origin, Group, Reply)>,
 }
 
@@ -58,7 +58,7 @@ impl Runtime {
 }
 
 impl GroupCoordinator {
-    /// Responds once the earlier writes to the group's partition are committed; before 4.0 at once.
+    /// Responds once the earlier writes to the group's partition are committed. Before 4.0, responds immediately.
     pub(super) fn reply(&mut self, host: &mut Host<'_, '_>, origin: Origin, group: Group, reply: Reply) {
         let partition = self.partition_of(&group).partition;
         if let Some(runtime) = &mut self.appends.runtime
@@ -77,7 +77,7 @@ impl GroupCoordinator {
         runtime.newest.retain(|_, newest| *newest != append);
         let released: VecDeque<Waiting>;
         (released, runtime.waiting) = runtime.waiting.drain(..).partition(|waiting| waiting.append == append);
-        // A write fails only with its partition: the leadership or the disk is gone.
+        // A write fails only if the broker has lost the partition's leadership or its disk.
         let error = if error == ErrorCode::None { error } else { ErrorCode::NotCoordinator };
         for reply in released.into_iter().filter_map(|waiting| waiting.reply) {
             self.complete(host, reply, error);

@@ -28,7 +28,7 @@ pub(super) enum Phase {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct JoinWait {
     pub(super) until: Instant,
-    /// The remaining rebalance timeout by which new members can extend the wait.
+    /// The part of the rebalance timeout that remains. New members can extend the wait by at most this much.
     pub(super) extension: Option<Span>,
 }
 

@@ -74,9 +74,9 @@ fn end_offsets_follow_the_table() {
         let found = cache.end_offset_for(epoch, 30).map(|end| (end.epoch, end.end_offset));
         assert_eq!(found, expected, "end of epoch {epoch}");
     };
-    check(1, Some((1, 0))); // Below every entry: the asked epoch ends where the first one begins.
+    check(1, Some((1, 0))); // Below every entry: the requested epoch ends where the first known epoch begins.
     check(2, Some((2, 10)));
-    check(3, Some((2, 10))); // Unknown in between: the floor, as KIP-279 has it.
+    check(3, Some((2, 10))); // Unknown epoch between two entries: the next lower epoch is returned (KIP-279).
     check(4, Some((4, 25)));
     check(6, Some((4, 25)));
     check(7, Some((7, 30)));

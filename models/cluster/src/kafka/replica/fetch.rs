@@ -18,7 +18,7 @@ struct Collected {
     bytes: u64,
     /// Whether to respond immediately, because of an error, a diverging epoch or a preferred read replica.
     urgent: bool,
-    /// The last partition that returned records. Any that were omitted for lack of space follow it.
+    /// The last partition that returned records. Partitions that did not fit into the response come after it.
     stopped_after: Option<TopicPartition>,
 }
 
@@ -45,8 +45,9 @@ impl Collected {
 }
 
 impl ReplicaManager {
-    /// Handles a fetch. Responds immediately if there is enough data, an error or a diverging epoch; otherwise once
-    /// there is, or after the maximum wait. Session epoch 0 replaces the connection's session with a new one.
+    /// Handles a fetch. Responds immediately if there is enough data, an error or a diverging epoch. Otherwise the
+    /// fetch is delayed until one of those occurs or the maximum wait ends. Session epoch 0 replaces the connection's
+    /// session with a new one.
     pub fn fetch(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, origin: Origin, request: &FetchRequest) {
         let id = match self.admit(origin, request) {
             Ok(Some(id)) => id,
@@ -198,7 +199,8 @@ impl ReplicaManager {
         if let Some(session) = self.shared.sessions.get_mut(id) {
             for fetched in &collected.partitions {
                 if let Some(known) = session.partitions.get_mut(fetched.partition) {
-                    // A fetcher ignores the high watermark next to an error or a diverging epoch (KAFKA-14704).
+                    // A fetcher ignores the high watermark in a response with an error or a diverging epoch
+                    // (KAFKA-14704), so the high watermark must be sent again.
                     let taken = fetched.error == ErrorCode::None && fetched.diverging_epoch.is_none();
                     known.last_sent = taken.then_some((fetched.high_watermark, fetched.log_start_offset));
                 }

@@ -4,8 +4,8 @@ use faultline_types::id::{BrokerId, ConnId};
 
 use super::fetcher::{Fetcher, FetcherId};
 
-/// Fetcher threads, indexed by source broker and thread number. Each response needs several lookups; vectors suit that
-/// because sources are few and numbers are dense.
+/// Fetcher threads, indexed by source broker and thread number. Each response needs several lookups, which are fast in
+/// vectors because there are few source brokers and thread numbers are dense.
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct Fetchers(Vec<(BrokerId, Vec<Option<Fetcher>>)>);
 

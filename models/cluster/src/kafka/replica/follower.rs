@@ -93,8 +93,8 @@ impl Partition {
     }
 
     /// Truncates to the epoch end offset reported by the leader (`AbstractFetcherThread.getOffsetTruncationState`,
-    /// KIP-279). Returns false if the local floor epoch is below the leader's: the log is then truncated to the end of
-    /// the local epoch, and the leader must be queried again.
+    /// KIP-279). If this log lacks the reported epoch but has a lower one, truncates to the end of that lower epoch and
+    /// returns false: the leader must be queried again.
     pub(super) fn truncate_to_epoch_end(
         &mut self,
         ctx: &mut Ctx<'_>,

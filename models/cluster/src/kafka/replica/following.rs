@@ -120,8 +120,8 @@ impl ReplicaManager {
             let Some(fetcher) = self.fetchers.get(key) else { return };
             match fetcher.state_as_requested(fetched.partition) {
                 Some(state) => self.on_fetched_partition(ctx, key, state, fetched),
-                // A stale response is ignored. With KAFKA-13207 (R10) it truncates the log even if this replica has
-                // become leader.
+                // A stale response is ignored. With KAFKA-13207 (R10), the response still truncates the log, even if
+                // this replica has become leader.
                 None if self.shared.defects.has(Defect::TruncateAfterRoleChange)
                     && fetcher.has_requested(fetched.partition) =>
                 {
@@ -209,8 +209,8 @@ impl ReplicaManager {
         fetcher.set(id, FetchState { offset: partition.log.log_end(), last_fetched_epoch, answered: true, ..state });
     }
 
-    /// `AbstractFetcherThread.fetchOffsetAndTruncate`: truncates to the leader's log end if that is below ours, and
-    /// truncates fully only if ours is below the leader's log start (KAFKA-2143).
+    /// `AbstractFetcherThread.fetchOffsetAndTruncate`: truncates to the leader's LEO if that is below the local LEO.
+    /// Truncates fully only if the local LEO is below the leader's log start offset (KAFKA-2143).
     fn on_offsets(&mut self, ctx: &mut Ctx<'_>, key: FetcherId, lookup: Lookup, answer: Option<&OffsetAnswer>) {
         let id = lookup.partition;
         let Some(fetcher) = self.fetchers.get_mut(key) else { return };
@@ -253,7 +253,7 @@ impl ReplicaManager {
         error: ErrorCode,
     ) {
         if error == ErrorCode::FencedLeaderEpoch {
-            // The current epoch is fenced: the partition stays failed until the controller sends a new one.
+            // The current leader epoch is fenced: the partition stays failed until the controller sends a new epoch.
             self.fail_fetcher(id);
         } else {
             self.back_off(ctx, key, id);

@@ -53,7 +53,7 @@ impl Partition {
         // Drop any pending change; its response will no longer match the state.
         self.isr = IsrState::Committed(Arc::clone(&assigned.state.isr));
         let epoch_start = self.log.log_end();
-        // Assigned before any append (KAFKA-7415).
+        // The epoch is added to the epoch cache on election, before any append (KAFKA-7415).
         if !shared.defects.has(Defect::EpochNotStoredOnElection) {
             self.log.epochs_mut().assign(assigned.state.leader_epoch, epoch_start);
         }
@@ -109,7 +109,8 @@ impl Partition {
         let check = self.log.producers().check(batch, untouched, ctx.wall, expiration)?;
         if let SequenceCheck::Duplicate(base_offset) = check {
             let required = base_offset + batch.values.len() as u64;
-            // The high watermark may no longer depend on a follower that held it back during the first attempt.
+            // A follower that held back the high watermark during the first attempt may no longer count, so recompute
+            // the high watermark.
             self.maybe_increment_high_watermark(ctx, cache, shared);
             return Ok(Appended { base_offset, required, flush: false });
         }
@@ -196,7 +197,7 @@ impl Partition {
                 candidate = end;
             }
         }
-        // On a leader it only grows.
+        // A leader's high watermark never decreases.
         if candidate > self.log.high_watermark() && self.log.set_high_watermark(candidate) {
             self.observe_high_watermark(ctx);
             self.notify_sessions(&mut shared.sessions, Wake::Consumers);
@@ -362,7 +363,8 @@ impl Partition {
                 self.partition_epoch = state.partition_epoch;
                 self.observe_change_end(ctx, Some(state.partition_epoch));
                 self.observe_isr(ctx);
-                // A removed follower may already be at the log end, so its next fetch must be examined.
+                // A removed follower may already be at the log end. Mark the partition as dirty, so that the follower's
+                // next fetch can add it back to the ISR.
                 self.notify_sessions(&mut shared.sessions, Wake::Nobody);
                 self.maybe_increment_high_watermark(ctx, cache, shared);
             }

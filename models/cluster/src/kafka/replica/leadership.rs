@@ -64,7 +64,8 @@ impl ReplicaManager {
     }
 
     fn make_leaders(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, leaders: &[&PartitionLeadership]) {
-        // Fetchers first, for the whole set: nothing may append to a log that is about to lead.
+        // Stop the fetchers of all these partitions first, so that none appends to a log whose replica is about to
+        // lead.
         leaders.iter().for_each(|assigned| self.remove_fetcher(assigned.partition));
         for assigned in leaders {
             let Some(partition) = self.partitions.get_mut(assigned.partition) else { continue };
@@ -183,8 +184,9 @@ impl ReplicaManager {
     }
 
     pub(super) fn shut_idle_fetchers(&mut self, ctx: &mut Ctx<'_>) {
-        // Kafka's thread finishes the response that it is processing. Where that matters (KAFKA-13207, R10), the model
-        // waits for the in-flight response, which represents one that was received but not yet processed.
+        // When a partition is removed, Kafka's fetcher thread finishes the response that it is processing. Where that
+        // matters (KAFKA-13207, R10), the model waits for the in-flight response and treats it as received but not yet
+        // processed.
         let waits = self.shared.defects.has(Defect::TruncateAfterRoleChange);
         let idle = |fetcher: &Fetcher| fetcher.is_empty() && !(waits && fetcher.in_flight.is_some());
         let keys: BTreeSet<_> = self.fetchers.iter().filter(|(_, f)| idle(f)).map(|(key, _)| key).collect();

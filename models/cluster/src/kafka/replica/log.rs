@@ -162,7 +162,8 @@ impl Log {
     /// Truncates the log to `to`, or to the start of the batch that contains it, and adjusts the high watermark, epochs
     /// and producer state. Returns the bytes removed, or `None` if there was nothing to remove.
     pub(super) fn truncate(&mut self, to: u64) -> Option<u64> {
-        // An epoch without records is removed even if no records are (`UnifiedLog.truncateTo`).
+        // An epoch without records is removed from the cache even if no records are truncated
+        // (`UnifiedLog.truncateTo`).
         let end = to.min(self.log_end);
         self.epochs_mut().truncate_from_end(end);
         if to >= self.log_end {
@@ -222,8 +223,8 @@ impl Log {
         Some(bytes)
     }
 
-    /// Drops whole chunks only, which is cheap. Older batches in the chunk that contains `offset` remain but are never
-    /// read.
+    /// Frees the batches below `offset`, in whole chunks only, which is cheap. Older batches in the chunk that contains
+    /// `offset` remain but are never read.
     fn drop_batches_below(&mut self, offset: u64) {
         let gone = self.content.sealed.partition_point(|chunk| chunk.batches[CHUNK - 1].next_offset() <= offset);
         if gone == 0 {
@@ -248,7 +249,7 @@ impl Log {
             }
             left = left.saturating_sub(size);
             if found.is_empty() {
-                // Usually there is one batch, and a growing vector would allocate four.
+                // Usually there is one batch. Pushing to an empty vector would allocate space for four.
                 found = Vec::with_capacity(1);
             }
             found.push(Arc::clone(batch));
@@ -332,7 +333,7 @@ impl Log {
         }
         let Content { sealed: chunks, open, .. } = &*self.content;
         let sealed = chunks.len() * CHUNK;
-        // Readers are almost always at the tail, which is still in cache; a binary search would touch colder batches.
+        // Readers are almost always at the tail, which is still in the CPU cache, so check it before the binary search.
         let tail = open.len().saturating_sub(TAIL);
         if let Some(behind) = open[tail..].iter().rposition(|batch| batch.base_offset <= offset) {
             return sealed + tail + behind;
@@ -452,7 +453,7 @@ mod tests {
     #[test]
     fn reads_and_truncation_work_after_old_segments_are_deleted() {
         let retention = Retention { age: None, bytes: Some(10_000) };
-        let mut log = log_of(300); // Thirty segments of twenty offsets, of which ten stay.
+        let mut log = log_of(300); // Thirty segments of twenty offsets each. Ten segments are retained.
         log.set_high_watermark(600);
         assert_eq!(log.delete_old_segments(retention, Instant::ZERO), Some(20_000));
         assert_eq!((log.log_start(), log.len()), (400, 300 - 12 * CHUNK), "whole chunks are gone");

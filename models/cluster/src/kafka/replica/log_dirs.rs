@@ -24,7 +24,7 @@ pub(super) const INDEX_FAULT: &str = "no room for an index while logs were loade
 const META_BYTES: u64 = 100;
 
 /// Bytes per second for one recovery thread, which reads every batch, checks its CRC and rebuilds the indexes. Kafka
-/// documents no figure; this is our estimate for one busy core on lz4 batches. The disk may be slower.
+/// documents no figure; this is our estimate for one busy core on lz4 batches. A slow disk can limit recovery further.
 const RECOVERY_RATE: u64 = 200_000_000;
 
 /// One of `log.dirs`.
@@ -92,10 +92,10 @@ impl Dirs {
 }
 
 impl ReplicaManager {
-    /// `LogManager.loadLogs`. A cleanly closed directory needs no recovery. In the others,
-    /// `num.recovery.threads.per.data.dir` threads, each taking one log at a time, read every unflushed segment and
-    /// rebuild its indexes. If index files are missing or corrupt, all segments are recovered even after a clean
-    /// shutdown (`LogLoader.loadSegmentFiles`).
+    /// `LogManager.loadLogs`. A cleanly closed directory needs no recovery. In any other directory, every unflushed
+    /// segment is read and its indexes are rebuilt. `num.recovery.threads.per.data.dir` threads do this, each one log
+    /// at a time. If index files are missing or corrupt, all segments are recovered even after a clean shutdown
+    /// (`LogLoader.loadSegmentFiles`).
     pub fn load_logs(&mut self, ctx: &mut Ctx<'_>) {
         let damaged = std::mem::take(&mut self.shared.storage.dirs.indexes_damaged);
         for dir in self.shared.storage.dirs.online() {
@@ -200,7 +200,8 @@ impl ReplicaManager {
             });
         }
         for partition in std::mem::take(&mut self.vanished) {
-            // The broker does not notice that these logs are missing; only the checkers do.
+            // These logs were lost with the disk. The broker does not notice, so they are reported as empty for the
+            // invariant checkers.
             ctx.observe(Observation::LogLoaded { partition, log_start: 0, leo: 0, high_watermark: 0 });
         }
         self.start_background_tasks(ctx);
@@ -237,7 +238,7 @@ impl ReplicaManager {
         (0u8..).zip(&self.shared.storage.dirs.dirs).filter(|(_, dir)| !dir.online).map(|(number, _)| number)
     }
 
-    /// Returns the replicas in those directories.
+    /// Returns the replicas in failed log directories.
     pub(crate) fn offline_replicas(&self) -> Vec<TopicPartition> {
         self.offline.keys().collect()
     }
@@ -254,7 +255,7 @@ impl ReplicaManager {
             let Some(mut partition) = self.partitions.remove(id) else { continue };
             partition.notify_sessions(&mut self.shared.sessions, Wake::Nobody);
             partition.observe_leader_end(ctx);
-            // Its delayed produces are never checked again, and time out.
+            // The partition's delayed produce requests are never checked again, so they time out.
             self.offline.insert(id, Partition::new(id, dir, partition.log));
         }
         self.shut_idle_fetchers(ctx);
@@ -325,11 +326,12 @@ enum RecoveryError {
 }
 
 /// `LogSegment.recover`, then `LogLoader.recoverSegment`. Rebuilds and trims the indexes in their existing pages,
-/// truncates the log at the first torn batch, and writes a producer snapshot, replacing the one from the last recovery
-/// or clean shutdown.
+/// truncates the log at the first torn batch, and writes a producer snapshot, which replaces the snapshot from the last
+/// recovery or clean shutdown.
 ///
-/// On a full disk, a log therefore needs space for its first snapshot; and if blocks are smaller than pages, its second
-/// recovery needs the space that the first one trimmed. Both were observed on 3.6.2 with ext4.
+/// Recovery can therefore fail on a full disk in two ways. A log's first producer snapshot needs new space. And if disk
+/// blocks are smaller than pages, a log's second recovery needs the space that its first recovery freed by trimming the
+/// indexes. Both failures were observed on 3.6.2 with ext4.
 fn end_recovery_of(ctx: &mut Ctx<'_>, partition: &mut Partition) -> Result<(), RecoveryError> {
     let pages = partition.log.files.index_room();
     if pages > 0 {

@@ -19,7 +19,7 @@ impl ReplicaManager {
         self.shared.has_strict_min_isr = guard;
     }
 
-    /// Adopts the replication rules of a release in KRaft mode.
+    /// Adopts the KRaft-mode replication rules of a Kafka version.
     pub(crate) fn set_kraft_rules(&mut self, rules: Rules) {
         self.guard_high_watermark(rules.guards_high_watermark);
         self.shared.rejects_stale_fetches = rules.rejects_stale_fetches;

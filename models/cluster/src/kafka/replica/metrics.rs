@@ -13,7 +13,7 @@ use crate::world::Ctx;
 #[derive(Clone, Debug, Default, Hash)]
 pub(super) struct ReplicaMetrics {
     pub(super) metrics: Metrics,
-    /// Whether a role or a committed ISR has changed since they were reported.
+    /// Whether a role or a committed ISR has changed since the metrics were last reported.
     pub(super) changed: bool,
     /// `FetcherLagStats`, omitting partitions with zero lag.
     lags: BTreeMap<TopicPartition, u64>,

@@ -176,7 +176,8 @@ impl ReplicaManager {
         &mut self.shared.answers
     }
 
-    /// Sets the phase of the ISR check and the high watermark checkpoint, until the process ends.
+    /// Sets whether the timers for the ISR check and the high watermark checkpoint start at a random point of their
+    /// periods. Applies until the process exits.
     pub(crate) fn set_timer_phase(&mut self, phase: TimerPhase) {
         self.shared.timer_phase = phase;
     }
@@ -207,8 +208,8 @@ impl ReplicaManager {
     }
 
     /// Handles ListOffsets for partitions that this broker leads. The latest offset is the log end for followers and
-    /// the high watermark for clients. A new leader withholds the high watermark until it reaches the start of its own
-    /// epoch (KIP-207), except with known bug R12.
+    /// the high watermark for clients. A new leader withholds the high watermark until the high watermark reaches the
+    /// start of the leader's epoch (KIP-207), except with known bug R12.
     pub fn list_offsets(&self, queries: &[OffsetQuery]) -> Response {
         let find = |query: &OffsetQuery| {
             let partition = self.led(query.partition, query.current_leader_epoch)?;
@@ -234,7 +235,8 @@ impl ReplicaManager {
         Response::ListOffsets(queries.iter().map(answer).collect())
     }
 
-    /// Returns the error for a missing replica (`getPartitionOrError`): `otherwise`, unless its directory has failed.
+    /// Returns the error for a missing replica (`getPartitionOrError`): a storage error if its directory has failed, or
+    /// else the error passed as `otherwise`.
     fn missing(&self, id: TopicPartition, otherwise: ErrorCode) -> ErrorCode {
         if self.offline.contains_key(id) { ErrorCode::KafkaStorageError } else { otherwise }
     }

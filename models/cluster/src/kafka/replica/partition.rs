@@ -77,7 +77,7 @@ pub(super) struct Watcher {
 /// The delayed fetches that a change wakes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Wake {
-    /// None: they see the change in their next response.
+    /// No fetches are woken; fetchers see the change in their next response.
     Nobody,
     /// Those that read up to the high watermark.
     Consumers,

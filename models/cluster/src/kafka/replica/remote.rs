@@ -19,8 +19,8 @@ pub(super) struct RemoteReplica {
     last_fetch_leader_log_end: u64,
     last_fetch: Option<Instant>,
     last_caught_up: Option<Instant>,
-    /// The session in which the partition is quiet, if any. Each fetch of that session counts as a fetch at the log
-    /// end.
+    /// The fetch session in which the partition is quiet (see [`super::session`]), if any. Each fetch of that session
+    /// counts as a fetch at the log end.
     pub(super) quiet_in: Option<u32>,
 }
 
@@ -55,7 +55,7 @@ impl RemoteReplica {
         }
     }
 
-    /// Ends the quiet state by copying the session's last fetch time, as a fetch at `log_end`.
+    /// Ends the quiet state: records the session's last fetch as a fetch of this partition at `log_end`.
     pub(super) fn settle(&mut self, sessions: &FetchSessions, log_end: u64) {
         let Some(session) = self.quiet_in.take().and_then(|id| sessions.get(id)) else { return };
         self.last_fetch = Some(session.last_fetch);
@@ -76,7 +76,8 @@ impl RemoteReplica {
         self.last_fetch = Some(now);
     }
 
-    /// Returns whether the follower is at the leader's log end, or was within `lag` (`ReplicaState.isCaughtUp`).
+    /// Returns whether the follower is at the leader's log end, or was caught up at most `lag` ago
+    /// (`ReplicaState.isCaughtUp`).
     pub(super) fn is_caught_up(&self, now: Instant, lag: Span, leader_log_end: u64, sessions: &FetchSessions) -> bool {
         if self.log_end == Some(leader_log_end) {
             return true;

@@ -9,7 +9,7 @@ const MS_PER_HOUR: u64 = 3_600_000;
 const MS_PER_MINUTE: i64 = 60_000;
 const NS_PER_MS: u64 = 1_000_000;
 
-/// One segment: the batches from its base offset to that of the next one.
+/// One segment: the batches from its base offset to the next segment's base offset.
 #[derive(Clone, Copy, Debug, Hash)]
 struct Segment {
     base_offset: u64,
@@ -146,7 +146,7 @@ impl Segments {
 }
 
 impl Segment {
-    /// `LogSegment.shouldRoll`. Age counts by the timestamps of records, not by the clock.
+    /// `LogSegment.shouldRoll`. A segment's age is measured with record timestamps, not with the broker's clock.
     fn is_full(&self, batch: &RecordBatch, limits: SegmentLimits) -> bool {
         self.bytes + u64::from(batch.size) > limits.bytes
             || batch.timestamp.since(self.first_timestamp).as_ms() > limits.age_ms

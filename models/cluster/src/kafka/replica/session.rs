@@ -90,7 +90,7 @@ impl Session {
 /// `FetchSessionCache`, without its limit: a session lives as long as its connection.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct FetchSessions {
-    /// Sessions by id; id 0 is unused. Nearly every broker event looks up one or two.
+    /// Sessions by id; id 0 is unused. A vector, because nearly every broker event looks up one or two sessions.
     sessions: Vec<Option<Box<Session>>>,
     by_conn: ByConn<u32>,
     deadlines: Deadlines,

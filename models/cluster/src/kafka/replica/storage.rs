@@ -161,7 +161,7 @@ impl ReplicaManager {
                     }
                 }
                 Flush::Recovery(dir) => dirs.report(dir, error),
-                // One request represents a file in each directory.
+                // One disk request stands for the checkpoint files of all directories, so an error fails all of them.
                 _ => dirs.online().into_iter().for_each(|dir| dirs.report(dir, error)),
             }
             return;

@@ -24,7 +24,7 @@ use crate::zk::protocol::{ClientMessage, Op, ZkError};
 pub struct KafkaZkSpec {
     /// The broker to register.
     pub broker: BrokerId,
-    /// Session timeout, permits, rack.
+    /// The broker's properties, used for the session timeout, the in-flight request limit and the rack.
     pub config: Arc<BrokerConfig>,
     /// The connect string.
     pub zookeeper: Arc<[Address]>,
@@ -209,7 +209,7 @@ impl KafkaZkClient {
         }
     }
 
-    /// Submits as many requests as there are permits.
+    /// Submits queued requests, up to `zookeeper.max.in.flight.requests` in flight.
     fn pump(&mut self, ctx: &mut Ctx<'_>, out: &mut Vec<ZkClientEvent>) {
         let permits = self.spec.config.zookeeper_max_in_flight_requests as usize;
         while let Some((batch, index, op)) = self.batches.next_op(permits) {
@@ -238,7 +238,7 @@ impl KafkaZkClient {
             && ctx.random.chance(1, 3)
     }
 
-    /// Waiters are woken and find the state CLOSED.
+    /// Handles session expiry. Threads that wait for a connection are woken and find the state CLOSED.
     fn on_expired(&mut self, now: Instant) {
         self.expired_at = Some(now);
         self.notices.push_back(ZkNotice::Expired);
@@ -253,10 +253,10 @@ impl KafkaZkClient {
         }
     }
 
-    /// Returns whether requests wait for the next session instead of failing with their own. `zkclient` behaved this
-    /// way (`retryUntilConnected`) before Kafka had its own client, and three known bugs depend on it. With
-    /// `Defect::SessionCallbackBlocksSession` Kafka's client still did: threads waiting for a connection were not woken
-    /// on expiry (KAFKA-6879).
+    /// Returns whether requests wait for the next session instead of failing when their session expires. The `zkclient`
+    /// library behaved this way (`retryUntilConnected`) before Kafka had its own client, and three known bugs depend on
+    /// it. With `Defect::SessionCallbackBlocksSession`, Kafka's own client does so too: threads waiting for a
+    /// connection are not woken on expiry (KAFKA-6879).
     fn requests_outlive_sessions(&self) -> bool {
         let defects = self.spec.defects;
         defects.has(Defect::SoftFailureLateIsrWrite)
@@ -369,6 +369,6 @@ impl ZkRequests for KafkaZkClient {
     }
 }
 
-/// Interval between checks of a znode that a forgotten session of this broker still owns. This retry is the model's
-/// own; Kafka's client gives up.
+/// Interval between checks of a registration znode that is still owned by an earlier session of this broker, whose id
+/// the broker never learned. This retry is the model's own; Kafka's client gives up.
 const REGISTRATION_PAUSE: Span = Span::from_ms(1_000);

@@ -83,7 +83,8 @@ impl Registration {
             Step::Read => match &reply.result {
                 Ok(OpResult::Data { stat, .. }) => self.on_existing(stat, sessions),
                 Ok(_) => fatal(ZkError::RuntimeInconsistency),
-                // The stat of a missing node is null, and its owner is asked for before the result code.
+                // With this bug, Kafka reads the znode's owner before it checks the result code, and the stat of a
+                // missing znode is null.
                 Err(ZkError::NoNode) if sessions.defects.has(Defect::RegistrationNullPointer) => {
                     Next::Done(Err("NullPointerException in CheckedEphemeral.getAfterNodeExists".into()))
                 }
@@ -120,9 +121,10 @@ impl Registration {
             self.step = Step::Delete;
             return Next::Ask(vec![Op::Delete { path: self.path.clone(), version: ANY_VERSION }]);
         }
-        // KAFKA-14845, with our own fix: a process that registered before knows that the id is its own, so the owner is
-        // one of its sessions whose ConnectResponse was lost. Nothing keeps that session alive, so wait for it to
-        // expire. A new process cannot know this, and exits for its supervisor to retry.
+        // KAFKA-14845, with Faultline's own fix. A process that registered before knows that the broker id is its own,
+        // so the znode's owner must be one of its sessions whose ConnectResponse was lost. Nothing keeps that session
+        // alive, so wait for it to expire. A new process cannot know this, and exits so that its supervisor restarts
+        // it.
         if sessions.remembered != SessionId(0) && !sessions.defects.has(Defect::LostRegistration) {
             self.step = Step::Pause;
             return Next::Wait;

@@ -254,7 +254,7 @@ fn registration_after_expiry_makes_a_new_node_whether_the_old_one_is_gone_or_orp
         let owner = |stage: &mut Stage| stage.server().nodes[NODE].1.ephemeral_owner;
         assert_eq!((owner(&mut stage), second == first), (second, false));
 
-        // As after a lost answer: the node that is there turns out to be its own.
+        // Register again, as after a lost response: the existing znode turns out to belong to this session.
         stage.deliver(ClientMessage::Ping);
         assert_eq!(outcome(&mut stage), Some(Ok(epoch)), "same session, same czxid");
     }
@@ -269,7 +269,8 @@ fn registration_by_a_session_that_the_client_never_heard_of_is_lost_only_with_th
         assert_eq!(outcome(&mut stage), Some(Ok(1)));
         let first = stage.session();
 
-        // Expired; the new handle's ConnectRequest and the create behind it work, but nothing comes back.
+        // The session expires. The server then applies the new handle's ConnectRequest and create, but both responses
+        // are lost.
         stage.server().behaviour = ServerBehaviour::HangUp;
         stage.batch(vec![read()]);
         stage.run_ms(3_000);

@@ -447,8 +447,8 @@ impl ZooKeeper {
         }
         if let State::Connected { conn } = self.state {
             let idle = ctx.now - self.last_send;
-            // The second is subtracted only if the thread happens to wake up that late: without traffic it wakes after
-            // half the read timeout.
+            // `EARLY_PING` is subtracted only if the thread wakes more than a second after its last send. Without
+            // traffic, the thread first wakes after half the read timeout.
             let early = if idle > EARLY_PING { EARLY_PING } else { Span::ZERO };
             self.ping_at = self.last_send + self.read_timeout / 2 - early;
             if self.ping_at <= ctx.now || idle > MAX_SEND_PING_INTERVAL {
@@ -487,7 +487,7 @@ impl ZooKeeper {
         }
     }
 
-    /// Sends the watches, if asked, and then everything queued.
+    /// Sends the watches if `with_watches` is set, and then all queued operations.
     fn send_queued(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, with_watches: bool) {
         if with_watches && let Some(message) = self.watches.set_watches(self.last_zxid) {
             self.transmit(ctx, conn, message);
@@ -506,7 +506,7 @@ impl ZooKeeper {
         ctx.send(conn, Message::Zk(Box::new(message)));
     }
 
-    /// `cleanAndNotifyState`, up to the pause.
+    /// First half of `cleanAndNotifyState`, up to the cleanup pause.
     fn lose(&mut self, ctx: &mut Ctx<'_>, out: &mut Vec<ZkClientEvent>) {
         let was_connected = matches!(self.state, State::Connected { .. });
         self.drop_socket(ctx);
@@ -532,7 +532,7 @@ impl ZooKeeper {
         }
     }
 
-    /// `cleanAndNotifyState`, the rest.
+    /// Second half of `cleanAndNotifyState`, after the cleanup pause.
     fn cleaned_up(&mut self, ctx: &mut Ctx<'_>, was_connected: bool, out: &mut Vec<ZkClientEvent>) {
         self.fail_outstanding(out);
         if was_connected {

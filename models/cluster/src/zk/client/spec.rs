@@ -19,7 +19,7 @@ pub struct ZkClientSpec {
     /// Whether the client expires its own session after 4/3 of the session timeout without a connection: the fix for
     /// [`faultline_types::defect::Defect::ClientNeverGivesUp`].
     pub gives_up: bool,
-    /// Maximum time the send thread waits for a core before it reports a connection loss; see
+    /// Maximum scheduling delay of the send thread before it reports a connection loss; see
     /// [`crate::zk::server::ServerSpec::thread_delay`].
     pub thread_delay: Span,
 }

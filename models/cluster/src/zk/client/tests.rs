@@ -212,7 +212,8 @@ fn zookeeper_4508_a_fixed_client_gives_up_after_four_thirds_of_the_session_timeo
         stage.events(1).into_iter().find(|(_, event)| *event == ZkClientEvent::Expired).map(|(at, _)| at)
     };
     assert_eq!(expired_at(false), None);
-    // The last pong came at 6 s; the next attempt to connect ends with the wait.
+    // The last pong came at 6 s, so the client gives up at 30 s, or just after the pause before its next connection
+    // attempt.
     let at = expired_at(true).expect("it gives up");
     assert!((30_000..=31_200).contains(&at), "{at} ms");
 }
@@ -266,7 +267,7 @@ fn netty_sends_behind_the_connect_request_and_nio_does_not() {
     assert!(LATENCY < Span::from_ms(1));
 }
 
-/// `startConnect` sleeps up to a second before every attempt but a handle's first.
+/// `startConnect` sleeps for up to a second before every connection attempt except a handle's first.
 #[test]
 fn attempts_to_connect_are_spread_over_a_second_and_the_first_comes_at_once() {
     let mut stage = Stage::new(ClientCnxnSocket::Nio, &[ServerBehaviour::HangUp]);

@@ -117,7 +117,7 @@ impl Server {
     }
 
     pub(super) fn client_message(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, message: ClientMessage) {
-        // "ZooKeeperServer not running": the first bytes end the connection.
+        // "ZooKeeperServer not running": the server closes the connection as soon as the client sends anything.
         if !self.is_serving() {
             return self.close_client(ctx, conn);
         }

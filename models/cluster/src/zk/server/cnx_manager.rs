@@ -37,8 +37,8 @@ impl ElectionPacket {
 
 #[derive(Clone, Debug, Default, Hash)]
 struct Peer {
-    /// The send queue, of capacity one; a newer message replaces an older one. It is filled only while there is no
-    /// sender thread, which would pass everything to the kernel immediately.
+    /// The send queue, which holds one message; a newer message replaces an older one. It is used only while the peer
+    /// has no sender thread, because that thread passes every message to the kernel immediately.
     queue: Option<Notification>,
     /// `queueSendMap` has an entry.
     known: bool,
@@ -80,7 +80,8 @@ impl CnxManager {
         }
     }
 
-    /// Returns whether any send queue is empty, in which case the last messages were sent and a resend is useful.
+    /// `haveDelivered`: returns whether the send queue of any peer is empty, which means that its last message was
+    /// sent. Only then is a resend useful.
     pub(super) fn have_delivered(&self) -> bool {
         self.peers.values().any(|peer| peer.known && peer.queue.is_none())
     }

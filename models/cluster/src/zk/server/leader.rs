@@ -334,7 +334,8 @@ impl Server {
         let voter = self.spec.ensemble.contains_key(&sid);
         let Role::Leading(leader) = &mut self.role else { return };
         let Some(first) = leader.outstanding.front().map(|o| o.proposal.zxid()) else { return };
-        // Zxids of one leader are consecutive. NEWLEADER's own (counter 0) and committed ones are before the first.
+        // A leader's zxids are consecutive, so they index `outstanding`. ACKs of NEWLEADER (counter 0) and of committed
+        // proposals are below `first`, and are ignored.
         if zxid < first || zxid.epoch() != first.epoch() || !voter {
             return;
         }
@@ -368,7 +369,7 @@ impl Server {
         }
     }
 
-    /// `processSync`: no quorum is asked (ZOOKEEPER-1675).
+    /// `processSync`: the leader answers without confirming that it still has a quorum (ZOOKEEPER-1675).
     pub(super) fn process_sync(&mut self, ctx: &mut Ctx<'_>, conn: ConnId, session: SessionId, xid: i32) {
         let Role::Leading(leader) = &mut self.role else { return };
         match leader.outstanding.back_mut() {
@@ -411,6 +412,6 @@ impl Server {
     }
 }
 
-/// Thread hand-overs before a new leader accepts learners: `LearnerCnxAcceptor`, and the handler that it starts for its
-/// address.
+/// Number of thread hand-overs before a new leader accepts learners: one to `LearnerCnxAcceptor`, and one to the thread
+/// that it starts for the listening address.
 const ACCEPTOR_STEPS: u64 = 2;

@@ -128,7 +128,7 @@ impl Server {
         learner.conn = Some(ctx.connect(Address { process, port: ZK_QUORUM_PORT }));
     }
 
-    /// The connector has the connection and wakes the main thread.
+    /// Handles the established connection to the leader: the connector thread wakes the main thread.
     pub(super) fn leader_opened(&mut self, ctx: &mut Ctx<'_>) {
         let Role::Following(learner) = &mut self.role else { return };
         learner.phase = LearnerPhase::Registering;
@@ -297,8 +297,8 @@ impl Server {
         ctx.observe(Observation::ZkTruncate { epoch, from, zxid: self.storage.last_zxid() });
     }
 
-    /// NEWLEADER: make durable what was received, then the epoch, then acknowledge (3.8.5 and later). With
-    /// ZOOKEEPER-4643 the epoch comes first and the log after the acknowledgement.
+    /// Handles NEWLEADER: persists the received transactions, then the epoch, and then acknowledges (3.8.5 and later).
+    /// With ZOOKEEPER-4643, the epoch is persisted first, and the transactions only after the acknowledgement.
     fn new_leader_received(&mut self, ctx: &mut Ctx<'_>) {
         let Role::Following(learner) = &mut self.role else { return };
         learner.blocked = true;
@@ -380,9 +380,9 @@ impl Server {
             self.ack_new_leader_to_leader(ctx);
             return self.pump_storage(ctx);
         }
-        // ZOOKEEPER-4685: two threads race for a core. The main thread has woken the sync thread and only has a packet
-        // to write; the sync thread logs the proposals and writes their ACKs itself. If both get a core at once, the
-        // main thread wins.
+        // ZOOKEEPER-4685: two threads race for a CPU core. The main thread has woken the sync thread and only has to
+        // send the ACK of NEWLEADER. The sync thread logs the proposals and sends their ACKs itself. If both threads
+        // are scheduled at the same time, the main thread wins.
         self.storage.hold();
         self.after_waits(ctx, 1, ZkServerTimer::MainThread(generation));
         self.after_waits(ctx, 1, ZkServerTimer::SyncThread);
@@ -390,7 +390,8 @@ impl Server {
 
     /// Runs the sync thread concurrently with the main thread that started it.
     pub(super) fn sync_thread(&mut self, ctx: &mut Ctx<'_>) {
-        // Its ACKs race even if the log was written earlier (ZOOKEEPER-4643 fixed).
+        // The sync thread's ACKs race with the ACK of NEWLEADER even if ZOOKEEPER-4643 is fixed and the log was written
+        // earlier.
         if let Role::Following(learner) = &mut self.role {
             for zxid in std::mem::take(&mut learner.held_acks) {
                 self.send_to_leader(ctx, QuorumPacket::Ack { zxid });
@@ -430,7 +431,7 @@ impl Server {
         told.unwrap_or(self.tree.applied().zxid)
     }
 
-    /// UPTODATE: serve, log what came since NEWLEADER, apply what is committed.
+    /// Handles UPTODATE: starts serving, logs the proposals received since NEWLEADER, and applies the committed ones.
     fn now_up_to_date(&mut self, ctx: &mut Ctx<'_>) {
         let generation = self.generation;
         let Role::Following(learner) = &mut self.role else { return };
@@ -505,8 +506,8 @@ impl Server {
     }
 }
 
-/// Number of waits for a core between a failed read and the learner closing its connections. Fitted to measured
-/// servers, which took 13 ms on average after logging the exception.
+/// Number of scheduling delays between a failed read and the learner closing its connections. Fitted to real servers,
+/// which took 13 ms on average after logging the exception.
 const READ_FAILED_STEPS: u64 = 4;
 /// Maximum number of attempts in `Learner.connectToLeader`.
 const CONNECT_ATTEMPTS: u32 = 5;

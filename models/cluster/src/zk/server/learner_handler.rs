@@ -323,7 +323,8 @@ impl Server {
         if !matches && !overtaken {
             return self.process_ack(ctx, sid, zxid);
         }
-        // ZOOKEEPER-4685: the first ACK is mistaken for that of NEWLEADER, and is dropped if its zxid differs.
+        // ZOOKEEPER-4685: the learner's first ACK is assumed to acknowledge NEWLEADER, and is dropped if its zxid
+        // differs.
         handler.phase = HandlerPhase::AwaitRunning;
         if established {
             self.up_to_date(ctx, conn);
@@ -400,7 +401,8 @@ impl Server {
     }
 }
 
-/// `queueCommittedProposals`: false if a TRUNC would have to cross an epoch.
+/// `queueCommittedProposals`: queues the packets that bring a learner from zxid `peer` up to date. Returns false if a
+/// TRUNC would have to cross an epoch.
 fn queue_committed<'a>(
     proposals: impl Iterator<Item = &'a Proposal>,
     peer: Zxid,
@@ -420,8 +422,8 @@ fn queue_committed<'a>(
                 continue;
             }
             match before {
-                // (x,0) is not a transaction: a peer at that zxid was leader or received a snapshot, and has everything
-                // before it.
+                // A zxid with counter 0 is not a transaction. A peer at that zxid was leader or received a snapshot, so
+                // it has all earlier transactions.
                 _ if peer.counter() == 0 => packets.push(QuorumPacket::Diff { zxid: last }),
                 Some(before) if zxid.epoch() == peer.epoch() => packets.push(QuorumPacket::Trunc { zxid: before }),
                 _ => return false,
@@ -438,6 +440,6 @@ fn queue_committed<'a>(
 
 /// `zookeeper.snapshotSizeFactor`, 0.33.
 const SNAPSHOT_SIZE_PERCENT: u64 = 33;
-/// Thread hand-overs between a learner's connection and its handler's first read: the acceptor, and the handler that it
-/// starts.
+/// Number of thread hand-overs between a learner's connection and its handler's first read: one to the acceptor, and
+/// one to the handler thread.
 const HANDLER_STEPS: u64 = 2;

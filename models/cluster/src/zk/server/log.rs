@@ -168,7 +168,8 @@ impl Hash for Log {
     }
 }
 
-/// Large enough that a clone is a few pointers, small enough that the copy of a shared tail is cheap.
+/// Proposals per chunk. Large enough that a clone copies only a few pointers, and small enough that copying a shared
+/// last chunk is cheap.
 const CHUNK: usize = 256;
 
 #[cfg(test)]

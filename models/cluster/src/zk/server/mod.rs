@@ -67,8 +67,8 @@ pub struct ServerSpec {
     pub config: Arc<ZooKeeperConfig>,
     /// The enabled known bugs.
     pub defects: Defects,
-    /// Maximum time a runnable thread waits for a core; most waits are far shorter ([`Random::wait`]). Zero models a
-    /// machine with a core for every thread.
+    /// Maximum scheduling delay: the time a runnable thread waits for a CPU core. Most waits are far shorter
+    /// ([`Random::wait`]). Zero models a machine with a core for every thread.
     pub thread_delay: Span,
 }
 
@@ -174,7 +174,8 @@ pub struct Server {
     ///
     /// [`Defect::SyncThreadSurvivesShutdown`]: faultline_types::defect::Defect::SyncThreadSurvivesShutdown
     sync_thread_survives: bool,
-    /// Whether this process has been leader, or follower, before and so has loaded that role's classes.
+    /// Whether this process has been leader before, and so has loaded that role's classes. The next field is the same
+    /// for the follower role.
     has_led: bool,
     has_followed: bool,
     /// Incremented on every role change.
@@ -329,9 +330,9 @@ impl Server {
         self.storage.fsync(ctx, op, self.generation);
     }
 
-    /// Runs the sync thread after something may have been queued. A follower's idle sync thread first waits for a core.
-    /// That wait models the extra threads a proposal passes on its way through a follower (sender, learner and learner
-    /// handler), so the leader logs first and the order of the followers depends on their machines.
+    /// Runs the sync thread after something may have been queued. A follower's idle sync thread first has a scheduling
+    /// delay, which models the extra threads that a proposal passes on its way through a follower (sender, learner and
+    /// learner handler). So the leader logs first, and the order of the followers depends on their machines.
     fn pump_storage(&mut self, ctx: &mut Ctx<'_>) {
         let follows = matches!(self.role, Role::Following(_));
         if follows && self.spec.thread_delay > Span::ZERO && self.storage.wake() {
@@ -382,7 +383,7 @@ impl Server {
         if let Some(Position { zxid, digest }) = done.synced {
             ctx.observe(Observation::ZkLog { zxid, digest });
         }
-        // Operations started by an earlier role count as not done, since they were never acknowledged.
+        // Disk operations started in an earlier role are treated as not done, because they were never acknowledged.
         let current = done.generation == self.generation;
         match done.op {
             DiskOp::Flush(requests) => {
@@ -412,7 +413,7 @@ impl Server {
 
     // --- Threads --------------------------------------------------------------------------------------------------
 
-    /// Fires `timer` after `waits` consecutive waits for a core.
+    /// Fires `timer` after `waits` consecutive scheduling delays.
     fn after_waits(&mut self, ctx: &mut Ctx<'_>, waits: u64, timer: ZkServerTimer) {
         let longest = self.spec.thread_delay;
         if longest == Span::ZERO {
@@ -573,12 +574,12 @@ impl Process for Server {
 /// `SyncRequestProcessor` and the epoch file writes exit the process on a disk error.
 const DISK_FAILED: &str = "severe unrecoverable error: the disk is full or failing";
 /// Slowdown of a step that a process runs for the first time, due to class loading and interpreted code. Fitted to
-/// measured means: 197 ms for a leader's first activation and 68 ms for later ones; 141 ms for a follower's first join
-/// of an established leader and 39 ms for later ones.
+/// means measured on real servers. A leader's activation took 197 ms the first time and 68 ms later. A follower joined
+/// an established leader in 141 ms the first time and 39 ms later.
 const COLD_START_FACTOR: u64 = 5;
-/// Delay of a notification from a peer, in mean waits: one for the peer's threads (`WorkerSender`, `SendWorker`) and
-/// one for the local ones (`RecvWorker`, `WorkerReceiver` and the election thread). A notification to oneself takes
-/// half as long.
+/// Delay of a notification from a peer, as a multiple of the mean scheduling delay: one for the peer's threads
+/// (`WorkerSender`, `SendWorker`) and one for the local threads (`RecvWorker`, `WorkerReceiver` and the election
+/// thread). A server's notification to itself takes half as long.
 const NOTIFICATION_WAITS: u64 = 2;
 /// Size of an epoch file, which holds one decimal number.
 const EPOCH_FILE_BYTES: u64 = 8;

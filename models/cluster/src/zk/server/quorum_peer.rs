@@ -59,7 +59,8 @@ impl Server {
         if self.storage.drain(ctx).is_err() {
             return ctx.exit(DISK_FAILED);
         }
-        // ZOOKEEPER-2845: the tree is kept as it is, without what was logged and never committed.
+        // With ZOOKEEPER-2845, the tree is kept as it is, so it lacks the transactions that were logged but never
+        // committed.
         if !self.spec.defects.has(Defect::RetainedDatabase) {
             self.fast_forward();
         }
@@ -85,8 +86,9 @@ impl Server {
             && self.storage.last_zxid().epoch() > self.storage.current_epoch
     }
 
-    /// Faultline's fix for that bug: the epoch was accepted and its whole initial history was logged before those
-    /// transactions, so the server has entered it.
+    /// Advances `currentEpoch` to the epoch of the last logged transaction, as Faultline's fix for the bug in
+    /// [`Self::refuses_to_start`]. This is safe because the server had accepted that epoch, and had logged the epoch's
+    /// whole initial history before any of its transactions.
     pub(super) fn adopt_epoch(&mut self, ctx: &mut Ctx<'_>) -> Result<(), DiskError> {
         let logged = self.storage.last_zxid().epoch();
         if self.spec.defects.has(Defect::EpochFileMismatchRefusesStart) {
@@ -162,10 +164,11 @@ impl Server {
         }
     }
 
-    /// Delivers a notification to the election thread after `waits` mean waits for a core. The delay is constant,
-    /// because it hardly varies over a chain of short steps: of measured servers electing together in one site, four in
-    /// five resent at the same moment as their neighbour in every interval, which requires a delay longer than the
-    /// timers' lateness.
+    /// Delivers a notification to the election thread after `waits` times the mean scheduling delay.
+    ///
+    /// The delay is constant, because the total hardly varies over a chain of short steps. Measurements agree: of real
+    /// servers electing together in one data centre, four in five resent at the same moment as their neighbour in every
+    /// interval. That happens only if a notification takes longer than a timer is late.
     pub(super) fn schedule_notification(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -205,7 +208,7 @@ impl Server {
         }
     }
 
-    /// Puts the election thread to sleep until a notification arrives, for at most `max_wait` plus a wait for a core.
+    /// Puts the election thread to sleep until a notification arrives, for at most `max_wait` plus a scheduling delay.
     fn poll(&mut self, ctx: &mut Ctx<'_>, max_wait: Span) {
         let until = max_wait + ctx.random.wait(self.spec.thread_delay);
         if let Role::Looking(looking) = &mut self.role {
@@ -315,6 +318,6 @@ impl Server {
     }
 }
 
-/// Thread hand-overs in a role's shutdown: its own thread, then the request throttler and the commit processor, which
-/// it joins.
+/// Number of thread hand-overs in a role's shutdown: one to the role's own thread, then one each to the request
+/// throttler and the commit processor, which that thread joins.
 const SHUT_DOWN_STEPS: u64 = 3;

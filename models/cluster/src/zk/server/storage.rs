@@ -23,7 +23,7 @@ pub(super) struct SyncRequest {
 pub(super) enum DiskOp {
     /// A batch of the sync thread.
     Flush(Vec<SyncRequest>),
-    /// The whole log, before an election: the shutdown joins the sync thread.
+    /// A flush of the whole log before an election, when the role's shutdown waits for the sync thread to exit.
     Join,
     /// `acceptedEpoch`.
     AcceptedEpoch(u32),
@@ -195,7 +195,7 @@ impl Storage {
     }
 
     /// Durably truncates the log to its first `len` transactions (`FileTxnLog.truncate`). Later snapshots are deleted
-    /// too. That is Faultline's rule: keeping them is ZOOKEEPER-1549 and -4837.
+    /// too. That is Faultline's own rule: keeping them causes ZOOKEEPER-1549 and ZOOKEEPER-4837.
     pub(super) fn truncate(&mut self, ctx: &mut Ctx<'_>, len: usize) {
         let gone: u64 = (len..self.log.len()).map(|at| u64::from(self.log.get(at).txn().size())).sum();
         ctx.free(gone);
@@ -223,8 +223,8 @@ impl Storage {
         self.since_snapshot >= snap_count
     }
 
-    /// Replaces the log with the history behind a received snapshot. Real servers keep their older logs and snapshots;
-    /// sharing the leader's history models that, so that a later TRUNC always has something to truncate.
+    /// Replaces the log with the leader's history up to a received snapshot. Real servers keep their older logs and
+    /// snapshots. Sharing the leader's history has the same effect: a later TRUNC always has something to truncate.
     ///
     /// The snapshot is already on disk (`syncSnapshot`). Returns the new end of the log.
     pub(super) fn replace(&mut self, log: Log, tree: &DataTree) -> Position {

@@ -114,8 +114,8 @@ impl DataTree {
         self.last_processed
     }
 
-    /// `setlastProcessedZxid`: an activated leader counts its NEWLEADER as processed, and a SNAP passes that on to its
-    /// receiver.
+    /// `setlastProcessedZxid`: an activated leader sets this to the zxid of its NEWLEADER packet. A learner that
+    /// receives a SNAP takes over the leader's value.
     pub(super) fn set_last_processed(&mut self, zxid: Zxid) {
         self.last_processed = zxid;
     }

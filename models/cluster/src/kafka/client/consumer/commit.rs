@@ -139,7 +139,7 @@ impl KafkaConsumer {
             ErrorCode::UnknownMemberId | ErrorCode::IllegalGeneration | ErrorCode::RebalanceInProgress
         );
         if !retriable {
-            // `commitSync` throws; the application polls on.
+            // `commitSync` throws an exception, and the application continues polling.
             member.processed = None;
             self.finish_revocation(ctx, member);
         } else {

@@ -35,7 +35,7 @@ impl KafkaConsumer {
         }
         let api_timeout = Span::from_ms(self.spec.config.default_api_timeout_ms.into());
         if member.processed.is_some_and(|since| ctx.now - since >= api_timeout) {
-            // `commitSync` throws; the application polls on.
+            // `commitSync` throws an exception, and the application continues polling.
             member.processed = None;
         }
         // The heartbeat thread: "session timed out without receiving a heartbeat response".
@@ -109,7 +109,7 @@ impl KafkaConsumer {
         if member.commit.is_some() {
             return;
         }
-        // The first subscription needs the topics' partitions, so refresh the metadata until they appear.
+        // The first assignment needs the topics' partitions, so refresh the metadata until it lists them.
         if (0..self.partitions.len() as u32).any(|index| !self.network.metadata.knows(index)) {
             self.network.request_update();
             self.pause(ctx, member);

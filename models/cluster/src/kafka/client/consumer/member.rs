@@ -63,7 +63,7 @@ pub(super) struct Member {
     /// Deadline for a heartbeat response, after which the session is considered lost.
     pub(super) session_until: Instant,
     pub(super) commit_due: Instant,
-    /// Time since which processed records have awaited the commit that precedes the next poll.
+    /// Time since which processed records have been waiting for their commit. The next poll waits for that commit.
     pub(super) processed: Option<Instant>,
     pub(super) alarm: Alarm,
 }
@@ -141,7 +141,7 @@ impl Member {
         let session = sends_heartbeats.then_some(self.session_until);
         let heartbeat = (sends_heartbeats && self.heartbeat.is_none()).then_some(self.heartbeat_due);
         let commit = (auto_commit && self.stage == Stage::Stable && self.commit.is_none()).then_some(self.commit_due);
-        // Overdue work is waiting for a connection or a response, not for a timer.
+        // Past deadlines are ignored: overdue work is waiting for a connection or a response, not for a timer.
         [session, heartbeat, commit, Some(self.not_before)].into_iter().flatten().filter(|at| *at > now).min()
     }
 }

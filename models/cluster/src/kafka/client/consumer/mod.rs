@@ -144,7 +144,7 @@ impl KafkaConsumer {
         self.buffer.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
-    /// Returns whether the consumer has metadata that list any broker.
+    /// Returns whether the consumer's metadata lists at least one broker.
     pub fn has_metadata(&self) -> bool {
         !self.network.metadata.nodes().is_empty()
     }
@@ -260,8 +260,8 @@ impl KafkaConsumer {
         self.brokers.get_or_insert_with(home, Broker::default).admit(index, partition.phase);
     }
 
-    /// Delays a partition for `retry.backoff.ms`. The Java client retries immediately while its metadata are stale, but
-    /// that only adds load.
+    /// Delays a partition for `retry.backoff.ms`. The Java client retries immediately while its metadata is stale; the
+    /// model does not, because those retries only add load.
     fn back_off(&mut self, ctx: &mut Ctx<'_>, index: u32) {
         self.withdraw(index);
         let until = ctx.now + Span::from_ms(self.spec.config.retry_backoff_ms.into());
@@ -366,8 +366,8 @@ impl KafkaConsumer {
 
     /// Handles a retriable error: refreshes the metadata if needed, and backs off.
     fn on_error(&mut self, ctx: &mut Ctx<'_>, index: u32, error: ErrorCode) {
-        // A fetch retries UNKNOWN_LEADER_EPOCH and unexpected errors with the current metadata
-        // (`handleInitializeErrors`). Lookups and validations always refresh them.
+        // After UNKNOWN_LEADER_EPOCH or an unexpected error, a fetch is retried without a metadata refresh
+        // (`handleInitializeErrors`). Offset lookups and validations always refresh the metadata.
         if is_invalid_metadata(error)
             || error == ErrorCode::OffsetNotAvailable
             || self.partitions[index as usize].phase != Phase::Fetch
@@ -455,7 +455,7 @@ impl KafkaConsumer {
                 self.request_reset(index);
                 self.place(index);
             }
-            // KIP-951: the new leader is asked at once, while the metadata are refreshed.
+            // KIP-951: fetch from the new leader immediately, while the metadata is refreshed.
             _ if self.network.metadata.follow(index, fetched.current_leader) => {
                 self.network.request_update();
                 self.on_leadership(index);
@@ -480,8 +480,8 @@ impl KafkaConsumer {
         if self.member.as_ref().is_some_and(|member| member.processed.is_some()) {
             return;
         }
-        // The Java client keeps fetching partitions with no buffered records, but a response nearly always covers all
-        // partitions with new data.
+        // Fetching pauses while any records are buffered. The Java client keeps fetching the partitions without
+        // buffered records, but that rarely matters: a response nearly always covers all partitions with new data.
         if self.buffer.as_ref().is_some_and(|buffer| !buffer.is_empty()) {
             return;
         }

@@ -112,8 +112,8 @@ impl PartitionState {
         self.history.clear();
     }
 
-    /// Validates the position `from`, given the leader's largest `epoch` not above that of the last record read, and
-    /// its `end` offset. `by_end_alone` enables
+    /// Validates the position `from` against the leader's response. `epoch` is the leader's largest epoch that does not
+    /// exceed the epoch of the last record read, and `end` is that epoch's end offset. `by_end_alone` enables
     /// [`Defect::ValidationByEndAlone`](faultline_types::defect::Defect::ValidationByEndAlone).
     pub(super) fn validity(&self, from: u64, (epoch, end): (i32, u64), by_end_alone: bool) -> Validity {
         if by_end_alone || self.offset_epoch.is_none_or(|read| read <= epoch) {
@@ -122,8 +122,8 @@ impl PartitionState {
                 false => Validity::DivergesAt { to: end, epoch, ask_again: false },
             };
         }
-        // No record read in a later epoch is in the leader's log. As a follower does (KIP-279), compare what was read
-        // before those epochs.
+        // The leader's log has none of the records that were read in epochs after `epoch`. Compare only the earlier
+        // records, as a follower does (KIP-279).
         let common = self.history.partition_point(|(read, _)| *read <= epoch);
         match (common.checked_sub(1), self.history.get(common)) {
             (Some(last), Some((_, began))) => {
@@ -145,8 +145,9 @@ impl PartitionState {
         }
     }
 
-    /// Records the current leader epoch. A new epoch requires validation, unless the consumer is `blind` to truncation
-    /// or the last record's epoch is unknown. Returns whether the epoch changed.
+    /// Records the current leader epoch, and returns whether it changed. After a change, the position must be
+    /// validated, unless the last record's epoch is unknown or `blind` is set (the consumer does not detect
+    /// truncation).
     pub(super) fn enter_epoch(&mut self, epoch: i32, blind: bool) -> bool {
         let changed = self.validated_epoch.is_some_and(|validated| validated != epoch);
         self.validated_epoch = Some(epoch);
@@ -156,8 +157,8 @@ impl PartitionState {
         changed
     }
 
-    /// Consumes the records and high watermark of a fetch response. Reports a poll for each run of consecutive offsets,
-    /// and adds the run to the buffer, if any.
+    /// Consumes the records and high watermark of a fetch response. Each range of consecutive offsets is reported as
+    /// one poll and added to the buffer, if there is one.
     pub(super) fn take(
         &mut self,
         ctx: &mut Ctx<'_>,

@@ -8,8 +8,8 @@ use super::{KafkaConsumer, Phase};
 use crate::world::Ctx;
 
 impl KafkaConsumer {
-    /// Returns the preferred read replica, if any (`AbstractFetch.selectReadReplica`). If it is missing from the
-    /// metadata, clears it and requests a refresh.
+    /// Returns the preferred read replica, if any (`AbstractFetch.selectReadReplica`). If that broker is missing from
+    /// the metadata, clears the preference and requests a metadata refresh.
     pub(super) fn read_replica(&mut self, index: u32) -> Option<BrokerId> {
         let partition = &mut self.partitions[index as usize];
         let (replica, _) = partition.preferred.filter(|_| partition.phase == Phase::Fetch)?;
@@ -46,7 +46,7 @@ impl KafkaConsumer {
                 return;
             }
             self.preferences.pop_first();
-            // A newer preference has an entry of its own.
+            // The preference may have been renewed since this entry was queued, so check its current expiry time.
             if self.partitions[index as usize].preferred.is_some_and(|(_, ends)| ends <= ctx.now) {
                 self.clear_preference(index);
             }

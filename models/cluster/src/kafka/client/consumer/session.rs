@@ -66,11 +66,11 @@ pub(super) struct Broker {
     session: FetchSession,
     /// Partitions to be fetched from this broker.
     members: SortedSet<u32>,
-    /// Members that the session does not know, or knows at another position.
+    /// Partitions in `members` that are not in the session yet, or whose position has changed.
     changed: SortedSet<u32>,
-    /// Partitions that the session knows and that are no longer members.
+    /// Partitions that are in the session but no longer in `members`.
     leaving: SortedSet<u32>,
-    /// Partitions that the session knows.
+    /// Partitions that are in the session.
     known: SortedSet<u32>,
     fetch: Option<u32>,
     last_built: RequestKind,

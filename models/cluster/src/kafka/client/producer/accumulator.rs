@@ -193,7 +193,7 @@ impl Accumulator {
         self.ready.get(&broker).is_some_and(|queue| !queue.partitions.is_empty())
     }
 
-    /// Returns whether a partition is in any place other than idle.
+    /// Returns whether a partition's [`Place`] is anything other than `Idle`.
     pub(super) fn is_placed(&self, partition: u32) -> bool {
         self.places[partition as usize] != Place::Idle
     }

@@ -17,7 +17,7 @@ use crate::kafka::config::ProducerConfig;
 use crate::kafka::{Addresses, Timer as KafkaTimer};
 use crate::world::{Ctx, In, Message, Timer};
 
-/// Values of one client are numbered with this many bits; the bits above hold [`ProducerSpec::client`].
+/// Number of low bits of a value that hold the producer's counter. The bits above hold [`ProducerSpec::client`].
 const VALUE_BITS: u32 = ValueId::PRODUCER_SHIFT;
 /// Minimum send interval. With zero, simulated time would never advance.
 const MIN_SEND_INTERVAL: Span = Span::from_us(1);
@@ -56,7 +56,7 @@ pub struct Producer {
     spec: ProducerSpec,
     client: KafkaProducer,
     next_partition: u32,
-    /// Survives a crash: a value is never used twice.
+    /// Counter for the next value. It survives a crash, so that no value is used twice.
     next_value: u64,
     stopped: bool,
 }
@@ -101,7 +101,7 @@ impl Producer {
         self.client.is_drained()
     }
 
-    /// Sends the next record. While `send()` is blocked, the application skips its turns.
+    /// Sends the next record. Sends that become due while `send()` is blocked are skipped.
     fn on_application(&mut self, ctx: &mut Ctx<'_>) {
         if self.stopped || self.spec.partitions.is_empty() {
             return;

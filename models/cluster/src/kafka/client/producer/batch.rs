@@ -10,7 +10,7 @@ use crate::kafka::protocol::{ProducerMark, RecordBatch};
 
 /// Bytes of a batch header (format 2).
 pub(super) const BATCH_OVERHEAD: u32 = 61;
-/// Bytes that a record adds to its payload, roughly: lengths, attributes, deltas.
+/// Approximate overhead of a record in bytes: lengths, attributes and deltas.
 pub(super) const RECORD_OVERHEAD: u32 = 10;
 
 /// Sequences run from 0 to 2^31 - 1 and start again (`DefaultRecordBatch.incrementSequence`).
@@ -161,8 +161,9 @@ impl PartitionState {
         self.in_flight.remove(at)
     }
 
-    /// Puts a batch back: by sequence if it has one, else in front (`RecordAccumulator.reenqueue`). Without sequences,
-    /// batches that fail together therefore come back in reverse order.
+    /// Requeues a batch: in sequence order if it has a sequence number, otherwise at the front
+    /// (`RecordAccumulator.reenqueue`). Without sequence numbers, batches that fail together are therefore requeued in
+    /// reverse order.
     pub(super) fn reenqueue(&mut self, batch: ProducerBatch) {
         let before = |queued: &ProducerBatch| queued.base_sequence().is_some_and(|s| Some(s) < batch.base_sequence());
         let at = self.queue.iter().take_while(|queued| before(queued)).count();

@@ -37,7 +37,8 @@ use faultline_types::time::{Instant, Span};
 
 /// Maximum size of a request or a record (`max.request.size`, 1 MiB).
 const MAX_REQUEST_SIZE: u32 = 1_048_576;
-/// Maximum in-flight requests with idempotence (KIP-185). With more, the default setting disables itself.
+/// Maximum in-flight requests with idempotence (KIP-185). With more, the producer runs without idempotence, as the Java
+/// client does by default.
 const MAX_IN_FLIGHT_FOR_IDEMPOTENCE: u32 = 5;
 
 /// Result of sending one record.
@@ -190,7 +191,8 @@ impl KafkaProducer {
 
     /// Appends a record to the accumulator, or marks `send()` as blocked and returns false.
     fn try_append(&mut self, ctx: &mut Ctx<'_>, Blocked { value, partition, size, for_memory }: Blocked) -> bool {
-        // A call that waits for memory is past the wait for metadata, even if these have been dropped since.
+        // A call that is waiting for memory does not wait for metadata again, even if the metadata has been dropped
+        // since.
         let for_memory = for_memory || self.network.metadata.lists(partition);
         if !for_memory {
             // `KafkaProducer.waitOnMetadata`

@@ -60,7 +60,7 @@ impl KafkaProducer {
         }
         let exhausted = self.blocked.is_some_and(|blocked| blocked.for_memory);
         let pause = if first.attempts > 0 {
-            // A new leader is tried at once (KAFKA-15415).
+            // KAFKA-15415: a retry skips the backoff if the partition has a new leader.
             let same_leader = first.sent_epoch == self.network.metadata.leadership(index).epoch;
             if same_leader { first.pause } else { Span::ZERO }
         } else if first.closed || exhausted || partition.queue.len() > 1 {
@@ -92,14 +92,15 @@ impl KafkaProducer {
         }
     }
 
-    /// Sends requests to a broker while there is something to send and a slot for it.
+    /// Sends requests to a broker until nothing is ready or the in-flight limit is reached.
     fn send_to(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId) {
         while self.accumulator.has_ready(broker) && self.network.ready(ctx, broker) {
             if self.spec.config.linger_ms > 0 {
                 self.stop_lingering(ctx.now, broker);
             }
             let (mut batches, mut batch_ids, mut size) = (Vec::with_capacity(1), Vec::with_capacity(1), 0);
-            // One batch per partition: a partition that was taken is placed again only after the request has gone.
+            // A request has at most one batch per partition, so a partition becomes ready again only after the request
+            // is sent.
             while let Some(index) = self.accumulator.next_ready(broker, |partition| {
                 let next = partition.queue.front().map_or(0, |batch| batch.wire.size);
                 size == 0 || size + next <= MAX_REQUEST_SIZE
@@ -297,7 +298,7 @@ impl KafkaProducer {
         let (mut first, mut second) = batch.split(serial);
         (first.queued, second.queued) = (ctx.now, ctx.now);
         let partition = &mut self.accumulator.partitions[index as usize];
-        // In this order the halves stay in order with sequences and without.
+        // Requeue the second half first, which keeps the halves in order with or without sequence numbers.
         partition.reenqueue(second);
         partition.reenqueue(first);
     }

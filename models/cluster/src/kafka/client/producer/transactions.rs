@@ -71,7 +71,7 @@ impl TransactionManager {
             None => {
                 partition.unresolved.is_some() || (partition.has_sequenced() && partition.identity != self.identity)
             }
-            // A retried one waits for its turn: retries go out one at a time.
+            // A retried batch waits until it has the lowest sequence, so retries are sent one at a time.
             Some(sequence) => partition.first_sequence() != Some(sequence),
         }
     }
@@ -159,8 +159,8 @@ impl TransactionManager {
                 continue;
             }
             if !partition.is_next(partition.next_sequence) {
-                // All in-flight batches expired. Otherwise a later batch succeeded, which implies that the expired one
-                // did.
+                // No later batch was acknowledged, so the sequence is still unknown and the epoch must be bumped. An
+                // acknowledged later batch would prove that the expired batch was appended.
                 self.require_bump(index);
             }
             partition.unresolved = None;

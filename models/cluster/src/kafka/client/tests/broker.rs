@@ -34,9 +34,9 @@ pub(super) struct FakeBroker {
     /// The brokers listed in its metadata responses.
     pub(super) brokers: Vec<BrokerId>,
     pub(super) leaders: BTreeMap<TopicPartition, (Option<BrokerId>, i32)>,
-    /// One per produce request; appends when there is none left.
+    /// One entry per produce request. Once the script is empty, the broker appends normally.
     pub(super) script: VecDeque<Script>,
-    /// One per CreateTopics request; success when there is none left.
+    /// One entry per CreateTopics request. Once the script is empty, requests succeed.
     pub(super) create_script: VecDeque<ErrorCode>,
     pub(super) logs: BTreeMap<TopicPartition, Vec<Arc<RecordBatch>>>,
     pub(super) seen: Vec<(Instant, ConnId, Request)>,
@@ -161,7 +161,7 @@ impl FakeBroker {
         }
     }
 
-    /// Appends, unless the mark is known; returns the offset.
+    /// Appends a batch, unless the log has one with the same producer id, epoch and sequence. Returns the base offset.
     pub(super) fn append(&mut self, partition: TopicPartition, batch: &RecordBatch, leader_epoch: i32) -> u64 {
         let base_offset = self.end(partition);
         let log = self.logs.entry(partition).or_default();

@@ -238,8 +238,9 @@ fn the_bug_keeps_its_offset_in_a_diverged_log() {
     check(Defects::NONE.with(faultline_types::defect::Defect::ConsumerBlindToTruncation), &[(3, 23)]);
 }
 
-/// X10: if the leader has more records in an epoch older than the last one read, its end offset proves nothing. The
-/// fixed consumer rewinds to the point of divergence, in several steps if necessary.
+/// Known bug X10: if the leader has more records in an epoch older than the last epoch read, its end offset does not
+/// prove that the position is valid. The fixed consumer rewinds to the point of divergence, in several steps if
+/// necessary.
 #[test]
 fn a_longer_log_of_older_epochs_is_another_history() {
     let check =
@@ -261,7 +262,7 @@ fn a_longer_log_of_older_epochs_is_another_history() {
     let longer: &[(i32, &[u64])] = &[(0, &[10, 20, 21, 22])];
     check(two, longer, Defects::NONE, &[(1, 20), (2, 21), (3, 22)]);
     check(two, longer, defective, &[(3, 22)]);
-    // Epochs 3 and 1 are unknown to the new leader, one after the other.
+    // The new leader knows neither epoch 3 nor epoch 1, so the consumer rewinds in two steps.
     let three: &[(i32, &[u64])] = &[(0, &[10]), (1, &[11]), (3, &[12])];
     let other: &[(i32, &[u64])] = &[(0, &[10, 20]), (2, &[21, 22])];
     check(three, other, Defects::NONE, &[(1, 20), (2, 21), (3, 22)]);

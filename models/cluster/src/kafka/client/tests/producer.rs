@@ -281,7 +281,8 @@ fn in_flight_requests_are_bounded() {
 
 #[test]
 fn memory_and_max_block_bound_what_waits() {
-    // Two batches of 16,384 bytes fit; each takes one record until it is sent, the second one all that follow.
+    // The buffer holds two batches of 16,384 bytes. The first is sent with one record; the second collects all later
+    // records.
     let options =
         [("buffer.memory", "32768"), ("max.in.flight.requests.per.connection", "1"), ("max.block.ms", "2000")];
     let mut harness = producer(1, Span::from_ms(10), &options);
@@ -385,7 +386,7 @@ fn the_rebootstrap_trigger_fails_the_requests_in_flight() {
     harness.hold(0, 2);
     harness.run_for(SECOND * 12);
     assert_eq!(outcomes(&harness), []);
-    // Metadata have been due since 5 s. The request itself would time out at 31 s.
+    // A metadata refresh has been due since 5 s. The request itself would time out at 31 s.
     harness.run_for(SECOND * 2);
     assert_eq!(outcomes(&harness), [(ValueId(3 << 40), Outcome::Unknown(ErrorCode::NetworkException))]);
 }

@@ -94,7 +94,8 @@ impl Handle {
 }
 
 impl Cluster {
-    /// `brokers` brokers, registered and not yet started; a topic 0 with the given assignments and no states.
+    /// Creates `brokers` brokers, registered but not yet started, and topic 0 with the given assignments and no
+    /// partition states.
     pub(super) fn new(brokers: i32, assignments: &[&[i32]], config: &BrokerConfig, defects: Defects) -> Self {
         let address = |id: i32| Address { process: ProcessId(id as u16), port: Port(9092) };
         let addresses: Addresses = Arc::new((1..=brokers).map(|id| (BrokerId(id), address(id))).collect());
@@ -334,7 +335,7 @@ impl Cluster {
         self.store.forget_watches(id);
     }
 
-    /// Brokers whose gauge shows 1.
+    /// Returns the brokers whose ActiveControllerCount is 1.
     pub(super) fn active(&self) -> Vec<i32> {
         self.nodes.iter().filter(|(_, node)| node.controller.is_active()).map(|(id, _)| *id).collect()
     }
@@ -383,7 +384,7 @@ impl Cluster {
         }
     }
 
-    /// Time passes on a broker and its channel timers fire.
+    /// Advances a broker's clock and fires its channel timers.
     pub(super) fn fire_channel_timers(&mut self, id: i32, later: Span) {
         let node = self.nodes.get_mut(&id).expect("the broker exists");
         node.now += later;

@@ -111,7 +111,7 @@ fn a_failed_log_directory_costs_its_replicas_their_leaderships() {
     cluster.store.put(&format!("{path}0000000000"), &data);
     cluster.deliver_watches();
     cluster.run();
-    // Elected away from it, then taken out of the ISR; the other replicas of the broker stay where they are.
+    // The leadership moves away from the broker, which then leaves the ISR. Its other replicas are unaffected.
     let (leader, _, isr, _) = cluster.state(1);
     assert_eq!((leader, isr), (3, vec![3, 1]));
     assert_eq!(cluster.state(0), (1, 0, vec![1, 2, 3], 0));

@@ -26,7 +26,7 @@ impl QuorumController {
             None => (io.raft.next_offset() as i64, true, false),
         };
         active.heartbeats.register(broker, fenced, is_new);
-        // A broker that cannot prove a clean shutdown may have lost records (KIP-966). Even after a clean one, the
+        // A broker that cannot prove a clean shutdown may have lost records (KIP-966). Even after a clean shutdown, the
         // controller may not have noticed yet that the broker was gone.
         let is_unclean = known.is_none_or(|known| clean_since != Some(known.broker_epoch));
         if is_new && is_unclean && self.rules.eligible_replicas {
@@ -46,7 +46,8 @@ impl QuorumController {
         let Some(known) = known.filter(|known| known.broker_epoch == beat.broker_epoch) else {
             return answer(io.ctx, origin, Response::BrokerHeartbeat(Err(ErrorCode::StaleBrokerEpoch)));
         };
-        // First, so that a broker that starts with a failed directory is not elected for the replicas in it.
+        // Handle offline replicas before unfencing, so that a broker that starts with a failed directory is not elected
+        // leader for the replicas in that directory.
         let offline = self.after_log_dir_failure(broker, &beat.offline_replicas);
         self.write(io, offline, None);
         let Some(active) = &self.active else { return };

@@ -79,7 +79,8 @@ impl Heartbeats {
         }
     }
 
-    /// Records that the records up to `offset` move a broker's leaderships away. Only the first such offset is kept.
+    /// Records the metadata offset at which a stopping broker's leaderships have been moved away. Only the first such
+    /// offset is kept.
     pub(super) fn shuts_down(&mut self, broker: BrokerId, offset: i64) {
         if let Some(beat) = self.brokers.get_mut(&broker) {
             beat.shutdown_offset.get_or_insert(offset);
@@ -94,7 +95,7 @@ impl Heartbeats {
 
     /// Returns the earliest time at which a session can expire.
     pub(super) fn next_check(&self) -> Option<Instant> {
-        // `hasValidSession` includes the last nanosecond.
+        // A session is still valid at exactly its timeout (`hasValidSession`), so it expires 1 ns later.
         self.longest_silent().map(|(last_contact, _)| last_contact + self.session_timeout + Span::from_ns(1))
     }
 

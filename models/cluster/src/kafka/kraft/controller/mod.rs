@@ -240,8 +240,8 @@ impl QuorumController {
     fn write(&mut self, io: &mut Io<'_, '_>, records: Vec<Record>, reply: Option<(Origin, Response)>) -> Option<u64> {
         let active = self.active.as_mut()?;
         if records.is_empty() {
-            // The controller's own records count too: if it cannot commit them, it answers nothing, not even
-            // heartbeats.
+            // The response also waits for records that the controller wrote on its own. A controller that cannot commit
+            // them answers nothing, not even heartbeats.
             match (reply, active.written.filter(|offset| *offset >= self.committed_to)) {
                 (Some((origin, response)), Some(offset)) => active.deferred.push_back((offset, origin, response)),
                 (Some((origin, response)), None) => answer(io.ctx, origin, response),
@@ -330,8 +330,9 @@ impl QuorumController {
         active.fencing = Some((set_timer(ctx, next - ctx.now, KraftTimer::Fencing), next));
     }
 
-    /// Schedules the next session check. An event takes some time and the delay counts from its end, so the eighth
-    /// check falls just after the expiry of a session that started with the first.
+    /// Schedules the next periodic check for expired sessions. In Kafka the delay counts from the end of the previous
+    /// check, which the extra nanosecond models. Checks run eight times per session timeout, so a session that starts
+    /// at one check has just expired eight checks later.
     fn schedule_session_check(&mut self, ctx: &mut Ctx<'_>, after: Span) {
         let after = after + Span::from_ns(1);
         if let Some(active) = &mut self.active {

@@ -30,7 +30,8 @@ impl QuorumController {
         ElectionRules { election, eligible_below: self.rules.eligible_replicas.then_some(min_isr) }
     }
 
-    /// `generateLeaderAndIsrUpdates`: changes the partitions that `concerned` picks.
+    /// `generateLeaderAndIsrUpdates`: returns the change records for the partitions that the `concerned` predicate
+    /// selects.
     fn updates(
         &self,
         concerned: impl Fn(TopicPartition, &PartitionImage) -> bool,

@@ -82,7 +82,7 @@ impl Placer {
         let leader = leads.and_then(|rack| self.racks[rack].active.next());
         let mut replicas = Vec::with_capacity(factor);
         replicas.extend(leader);
-        // The leader's rack is skipped once.
+        // The leader's rack already has a replica, so it is skipped in the first pass over the racks.
         for rack in from(self.first).cycle().take(count * (factor + 1)) {
             if replicas.len() == factor {
                 break;

@@ -29,7 +29,7 @@ pub(super) struct Election {
 #[derive(Clone, Debug, Hash)]
 enum Write {
     Election(Election),
-    /// The log up to this mark.
+    /// A flush of the log up to this end offset and generation (`Log::mark`).
     Log((u64, u64)),
     /// A snapshot that replaces the log once it is flushed.
     Snapshot(Arc<Snapshot>),
@@ -41,8 +41,8 @@ pub(super) struct Disk {
     log: Log,
     /// The directory id.
     pub(super) directory: Directory,
-    /// The voters until the log has a voters record: `controller.quorum.voters`, or those written by `kafka-storage.sh
-    /// format`.
+    /// The initial voters, which apply until the log has a voters record. They come from `controller.quorum.voters` or
+    /// from `kafka-storage.sh format`.
     formatted: Voters,
     /// Whether this disk replaces a lost one and has not been used yet.
     pub(super) is_replacement: bool,
@@ -172,9 +172,9 @@ impl Disk {
             Loss::Unsynced => self.log.lose_page_cache(|_| 0) > 0,
             Loss::Disk => {
                 let lost = self.log.end() > 0;
-                // `controller.quorum.voters` is in a configuration file on another disk, and applies until
-                // kraft.version is upgraded. A node that joins a dynamic quorum has its new disk formatted without
-                // voters.
+                // A static quorum's voters survive the loss of the disk, because `controller.quorum.voters` is in a
+                // configuration file elsewhere; they apply until kraft.version is upgraded. In a dynamic quorum, the
+                // new disk is formatted without voters.
                 let (directory, formatted) = if self.directory == Directory::ANY && self.log.voters().is_none() {
                     (Directory::ANY, std::mem::take(&mut self.formatted))
                 } else {

@@ -27,7 +27,8 @@ impl Raft {
         if leader == Some(me) && self.spec.defects.has(Defect::LeaderResumesSameEpoch) {
             return self.become_leader(ctx);
         }
-        // Since 4.0 a node's vote for itself is stored alongside the election's winner, and takes precedence.
+        // Since 4.0, a node's vote for itself is stored alongside the election's winner. On restart the vote takes
+        // precedence over the winner.
         let is_own_candidacy = voted == Some(me) && (leader.is_none() || self.spec.rules.pre_vote);
         if is_own_candidacy && !self.is_voter() && leader != Some(me) && self.spec.defects.has(Defect::RemovedCandidate)
         {
@@ -36,7 +37,7 @@ impl Raft {
         let deadline = self.election_deadline(ctx);
         self.role = if leader == Some(me) {
             let unacknowledged = self.others().into_iter().map(|voter| voter.node).collect();
-            // A former leader that is no longer a voter also gets a deadline.
+            // A former leader that is no longer a voter also needs a deadline to leave the Resigned role.
             let deadline = if self.is_voter() { deadline } else { self.random_deadline(ctx) };
             Role::Resigned { unacknowledged, successors: Vec::new(), deadline }
         } else if is_own_candidacy && self.is_voter() {
@@ -159,8 +160,8 @@ impl Raft {
         }
         let knows_id_alone = matches!(self.role, Role::Unattached { .. }) && self.disk.election.leader.is_some();
         if knows_id_alone && self.spec.defects.has(Defect::LeaderWithoutAddress) {
-            // Only the leader responds without an error, and the Raft thread assumes that this node is a follower by
-            // now.
+            // Only the leader responds without an error, so Kafka assumes that this node is already a follower. It is
+            // still Unattached, and the resulting exception ends the process.
             ctx.exit(NO_FOLLOWER);
             return false;
         }

@@ -166,7 +166,7 @@ impl Raft {
         }
     }
 
-    /// Resets the fetch timeout, which only a successful response does (`resetFetchTimeoutForSuccessfulFetch`).
+    /// Resets the fetch timeout. Only a successful fetch response does so (`resetFetchTimeoutForSuccessfulFetch`).
     pub(super) fn reset_fetch_timeout(&mut self, ctx: &mut Ctx<'_>) {
         if let Role::Follower { deadline, has_fetched, .. } = &mut self.role {
             (*deadline, *has_fetched) = (ctx.now + self.spec.config.fetch_timeout(), true);

@@ -18,8 +18,8 @@ pub(super) struct LeaderState {
     me: Replica,
     /// The epoch's start offset.
     pub(super) start: u64,
-    /// The lowest valid high watermark, just past the epoch's first record. Until that is committed, a voter that lacks
-    /// older records can still be elected.
+    /// The lowest valid high watermark, just past the epoch's first record. Until that record is committed, a voter
+    /// that lacks older records can still be elected.
     pub(super) least: u64,
     voters: Voters,
     /// The last reported log end offset of each controller, including the leader.
@@ -34,9 +34,9 @@ pub(super) struct LeaderState {
     pub(super) unacknowledged: BTreeSet<BrokerId>,
     /// Time of the next BeginQuorumEpoch to all voters.
     pub(super) next_begin_epoch_at: Instant,
-    /// Voters that have fetched since a majority last did.
+    /// Voters that have fetched since the check-quorum deadline was last reset.
     fetched: BTreeSet<BrokerId>,
-    /// The check-quorum deadline, at which it resigns unless it is the only voter.
+    /// The check-quorum deadline, at which the leader resigns unless it is the only voter.
     deadline: Instant,
     quorum_timeout: Option<Span>,
     /// Records lingering for the next batch, which is written at `write_at`.
@@ -49,7 +49,8 @@ pub(super) struct LeaderState {
 }
 
 impl LeaderState {
-    /// `quorum_timeout` is the time it may lead without hearing from a majority; `None` means unlimited.
+    /// Creates the state of a new leader. `quorum_timeout` is the time it may lead without a fetch from a majority;
+    /// `None` means unlimited.
     pub(super) fn new(me: Replica, voters: Voters, start: u64, now: Instant, quorum_timeout: Option<Span>) -> Self {
         Self {
             me,

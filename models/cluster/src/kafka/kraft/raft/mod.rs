@@ -56,8 +56,8 @@ use crate::world::{Ctx, Message, Timer};
 /// The configuration of a quorum node.
 #[derive(Clone, Debug, Hash)]
 pub struct RaftSpec {
-    /// `node.id`. The broker half of a combined node gets an id here that no voter has; its controller half is the
-    /// voter.
+    /// `node.id`. A combined node is modelled as two processes: the controller is the voter, and the broker uses an id
+    /// that no voter has.
     pub me: BrokerId,
     /// The addresses of all controllers, including non-voters.
     pub controllers: Addresses,
@@ -173,7 +173,8 @@ impl Raft {
             ctx.observe(Observation::QuorumDiskReplaced { votes: self.is_voter() });
         }
         self.take_first_role(ctx);
-        // A killed process may have left unflushed records, which other nodes will count as replicated.
+        // A killed process may have left unflushed records. Flush them now, because other nodes will count them as
+        // replicated.
         self.disk.flush_log(ctx);
         self.run(ctx);
     }
@@ -220,7 +221,7 @@ impl Raft {
         if result.is_err() {
             ctx.exit(DISK_FAILED);
         } else {
-            // A vote is not sent before it is persisted, so a node that crashes earlier has not voted.
+            // A vote is sent only after it is persisted, so a node that crashes before the flush has not voted.
             if let Some((epoch, candidate)) = self.disk.vote().filter(|vote| Some(*vote) != voted) {
                 ctx.observe(Observation::QuorumVote { epoch, candidate });
             }
@@ -404,8 +405,8 @@ impl Raft {
         }
     }
 
-    /// Flushes on controllers: voters acknowledge only flushed records, and any controller may become a voter at any
-    /// time.
+    /// Flushes the log if this node is a controller. Voters acknowledge only flushed records, and any controller may
+    /// become a voter at any time.
     fn flush_log(&mut self, ctx: &mut Ctx<'_>) {
         if self.is_controller() && !self.spec.defects.has(Defect::VouchedBeforeFlush) {
             self.disk.flush_log(ctx);
@@ -451,7 +452,8 @@ impl Raft {
         let leadership = self.leadership();
         let caught_up = match &self.role {
             Role::Leader(leading) => self.delivered > leading.start,
-            // It must not use the leadership of a previous incarnation.
+            // After a restart, the state machine must not be notified of a leadership that the previous incarnation
+            // held.
             Role::Resigned { .. } => false,
             _ => true,
         };

@@ -59,7 +59,8 @@ pub(super) struct Network {
     limits: ChannelLimits,
     /// Time at which the thread last went to sleep.
     asleep_since: Instant,
-    /// Timeouts not yet noticed, each with a timer for the latest time it will be.
+    /// Timeouts that the network thread has not noticed yet. Each has a timer for the latest time at which the thread
+    /// wakes.
     overdue: Vec<(BrokerId, ChannelTimerKind, TimerId)>,
     request_timeout: Span,
     retry_backoff: Span,
@@ -263,7 +264,7 @@ impl Peer {
 
 /// `reconnectBackoffMs` of `KafkaRaftManager.buildNetworkClient`.
 const RECONNECT_BACKOFF: Span = Span::from_ms(50);
-/// `reconnectBackoffMsMs` there.
+/// The maximum reconnect backoff (`reconnectBackoffMsMs` in `KafkaRaftManager.buildNetworkClient`).
 const RECONNECT_BACKOFF_MAX: Span = Span::from_ms(500);
 
 #[cfg(test)]

@@ -38,7 +38,8 @@ impl Raft {
     fn poll_leader(&mut self, ctx: &mut Ctx<'_>) -> Option<Instant> {
         let (me, end) = (self.replica(), self.disk.log().end());
         if let Role::Leader(leading) = &mut self.role {
-            // The log is flushed by now. That alone commits only if there is no other voter.
+            // The leader's log is flushed by now, so its end offset counts towards the majority. That commits records
+            // by itself only if the leader is the only voter.
             let high_watermark = leading.on_end(me, end);
             self.raise_high_watermark(ctx, high_watermark);
         }
@@ -132,7 +133,8 @@ impl Raft {
             return None;
         }
         if has_expired && self.spec.defects.has(Defect::LeaderFoundInVain) {
-            // Only a response from the leader ends this state, and the leader may not be a bootstrap server.
+            // With this bug the node asks only the bootstrap servers. It needs a response from the leader to recover,
+            // and the leader might not be one of them.
             return Some(self.fetch_from_any(ctx));
         }
         if !voter && let Some(until) = self.request_auto_join(ctx, leader) {
@@ -146,8 +148,8 @@ impl Raft {
         Some(if has_expired { next } else { next.min(deadline) })
     }
 
-    /// Sends a non-voting controller's auto-join request if it is due. Returns the time until which the leader's
-    /// connection is busy with it.
+    /// Sends a non-voting controller's auto-join request if it is due. Returns the time until which that request
+    /// occupies the connection to the leader.
     fn request_auto_join(&mut self, ctx: &mut Ctx<'_>, leader: BrokerId) -> Option<Instant> {
         let change = self.auto_join_change()?;
         let is_free = self.network.ready_at(leader) <= ctx.now;
@@ -196,7 +198,8 @@ impl Raft {
         Some(next.min(deadline))
     }
 
-    /// Fetches records from a node, or from the leader the snapshot it announced (`maybeSendFetchOrFetchSnapshot`).
+    /// Fetches records from a node. If the leader has announced a snapshot, fetches that snapshot instead
+    /// (`maybeSendFetchOrFetchSnapshot`).
     fn fetch_from(&mut self, ctx: &mut Ctx<'_>, node: BrokerId) -> Instant {
         let (replica, epoch) = (self.replica(), self.disk.election.epoch);
         if let Role::Follower { leader, snapshot: Some(snapshot), .. } = self.role

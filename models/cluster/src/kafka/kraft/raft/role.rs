@@ -70,7 +70,7 @@ pub(super) enum LeaderEndpoint {
 }
 
 impl Hash for LeaderEndpoint {
-    /// Hashes nothing in the usual case, which keeps fingerprints from before this field existed.
+    /// Hashes nothing in the usual case, so that fingerprints recorded before this field existed stay valid.
     fn hash<H: Hasher>(&self, state: &mut H) {
         if *self == Self::Unknown {
             state.write_u8(1);

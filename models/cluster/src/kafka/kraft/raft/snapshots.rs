@@ -75,8 +75,8 @@ impl Raft {
         }
     }
 
-    /// Handles the replacement of the log, which ended at `from`, by a snapshot from the leader. The snapshot is
-    /// committed.
+    /// Handles the replacement of the log by a snapshot from the leader. `from` is the previous log end offset.
+    /// Everything in the snapshot is committed.
     pub(super) fn on_snapshot_stored(&mut self, ctx: &mut Ctx<'_>, from: u64) {
         let Some(snapshot) = self.disk.log().latest_snapshot() else { return };
         let (EpochEnd { epoch, end_offset: end }, digest) = (snapshot.id, snapshot.digest);

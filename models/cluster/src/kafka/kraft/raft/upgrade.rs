@@ -40,7 +40,7 @@ impl Raft {
         if !rules.knows_version {
             Some(VoterChangeEnd::UnknownFeature)
         } else if self.high_watermark.is_none() {
-            // Its controller is not active yet.
+            // The leader has not committed in its epoch, so its controller is not active yet.
             Some(VoterChangeEnd::LeaderGone)
         } else if self.changes_voters() {
             Some(VoterChangeEnd::Done)

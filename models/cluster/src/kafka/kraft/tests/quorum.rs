@@ -49,7 +49,8 @@ fn a_leader_that_is_cut_off_is_replaced_and_resigns_since_3_7() {
             assert_eq!((resigned, cluster.active().len()), (None, 2), "it does not find out");
         } else {
             let resigned = resigned.expect("it hears of no majority");
-            // Fetches delayed when the partition begins still count once the next record completes them.
+            // Fetches that were waiting on the leader when the network partition began still reset its check-quorum
+            // deadline when the next record completes them.
             assert!((Span::from_ms(2_900)..Span::from_ms(3_600)).contains(&resigned), "{release}: after {resigned}");
             cluster.leader();
         }
@@ -123,7 +124,8 @@ fn since_4_0_a_vote_for_oneself_outlives_the_election_that_it_lost() {
 
 #[test]
 fn a_stopping_candidate_continues_its_election() {
-    // Since 4.0 it runs a pre-vote, during which it still knows the old leader and can therefore exit immediately.
+    // Since 4.0 the node runs a pre-vote, during which it still knows the old leader and can therefore exit
+    // immediately.
     for release in ["3.6.2", "3.9.0"] {
         let mut cluster = Cluster::new(3, release);
         cluster.run_for(SECOND * 20);

@@ -90,7 +90,8 @@ fn a_node_that_is_started_again_begins_with_its_own_snapshot() {
     assert!(first.is_some_and(|first| first > 100), "records below it are not read again");
 }
 
-/// A dynamic quorum's disk is formatted with a bootstrap snapshot, so its first regular snapshot is already the second.
+/// Retention deletes a snapshot only if a newer one exists. A dynamic quorum's disk is formatted with a bootstrap
+/// snapshot, so its log can be cleaned as soon as the first regular snapshot is written.
 #[test]
 fn a_log_is_cleaned_only_behind_another_snapshot() {
     let initial = Voters::new((0..3).map(node), Directory::FIRST);

@@ -11,8 +11,8 @@ use crate::kafka::kraft::voters::{Replica, VoterChange, VoterChangeEnd};
 
 const SECOND: Span = Span::from_secs(1);
 
-/// One of three voters misses records that the others commit. Then one of those loses its disk and the other goes down.
-/// Returns whether the two running voters elect a leader, and whether that leader lacks committed records.
+/// One of three voters misses records that the other two commit. Then one of those two loses its disk and the other
+/// goes down. Returns whether the two running voters elect a leader, and whether that leader lacks committed records.
 fn elect_with_lagging_and_wiped_voters(mut cluster: Cluster) -> (bool, bool) {
     cluster.run_for(SECOND * 10);
     let leader = cluster.leader();
@@ -125,7 +125,7 @@ fn changes_are_refused_as_kafka_refuses_them() {
     assert_eq!(add(&mut cluster, 1), Some(VoterChangeEnd::Unreachable));
     cluster.harness.restart(1);
     cluster.run_for(SECOND * 5);
-    // Both voters must have the record, and the new one is cut off after it has answered ApiVersions.
+    // The change cannot commit: it needs both voters, and the new voter is cut off after it has answered ApiVersions.
     let change = VoterChange::Add(replica(&cluster, 1));
     cluster.begin(change);
     cluster.harness.run_for(Span::from_us(3_200));
@@ -140,7 +140,8 @@ fn changes_are_refused_as_kafka_refuses_them() {
 }
 
 /// Raft requires that a leader being removed stays electable until the removal is committed (Ongaro's thesis, 4.2.2).
-/// Kafka never elects a node that is not a voter in its own log, and the other node's log is shorter.
+/// Kafka never elects a node that is not a voter in its own log. The remaining voter cannot win either, because its log
+/// is shorter.
 #[test]
 fn removing_one_of_two_voters_while_the_other_is_down_leaves_no_electable_leader() {
     let mut cluster = Cluster::dynamic(2, 2, "4.2.0");

@@ -1,4 +1,4 @@
-//! Idempotent producers across brokers; the table of checks is pinned in `producer_state`.
+//! Idempotent producers across brokers. The individual sequence checks are tested in `producer_state`.
 
 use faultline_types::id::ProducerId;
 

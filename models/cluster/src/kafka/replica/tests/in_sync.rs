@@ -23,7 +23,7 @@ fn a_partition_with_new_records_shrinks_after_30_to_45_seconds() {
     let mut cluster = cut_off();
     cluster.run_ms(5_000);
     cluster.produce(0, Acks::All, 1);
-    cluster.run_ms(25_000 - 1_000); // 30 s after the last fetch, which was at most 0.5 s before the cut.
+    cluster.run_ms(25_000 - 1_000); // 30 s after the last fetch, which was at most 0.5 s before the network partition.
     assert_eq!(cluster.asked(0), Vec::<Vec<i32>>::new());
     cluster.run_ms(15_500);
     assert_eq!(cluster.asked(0), [[0]], "all that lag leave at once");
@@ -64,19 +64,20 @@ fn followers_that_reach_the_high_watermark_join_one_by_one() {
     assert_eq!(first.len(), 1);
     assert_eq!(cluster.isr(0), (vec![0], first[0].clone()), "the high watermark waits for the maximal ISR");
     cluster.answer_isr(0, None);
-    cluster.run_ms(1_000); // An idle follower is looked at with its next fetch.
+    cluster.run_ms(1_000); // An idle follower is considered for the ISR at its next fetch.
     cluster.answer_isr(0, None);
     let mut isr = cluster.isr(0).0;
     isr.sort_unstable();
     assert_eq!(isr, ALL);
 }
 
-/// KAFKA-7128 (R05): the high watermark of a new leader may lag; the start of its epoch does not.
+/// KAFKA-7128 (R05): a new leader's high watermark may be stale, so a follower must also reach the start of the
+/// leader's epoch to join the ISR.
 #[test]
 fn a_follower_joins_only_beyond_the_epoch_start() {
     for (position, joins) in [(92, false), (99, false), (100, true)] {
         let mut cluster = Cluster::new(|_| {});
-        cluster.elect(&[1], 0, 1, &ALL); // Broker 1 has everything, but believes in an older high watermark.
+        cluster.elect(&[1], 0, 1, &ALL); // Broker 1 has all records, but its high watermark is stale.
         let batches: Vec<_> = (0..100).map(|_| cluster.batch(1, None)).collect();
         let manager = &mut cluster.harness.process_mut(1).manager;
         let limits = manager.shared.segment_limits();
@@ -133,7 +134,7 @@ fn answers_of_the_controller_follow_the_table() {
         assert_eq!(state.proposed().is_none(), committed, "{error:?}");
         assert_eq!(state.isr().len(), 3, "{error:?}");
         assert_eq!(!cluster.asked(0).is_empty(), resubmitted, "{error:?}");
-        // Pending or not, a higher leader epoch clears it; a late answer then changes nothing.
+        // A higher leader epoch clears any pending ISR change, and a late response is then ignored.
         cluster.elect(&[0], 0, 2, &[0, 1, 2]);
         cluster.answer_isr(0, None);
         assert_eq!(cluster.isr(0), (vec![0, 1, 2], vec![0, 1, 2]), "{error:?}");

@@ -89,7 +89,7 @@ fn an_idle_leader_bounds_the_epochs_before_its_own() {
         assert_eq!(cluster.truncations(1), [expected], "{protocol:?} {defects:?}");
     };
     check(Some("2.6"), &[], (4, 3));
-    check(None, &[Defect::EpochNotStoredOnElection], (4, 0)); // Its high watermark.
+    check(None, &[Defect::EpochNotStoredOnElection], (4, 0)); // Truncates to its high watermark.
 }
 
 /// KAFKA-7164 (R06), KAFKA-7395 (R07): broker 1 misses an epoch in which its leader becomes a follower and truncates.

@@ -44,7 +44,7 @@ fn every_replica_deletes_whole_segments_below_its_high_watermark() {
 fn a_follower_that_retention_overtook_begins_where_its_leader_does() {
     for (defects, during) in [(Defects::NONE, 6), (Defects::NONE.with(Defect::StaleHwAfterFullTruncation), 0)] {
         let mut cluster = Cluster::with_defects(set_short_retention, defects);
-        cluster.harness.hold(0, 2); // Before it fetches once: its leader would propose it for the ISR.
+        cluster.harness.hold(0, 2); // Cut off before its first fetch, which would get it proposed for the ISR.
         cluster.elect(&ALL, 0, 1, &[0, 1]);
         cluster.run_ms(100);
         (0..10).for_each(|_| cluster.produce(0, Acks::All, 1));
@@ -63,8 +63,8 @@ fn a_follower_that_retention_overtook_begins_where_its_leader_does() {
     }
 }
 
-/// KIP-392: the selector sends a reader to an in-sync replica in its rack; that one serves what it knows to be
-/// committed.
+/// KIP-392: the selector redirects a consumer to an in-sync replica in the consumer's rack. That replica serves the
+/// records below its own high watermark.
 #[test]
 fn a_reader_is_sent_to_the_follower_in_its_rack() {
     let mut cluster = Cluster::led_by_0(|c| c.replica_selector_class = Some(ReplicaSelector::RackAware));

@@ -11,7 +11,7 @@ fn acks_all_waits_for_the_isr_and_followers_learn_the_high_watermark_one_round_l
     assert_eq!((cluster.ends(0), cluster.last_produce(0)), ((3, 0), None));
     cluster.harness.run_for(Span::from_us(600)); // The waiting fetches are answered: records without the high watermark.
     assert_eq!((cluster.ends(1), cluster.ends(0)), ((3, 0), (3, 0)));
-    cluster.harness.run_for(Span::from_us(600)); // The next fetches tell the leader.
+    cluster.harness.run_for(Span::from_us(600)); // The followers' next fetches report their new offsets to the leader.
     assert_eq!((cluster.ends(1), cluster.ends(0)), ((3, 0), (3, 3)));
     assert_eq!(cluster.last_produce(0), Some((ErrorCode::None, Some(0))));
     cluster.run_ms(490);
@@ -155,7 +155,7 @@ fn a_late_divergence_does_not_truncate_a_leaders_log() {
         let mut cluster = Cluster::with_defects(|_| {}, defects);
         let other = TopicPartition { partition: 1, ..P0 };
         cluster.elect(&ALL, 1, 1, &ALL);
-        cluster.elect_all(&ALL, &[other], 0, 1, &ALL); // Its thread outlives the partition's leaving.
+        cluster.elect_all(&ALL, &[other], 0, 1, &ALL); // Keeps the fetcher thread alive after `P0` is removed from it.
         cluster.run_ms(100);
         cluster.produce(1, Acks::All, 2);
         cluster.run_ms(600);

@@ -42,7 +42,7 @@ fn idle_partitions_cost_nothing_and_a_busy_one_costs_itself() {
 #[test]
 fn a_follower_that_only_polls_is_caught_up() {
     let mut cluster = Cluster::led_by_0(|_| {});
-    cluster.run_ms(100_000); // Quiet all the time: nothing was noted per partition.
+    cluster.run_ms(100_000); // The partition stays quiet, so only the session records these fetches.
     cluster.harness.hold(0, 1);
     cluster.produce(0, Acks::Leader, 1);
     cluster.run_ms(29_000);

@@ -2,15 +2,16 @@
 
 use super::*;
 
-/// Runs a script at every moment of a synchronisation. With the bug some runs must violate an invariant; without it
-/// none may.
+/// Runs a script once for each time step of a synchronisation. With the bug, some runs must violate an invariant.
+/// Without the bug, all runs must pass.
 fn check(defects: &[Defect], script: fn(&[Defect], u64) -> Vec<String>) {
     let sweep = |defects: &[Defect]| -> Vec<String> { (0..1_200).flat_map(|step| script(defects, step)).collect() };
     assert_eq!(sweep(&[]), Vec::<String>::new(), "without the bug");
     assert_ne!(sweep(defects), Vec::<String>::new(), "with {defects:?}");
 }
 
-/// A tail that only the old leader has becomes committed because a follower acknowledges NEWLEADER; then both crash.
+/// A follower acknowledges NEWLEADER, which commits transactions that only the old leader had until then. Then both
+/// servers crash.
 fn follower_loses_what_it_acknowledged(defects: &[Defect], step: u64) -> Vec<String> {
     let mut e = Ensemble::new(3, 1, defects);
     e.ms(1_000);
@@ -35,7 +36,8 @@ fn follower_loses_what_it_acknowledged(defects: &[Defect], step: u64) -> Vec<Str
     violated_invariants(&e.h.observed)
 }
 
-/// A follower enters the new epoch, crashes before it has that epoch's history, and later wins by the epoch alone.
+/// A follower enters the new epoch and crashes before it has that epoch's history. It later wins an election because of
+/// its higher epoch alone.
 fn follower_wins_with_an_epoch_it_has_no_history_of(defects: &[Defect], step: u64) -> Vec<String> {
     let mut e = Ensemble::new(3, 1, defects);
     e.ms(1_000);
@@ -43,7 +45,8 @@ fn follower_wins_with_an_epoch_it_has_no_history_of(defects: &[Defect], step: u6
     // With a common prefix the leader sends a DIFF; a snapshot would be synced first in either version.
     assert!(e.ask(0, create("/a")).is_ok());
     e.h.crash(0, Loss::Memory);
-    // The surviving part of an unsynced tail comes from the process's random stream, so advance that by step.
+    // The process's random stream decides how much of an unsynced tail survives. Extra crashes advance that stream, so
+    // that the outcome varies with `step`.
     (0..step % 5).for_each(|_| e.h.crash(0, Loss::PageCache));
     (0..4).for_each(|n| assert!(e.ask(0, create(&format!("/c{n}"))).is_ok()));
     e.h.crash(2, Loss::Memory);
@@ -98,8 +101,9 @@ fn zookeeper_4685_an_ack_of_a_proposal_is_swallowed_and_the_write_hangs() {
     let both = [Defect::AckOvertakesNewLeader, Defect::NewLeaderAckBeforeSync];
     assert_eq!(swallowed_acks(&[], 40), 0);
     assert!(swallowed_acks(&both[..1], 40) > 0, "also when the log is written first");
-    // Each of the two threads waits once for a core (at most 20 ms), and the sync thread also waits 0.5 ms for the
-    // disk. It wins 86 times out of 400. That would be 64 if it waited twice, and 170 if the main thread did.
+    // Each of the two threads has one scheduling delay (at most 20 ms), and the sync thread also waits 0.5 ms for the
+    // disk. The sync thread wins 86 times out of 400. It would win 64 times if it had two delays, and 170 times if the
+    // main thread had two.
     let swallowed = swallowed_acks(&both, 400);
     assert!((74..=110).contains(&swallowed), "{swallowed} of 400");
 }

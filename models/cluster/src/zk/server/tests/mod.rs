@@ -353,7 +353,7 @@ pub(super) fn chaos(seed: u64, defects: &[Defect]) -> Chaos {
                 }
             }
         }
-        // From within a synchronisation to beyond every timeout.
+        // The pause ranges from less than one synchronisation to more than every timeout.
         e.h.run_for(Span::from_us(random.log_uniform(300, 25_000_000)));
     }
     [(0, 1), (0, 2), (1, 2)].into_iter().for_each(|(a, b)| e.h.release(a, b));

@@ -1,4 +1,4 @@
-//! The effects of thread scheduling delays on the hand-overs that the real code makes, in its order.
+//! Tests of how scheduling delays affect ZooKeeper's hand-overs between threads.
 
 use super::*;
 use crate::zk::server::LearnerPhase;
@@ -14,7 +14,7 @@ fn a_servers_own_vote_counts_only_after_passing_through_its_threads() {
     e.h.run_for(Span::from_us(100));
     assert_eq!(e.server(0).arriving.len(), 1, "it waits for the receiving thread like any other");
     assert!(matches!(&e.server(0).role, Role::Looking(looking) if looking.timer.is_some()));
-    // A single mean wait.
+    // The vote arrives after one mean scheduling delay.
     e.ms(5);
     assert!(e.server(0).arriving.is_empty());
     let waits_again =
@@ -22,8 +22,9 @@ fn a_servers_own_vote_counts_only_after_passing_through_its_threads() {
     assert!(waits_again(&e), "the election thread has processed it and waits again");
 }
 
-/// Without a quorum, two connected servers resend in step: neither's notification arrives before the other's timeout,
-/// which it would postpone by a whole interval. 206 of 258 measured intervals of 0.4 to 12.8 s ended that way.
+/// Without a quorum, two connected servers resend their votes at the same time. Neither server's notification arrives
+/// before the other's timeout, which would postpone that resend by a whole interval. On real servers, 206 of 258
+/// intervals (0.4 to 12.8 s long) ended that way.
 #[test]
 fn servers_of_one_site_resend_in_step() {
     let mut e = Ensemble::busy(4, 0, &[], DELAY);
@@ -56,8 +57,8 @@ fn servers_of_one_site_resend_in_step() {
     assert!(seen > 150 && in_step * 10 > seen * 7, "{in_step} of {seen} intervals");
 }
 
-/// `Leader.shutdown` closes the learners' sockets last, so measured partners of a leader went LOOKING 6 to 106 ms after
-/// it.
+/// `Leader.shutdown` closes the learners' sockets last. On real servers, the learners went LOOKING 6 to 106 ms after
+/// their leader.
 #[test]
 fn a_leader_keeps_its_learners_until_its_threads_have_ended() {
     let mut e = Ensemble::busy(4, 0, &[], DELAY);
@@ -106,12 +107,13 @@ fn a_busy_machine_is_slower_to_join_and_still_joins() {
         taken.iter().sum::<u64>() / taken.len() as u64
     };
     let (idle, busy) = (joins_after(Span::ZERO), joins_after(DELAY));
-    // Eleven steps, each taking five waits in a fresh process, with a mean wait of 4 ms.
+    // Eleven steps, each taking five scheduling delays in a fresh process. The mean delay is 4 ms.
     assert!(idle < 20 && (40..=400).contains(&busy), "{idle} ms, {busy} ms");
 }
 
-/// `Leader`'s constructor binds the port long before its acceptor runs, so an early learner waits in the backlog. Only
-/// one that connects before the election is won is refused, which costs it `leaderConnectDelayDuringRetryMs`.
+/// `Leader`'s constructor binds the port long before its acceptor runs, so an early learner waits in the backlog. A
+/// learner is refused only if it connects before the leader has won the election, and it then waits for
+/// `leaderConnectDelayDuringRetryMs`.
 #[test]
 fn a_new_leader_refuses_no_learner_and_reads_nothing_before_its_acceptor_runs() {
     let mut waited = 0;
@@ -191,7 +193,7 @@ fn a_followers_sync_thread_has_to_wake_and_either_follower_may_be_the_last() {
     };
     let (_, idle) = last_acks(Span::ZERO);
     let (last, busy) = last_acks(DELAY);
-    // The longer of two waits with a mean of 4 ms.
+    // The difference is the longer of two scheduling delays, each with a mean of 4 ms.
     assert!(busy > idle + Span::from_ms(5) && busy < idle + Span::from_ms(10), "{idle} and {busy}");
     assert!(last.iter().all(|count| *count >= 25), "{last:?}");
 }

@@ -22,7 +22,7 @@ enum State {
     /// Fenced until the broker is ready and the controller unfences it.
     Recovery,
     Running,
-    /// In controlled shutdown. `heard` is set once the controller has responded in this state.
+    /// In controlled shutdown. The `heard` flag is set once the controller has responded in this state.
     Leaving {
         acknowledged: bool,
     },
@@ -51,7 +51,7 @@ pub(super) struct Lifecycle {
     clean_since: Option<i64>,
     /// -1 before the first registration.
     broker_epoch: i64,
-    /// Whether its replicas are loaded.
+    /// Whether the broker's replicas are loaded.
     ready: bool,
     failures: u32,
     in_flight: bool,
@@ -110,7 +110,7 @@ impl Lifecycle {
         self.schedule(ctx, Span::ZERO);
     }
 
-    /// Moves the next heartbeat to a random point of the interval, if the phase is random.
+    /// Moves the next heartbeat to a random point of the heartbeat interval, if `phase` is `TimerPhase::Random`.
     pub(super) fn shift_heartbeats(&mut self, ctx: &mut Ctx<'_>, phase: TimerPhase) {
         if let Some(offset) = phase.offset(ctx, self.interval()) {
             self.schedule(ctx, offset);

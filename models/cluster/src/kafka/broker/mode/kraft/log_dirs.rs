@@ -1,8 +1,8 @@
 //! Failed log directories in KRaft mode (KIP-858): heartbeats report them until the broker restarts.
 //!
-//! Kafka tells the controller each replica's directory in advance (AssignReplicasToDirs) and later only names the
-//! failed directory. Here the heartbeat names the replicas, which differs only for a replica created within the last
-//! 500 ms.
+//! A real broker reports each replica's directory to the controller in advance (AssignReplicasToDirs), and later names
+//! only the failed directory. In the model, the heartbeat names the offline replicas instead. The outcome differs only
+//! for a replica created less than 500 ms before the failure.
 
 use std::collections::BTreeSet;
 
@@ -32,7 +32,7 @@ pub(super) fn halt_without_metadata_dir(ctx: &mut Ctx<'_>, parts: &Parts) -> boo
 #[derive(Clone, Debug, Hash)]
 pub(super) struct FailedDirs {
     is_reporting: bool,
-    /// Time allowed for a report; `None` in releases without a limit.
+    /// Time allowed for the controller to acknowledge a failed directory; `None` in Kafka versions without a limit.
     timeout: Option<Span>,
     /// Directories that a heartbeat has named.
     sent: BTreeSet<u8>,
@@ -50,7 +50,8 @@ impl FailedDirs {
         }
     }
 
-    /// Starts the deadline of each unreported directory. Returns whether a heartbeat is to be sent at once.
+    /// Starts a timeout for each failed directory that the controller has not acknowledged. Returns whether a heartbeat
+    /// must be sent immediately.
     pub(super) fn on_failure(&self, ctx: &mut Ctx<'_>, parts: &Parts) -> bool {
         if let Some(timeout) = self.timeout {
             for dir in parts.replicas.offline_dirs().filter(|dir| !self.is_acknowledged(*dir)) {

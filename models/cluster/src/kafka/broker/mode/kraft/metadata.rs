@@ -92,8 +92,8 @@ impl Metadata {
         let own: Vec<_> =
             partitions.iter().filter(|leadership| leadership.replicas.contains(&controller)).cloned().collect();
         let live: Vec<_> = self.image.brokers().filter(|(_, known)| !known.fenced).map(|(id, _)| id).collect();
-        // Clients may be given any live broker as the controller, since all forward requests
-        // (`getRandomAliveBrokerId`).
+        // Metadata responses may name any live broker as the controller, because every broker forwards controller
+        // requests (`getRandomAliveBrokerId`).
         let request = UpdateMetadataRequest {
             controller,
             controller_epoch,

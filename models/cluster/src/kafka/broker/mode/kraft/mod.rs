@@ -62,7 +62,7 @@ pub(in crate::kafka::broker) struct KraftMode {
 impl KraftMode {
     pub(super) fn new(spec: &BrokerSpec, raft: &RaftSpec) -> Self {
         let is_steady = raft.rules.steady_heartbeats;
-        // KAFKA-14392: leave time to try another controller.
+        // KAFKA-14392: a heartbeat must time out early enough to try another controller before the session expires.
         let heartbeat_timeout =
             if is_steady { ms(raft.config.heartbeat_interval_ms) } else { raft.config.session_timeout() / 2 };
         Self {
@@ -169,8 +169,8 @@ impl Coordination for KraftMode {
         self.lifecycle.start(ctx, self.clean_since.take());
     }
 
-    /// Starts publishing metadata and reports readiness to the controller. The broker registered before it loaded its
-    /// logs.
+    /// Starts publishing metadata and reports readiness to the controller. In KRaft mode, the registration itself
+    /// happens earlier, before the logs are loaded.
     fn register(&mut self, ctx: &mut Ctx<'_>, _parts: &mut Parts) {
         self.publishes = true;
         self.lifecycle.set_ready(ctx);
@@ -227,7 +227,8 @@ impl Coordination for KraftMode {
             Timer::Kafka(KafkaTimer::Kraft(KraftTimer::ShutdownDeadline)) if parts.phase.is_running() => {
                 self.released(ctx, parts, None);
             }
-            // An ordinary shutdown, so it too waits for the controller (`OfflineDirBrokerFailureEvent`).
+            // The broker shuts down if the controller has not acknowledged the failed directory in time. This is an
+            // ordinary controlled shutdown, so it also waits for the controller (`OfflineDirBrokerFailureEvent`).
             Timer::Kafka(KafkaTimer::Kraft(KraftTimer::LogDirDeadline(dir))) => {
                 let is_overdue = parts.phase == Phase::Running && !self.failed_dirs.is_acknowledged(dir);
                 if is_overdue && parts.begin_shutdown(ctx) {
@@ -255,7 +256,7 @@ impl Coordination for KraftMode {
 
     fn poll_event(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) -> Option<ModeEvent> {
         match self.raft.next_event() {
-            // The broker has just appended these records to its own copy of the log.
+            // The broker has just appended these records to its metadata log, so it halts if that directory has failed.
             Some(RaftEvent::Commit(_)) if halt_without_metadata_dir(ctx, parts) => return None,
             Some(RaftEvent::Commit(batch)) => {
                 self.metadata.apply(&batch);
@@ -279,8 +280,8 @@ impl Coordination for KraftMode {
         Some(ModeEvent::Handled)
     }
 
-    /// Before 3.7 the controller is never notified, so the partitions that this broker led in that directory have no
-    /// working leader.
+    /// Reports a failed log directory to the controller. Before 3.7 the controller is never notified, so the partitions
+    /// that this broker led in that directory have no working leader.
     fn log_dir_failed(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         if !halt_without_metadata_dir(ctx, parts) && self.failed_dirs.on_failure(ctx, parts) {
             self.lifecycle.heartbeat_now(ctx);

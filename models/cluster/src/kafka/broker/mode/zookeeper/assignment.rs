@@ -5,9 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_types::id::BrokerId;
 use faultline_types::random::Random;
 
-/// Spreads `partitions` times `factor` replicas over `brokers` (in rising order of id), leaders round robin from a
-/// random start, the other replicas at a distance that grows with each round. If every broker has a rack, the replicas
-/// of a partition are spread over the racks as well. `None` if only some brokers have one (`AdminOperationException`).
+/// Assigns `factor` replicas to each partition. `brokers` must be sorted by id.
+///
+/// Leaders are chosen round robin from a random start. Followers are placed at a distance from the leader that grows
+/// with each pass over the brokers. If every broker has a rack, the replicas of a partition are spread over the racks
+/// as well. Returns `None` if only some brokers have a rack (`AdminOperationException`).
 ///
 /// # Panics
 /// If `factor` is zero or larger than the number of brokers.
@@ -65,7 +67,7 @@ fn spread_racks(
     while replicas.len() < usize::from(factor) {
         let broker = list[place(leader, shift * rack_count, index, list.len())];
         index += 1;
-        // A rack gets its second replica only when each has one.
+        // A rack gets a second replica only after every rack has one.
         let rack_is_free = used.len() == rack_count || !used.contains(racks[&broker]);
         if rack_is_free && !replicas.contains(&broker) {
             replicas.push(broker);

@@ -21,15 +21,15 @@ const CONTROLLED_SHUTDOWN: u8 = 2;
 /// The event that the shutdown thread is waiting for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 enum Step {
-    /// `/controller`.
+    /// The read of `/controller`.
     FindingController(ZkBatch),
-    /// The controller's own registration.
+    /// The read of the controller's broker registration.
     FindingBroker(ZkBatch, BrokerId),
     /// The connection to the controller.
     Connecting,
     /// The controller's response.
     Asked(u32),
-    /// The end of `controlled.shutdown.retry.backoff.ms`, or the first attempt.
+    /// The end of `controlled.shutdown.retry.backoff.ms`. Also the state before the first attempt.
     #[default]
     Pausing,
 }
@@ -45,8 +45,9 @@ pub(super) struct ControlledShutdown {
 }
 
 impl ZooKeeperMode {
-    /// Starts an attempt with the controller from the last metadata update, or else that of the previous attempt. Up to
-    /// Kafka 2.8 the controller is looked up in ZooKeeper, without a timeout.
+    /// Starts a controlled shutdown attempt. It goes to the controller named by the last metadata update, or else to
+    /// the controller of the previous attempt. Up to Kafka 2.8 the controller is looked up in ZooKeeper, without a
+    /// timeout.
     pub(super) fn attempt_controlled_shutdown(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         let Some(shutdown) = self.shutdown.as_mut().filter(|shutdown| shutdown.step == Step::Pausing) else { return };
         shutdown.attempt += 1;

@@ -87,7 +87,7 @@ impl IsrWrites {
         }
     }
 
-    /// Writes changes, each with the last controller epoch that its leader saw.
+    /// Writes ISR changes, each with the last controller epoch that the partition's leader saw.
     pub(super) fn write(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -123,7 +123,7 @@ impl IsrWrites {
             ZkAnswer::Registered(..) | ZkAnswer::Watch(..) => return None,
         };
         if let Some((_, untold)) = self.notifying.take_if(|(notifying, _)| *notifying == batch) {
-            // An exception leaves the set as it was.
+            // If the notification failed with an exception, its partitions still have to be propagated.
             self.changed.extend(untold.into_iter().filter(|_| replies.is_none()));
             return None;
         }
@@ -137,7 +137,7 @@ impl IsrWrites {
                     self.stage = Stage::Reading(zk.submit(ctx, ZkUser::Broker, vec![read]), write);
                     return None;
                 }
-                // Exceptions count as failures too: in Kafka no handler would restore the state.
+                // An exception is treated as a failed write, because Kafka has no handler that would restore the state.
                 _ => (write.item, Err(ErrorCode::InvalidUpdateVersion)),
             },
             Stage::Reading(expected, write) if expected == batch => self.compare(ctx.now, write, reply),

@@ -122,15 +122,16 @@ impl ZooKeeperMode {
 
     /// First half of `ZooKeeperClient.reinitialize`: the controller's handler clears its queue and enqueues the expiry.
     fn on_expired(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
-        // Before KAFKA-4229 nothing happened until there was a new session.
+        // Before KAFKA-4229, the controller did not react to the expiry until there was a new session.
         if parts.phase.is_running() && !parts.spec.defects.has(Defect::ResignThenSeeOwnNode) {
             self.with_controller(ctx, parts, |controller, io| controller.expire(io));
         }
         self.expiring = true;
     }
 
-    /// Handles AuthFailed (`ZooKeeperClientWatcher`): a dead handle is reinitialized a second later. With KAFKA-13461 a
-    /// live one is too; it keeps its session, so the broker resigns and then finds its own id in `/controller`.
+    /// Handles AuthFailed (`ZooKeeperClientWatcher`): a dead ZooKeeper handle is reinitialized one second later. With
+    /// KAFKA-13461, a live handle is reinitialized too. That handle keeps its session, so the broker resigns as
+    /// controller and then finds its own id in `/controller`.
     fn on_auth_failed(&self, ctx: &mut Ctx<'_>, parts: &Parts) {
         let scheduled = !self.zk.is_alive() || parts.spec.defects.has(Defect::ResignOnAuthEvent);
         if parts.phase.is_running() && !self.expiring && scheduled {
@@ -279,14 +280,14 @@ impl Coordination for ZooKeeperMode {
         Some(ModeEvent::Handled)
     }
 
-    /// Second half of `ZooKeeperClient.reinitialize`: creates a new handle once the controller's event thread has
-    /// started on the expiry, which may never happen.
+    /// Second half of `ZooKeeperClient.reinitialize`: creates a new ZooKeeper handle once the controller's event thread
+    /// has started to process the session expiry. A blocked event thread may never do so.
     fn resume(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         if !self.expiring {
             return;
         }
         let running = parts.phase.is_running();
-        // `zkclient` created the new session without waiting for the controller.
+        // The old `zkclient` library created the new session without waiting for the controller.
         let waits = running && !parts.spec.defects.has(Defect::SoftFailureLateIsrWrite);
         if parts.phase.is_stopping() || waits && !self.controller.expire_started() {
             return;

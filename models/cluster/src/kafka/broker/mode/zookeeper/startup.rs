@@ -62,7 +62,8 @@ impl ZooKeeperMode {
                     // retries.
                     self.with_controller(ctx, parts, |controller, io| controller.startup(io, broker_epoch));
                     self.schedule_isr_propagation(ctx);
-                    // Every request restarts the ping interval, so the ping waits for those that create the topics.
+                    // Every request restarts the ping interval. The extra ping is therefore delayed by one interval, so
+                    // that it follows the requests that create the topics.
                     let interval = parts.spec.config.zookeeper_session_timeout() / 3;
                     if let Some(offset) = parts.timer_phase.offset(ctx, interval) {
                         ctx.set_timer(interval + offset, Timer::Kafka(KafkaTimer::Broker(BrokerTimer::ZkPing)));

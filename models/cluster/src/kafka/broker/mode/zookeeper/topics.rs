@@ -92,7 +92,8 @@ impl TopicCreations {
             answer(io, origin, &new_topics);
             return;
         }
-        // Real brokers learn racks from UpdateMetadata. The model's has none, so read them from the broker znodes.
+        // Real brokers learn racks from UpdateMetadata. The model's UpdateMetadata has no racks, so they are read from
+        // the broker znodes.
         let reads = alive.iter().map(|id| Op::GetData { path: znode::broker_path(*id), watch: false }).collect();
         let stage = Stage::Racks(io.zk.submit(io.ctx, ZkUser::Broker, reads), alive);
         self.last += 1;
@@ -188,8 +189,8 @@ impl Creation {
         }
     }
 
-    /// Assigns replicas and creates the topic znodes. The writes are not fenced, so a stale controller can make them
-    /// too.
+    /// Assigns replicas and creates the topic znodes. The writes are not fenced by the controller epoch, so they
+    /// succeed even on a deposed controller.
     fn write(&mut self, io: &mut Io<'_, '_>, brokers: &[(BrokerId, Option<String>)]) {
         let mut ops = Vec::new();
         for new_topic in self.new_topics.iter_mut().filter(|new_topic| new_topic.error == ErrorCode::None) {

@@ -169,8 +169,8 @@ impl Log {
         }
     }
 
-    /// Returns the offset up to which this log matches the leader's, based on its diverging epoch
-    /// (`truncateToEndOffset`).
+    /// Returns the offset up to which this log matches the leader's log, given the diverging epoch that the leader
+    /// reported (`truncateToEndOffset`).
     pub(super) fn common_end(&self, leader: EpochEnd) -> u64 {
         let own = self.end_of_epoch(leader.epoch);
         if own.epoch == leader.epoch { leader.end_offset.min(own.end_offset) } else { own.end_offset }

@@ -1,4 +1,4 @@
-//! The snapshots of a log, which may start at the end of one of them.
+//! The snapshots of a metadata log. The log starts at offset 0 or at the end of a snapshot.
 
 use std::sync::Arc;
 
