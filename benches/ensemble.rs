@@ -93,7 +93,7 @@ impl Writer {
     }
 }
 
-/// The models have no timer for this process, so it borrows the Kafka application timer.
+/// Timer for the next write. The models have no timer for this process, so it borrows the Kafka application timer.
 const NEXT_WRITE: Timer = Timer::Kafka(kafka::Timer::Client(ClientTimer::Application));
 
 /// A server or the client.

@@ -14,8 +14,8 @@ const EVENTS: u64 = 100_000;
 /// A payload the size of a kernel event.
 type Payload = [u64; 4];
 
-/// Runs the hold model: each popped event pushes another one packet latency ahead. Every second event also sets a
-/// distant timeout and cancels an earlier one, as requests and responses do.
+/// Runs the hold model: each popped event pushes a new event, due one packet latency later. Every second event also
+/// sets a distant timeout and cancels an earlier one, as requests and responses do.
 fn hold(kind: QueueKind, in_flight: usize, timeouts: bool) -> u64 {
     let mut random = Random::new(1, Purpose::Process, 0);
     let mut queue: Queue<Payload> = Queue::new(kind);

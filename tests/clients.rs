@@ -36,7 +36,8 @@ fn answer(scenario: &Scenario) -> Answer {
     Answer::of_run(Run::new(scenario.clone(), 1, &Schedule::draw(scenario, 1))).1
 }
 
-/// Measured on 4.1.1: one record is buffered, then `send()` blocks for 60 s and fails. With `none` nothing blocks.
+/// Measured on 4.1.1: one record is buffered, then `send()` blocks for 60 s and fails. With
+/// `metadata.recovery.strategy=none`, nothing blocks.
 #[test]
 fn without_any_broker_a_4_x_producer_blocks_in_send_and_a_3_x_producer_buffers() {
     let outage = ["{at: 10s, for: 200s, fault: kill, process: brokers}"];

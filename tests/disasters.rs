@@ -25,14 +25,14 @@ fn each_strategy_has_its_expected_rto_and_rpo_after_a_site_loss() {
     assert!(seconds(&dual) == Some(0) && dual.lost <= 10, "{dual:?}");
     // The rebuilt cluster lacks everything that the other one has.
     assert!(dual.apart > 5_000 && stretch.apart == 0, "{dual:?}");
-    // An operator has to decide to fail over. The loss is the rate times the mirror's latency; measured: 0 to 19
-    // records at 200 records/s.
+    // Failover waits for an operator's decision. The number of lost records is the write rate times the mirror's
+    // latency; measured: 0 to 19 records at 200 records/s.
     let operator = Operator::default();
     let [minimum, maximum] =
         [operator.detect.0 + operator.decide.0, operator.detect.1 + operator.decide.1 + operator.names.1];
     assert!(passive.rto.is_some_and(|rto| rto >= minimum && rto <= maximum + Span::from_secs(10)), "{passive:?}");
     assert!(passive.lost <= 10 && passive.skipped == 0, "{passive:?}");
-    // Committed offsets are up to two minutes old; measured: 25 to 90 s of records.
+    // Committed offsets are up to two minutes old, so consumers read records again; measured: 25 to 90 s of records.
     assert!((20 * 50..=120 * 50).contains(&passive.again), "{passive:?}");
     assert!(seconds(&backup) > seconds(&passive) && backup.rpo <= operator.backup_every, "{backup:?}");
 }
@@ -89,9 +89,10 @@ fn measure_failback(strategy: Strategy, disaster: Disaster) -> WayBack {
 #[test]
 fn clients_fail_back_once_everything_is_mirrored() {
     let back = measure_failback(Strategy::ActivePassive, Disaster::SiteLost);
-    // The clients stop, the mirror copies the rest in a moment, and they start five seconds later.
+    // The clients stop, the mirror quickly copies the remaining records, and the clients start again five seconds
+    // later.
     assert!(back.rto.is_some_and(|rto| (Span::from_secs(5)..Span::from_secs(20)).contains(&rto)), "{back:?}");
-    // Records that only the primary cluster had may have been lost with the power.
+    // Records that only the primary cluster had may have been lost in the power failure.
     assert!(back.left <= 10 && back.copied.is_some(), "{back:?}");
     // Remote topics are never mirrored back, so a rebuilt primary does not regain its earlier records.
     let back = measure_failback(Strategy::ActivePassive, Disaster::SiteDestroyed);
@@ -101,7 +102,7 @@ fn clients_fail_back_once_everything_is_mirrored() {
 #[test]
 fn two_clusters_are_reconciled_by_copying_whole_topics() {
     let back = measure_failback(Strategy::DualWrite, Disaster::Cut(Span::from_secs(150)));
-    // Sends expire after two minutes, so the first 30 s of the cut are in only one cluster.
+    // Sends expire after two minutes, so records from the first 30 s of the cut reach only one cluster.
     assert!(back.left == 0 && back.reordered > 100, "{back:?}");
     assert!(back.duplicates > 50 * 180, "records that both clusters had are copied too: {back:?}");
 }
@@ -114,6 +115,6 @@ fn the_last_backup_may_be_older_than_the_run() {
         figures.expect("the scenario fits its strategy")[0]
     };
     let oldest = (2..6).map(backups).max_by_key(|figures| figures.rpo).expect("there are some");
-    // The disaster comes four and a half minutes after the start at most.
+    // The disaster starts at most 270 s into the run, so a longer RPO means that the backup predates the run.
     assert!(oldest.rpo > Span::from_secs(270) && oldest.lost > 270 * 50, "{oldest:?}");
 }

@@ -145,7 +145,8 @@ fn two_runs_of_a_deterministic_process_agree() {
 
 #[test]
 fn an_unordered_iteration_is_blamed_on_the_process_that_iterates() {
-    // Two orders of seven friends are the same once in 5,040; three rounds and more are compared.
+    // Two random orders of seven recipients agree once in 5,040 cases. At least three rounds are compared, so a chance
+    // match is negligible.
     let diagnosis = doctor::examine(|| simulation(everyone::<HashSet<_>>()), LIMIT);
     let Diagnosis::Parted(difference) = diagnosis else { panic!("the planted iteration was not found") };
     let Difference { reordered, handling, .. } = &*difference;

@@ -138,7 +138,7 @@ fn a_coordinator_whose_clock_is_fast_waits_for_members_by_that_clock() {
         }
         _ => {}
     });
-    // 10 s divided by 1.05.
+    // The 10 s session timeout passes in 10 s / 1.05 on a clock that is 5% fast.
     let silent = silent.expect("a member that is cut off is removed");
     assert!((9_523..9_530).contains(&silent.as_ms()), "{silent}");
     let report = finished.judgement.reports.iter().find(|report| report.name == "G-MEMBER-FENCING-CORRECT");

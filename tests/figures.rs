@@ -96,7 +96,8 @@ fn one_outage_is_over_before_the_next_one_begins() {
         let is_of_outage = |line: &&String| line.contains("cannot write to") || line.contains("all partitions again");
         let mut begins: Vec<_> =
             report_text.iter().filter(is_of_outage).map(|line| line.contains("cannot write to")).collect();
-        // An outage begins with one line for each set of producers that it affects alike.
+        // The start of an outage has one timeline entry per group of equally affected producers. Count those entries as
+        // one.
         begins.dedup_by(|one, other| *one && *other);
         assert!(
             !begins.is_empty() && begins.chunks(2).all(|pair| pair == [true, false]),

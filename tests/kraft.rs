@@ -147,7 +147,8 @@ fn a_combined_node_stops_and_starts_both_of_its_processes() {
     );
 }
 
-/// Both members of an ISR are fenced by one batch, whose second change of the partition is an unclean election.
+/// One batch fences both members of an ISR. The batch changes the partition twice, and the second change is an unclean
+/// election.
 #[test]
 fn an_unclean_election_behind_another_change_of_its_batch_is_permitted() {
     let scenario = Scenario::parse("fenced-together.yaml", include_str!("data/fenced-together.yaml")).unwrap();

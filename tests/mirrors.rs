@@ -91,10 +91,10 @@ fn a_killed_worker_duplicates_records_since_its_last_offset_flush() {
         }
     });
     assert_eq!(failures(&finished), Vec::<String>::new());
-    // Ten partitions, and the heartbeats.
+    // One entry for each of the ten partitions, and one for the heartbeats.
     let (first, second) = begins.split_at(11);
     assert!(first.iter().all(Option::is_none) && second.iter().all(Option::is_some), "{begins:?}");
-    // 200 records a second, and a flush every 60 s.
+    // Up to 60 s (the offset flush interval) of records are duplicated, at 200 records/s.
     let figures = mirror(&finished);
     assert!((1..=12_200).contains(&figures.duplicates), "{figures:?}");
     assert_eq!(figures.missing, 0);

@@ -11,7 +11,8 @@ use sim::run::Run;
 
 use crate::scenario;
 
-/// Returns the first and last second after the warm-up in which each process had a record acknowledged or read one.
+/// Returns each client's first and last active second, counted from the end of the warm-up. A client is active when a
+/// send is acknowledged or it reads records.
 fn active_seconds(schedule: &str, strategy: &str, seconds: u64) -> BTreeMap<String, (u64, u64)> {
     let text = scenario("dr-active-passive").to_yaml();
     let begin = text.find("schedule:").expect("it has a schedule");

@@ -1,5 +1,5 @@
-//! Older inter-broker protocols also satisfy the invariants: they were replaced for other reasons, or their bugs are
-//! fixed here.
+//! The invariants also hold under older inter-broker protocol versions. Those versions were either replaced for reasons
+//! other than bugs, or run here with their bugs fixed.
 
 use models::kafka::inter_broker_protocol::ProtocolVersion;
 use models::kafka::znode;

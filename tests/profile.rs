@@ -9,7 +9,7 @@ use crate::{failures, run, scenario};
 const SEEDS: u64 = 30;
 /// Minimum percentage of seeds that must reach each state. Below it, the profile is too mild to test recovery.
 const MIN_PERCENT: u64 = 10;
-/// Needs `unclean.leader.election.enable`, which the stretch cluster leaves off.
+/// A state that no seed can reach: it needs `unclean.leader.election.enable`, which the stretch cluster leaves off.
 const EXCLUDED_STATE: &str = "unclean election";
 
 #[test]

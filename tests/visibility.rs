@@ -63,7 +63,7 @@ fn missing_observations_are_not_violations_and_a_loss_is_found() {
     assert!(count(&healthy, |outcome| *outcome == Outcome::Held) >= 12, "{:?}", healthy.reports);
     assert!(count(&healthy, |outcome| matches!(outcome, Outcome::NotJudged(_))) >= 60, "{:?}", healthy.reports);
 
-    // A record is acknowledged at an offset at which another one is read.
+    // Plant a loss: a record is acknowledged at an offset at which a different record is read.
     let is_answer = |observed: &Observed| matches!(observed.what, Observation::SendOk { offset: Some(3), .. });
     let answer = seen.iter().position(is_answer).expect("records are acknowledged");
     let Observation::SendOk { value: written, .. } = seen[answer].what else { unreachable!() };

@@ -124,7 +124,7 @@ pub struct Participant {
     dialled: Vec<Option<ConnId>>,
     opening: Vec<(ConnId, u16)>,
     next_id: u32,
-    /// After this many heartbeats or records the process only answers.
+    /// Number of heartbeats or records to send. After that, the process only answers.
     last_id: u32,
     /// On node 0: the client's connection, and which records have been answered.
     client: Option<ConnId>,

@@ -134,8 +134,8 @@ fn leader_outlives_sessions(scenario: &Scenario) -> bool {
     left.is_some_and(|left| max_time_leading_without_quorum(config.sync_limit, config.tick_time) > left)
 }
 
-/// Returns the first single setting that removes the risk. Usual values are tried first, then a lower `syncLimit`, then
-/// a longer session timeout.
+/// Returns the first single setting that removes the risk. The candidates, in order, are the default session timeout,
+/// the usual `tickTime`, a lower `syncLimit` and a longer session timeout.
 fn remedy(scenario: &Scenario) -> Option<(String, &'static str)> {
     let config = &scenario.cluster.zookeeper.config;
     let enough =

@@ -33,7 +33,7 @@ pub enum BuildError {
     /// All errors in the scenario, in line order.
     #[error("{}", lines(.0, ToString::to_string))]
     Invalid(Vec<ScenarioError>),
-    /// All errors in a fault. Their line and column numbers are meaningless.
+    /// All errors in a fault. Their line and column numbers are meaningless, since the fault has no file.
     #[error("{}", lines(.0, |error| format!("{}: {}", error.field, error.message)))]
     Fault(Vec<ScenarioError>),
 }
@@ -110,8 +110,8 @@ impl Scenario {
         Ok(entry.scenario()?)
     }
 
-    /// Adds a fault that starts `at` after the warm-up, and disables randomly generated faults. A fault `lasting`
-    /// [`FOREVER`] is permanent.
+    /// Adds a fault, and disables randomly generated faults. `at` is the start time, relative to the end of the
+    /// warm-up. `lasting` is the duration; [`FOREVER`] makes the fault permanent.
     ///
     /// # Errors
     /// Fails if a name is unknown or the fields do not fit the fault kind.

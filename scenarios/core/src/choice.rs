@@ -54,19 +54,20 @@ pub struct AnyOf<T> {
 /// Shape of a network partition. Hosts are assigned to its groups at random.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Shape {
-    /// Two halves; the second has one more if the number is odd.
+    /// Two halves; the second has one more host if the number of hosts is odd.
     Halves,
-    /// One host, and all others.
+    /// One host against all others.
     One,
-    /// The smallest majority, and the others.
+    /// The smallest majority against the rest.
     Majority,
-    /// At least one host and less than a third of them, and the others.
+    /// Fewer than a third of the hosts (but at least one) against the rest.
     MinorityThird,
     /// Each host can reach a different majority.
     MajoritiesRing,
     /// Two halves, and one host that reaches both.
     Bridge,
-    /// Isolates the host of the controller, of the ZooKeeper leader, or both. Roles are resolved when the fault starts.
+    /// Isolates the host of the controller, the host of the ZooKeeper leader, or both. Roles are resolved when the
+    /// fault starts.
     Primaries,
 }
 
@@ -202,7 +203,8 @@ impl Planned {
         }
     }
 
-    /// Staggers the faults by `every`. If the entry is named and there are several, each name gets a number.
+    /// Staggers the faults' start times by the interval `every`. If a named entry yields several faults, their names
+    /// are numbered.
     pub(crate) fn one_by_one(&self, faults: Vec<Fault>, every: Span) -> Vec<Self> {
         let alone = faults.len() == 1;
         let one = |(number, fault): (u64, Fault)| Self {

@@ -28,12 +28,13 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Returns the known differences between its releases and the models, a line each. The idealised version has none.
+    /// Returns the known differences between the cluster's Kafka and ZooKeeper releases and the models, one per line.
+    /// The idealised version has none.
     pub fn gaps(&self) -> Vec<String> {
         self.gaps_for(false)
     }
 
-    /// Like [`Cluster::gaps`], but with `has_groups` also returns the differences that only affect consumer groups.
+    /// Like [`Cluster::gaps`]. If `has_groups` is set, also returns the differences that affect only consumer groups.
     pub fn gaps_for(&self, has_groups: bool) -> Vec<String> {
         let (kafka, zookeeper) = (&self.kafka, &self.zookeeper);
         let of_kafka: Option<Vec<&str>> = match &kafka.quorum {
@@ -94,10 +95,10 @@ pub struct Kafka {
 /// The KRaft controller quorum. A controller with a broker's id is a combined node (`process.roles=broker,controller`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quorum {
-    /// Options that only KRaft mode has, each with the value of the nodes that read it. Where both kinds of node read
-    /// an option, this is the controllers' value.
+    /// Options that only KRaft mode has. Each value comes from the nodes that read the option, or from the controllers
+    /// if brokers and controllers both read it.
     pub config: QuorumConfig,
-    /// The same options as the brokers see them, if that differs.
+    /// The brokers' values of the same options, if they differ from `config`.
     #[serde(default)]
     pub broker_config: Option<QuorumConfig>,
     /// Options that the scenario file sets on nodes that do not read them.
@@ -163,9 +164,9 @@ impl Kafka {
         }
     }
 
-    /// Returns whether the release caps `min.insync.replicas` at the replication factor and holds the high watermark
-    /// below it, as Kafka does since 3.7. The idealised version follows 3.6 with ZooKeeper and the newest release with
-    /// KRaft.
+    /// Returns whether the release has the strict min ISR rules of Kafka 3.7 and later: `min.insync.replicas` is capped
+    /// at the replication factor, and the high watermark does not advance while the ISR is smaller than that minimum.
+    /// The idealised version follows 3.6 with ZooKeeper and the newest release with KRaft.
     pub fn has_strict_min_isr(&self) -> bool {
         match &self.quorum {
             Some(_) => self.kraft_release().rules().guards_high_watermark,
@@ -173,8 +174,8 @@ impl Kafka {
         }
     }
 
-    /// Returns the number of in-sync replicas that `acks=all` needs on a topic with this many replicas. If brokers
-    /// differ, it is the smallest.
+    /// Returns the number of in-sync replicas that `acks=all` needs on a topic with this many replicas. If the brokers'
+    /// settings differ, returns the smallest number.
     pub fn min_isr(&self, replication_factor: u32) -> u32 {
         let configured = self.brokers.iter().map(|broker| broker.config.min_insync_replicas).min().unwrap_or(1);
         if self.has_strict_min_isr() { configured.min(replication_factor) } else { configured }
@@ -187,7 +188,8 @@ impl Kafka {
         (largest > replication_factor && !self.has_strict_min_isr()).then_some(largest)
     }
 
-    /// Returns whether a replica outside the ISR can be elected. KRaft ignores the option before 3.9.
+    /// Returns whether a replica outside the ISR can be elected. Before 3.9, KRaft ignores
+    /// `unclean.leader.election.enable`.
     pub fn allows_unclean_election(&self) -> bool {
         let is_supported = self.quorum.is_none() || self.kraft_release().rules().unclean_elections;
         is_supported && self.brokers.iter().any(|broker| broker.config.unclean_leader_election_enable)
@@ -217,8 +219,8 @@ impl Kafka {
         }
     }
 
-    /// Disables one known bug, keeping the bugs that it implied. A broker whose protocol version includes the bug moves
-    /// to the oldest version without it; the other bugs of its previous version stay enabled.
+    /// Disables one known bug, keeping the bugs that it implied. If a broker's inter-broker protocol version has the
+    /// bug, the broker moves to the oldest version without it. The other bugs of the previous version stay enabled.
     pub fn repair_one(&mut self, defect: Defect) {
         self.defects = self.defects.without(defect);
         let Some(repaired) = ProtocolVersion::oldest_without(defect) else { return };
@@ -232,7 +234,7 @@ impl Kafka {
         }
         self.defects = self.defects.union(others);
         if self.release().is_some_and(|release| release.protocol() < repaired) {
-            // The release does not support that protocol version.
+            // The release is too old for the new protocol version, so switch to the idealised version.
             FIXED.clone_into(&mut self.version);
         }
     }

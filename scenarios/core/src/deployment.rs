@@ -246,9 +246,9 @@ impl Deployment {
         self.own().filter(|process| matches!(process.kind, ProcessKind::Producer { .. } | ProcessKind::Consumer { .. }))
     }
 
-    /// Returns the (other cluster, this cluster) client pairs that represent one application, of which only one is
-    /// meant to run. Clients are paired by kind and index. If the scenario has mirrors, only clusters connected to this
-    /// one by a mirror count.
+    /// Returns pairs of clients that represent the same application in two clusters, as (other cluster's, this
+    /// cluster's). Only one client of a pair is meant to run. Clients are paired by kind and index. If the scenario has
+    /// mirrors, only clusters that a mirror connects to this one are considered.
     pub fn counterparts(&self) -> Vec<(ProcessId, ProcessId)> {
         let number = |process: &Process| match process.kind {
             ProcessKind::Producer { ordinal, .. } => Some((true, ordinal)),
@@ -311,8 +311,8 @@ impl Deployment {
         })
     }
 
-    /// Iterates over the combined nodes of all clusters as (broker, controller). The model uses two processes for what
-    /// is one in Kafka.
+    /// Iterates over the combined nodes of all clusters as (broker, controller). A combined node is one process in
+    /// Kafka and two in the model.
     pub fn combined(&self) -> impl Iterator<Item = (ProcessId, ProcessId)> {
         self.processes.iter().filter_map(|process| {
             let ProcessKind::Broker { broker } = process.kind else { return None };

@@ -8,8 +8,9 @@ use crate::scenario::{NamedCluster, Scenario};
 use crate::topology::{Link, SiteId, Topology};
 
 impl Scenario {
-    /// Merges single-cluster scenarios, taking all other settings from the first. Sites with the same name are merged,
-    /// and sites that no part links are linked by `between`. A duplicate host name is prefixed with its cluster's name.
+    /// Merges single-cluster scenarios, taking all other settings from the first. Sites with the same name are merged.
+    /// Pairs of sites that still have no link get the link settings in `between`. A duplicate host name is prefixed
+    /// with its cluster's name.
     ///
     /// # Panics
     /// Panics if `parts` is empty.

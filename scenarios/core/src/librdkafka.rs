@@ -2,7 +2,7 @@
 //!
 //! The source is `CONFIGURATION.md` of librdkafka. The Go, Python, .NET and Node.js clients of Confluent wrap it.
 
-/// librdkafka's name of a property, and the Java client's.
+/// Properties that the two clients name differently, as (librdkafka name, Java name).
 const ALIASES: &[(&str, &str)] = &[
     ("metadata.broker.list", "bootstrap.servers"),
     ("request.required.acks", "acks"),
@@ -44,7 +44,7 @@ const OWN: &[&str] = &[
     "topic.metadata.refresh.fast.interval.ms",
 ];
 
-/// Property, librdkafka's spelling of a value, and the Java client's.
+/// Values that the two clients spell differently, as (property, librdkafka value, Java value).
 const VALUES: &[(&str, &str, &str)] = &[
     ("auto.offset.reset", "smallest", "earliest"),
     ("auto.offset.reset", "beginning", "earliest"),
@@ -56,7 +56,8 @@ const VALUES: &[(&str, &str, &str)] = &[
     ("partition.assignment.strategy", "cooperative-sticky", "CooperativeStickyAssignor"),
 ];
 
-/// Names that mean something else in librdkafka: the broker-side ack timeout, and the lifetime of cached metadata.
+/// Properties that mean something else in librdkafka: the broker-side ack timeout and the lifetime of cached metadata,
+/// respectively.
 const OTHER_MEANING: &[&str] = &["request.timeout.ms", "metadata.max.age.ms"];
 
 /// Longest delivery timeout and metadata age of the model, one day. It replaces librdkafka's "never".
@@ -103,7 +104,7 @@ fn java_word(property: &str, word: &str) -> Option<&'static str> {
 
 /// Translates one line of a librdkafka file. Returns `None` if the Java property of that name means something else.
 ///
-/// A value that cannot be translated is passed on, so that the Java option reports it.
+/// A value that cannot be translated is returned unchanged, so that the Java property's parser reports it.
 pub fn translate<'a>(property: &'a str, value: &str) -> Option<(&'a str, String)> {
     if OTHER_MEANING.contains(&property) {
         return None;

@@ -13,8 +13,8 @@ pub fn reached(what: impl Display) -> String {
     format!("{LIMIT_PREFIX}{what}")
 }
 
-/// Log of reached limits, each with the first place `P` that reached it. Clones share the log, so that code which only
-/// evaluates an expression can report through a shared reference.
+/// Log of the limits that were reached, each with the location `P` at which that first happened. Clones share the log,
+/// so that code with only a shared reference can report a limit.
 #[derive(Clone, Debug, Default)]
 pub struct Limits<P>(Rc<RefCell<BTreeMap<String, P>>>);
 

@@ -45,7 +45,7 @@ impl Mirror {
 }
 
 impl Scenario {
-    /// The release of a flow's clients: the one given, or else that of the target cluster. `None` stands for 3.6 and
+    /// Returns the release of a flow's clients: the configured one, or else the target cluster's. `None` means 3.6 or
     /// older.
     pub fn client_release_of_mirror(&self, mirror: &Mirror) -> Option<KraftRelease> {
         mirror.config.client_release().or_else(|| self.client_release(mirror.to))
@@ -100,8 +100,8 @@ impl Scenario {
         groups.into_iter().filter(|group| mirror.config.connect.translates(&group.0)).collect()
     }
 
-    /// Returns the remote partitions that the current cluster's consumers read in addition to its own topics. This
-    /// applies if the clients of either end of a mirror are on standby.
+    /// Returns the remote partitions that the current cluster's consumers read in addition to the cluster's own topics.
+    /// Consumers read them only if the clients of the mirror's source or target are on standby.
     pub(crate) fn copies_to_read(&self) -> Vec<TopicPartition> {
         let stands_by = |cluster| self.seen_from(cluster).workload.stands_by;
         // After a failover or failback, clients read what was written in the other cluster.
@@ -139,7 +139,7 @@ impl Scenario {
                 .filter(|topic| mirror.config.connect.copies(&Topic(*topic).name()))
                 .filter_map(move |topic| Some((policy.copy_of(Topic(topic), from)?, workload.partitions, factor)))
                 .filter(|(copy, ..)| !self.has_topic(*copy));
-            // Checkpoints have a partition for each group.
+            // The checkpoints topic has one partition per consumer group.
             let groups = u16::try_from(workload.groups().len()).unwrap_or(u16::MAX).max(1);
             let own = [(MirrorTopic::Offsets, 1), (MirrorTopic::Checkpoints, groups)];
             let own = own.map(|(purpose, partitions)| {
@@ -155,5 +155,6 @@ impl Scenario {
     }
 }
 
-/// `offset.storage.replication.factor`, and `offset-syncs.`, `checkpoints.` and `heartbeats.topic.replication.factor`.
+/// Default replication factor of MirrorMaker's internal topics: `offset.storage.replication.factor`, and
+/// `offset-syncs.`, `checkpoints.` and `heartbeats.topic.replication.factor`.
 const INTERNAL_TOPIC_FACTOR: u16 = 3;

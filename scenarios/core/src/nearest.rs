@@ -1,7 +1,7 @@
 //! Spelling suggestions for invalid names.
 
-/// Returns the candidate closest to `word`, provided that at most a third of its letters differ or it starts with
-/// `word`. Ties go to a candidate with the same letters, since transposition is the likeliest typo.
+/// Returns the candidate closest to `word`. A candidate qualifies if at most a third of the letters differ, or if it
+/// starts with `word`. Ties go to a candidate with the same letters, since transposition is the likeliest typo.
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let word = word.to_lowercase();
     let letters = |word: &str| {

@@ -39,8 +39,8 @@ pub struct Netem {
     pub keep_order: bool,
     /// Packets leave only in slots.
     pub slot: Option<Slot>,
-    /// Whether all sending hosts share the link, as between sites. Otherwise it applies to each host's interface
-    /// separately.
+    /// Whether all sending hosts share one link, as between sites. Otherwise the settings apply to each host's
+    /// interface separately.
     #[serde(default)]
     pub shared: bool,
 }
@@ -138,22 +138,22 @@ pub enum Loss {
     Random(Correlated),
     /// `loss state`: the 4-state Markov chain.
     State {
-        /// From delivered to a burst of losses.
+        /// Probability of moving from normal delivery to a burst of losses.
         p13: Share,
-        /// From a burst back.
+        /// Probability of moving from a burst back to normal delivery.
         p31: Share,
-        /// From lost in a burst to delivered in a burst.
+        /// Probability of moving from loss to delivery within a burst.
         p32: Share,
-        /// From delivered in a burst to lost.
+        /// Probability of moving from delivery to loss within a burst.
         p23: Share,
-        /// From delivered to a single loss.
+        /// Probability of moving from normal delivery to an isolated loss.
         p14: Share,
     },
     /// `loss gemodel`: Gilbert-Elliott.
     GilbertElliott {
-        /// Good to bad.
+        /// Probability of moving from the good state to the bad state.
         p: Share,
-        /// Bad to good.
+        /// Probability of moving from the bad state to the good state.
         r: Share,
         /// Loss in the bad state.
         one_minus_h: Share,
@@ -179,8 +179,8 @@ impl Netem {
         Self { loss: Loss::Random(Correlated::independent(share)), ..Self::default() }
     }
 
-    /// Returns the effective duplication setting. Like tc, this ignores its correlation unless another setting is also
-    /// correlated.
+    /// Returns the effective duplication setting. As in tc, the correlation of duplicates is ignored unless another
+    /// setting is also correlated.
     pub fn duplicates(&self) -> Correlated {
         let loss = if let Loss::Random(loss) = self.loss { loss.correlation } else { Share::NONE };
         let others = [self.correlation, loss, self.corrupt.correlation, self.reorder.correlation];

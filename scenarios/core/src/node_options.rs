@@ -24,7 +24,7 @@ pub struct NodeOptions {
 }
 
 impl NodeOptions {
-    /// Sets an option of either table.
+    /// Sets a broker option or a quorum option.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), OptionError> {
         match self.quorum.set(name, value) {
             Err(OptionError::NotModelled(_)) => self.broker.set(name, value),
@@ -52,12 +52,13 @@ pub struct Misplaced {
     pub value: String,
     /// The value that applies.
     pub effective: String,
-    /// Whether it is set on a broker and read by the controllers, rather than the reverse.
+    /// `true` if the option is set on a broker and read by the controllers; `false` for the reverse.
     pub is_on_broker: bool,
 }
 
 impl Misplaced {
-    /// Returns the options of `node` that differ from `baseline` and from the value that the other kind of node has.
+    /// Returns the options that `node` sets in vain, because only the other kind of node reads them. An option is
+    /// listed if its value differs from both `baseline` and the effective value in `other`.
     pub fn find(
         release: KraftRelease,
         is_broker: bool,
@@ -117,8 +118,8 @@ impl Quorum {
 }
 
 impl Kafka {
-    /// Returns the instruction to set an option, without a full stop. It names the controllers if only they read the
-    /// option and have files of their own.
+    /// Returns advice to set an option, as a sentence without a full stop. The advice names the controllers if only
+    /// they read the option and they have their own configuration files.
     pub fn instruction(&self, option: &str, value: impl fmt::Display) -> String {
         let is_dedicated = |it: &Controller| self.brokers.iter().all(|broker| broker.id != it.id);
         let has_dedicated = self.quorum.iter().flat_map(|quorum| &quorum.controllers).any(is_dedicated);
@@ -126,8 +127,8 @@ impl Kafka {
         format!("Set {option}={value}{}", if is_theirs { " on the controllers" } else { "" })
     }
 
-    /// Combines the controllers' own configuration with that of the brokers, which `self` holds so far: each option
-    /// gets the value of the nodes that read it.
+    /// Merges in the controllers' configuration. Before the call, `self` holds only the brokers' values; afterwards
+    /// each option has the value from the nodes that read it.
     pub fn configure_controllers(&mut self, controllers: &NodeOptions) {
         let release = self.kraft_release();
         let Some(quorum) = &mut self.quorum else { return };

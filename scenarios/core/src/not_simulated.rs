@@ -37,7 +37,7 @@ enum When {
     Contains(&'static str),
     /// A value that starts with one of these.
     StartsWith(&'static [&'static str]),
-    /// A number below this one.
+    /// A number below this limit.
     Below(u64),
     /// A class that Kafka does not ship.
     CustomClass,
@@ -49,7 +49,8 @@ const TRUE: When = Is("true");
 /// Kafka writes "unlimited" as the largest `int` or `long`.
 const LIMITED: When = Below(i32::MAX as u64);
 
-/// Property, values and feature. A name that ends in `#` is followed by a number, as in `weight.3`.
+/// Unsimulated features, as (property, values that enable it, feature). A trailing `#` in a property stands for a
+/// number, as in `weight.3`.
 const FEATURES: &[(&str, When, &str)] = &[
     // Clients.
     ("transactional.id", Set, "transactions"),
@@ -131,7 +132,8 @@ fn row(property: &str) -> Option<(When, &'static str)> {
         Some(prefix) => key.strip_prefix(prefix).is_some_and(|number| number.parse::<u64>().is_ok()),
         None => name == key,
     };
-    // MirrorMaker and Kafka Streams prefix the properties of their clients, and ZooKeeper its system properties.
+    // Strip prefixes: MirrorMaker and Kafka Streams add one to their clients' properties, and ZooKeeper adds one to its
+    // system properties.
     let bare = ["consumer.", "producer.", "zookeeper."].iter().find_map(|prefix| Some(property.rsplit_once(prefix)?.1));
     let found =
         FEATURES.iter().find(|(name, ..)| matches(name, property) || bare.is_some_and(|key| matches(name, key)));

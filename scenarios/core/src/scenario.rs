@@ -48,9 +48,9 @@ pub struct Scenario {
     pub supervisor: Restart,
     /// Range of the JVM start-up time, sampled uniformly. It delays every start, including the first.
     pub start_up: (Span, Span),
-    /// Shortest and longest time from restarting a broker until it runs, for loading the JVM and the logs. It applies
-    /// to brokers and combined KRaft nodes, unless `start_up` is longer. The first start is not affected, so the
-    /// warm-up need not grow.
+    /// Minimum and maximum time that a restarted broker takes to load the JVM and its logs. It applies to brokers and
+    /// combined KRaft nodes, unless `start_up` is longer. The first start is not affected, so the warm-up need not
+    /// grow.
     #[serde(default)]
     pub broker_start_up: Option<(Span, Span)>,
     /// Kernel TCP settings.
@@ -94,7 +94,7 @@ pub struct NamedCluster {
 pub struct Demonstration {
     /// The invariant's id.
     pub law: String,
-    /// At least one seed in `0..within` violates it.
+    /// Number of seeds to try: at least one seed in `0..within` violates the invariant.
     pub within: u32,
 }
 
@@ -152,13 +152,13 @@ pub struct Phases {
     pub warm_up: Span,
     /// The fault phase.
     pub faults: Span,
-    /// Time for which every liveness invariant must hold to end the recovery phase.
+    /// Time for which all liveness invariants must hold before the recovery phase ends.
     pub quiet_hold: Span,
     /// Deadline of the recovery phase. With `None`, the liveness invariants derive it from the configuration.
     pub quiet_limit: Option<Span>,
     /// Whether each seed starts the brokers' periodic timers (ISR check, heartbeat, ZooKeeper ping, high watermark
-    /// checkpoint) at a random point of their periods. If not, they count from the start-up, and all seeds detect a
-    /// fault at nearly the same time. Replay files from before this field ran that way.
+    /// checkpoint) at a random point of their periods. Otherwise the timers start when the broker starts, and all seeds
+    /// detect a fault at nearly the same time. Replay files that lack this field were recorded with `false`.
     #[serde(default)]
     pub random_timers: bool,
 }
@@ -264,9 +264,9 @@ impl Scenario {
         self.others.iter().find(|other| other.id == id).map(|other| other.name.as_str())
     }
 
-    /// Returns a copy with `id` as the current cluster. `cluster`, `workload` and `expect` then describe that cluster,
-    /// and so do fault targets given by `broker.id`, `myid` or role. The current cluster has no effect on a run. An
-    /// unknown `id` changes nothing.
+    /// Returns a copy with `id` as the current cluster. The fields `cluster`, `workload` and `expect` then describe
+    /// that cluster, and fault targets given by `broker.id`, `myid` or role refer to it. The choice of current cluster
+    /// has no effect on a run. An unknown `id` changes nothing.
     #[must_use]
     pub fn seen_from(&self, id: ClusterId) -> Self {
         let mut scenario = self.clone();

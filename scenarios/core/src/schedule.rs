@@ -31,7 +31,7 @@ pub struct Timed {
     pub duration: Span,
     /// The fault.
     pub fault: Fault,
-    /// The cluster whose brokers, ZooKeeper servers and roles it names.
+    /// The cluster in which the fault's broker ids, ZooKeeper ids and roles are resolved.
     #[serde(default)]
     pub cluster: ClusterId,
 }
@@ -45,11 +45,11 @@ pub struct Planned {
     pub at: Span,
     /// Duration; [`FOREVER`] for a permanent fault.
     pub duration: Span,
-    /// The fault. If `choice` is set, this is one of the possible outcomes.
+    /// The fault. If `choice` is set, this is a placeholder: one of the faults that the seed may choose.
     pub fault: Fault,
     /// The part that the seed decides.
     pub choice: Option<Choice>,
-    /// The cluster whose brokers, ZooKeeper servers and roles it names.
+    /// The cluster in which the fault's broker ids, ZooKeeper ids and roles are resolved.
     #[serde(default)]
     pub cluster: ClusterId,
 }
@@ -60,7 +60,7 @@ impl Planned {
         Self { name: None, at, duration, fault, choice: None, cluster: ClusterId::default() }
     }
 
-    /// Creates a fault that begins `at` after the warm-up and is never undone.
+    /// Creates a fault that is never undone. `at` is its start time, relative to the end of the warm-up.
     pub fn permanent(at: Span, fault: Fault) -> Self {
         Self::new(at, FOREVER, fault)
     }

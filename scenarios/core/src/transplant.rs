@@ -225,7 +225,7 @@ mod tests {
         assert!(one_site.topology.sites.len() == 1);
         let error = one_site.under_faults_of(&scenario("one-way-wan-cut")).unwrap_err();
         assert!(error.contains("it has 2 sites, and this cluster has 1"), "{error}");
-        // The donor kills four brokers, but this cluster has three.
+        // `kill-everything` kills four brokers, but this cluster has three.
         let (moved, remarks) = one_site.under_faults_of(&scenario("kill-everything")).unwrap();
         let text = moved.to_yaml();
         assert_eq!(Scenario::parse("moved.yaml", &text).as_ref(), Ok(&moved), "{text}");

@@ -1,5 +1,5 @@
-//! Numbers with units in scenario files. A bare number is an error wherever a unit is expected, since tc itself has
-//! changed what one means.
+//! Numbers with units in scenario files. A bare number is an error wherever a unit is expected: even tc has changed the
+//! default unit between its versions.
 
 use std::fmt;
 
@@ -113,7 +113,7 @@ pub fn parse_span(text: &str) -> Option<Span> {
     }
 }
 
-/// Returns what to expect instead of `text`, which is not a valid duration.
+/// Returns the expected format, for the error message about the invalid duration `text`.
 pub fn expected_span(text: &str) -> &'static str {
     let number = text.trim_end_matches(char::is_alphabetic);
     let is_span = |digits: &str| parse_span(&format!("{digits}{}", &text[number.len()..])).is_some();

@@ -78,9 +78,10 @@ pub fn cut(topology: &Topology, site: Option<SiteId>) -> Option<Fault> {
 }
 
 impl Scenario {
-    /// Replaces the scenario's explicit and random faults with `fault`, which starts at [`CUT_AT`] and lasts `length`.
-    /// The fault phase ends with it, or [`PERMANENT_PHASE`] after its start if `length` is [`FOREVER`]. Expectations
-    /// that belong to the replaced faults are [dropped](Scenario::drop_schedule_expectations).
+    /// Replaces the scenario's explicit and random faults with `fault`, which starts at [`CUT_AT`] and has the duration
+    /// `length`. The fault phase ends when the fault ends. If `length` is [`FOREVER`], the phase ends
+    /// [`PERMANENT_PHASE`] after the fault starts. Expectations that belong to the replaced faults are
+    /// [dropped](Scenario::drop_schedule_expectations).
     #[must_use]
     pub fn only(&self, name: &str, fault: Fault, length: Span) -> Self {
         let mut scenario = self.only_all(vec![fault], length);
@@ -88,7 +89,7 @@ impl Scenario {
         scenario
     }
 
-    /// Returns the same as [`Scenario::only`] for several simultaneous faults without names.
+    /// Like [`Scenario::only`], for several simultaneous faults without names.
     #[must_use]
     pub fn only_all(&self, faults: Vec<Fault>, length: Span) -> Self {
         let mut scenario = self.clone();

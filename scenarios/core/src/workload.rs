@@ -36,10 +36,11 @@ pub struct Workload {
     pub admin: HostId,
     /// Producers. Each writes an equal share of `records_per_second`, to all partitions.
     pub producers: Vec<ClientGroup<ProducerConfig>>,
-    /// Consumers. Those in an entry without a group divide the partitions statically. Members of a consumer group,
-    /// which may span several entries, divide them by rebalancing. Each such entry and each group reads all partitions.
+    /// Consumers. Every entry without a consumer group reads all partitions, and divides them statically among its
+    /// consumers. Every consumer group also reads all partitions, and divides them by rebalancing. A group may span
+    /// several entries.
     pub consumers: Vec<ClientGroup<ConsumerConfig>>,
-    /// ZooKeeper client applications. Each has a session, owns an ephemeral node and keeps creating new nodes.
+    /// ZooKeeper client applications. Each has a session, holds an ephemeral znode and keeps creating more znodes.
     pub sessions: Vec<ClientGroup<SessionConfig>>,
 }
 
@@ -48,8 +49,8 @@ pub struct Workload {
 pub struct SessionConfig {
     /// The servers of its connect string, in the order written.
     pub servers: Vec<Sid>,
-    /// Whether its first handle shuffles the servers, as the Java client does, or tries them in order. Later handles
-    /// always shuffle.
+    /// Whether the client's first ZooKeeper handle shuffles the servers, as the Java client does, or tries them in
+    /// order. Later handles always shuffle.
     pub shuffle: bool,
     /// Requested session timeout.
     pub session_timeout: Span,

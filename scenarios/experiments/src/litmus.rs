@@ -257,7 +257,7 @@ fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usiz
             let is_strange =
                 |key: &&&str| NETWORK_KEYWORDS.iter().any(|word| key.contains(word)) && !known.contains(key);
             for key in declared.iter().filter(is_strange) {
-                // `NETWORK_JITTER` is `JITTER`.
+                // Suggest a known variable with the same suffix, such as `JITTER` for `NETWORK_JITTER`.
                 let meant = known.iter().find(|other| key.ends_with(*other) || other.ends_with(*key));
                 let meant = meant
                     .map_or_else(|| hint(key, known.iter().copied()), |other| format!("; did you mean `{other}`?"));

@@ -89,8 +89,8 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
     for planned in &mut scenario.faults {
         planned.cluster = scenario.cluster_id;
     }
-    // The experiment's hypothesis replaces the health checks. Its checks come first, since a journal finds them by
-    // position.
+    // The experiment's hypothesis replaces the scenario's health checks. The experiment's checks come first in the
+    // list, since a Chaos Toolkit journal refers to them by index.
     (scenario.expect.steady_state, scenario.expect.at_end) = (Vec::new(), Vec::new());
     let own_checks = std::mem::take(&mut scenario.expect.checks);
     for assertion in &experiment.wishes {
@@ -144,7 +144,7 @@ fn describe_step(step: &Step, faults: &[&Planned], scenario: &Scenario) -> Optio
     Some(Line { line: step.line, text, is_taken: step.verdict == Verdict::Taken })
 }
 
-/// Resolves a hit to one fault per process or host.
+/// Resolves an imported fault to one scheduled fault per process or host.
 fn planned(hit: &Hit, resolver: &TargetResolver<'_>, end: Span) -> Result<Vec<Planned>, Question> {
     let until = hit.until.unwrap_or(end).max(hit.at);
     // A 100% packet loss is a cut.
@@ -154,7 +154,7 @@ fn planned(hit: &Hit, resolver: &TargetResolver<'_>, end: Span) -> Result<Vec<Pl
     };
     let length = until - hit.at;
     let (fault, length) = match fault {
-        // A restart before the end of the grace period shortens it.
+        // The grace period cannot outlast the fault, which ends when the process is restarted.
         Fault::Stop { process, grace } if length > Span::ZERO => {
             (Fault::Stop { process, grace: grace.min(length) }, length)
         }
@@ -199,7 +199,8 @@ fn planned(hit: &Hit, resolver: &TargetResolver<'_>, end: Span) -> Result<Vec<Pl
             to.clone_from(&from);
         }
     }
-    // The seed selects only one end. The other end takes the last candidates.
+    // Only one end of a route can be chosen at random. If both ends are random, use the last candidates as the
+    // receivers.
     if let (Some(_), Some(other)) = (any(hit.whom.pick, &from), any(hit.toward.pick, &to)) {
         to.drain(..to.len() - other.count as usize);
         if from.iter().any(|place| !to.contains(place)) {
@@ -228,7 +229,7 @@ fn names(hit: &Hit, resolver: &TargetResolver<'_>, one: &Planned) -> Result<Vec<
     Ok(faults)
 }
 
-/// Truncates the candidates for picks that take the first ones.
+/// Truncates the candidates if `pick` selects the first ones rather than random ones.
 fn leading<T>(pick: Pick, mut of: Vec<T>) -> Vec<T> {
     match pick {
         Pick::First(count) => of.truncate(count.max(1) as usize),
@@ -275,7 +276,7 @@ fn joined(faults: Vec<(&Hit, Planned)>) -> Vec<(&Hit, Planned)> {
     all
 }
 
-/// Merges the hits on a target's outgoing and incoming traffic, so that a random target is selected only once.
+/// Merges the faults on a target's outgoing and incoming traffic, so that a random target is selected only once.
 fn both_ways(hits: &[Hit]) -> Vec<Hit> {
     let mut all: Vec<Hit> = Vec::new();
     for hit in hits {

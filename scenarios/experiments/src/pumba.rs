@@ -51,7 +51,8 @@ fn typed(words: &[String]) -> Result<Typed<'_>, (Severity, String)> {
             let name = name.trim_start_matches('-');
             let (name, value) = match name.split_once('=') {
                 Some((name, value)) => (name, value.to_owned()),
-                // After the impairment, short flags belong to it: `delay -j 10`, `rate -r 1mbit`.
+                // After the impairment's name, short flags belong to the impairment and take a value: `delay -j 10`,
+                // `rate -r 1mbit`.
                 None if SWITCHES.contains(&name) && (name.len() > 1 || typed.shape.is_empty()) => (name, String::new()),
                 None => (name, words.next().cloned().unwrap_or_default()),
             };
@@ -98,7 +99,7 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, (Severity, String)> {
     if names.is_empty() {
         return Err((Severity::Error, "no container is specified; use `re2:.*` for all".to_owned()));
     }
-    // A pattern matches the names that contain its literal characters.
+    // Approximate a regular expression by its literal characters.
     let plain = |name: &&str| match name.strip_prefix("re2:") {
         Some(pattern) => pattern.chars().filter(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_')).collect(),
         None => (*name).to_owned(),

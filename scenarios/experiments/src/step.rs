@@ -8,7 +8,7 @@ use faultline_types::time::Span;
 
 use super::expected::ImportedAssertion;
 
-/// Maximum number of steps on one line to compare. A single-line file has thousands.
+/// Maximum number of steps on one line that are compared for duplicates. A file on a single line can have thousands.
 const MAX_STEPS_PER_LINE: usize = 100;
 
 /// Reason for skipping a line on a branch that is not taken.
@@ -209,7 +209,7 @@ impl Experiment {
         }
         self.steps = steps;
         self.hits.sort_by_key(|hit| (hit.at, hit.line));
-        // A hit without a step of its own is attributed to the first step on its line.
+        // A fault without a step of its own is attributed to the first step on its line.
         let with_words = self.steps.iter().filter(|step| !step.words.is_empty());
         let reported: BTreeSet<(usize, &str)> = with_words.map(|step| (step.line, step.words.as_str())).collect();
         for hit in &mut self.hits {
@@ -224,8 +224,8 @@ impl Experiment {
 }
 
 impl PartialOrd for Verdict {
-    /// Orders verdicts for merging. A line that was skipped once is not reported as imported, unless it was merely not
-    /// reached.
+    /// Orders verdicts for merging the steps of one line. "Skipped" takes precedence over "imported", unless the line
+    /// was skipped only because it was not reached.
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
         let rank = |verdict: &Self| match verdict {
             Self::Aside => 0,

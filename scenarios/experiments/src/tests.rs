@@ -1,4 +1,4 @@
-//! Tests for importing experiments of other tools, one for each entry of `experiments.txt`.
+//! Tests for importing experiments of other tools, one for each entry of `examples.txt`.
 
 use faultline_scenario::library;
 use faultline_scenario::scenario::Scenario;

@@ -1,8 +1,8 @@
 //! Tracks which faults are active at each moment of an experiment, and which line started them.
 //!
-//! Commands change the state of a device, a packet filter or a process. After each command, the reader sets the effects
-//! that the state now has: new effects start and missing ones end. So it does not matter which of several possible
-//! commands undoes a fault.
+//! A *state* is something that commands change, such as a network device, a packet filter or a process. After each
+//! command, the importer sets the complete list of effects that the state now has. New effects start, and effects that
+//! are no longer listed end. It therefore does not matter which command undoes a fault.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -81,7 +81,7 @@ impl Timeline {
         }
     }
 
-    /// Makes the current effects of `state` expire `at` a time, unless the experiment ends them earlier.
+    /// Makes the current effects of `state` expire at the time `at`, unless the experiment ends them earlier.
     pub(super) fn ends(&mut self, state: &str, at: Span) {
         self.ends.insert(state.to_owned(), at);
     }
@@ -98,7 +98,7 @@ impl Timeline {
 
     /// Whether the fault would have no effect if it ended now.
     fn has_no_effect_yet(&self, hit: &Hit) -> bool {
-        // Taking an interface down and straight up again reconfigures it.
+        // Taking an interface down and immediately up again only reconfigures it, so no wait is assumed.
         hit.at == self.now && !is_momentary(&hit.fault) && !matches!(hit.fault, Fault::LinkDown { .. })
     }
 
@@ -194,13 +194,13 @@ impl Effect {
         for whom in [&mut self.whom, &mut self.toward] {
             let [name] = &whom.names[..] else { continue };
             if let Some(rest) = name.strip_prefix(ONE_OF) {
-                // Without a name, it selects one of all.
+                // An empty name selects one of all processes.
                 let names = rest.split('|').filter(|name| !name.is_empty()).map(str::to_owned);
                 (whom.names, whom.pick) = (names.collect(), Pick::Some(1));
             } else if let Some(rest) = name.strip_prefix(FIRST_OF) {
                 (whom.names, whom.pick) = (vec![rest.to_owned()], Pick::First(1));
             } else if whom.pick == Pick::All && !name.starts_with('$') && name.contains('$') && !name.contains('=') {
-                // `kafka$ID`: the target is only known at run time.
+                // A name such as `kafka$ID` is only known at run time, so pick one match at random.
                 whom.pick = Pick::Some(1);
             }
         }

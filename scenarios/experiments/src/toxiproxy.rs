@@ -17,7 +17,8 @@ use super::{Given, Problem, ports};
 
 const TYPES: &[&str] = &["latency", "bandwidth", "slow_close", "timeout", "reset_peer", "slicer", "limit_data"];
 
-/// Returns the server behind a proxy: its own name, or its upstream host if only that looks like a server.
+/// Returns the name of the server behind a proxy. That is the proxy's name, or the upstream host if only the host looks
+/// like a server.
 pub(super) fn server(proxy: &str, upstream: &str) -> String {
     let (host, _) = upstream.rsplit_once(':').unwrap_or((upstream, ""));
     if !is_server_name(proxy) && is_server_name(host) { host.to_owned() } else { proxy.to_owned() }
@@ -108,7 +109,7 @@ pub(super) fn command(words: &[String]) -> Result<Command, (Severity, String)> {
         "toggle" => Ok(Command::Toggle(operands.next().unwrap_or_default().to_owned())),
         "toxic" | "t" => {
             let verb = operands.next().unwrap_or_default();
-            // `-d` and `-u` take no value, so the word after them is the proxy.
+            // `-d` and `-u` take no value, so a word that was parsed as their value is the proxy's name.
             let swallowed = get(&["d", "downstream", "u", "upstream"]).filter(|word| !word.is_empty());
             let proxy = operands.next().or(swallowed).unwrap_or_default();
             let upstream = flags.contains_key("u") || flags.contains_key("upstream");

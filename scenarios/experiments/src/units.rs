@@ -47,7 +47,8 @@ pub(super) fn fraction(text: &str) -> Option<Share> {
     (all_digits && (whole == 0 || (whole == 1 && ppm == 0))).then(|| Share::from_ppm(whole * 1_000_000 + ppm))
 }
 
-/// Parses a rate in tc's format to bits per second. The second value is whether the unit was `bps`, which is bytes.
+/// Parses a rate in tc's format to bits per second. The second value is whether the unit was `bps`, which tc reads as
+/// bytes per second.
 pub(super) fn tc_rate(text: &str) -> Option<(u64, bool)> {
     let lower = text.to_ascii_lowercase();
     let split = lower.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(lower.len());

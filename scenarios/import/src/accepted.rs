@@ -1,4 +1,4 @@
-//! Values that Kafka and ZooKeeper accept and the models' option tables do not.
+//! Values that Kafka and ZooKeeper accept but the models' option tables reject.
 
 use faultline_scenario::NotSimulated;
 use faultline_types::options::OptionError;
@@ -46,7 +46,8 @@ pub(super) fn set(
         findings.unsimulated(place, NotSimulated::new(key, "custom replica selector"));
         return Ok(());
     }
-    // People write the largest number of the type for "never". The models bound durations at an hour or more.
+    // Operators write the type's maximum for "never". The models limit durations (to an hour or more), so use the
+    // largest value that they accept.
     let largest = if LONG.contains(&key) { i64::MAX } else { i32::MAX.into() };
     let is_duration = key.ends_with(".ms") || key.ends_with(".seconds");
     let Some(mut refused) = value.parse::<i64>().ok().filter(|number| is_duration && (2..=largest).contains(number))

@@ -65,27 +65,28 @@ const EARLIER: &[&str] = &["0.8", "0.9", "0.10.0", "0.10.1"];
 const EARLIEST: &str = "0.10.2";
 
 impl BrokerFile {
-    /// Parses `source`, using the defaults of `version`, or else those of the file's `inter.broker.protocol.version`.
+    /// Parses `source` with the defaults of `version`. Without a version, the defaults follow from the file's
+    /// `inter.broker.protocol.version`.
     pub(super) fn read(source: Source, version: Option<Version<KafkaRelease>>, findings: &mut Findings) -> Self {
         let mut config = defaults(&source, version, findings);
         let in_kraft = kraft::is_kraft(&source);
         for property in source.options().filter(|property| !(in_kraft && kraft::reads(&property.key))) {
             let (place, key, value) = (source.place(&property.key), &*property.key, &*property.value);
             if in_kraft && key == PROTOCOL {
-                // `metadata.version` replaces it, so any version is accepted (KIP-778).
+                // In KRaft mode `metadata.version` replaces this property, so any value is accepted (KIP-778).
                 findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), (key, value), []);
             } else {
                 apply(place, key, value, &mut config, findings);
             }
         }
-        // Kafka 4.2 made this a list that must not have empty entries (KIP-1161).
+        // Since Kafka 4.2, this property is a list that must not have empty entries (KIP-1161).
         let is_strict = source.release.as_ref().is_some_and(|named| release::is_since(named.release, "4.2.0"));
         if is_strict
             && source.value("log.dirs").is_some_and(|paths| paths.split(',').any(|path| path.trim().is_empty()))
         {
             findings.would_not_start(source.place("log.dirs"), "`log.dirs` has an empty entry".to_owned());
         }
-        // `log.dir` is a list too. The name of a single directory makes no difference.
+        // `log.dir` may also be a list. A single directory is ignored, since its name makes no difference.
         if let (None, Some(paths)) = (source.option("log.dirs"), source.value("log.dir").filter(|it| it.contains(',')))
         {
             apply(source.place("log.dir"), "log.dirs", paths, &mut config, findings);
@@ -100,8 +101,9 @@ impl BrokerFile {
         Self { source, config, id, endpoint, connect }
     }
 
-    /// The number of brokers that topics need. `min.insync.replicas` implies as many, unless the deployment gives the
-    /// number of brokers and the release works with fewer.
+    /// Returns the number of brokers that topics need: the larger of the default replication factor and
+    /// `min.insync.replicas`. The latter is ignored if the deployment fixes the number of brokers and the release caps
+    /// it at the replication factor.
     pub(super) fn brokers_needed(&self) -> u32 {
         let least =
             if self.source.caps_min_isr && self.source.is_counted { 1 } else { self.config.min_insync_replicas };
@@ -149,8 +151,8 @@ impl BrokerFile {
     }
 }
 
-/// Returns the defaults for the file's Kafka version. A cluster that sets an old inter-broker protocol and no timeouts
-/// runs, or used to run, the matching version.
+/// Returns the defaults for the file's Kafka version. If the file sets an old inter-broker protocol and no timeouts,
+/// the cluster is assumed to run (or to have run) the matching version.
 fn defaults(source: &Source, version: Option<Version<KafkaRelease>>, findings: &mut Findings) -> BrokerConfig {
     if let Some(version) = version {
         return version.release().map_or_else(BrokerConfig::default, KafkaRelease::broker);

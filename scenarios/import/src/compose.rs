@@ -142,7 +142,7 @@ impl<'a> Reader<'a, '_> {
         scripts.iter().for_each(|script| command.extend(["\n", script]));
         command::assign(&mut environment, &command, line);
         let replicas = replicas.and_then(|count| count.parse().ok()).unwrap_or(1);
-        // A fixed id rules out a second replica.
+        // A service with a literal broker or node id cannot have a second replica.
         let is_id = |name: &str| name.ends_with("BROKER_ID") || name.ends_with("NODE_ID");
         let has_id = environment.iter().any(|(name, value, _)| is_id(name) && value.trim().parse::<u16>().is_ok());
         let mut container = Container {

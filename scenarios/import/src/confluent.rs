@@ -51,7 +51,8 @@ struct Part<'a> {
 /// Returns the clusters of all resources.
 pub(super) fn read(documents: &[Document<'_>], fields: &Fields, findings: &mut Findings) -> Vec<Group> {
     let parts = documents.iter().filter(|document| is_its(&document.node));
-    // A quorum that no `Kafka` uses is reported as a whole, so nothing may count as read yet.
+    // Read with throwaway records. A quorum that no `Kafka` resource uses is reported as a whole, so its fields must
+    // not be marked as read yet.
     let (kafkas, quorums): (Vec<Part<'_>>, Vec<_>) = parts
         .map(|document| Part::read(document, &Fields::default(), &mut Findings::default()))
         .partition(|part| part.kind == KAFKA);
@@ -114,7 +115,8 @@ impl<'a> Part<'a> {
         Self { place, node, kind, name, namespace: resources::namespace(node), pods, peers }
     }
 
-    /// Whether two resources can be parts of one quorum. Default ids collide, so distinct ones are deliberate.
+    /// Whether two resources can be parts of one quorum. Default ids would collide, so distinct ids suggest that the
+    /// resources belong together.
     fn can_join(&self, other: &Self) -> bool {
         let has = |id: usize| other.pods.iter().any(|(own, _)| *own == id);
         let is_listed = self.peers.is_empty() || self.peers.iter().any(|(id, _)| has(*id));
@@ -146,7 +148,7 @@ impl<'a> Part<'a> {
         fields.items(self.node, &["spec", "configOverrides", "server"]).iter().filter_map(option).collect()
     }
 
-    /// Returns the scheduling constraints, and whether brokers have their site as their rack.
+    /// Returns the scheduling constraints, and whether brokers use their site as `broker.rack`.
     fn constraints(&self, fields: &Fields) -> (Constraints, bool) {
         fields.take(self.node, &["spec", "oneReplicaPerNode"]);
         let pod = fields.enter(self.node, &["spec", "podTemplate"]);
@@ -206,7 +208,8 @@ fn regions(parts: &[Part<'_>]) -> Option<Vec<String>> {
     parts.iter().any(is_repeated).then(|| parts.iter().map(region).collect())
 }
 
-/// Builds one cluster. `qualifies` adds the namespace to host names, since pods of other clusters have the same names.
+/// Builds one cluster. If `qualifies` is set, host names include the namespace, to distinguish them from pods of the
+/// same name in other clusters.
 fn cluster(mut parts: Vec<Part<'_>>, qualifies: bool, fields: &Fields, findings: &mut Findings) -> Group {
     add_missing_voters(&mut parts, findings);
     let regions = regions(&parts);

@@ -219,14 +219,15 @@ pub(super) fn sources(
             for (ordinal, name) in container.machines().into_iter().enumerate() {
                 let (machine, site) = (Some(name).filter(|_| !container.on_host), sites[ordinal].clone());
                 let mut source = Source { machine, site, ..source.clone() };
-                // A script can only read the rack from the node on which the pod runs.
+                // If the rack is a placeholder, assume that a script reads it from the Kubernetes node on which the pod
+                // runs.
                 if source.option("broker.rack").is_some_and(|rack| has_placeholder(&rack.value)) {
                     source.set_rack_to_site();
                 }
                 if matches!(container.replicas, Replicas::Ordinals(_)) {
                     // An image may use its own keyword for the pod's ordinal.
                     let is_word = |value: &str| !value.contains(|c: char| c.is_ascii_digit());
-                    // Or it may replace the id in a file that all of its pods share.
+                    // A custom image may also replace the id in a file that all of its pods share.
                     let is_replaced = matches!(container.replicas, Replicas::Ordinals(2..))
                         && container.image.is_own()
                         && container.mounted.is_some();
@@ -442,7 +443,7 @@ impl Container {
         self.environment.iter().any(|(name, ..)| names.contains(&name.as_str()))
     }
 
-    /// Whether the container uses the image only for its tools: it replaces the default program and has no listeners.
+    /// Whether the container uses the image only for its tools: it overrides the default program and has no listeners.
     pub(super) fn is_tool(&self) -> bool {
         let listens = |(name, value, _): &(String, String, usize)| {
             // The images refuse to start without this variable, but accept any value.
@@ -524,8 +525,8 @@ impl Container {
         self.is_named_broker() && names.iter().any(|name| variable.ends_with(name))
     }
 
-    /// Whether it is a companion program. Those may also connect to ZooKeeper, but only a broker has an id or
-    /// listeners.
+    /// Whether the container is a companion program. Companions may also connect to ZooKeeper, but only a broker has an
+    /// id or listeners.
     fn is_kafka_companion(&self) -> bool {
         let is_broker_variable = |(name, ..): &(String, String, usize)| {
             let option = name.trim_start_matches("KAFKA_").trim_start_matches("CFG_");
@@ -655,7 +656,7 @@ impl Container {
         }
         let named = || self.environment.iter().find(|(name, ..)| name.eq_ignore_ascii_case("KAFKA_VERSION"));
         let (tagged, named) = (self.image.kafka(), named().and_then(|(_, version, _)| Named::parse(version)));
-        // A custom image's tag may be a build number.
+        // For a custom image, prefer the version in the variables, since the tag may be a build number.
         let release = if self.image.is_own() { named.or(tagged) } else { tagged.or(named) };
         Source { release, known: self.known(), ..self.source(properties, aliases) }
     }
@@ -692,7 +693,7 @@ impl Container {
         add(&["node.id", "broker.id"], &|_| id.to_owned());
         add(&["controller.quorum.voters", "controller.quorum.bootstrap.servers"], &|known| {
             if self.is_own_kraft() {
-                // Its start script lists all pods.
+                // The image's start script lists all pods as voters.
                 return "${VOTERS}".to_owned();
             }
             let id = known.iter().find(|property| matches!(property.key.as_str(), "node.id" | "broker.id"));

@@ -68,7 +68,8 @@ impl Other {
             findings.assume(place, format!("skipping `{}`: no file specifies what it replicates", self.name));
             return None;
         };
-        // Workers that specify only their own cluster may be at either end of the flow.
+        // Workers that specify only their own cluster may be at either end of the flow. Reverse the flow if that
+        // cluster's name suggests a source.
         let is_origin = |part: usize| ORIGINS.contains(&parts[part].0.as_str());
         let is_turned = self.from.is_empty() && is_origin(to) && !is_origin(from);
         let (from, to) = if is_turned { (to, from) } else { (from, to) };
@@ -153,7 +154,7 @@ fn answers(broker: &Source, server: &str) -> bool {
     }
     let host = endpoint.host.as_str();
     let is_pod = |machine: &str| {
-        // A service has the same name as its StatefulSet.
+        // A Kubernetes Service usually has the same name as its StatefulSet, whose pods are called `NAME-ORDINAL`.
         let number =
             machine.strip_prefix(host.split('.').next().unwrap_or_default()).and_then(|rest| rest.strip_prefix('-'));
         number.is_some_and(|number| !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit()))

@@ -61,7 +61,8 @@ impl Directory {
         directory
     }
 
-    /// Matches unknown entries to the servers that no entry refers to, either one to one or one entry to all.
+    /// Matches the unknown entries to the servers that no entry refers to: either one entry per server, or a single
+    /// entry for all servers.
     fn match_unknown_entries(
         &mut self,
         unmatched: &[Endpoint],
@@ -207,7 +208,8 @@ fn list_servers(endpoints: &[Endpoint], place: Place<'_>, zoo: &mut ZooCfg, find
     } else if zoo.servers.len() > 1 {
         let servers = zoo.servers.len();
         let text = if zoo.files > 1 {
-            // In reality they would not: brokers that connect to different servers would not see each other.
+            // Warn that real servers without `server.N` lines form no ensemble, so brokers on different servers would
+            // not see each other.
             format!(
                 "the {servers} ZooKeeper servers form an ensemble; without `server.N` lines, each would really \
                  run standalone and split the cluster"

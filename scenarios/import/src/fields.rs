@@ -16,7 +16,7 @@ const DEFAULT_REPLICAS: usize = 3;
 pub(super) const EPHEMERAL: &str = "a replaced pod loses its data, whereas simulated disks survive restarts";
 
 /// Fields that cannot change a run: sizing, security, monitoring, client access and add-ons. They are listed with the
-/// ignored properties. A field that is missing here is reported prominently, which is the safe side.
+/// ignored properties. Any other unread field is reported prominently, so an omission here is harmless.
 const HARMLESS: &str = "\
     metadata labels annotations podLabels podAnnotations commonLabels commonAnnotations tags description nameOverride \
     resources resourcesPreset jvmOptions jvm heapOpts heapOptions heapSize tolerations priorityClassName \
@@ -55,7 +55,7 @@ impl Fields {
         Self { has_inert_sections: true, ..Self::default() }
     }
 
-    /// Returns the node at `path` without claiming to understand its content.
+    /// Returns the node at `path` without marking its children as understood.
     pub(super) fn enter<'n>(&self, node: &'n Node, path: &[&str]) -> Option<&'n Node> {
         self.marks.borrow_mut().entry(node).or_insert(Mark::Entered);
         match path.split_first() {
@@ -69,7 +69,7 @@ impl Fields {
         self.enter(node, path).inspect(|node| self.mark(node, Mark::Read))
     }
 
-    /// Parses the scalar at `path`. It counts as understood only if `parse` accepts it.
+    /// Parses the scalar at `path`, and marks it as understood if `parse` accepts it.
     pub(super) fn parsed<'n, T>(
         &self,
         node: &'n Node,
@@ -95,7 +95,7 @@ impl Fields {
         self.parsed(node, path, |text| text.trim().parse::<u32>().ok()).map(|number| number as usize)
     }
 
-    /// Returns the items of the list at `path`, none of which counts as understood yet.
+    /// Returns the items of the list at `path` without marking them as understood.
     pub(super) fn items<'n>(&self, node: &'n Node, path: &[&str]) -> &'n [Node] {
         self.enter(node, path).map_or(&[], Node::items)
     }

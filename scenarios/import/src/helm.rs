@@ -41,7 +41,7 @@ const OPTIONS: &[(&str, &str)] = &[
 /// Values that only a Kafka chart has.
 const KAFKA_ONLY_VALUES: &[&str] =
     &["defaultReplicationFactor", "offsetsTopicReplicationFactor", "externalZookeeper", "kraft", "minBrokerId"];
-/// Values of which a Kafka chart has several and other charts at most one.
+/// Keys that are typical of a Kafka chart. A Kafka chart's values have several of them, and other charts at most one.
 const TYPICAL_VALUES: &[&str] = &[
     "replicaCount",
     "zookeeper",
@@ -160,7 +160,7 @@ pub(super) fn read(Document { file, node }: &Document<'_>, beside: Beside<'_>, f
     if std::ptr::eq(values, node) {
         fields.report(file, node, "", findings);
     } else {
-        // The other values are those of other charts.
+        // Report only the Kafka and ZooKeeper sections. The remaining values belong to other charts.
         let is_ours = |child: &Node| std::ptr::eq(child, values) || zookeeper.is_some_and(|it| std::ptr::eq(child, it));
         for (key, child) in node.entries().iter().filter(|(_, child)| is_ours(child)) {
             fields.report(file, child, &key.name, findings);
@@ -203,7 +203,8 @@ impl<'a> Reader<'a> {
         listed(self.fields.take(self.values, &["externalZookeeper", "servers"]))
     }
 
-    /// Returns the number of pods in the first of `keys` that is set. The chart's default is reported.
+    /// Returns the number of pods from the first of `keys` that is set. If none is set, uses the chart's default and
+    /// reports that assumption.
     fn count(&self, section: Option<&Node>, keys: &[&str], usual: usize, what: &str, findings: &mut Findings) -> usize {
         let given = keys.iter().find_map(|key| self.fields.replicas(self.place.file, section?, key, findings));
         given.unwrap_or_else(|| {
@@ -212,7 +213,8 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Returns the one set of a chart without sections, still without pods.
+    /// Returns the only StatefulSet of a chart that has no `controller` and `broker` sections. Its pods are not filled
+    /// in yet.
     fn unsectioned(&self) -> Pods<'a> {
         let first_id = self.fields.number(self.values, &["minBrokerId"]).unwrap_or(0);
         Pods {
@@ -225,7 +227,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Returns the set of the section `broker`.
+    /// Returns the StatefulSet that the `broker` section describes.
     fn brokers(&self, findings: &mut Findings) -> Pods<'a> {
         let section = self.values.get("broker");
         let count = section.and_then(|it| self.fields.replicas(self.place.file, it, "replicaCount", findings));
@@ -234,7 +236,7 @@ impl<'a> Reader<'a> {
         Pods { name, section, count: count.unwrap_or(0), first_id, is_broker: true, is_voter: false }
     }
 
-    /// Returns the properties of a set's nodes. Later entries override earlier ones.
+    /// Returns the properties of a StatefulSet's nodes. Later entries override earlier ones.
     fn options(&self, pods: &Pods<'_>) -> Vec<Property> {
         let (fields, mut all) = (self.fields, Vec::new());
         let named = if self.major.is_some_and(|major| major >= SECTIONS) { &[] } else { OPTIONS };
@@ -358,8 +360,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Returns brokers with the ZooKeeper servers that the chart starts or the values name. `usual` is the chart's
-    /// default size of the ensemble, which is also its default replication factor for internal topics.
+    /// Returns a ZooKeeper-mode cluster, with the servers that the chart starts or that the values refer to. `usual` is
+    /// the chart's default ensemble size, which is also its default replication factor for internal topics.
     fn with_zookeeper(
         &self,
         brokers: Pods<'a>,
@@ -397,7 +399,7 @@ impl<'a> Reader<'a> {
             machine: format!("{}-{index}", all[1].name),
             site: site.clone(),
         };
-        // Bitnami's chart is the one with a single server.
+        // `initLimit` and `syncLimit` depend on the chart. Only Bitnami's chart defaults to a single server.
         let limits = if usual == 1 { [10, 5] } else { [5, 2] };
         managed::with_zookeeper(members, sites[1].iter().enumerate().map(server).collect(), settings, limits)
     }

@@ -12,7 +12,7 @@ pub(super) const KRAFT_BY_DEFAULT: u32 = 22;
 pub(super) const SECTIONS: u32 = 24;
 /// First major version without ZooKeeper.
 pub(super) const KRAFT_ONLY: u32 = 32;
-/// The Kafka release that the chart runs from each major version on.
+/// Major versions of the chart, each with the Kafka release that it runs. An entry applies until the next one.
 const RELEASES: [(u32, &str); 7] =
     [(21, "3.4"), (23, "3.5"), (26, "3.6"), (28, "3.7"), (30, "3.8"), (31, "3.9"), (KRAFT_ONLY, "4.0")];
 

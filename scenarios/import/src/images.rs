@@ -163,7 +163,7 @@ impl Image {
             "cp-zookeeper" => &[("initLimit", "10"), ("syncLimit", "5")],
             // The file that Kafka ships sets no limits.
             program if program.contains("kafka") => &[],
-            // The official image has no owner.
+            // The official `zookeeper` image, which has no owner in its name, uses the defaults of the last arm.
             _ if self.0.is_empty() || self.0.contains('/') && !self.is_of("library") => {
                 &[("tickTime", "2000"), ("initLimit", "10"), ("syncLimit", "5")]
             }

@@ -293,8 +293,8 @@ fn unmarked(filled: &str) -> (String, Vec<usize>) {
     (text, numbers)
 }
 
-/// Rewrites a line that cannot be evaluated. It is kept verbatim or, if it opens or closes a block, loses its
-/// expression.
+/// Rewrites a line that cannot be evaluated. If the line opens or closes a block, its expression is removed. Otherwise
+/// it is kept verbatim.
 fn without_unknowns(line: &str) -> Option<String> {
     if line.contains("{% raw %}") {
         return None;

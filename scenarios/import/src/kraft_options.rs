@@ -62,7 +62,7 @@ pub(super) fn read(files: &[BrokerFile], release: KraftRelease, findings: &mut F
     let brokers: Vec<_> = nodes.iter().filter(|node| roles(&node.file.source).0).collect();
     let controllers: Vec<_> = nodes.iter().filter(|node| roles(&node.file.source).1).collect();
     let defaults = NodeOptions { broker: release.broker(), quorum: QuorumConfig::default() };
-    // Brokers may differ in their other options.
+    // Only KRaft options must be the same on all brokers; other options may differ.
     let is_kraft_only = |option: &str| QuorumConfig::table().iter().any(|it| it.name == option);
     let of_brokers = merged(&brokers, &defaults, findings, |option| {
         is_kraft_only(option) && (controllers.is_empty() || release.reader(option) != Reader::Controllers)
@@ -89,8 +89,9 @@ pub(super) fn read(files: &[BrokerFile], release: KraftRelease, findings: &mut F
     Options { of_brokers: of_brokers.quorum, of_controllers: Some(of_controllers), misplaced: Misplaced::one_each(all) }
 }
 
-/// Merges the configurations of several nodes, taking each property from the first file that sets it. Reports
-/// differences in properties for which the model has one value for all these nodes (`is_shared`).
+/// Merges the configurations of several nodes, taking each property from the first file that sets it. `is_shared`
+/// selects the properties for which the model has one value for all these nodes. Differences in those properties are
+/// reported.
 fn merged(
     nodes: &[&Node<'_>],
     defaults: &NodeOptions,
@@ -111,7 +112,8 @@ fn merged(
     all
 }
 
-/// Reports the controller options in the brokers' files where no controller's file is given.
+/// Reports that the controllers are assumed to use the options in the brokers' files, since no controller's file is
+/// given.
 fn assume_controllers_alike(
     brokers: &[&Node<'_>],
     defaults: &NodeOptions,
@@ -128,7 +130,8 @@ fn assume_controllers_alike(
     }
 }
 
-/// Reports topic defaults that differ between the kinds of node: which one applies depends on how a topic is created.
+/// Reports topic defaults that differ between brokers and controllers. Which default applies depends on how a topic is
+/// created.
 fn report_topic_defaults(
     files: &[BrokerFile],
     [of_brokers, of_controllers]: [&NodeOptions; 2],

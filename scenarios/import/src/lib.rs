@@ -260,7 +260,7 @@ pub fn is_values_of_known_chart(text: &str) -> bool {
 /// Detects a file's kind from its properties and, for YAML, its name. Returns `None` for unrelated files.
 pub fn kind(file: &str, text: &str) -> Option<Kind> {
     match kind_as_written(file, text) {
-        // A systemd unit that a script writes looks like an inventory.
+        // Try the file as a setup script first: a script that writes a systemd unit looks like an inventory.
         other @ (None | Some(Kind::Client | Kind::Deployment)) => setup::kind(file, text).or(other),
         known => known,
     }
@@ -306,7 +306,7 @@ fn kind_of_options(file: &str, text: &str) -> Option<Kind> {
     } else if has(&["server.", "dataDir", "clientPort", "tickTime"]) {
         Some(Kind::Ensemble)
     } else if file.contains("server.properties") && jinja::is_template(text) {
-        // All of its content may come from includes or variables.
+        // Trust the file name, since a template's properties may all come from includes or variables.
         Some(Kind::Broker)
     } else {
         clients::is_client_file(has).then_some(Kind::Client)
@@ -319,9 +319,11 @@ pub fn dynamic_config_file(zoo_cfg: &str) -> Option<String> {
     properties.into_iter().rev().find(|property| property.key == "dynamicConfigFile").map(|property| property.value)
 }
 
-/// Reads a file by its path; `None` if there is none. A path that ends with `/` selects all YAML files of a directory,
-/// and one that ends with `*.SUFFIX` all files with that suffix. They are returned as one text, in which a line with
-/// [`FILE_MARK`] and the path may precede each.
+/// Reads a file by its path, or returns `None` if it does not exist.
+///
+/// A path that ends with `/` selects all YAML files of a directory, and a path that ends with `*.SUFFIX` selects all
+/// files with that suffix. Several files are returned as one text. Each may be preceded by a line with [`FILE_MARK`]
+/// and its path.
 pub type Beside<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 /// Builds a cluster from parsed configurations of any origin.
@@ -436,7 +438,8 @@ fn add_missing_brokers(
             asked
         }
         None if given == 1 && last.is_template() => {
-            // If no file lists the ensemble, the deployment fills that in too.
+            // If no file lists the ensemble, assume that the deployment fills in the list, as it does the broker's id
+            // or host.
             let is_unknown = zoo.servers.is_empty() && last.connect.is_empty() && !zoo.is_standalone;
             let unknown = if is_unknown { UNKNOWN_SERVERS } else { 1 };
             let servers = zoo.servers.len().max(last.connect.len()).max(unknown);
@@ -492,7 +495,7 @@ fn number(mut files: Vec<BrokerFile>, others: &[i32], findings: &mut Findings) -
             let key = if kraft::is_kraft(&file.source) { "node.id" } else { "broker.id" };
             findings.error(file.source.place(key), format!("`{key}` {id} is also used by {other}"));
         }
-        // Several machines may share one file.
+        // Identify the broker by its machine if that is known, since several machines may share one file.
         taken.push((id, file.source.machine.as_ref().unwrap_or(&file.source.file).clone()));
     }
     for file in &mut files {
@@ -694,7 +697,7 @@ impl Findings {
                 if let Some(what) = NotSimulated::of(key, value) {
                     self.unsimulated(place, what);
                 }
-                // Suggest only likely typos. Most real properties are not simulated and resemble none that is.
+                // Suggest only likely typos. Most unknown properties are real ones that are not simulated.
                 let near = nearest(key, names).filter(|name| strsim::damerau_levenshtein(name, key) <= 2);
                 let (file, option) = (place.file.to_owned(), key.to_owned());
                 self.not_modelled.push(NotModelled {

@@ -1,7 +1,7 @@
 //! Validates a node's listeners as Kafka does (`KafkaConfig.validateValues`, `CoreUtils.listenerListToEndPoints`).
 //!
-//! The model has no listeners, and images and scripts often complete them at start-up. Problems are therefore warnings,
-//! and only certain ones are reported.
+//! The model has no listeners, and images and scripts often complete them at start-up. Problems are therefore only
+//! warnings, and are reported only if they are certain to occur.
 
 use super::address::split_host;
 use super::source::{Source, has_placeholder};
@@ -99,7 +99,7 @@ impl<'a> Node<'a> {
         if node.lacks(LISTENERS) && source.known == Known::Wholly {
             node.listeners = Some(vec![Listener { name: PROTOCOLS[0].to_owned(), host: String::new(), port: 9092 }]);
         }
-        // Before 3.0 these can replace `advertised.listeners`.
+        // Before 3.0, `advertised.host.name` and `advertised.port` can replace `advertised.listeners`.
         if [ADVERTISED, "advertised.host.name", "advertised.port"].iter().all(|key| node.lacks(key)) {
             let own = |(all, others): (&Vec<Listener>, &Vec<String>)| {
                 all.iter().filter(|it| !others.contains(&it.name)).cloned().collect()

@@ -89,7 +89,7 @@ fn uses_local_zookeeper(broker: &BrokerFile) -> bool {
 }
 
 /// Whether the broker is the first to use its endpoint. Kafka rejects duplicate endpoints, so the deployment must be
-/// changing the others.
+/// overriding the endpoint of the later brokers.
 fn has_own_endpoint(broker: &BrokerFile, brokers: &[BrokerFile]) -> bool {
     let first = brokers.iter().find(|other| other.endpoint == broker.endpoint);
     first.is_some_and(|first| first.config.broker_id == broker.config.broker_id)

@@ -138,7 +138,7 @@ impl Cluster<'_> {
         let mut members: Vec<Member> = brokers.collect();
         let voters = if is_kraft { "controllers" } else { "ZooKeeper servers" };
         findings.assume(place, format!("AWS runs {VOTERS} {voters} for the cluster, each in a different zone"));
-        // A third zone is in the same region, which its name has to show.
+        // Put the region into the third zone's name, so that it is recognised as a zone of the same region.
         let region = zones::region(&zones[0].name).filter(|region| !region.is_empty());
         let third =
             region.map_or_else(|| unnamed_zone(2), |it| Site { name: format!("{it}-zone-3"), basis: Basis::Chosen });
@@ -224,7 +224,7 @@ impl Cluster<'_> {
         if is_express {
             findings.unsimulated(place, NotSimulated::new("instance_type", "storage of MSK Express brokers"));
         }
-        // Storage is otherwise only sized.
+        // The other storage fields only set sizes.
         fields.enter(node, &["broker_node_group_info", "storage_info"]);
         let defaults = [
             ("default.replication.factor", zones.to_string()),

@@ -66,7 +66,8 @@ impl<'a> Pool<'a> {
         Self { requested_ids, ..Self::new(file, resources::name(node).unwrap_or("kafka"), spec, fields) }
     }
 
-    /// Returns `count` ids that are not `taken` yet, and takes them: the annotated ones, then the lowest free ones.
+    /// Allocates `count` ids that are not in `taken`, and adds them to it. Ids from the annotation come first, then the
+    /// lowest free ones.
     pub(super) fn take_ids(&self, count: usize, taken: &mut BTreeSet<usize>) -> Vec<usize> {
         self.requested_ids.iter().copied().chain(0..).filter(|id| taken.insert(*id)).take(count).collect()
     }
@@ -112,7 +113,7 @@ fn ids(annotation: &Node) -> Option<Vec<usize>> {
     for part in texts.iter().flat_map(|text| text.trim().trim_matches(['[', ']']).split(',')) {
         let (low, high) = part.split_once('-').unwrap_or((part, part));
         let range = low.trim().parse::<usize>().ok()?..=high.trim().parse().ok()?;
-        // No pool has more nodes.
+        // A pool has at most `MAX_REPLICAS` nodes, so further ids are not needed.
         ids.extend(range.take(MAX_REPLICAS - ids.len()));
     }
     Some(ids)

@@ -67,7 +67,7 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
     let mut by_name = by_name.into_iter().flatten();
     for (index, machine) in server_machines.iter().enumerate() {
         let named = by_name.next().flatten();
-        // With a number of sites, an ensemble on one machine is spread over them, as its brokers are.
+        // If the user gave a number of sites, an ensemble on one machine is spread over those sites, like the brokers.
         let is_spread = matches!(answers.sites, Sites::Spread(_))
             && server_machines.len() > 1
             && server_machines.iter().all(|other| is_same(other, machine));
@@ -124,7 +124,7 @@ fn is_scheduled(brokers: &[BrokerFile]) -> bool {
         && (brokers.iter().all(|broker| rack(broker) == rack(&brokers[0])) || brokers.iter().all(has_site_as_rack))
 }
 
-/// Returns the site of a voter that its deployment or its own `broker.rack` gives.
+/// Returns a voter's site, if its deployment or its own `broker.rack` specifies one.
 fn stated_site<'a>(
     voter: &'a Server,
     zoo: &'a ZooCfg,
@@ -137,7 +137,7 @@ fn stated_site<'a>(
     }
     brokers.first().and_then(rack)?;
     voter.rack.as_deref().or_else(|| {
-        // The site is named after the rack of the brokers that are pinned there too.
+        // If brokers are pinned to the same site, use their rack as the site's name.
         let site = site.filter(|site| site.basis == Basis::Pinned)?;
         let neighbour = brokers.iter().find(|broker| broker.source.site.as_ref() == Some(site));
         neighbour.and_then(rack).or(Some(&site.name))
@@ -145,8 +145,8 @@ fn stated_site<'a>(
 }
 
 impl Sites {
-    /// Returns the site of a machine, number `index` of `of` of its kind. `before` machines of another kind are already
-    /// placed.
+    /// Returns the site of a machine. `index` is its position among the machines of its kind, and `of` is their number.
+    /// `before` is the number of machines of other kinds that are already placed.
     fn name(
         self,
         machine: &str,
@@ -205,7 +205,8 @@ fn link(topology: &mut Topology, brokers: &[BrokerFile], are_racks: bool, answer
     findings.assume(broker.source.place("broker.rack"), format!("{text} (change with --wan)"));
 }
 
-/// Reports the racks whose site has another name, since flags and faults need the site's. `racks` is indexed by site.
+/// Reports racks whose site has a different name, since flags and faults must use the site's name. `racks` is indexed
+/// by site.
 fn report_renamed(racks: &[String], topology: &Topology, brokers: &[BrokerFile], findings: &mut Findings) {
     for (rack, site) in racks.iter().zip(&topology.sites).filter(|(rack, site)| rack != site) {
         if let Some(broker) =
@@ -229,8 +230,8 @@ fn report_shared_hosts(brokers: &[BrokerFile], hosts: &[HostId], topology: &Topo
     }
 }
 
-/// Returns the named site, adding it if necessary. `named` holds the names as written, since two may normalise to the
-/// same name.
+/// Returns the named site, adding it if necessary. `named` holds the site names as written, since two of them may
+/// normalise to the same name.
 fn find_or_add_site(name: &str, named: &mut Vec<String>, topology: &mut Topology) -> SiteId {
     let known = named.iter().position(|known| known == name);
     let position = known.unwrap_or_else(|| {
@@ -271,8 +272,9 @@ fn add_host(name: &str, site: SiteId, topology: &mut Topology) -> HostId {
     HostId((topology.hosts.len() - 1) as u16)
 }
 
-/// Guesses the site of voter `index` of `of`: the site whose name occurs in its host name, or else the next of the
-/// first `sites` sites, which are those with brokers.
+/// Guesses a voter's site. `index` is its position among the voters, and `of` is their number. A site whose name occurs
+/// in the voter's host name is preferred. Otherwise voters are distributed over the sites with brokers, whose number is
+/// `sites`.
 fn guessed_site(
     (index, of): (usize, usize),
     host: &str,

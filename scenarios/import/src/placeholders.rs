@@ -4,8 +4,8 @@ use faultline_scenario::yaml::node;
 
 use super::{Findings, Place, helm};
 
-/// Returns `text` with each `{{ name }}` as `<name>`, if that makes it valid YAML. Helm's templates are left alone,
-/// since their placeholders produce structure.
+/// Returns `text` with each `{{ name }}` replaced by `<name>`, if that makes it valid YAML. Helm templates are left
+/// alone, since their placeholders produce structure.
 pub(super) fn with_placeholders(file: &str, text: &str, findings: &mut Findings) -> Option<String> {
     if !text.contains("{{") || helm::is_template(text) || node::documents(text).is_ok() {
         return None;

@@ -24,8 +24,8 @@ pub(super) struct Named {
 }
 
 impl Named {
-    /// Parses a version. An unknown patch version maps to the latest of its series, a newer version to the newest known
-    /// one, and an older version to the oldest. Returns `None` for tags such as `latest`.
+    /// Parses a version. Returns `None` for tags such as `latest`. An unknown patch version maps to the latest of its
+    /// series. A version outside the known range maps to the newest or the oldest known one.
     pub(super) fn parse(name: &str) -> Option<Self> {
         if let Ok(release) = AnyKafka::parse(name) {
             return Some(Self { release, unknown: None });

@@ -111,7 +111,8 @@ impl ImportedCluster {
         })
     }
 
-    /// Operators who leave the default at 1 usually create topics with more replicas.
+    /// Reports that topics are assumed to have one replica. Operators who leave the default at 1 usually create topics
+    /// with more.
     fn single_replicas(&self) -> Option<String> {
         let is_default = self.answers.replication_factor.is_none() && self.replication_factor() == 1;
         let text =
@@ -135,7 +136,7 @@ impl ImportedCluster {
         self.answers.broker_start_up.is_none().then_some(text)
     }
 
-    /// No real version is as good as the model with every known bug fixed.
+    /// Reports that the idealised version is assumed. It has no known bugs, so it does better than any real version.
     fn without_defects(&self) -> Option<String> {
         let (kafka, zookeeper) = (&self.cluster.kafka.version, &self.cluster.zookeeper.version);
         let has_zookeeper = self.cluster.kafka.quorum.is_none();
@@ -164,7 +165,7 @@ fn not_simulated(all: &[NotSimulatedAt]) -> Vec<String> {
     dedup_by_subject(all.iter(), |found| (&found.what.setting, &found.file)).map(line).collect()
 }
 
-/// Returns the lines about what was not imported: those of a short report, and the further ones.
+/// Returns the lines about what was not imported, as (lines for a short report, remaining lines).
 fn not_imported(all: &[Assumption]) -> (Vec<String>, Vec<String>) {
     let found = all.iter().filter_map(|it| Some((it, it.text.strip_prefix(NOT_IMPORTED)?)));
     // A field that several resources have is reported once, with the number of its other places.
@@ -196,8 +197,8 @@ fn assumed(all: &[Assumption]) -> Vec<String> {
     lines.map(|(assumption, more)| format!("{}: {assumption}{more}", label(assumption))).collect()
 }
 
-/// Keeps the first finding of each subject, with a note on how many other files have it. `key` returns subject and
-/// file.
+/// Keeps the first finding on each subject, with a note on how many other files have the same one. `key` returns a
+/// finding's subject and file.
 fn dedup_by_subject<'a, T: 'a>(
     findings: impl Iterator<Item = &'a T>,
     key: impl Fn(&'a T) -> (&'a String, &'a String),

@@ -94,8 +94,8 @@ impl ImportedCluster {
         scenario
     }
 
-    /// `default.replication.factor`. Before Kafka 3.7 it is at least `min.insync.replicas`, since no write with
-    /// `acks=all` could succeed otherwise.
+    /// Returns the topics' replication factor, by default `default.replication.factor`. Before Kafka 3.7 it is raised
+    /// to `min.insync.replicas`, since no write with `acks=all` could succeed otherwise.
     pub(super) fn replication_factor(&self) -> u16 {
         let brokers = self.cluster.kafka.brokers.len();
         let config = self.cluster.kafka.brokers.first().map(|broker| &broker.config);

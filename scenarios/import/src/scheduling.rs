@@ -103,7 +103,7 @@ impl Constraints {
         constraints
     }
 
-    /// Reads node selector terms. They are alternatives, so they confine the pods only if each of them does.
+    /// Reads node selector terms. Terms are alternatives, so the pods are confined only if every term confines them.
     fn read_terms(&mut self, file: &str, terms: &[&Node], fields: &Fields) {
         let label = |expression: &Node| expression.text("key").and_then(domain);
         let confining = |term: &'_ &Node| -> Option<usize> {
@@ -168,7 +168,7 @@ pub(super) struct Set<'a> {
     /// Whether the pods are controllers or ZooKeeper servers.
     pub(super) is_voter: bool,
     pub(super) constraints: Constraints,
-    /// Namespace, if the cluster spans several. Such a cluster has one for each region.
+    /// Namespace, if the cluster spans several namespaces. Each namespace is then treated as a region.
     pub(super) region: Option<&'a str>,
 }
 
@@ -206,7 +206,8 @@ pub(super) fn assign(sets: &[Set<'_>], findings: &mut Findings) -> Vec<Vec<Optio
             if implied > MAX_ZONES {
                 findings.limit(place, format_args!("only {MAX_ZONES} of {implied} {domain}s are imported"));
             }
-            // Further zones are in the region of the named one, which their names have to show.
+            // Put the region of the named zone into the names of the other zones, so that they are recognised as one
+            // region.
             let region = named.first().and_then(|zone| zones::region(zone)).filter(|region| !region.is_empty());
             let unnamed = |number| match region.as_ref().filter(|_| *domain == "zone") {
                 Some(region) => Site { name: format!("{region}-zone-{number}"), basis: Basis::Chosen },
@@ -225,7 +226,8 @@ pub(super) fn assign(sets: &[Set<'_>], findings: &mut Findings) -> Vec<Vec<Optio
         let text = format!("no constraint spreads the pods of `{}`; placing them evenly over the sites", set.name);
         findings.assume(set.place, text);
     }
-    // Voters and brokers in each site so far, so that several small sets are spread as one large set is.
+    // Count the voters and brokers in each site across all sets, so that several small sets are spread like one large
+    // set.
     let mut load = vec![(0, 0); sites.len()];
     let place_set = |set: &Set<'_>| {
         let allowed: BTreeSet<&String> = set.constraints.allowed.iter().collect();

@@ -26,11 +26,12 @@ impl DisjointSets {
     }
 }
 
-/// Maximum number of brokers to try as the one that connects to two clusters.
+/// Maximum number of brokers to test for being the only link between two clusters.
 const MAX_SUSPECTS: usize = 8;
 
-/// Groups brokers and ZooKeeper servers by cluster, as [`connected`] does. A single broker that lists the servers of
-/// two clusters, such as a container that is only used for its tools, does not make them one: it is skipped.
+/// Groups brokers and ZooKeeper servers by cluster, as [`connected`] does. If a single broker lists the servers of two
+/// clusters, it is skipped and the clusters stay separate. This happens with a container that is used only for its
+/// tools.
 pub(super) fn clusters(
     brokers: Vec<Source>,
     ensemble: Vec<Source>,

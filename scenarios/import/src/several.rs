@@ -61,8 +61,8 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
     for error in &errors {
         tracing::debug!(file = error.file, line = error.line, "the first attempt failed");
     }
-    // Interpreting scripts and tasks involves guesses. If it yields no valid cluster, their literal properties still
-    // may.
+    // Interpreting scripts and tasks involves guesses. If that yields no valid cluster, fall back to the properties
+    // that the files contain literally.
     let has_steps = !files.deployments.is_empty()
         || files.brokers.iter().chain(files.ensembles).any(|file| setup::is_script(file) || jinja::is_template(file.1));
     let Some(mut imported) = has_steps.then(|| read(files, beside, answers, false).ok()).flatten() else {
@@ -191,7 +191,7 @@ fn as_description<'a>(file: &str, text: &'a str, findings: &mut Findings) -> Cow
     placeholders::with_placeholders(file, &text, findings).map_or(text, Cow::Owned)
 }
 
-/// Prefixes the zones that the files do not name with their cluster, since nothing says that clusters share them.
+/// Prefixes each unnamed zone with its cluster's name, since nothing indicates that the clusters share zones.
 fn separate_zones(cluster: &str, group: &mut Group) {
     for source in group.brokers.iter_mut().chain(&mut group.ensemble) {
         let is_rack = source.site.as_ref().is_some_and(|site| source.value("broker.rack") == Some(&site.name));

@@ -174,14 +174,14 @@ fn the_files_of_a_project_are_put_together_as_docker_does_it() {
 #[test]
 fn values_of_charts_give_their_cluster() {
     let table = [
-        // Bitnami's, with ZooKeeper as its older versions have it.
+        // Bitnami's chart in an older version, with ZooKeeper.
         (
             "replicaCount: 3\ndefaultReplicationFactor: 3\nmaxMessageBytes: _2000000\nimage: {repository: bitnami/kafka, tag: 3.4.0-debian-11-r6}\n\
              zookeeper: {replicaCount: 3, tickTime: 1000}\nextraConfig: |\n  min.insync.replicas=2\n",
             "0@kafka-0 1@kafka-1 2@kafka-2",
             ("3.4.0", 3, 0, 3, 2),
         ),
-        // Few values may be enough.
+        // A few values are enough to recognise the chart.
         (
             "replicaCount: 2\nexternalAccess: {enabled: true}\nauth: {clientProtocol: sasl}\n",
             "0@kafka-0 1@kafka-1",

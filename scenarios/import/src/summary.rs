@@ -1,4 +1,4 @@
-//! The topology that an import built, so that a misread file is noticed before the result is trusted.
+//! A summary of the imported topology, which lets the user spot a misread file before trusting the result.
 
 use faultline_scenario::scenario::Scenario;
 use faultline_types::id::HostId;

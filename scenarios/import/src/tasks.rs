@@ -57,7 +57,7 @@ impl PlaybookRunner<'_, '_> {
         let mut all = self.deployment.variables(host, shared);
         let is_fact = |name: &String| self.loaded.facts.get(host).is_some_and(|facts| facts.contains_key(name));
         let own: Vec<(&String, &Value)> = own.iter().filter(|(name, _)| !is_fact(name)).collect();
-        // They may refer to each other.
+        // Expand repeatedly, since the task's variables may refer to each other.
         for _ in 0..3 {
             let context = Value::from_pairs(all.clone());
             all.extend(

@@ -117,7 +117,8 @@ pub(super) struct Module<'a> {
 }
 
 impl<'a> Module<'a> {
-    /// Collects the values of `files`. Of two declarations the first counts, and of two `.tfvars` files the last.
+    /// Collects the values of `files`. If a name is declared twice, the first declaration wins. If two `.tfvars` files
+    /// set it, the last one wins.
     pub(super) fn new(files: Vec<&'a File>, beside: Beside<'a>) -> Self {
         let mut values = BTreeMap::new();
         for file in files.iter().copied().rev() {

@@ -19,7 +19,8 @@ pub fn variants(files: &[File<'_>]) -> Vec<(String, String)> {
             None => runs.push(node),
         }
     }
-    // Kafka ships one file for a combined node and two for dedicated nodes.
+    // Kafka ships one file for a combined node and two for dedicated nodes. If the combined node's file is used, skip
+    // the other two.
     let is_alone = |node: &&Source| is_kraft(node) && roles(node) != (true, true);
     let both = runs.iter().find(|node| left_out.iter().any(|(_, other)| *other == node.file) && !is_alone(node));
     if let Some(both) = both.filter(|both| is_kraft(both)) {

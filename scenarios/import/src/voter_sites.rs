@@ -23,7 +23,8 @@ pub(super) fn read(voters: &[String], topology: &Topology) -> Vec<Option<Named>>
     let keywords = keywords(topology);
     let sites: Vec<Option<SiteId>> = voters.iter().map(|voter| site(voter, topology, &keywords)).collect();
     let named: Vec<&String> = voters.iter().zip(&sites).filter_map(|(voter, site)| site.and(Some(voter))).collect();
-    // If most names follow a scheme that covers every site with brokers, a name with another word is elsewhere.
+    // If most voters' names indicate a site, and together cover every site with brokers, a voter whose name has a
+    // different word is in another site.
     let has_scheme = named.len() * 2 > voters.len() && topology.site_ids().all(|site| sites.contains(&Some(site)));
     let read = |(voter, site): (&String, &Option<SiteId>)| {
         let own = words(voter);
@@ -35,13 +36,13 @@ pub(super) fn read(voters: &[String], topology: &Topology) -> Vec<Option<Named>>
     voters.iter().zip(&sites).map(read).collect()
 }
 
-/// Splits a name into lower-case words. Plain numbers count hosts rather than sites, and are dropped.
+/// Splits a name into lower-case words. Plain numbers are dropped, since they identify hosts rather than sites.
 fn words(name: &str) -> Vec<String> {
     let words = name.split(|c: char| !c.is_alphanumeric()).filter(|word| word.contains(char::is_alphabetic));
     words.map(str::to_lowercase).collect()
 }
 
-/// Returns for each site the words that only it has: in its own name, or in the names of all its hosts.
+/// Returns the words that are unique to each site. They come from the site's name or from the names of all its hosts.
 fn keywords(topology: &Topology) -> Vec<Vec<String>> {
     let hosts = |site| topology.hosts.iter().filter(move |host| host.site == site).map(|host| words(&host.name));
     let used = |site| -> BTreeSet<String> { hosts(site).flatten().chain(words(topology.site_name(site))).collect() };
@@ -68,7 +69,7 @@ fn site(voter: &str, topology: &Topology, keywords: &[Vec<String>]) -> Option<Si
         let mut hosts = topology.hosts.iter().filter(|host| host.site == site);
         domain(&voter).is_some_and(|own| hosts.any(|host| domain(&host.name).as_ref() == Some(&own)))
     };
-    // Shorter names occur by chance.
+    // Ignore short site names, which could occur in a host name by chance.
     let has_name =
         |site| topology.site_name(site).len() > 2 && voter.contains(&topology.site_name(site).to_lowercase());
     let has_keyword = |site: SiteId| keywords[usize::from(site.0)].iter().any(|word| own.contains(word));

@@ -10,8 +10,8 @@ const AZURE: &str = "africa asia australia austria belgium brazil canada chile c
                      indonesia israel italy japan korea malaysia mexico newzealand norway poland qatar spain sweden \
                      switzerland uae uk us";
 
-/// Returns the region of a rack that is named like an availability zone. Zones of one region get the same text, which
-/// is empty for names such as `az1` and `zone-b`.
+/// Returns the region of a rack that is named like an availability zone. All zones of a region give the same result.
+/// The result is empty for names without a region, such as `az1` and `zone-b`.
 pub(super) fn region(rack: &str) -> Option<String> {
     let rack = rack.to_ascii_lowercase();
     let words: Vec<&str> = rack.split(['-', '_', '/', '.']).filter(|word| !word.is_empty()).collect();

@@ -59,7 +59,7 @@ impl Server {
 const DEFAULT_TICK_TIME: u32 = 3000;
 
 impl ZooCfg {
-    /// Reads the files of an ensemble. The settings are those of the first; servers may be listed in any.
+    /// Reads the files of an ensemble. Settings come from the first file; any file may list servers.
     pub(super) fn read(sources: &[Source], release: Option<ZooKeeperRelease>, findings: &mut Findings) -> Self {
         let defaults = release.map_or_else(ZooKeeperConfig::default, ZooKeeperRelease::server);
         let config = ZooKeeperConfig { tick_time: DEFAULT_TICK_TIME, ..defaults };
@@ -110,8 +110,8 @@ impl ZooCfg {
         }
     }
 
-    /// Returns the site in which the deployment runs a server. The machine `zk-0.east` is also the host
-    /// `zk-0.zk.east.svc`, and the service `zk` stands for its pod if that is the only one.
+    /// Returns the site in which the deployment runs a server. The machine name `zk-0.east` also matches the host name
+    /// `zk-0.zk.east.svc`. A service name such as `zk` matches its pod if there is only one.
     pub(super) fn site<'a>(&'a self, server: &'a Server) -> Option<&'a Site> {
         let (first, domain) = server.host.split_once('.').unwrap_or((&server.host, ""));
         let is_it = |machine: &str| {
@@ -150,7 +150,8 @@ impl ZooCfg {
         })
     }
 
-    /// Applies the checks of `QuorumPeerConfig`, which requires the limits only for two or more servers.
+    /// Applies the checks of `QuorumPeerConfig`, which requires `initLimit` and `syncLimit` only for two or more
+    /// servers.
     fn check(&self, source: &Source, findings: &mut Findings) {
         let limits: &[&str] = if self.servers.len() > 1 { &["initLimit", "syncLimit"] } else { &[] };
         for key in ["dataDir"].iter().chain(limits).filter(|key| source.option(key).is_none()) {

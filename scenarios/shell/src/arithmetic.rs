@@ -5,7 +5,8 @@ use super::{Interpreter, Limit, MAX_NESTING, Unknown, bracketed, expand, is_know
 
 /// Maximum number of operands in one evaluation, including those in the values of variables.
 const MAX_OPERANDS: usize = 10_000;
-/// Maximum length of an expanded expression in the text for an unknown result, which a loop could otherwise grow.
+/// Maximum length of an expression in the placeholder text for an unknown result. Without a limit, a loop could keep
+/// growing that text.
 const MAX_QUOTED: usize = 300;
 
 /// Binary operators with their precedence. An operator precedes those that are a prefix of it.
@@ -240,7 +241,7 @@ impl<I: Interpreter> Parser<'_, I> {
             return expect(rest, ")").map(|()| value);
         }
         if take(rest, "$") {
-            // The text for an unknown value.
+            // A remaining `$` starts the placeholder of an unknown value. Skip it; the result is unknown.
             let special = usize::from(rest.starts_with(['#', '?', '!', '$', '@', '*']));
             *rest = &rest[bracketed(rest).unwrap_or_else(|| split_name(rest).0.len().max(special))..];
             return Ok(None);

@@ -16,7 +16,7 @@ pub fn run(shell: &mut impl Interpreter, name: &str, arguments: &[String]) -> Op
         "break" | "continue" if state.loops == 0 => {}
         "break" => state.jump = Some(Jump::Break(count.clamp(1, state.loops))),
         "continue" => state.jump = Some(Jump::Continue(count.clamp(1, state.loops))),
-        // Unlike bash, shifting too far empties the list, which ends a loop over options.
+        // Unlike in bash, shifting too far empties the list, so that a loop over options ends.
         "shift" => state.arguments.iter_mut().for_each(|all| drop(all.drain(..count.min(all.len())))),
         "unset" if arguments.iter().any(|word| word == "-f") => {}
         "unset" => arguments.iter().for_each(|target| command::unset(shell, target)),

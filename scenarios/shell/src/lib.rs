@@ -156,7 +156,7 @@ pub trait Interpreter: Sized {
         self.if_condition(condition)
     }
 
-    /// Runs one iteration of the loop `of`. `index` counts from 0.
+    /// Runs one iteration of a loop, whose node is `_of`. `_index` counts from 0.
     fn iterate(&mut self, _of: &Node, body: &[Node], _index: usize) -> Status {
         self.run_all(body)
     }
@@ -255,7 +255,7 @@ fn bracketed(text: &str) -> Option<usize> {
     end.map(|end| end + 1)
 }
 
-/// Collects the first `most` items, and reports if there are more.
+/// Collects the first `max_items` items, and reports if there are more.
 pub fn capped<T>(shell: &mut impl Interpreter, items: impl IntoIterator<Item = T>, max_items: usize) -> Vec<T> {
     let mut items: Vec<T> = items.into_iter().take(max_items + 1).collect();
     if items.len() > max_items {

@@ -89,7 +89,7 @@ fn conditional(shell: &mut impl Interpreter, arms: &[IfArm], otherwise: &[Node])
         }
         let status = if holds.is_some() { shell.run_all(body) } else { shell.run_assumed_arm(body) };
         for (condition, body) in &arms[index + 1..] {
-            // The body comes first, since an interpreter may examine each line only once.
+            // Pass the body before the condition, since an interpreter may examine each line only once.
             shell.skip(body);
             shell.skip(condition);
         }
@@ -164,7 +164,7 @@ fn arithmetic_for<I: Interpreter>(shell: &mut I, of: &Node, head: &str, body: &[
             _ => arithmetic::evaluate(shell, condition).map(|value| value != 0),
         };
         if holds.is_none() {
-            // One iteration, with an unknown counter, represents all of them.
+            // The condition is unknown, so run a single iteration with an unknown counter in place of all iterations.
             shell.state().variables.unset(split_name(start).0);
         }
         if holds == Some(false) || !iteration(shell, of, body, index, &mut status) || holds.is_none() {

@@ -31,16 +31,16 @@ const ZOOKEEPER: &str = "3.8.4";
 struct Args {
     /// The name of a built-in scenario, or a scenario file.
     scenario: String,
-    /// Seed of the fault schedule.
+    /// Seed from which the fault schedule is generated.
     #[arg(long, default_value_t = 0)]
     seed: u64,
     /// File to write the history to.
     #[arg(long, value_name = "FILE", required_unless_present = "serve")]
     out: Option<PathBuf>,
-    /// Only start the servers, and write an inventory of them for `sim bridge`.
+    /// Start the servers without injecting faults, and write their inventory to this file for `sim bridge`.
     #[arg(long, value_name = "INVENTORY", conflicts_with = "out")]
     serve: Option<PathBuf>,
-    /// Directory with all files of the class path.
+    /// Directory that contains all files of the Java class path.
     #[arg(long, value_name = "DIR")]
     classes: PathBuf,
     /// Directory for data and logs, preferably on a tmpfs.
@@ -60,7 +60,7 @@ fn main() -> ExitCode {
 
 /// Prints a progress or error message.
 fn report(line: &str) {
-    // A closed standard error cannot be reported anywhere.
+    // Ignore errors: if standard error is closed, there is nowhere to report them.
     let _ = writeln!(std::io::stderr(), "lab: {line}");
 }
 

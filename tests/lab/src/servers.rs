@@ -115,7 +115,8 @@ pub(crate) fn java(network: &Network, classes: &Path, host: HostId) -> Command {
     let mut command = network.command(host, "java");
     command.args(["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto", "-Xlog:disable"]);
     let classes = classes.display();
-    // The class data archive comes from the rehearsal run. Without it the JVM only starts more slowly.
+    // The class data archive comes from the one-time rehearsal in `tests/lab/run`. If it is missing, the JVM still
+    // works but starts more slowly.
     command.arg(format!("-XX:SharedArchiveFile={classes}/lab.jsa")).args(["-cp", &format!("{classes}/*")]);
     command.arg(format!("-Dlog4j.configuration=file:{classes}/log4j.properties"));
     command

@@ -234,7 +234,7 @@ impl Session<'_> {
             for line in BufReader::new(child_stderr).lines().map_while(Result::ok) {
                 if let Some(epoch) = line.split_once(EPOCH).and_then(|(_, rest)| rest.split(' ').next()?.parse().ok()) {
                     let entry = Entry { at_us: now_us(), of: name.clone(), saw: Saw::Registered { epoch } };
-                    // The run may be over.
+                    // Ignore a send error: the run may already be over.
                     let _ = lines.send(Line::Seen(entry));
                 }
                 if writeln!(log, "{line}").is_err() {

@@ -1,9 +1,9 @@
 //! Compound faults: fixed patterns of related faults, with random timing, targets and severity.
 //!
-//! Protocols fail when a recovery is disrupted, and independent faults do that at the right moment in only about one
-//! schedule in ten thousand: a server has to return just when its link is degraded. Operators' outage reports follow
+//! Protocols fail when a recovery is disrupted, for example when a server returns just as its link is degraded.
+//! Independent faults produce that timing in only about one schedule in ten thousand. Operators' outage reports show
 //! such patterns: a broker is restarted because its link was bad, leaders are moved back while the cause persists, or
-//! an operator deletes `/controller` because the controller is slow. A pattern fixes only which faults coincide;
+//! an operator deletes `/controller` because the controller is slow. A pattern determines only which faults coincide;
 //! everything else is chosen from wide ranges.
 
 use faultline_types::id::{BrokerId, HostId};
@@ -23,11 +23,11 @@ use crate::units::Share;
 const SLOW: (Span, Span) = (Span::from_ms(51), Span::from_secs(3));
 /// Nominal delay of a healthy link.
 const LAN: Span = Span::from_ms(50);
-/// Delay between brokers. It can be longer, since a fetch waits 30 s for its response.
+/// Delay of a slow link between brokers. It can exceed [`SLOW`], since a fetch waits 30 s for its response.
 const SLOW_FETCH: (Span, Span) = (Span::from_ms(300), Span::from_secs(8));
 /// Bits per second of a nearly unusable link.
 const LOW_BANDWIDTH: (u64, u64) = (16_000, 1_000_000);
-/// Packet loss on such a link, in percent.
+/// Packet loss on a nearly unusable link, in percent.
 const LOSS: (u64, u64) = (10, 60);
 /// Time for which a link stays degraded.
 const DEGRADED: (Span, Span) = (Span::from_secs(3), Span::from_secs(45));
@@ -37,12 +37,12 @@ const STEP_DELAY: (Span, Span) = (Span::from_ms(20), Span::from_secs(20));
 const RESPONSE_LOSS: (Span, Span) = (Span::from_ms(100), Span::from_secs(8));
 /// Latency of a disk that is busy with recovery.
 const DISK: (Span, Span) = (Span::from_secs(1), Span::from_secs(30));
-/// Time for which a disk stays busy after a broker takes over from others.
+/// Time for which a disk stays busy after its broker takes over partition leaderships.
 const TAKEOVER_LOAD_DURATION: (Span, Span) = (Span::from_ms(200), Span::from_secs(30));
 /// Latency of a disk during catch-up. A group commit takes longer the more writers wait for it.
 const BUSY: (Span, Span) = (Span::from_ms(50), Span::from_secs(3));
-/// Delay between a server's return and its next fault, which may hit during catch-up, or before or after it leads
-/// again.
+/// Delay between a server's return and its next fault. That fault may start during catch-up, or before or after the
+/// server regains leadership.
 const AFTER_RETURN: (Span, Span) = (Span::from_ms(500), Span::from_secs(25));
 /// Latest start of the first outage.
 const FIRST_OUTAGE: Span = Span::from_secs(10);
@@ -60,7 +60,8 @@ pub(super) struct CompoundFault<'a> {
 }
 
 impl<'a> CompoundFault<'a> {
-    /// Starts a compound fault at half of `at`, so that its last part, the important one, fits in the fault phase.
+    /// Creates a compound fault that starts at `at / 2`, so that its last and most important part fits in the fault
+    /// phase.
     pub(super) fn new(scenario: &'a Scenario, targeting: &'a Targeting<'a>, at: Span, random: &'a mut Random) -> Self {
         Self { scenario, targeting, random, begin: at / 2, faults: Vec::new() }
     }
@@ -70,7 +71,7 @@ impl<'a> CompoundFault<'a> {
         self.faults
     }
 
-    /// Adds a fault that starts `after` the start of the compound fault.
+    /// Adds a fault. `after` is its offset from the start of the compound fault.
     fn add(&mut self, after: Span, duration: Span, fault: Fault) {
         let phase = self.scenario.phases.faults;
         let at = Span::from_ms((self.begin + after).as_ms()).min(phase - MOMENT);
@@ -110,7 +111,8 @@ impl<'a> CompoundFault<'a> {
     /// responses.
     pub(super) fn bad_return(mut self) -> Vec<Planned> {
         let broker = match self.targeting.broker(self.random) {
-            // The role may move to another broker before the compound fault ends.
+            // Replace a role with a broker id, since the role may move to another broker before the compound fault
+            // ends.
             ProcessSelector::Controller => self.random_broker(),
             ProcessSelector::LeaderOf(_) if self.scenario.cluster.kafka.quorum.is_some() => self.random_broker(),
             broker => broker,
@@ -125,7 +127,7 @@ impl<'a> CompoundFault<'a> {
         }
         let answers = Route { from: route.to.clone(), to: route.from.clone(), both_ways: false, ..Route::default() };
         let after = away + self.log(STEP_DELAY);
-        // Each of the next few round trips has a different request in flight.
+        // Let the link work for a few round trips at a time, so that interruptions hit different requests.
         let uptime = delay.scaled(self.random.log_uniform(200, 1_500), 100);
         match self.random.below(3) {
             0 => {
@@ -147,8 +149,8 @@ impl<'a> CompoundFault<'a> {
         self.finish()
     }
 
-    /// A broker fails, returns and fails again, and leadership moves with it. Meanwhile its link to another broker is
-    /// degraded, usually from soon after its first return, around the time it gets its leaderships back.
+    /// A broker fails, returns and fails again, so that partition leadership moves back and forth. Meanwhile its link
+    /// to another broker is degraded, usually starting when the broker has first returned and regains its leaderships.
     pub(super) fn see_saw(mut self) -> Vec<Planned> {
         let (first, second) = self.two_brokers();
         let begin = self.within(FIRST_OUTAGE);
@@ -169,7 +171,7 @@ impl<'a> CompoundFault<'a> {
         }
         let back = begin + self.outage(begin, first);
         let bad = if self.random.chance(2, 3) { back + self.log(AFTER_RETURN) } else { self.within(back) };
-        // Leadership only moves back if the first broker catches up.
+        // With slow disks, usually leave the link healthy: leadership only moves back if the first broker catches up.
         if !slow || self.random.chance(1, 3) {
             self.degrade_link(bad, first, second);
         }
@@ -314,8 +316,8 @@ impl<'a> CompoundFault<'a> {
         self.add(after, length, Fault::HostCrash { host, unsynced });
     }
 
-    /// Adds two or three consecutive outages, mostly of `first`. Each may hit just after its leaderships have moved
-    /// back.
+    /// Adds two or three consecutive outages, mostly of `first`. Each outage may start just after the broker has
+    /// regained its leaderships.
     fn outages(&mut self, first: ProcessSelector, second: ProcessSelector) {
         let mut after = self.within(FIRST_OUTAGE);
         for _ in 0..self.random.within(2, 3) {
@@ -332,7 +334,7 @@ impl<'a> CompoundFault<'a> {
         length
     }
 
-    /// Adds such an outage with the given duration.
+    /// Adds an outage of the given duration that moves leadership away from `process`.
     fn outage_of(&mut self, after: Span, length: Span, process: ProcessSelector) {
         let fault = match self.random.weighted(&[4, 7, 2, 2, 2]) {
             0 => Fault::Kill { process },

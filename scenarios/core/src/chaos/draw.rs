@@ -19,7 +19,7 @@ use crate::units::Share;
 
 /// Length of each down and up period of a flapping route.
 const FLAP: (Span, Span) = (Span::from_ms(50), Span::from_secs(15));
-/// The same for a host; can exceed session timeouts.
+/// Length of each down and up period of a flapping host. It can exceed session timeouts.
 const HOST_FLAP: (Span, Span) = (Span::from_ms(50), Span::from_secs(40));
 /// Shutdown grace period before systemd kills a service.
 const GRACE: (Span, Span) = (Span::from_secs(1), Span::from_secs(90));
@@ -162,8 +162,8 @@ impl ChaosProfile {
             ChaosKind::AuthFailed => Fault::AuthFailed { process: targeting.broker(random) },
             ChaosKind::DeleteController => Fault::DeleteController,
             ChaosKind::DamageIndexes => Fault::DamageIndexes { process: targeting.broker(random) },
-            // Raft assumes that voters keep their disks, so a cluster that loses its metadata reveals nothing about
-            // Kafka.
+            // In KRaft mode, only brokers lose their disks. Raft assumes that voters keep their data, so erasing a
+            // voter's disk would reveal nothing about Kafka.
             ChaosKind::LoseDisk if scenario.cluster.kafka.quorum.is_some() => {
                 Fault::LoseDisk { process: targeting.broker(random) }
             }
@@ -261,7 +261,8 @@ fn upgrade_kraft_version(scenario: &Scenario, (at, duration): (Span, Span), rand
     ]
 }
 
-/// Wipes a controller's disk, removes its old voter identity, and adds the new one after time to catch up.
+/// Wipes a controller's disk and removes its old voter identity. Adds the new identity once the controller has had time
+/// to catch up.
 fn replace_controller(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
     let Some((process, _)) = controller(scenario, random) else { return Vec::new() };
     let third = Span::from_ms((duration / 3).as_ms().max(1));
@@ -372,7 +373,8 @@ fn wan(scenario: &Scenario, both_ways: bool, random: &mut Random) -> Route {
     Route { from: place(0), to: place(1), both_ways, ..Route::default() }
 }
 
-/// Picks a route between one server's host and all other servers. Clients can still reach it, which creates a zombie.
+/// Picks a route between one server's host and all other servers. Clients can still reach that host, so cutting the
+/// route creates a zombie.
 fn isolation(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> Route {
     let victim = targeting.server(random);
     let place = |host| Place::Host(HostSelector::Host(host));
@@ -384,7 +386,7 @@ fn isolation(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random
     }
 }
 
-/// Picks a route between the hosts of two servers, so that no majority is lost.
+/// Picks a route between the hosts of two servers. Both can still reach all other servers.
 fn pair(scenario: &Scenario, targeting: &Targeting<'_>, random: &mut Random) -> Route {
     let process = targeting.server(random);
     let victim = HostSelector::Of(process);

@@ -42,7 +42,7 @@ pub enum Group {
     Flap,
     /// Faults between brokers and the control plane (ZooKeeper and the controller).
     Control,
-    /// Faults of MirrorMaker workers.
+    /// Faults that target MirrorMaker workers.
     Mirrors,
     /// Compound faults that disrupt a recovery.
     Stories,
@@ -68,8 +68,8 @@ macro_rules! kinds {
                 match self { $(Self::$kind => Needs::$needs,)* }
             }
 
-            /// Returns the kind's groups and its weight in each. A kind in no group is only generated if a file gives
-            /// it a weight.
+            /// Returns the kind's groups and its weight in each. A kind in no group is generated only if a scenario
+            /// file gives it a weight.
             pub fn groups(self) -> &'static [(Group, u32)] {
                 match self { $(Self::$kind => &[$((Group::$group, $weight)),*],)* }
             }
@@ -130,17 +130,17 @@ kinds! {
     DeleteController = "delete-controller" needs ZooKeeper: Machines 8, Control 10;
     /// The servers' hosts are partitioned in two: halves, a single host, a majority or a small minority.
     Split = "split" needs Servers: Wan 10, Flap 8;
-    /// Two halves, and one host that reaches both.
+    /// The servers' hosts are partitioned into two halves, except for one host that reaches both.
     Bridge = "bridge" needs Servers: Wan 5;
     /// Each server's host can reach a different majority.
     Ring = "majorities-ring" needs Servers: Wan 4;
-    /// The host of the controller, of the ZooKeeper leader, or both are isolated.
+    /// The host of the controller, the host of the ZooKeeper leader, or both are isolated.
     Primaries = "primaries" needs Servers: Wan 8;
     /// The WAN refuses or resets connections, or only passes established ones.
     RejectingCut = "rejecting-cut" needs Sites: Wan 5;
     /// The WAN drops large packets (an MTU black hole).
     MtuHole = "mtu-hole" needs Sites: Wan 3;
-    /// Some connections over the WAN lose packets, the others none.
+    /// Some connections over the WAN lose packets; the others are unaffected.
     FlowLoss = "flow-loss" needs Sites: Wan 4;
     /// The WAN transmits in time slots.
     Slot = "slot" needs Sites: Wan 3;

@@ -1,10 +1,11 @@
 //! Random fault schedules, generated from a seed.
 //!
-//! Each fault has its own RNG stream, so removing one does not change the others. The first fault is the anchor: half
-//! of the others start during it or shortly after, because it is usually the second fault that breaks a cluster. A
-//! profile can concentrate all faults in a short [window](ChaosProfile::stretch) and on a few
-//! [victims](ChaosProfile::victims). Independent faults would hit the same broker three times within seconds only about
-//! once in a million runs.
+//! Each fault has its own RNG stream, so removing one does not change the others. The first fault is the *anchor*: half
+//! of the others start during it or shortly after, because it is usually the second fault that breaks a cluster.
+//!
+//! A profile can concentrate all faults in a short [window](ChaosProfile::stretch) and on a few
+//! [victims](ChaosProfile::victims). Without that, faults would hit the same broker three times within seconds only
+//! about once in a million runs.
 
 mod compound;
 mod draw;
@@ -39,8 +40,8 @@ pub struct ChaosProfile {
     /// Length of the window in which all faults start, log-uniform. Its position in the fault phase is also random.
     /// `None` means the whole phase.
     pub stretch: Option<(Span, Span)>,
-    /// Number of processes that process faults target, each chosen by id or by role. `None` picks a new process for
-    /// each fault.
+    /// Number of distinct processes that a schedule's faults target. Each is selected by id or by role. `None` picks a
+    /// new process for each fault.
     pub victims: Option<(u32, u32)>,
     /// Relative frequency of each fault kind.
     pub weights: Weights,
@@ -69,10 +70,11 @@ impl Default for ChaosProfile {
 const COUNT_STREAM: u64 = 0;
 /// Base of the per-fault RNG streams that pick the target cluster when there are several.
 const CLUSTER_STREAMS: u64 = 2 << 32;
-/// Time after the anchor ends in which a fault still counts as following it, since recovery is in progress.
+/// Time after the anchor (the first fault) ends during which the cluster is still recovering. Faults that follow the
+/// anchor may start this late.
 const AFTERMATH: Span = Span::from_secs(20);
-/// Delay of a windowed fault after the anchor's start or end: from less than a round trip to more than a session
-/// timeout.
+/// Delay from the anchor's start or end to another fault, if the profile has a window. It ranges from less than a round
+/// trip to more than a session timeout.
 const CLOSE: (Span, Span) = (Span::from_ms(5), Span::from_secs(30));
 
 impl ChaosProfile {
@@ -111,7 +113,8 @@ impl ChaosProfile {
         self.generate_kind(kind, scenario, &targeting, (at, duration), &mut random)
     }
 
-    /// Picks a start time during or shortly after the anchor. With a window, it is close to the anchor's start or end.
+    /// Picks a start time during or shortly after the anchor. If the profile has a window, the time is close to the
+    /// anchor's start or end.
     fn after(&self, (anchor, length): (Span, Span), latest: Span, random: &mut Random) -> Span {
         if self.stretch.is_none() {
             let latest = (anchor + length + AFTERMATH).min(latest);

@@ -8,7 +8,7 @@ use super::ChaosProfile;
 use crate::fault::ProcessSelector;
 use crate::scenario::Scenario;
 
-/// RNG stream for the shared choices. No fault has this number.
+/// RNG stream for the shared choices. Faults use their own numbers as streams, and never reach this one.
 const STREAM: u64 = u64::MAX;
 
 /// Choices shared by all faults of a schedule.
@@ -65,8 +65,8 @@ impl<'a> Targeting<'a> {
         }
     }
 
-    /// Returns the broker whose loss hurts most: the controller, or in KRaft mode, where it is not a broker, a
-    /// partition leader.
+    /// Returns the broker whose loss hurts most: the controller in ZooKeeper mode, and a partition leader in KRaft
+    /// mode.
     fn busiest(&self, random: &mut Random) -> ProcessSelector {
         if self.scenario.cluster.kafka.quorum.is_none() {
             return ProcessSelector::Controller;

@@ -171,7 +171,7 @@ fn a_broker_has_lost_its_session_when_its_return_is_disturbed() {
     let session = Span::from_secs(18);
     let schedules = compound_faults(super::ChaosKind::BadReturn);
     let lost = schedules.iter().filter(|faults| faults[0].duration > session);
-    // A later fault hits its link.
+    // A later fault disrupts the broker's link after the first one has ended.
     let disturbed =
         |faults: &&Vec<_>| faults.iter().any(|planned: &crate::schedule::Planned| planned.at >= faults[0].end());
     assert!(lost.filter(disturbed).count() > schedules.len() / 2);
@@ -182,7 +182,7 @@ fn few_compound_faults_are_cut_off_by_the_end_of_the_phase() {
     let phase = Span::from_secs(120);
     for kind in [super::ChaosKind::SeeSaw, super::ChaosKind::BadReturn, super::ChaosKind::DarkReturn] {
         let schedules = compound_faults(kind);
-        // A fault at the very end of the phase was clamped to fit.
+        // A fault that starts at the very end of the fault phase must have been clamped to fit.
         let cut_off =
             schedules.iter().filter(|faults| faults.iter().any(|planned| planned.at + Span::from_ms(1) >= phase));
         assert!(cut_off.count() < schedules.len() / 5, "{kind:?}");

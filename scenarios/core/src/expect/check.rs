@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use super::{Bound, Gauge, Level, Total, Unit};
 use crate::units::show_span;
 
-/// An expectation that is evaluated at every instant of its window. Without a measurement the result is unknown, which
-/// counts as not met.
+/// An expectation that is evaluated at every instant of its window. If no measurement is available, the result is
+/// unknown and the expectation is not met.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Check {
     /// User-defined name; may be empty.
@@ -45,7 +45,7 @@ pub enum Severity {
     /// The run fails.
     #[default]
     Critical,
-    /// It is only reported.
+    /// The unmet expectation is reported, but the run does not fail.
     Warning,
 }
 

@@ -19,7 +19,7 @@ pub use check::{Check, Measure, Severity};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Expect {
     /// Number of acknowledged records that may be lost. If set, losses are checked even where the configuration allows
-    /// them (acks=1, unclean election). `None` leaves this to the invariants' preconditions.
+    /// them (`acks=1`, unclean election). With `None`, only losses that the configuration rules out fail the run.
     pub permitted_losses: Option<u64>,
     /// Invariants that are expected to be violated, without duplicates. Their violations count as allowed, and the run
     /// continues.
@@ -139,7 +139,7 @@ words!(
     Gauge {
         /// The sum of ActiveControllerCount over all brokers.
         Controllers = "controllers", Count;
-        /// Brokers whose current incarnation is registered in ZooKeeper.
+        /// Brokers whose current incarnation is registered. In KRaft mode, a fenced broker does not count.
         Brokers = "brokers", Count;
         /// ZooKeeper servers that lead and serve.
         ZooKeeperLeaders = "zookeeper_leaders", Count;
@@ -191,7 +191,8 @@ words!(
         /// The longest time from a partition's last acknowledgement under one leader to its first under the next
         /// (S-FAILOVER-TIME).
         FailoverTime = "failover_time", Span;
-        /// The longest total time that a partition acknowledged nothing, ignoring short pauses (S-UNAVAILABILITY).
+        /// Total time during which a partition acknowledged nothing, for the worst partition. Short pauses are ignored
+        /// (S-UNAVAILABILITY).
         Unavailability = "unavailability", Span;
         /// The longest time from a leader's append of a record to its replication on a follower (S-REPL-LAG).
         ReplicationLag = "replication_lag", Span;
@@ -209,8 +210,8 @@ words!(
 );
 
 words!(
-    /// A producer service level, sampled once a second over a sliding window of sent records. A record that has no
-    /// response yet counts with its current age.
+    /// A producer service level, sampled once a second over a sliding window of sent records. For a record that has no
+    /// response yet, its current age is used as its latency.
     Level {
         /// Share of records acknowledged within a second.
         Availability = "availability", Share;

@@ -7,14 +7,16 @@ use crate::scenario::Scenario;
 use crate::units::Share;
 
 impl Scenario {
-    /// Removes the expectations that belong to the scenario's `faults`. Call it before replacing them. Returns a note
-    /// that lists the removed ones, or `None` if there are none.
+    /// Removes the expectations that were written for the scenario's `faults`. Call this before replacing the faults.
+    /// Returns a note that lists the removed expectations, or `None` if there are none.
     ///
-    /// It removes event counts such as `sessions_expired`, `throughout`, checks with a time window, and any bound that
-    /// only a disturbed cluster meets. Objectives that apply under any fault remain: `steady_state`,
-    /// `permitted_losses`, a healthy `at_end`, limits on service levels, and checks of the whole run. A scenario
-    /// without fixed faults keeps everything, since its expectations cannot have been written for a particular
-    /// schedule.
+    /// - Removed: event counts such as `sessions_expired`, all `throughout` bounds, checks with a time window, and any
+    ///   bound that only a disturbed cluster meets.
+    /// - Kept: objectives that apply under any fault. These are `steady_state`, `permitted_losses`, `at_end` bounds
+    ///   that describe a healthy cluster, limits on service levels, and checks of the whole run.
+    ///
+    /// A scenario without explicit faults keeps everything, since its expectations cannot have been written for a
+    /// particular schedule.
     pub fn drop_schedule_expectations(&mut self) -> Option<String> {
         if self.faults.is_empty() {
             return None;
@@ -57,7 +59,8 @@ impl Scenario {
         dropped
     }
 
-    /// Returns whether a run without faults would meet the bound; `true` if its value there is not known.
+    /// Returns whether a run without faults would meet the bound; `true` if the measurement's value in such a run is
+    /// unknown.
     fn is_met_when_healthy(&self, what: Measure, bound: Bound) -> bool {
         let servers = self.cluster.zookeeper.servers.len() as u64;
         let healthy = match what {

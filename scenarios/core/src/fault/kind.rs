@@ -43,7 +43,7 @@ pub enum Hits {
     Cluster,
 }
 
-/// Whether a fault needs `for`.
+/// Whether a fault needs a duration (the key `for`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Length {
     /// `for` is required.
@@ -149,7 +149,7 @@ pub enum Victim<'a> {
     Cluster,
 }
 
-/// A mutable reference to something that a fault names.
+/// A mutable reference to a target or host that a fault refers to.
 pub(crate) enum Named<'a> {
     /// The packets of a route.
     Route(&'a mut Route),
@@ -276,7 +276,7 @@ macro_rules! faults {
                 match self { $(Self::$kind { .. } => &[$(ChaosKind::$drawn),*],)+ }
             }
 
-            /// Returns everything that the fault names, its target first.
+            /// Returns all routes, hosts and processes that the fault refers to, starting with its target.
             pub(crate) fn named_mut(&mut self) -> Vec<Named<'_>> {
                 match self {
                     $(Self::$kind $({ $($field),+ })? $(($only))? => {
@@ -308,7 +308,7 @@ macro_rules! faults {
                 match self { $(Self::$kind $({ $($field),+ })? $(($only))? => $simpler,)+ }
             }
 
-            /// Returns milder forms of the same kind, leaving numeric values and the target aside.
+            /// Returns milder faults of the same kind. Their numeric values and target are unchanged.
             pub(crate) fn milder(&self) -> Vec<Self> {
                 let mut forms: Vec<Self> = match self {
                     $(Self::$kind $({ $($field),+ })? $(($only))? => std::iter::empty()$(.chain($milder))?.collect(),)+

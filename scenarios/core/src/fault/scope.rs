@@ -48,7 +48,7 @@ pub fn of(
         Fault::UpgradeKraftVersion => scope.processes.extend(deployment.controllers().map(|(_, process)| process)),
         Fault::DeleteController => scope.processes.extend(deployment.admin()),
         Fault::FailOver { .. } => scope.processes.extend(deployment.clients().map(|process| process.id)),
-        // Both the clients that stop and those that replace them.
+        // The scope includes both the clients that stop and the clients that replace them.
         Fault::Redirect { .. } | Fault::FailBack { .. } => {
             scope.processes.extend(deployment.counterparts().into_iter().flat_map(|(there, here)| [there, here]));
         }
@@ -70,7 +70,7 @@ pub fn of(
     (scope, text)
 }
 
-/// Returns the ordered pairs of hosts that are both in a group but share none.
+/// Returns the ordered pairs of hosts that each belong to a group but have no group in common.
 fn split(
     groups: &[Vec<Place>],
     scenario: &Scenario,

@@ -194,7 +194,7 @@ faults! {
             => Fault::Flap { down: given.interval("down"), up: given.interval("up"), route: given.route() };
     }
 
-    /// Removes the senders' route: new connections fail immediately, and established ones hang.
+    /// Removes the senders' route to the receivers: new connections fail immediately, and established ones hang.
     RouteLost {
         /// Affected packets.
         route: Route,
@@ -609,8 +609,8 @@ faults! {
         "reset-connections" or "reset" () Free "Sends RST to both ends of every open connection, once" => Fault::ResetConnections(given.route());
     }
 
-    /// An operator restarts these ZooKeeper servers as a separate ensemble, with `server.N` lines for each other only,
-    /// and restores the old lines at the end. If two sites both do this, there are two ensembles.
+    /// An operator restarts these ZooKeeper servers as a separate ensemble, whose `server.N` lines list only these
+    /// servers. The old lines are restored when the fault ends. If two sites both do this, there are two ensembles.
     Reconfigure {
         /// The servers, ascending.
         servers: Vec<Sid>,
@@ -627,8 +627,8 @@ faults! {
     }
 
     /// Points the clients' bootstrap DNS name at another cluster until the fault ends. Each client sees the change
-    /// after its own delay between `first` and `last`, which models DNS caches. Connected clients stay. A client
-    /// switches when it restarts, or when it runs out of known brokers and resolves the name again.
+    /// after its own delay between `first` and `last`, which models DNS caches. Existing connections are unaffected. A
+    /// client switches clusters when it restarts, or when it runs out of known brokers and resolves the name again.
     Redirect {
         /// Shortest delay.
         first: Span,

@@ -42,7 +42,7 @@ fn each_kind_reads_the_fields_that_its_row_lists() {
         let known: BTreeSet<&str> =
             [of_all, of_length, of_victim].into_iter().flatten().copied().chain(named).collect();
         let unnamed: Vec<&str> = valid.split(", ").filter(|field| !known.contains(field)).collect();
-        // `write` is only read to explain why it is unsupported.
+        // The parser reads `write` only to explain why it is unsupported.
         let excused = if kind.word == "slow-disk" { vec!["write"] } else { vec![] };
         assert_eq!(unnamed, excused, "the row of `{}` leaves these out", kind.word);
     }

@@ -55,7 +55,7 @@ impl LostRoute {
 /// A faulty resolver's answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DnsAnswer {
-    /// The address of another host. The client connects to the process on the same port there, unaware of the mix-up.
+    /// The address of another host. The client connects to whichever process listens on the same port there.
     Host(HostId),
     /// An immediate error.
     Error,

@@ -38,8 +38,8 @@ impl Scenario {
 }
 
 impl Fault {
-    /// Normalises the fault as a scenario file would, dropping a distribution without jitter and reordering without a
-    /// delay. Its effect on packets is unchanged.
+    /// Normalises the fault as writing it to a scenario file would: drops a distribution that has no jitter, and
+    /// reordering that has no delay. The effect on packets is unchanged.
     #[must_use]
     pub fn as_written(mut self) -> Self {
         if let Self::Impair { netem, .. } = &mut self {

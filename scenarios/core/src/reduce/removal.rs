@@ -131,7 +131,8 @@ impl Scenario {
             if config.default_replication_factor == before {
                 config.default_replication_factor = factor.into();
             }
-            // Keep a default value unless there are too few brokers for it, so that shrinking adds no option.
+            // Keep the default replication factor unless there are too few brokers for it. Changing it would add an
+            // option to the shrunk scenario.
             let offsets = &mut config.offsets_topic_replication_factor;
             if *offsets > brokers || (*offsets == before && *offsets != default.offsets_topic_replication_factor) {
                 *offsets = (*offsets).min(factor.into());

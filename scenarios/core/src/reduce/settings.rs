@@ -187,7 +187,7 @@ fn value_of(values: Vec<(&'static str, String)>, name: &str) -> String {
     values.into_iter().find(|(option, _)| *option == name).map(|(_, value)| value).unwrap_or_default()
 }
 
-/// Sets an option of the table to its own default.
+/// Resets an option to its default by calling `set`, which must accept the value.
 fn set(name: &str, default: &str, set: impl FnOnce(&str, &str) -> bool) {
     let taken = set(name, default);
     assert!(taken, "`{name}` refuses its own default `{default}`");

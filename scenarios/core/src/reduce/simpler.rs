@@ -9,8 +9,12 @@ use crate::scenario::Scenario;
 use crate::units::Share;
 
 impl Fault {
-    /// Returns simpler forms of the fault, the simplest first: a plain cut for an intermittent, partial or rejecting
-    /// one, a kill for a host crash, one host for a site, one netem clause or place fewer, and rounder numbers.
+    /// Returns simpler forms of the fault, the simplest first:
+    /// - a plain cut in place of an intermittent, partial or rejecting one;
+    /// - a kill in place of a host crash;
+    /// - one host in place of a site;
+    /// - the fault with one netem clause or one place removed;
+    /// - the fault with rounder numbers.
     pub fn simpler(&self, scenario: &Scenario) -> Vec<Self> {
         let mut forms = self.simpler_kinds(scenario);
         forms.extend(self.simpler_places(scenario));
@@ -119,7 +123,8 @@ pub fn round_spans(span: Span) -> Vec<Span> {
 }
 
 impl Route {
-    /// Returns simpler routes: without a port filter, with one place fewer, with one host for a site, or bidirectional.
+    /// Returns simpler routes: without the port filter, with one place removed, with one host in place of a site, or
+    /// bidirectional.
     fn simpler(&self, scenario: &Scenario) -> Vec<Self> {
         let mut forms = Vec::new();
         if self.ports != Ports::default() {

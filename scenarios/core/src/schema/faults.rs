@@ -47,7 +47,7 @@ fn required(kind: &Kind) -> Vec<&'static str> {
     required
 }
 
-/// One, a list, or `{any: 2, of: [a, b, c]}`.
+/// Accepts one value, a list, or `{any: 2, of: [a, b, c]}`.
 fn some_of(what: &str) -> Json {
     json!({"anyOf": [text(what), {"type": "array", "items": text(what)}, object([("any", whole()), ("of", list(text(what)))])]})
 }

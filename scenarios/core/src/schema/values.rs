@@ -56,7 +56,7 @@ pub(super) fn range(of: Value) -> Json {
     json!({"type": types, "pattern": format!("^({one})( *\\.\\. *({one}))?$"), "description": "One value, or `low..high`"})
 }
 
-/// `3`, `<= 3`, `>= 3`, `1..3`.
+/// A bound such as `3`, `<= 3`, `>= 3` or `1..3`.
 pub(super) fn bound(unit: Unit) -> Json {
     let value = match unit {
         Unit::Count => Value::Whole,

@@ -17,9 +17,9 @@ pub struct Difference {
 
 /// Returns every setting that differs between `scenarios`, ordered by key.
 ///
-/// An option of a process that only some scenarios have, such as a ZooKeeper server, is omitted while it has its
-/// default: `mode` and the layout already show that difference. Of `known.bugs`, only the bugs that are not common to
-/// all are listed.
+/// If only some scenarios have a kind of process, such as ZooKeeper servers, its options are listed only where they
+/// differ from their defaults: the `mode` and `layout.` entries already show that the process is missing. The
+/// `known.bugs` entry omits bugs that all scenarios share.
 pub fn differences(scenarios: &[&Scenario]) -> Vec<Difference> {
     let all: Vec<BTreeMap<String, String>> = scenarios.iter().map(|scenario| scenario.setting_values()).collect();
     let keys: BTreeSet<&String> = all.iter().flat_map(BTreeMap::keys).collect();

@@ -81,7 +81,8 @@ pub(super) const CLUSTER_FIELDS: &[Field] = &[
             Ok(())
         },
     },
-    // A version brings its behaviour and known bugs. Options keep their values, so that only one thing changes.
+    // Changing the version changes the behaviour and the known bugs. Options keep their values, so that only one thing
+    // varies.
     Field {
         keys: &["kafka.version", "cluster.kafka.version"],
         get: |it| of_kafka(it, &it.cluster.kafka.version),
@@ -223,7 +224,8 @@ fn of_kafka(scenario: &Scenario, value: impl std::fmt::Display) -> Result<String
     if scenario.cluster.has_kafka() { Ok(value.to_string()) } else { Err("the scenario has no brokers") }
 }
 
-/// Keeps the brokers' defaults in step with topics that the brokers create automatically.
+/// If topics are created automatically, sets the brokers' default replication factor and partition count to the
+/// workload's values.
 fn follow_topics(scenario: &mut Scenario) {
     let workload = &scenario.workload;
     for broker in scenario.cluster.kafka.brokers.iter_mut().filter(|_| workload.auto_create_topics) {

@@ -30,7 +30,7 @@ use crate::{NotSimulated, librdkafka};
 enum Refusal {
     /// No setting has this key.
     Unknown,
-    /// The cluster has nothing that the setting applies to. Another cluster of the scenario may.
+    /// The setting does not apply to this cluster. It may apply to another cluster of the scenario.
     NotApplicable(String),
     /// The key or the value is invalid.
     Invalid(String),
@@ -72,7 +72,8 @@ impl Scenario {
             format!("{}: {}", all(), messages.into_iter().collect::<Vec<_>>().join("; "))
         })?;
         let valid = valid.seen_from(self.cluster_id);
-        // The producer silently overrides some defaults. It must not override a value that was asked for.
+        // The producer silently overrides defaults that conflict with other options. Fail if it overrode a value that
+        // was set explicitly.
         let (asked, effective) = (changed.setting_values(), valid.setting_values());
         for (name, needs) in options::OVERRIDDEN {
             let is_overridden =
@@ -171,7 +172,7 @@ impl Scenario {
     }
 }
 
-/// Returns `first`, or the result of `next` if the key was unknown to the first.
+/// Returns `first`, or the result of `next` if `first` reports an unknown key.
 fn or_else(first: Result<(), Refusal>, next: impl FnOnce() -> Result<(), Refusal>) -> Result<(), Refusal> {
     if first == Err(Refusal::Unknown) { next() } else { first }
 }

@@ -9,7 +9,7 @@ use faultline_types::zk::config::ZooKeeperConfig;
 use super::{Refusal, summarize};
 use crate::scenario::Scenario;
 
-/// Producer options whose default gives way to other options, each with what it requires.
+/// Producer options whose default is overridden if it conflicts with other options, as (option, requirement).
 pub(super) const OVERRIDDEN: [(&str, &str); 2] = [
     ("enable.idempotence", "requires acks=all, retries above 0 and max.in.flight.requests.per.connection of at most 5"),
     ("delivery.timeout.ms", "must be at least linger.ms + request.timeout.ms"),
@@ -99,7 +99,8 @@ impl Owner {
     }
 }
 
-/// Sets a broker option. Topics that had the brokers' default replication factor or partition count follow the default.
+/// Sets a broker option. If that changes the default replication factor or partition count, topics that used the old
+/// default get the new one.
 fn set_in_brokers(scenario: &mut Scenario, name: &str, value: &str) -> Result<(), OptionError> {
     let (brokers, workload) = (&mut scenario.cluster.kafka.brokers, &mut scenario.workload);
     let defaults = |config: &BrokerConfig| [config.default_replication_factor, config.num_partitions];
@@ -117,7 +118,8 @@ fn set_in_brokers(scenario: &mut Scenario, name: &str, value: &str) -> Result<()
     Ok(())
 }
 
-/// Sets a producer option. Idempotence that a conflicting option had switched off returns to its default (KIP-679).
+/// Sets a producer option. If a conflicting option had disabled idempotence, idempotence returns to its default
+/// (KIP-679).
 fn set_in_producers(scenario: &mut Scenario, name: &str, value: &str) -> Result<(), OptionError> {
     let default = scenario.cluster.kafka.producer_defaults().enable_idempotence;
     let conflicts = |config: &ProducerConfig| {

@@ -94,7 +94,7 @@ fn every_listed_value_can_be_set_again() {
     for name in ["wan-cut-two-controllers", "three-zones", "mirror-wan-cut"] {
         let base = library::find(name).unwrap().scenario().unwrap();
         let is_derived = |key: &str| key.contains("layout.") || key.ends_with("mode") || key.ends_with("known.bugs");
-        // Mirror workers force these two beyond the range that can be configured.
+        // MirrorMaker workers force these two options to values outside the configurable range.
         let is_forced =
             |key: &str| ["mirror.producer.delivery.timeout.ms", "mirror.producer.max.block.ms"].contains(&key);
         let mut values: Vec<_> = base.setting_values().into_iter().collect();

@@ -1,7 +1,7 @@
-//! Generates the cluster, settings and clients of a world.
+//! Generates the cluster, settings and clients of a world (a random configuration that several seeds share).
 //!
 //! Producers always use `acks=all`, so that the invariants can treat any loss as a violation. One world in ten enables
-//! unclean elections, for which the invariants allow Kafka's losses.
+//! unclean leader election; the invariants then allow the losses that it causes.
 
 use faultline_types::id::{BrokerId, Group, HostId, Sid};
 use faultline_types::kafka::config::{Acks, BrokerConfig, ConsumerConfig, OffsetReset, ProducerConfig, Text};
@@ -82,13 +82,13 @@ pub(super) fn draw(scenario: &mut Scenario, world: u64) {
         Gauge::ControllersSeenFrom(_) => false,
         _ => true,
     };
-    // Allowed losses follow from the generated settings.
+    // Drop the limit on losses: the invariants derive from the generated settings which losses are allowed.
     scenario.expect.permitted_losses = None;
     scenario.expect.steady_state.retain_mut(fits);
     scenario.expect.at_end.retain_mut(fits);
     if scenario.cluster.kafka.quorum.is_some() {
-        // Voters can lose their disks or be removed. The recovery invariants check the same conditions, and know when
-        // no leader is possible.
+        // Drop `at_end`, since voters can lose their disks or be removed. The recovery invariants check the same
+        // conditions, and allow for a quorum that cannot elect a leader.
         scenario.expect.at_end.clear();
     }
 }
@@ -129,7 +129,8 @@ fn broker_settings(scenario: &Scenario, brokers: u32, random: &mut Random) -> Br
     config.offsets_topic_replication_factor = replicas;
     config.offsets_topic_num_partitions = OFFSETS_PARTITIONS;
     config.num_partitions = scenario.workload.partitions.into();
-    // The current default, the default before 2.5, and others. More faults outlast a shorter session.
+    // The current default, the default before 2.5, and other values. The shorter the session, the more faults outlast
+    // it.
     let session = *random.pick(&[18_000, 18_000, 6_000, 6_000, 6_000, 9_000, 30_000]);
     config.zookeeper_session_timeout_ms = session;
     config.zookeeper_connection_timeout_ms = Some(session);
@@ -213,7 +214,7 @@ fn producer(template: &ProducerConfig, random: &mut Random) -> ProducerConfig {
     }
 }
 
-/// Generates a group member's configuration. Short timeouts expose more behaviour.
+/// Generates a group member's configuration. Short timeouts exercise more of the group protocol.
 fn member(template: ConsumerConfig, random: &mut Random) -> ConsumerConfig {
     ConsumerConfig {
         session_timeout_ms: *random.pick(&[45_000, 10_000, 6_000]),
@@ -224,8 +225,9 @@ fn member(template: ConsumerConfig, random: &mut Random) -> ConsumerConfig {
     }
 }
 
-/// Spreads the existing ZooKeeper clients over the client hosts, each connecting to the whole ensemble. If there are
-/// none, sometimes adds some, because brokers alone write so little that few writes are in flight during a fault.
+/// Spreads the existing ZooKeeper clients over the client hosts, each connecting to the whole ensemble. If there are no
+/// such clients, adds some in a share of the worlds: brokers alone write so little that few writes are in flight during
+/// a fault.
 fn sessions(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
     let sids: Vec<Sid> = scenario.cluster.zookeeper.servers.iter().map(|server| server.sid).collect();
     if sids.is_empty() {
@@ -245,9 +247,9 @@ fn sessions(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
     }
 }
 
-/// Returns the warm-up of a world, at least as long as the scenario's. Servers that start during an election may
-/// neither join the elected leader nor elect another, until that leader gives up after `initLimit` for lack of
-/// followers.
+/// Returns the length of a world's warm-up, which is at least the scenario's. It allows for a failed first election:
+/// servers that start during an election may neither join the elected leader nor elect another, until that leader gives
+/// up after `initLimit` for lack of followers.
 fn warm_up(scenario: &Scenario) -> Span {
     let config = &scenario.cluster.zookeeper.config;
     let init_limit = match scenario.cluster.kafka.quorum {

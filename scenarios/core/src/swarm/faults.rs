@@ -1,4 +1,5 @@
-//! Generates the chaos profile of a world: fault kinds, counts, durations and severities.
+//! Generates the chaos profile of a world (a random configuration that several seeds share): fault kinds, counts,
+//! durations and severities.
 
 use faultline_types::random::{Purpose, Random};
 use faultline_types::time::Span;
@@ -33,8 +34,8 @@ fn of<const N: usize>(groups: [Group; N]) -> Vec<(ChaosKind, u32)> {
     groups.into_iter().flat_map(Group::kinds).collect()
 }
 
-/// Picks the candidate kinds of a world, with their weights. Two given kinds out of sixty rarely coincide, so most
-/// worlds of the `everything` profile are limited to related kinds.
+/// Picks the candidate fault kinds of a world, with their weights. With sixty kinds enabled, any two would rarely occur
+/// together, so most worlds of the `everything` profile use only related kinds.
 fn kinds(profile: Profile, random: &mut Random) -> Vec<(ChaosKind, u32)> {
     let mut kinds = match profile {
         Profile::Wan => Group::Wan.kinds(),
@@ -68,8 +69,8 @@ pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosPr
         kinds = vec![(ChaosKind::Isolate, 1), (ChaosKind::PairCut, 1)];
     }
     let always = *random.pick(&kinds);
-    // Disable at least half of the kinds, so that they cannot mask others. Bugs that need the same kind two or three
-    // times show up when few other kinds are enabled.
+    // Enable each kind with a probability of at most 1/2, so that kinds do not mask each other. Bugs that need the same
+    // kind two or three times show up when few other kinds are enabled.
     let one_of = *random.pick(&[2, 5, 12]);
     let mut on: Weights = kinds.into_iter().filter(|_| random.chance(1, one_of)).collect();
     if on.is_empty() {
@@ -102,8 +103,8 @@ fn victims(random: &mut Random) -> Option<(u32, u32)> {
     [None, Some((1, 2)), Some((1, 4))][random.weighted(&[1, 1, 1])]
 }
 
-/// Picks the range of fault durations. Outages about as long as a timeout often break clusters, so worlds differ by
-/// orders of magnitude.
+/// Picks the range of fault durations. Outages about as long as a timeout often break clusters, so the range varies by
+/// orders of magnitude between worlds.
 fn lengths(short: bool, phase: Span, random: &mut Random) -> (Span, Span) {
     let (low, high) = match if short { 0 } else { random.weighted(&[20, 25, 25, 30]) } {
         0 => (Span::from_ms(50), Span::from_secs(8)),

@@ -1,4 +1,5 @@
-//! Generates the sites and hosts of a world, and places servers on them.
+//! Generates the sites and hosts of a world (a random configuration that several seeds share), and places servers on
+//! them.
 
 use faultline_types::id::HostId;
 use faultline_types::random::Random;
@@ -8,7 +9,7 @@ use crate::netem::Netem;
 use crate::scenario::Scenario;
 use crate::topology::{Host, Link, SiteId, Topology};
 
-/// Names for sites that the base does not have.
+/// Names for sites that the base scenario does not have.
 const SPARE_SITES: [&str; 4] = ["paris", "madrid", "dublin", "vienna"];
 
 /// Host placement of a world.
@@ -46,7 +47,8 @@ pub(super) fn draw(scenario: &mut Scenario, brokers: usize, servers: usize, rand
     let shapes = [Shape::Even, Shape::Lopsided, Shape::Random];
     let mut place = |topology: &mut Topology, template: Option<&Host>, name: &str, count: usize| -> Vec<HostId> {
         let shape = shapes[random.weighted(&[5, 3, 2])];
-        // Most brokers and most metadata servers need not be in the same site.
+        // Start at a random site, so that the majority of brokers and the majority of metadata servers can be in
+        // different sites.
         let first = random.below(sites as u64) as usize;
         let site = |number: usize, random: &mut Random| match shape {
             Shape::Even => number % sites,
@@ -74,7 +76,7 @@ fn client_host(scenario: &Scenario) -> Option<HostId> {
     workload.producers.first().map(|group| group.host).or(workload.sessions.first().map(|group| group.host))
 }
 
-/// Returns a topology with `count` sites, starting with those of the base and linked like them.
+/// Returns a topology with `count` sites. The sites of `base` come first, and further sites are linked in the same way.
 fn with_sites(base: &Topology, count: usize) -> Topology {
     let spare = SPARE_SITES.iter().map(|name| (*name).to_owned()).filter(|name| !base.sites.contains(name));
     let sites: Vec<String> = base.sites.iter().cloned().chain(spare).take(count).collect();
@@ -96,7 +98,7 @@ fn with_sites(base: &Topology, count: usize) -> Topology {
     topology
 }
 
-/// Adds a host with the same settings as `like`.
+/// Adds a host with the same settings as `template`.
 fn add(topology: &mut Topology, template: Option<&Host>, name: String, site: SiteId) -> HostId {
     let id = HostId(topology.hosts.len() as u16);
     let name = format!("{name}.{}", topology.site_name(site));

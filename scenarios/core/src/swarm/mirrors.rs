@@ -1,4 +1,5 @@
-//! Generates the mirrors of a world: the same flows as in the base, with random workers and settings.
+//! Generates the mirrors of a world (a random configuration that several seeds share). The flows are those of the base
+//! scenario, with random workers and settings.
 
 use faultline_types::id::HostId;
 use faultline_types::random::{Purpose, Random};

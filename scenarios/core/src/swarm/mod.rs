@@ -97,9 +97,9 @@ pub struct Swarm {
 pub enum Configuration {
     /// Each world generates its own.
     Drawn,
-    /// Every world keeps those of the base.
+    /// Every world keeps the base scenario's cluster and settings.
     Kept,
-    /// Every seed runs the base unchanged, with its own faults and expectations, like `sim run`.
+    /// Every seed runs the base scenario unchanged, with its own faults and expectations, like `sim run`.
     AsWritten,
 }
 
@@ -135,7 +135,7 @@ pub const fn seeds_of(seed: u64) -> Seeds {
 }
 
 impl Swarm {
-    /// Generates world number `world`. Its seeds generate their schedules from its chaos profile.
+    /// Generates world number `world`. Each seed of that world generates its schedule from the world's chaos profile.
     pub fn world(&self, world: u64) -> Scenario {
         let mut scenario = self.base.clone();
         if self.configuration == Configuration::AsWritten {

@@ -25,7 +25,7 @@ pub struct Material<'a> {
     pub scenario: &'a Scenario,
     /// Kinds that a new fault may have although the profile leaves them out.
     pub every_kind: &'a Weights,
-    /// Times of notable events in the parent's run, relative to the end of the warm-up.
+    /// Times of notable events in the run of the schedule being mutated, relative to the end of the warm-up.
     pub moments: &'a [Span],
     /// Another schedule for the same scenario.
     pub other: Option<&'a Schedule>,
@@ -43,7 +43,8 @@ enum Change {
     AddAligned,
 }
 
-/// Relative frequency of each mutation. Aligned faults are favoured, since random timing rarely hits those moments.
+/// Relative frequency of each mutation. Aligning a fault with an event is favoured, since random timing rarely achieves
+/// that.
 const CHANGES: [(Change, u64); 8] = [
     (Change::Move, 10),
     (Change::Resize, 12),
@@ -113,8 +114,9 @@ fn apply(change: Change, faults: &mut Vec<Planned>, material: Material<'_>, rand
     }
 }
 
-/// Adds a fault. Half of the time its kind may be one that the world has disabled, since a bug that needs two kinds
-/// which no world combines would otherwise never be found. Half of the time it shares a target with an existing fault.
+/// Adds a fault. In half of the cases, kinds that the world has disabled are eligible too; otherwise a bug that needs
+/// two kinds which no world combines would never be found. In half of the cases, the new fault shares a target with an
+/// existing one.
 fn add(faults: &mut Vec<Planned>, material: Material<'_>, random: &mut Random) {
     let Some(profile) = &material.scenario.chaos else { return };
     // With a fresh seed, the fault number does not matter.
@@ -236,7 +238,8 @@ fn retarget(fault: &Fault, scenario: &Scenario, random: &mut Random) -> Fault {
     }
 }
 
-/// Clamps the fault to the phase, rounds it to milliseconds, and caps its grace period and delay at its duration.
+/// Clamps the fault to the fault phase and rounds its times to milliseconds. Caps its grace period and delay at its
+/// duration.
 fn fit(planned: &mut Planned, phase: Span) {
     let whole = |span: Span| Span::from_ms(span.as_ms());
     if planned.is_permanent() {

@@ -1,4 +1,4 @@
-//! Generates the KRaft controllers of a world.
+//! Generates the KRaft controllers of a world (a random configuration that several seeds share).
 
 use faultline_types::id::{BrokerId, HostId};
 use faultline_types::kafka::config::BrokerConfig;
@@ -21,7 +21,7 @@ pub(super) fn draw(quorum: &mut Quorum, hosts: &[HostId], random: &mut Random) {
     // The defaults, and typical tunings for faster failover or a slow link.
     (config.election_timeout_ms, config.fetch_timeout_ms) =
         *random.pick(&[(1_000, 2_000), (1_000, 2_000), (500, 1_000), (2_000, 5_000)]);
-    // More faults outlast a shorter session.
+    // The shorter the session, the more faults outlast it.
     (config.heartbeat_interval_ms, config.session_timeout_ms) =
         *random.pick(&[(2_000, 9_000), (2_000, 9_000), (1_000, 4_500), (2_000, 18_000)]);
     config.max_idle_interval_ms = *random.pick(&[500, 500, 100, 2_000]);

@@ -1,4 +1,4 @@
-//! Rows of the table of outcomes, for any number of sites.
+//! The rows of the `sim outcomes` table, for any number of sites.
 
 use faultline_types::time::Span;
 
@@ -22,13 +22,14 @@ pub struct Case {
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Kind {
     TwoSites(Variant),
-    /// Simultaneous faults, with a label for the scenario's name. Site names may not be valid there.
+    /// Simultaneous faults, with a label to use in the scenario's name. A site name may not be valid in a scenario
+    /// name.
     Faults(String, Vec<Fault>),
 }
 
 impl Case {
-    /// Returns the cases for the layout of `base`: every [`Variant`] for two sites; for more, each failure of each
-    /// site, the cut of each link, and the cut of all links. Empty for a single site.
+    /// Returns the cases for the layout of `base`. With two sites, these are all [`Variant`]s. With more, they are each
+    /// failure of each site, a cut of each link, and a cut of all links. A single site has no cases.
     pub fn all(base: &Scenario) -> Vec<Self> {
         let topology = &base.topology;
         let sites = wan::sites_with_hosts(topology);
@@ -70,7 +71,7 @@ impl Case {
     }
 
     /// Returns the default durations for the layout of `base`. With three or more sites they include [`FOREVER`], since
-    /// such a cluster is built to outlive a site.
+    /// such a cluster is built to survive the loss of a site.
     pub fn durations(base: &Scenario) -> Vec<Span> {
         LENGTHS.into_iter().chain((wan::sites_with_hosts(&base.topology).len() > 2).then_some(FOREVER)).collect()
     }

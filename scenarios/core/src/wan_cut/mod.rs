@@ -19,14 +19,15 @@ use crate::topology::SiteId;
 use crate::wan::{CUT_AT, PERMANENT_PHASE};
 use crate::workload::{ClientGroup, SessionConfig};
 
-/// The library scenario with the article's cluster and versions.
+/// The default scenario of `sim outcomes`. It has the cluster and versions from an operator's article about a WAN cut.
 pub const ARTICLE: &str = "wan-cut-zero-controllers";
 
 /// Controller pause: longer than a ZooKeeper election plus a session timeout (18 s and a tick).
 const PAUSE: Span = Span::from_secs(40);
 /// Downtime of a killed process, before the supervisor's own delay.
 const KILLED_FOR: Span = Span::from_secs(1);
-/// A flapping link is down for longer than `syncLimit` and then up for less than a session.
+/// Down and up periods of a flapping link. It is down for longer than `syncLimit`, and then up for less than a session
+/// timeout.
 const FLAP: (Span, Span) = (Span::from_secs(13), Span::from_secs(7));
 
 /// Session timeout of the probe client, which writes to ZooKeeper continuously.
@@ -69,8 +70,8 @@ pub enum Variant {
     ZooKeeperOnly,
     /// Three ZooKeeper servers at the first site, one at the second.
     ThreeAndOne,
-    /// Operators make each site's two servers a separate ensemble half-way through, and undo this when the partition
-    /// heals.
+    /// Half-way through the partition, operators make each site's two servers a separate ensemble. They undo this when
+    /// the partition heals.
     OwnQuorums,
     /// Like `ControllerPause`, with KAFKA-8532 enabled. Its cause is unverified, so no version enables it by default.
     HungEventThread,
@@ -141,10 +142,10 @@ impl Variant {
         }
     }
 
-    /// Returns the article's cluster with a partition of duration `cut`.
+    /// Returns the cluster of [`ARTICLE`] with a network partition of duration `cut`.
     ///
     /// # Panics
-    /// Never panics, since every variant fits the article's cluster.
+    /// Never panics, since every variant fits that cluster.
     pub fn scenario(self, cut: Span) -> Scenario {
         self.of(&article(), cut).expect("the article's cluster has two sites with two brokers and two servers each")
     }
@@ -215,7 +216,7 @@ impl Variant {
         Some(scenario)
     }
 
-    /// Returns whether the variant times an event by the end or the middle of the cut.
+    /// Returns whether the variant schedules an event relative to the middle or the end of the cut.
     fn needs_heal(self) -> bool {
         matches!(
             self,
@@ -247,8 +248,8 @@ impl Variant {
         }
     }
 
-    /// Returns the variant's network faults, or `None` if it cuts one kind of traffic and brokers share hosts with
-    /// servers.
+    /// Returns the variant's network faults. Returns `None` if the variant cuts only one kind of traffic, and that is
+    /// impossible because brokers share hosts with metadata servers.
     fn cut(self, sides: &Sides) -> Option<Vec<Fault>> {
         let [a, b] = sides.sites.map(Place::Site);
         let places = |hosts: &[HostId]| hosts.iter().map(|host| Place::Host(HostSelector::Host(*host))).collect();
@@ -308,7 +309,7 @@ impl fmt::Display for Variant {
     }
 }
 
-/// The article's cluster.
+/// Returns the scenario [`ARTICLE`].
 fn article() -> Scenario {
     let entry = library::find(ARTICLE).expect("it is in the library");
     entry.scenario().expect("every scenario of the library is valid")
@@ -330,7 +331,7 @@ fn with_light_load(base: &Scenario) -> Scenario {
     scenario
 }
 
-/// Returns the name of the scenario of one cell.
+/// Returns the scenario name for one cell of the table.
 fn name(variant: &str, cut: Span) -> String {
     if cut == FOREVER {
         format!("wan-cut-{variant}-forever")
@@ -364,7 +365,8 @@ fn a_variant_that_does_not_fit_a_cluster_is_left_out() {
     };
     let mut scenario = article();
     assert_eq!(fits(&scenario), Variant::ALL.len());
-    // With each broker on a server's host, neither kind of traffic can be cut alone, and no server can be moved alone.
+    // If brokers share hosts with ZooKeeper servers, three variants do not fit: the two that cut only one kind of
+    // traffic, and the one that moves a server.
     for (server, broker) in scenario.cluster.zookeeper.servers.iter_mut().zip(&scenario.cluster.kafka.brokers) {
         server.host = broker.host;
     }

@@ -31,7 +31,7 @@ fn completed_below(mut file: Node, find: Find<'_>, bases: usize) -> Result<Node,
     }
     let text = find(name).map_err(bad)?;
     let in_base = |(inner, what): SyntaxError| bad(format!("{name}:{}:{}: {what}", inner.line, inner.column));
-    // A base names its own base relative to itself. Names in the library have no dot or slash.
+    // If the base has a base of its own, that path is relative to the base's file. Library names have no dot or slash.
     let find_next = |next: &str| match next.contains(['/', '\\', '.']) {
         true => find(&Path::new(name).with_file_name(next).to_string_lossy()),
         false => find(next),

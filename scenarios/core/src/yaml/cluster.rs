@@ -27,7 +27,7 @@ const MODES: [&str; 2] = ["zookeeper", KRAFT];
 const INITIAL: &str = "initial_controllers";
 /// As in `controller.quorum.bootstrap.servers`.
 const BOOTSTRAP: &str = "bootstrap_controllers";
-/// Options in which the controllers' files differ from `options`.
+/// Key for the options in which the controllers' configuration differs from `options`.
 pub(super) const CONTROLLER_OPTIONS: &str = "controller_options";
 
 pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Cluster {
@@ -55,8 +55,8 @@ fn is_mode(word: &str) -> bool {
     MODES.iter().any(|mode| mode.eq_ignore_ascii_case(word))
 }
 
-/// Returns whether to read `kafka` in KRaft mode. If `mode` is invalid, the other fields decide, so that it causes only
-/// one error.
+/// Returns whether to read `kafka` in KRaft mode. If `mode` is invalid, the mode is inferred from the other fields, so
+/// that only one error is reported.
 fn is_kraft(kafka: &Item<'_>) -> bool {
     let is_meant = |mode: &str| match is_mode(mode) {
         true => mode.eq_ignore_ascii_case(KRAFT),
@@ -186,7 +186,8 @@ fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Ka
     kafka
 }
 
-/// Gives the controllers `options`, or those of the first node with both roles, and `controller_options` on top.
+/// Configures the controllers. They start from `options`, or from the options of the first combined node, and
+/// `controller_options` overrides those values.
 fn read_controller_options(fields: &mut Fields<'_>, kafka: &mut Kafka, common: BrokerConfig) {
     let item = fields.optional(CONTROLLER_OPTIONS);
     let Some(quorum) = &kafka.quorum else { return };
@@ -200,10 +201,10 @@ fn read_controller_options(fields: &mut Fields<'_>, kafka: &mut Kafka, common: B
     let (release, common) = (kafka.kraft_release(), node(&common));
     let defaults = NodeOptions { broker: kafka.broker_defaults(), quorum: QuorumConfig::default() };
     let mut misplaced: Vec<Misplaced> = Misplaced::find(release, false, [&controllers, &inherited, &common]).collect();
-    // A default on the controllers stands for a line that their files lack.
+    // A default value on the controllers means that their files do not set the option, so it is not misplaced.
     misplaced.retain(|it| defaults.get(&it.option).as_ref() != Some(&it.value));
     for broker in kafka.brokers.iter().map(|broker| node(&broker.config)) {
-        // A broker that sets an option back to its default differs from `common` only.
+        // Compare with both baselines: a broker that resets an option to its default differs only from `common`.
         for baseline in [&defaults, &common] {
             misplaced.extend(Misplaced::find(release, true, [&broker, baseline, &controllers]));
         }
@@ -265,7 +266,7 @@ where
     T: std::str::FromStr + PartialOrd + std::fmt::Display,
 {
     let value = key.name.parse().ok().filter(|value| range.contains(value));
-    // `01` and `1` would be two keys for one id.
+    // Reject leading zeros and `+`: `01` and `1` would be two keys for one id.
     let value = value.filter(|_| key.name == "0" || !key.name.starts_with(['0', '+']));
     if value.is_none() {
         let message = format!(
@@ -382,7 +383,8 @@ fn check_options(item: &Item<'_>, config: &BrokerConfig) {
     }
 }
 
-/// Checks that the release supports the protocol version, and that it is old enough for the enabled known bugs.
+/// Checks that the release supports the protocol version, and that the protocol version is old enough to have the
+/// enabled known bugs.
 fn check_protocol(item: &Item<'_>, config: &BrokerConfig, kafka: &Kafka) {
     let Some(given) = config.inter_broker_protocol_version else { return };
     if let Some(release) = kafka.release().filter(|release| given > release.protocol()) {

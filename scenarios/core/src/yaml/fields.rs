@@ -105,7 +105,7 @@ impl<'a> Item<'a> {
         Some(span)
     }
 
-    /// Reads a repeat interval of at least 1 ms. Anything shorter would dominate the run.
+    /// Reads a repeat interval of at least 1 ms. With a shorter one, the repetitions would dominate the run time.
     pub fn interval(&self) -> Option<Span> {
         let span = self.span()?;
         if span < Span::from_ms(1) {

@@ -9,7 +9,7 @@ use super::fields::{Item, unknown};
 use crate::mirror::{LagBound, Mirror};
 use crate::scenario::Scenario;
 
-/// Values of `begins`, and whether each means standby.
+/// Values of the key `begins`, each with whether it puts the workers on standby.
 pub(in crate::yaml) const START_MODES: &[(&str, bool)] = &[("at-once", false), ("by-hand", true)];
 /// Maximum number of workers per flow.
 const MAX_WORKERS: usize = 100;

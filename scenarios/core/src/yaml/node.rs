@@ -17,9 +17,9 @@ const TAB: &str = "':' must be followed by a valid YAML whitespace";
 
 /// The parser's error for a closing bracket in the same column as its key.
 const INDENTATION: &str = "invalid indentation";
-/// The parser's error for a quoted scalar that continues in that column.
+/// The parser's error for a quoted scalar that continues in the same column as its key.
 const QUOTED: &str = "invalid indentation in quoted scalar";
-/// Indentation added to such a bracket; more than any key has.
+/// Number of spaces inserted before an under-indented closing bracket. No key is indented that far.
 const BRACKET_INDENT: usize = 100;
 
 /// The non-breaking space.
@@ -200,7 +200,8 @@ fn indent_bracket(text: &str, at: Position) -> Option<String> {
     closes.then(|| format!("{}{}{}", &text[..start], " ".repeat(BRACKET_INDENT), &text[start..]))
 }
 
-/// Does the same for the bracket that closes single-quoted JSON starting on line `at`, as in Kubernetes annotations.
+/// Like [`indent_bracket`], for the bracket that closes single-quoted JSON, as in Kubernetes annotations. The JSON
+/// starts on line `at`.
 fn indent_quoted_bracket(text: &str, at: Position) -> Option<String> {
     let closing = text.lines().skip(at.line).position(|line| line.contains('\''))?;
     indent_bracket(text, Position { line: at.line + closing + 1, column: 1 })

@@ -1,4 +1,4 @@
-//! `version:` brings the defaults and the known defects of a release, and survives printing.
+//! `version:` selects the defaults and known bugs of a release, and survives a round trip through YAML.
 
 use faultline_types::defect::Defect;
 use faultline_types::id::BrokerId;

@@ -3,7 +3,7 @@
 use super::fields::unknown;
 use crate::{NotSimulated, librdkafka};
 
-/// Prefixes of names that people try for a fault, and the unsimulated feature that it would need.
+/// Prefixes of fault names that users may try, each with the unsimulated feature that such a fault would need.
 const FAULTS: &[(&[&str], &str)] = &[
     (&["reassign", "move-partition", "move-replica"], "partition reassignment"),
     (&["upgrade", "rolling-upgrade", "downgrade"], "changing the Kafka version during a run"),

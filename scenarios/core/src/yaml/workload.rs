@@ -11,9 +11,9 @@ use crate::topology::Topology;
 use crate::units;
 use crate::workload::{ClientGroup, SessionConfig, Workload};
 
-/// Values of `topic_creation`, and whether each means automatic creation.
+/// Values of `topic_creation`, each with whether topics are created automatically.
 const TOPIC_CREATION: &[(&str, bool)] = &[("admin", false), ("auto", true)];
-/// Values of `begins`, and whether each means standby.
+/// Values of the key `begins`, each with whether it puts the clients on standby.
 const START_MODES: &[(&str, bool)] = &[("at-once", false), ("fail-over", true)];
 /// Bytes of a record if `record_size` is missing.
 const DEFAULT_RECORD_SIZE: u32 = 1_000;
@@ -70,7 +70,7 @@ fn read_kafka(item: &Item<'_>, fields: &mut Fields<'_>, topology: &Topology, clu
     };
     if let Err(message) = workload.check_size() {
         item.error(message);
-        // The rest of the file is read against a deployment, which lists every partition.
+        // Continue with a single topic. Parsing the rest of the file builds a deployment, which lists every partition.
         workload.topics = 1;
     }
     for group in fields.required("producers").iter().flat_map(Item::list) {
@@ -244,7 +244,8 @@ fn read_producer(item: &Item<'_>, mut config: ProducerConfig) -> ProducerConfig 
         } else {
             None
         };
-        // KIP-679: a conflicting setting switches the default off silently, but contradicts an explicit `true`.
+        // KIP-679: a conflicting option silently disables idempotence that is on by default. It is an error if
+        // `enable.idempotence=true` is explicit.
         if let Some(conflict) = conflict {
             if given("enable.idempotence") {
                 item.error(format!("`enable.idempotence` cannot be true with {conflict}"));

@@ -223,7 +223,7 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
         return Err((Severity::Notice, "a port that a server already listens on cannot be occupied".to_owned()));
     }
     needed(flags, "interface")?;
-    // The local and the remote port are alternatives.
+    // A packet matches if it has either the local or the remote port.
     port("local-port", &mut ports.src)?;
     port("remote-port", &mut ports.dst)?;
     let share = |flags| whole_percent(flags, "percent").map(Correlated::independent);

@@ -66,7 +66,7 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
             if ops.words().is_empty() {
                 return Err("none of these calls can fail with this error".to_owned());
             }
-            // Failing some of the writes is not distinguished from failing all.
+            // The model cannot fail only a share of the writes, so all operations fail.
             let does =
                 ToolAction::one(Fault::FailDisk { host: NO_HOST, dir: None, errno, ops, share: Share::ALL }, whom);
             if share == Share::ALL { does } else { does.differs(format!("all operations fail, not {share}")) }

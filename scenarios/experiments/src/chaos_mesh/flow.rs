@@ -61,7 +61,7 @@ fn period(schedule: &str) -> Option<Span> {
     }
 }
 
-/// Imports a schedule, which may be `within` a workflow. Returns the number of runs.
+/// Imports a schedule and returns the number of runs. `within` is the timing of the enclosing workflow node, if any.
 pub(super) fn schedule(source: &mut Source<'_>, spec: &Node, at: Position, within: Option<When>) -> u64 {
     let kinds: Vec<String> = KINDS.iter().map(|(kind, _)| embedded(kind)).collect();
     let mut known =

@@ -42,7 +42,8 @@ pub(super) fn write(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) 
         };
         for (host, text) in texts {
             let ends = if text.starts_with("process kill") { String::new() } else { format!(" --timeout {timeout}") };
-            // The double quotes expand only address variables: `machine` escapes the one text that the user gives.
+            // The local shell expands only address variables inside the double quotes. `machine` has escaped the only
+            // user-supplied text.
             let text = format!("ssh -n -- {} \"blade create {text}{ends}\"", quoted(&writer.host(host)));
             calls.push(Call { at: resolved_fault.at, text, begins: Some(index) });
         }

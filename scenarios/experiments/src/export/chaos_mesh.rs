@@ -23,7 +23,7 @@ struct Chaos {
     spec: Vec<String>,
     /// Offset from the beginning of the fault.
     after: Span,
-    /// Deadline of a node that acts once; the others last to the end of the fault.
+    /// Deadline of a node whose action is instantaneous. Other nodes last until the fault ends.
     once: Option<Span>,
 }
 
@@ -184,8 +184,9 @@ fn chaos(writer: &mut Writer<'_>, resolved_fault: &ResolvedFault) -> Vec<Chaos> 
     }
 }
 
-/// Sends SIGKILL and keeps the pod down. `pod-failure` alone replaces the image, upon which the kubelet sends SIGTERM
-/// and the broker shuts down cleanly. So `container-kill` comes first, and `pod-failure` stops the restarted server.
+/// Sends SIGKILL and keeps the pod down. On its own, `pod-failure` would cause a clean shutdown: it replaces the image,
+/// so the kubelet sends SIGTERM. Therefore `container-kill` comes first, and `pod-failure` then stops the restarted
+/// server.
 fn kill(writer: &mut Writer<'_>, resolved_fault: &ResolvedFault, pods: &Pods, usual: Option<&str>) -> Vec<Chaos> {
     let kill = match writer.settings.container.as_deref().or(usual) {
         Some(container) => {

@@ -1,7 +1,7 @@
-//! The list of faults at the end of an exported shell script, from which `sim import` reads the script back.
+//! The list of faults at the end of an exported shell script, which `sim import` uses to import the script again.
 //!
-//! The commands are scripts for other hosts, which the shell reader cannot follow. A checksum shows whether the list
-//! still describes them.
+//! An exported script embeds scripts for remote hosts, which the shell importer cannot interpret, so the importer reads
+//! this list instead. A checksum detects edits made after the export.
 
 use faultline_scenario::fault::Fault;
 use faultline_types::id::HostId;
@@ -16,7 +16,7 @@ use crate::{Problem, shortened};
 
 const FAULT: &str = "# faultline-fault ";
 const CHECKSUM: &str = "# faultline-checksum ";
-/// Latest time of an entry, far from any overflow.
+/// Latest time that an entry may have. The limit prevents overflow.
 const LATEST: Span = Span::from_secs(10 * 365 * 86_400);
 
 #[derive(Serialize, Deserialize)]
@@ -63,7 +63,7 @@ pub(super) fn append(mut script: String, writer: &Writer<'_>, resolved_faults: &
     format!("{script}{CHECKSUM}{sum}\n")
 }
 
-/// FNV-1a over the lines, without blank ones: the Chaos Toolkit drops empty arguments.
+/// Returns the FNV-1a hash of the lines. Blank lines are skipped, because the Chaos Toolkit drops empty arguments.
 fn checksum<'a>(lines: impl Iterator<Item = &'a str>) -> String {
     let lines = lines.filter(|line| !line.is_empty() && !line.starts_with(CHECKSUM));
     let bytes = lines.flat_map(|line| line.bytes().chain([b'\n']));
@@ -101,7 +101,8 @@ pub(crate) fn read(lines: &[(usize, &str)]) -> Option<Result<Experiment, Problem
 fn hit(line: usize, json: &str) -> Result<Hit, String> {
     let Entry { text, at, until, on, toward, fault } =
         serde_json::from_str(json).map_err(|error| format!("this fault cannot be read: {error}"))?;
-    // Placing a fault replaces its targets. Any other ids in it could point outside the cluster.
+    // Accept only faults whose target (process, host or route) the importer remaps. Other kinds carry ids that might
+    // not exist in the cluster.
     let has_victim = fault.process().is_some() || fault.host().is_some() || fault.route().is_some();
     if !(has_victim || fault == Fault::DeleteController) || until < at || until > LATEST {
         return Err("no export contains this fault".to_owned());

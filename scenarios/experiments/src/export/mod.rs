@@ -83,8 +83,8 @@ impl Default for Options {
 }
 
 impl Options {
-    /// Returns the options with a host and its only server sharing a real name, if just one of them has one. In a
-    /// container or pod they are usually the same thing.
+    /// Returns the options with missing real names filled in. If a host runs a single server and only one of the two
+    /// has a real name, the other gets the same name: in a container or pod they usually share it.
     fn filled(&self, scenario: &Scenario) -> Self {
         let mut names = self.names.clone();
         let deployment = scenario.deployment();
@@ -111,13 +111,14 @@ impl Options {
     }
 }
 
-/// Facts about the target hosts, and permissions. Start from [`Settings::default`].
+/// Properties of the target hosts, and the destructive actions that are allowed. Start from [`Settings::default`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Settings {
-    /// Whether `host-crash` may be exported as a hard reboot. Otherwise it is left out where it would be one.
+    /// Whether `host-crash` may be exported as a hard reboot. If not, exports that would reboot the host skip the
+    /// fault.
     pub allow_reboot: bool,
-    /// Addresses by the scenario's host names. Scripts look the others up when they start.
+    /// IP addresses, keyed by the scenario's host names. The exported script looks up missing addresses when it starts.
     pub addresses: BTreeMap<String, Ipv4Addr>,
     /// The directory that disk faults hit; for Chaos Mesh, the mount path of the volume.
     pub data_dir: String,

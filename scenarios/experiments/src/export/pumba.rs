@@ -95,7 +95,7 @@ fn in_background(command: &str) -> String {
     format!("{command} &\nJOBS=\"${{JOBS:-}} $!\"")
 }
 
-/// Whether an earlier network fault is still active on a sender of `deed`.
+/// Whether an earlier network fault is still active on a sender of `resolved_fault`.
 fn shares_a_sender(earlier: &ResolvedFault, resolved_fault: &ResolvedFault) -> bool {
     let (Does::Packets { pairs: others, .. }, Does::Packets { pairs, .. }) = (&earlier.does, &resolved_fault.does)
     else {
@@ -140,7 +140,8 @@ fn packets(
     texts
 }
 
-/// Returns the `pumba netem` subcommands that the impairment needs. An unsupported one yields more than one entry.
+/// Returns the `pumba netem` subcommands that the impairment needs. More than one entry means that Pumba cannot express
+/// the impairment.
 fn shapes(netem: &Netem) -> Vec<String> {
     let number = |share: Share| share.to_string().trim_end_matches('%').to_owned();
     let mut shapes = Vec::new();
@@ -151,7 +152,7 @@ fn shapes(netem: &Netem) -> Vec<String> {
             Distribution::Uniform => String::new(),
             other => format!(" --distribution {}", other.word()),
         };
-        // Pumba has its own defaults for `--jitter` and `--correlation`.
+        // Always pass `--jitter` and `--correlation`, since Pumba has its own defaults for them.
         let (jitter, correlation) = (ms(netem.jitter), number(netem.correlation));
         if exact && !netem.keep_order {
             shapes.push(format!(

@@ -126,7 +126,7 @@ fn of(timed: &Timed, fault: usize, scenario: &Scenario, deployment: &Deployment)
     Ok(vec![resolved_fault(Does::Packets { pairs, fault: plain })])
 }
 
-/// Repeats an effect for `length` every `period`, until its end.
+/// Repeats an effect once per `period` until the fault ends. Each repetition has the duration `length`.
 fn rounds(resolved_fault: &ResolvedFault, length: Span, period: Span) -> Result<Vec<ResolvedFault>, String> {
     if length < REACH || period.saturating_sub(length) < REACH {
         return Err("an export needs at least 1 s between two changes of a periodic fault".to_owned());
@@ -163,7 +163,8 @@ fn partitioned_pairs(
     Ok(pairs.filter(|(a, b)| a != b && !together(a, b)).collect())
 }
 
-/// Compresses pairs to a few products of senders and receivers, each with whether it applies in both directions.
+/// Compresses host pairs into a few (senders, receivers, both directions) entries. Each entry stands for all pairs of
+/// its senders and receivers.
 pub(super) fn products(pairs: &[(HostId, HostId)]) -> Vec<(Vec<HostId>, Vec<HostId>, bool)> {
     let mut receivers: BTreeMap<HostId, BTreeSet<HostId>> = BTreeMap::new();
     for (from, to) in pairs {

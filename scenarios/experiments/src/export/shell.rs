@@ -1,4 +1,5 @@
-//! A shell script that sends the bridge's host scripts over ssh, runs them and rolls them back.
+//! Exports a shell script that copies per-host scripts over ssh, runs them and rolls them back. They are the scripts
+//! that `sim bridge` uses.
 
 use std::fmt::Write as _;
 

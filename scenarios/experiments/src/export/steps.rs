@@ -1,7 +1,8 @@
 //! The steps of each host in the shell and Chaos Toolkit exports.
 //!
-//! The bridge's compiler does the work, with an inventory of default units. This module adds the three faults that the
-//! bridge refuses and an export offers: `host-crash`, `stall-disk` and `delete-controller`.
+//! The steps come from the plan compiler of `sim bridge`, given an inventory of default systemd units. This module adds
+//! the three faults that an export supports but `sim bridge` refuses: `host-crash`, `stall-disk` and
+//! `delete-controller`.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +35,7 @@ enum Work {
     Planned(plan::HostAction),
     Freeze,
     DeleteController,
-    /// `sync` makes the removal of a filler file durable first.
+    /// A hard reboot. `sync` flushes the disk first, so that the removal of a `fill-disk` file survives the reboot.
     Reboot {
         sync: bool,
     },
@@ -204,8 +205,9 @@ fn split(id: HostId, host: &RealHost, mut steps: Vec<Step>) -> Vec<Part> {
             steps.iter().filter(applies).map(|step| Step { at: step.at.max(from), ..step.clone() }).collect();
         if let Some(reboot) = reboot {
             for step in &mut own {
-                // Files and the clock survive a reboot, but the record of how to roll them back does not. Everything
-                // else stays in force until the crash: a partition that healed just before it would change the outcome.
+                // A full disk and a clock jump survive a reboot, but their rollback state does not, so they end before
+                // it. All other faults stay active until the crash: a partition that healed just before would change
+                // the outcome.
                 let survives = matches!(
                     step.work,
                     Work::Planned(plan::HostAction::Fill { .. } | plan::HostAction::MoveClock { .. })
@@ -233,14 +235,15 @@ fn action(number: usize, Step { at, until, text, work }: Step) -> Action {
                 r#"fsfreeze --freeze "$(findmnt --noheadings --output TARGET --target "$DISK")""#,
                 r#": >"$DIR/frozen""#,
             ]),
-            // The thaw is attempted even without the marker, and may fail only then.
+            // Always try to unfreeze. A failure is ignored only if the `frozen` marker is absent.
             &lines(&[
                 r#"{ fsfreeze --unfreeze "$(findmnt --noheadings --output TARGET --target "$DISK")" || [ ! -e "$DIR/frozen" ]; }"#,
                 r#"rm -f "$DIR/frozen""#,
             ]),
             lines(&["need_tools fsfreeze findmnt", r#"need_own_disk "$DISK""#]),
         ),
-        // Later steps of the host wait for it, and so does the renewal of its 15 s lease.
+        // The timeout must be below the host's 15 s lease: this command blocks the lease's renewal and the host's later
+        // steps.
         Work::DeleteController => Shell::new(
             &lines(&["timeout 12 zookeeper-shell.sh localhost:2181 delete /controller"]),
             &[],

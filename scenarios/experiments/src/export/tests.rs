@@ -114,7 +114,8 @@ fn called(scenario: &Scenario) -> (Options, Given) {
 fn exactly_exportable(target: Target, scenario: &Scenario, mut schedule: Schedule, options: &Options) -> Schedule {
     loop {
         let reported = write(target, scenario, &schedule, options).notes;
-        // A script's own list of faults is exact, and a caveat about the tool changes nothing that is written.
+        // Two kinds of approximation still round-trip: any in a script that embeds its exact list of faults, and
+        // caveats about the tool that do not change the output.
         let is_listed = matches!(target, Target::Shell | Target::ChaosToolkit);
         let is_caveat = |why: &str| {
             [super::DEFAULT_QUEUE, "assumes that", "`rate` needs"].iter().any(|start| why.starts_with(start))
@@ -181,7 +182,8 @@ fn assert_round_trips(target: Target, file: &str, percent: usize) {
     assert!(back * 100 >= all * percent, "{target:?}: {back} of {all}");
 }
 
-// The floors are low because most roles are only known at run time and most disks are not prepared for faults.
+// The required percentages are low, because most roles are only known at run time and most disks are not prepared for
+// faults.
 
 #[test]
 fn a_shell_export_round_trips() {

@@ -32,7 +32,7 @@ pub(super) fn write(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) 
         let arguments = ["-n", "-o", "BatchMode=yes", "--", &literal(&writer.host(host)), &literal(command)];
         json!({"type": "process", "path": "ssh", "timeout": 30, "arguments": arguments})
     };
-    // The toolkit kills an interrupted action, so the hosts are also rolled back from here.
+    // The toolkit kills an interrupted action, so the experiment's own rollbacks also roll back each host.
     let rollbacks = parts.iter().filter(|part| part.after_reboot.is_none()).map(|part| {
         let script = format!("\"{STATE}/{}/script\"", shell::directory(part));
         let provider = ssh(part.id, &format!("[ ! -e {script} ] || sh {script} undo"));

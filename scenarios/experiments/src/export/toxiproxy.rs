@@ -44,7 +44,8 @@ pub(super) fn write(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) 
                     let add = format!("toxiproxy-cli toxic add {flag} -n {name} {toxic} {proxy}");
                     calls.push(Call { at: resolved_fault.at, text: add, begins: Some(index) });
                     calls.push(Call {
-                        // A toxic without a duration would be removed before it is added.
+                        // Keep the toxic for 1 s if the fault has no duration. Otherwise it would be removed before it
+                        // is added.
                         at: if resolved_fault.end > resolved_fault.at {
                             resolved_fault.end
                         } else {

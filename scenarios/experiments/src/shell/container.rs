@@ -146,7 +146,7 @@ fn helper(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         }
         return done;
     }
-    // A helper container may call Toxiproxy.
+    // A helper container may run a Toxiproxy client.
     let asks = words.iter().position(|word| matches!(word.as_str(), "curl" | "toxiproxy-cli"));
     if let Some(asks) = asks.filter(|_| words.iter().any(|word| word.contains("/proxies") || word == "toxic")) {
         return shell.command(line, &words[asks..]);

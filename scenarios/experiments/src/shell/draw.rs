@@ -56,7 +56,7 @@ pub(super) fn named(name: &str, command: &str) -> String {
 pub(super) fn settle(hits: &mut [Hit]) -> Vec<(usize, String)> {
     let of = |hit: &Hit| -> Option<String> {
         let names = hit.whom.names.iter().chain(&hit.toward.names);
-        // An unknown variable may contain the mark too: `${PWD##*/}`.
+        // The text of an unknown variable may also contain [`MARK`], as in `${PWD##*/}`.
         let numbers = names.filter_map(|name| name.rsplit_once(MARK)).map(|(_, number)| number);
         numbers.filter(|number| number.parse::<usize>().is_ok()).map(str::to_owned).next()
     };

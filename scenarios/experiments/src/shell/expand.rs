@@ -51,7 +51,7 @@ impl Shell {
         let [Simple { words, .. }] = &commands[..] else { return None };
         self.count_command().then_some(())?;
         self.state.arguments = Some(self.fields(words.get(1..)?));
-        // Removed during the call, so that a getter cannot recurse.
+        // Remove the getter during the call, so that it cannot recurse.
         let pipelines = self.getters.remove(name)?;
         let (last, before) = pipelines.split_last()?;
         before.iter().flatten().for_each(|simple| drop(command::expand(self, &simple.words)));
@@ -101,8 +101,8 @@ impl Shell {
         self.timeline.now.as_ns() / 1_000_000_000
     }
 
-    /// Expands the variables in a command line. Returns the line without quotes, so that it can be embedded in text
-    /// that is parsed again, and its words without operators.
+    /// Expands the variables in a command line. Returns two texts: the line without quotes, which can be embedded in
+    /// text that is parsed again, and the line's words without operators.
     fn render(&mut self, text: &str) -> (String, String) {
         let Ok(tokens) = lex::tokens(text, 1) else { return (without_quotes(text), text.to_owned()) };
         let (mut line, mut words) = (Vec::new(), Vec::new());

@@ -133,7 +133,7 @@ fn delete(shell: &mut Shell, line: usize, words: &[String], rest: &[&str]) -> Re
             return Err("`kubectl delete pod` needs a pod name or a selector such as `-l app=kafka`".into());
         }
     }
-    // Such a command removes leftovers of an earlier run.
+    // `--ignore-not-found` suggests that the command only removes leftovers of an earlier run.
     let is_clean_up = words.iter().any(|word| word.starts_with("--ignore-not-found"));
     let is_own = |name: &&str| shell.own_pods.contains(*name) || is_clean_up && !is_server_name(name);
     if !names.is_empty() && names.iter().all(is_own) {

@@ -5,8 +5,8 @@ use faultline_types::time::Span;
 
 use crate::step::Hit;
 
-/// Separates a role from the time of its lookup. Lookups at different times may find different processes, so that
-/// stopping the leader twice is two faults, and starting one of them again ends only that fault.
+/// Separates a role from the time of its lookup. Lookups at different times may find different processes. Stopping the
+/// leader twice therefore gives two faults, and restarting one of the processes ends only its own fault.
 const MARK: char = '~';
 /// Prefix of the lookup time in a command. It forms a last pipeline stage, which command handlers ignore.
 const STAGE: &str = " | ~";
@@ -33,7 +33,7 @@ pub(crate) fn role(name: &str) -> Option<String> {
     }
 }
 
-/// Marks the output of a command with the time, if the command looks a role up and uses no earlier lookup.
+/// Tags a command's output with the current time, if the command looks up a role and does not reuse an earlier lookup.
 pub(super) fn stamped(output: String, now: Span) -> String {
     match output.strip_suffix(')') {
         Some(command) if !command.contains(STAGE) && role(&output).is_some() => {

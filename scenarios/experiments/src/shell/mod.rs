@@ -72,7 +72,7 @@ pub(super) struct Shell {
     differences: Vec<String>,
     /// First lines of the untaken branches that have been checked.
     checked_branches: BTreeSet<usize>,
-    /// Whether a branch injects a fault, by its first line and word.
+    /// Cache of whether a branch injects a fault, keyed by the branch's first line and word.
     injects_fault: BTreeMap<(usize, Option<String>), bool>,
     /// Number of commands evaluated so far.
     count: usize,
@@ -88,7 +88,7 @@ pub(super) struct Shell {
     /// Pods that the script created. Deleting them is not a fault of the cluster.
     own_pods: BTreeSet<String>,
     progress: run::LoopProgress,
-    /// Number of faults when the innermost loop started. Set from its second iteration on.
+    /// Number of faults when the innermost loop started. `None` during the loop's first iteration.
     waits_since: Option<usize>,
 }
 
@@ -233,8 +233,8 @@ impl Shell {
         self.remarks.push(Remark { severity, text: leader::plain(&text.into()) });
     }
 
-    /// Adds a remark that depends on which rules or qdiscs exist. It is dropped for commands that do not run, since
-    /// the state on their branch is unknown.
+    /// Adds a remark that depends on which rules or qdiscs exist. The remark is dropped for commands that do not run,
+    /// since the state on their branch is unknown.
     fn remark_on_state(&mut self, severity: Severity, text: impl Into<String>) {
         if self.unreached.is_none() {
             self.remark(severity, text);

@@ -1,7 +1,7 @@
-//! Runs an experiment script on the shared evaluator, and chooses a path where a condition cannot be decided.
+//! Runs an experiment script on the shared shell evaluator, and chooses a branch where a condition cannot be decided.
 //!
-//! Commands are assumed to succeed, guards that would end the script are assumed not to fire, and a condition that a
-//! loop waits for is assumed to become true. Branches that are not taken are still checked for mistakes.
+//! It makes three assumptions: commands succeed, guards that would end the script do not fire, and a condition that a
+//! loop waits for becomes true. Branches that are not taken are still checked for mistakes.
 
 use faultline_scenario::limits::Limits;
 use faultline_shell::command::{self, Command, assigned_name};
@@ -152,7 +152,7 @@ impl Interpreter for Shell {
             return status;
         }
         if matches!(of, Node::While { condition, .. } if reads_clock(condition)) {
-            // A busy loop runs until its deadline, however many iterations that takes.
+            // Advance the time, so that a busy loop reaches its deadline.
             self.timeline.wait(Span::from_secs(1));
         } else if of.is_endless_loop() && matches!(self.state.jump, None | Some(Jump::Continue(1))) {
             self.state.jump = Some(Jump::Break(1));
@@ -238,7 +238,8 @@ impl Interpreter for Shell {
             is_taken = true;
             self.run_all(body);
             if super::leader::role(value).is_some() {
-                // The arms map a broker id to a name, so the variables that they set refer to the same role.
+                // The arms map a broker id to a name, so variables that they set stand for the same role as the `case`
+                // value.
                 assigned(body).for_each(|name| variables::set(self, name, value.to_owned()));
             }
             // The arm is only a guess, so its `exit` does not end the script.
@@ -451,7 +452,7 @@ impl Shell {
         command.substituted.iter().for_each(|value| self.run_substituted(line, value));
         let name = command.words.first();
         if name.is_some() && self.may_have_succeeded && self.depth > 0 && self.fails(&command.words) {
-            // The function is assumed to have succeeded before this point.
+            // Skip this error exit: the function is assumed to have returned successfully on an earlier branch.
             self.state.jump = Some(Jump::Return);
             return None;
         }

@@ -273,7 +273,7 @@ fn kind(shell: &mut Shell, device: &Device, old: Option<usize>, words: &[String]
     })
 }
 
-/// Merges a new netem with the old one, of which `change` and `replace` keep some fields.
+/// Merges new netem settings with the old ones, since `tc qdisc change` and `replace` keep some old fields.
 fn kept(shell: &mut Shell, old: &Netem, new: Netem, words: &[String]) -> Netem {
     let mut netem = new;
     let mut still = Vec::new();

@@ -24,12 +24,13 @@ impl TargetResolver<'_> {
         for (key, value) in &own {
             let these = match self.selected(key, value) {
                 Some(these) => these,
-                // Ignoring it would select the other pods too.
+                // Fail: ignoring this label would also select pods that it excludes.
                 None if key.ends_with("pod-name") || *key == "strimzi.io/kind" => return None,
                 None => continue,
             };
             found = Some(match found {
-                // `app=kafka,component=zookeeper`: the application is named after its main component.
+                // In `app=kafka,component=zookeeper`, the component wins: `app` only names the application after its
+                // main component.
                 Some(before) if !before.iter().any(|process| these.contains(process)) && key.ends_with("component") => {
                     these
                 }

@@ -53,8 +53,8 @@ impl<'a> TargetResolver<'a> {
         Self { scenario, deployment, answers, assumed: RefCell::default(), parts: BTreeSet::new() }
     }
 
-    /// Registers all names that the experiment uses: `zookeeper-east` is only a subset if there is also a
-    /// `zookeeper-west`.
+    /// Registers all names that the experiment uses. They show whether a name refers to a subset of the servers:
+    /// `zookeeper-east` does so only if there is also a `zookeeper-west`.
     pub(super) fn among<'n>(mut self, names: impl Iterator<Item = &'n String>) -> Self {
         let is_unclear = |name: &&String| {
             let has_number = |kind| number_of(name, kind).is_some();
@@ -163,7 +163,8 @@ impl<'a> TargetResolver<'a> {
                 }
                 None => process
                     .and_then(|id| self.deployment.process(id))
-                    // A plain `broker1` selector would refer to this cluster's broker.
+                    // Select another cluster's process by id, since a selector such as `broker1` would refer to the
+                    // current cluster.
                     .map(|process| {
                         if process.cluster == self.deployment.cluster {
                             process.selector()

@@ -310,7 +310,8 @@ impl<'a> Reading<'a> {
         Some(Activity { json: outline::json(activity, &self.source), refused, at: now, until })
     }
 
-    /// Reads an action of an export, and returns whether it is one: the lines of a script, or its rollback on a host.
+    /// Imports an action that `sim export` wrote: the lines of a script, or its rollback on a host. Returns `false` for
+    /// any other action.
     fn exported(&mut self, provider: &Node) -> bool {
         let line = |node: &Node| Some((node.at.line, node.scalar()?.replace("$$", "$")));
         let arguments: Vec<(usize, String)> = items(provider.get("arguments")).iter().filter_map(line).collect();
@@ -341,7 +342,7 @@ impl<'a> Reading<'a> {
                         words.iter().filter_map(Node::scalar).map(|word| self.filled(word)).collect()
                     }
                     Some(Value::Scalar(text)) => {
-                        // A single text is read by a shell.
+                        // Arguments given as a single string are parsed by a shell.
                         let text = format!("{path} {}", self.filled(text));
                         return self.shell.line(line, &text);
                     }

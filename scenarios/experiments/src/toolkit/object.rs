@@ -7,7 +7,7 @@ use crate::chaos_mesh;
 use crate::step::{Hit, Verdict};
 
 impl Reading<'_> {
-    /// Creates or deletes an object of Chaos Mesh, if that is what a function does.
+    /// Creates or deletes a Chaos Mesh object, if `function` does that. Returns whether it does.
     pub(super) fn object(&mut self, arguments: Option<&Node>, function: &str, entry: &Node, name: &str) -> bool {
         let (Some(arguments), now) = (arguments, self.shell.now()) else { return false };
         if !arguments.text("group").is_some_and(|group| group.starts_with("chaos-mesh.org")) {

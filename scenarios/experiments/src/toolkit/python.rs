@@ -53,7 +53,7 @@ pub(super) fn call(
         shell.tool_action(line, &title, &state, Ok(ToolAction::default()));
         return Some(Ok(()));
     }
-    // `start_services` ends what `kill_services` started.
+    // For example, `start_services` ends the fault that `kill_services` started.
     if let Some((verb, noun)) = function.split_once('_')
         && !["chaosk8s", "chaostoxi"].contains(&package)
         && ["start", "resume", "unpause", "reconnect", "heal"].contains(&verb)

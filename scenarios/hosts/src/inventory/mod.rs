@@ -26,7 +26,7 @@ use crate::pods::Pods;
 /// Default JMX port of a broker.
 pub const JMX_PORT: Port = Port(9999);
 
-/// The real hosts of a scenario. The bridge never contacts any other host.
+/// The real hosts of a scenario. `sim bridge` never contacts any other host.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Inventory {
     /// Hosts, in file order.

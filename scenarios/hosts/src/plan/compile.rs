@@ -15,7 +15,7 @@ use super::roles::role_assignments;
 use super::{Holder, HostAction, HostPlan, Plan, Refusal, Step, cut, server};
 use crate::inventory::{Inventory, RealHost};
 
-/// The user of a plan.
+/// The command for which a plan is compiled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
     /// `sim bridge`: the inventory has every address.
@@ -64,7 +64,8 @@ impl<'a> PlanContext<'a> {
 
     /// The active periods of a periodic fault, relative to its beginning.
     pub(super) fn cycles(&self, duration: Span, on: Span, off: Span) -> Result<Vec<(Span, Span)>, String> {
-        // The bridge sends an order for each step; an exported script runs them on the host.
+        // `sim bridge` sends a command for each step, so it allows fewer cycles. An exported script runs the steps on
+        // the host.
         let max_cycles = if self.purpose == Purpose::Export { 10_000 } else { 200 };
         let period = on + off;
         if period == Span::ZERO || duration.as_ns() / period.as_ns() >= max_cycles || on < Span::from_ms(100) {
@@ -128,7 +129,7 @@ pub fn compile(scenario: &Scenario, schedule: &Schedule, inventory: &Inventory) 
     Ok(plan)
 }
 
-/// Compiles the steps of every host, and returns the remarks next to the plan.
+/// Compiles the steps of every host, and returns the remarks separately from the plan.
 pub fn compile_for(
     purpose: Purpose,
     scenario: &Scenario,
@@ -211,7 +212,7 @@ fn actions(
         let (scope, text) = scope::of(&timed.fault, context.scenario, context.deployment, |selector| {
             assignment.resolve(selector, context.deployment)
         });
-        // Under this assignment both ends are the same host. The other assignments still apply.
+        // Skip a role assignment under which both ends are the same host. The other assignments still apply.
         let joins_hosts = timed.fault.route().is_some() || matches!(timed.fault, Fault::Partition { .. });
         if joins_hosts && scope.links.is_empty() {
             continue;

@@ -86,7 +86,8 @@ pub(super) fn steps(
     // On a conflict, keep the earlier fault, drop the later one and recompute.
     loop {
         let kept = impairments.iter().filter(|(.., impairment)| !refused.contains_key(&impairment.fault));
-        // An export cannot check the kernel's version, and older kernels accept the combination.
+        // Exports skip this check: they cannot know the kernel's version, and older kernels accept duplication next to
+        // another netem.
         let check = |all: Vec<Interval>| {
             if purpose == Purpose::Export { Ok(all) } else { check_duplicates(&all).map(|()| all) }
         };
@@ -172,7 +173,7 @@ fn combine_active<'a>(on: &[&AssignedImpairment<'a>]) -> Result<Vec<Combined<'a>
     let mut sum: Combined<'_> = (holders, one.netem.clone(), one.matches.clone(), vec![one.fault]);
     let mut all = Vec::new();
     for (holders, other) in others {
-        // Only one process holds a role at a time.
+        // Do not combine two role assignments of the same fault, since only one process holds a role at a time.
         if sum.3.last() == Some(&other.fault) {
             all.push(std::mem::replace(
                 &mut sum,
@@ -199,7 +200,8 @@ fn combine_active<'a>(on: &[&AssignedImpairment<'a>]) -> Result<Vec<Combined<'a>
     Ok(all)
 }
 
-/// Rejects a duplicating netem that overlaps any other netem on the same interface, as kernels do since 2025.
+/// Rejects a netem that duplicates packets if it overlaps any other netem on the same interface. Kernels have rejected
+/// this since 2025.
 fn check_duplicates(intervals: &[Interval]) -> Result<(), (FaultId, String)> {
     for one in intervals.iter().filter(|one| one.netem.duplicate.share != Share::NONE) {
         let beside = |other: &&Interval| {

@@ -36,7 +36,7 @@ pub(super) fn role_assignments(fault: &Fault, deployment: &Deployment) -> Result
     for selector in named {
         let candidates: Vec<ProcessId> = match selector {
             ProcessSelector::ZooKeeperLeader => deployment.zookeepers().map(|(_, process)| process).collect(),
-            // In KRaft mode it is no broker.
+            // In KRaft mode, the candidates are the controllers rather than the brokers.
             ProcessSelector::Controller if deployment.controllers().next().is_some() => {
                 deployment.controllers().map(|(_, process)| process).collect()
             }

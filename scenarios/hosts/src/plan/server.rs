@@ -190,7 +190,7 @@ fn limit(hosts: &[HostId], bounds: &str, context: &PlanContext<'_>) -> Result<Ve
             directory: directory.to_owned(),
             bounds: bounds.to_owned(),
         };
-        // A second limit on the same service would save the first one as the value to restore.
+        // Limit each service only once. A second limit would save the first limit as the value to restore.
         let is_first = |(name, service): &&(String, Service)| {
             host.processes.iter().find(|(_, other)| other == service).is_some_and(|(first, _)| first == name)
         };

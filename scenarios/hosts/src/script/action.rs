@@ -24,7 +24,8 @@ impl Shell {
 
 /// Renders the commands of step `number`.
 pub fn shell(number: usize, host_action: &HostAction, purpose: Purpose) -> Shell {
-    // An export's rules and filters contain variables to expand, and no text of the user's.
+    // An export's rules and filters contain shell variables, which must be expanded. That is safe, since they contain
+    // no user-supplied text.
     let expands = purpose == Purpose::Export;
     let directory_word = |directory: &str| if expands { "\"$DISK\"".to_owned() } else { quoted(directory) };
     let need = |words: &str| vec![words.to_owned()];

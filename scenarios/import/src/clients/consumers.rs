@@ -88,7 +88,8 @@ fn join_group(scenario: &mut Scenario, setting: &Setting<'_>, findings: &mut Fin
     scenario.workload.consumers.iter_mut().for_each(|entry| entry.group = Some(Group(name.into())));
 }
 
-/// Gives each consumer the rack of its own site: the file is that of one instance, and there is an instance per site.
+/// Gives each consumer the rack of its own site. The file describes one instance of the application, and each site is
+/// assumed to run its own instance.
 fn set_racks(scenario: &mut Scenario, setting: &Setting<'_>, findings: &mut Findings) {
     let Scenario { cluster, topology, workload, .. } = scenario;
     let brokers = &cluster.kafka.brokers;

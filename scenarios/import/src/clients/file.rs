@@ -14,7 +14,7 @@ const IDENTITY: &[&str] = &["bootstrap.servers", "client.id", "serializer"];
 const PRODUCER_ONLY: &[&str] = &["transactional.id"];
 /// Consumer-only properties that are not simulated.
 const CONSUMER_ONLY: &[&str] = &["isolation.level", "group.protocol", "group.instance.id"];
-/// Properties whose placeholders need no default: any group name will do, and racks follow from the sites.
+/// Properties whose value may be a placeholder: any group name will do, and racks follow from the sites.
 const PLACEHOLDER_ALLOWED: &[&str] = &[consumers::GROUP, consumers::RACK];
 
 pub(super) struct ClientFile<'a> {

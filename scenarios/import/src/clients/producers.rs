@@ -36,7 +36,7 @@ fn resolve_idempotence(config: &mut ProducerConfig, settings: &Settings<'_>, fin
         return;
     }
     let explicit = settings.get("enable.idempotence");
-    // Asking for idempotence changes the defaults that would contradict it.
+    // An explicit `enable.idempotence=true` overrides defaults that conflict with it.
     let follows = |name| explicit.is_some() && settings.get(name).is_none();
     if follows("acks") {
         config.acks = Acks::All;

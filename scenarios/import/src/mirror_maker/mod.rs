@@ -39,7 +39,7 @@ struct Named {
 pub(super) struct Flows {
     source: Source,
     clusters: Vec<Named>,
-    /// Whether the user passed the file explicitly. If so, having no working flow is an error.
+    /// Whether the user passed the file explicitly. If so, it is an error if no flow works.
     is_explicit: bool,
 }
 

@@ -1,7 +1,7 @@
 //! Routes the lines of `mm2.properties` to workers, connectors and clients, as `MirrorMakerConfig` does.
 //!
-//! A line counts only with a prefix that takes it to the option's [`Reader`]. Real MirrorMaker drops other lines
-//! without a message, so each of them gets a warning with the spelling that works.
+//! A line takes effect only if its prefix routes it to the option's [`Reader`]. Real MirrorMaker silently drops other
+//! lines, so the importer warns about each one and gives the spelling that works.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -18,9 +18,9 @@ use crate::source::{Source, has_placeholder};
 
 /// Properties that select what is mirrored. The model mirrors everything.
 const FILTERS: [&str; 4] = ["topics", "groups", "topics.exclude", "groups.exclude"];
-/// The worker options that also count at the top level, where they take precedence (`MirrorMakerConfig.workerConfig`).
+/// Worker options that also take effect without a prefix, and then take precedence (`MirrorMakerConfig.workerConfig`).
 const SHARED_BY_WORKERS: [&str; 5] = ["offset.storage", "config.storage", "status.storage", "task", "worker"];
-/// `MirrorConnectorConfig.sourceConsumerConfig` overwrites it.
+/// A property that has no effect, because `MirrorConnectorConfig.sourceConsumerConfig` overwrites it.
 const AUTO_COMMIT: &str = "consumer.enable.auto.commit";
 /// Added in 4.0 (KIP-1089).
 const COPY_HEARTBEATS: &str = "heartbeats.replication.enabled";
@@ -74,7 +74,7 @@ enum Scope<'a> {
     Top,
     Cluster(&'a str),
     Flow(Flow<'a>),
-    /// An arrow that is not between two of the file's clusters.
+    /// A prefix `A->B` in which `A` or `B` is not one of the file's clusters.
     UnknownFlow,
 }
 
@@ -157,8 +157,8 @@ impl<'a> File<'a> {
         Self { source, lines: lines.collect(), flows: Vec::new(), read: BTreeSet::new(), simulated }
     }
 
-    /// Whether a flow is enabled. A top-level `enabled` applies to the connectors of every pair that has a worker, and
-    /// heartbeats are enough to give a pair one (`MirrorMakerConfig.clusterPairs`).
+    /// Whether a flow is enabled. A top-level `enabled` applies to the connectors of every pair of clusters that has a
+    /// worker. A pair has a worker even if it only emits heartbeats (`MirrorMakerConfig.clusterPairs`).
     pub(super) fn enables(&self, flow: Flow<'_>) -> bool {
         let flag = |key: &str| self.source.value(key).map(|value| value.eq_ignore_ascii_case("true"));
         let has_heartbeats =
@@ -189,7 +189,8 @@ impl<'a> File<'a> {
         config
     }
 
-    /// The worker that writes the heartbeats takes its options from the source's alias, and none from the target's.
+    /// Reads the options of the worker that writes heartbeats. It uses the lines prefixed with the source's alias, and
+    /// none with the target's.
     fn read_source_worker(&self, flow: Flow<'_>, config: &mut MirrorConfig, findings: &mut Findings) {
         let defaults = ConnectConfig::default().values();
         let own = config.connect.values();
@@ -279,7 +280,7 @@ impl<'a> File<'a> {
         let (key, place) = (line.key, self.source.place(line.key));
         let keys = flow.keys(&line.option, reader);
         let mut right = format!("`{}`", keys.last().map_or("", String::as_str));
-        // Without a client's prefix, the options that both clients have may be meant for either.
+        // Without a `consumer.` or `producer.` prefix, an option that both clients have may be meant for either.
         let as_consumer = format!("consumer.{}", line.rest);
         if reader == Reader::Producer && self.simulated.contains(&as_consumer) {
             right += &format!(" or `{flow}.source.{as_consumer}`");
@@ -295,7 +296,8 @@ impl<'a> File<'a> {
         if !line.reaches_auxiliary_part() {
             return findings.assume(place, format!("{NO_EFFECT}: MirrorMaker ignores `{key}`; write {right}"));
         }
-        // Such a line is deliberate if the flow has its own, and routine for security options.
+        // Do not warn if the flow sets the option too, which suggests that this line is deliberate. Unsimulated
+        // options, such as security settings, get no warning either.
         let is_set = keys.iter().any(|key| self.source.option(key).is_some());
         if self.simulated.contains(&line.option) && !is_set {
             let reached = match reader {

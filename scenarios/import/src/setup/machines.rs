@@ -153,8 +153,8 @@ impl<'a> Machines<'a> {
         Some(text)
     }
 
-    /// Returns the path and text of the first of `places` that exists, or else of a given file with the same name.
-    /// Records the file as read if `counts`.
+    /// Returns the path and text of the first of `places` that exists, or else of a user-supplied file with the same
+    /// name. If `counts` is set, records the file as read.
     pub(crate) fn taken_from(&mut self, places: &[String], counts: bool) -> Option<(String, String)> {
         let named = |is_it: &dyn Fn(&str, &str) -> bool| {
             let found = places.iter().find_map(|place| self.named.iter().find(|(file, _)| is_it(file, place)));

@@ -25,7 +25,8 @@ use super::several::{File, Files};
 use super::source::{Source, has_placeholder};
 use super::{Beside, Findings, Kind, Place, kind_of_options, written};
 
-/// Properties that mark a script as a node's setup rather than an experiment, even if it also stops a process.
+/// A script that mentions one of these properties is treated as a setup script, not a chaos experiment, even if it
+/// stops a process.
 const NODE_PROPERTIES: &[&str] =
     &["broker.id", "node.id", "zookeeper.connect", "listeners=", "host.name=", "dataDir", ":2888"];
 
@@ -38,11 +39,11 @@ pub(super) fn is_script((file, text): &File<'_>) -> bool {
 pub(super) fn kind(file: &str, text: &str) -> Option<Kind> {
     let mut machines = Machines::new(&[], &|_| None);
     shell::follow(&mut machines, "", Some(text).filter(|_| is_script(&(file, text)))?, &Origin::new(file, 1));
-    // Downloading Kafka and starting it with defaults is also a setup. Starting it after a fault is not.
+    // A script that only installs and starts Kafka counts as a setup script, unless it also injects faults.
     let is_installed = machines.kafka.is_some() && containers_started(text).1 == 0;
     let kinds = [Kind::Broker, Kind::Ensemble].into_iter().filter(|_| machines.is_changed() || is_installed);
     let known = kinds.into_iter().find(|kind| !machines.running(*kind).is_empty());
-    // The script may edit neighbouring files, which are not available here.
+    // If the script edits a configuration file that is not available here, assume that it configures a broker.
     known.or(machines.has_unknown_edit.then_some(Kind::Broker))
 }
 
@@ -52,8 +53,8 @@ pub(super) fn names_a_node(text: &str) -> bool {
     NODE_PROPERTIES.iter().any(|key| text.contains(key))
 }
 
-/// Returns the brokers and ZooKeeper servers that the scripts configure, plus those of the other files. Returns `None`
-/// if no script configures any.
+/// Returns the brokers and ZooKeeper servers that the scripts configure, plus one for each given configuration file
+/// that no script uses. Returns `None` if no script configures any.
 pub(super) fn read(
     files: &Files<'_>,
     beside: Beside<'_>,
@@ -123,7 +124,8 @@ pub(super) fn source(text: &Text, findings: &mut Findings) -> Source {
         property.line = origin.line;
         source.elsewhere.insert(property.key.clone(), origin.file.to_string());
     }
-    // One iteration of a loop over unknown servers does not reveal their number.
+    // A single `server.N` line with a placeholder comes from a loop over an unknown list. Drop it, or the ensemble
+    // would seem to have one server.
     let is_server = |it: &Property| it.key.starts_with("server.");
     if matches!(source.properties.iter().filter(|it| is_server(it)).collect::<Vec<_>>()[..], [only] if has_placeholder(&only.value))
     {
@@ -138,6 +140,6 @@ pub(super) fn source(text: &Text, findings: &mut Findings) -> Source {
     }
     let end = text.lines.iter().filter(|line| line.origin.file == first.file).map(|line| line.origin.line).max();
     let is_standalone = !text.lines.iter().any(|line| line.text.trim_start().starts_with("server."));
-    // A command that was skipped may add more properties.
+    // `Known::Partly`: commands that could not be evaluated might set further properties.
     Source { end: end.unwrap_or(1), is_standalone, known: Known::Partly, ..source }
 }

@@ -93,7 +93,7 @@ fn line(arguments: &Arguments, old: &Text, origin: &Origin) -> Edited {
     if arguments.removes() {
         return Ok((old.changed(origin, |index, _| matches[index].then(String::new)), true));
     }
-    // Not even the name of the property is known if the line starts with a placeholder.
+    // Skip a line that starts with a placeholder, since even the property's name is unknown.
     let line = line.filter(|line| !line.starts_with("${")).ok_or(Skipped::Unsupported)?;
     let pattern = pattern.as_ref().filter(|_| arguments.is_on("backrefs"));
     match arguments.pick(&matches) {

@@ -70,8 +70,8 @@ impl Pattern {
         text.lines.iter().map(|line| self.is_in(&line.text)).collect()
     }
 
-    /// Replaces the first match, or `all` matches. Returns `None` if there is none. In `with`, `\1` is a group and
-    /// `\0` the whole match.
+    /// Replaces the first match, or every match if `all` is set. Returns `None` if there is no match. In the
+    /// replacement `with`, `\1` is a group and `\0` the whole match.
     pub(crate) fn replace(&self, line: &str, with: &str, all: bool) -> Result<Option<String>, Skipped> {
         let (mut new, mut done) = (None::<String>, 0);
         for captures in self.0.captures_iter(line) {
@@ -87,7 +87,7 @@ impl Pattern {
         Ok(new.map(|new| new + &line[done..]))
     }
 
-    /// Returns `with`, filled with the groups of the first match.
+    /// Returns the replacement text `with`, with the groups of the first match substituted.
     pub(crate) fn expand(&self, line: &str, with: &str) -> Result<Option<String>, Skipped> {
         Ok(self.0.captures(line).map_err(exhausted)?.map(|captures| substitute(with, &captures)))
     }

@@ -125,7 +125,7 @@ impl Command {
                 let (flags, after) = rest.split_at(rest.find([';', '\n']).unwrap_or(rest.len()));
                 *rest = after;
                 flags.trim().chars().all(|c| "g1Ii".contains(c)).then_some(())?;
-                // An empty pattern reuses that of the address.
+                // An empty pattern reuses the address's pattern.
                 let pattern = Pattern::new(&if own.is_empty() { pattern.flatten()? } else { own }, dialect)?;
                 Action::Replace { pattern, with: replacement(&with), all: flags.contains('g') }
             }
@@ -165,8 +165,8 @@ impl Command {
         Ok((new, found))
     }
 
-    /// Applies a command with a line number to a default file, whose line numbers vary between versions. Added text is
-    /// appended, and a substitution must match exactly one line.
+    /// Applies a line-addressed command to one of the distribution's default files. Their line numbers vary between
+    /// versions, so the number is ignored: added text is appended, and a substitution must match exactly one line.
     fn apply_anywhere(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
         match &self.action {
             Action::Replace { pattern, .. } => {

@@ -113,7 +113,7 @@ impl Targets<'_> {
         let Some(Read { fault, choice, hits, every }) = read else { return };
         let duration = match (length, &fault) {
             (Some(length), _) => length,
-            // The process has been restarted by then at the latest.
+            // A restart takes at most the grace period plus the delay.
             (None, Fault::Restart { grace, delay, .. }) => *grace + *delay,
             (None, _) => Span::ZERO,
         };
@@ -279,7 +279,8 @@ fn read_duration(fields: &mut Fields<'_>) -> Span {
     expected.and_then(|expected| item.parsed(&expected, units::parse_duration)).unwrap_or_default()
 }
 
-/// Explains the length of a restart, most of which the file does not show. Empty for other faults.
+/// Explains how the duration of a `restart` is made up, since the file usually omits most of it. Empty for other
+/// faults.
 fn restart_length(fault: &Fault, item: &Item<'_>) -> String {
     let Fault::Restart { grace, delay, .. } = fault else { return String::new() };
     let default = if item.node.get("grace").is_none() { " by default" } else { "" };

@@ -21,7 +21,8 @@ const FULL_PACKET: u32 = 1_500;
 
 /// Reader for the parameters of an entry whose timing and targets are already known.
 ///
-/// Methods report errors. Those that do not return an `Option` then return a placeholder, which never leaves the crate.
+/// Each method reports its own errors. After an error, a method that does not return an `Option` returns a placeholder,
+/// which never leaves the crate.
 pub(crate) struct Given<'t, 'f> {
     targets: &'t Targets<'t>,
     fields: &'t mut Fields<'f>,
@@ -128,7 +129,7 @@ impl<'t, 'f> Given<'t, 'f> {
         self.fields.required(name).and_then(|item| item.positive_span()).unwrap_or(Span::MAX)
     }
 
-    /// Reads a required repeat interval, with the same placeholder.
+    /// Reads a required repeat interval. The placeholder for an invalid one is [`Span::MAX`].
     pub(crate) fn interval(&mut self, name: &'static str) -> Span {
         self.fields.required(name).and_then(|item| item.interval()).unwrap_or(Span::MAX)
     }
@@ -182,7 +183,7 @@ impl<'t, 'f> Given<'t, 'f> {
         grace
     }
 
-    /// Reads `grace` and `delay` of a restart, whose sum is at most the fault's duration.
+    /// Reads `grace` and `delay` of a restart. Their sum must not exceed the fault's duration.
     pub(crate) fn grace_and_delay(&mut self) -> Option<(Span, Span)> {
         let delay = self.fields.span("delay", Span::ZERO);
         let max_length = self.length.map(|length| length.saturating_sub(delay));
@@ -333,7 +334,7 @@ impl Given<'_, '_> {
         Correlated { share, correlation: self.fields.share("correlation") }
     }
 
-    /// Reads the share of reordered packets and the delay of the others.
+    /// Reads the share of packets that are reordered, and the delay of all other packets.
     pub(crate) fn reorder(&mut self) -> Netem {
         let delay = self.positive("delay");
         let gap = self.fields.optional("gap").and_then(|gap| gap.integer(0..=1_000_000)).unwrap_or(0);
@@ -352,7 +353,7 @@ impl Given<'_, '_> {
     }
 }
 
-/// Reads whether all senders share the link, which only affects its rate and queue.
+/// Reads whether all senders share the link. Sharing affects only the rate limit and the queue.
 fn read_shared(fields: &mut Fields<'_>, netem: &Netem) -> bool {
     let shared = yes_or_no(fields, "shared");
     if shared && netem.rate.is_none() && netem.limit.is_none() {

@@ -183,7 +183,8 @@ impl Targets<'_> {
         (!servers.is_empty()).then_some(servers)
     }
 
-    /// Reads an entry of `log.dirs` of a broker on one of these hosts, or of any broker if a host is selected by role.
+    /// Reads a log directory. It must be in `log.dirs` of a broker on one of `hosts`, or of any broker if a host is
+    /// selected by role.
     pub(super) fn log_dir(&self, item: &Item<'_>, hosts: &[HostSelector]) -> Option<String> {
         let path = item.text("a path of a broker's `log.dirs`")?;
         let on: Vec<Option<HostId>> = hosts.iter().map(|host| host.fixed(&self.deployment)).collect();
@@ -196,7 +197,8 @@ impl Targets<'_> {
         Some(path.to_owned())
     }
 
-    /// Reads hosts: one by name or process, all hosts of a site, or those of a group of servers.
+    /// Reads hosts: one host (by its name or by a process on it), all hosts of a site, or the hosts of a group of
+    /// servers.
     pub(super) fn hosts(&self, item: &Item<'_>) -> Vec<HostSelector> {
         let all = |hosts: Vec<HostId>| hosts.into_iter().map(HostSelector::Host).collect();
         let Some(text) = item.text("a host, or `host-of` a process") else { return Vec::new() };

@@ -281,8 +281,8 @@ fn cluster(out: &mut Text, cluster: &Cluster, topology: &Topology) {
     });
 }
 
-/// Returns the options in which the controllers differ from `of_all`. Misplaced options go back to the nodes that set
-/// them, so that the file gives the same warnings.
+/// Returns the options in which the controllers differ from `of_all`. Misplaced options are written for the nodes that
+/// originally set them, so that the written file gives the same warnings.
 fn controller_options(kafka: &Kafka, of_all: &mut Vec<(&'static str, String)>) -> Vec<(&'static str, String)> {
     let (Some(quorum), Some(broker)) = (&kafka.quorum, kafka.brokers.first()) else { return Vec::new() };
     let mut own = changed(&quorum.config.values(), &quorum.of_brokers().values());
@@ -340,7 +340,8 @@ fn workload(out: &mut Text, workload: &Workload, kafka: &Kafka, topology: &Topol
     let defaults = kafka.producer_defaults();
     clients(out, "producers", &workload.producers, topology, |config| {
         let mut values = changed(&config.values(), &defaults.values());
-        // If omitted, it would be derived from `acks`.
+        // Write `enable.idempotence` whenever it differs from the default. If it were omitted, it would be derived from
+        // `acks`.
         let idempotence = ("enable.idempotence", config.enable_idempotence.to_string());
         values.retain(|(name, _)| *name != idempotence.0);
         values.extend((config.enable_idempotence != defaults.enable_idempotence).then_some(idempotence));

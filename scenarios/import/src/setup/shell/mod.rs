@@ -1,4 +1,4 @@
-//! Runs a setup script on the shared evaluator. Where a condition depends on the host, the branch that does something
+//! Runs a setup script on the shared shell evaluator. If a condition depends on the host, the branch that has an effect
 //! is taken.
 
 mod files;
@@ -267,7 +267,8 @@ impl Shell<'_, '_> {
         text.split('\n').map(|line| expand::string(self, line)).collect::<Vec<_>>().join("\n")
     }
 
-    /// Makes the ids that `body` assigns unknown: under a host-dependent condition, they differ from host to host.
+    /// Forgets the id variables that `body` assigns. Under a host-dependent condition, their values differ from host to
+    /// host.
     fn forget_ids(&mut self, body: &[Node]) {
         let names = ungrouped(body).iter().filter_map(|node| first_word(node).split_once('='));
         for (name, _) in names.filter(|(name, _)| name.to_lowercase().ends_with("id")) {

@@ -199,7 +199,7 @@ impl Shell<'_, '_> {
         status
     }
 
-    /// Runs another script with `arguments`, or sources it if they are `None`.
+    /// Runs another script with `arguments`, or sources it if `arguments` is `None`.
     pub(super) fn other_script(&mut self, path: &str, arguments: Option<&[String]>, out: &mut Text) -> Status {
         let script = self.read(path);
         if script.has_gap {
