@@ -22,7 +22,7 @@ macro_rules! invariants {
             /// All invariants, in table order.
             pub const ALL: &[Self] = &[$(Self::$invariant),*];
 
-            /// Stable id for JSON and stored files. Text for people uses [`Invariant::label`].
+            /// Returns the stable id for JSON and stored files. Human-readable output uses [`Invariant::label`].
             pub fn name(self) -> &'static str {
                 match self { $(Self::$invariant => $name,)* }
             }
@@ -166,7 +166,8 @@ invariants! {
 }
 
 impl Invariant {
-    /// Name in text for people. It differs from [`Invariant::name`] if the invariant was renamed.
+    /// Returns the name used in human-readable output. It differs from [`Invariant::name`] if the invariant was
+    /// renamed.
     pub fn label(self) -> &'static str {
         match self {
             // The id suggests transactions, but the invariant only checks idempotence.
@@ -187,7 +188,7 @@ impl fmt::Display for Invariant {
     }
 }
 
-/// The reason why a violation is allowed: a precondition (section 0.4 of the catalogue) does not hold.
+/// The reason why a violation is allowed: a precondition (section 0.4 of the catalogue of invariants) does not hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Permit {
     /// The write used `acks=0`.
@@ -216,7 +217,7 @@ pub enum Permit {
     ForgetfulQuorum,
     /// No replica was known to have all committed records, so the last known leader was elected.
     LastKnownLeader,
-    /// A majority of the metadata quorum's voters has lost its disks.
+    /// A majority of the metadata quorum's voters have lost their disks.
     VotersLost,
     /// The target cluster of a mirror has lost mirrored records.
     LossyTarget,
@@ -346,7 +347,7 @@ pub enum Outcome {
     Held,
     /// Violated.
     Broken(Violation),
-    /// Nothing happened that it applies to.
+    /// Nothing happened that the invariant applies to.
     NotExercised,
     /// Could not be checked, for this reason.
     NotJudged(&'static str),
@@ -357,7 +358,7 @@ pub enum Outcome {
 pub struct InvariantReport {
     /// The invariant.
     pub law: Invariant,
-    /// Name in text for people ([`Invariant::label`]). JSON and stored files use `law.name()`.
+    /// Name used in human-readable output ([`Invariant::label`]). JSON and stored files use `law.name()`.
     pub name: &'static str,
     /// The source of the invariant.
     pub source: &'static str,
@@ -383,7 +384,7 @@ struct Tally {
     longest_wait: Option<Span>,
     figure: Option<String>,
     known: bool,
-    /// The reason why the available observations cannot check this invariant.
+    /// The reason why this invariant cannot be checked with the available observations.
     unobservable: Option<&'static str>,
 }
 
@@ -418,13 +419,13 @@ impl CheckLog {
         }
     }
 
-    /// Counts `facts` more checks of the invariant.
+    /// Adds `facts` to the invariant's number of checks.
     pub(super) fn record_checks(&mut self, invariant: Invariant, facts: u64) {
         self.tallies[invariant as usize].judged += facts;
     }
 
-    /// Records a violation. `words` returns its description and state, and is called only for the first one that is not
-    /// allowed.
+    /// Records a violation. The closure `words` returns its description and state, and is called only for the first
+    /// violation that is not allowed.
     pub(super) fn record_violation(
         &mut self,
         invariant: Invariant,
@@ -456,8 +457,8 @@ impl CheckLog {
         self.forgotten = self.forgotten.max(Some(forgotten));
     }
 
-    /// Sets whether the metadata quorum can never elect a leader again. While so, violations of invariants that need a
-    /// controller are allowed.
+    /// Sets whether the metadata quorum is permanently unable to elect a leader. In that state, violations of
+    /// invariants that need a controller are allowed.
     pub(super) fn set_leaderless(&mut self, is_leaderless: bool) {
         self.is_leaderless = is_leaderless;
     }

@@ -107,8 +107,8 @@ pub struct CheckerConfig {
     pub delivery: Span,
     /// Longest interval between two sends to one partition in a healthy cluster; `None` without producers.
     pub produce_interval: Option<Span>,
-    /// Whether the workload keeps sending the controller requests that make it write to ZooKeeper. Without this probe
-    /// the checker cannot require a recent controller action or a successful ZooKeeper write.
+    /// Whether the workload keeps sending requests that make the controller write to ZooKeeper. Without this probe the
+    /// checker cannot require a recent controller action or a successful ZooKeeper write.
     pub controller_probe: bool,
     /// Whether plain ZooKeeper clients keep writing, so that the checker can require a successful write.
     pub zookeeper_probe: bool,
@@ -121,8 +121,8 @@ pub struct CheckerConfig {
 }
 
 impl CheckerConfig {
-    /// Returns the min ISR of partition number `partition`. Kafka caps it at the replication factor since 3.7, and
-    /// scenarios of earlier releases cannot exceed that.
+    /// Returns the min ISR of the partition with index `partition`, capped at the replication factor. Kafka applies
+    /// that cap since 3.7; scenarios for earlier versions may not set a higher min ISR.
     pub(super) fn min_isr_of(&self, partition: usize) -> u32 {
         self.min_isr.min(self.partitions[partition].replication_factor)
     }

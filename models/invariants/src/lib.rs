@@ -14,11 +14,12 @@
 //!
 //! A [`MirrorChecker`] per flow checks the M invariants; each cluster's checker covers the rest.
 //!
-//! `check_log` lists the invariants, and `not_checked` the unchecked ones. Each has its own file, or shares one with
-//! related invariants, and cites its origin in `SOURCE`. State that several invariants need is kept in `views`.
+//! `check_log` lists the invariants, and `not_checked` the unchecked ones. Each invariant has its own file, or shares
+//! one with related invariants. The file cites the invariant's origin in `SOURCE`. State that several invariants need
+//! is kept in `views`.
 //!
 //! Producers apply the error table (section 0.3 of the catalogue): they report a definite failure as `SendFail` and
-//! an indeterminate one as `SendUnknown`. In neither case must the record be in the log.
+//! an indeterminate one as `SendUnknown`. Neither requires the record to be in the log.
 
 mod check_log;
 mod checker;

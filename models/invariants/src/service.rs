@@ -1,5 +1,5 @@
-//! Service metrics (section 10 of the catalogue). They are not invariants, but a scenario's expectations can set
-//! limits.
+//! Service metrics (section 10 of the catalogue of invariants). They are not invariants, but a scenario's expectations
+//! can set limits on them.
 
 use faultline_types::time::{Instant, Span};
 
@@ -15,9 +15,9 @@ pub struct ServiceLevels {
     pub written: u64,
     /// S-DETECT: time from the first fault to the first reaction; `None` without a fault or a reaction.
     pub detect: Option<Span>,
-    /// S-FAILOVER-TIME: leader changes after which the partition accepted writes again.
+    /// S-FAILOVER-TIME: number of leader changes after which the partition accepted writes again.
     pub failovers: u64,
-    /// Leader changes after which it never did.
+    /// Number of leader changes after which the partition never accepted writes again.
     pub never_recovered: u64,
     /// Median failover time: from the last acknowledgement before a leader change to the first one after it.
     pub failover_p50: Span,
@@ -30,7 +30,7 @@ pub struct ServiceLevels {
     pub unavailable_max: Span,
     /// Unavailability summed over all partitions.
     pub unavailable_sum: Span,
-    /// S-REPL-LAG: the longest time from a leader's append to a follower's.
+    /// S-REPL-LAG: the longest time from a leader's append of a record until a follower appended it.
     pub replication_lag: Span,
     /// S-UNDER-REPLICATED: time with an ISR smaller than the replication factor, summed over partitions.
     pub under_replicated: Span,
@@ -123,7 +123,7 @@ impl Service {
         self.stopped.get_or_insert(at);
     }
 
-    /// Returns the current gap since the partition's last acknowledgement, or zero if it is normal for the workload.
+    /// Returns the time since the partition's last acknowledgement, or zero if such a gap is normal for the workload.
     fn silence(&self, partition: &Partition, now: Instant) -> Span {
         let Some(begun) = self.begun else { return Span::ZERO };
         let until = self.stopped.map_or(now, |stopped| stopped.min(now));
@@ -207,7 +207,7 @@ impl Service {
     }
 }
 
-const INTERVALS: u64 = 3; // As for L-PRODUCE: one send may meet a leader change, and a batch may linger.
+const INTERVALS: u64 = 3; // As for L-PRODUCE: one send may hit a leader change, and a batch may linger.
 
 #[test]
 fn metrics_cover_the_run_up_to_the_given_time() {

@@ -47,7 +47,8 @@ pub struct Fingerprint(u64);
 
 impl Default for Fingerprint {
     fn default() -> Self {
-        // The first digits of pi: any constant would do, zero would swallow leading zeros.
+        // The first digits of pi. Any constant except zero would do; with zero, leading zero words would not change the
+        // fingerprint.
         Self(0x243f_6a88_85a3_08d3)
     }
 }
@@ -73,7 +74,7 @@ impl Fingerprint {
     /// Folds one word in: a 64x64 to 128 bit multiply, both halves kept (the mixing step of wyhash).
     pub const fn fold(&mut self, word: u64) {
         let product = (self.0 ^ 0x9e37_79b9_7f4a_7c15) as u128 * ((word ^ 0xa076_1d64_78bd_642f) as u128);
-        // Adding the word keeps a zero product from forgetting it.
+        // Add the word too, so that it still affects the state when the product is zero.
         self.0 = ((product >> 64) as u64 ^ product as u64).wrapping_add(word.rotate_left(32));
     }
 }

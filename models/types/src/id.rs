@@ -26,7 +26,8 @@ id!(
     ProcessId(u16), "p{}"
 );
 id!(
-    /// A cluster: ZooKeeper servers, brokers and their clients; its position among the scenario's clusters.
+    /// A cluster (ZooKeeper servers, brokers and their clients), identified by its position among the scenario's
+    /// clusters.
     ClusterId(u8), "{}"
 );
 id!(
@@ -62,7 +63,7 @@ id!(
     SessionId(u64), "0x{:x}"
 );
 id!(
-    /// The identity of a record's payload: unique per partition, kept by retries inside a producer.
+    /// The identity of a record's payload. It is unique within a partition, and a producer's retries keep it.
     ValueId(u64), "v{}"
 );
 id!(
@@ -109,8 +110,8 @@ impl fmt::Display for Group {
 /// | numbers | topics |
 /// |---|---|
 /// | below [`Topic::MOST`] | workload topics: `topic-3` |
-/// | the same number again for each of five clusters | remote topics: `A.topic-3` is mirrored from the first cluster |
-/// | then four for each cluster | MirrorMaker 2 topics: source offsets, offset syncs, checkpoints, heartbeats |
+/// | then as many for each of five clusters | remote topics: `A.topic-3` is mirrored from the first cluster |
+/// | then four numbers for each cluster | MirrorMaker 2 topics: source offsets, offset syncs, checkpoints, heartbeats |
 /// | [`Topic::HEARTBEATS`] | MirrorMaker 2 heartbeats |
 /// | from [`Topic::FIRST_INTERNAL`] on | broker-internal topics |
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

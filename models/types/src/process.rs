@@ -26,9 +26,9 @@ pub trait Process: Clone {
     /// Handles one input. The first input of each incarnation is [`Input::Start`].
     fn on_input(&mut self, input: Input<Self::Message, Self::Timer>, ctx: &mut Context<'_, Self::Message, Self::Timer>);
 
-    /// Crashes the process, leaving only its on-disk state: everything written if only the process died, or what a
-    /// completed fsync covered if the host lost power. `random` decides whether a prefix of the rest survives. Returns
-    /// whether any written data was lost.
+    /// Crashes the process, leaving only its on-disk state. If only the process died, everything written survives. If
+    /// the host lost power, data covered by a completed fsync survives, and `random` decides whether a prefix of the
+    /// remaining data does too. Returns whether any written data was lost.
     fn crash(&mut self, loss: Loss, random: &mut Random) -> bool;
 
     /// Returns whether the thread woken by this timer polls for input first, like a `select` with a timeout. If such a
@@ -98,7 +98,7 @@ pub enum Input<M, T> {
         /// The message.
         message: M,
     },
-    /// A timer fired. Timers that were cancelled do not.
+    /// A timer fired. Cancelled timers never fire.
     Timer {
         /// The id returned when the timer was set.
         id: TimerId,
@@ -325,7 +325,7 @@ impl<M, T> Context<'_, M, T> {
         self.effects.push(Effect::SendDatagram { to, message });
     }
 
-    /// Sets a timer `after` from now by the process's own clock.
+    /// Sets a timer that fires once the delay `after` has passed on the process's own clock.
     pub fn set_timer(&mut self, after: Span, timer: T) -> TimerId {
         let id = self.numbers.next_timer();
         self.effects.push(Effect::SetTimer { id, after, timer });
@@ -354,8 +354,8 @@ impl<M, T> Context<'_, M, T> {
         Ok(())
     }
 
-    /// Like [`Context::write`], for a directory that may be a separate file system. `dir` is the process's number for
-    /// it.
+    /// Like [`Context::write`], for a directory that may be a separate file system. `dir` is the number by which the
+    /// process identifies the directory.
     ///
     /// # Errors
     /// The directory is failing, or the disk is full or failing; nothing was written.

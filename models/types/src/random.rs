@@ -37,8 +37,8 @@ pub enum Purpose {
     World = 9,
     /// Schedule mutations in guided search; the entity is the case number.
     Search = 10,
-    /// Choice of simulated runs that stand in for measured ones when a model is compared with itself; the entity is the
-    /// case number.
+    /// Choice of simulated runs that stand in for real measurements when a model is compared with itself; the entity is
+    /// the case number.
     Resampling = 11,
     /// Operator delays and the time of the last backup; the entity is the action number.
     Operator = 12,
@@ -178,7 +178,8 @@ fn log2_fixed(x: u64) -> u64 {
     (octave << 16) | fraction
 }
 
-/// The inverse of [`log2_fixed`], rounded down: a product of the powers 2^(1/2), 2^(1/4) ... that the fraction names.
+/// The inverse of [`log2_fixed`], rounded down. Multiplies those of the powers 2^(1/2), 2^(1/4) ... whose bits are set
+/// in the fractional part.
 fn exp2_fixed(position: u64) -> u64 {
     let octave = position >> 16;
     let mut value: u128 = 1 << 63;

@@ -37,8 +37,8 @@ impl Release {
     }
 
     /// Returns whether this version contains a change. `first` lists the first version with the change in each release
-    /// line, such as `2.7.2, 2.8.1, 3.0.0`. Newer lines have it too unless the entry ends in `only`; older lines do
-    /// not. Other words, such as `never`, match no version.
+    /// line, such as `2.7.2, 2.8.1, 3.0.0`. Newer release lines have the change too, unless the entry ends in `only`.
+    /// Older release lines do not have it. Other words, such as `never`, match no version.
     pub fn has(self, first: &str) -> bool {
         let mut has = false;
         for entry in first.split(',') {

@@ -9,7 +9,8 @@ const CHUNK_LEN: usize = 32;
 /// reference count check.
 #[derive(Clone, Debug)]
 pub struct SharedLog<T> {
-    /// The full chunks. A clone copies one pointer; the list itself is copied when either side next fills a chunk.
+    /// The full chunks. A clone copies one pointer; the list itself is copied when the original or the clone next fills
+    /// a chunk.
     sealed: Arc<Vec<Arc<[T]>>>,
     open: Vec<T>,
 }

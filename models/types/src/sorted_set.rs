@@ -86,7 +86,8 @@ impl<T: Copy + Ord> SortedSet<T> {
         if is_at(at) {
             *near = at + 1;
         } else if !is_at(at.wrapping_sub(1)) {
-            // The set changed by more than the usual removal of the preceding item.
+            // The cursor is stale: the set changed in some other way than the usual removal of one item. Search for
+            // `item`.
             *near = place(&self.0, item, |item| *item).map_or_else(|behind| behind, |at| at + 1);
         }
         self.0.get(*near).copied()

@@ -12,7 +12,7 @@
 //! build wrote it.
 //!
 //! CBOR names every field and variant. Unknown fields are ignored and missing ones use `#[serde(default)]`, so files
-//! stay readable as the models change. So do files of format 3; see [`format3`].
+//! stay readable as the models change. Files of format 3 also stay readable; see [`format3`].
 
 use std::hash::Hasher;
 use std::path::{Path, PathBuf};
@@ -25,7 +25,7 @@ use crate::format3;
 use crate::record::Record;
 
 const MAGIC: &[u8; 8] = b"FAULTLIN";
-/// Incremented only if a build that reads this format could misread the next.
+/// The format version. Increment it only if a build that reads the current format could misread the new one.
 const VERSION: u32 = 4;
 const HEADER: usize = 20;
 const CHECKSUM: usize = 8;
@@ -163,8 +163,8 @@ fn format3(body: &[u8]) -> Result<(Record, usize), String> {
     Ok((record, used))
 }
 
-/// Returns the build that wrote a body of an unsupported format: the first value before format 3, the `build` field in
-/// later ones.
+/// Returns the build that wrote a body of an unsupported format. Before format 3 this is the body's first value; in
+/// later formats it is the `build` field.
 fn writer(format: u32, body: &[u8]) -> String {
     #[derive(Deserialize)]
     struct Written {

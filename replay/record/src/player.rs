@@ -26,7 +26,7 @@ pub enum Verdict {
 pub struct Divergence {
     /// Time of the last matching checkpoint.
     pub agreed_until: Instant,
-    /// Events up to then.
+    /// Number of events up to that checkpoint.
     pub agreed_events: u64,
     /// The first differing checkpoint as recorded; `None` if the record ends earlier.
     pub recorded: Option<Checkpoint>,

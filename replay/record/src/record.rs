@@ -27,7 +27,7 @@ pub struct Record {
 pub struct Checkpoint {
     /// The checkpoint covers all events up to and including this time.
     pub at: Instant,
-    /// Number of those events.
+    /// Number of events up to that time.
     pub events: u64,
     /// The rolling fingerprint over them.
     pub fingerprint: u64,

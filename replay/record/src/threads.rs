@@ -1,8 +1,9 @@
 //! Thread pools for independent runs.
 
-/// Calls `work` in a rayon pool of `threads` threads (at least one), which the parallel iterators in it then use.
+/// Calls `work` in a rayon pool of `threads` threads (at least one). Parallel iterators inside `work` use that pool.
 ///
-/// Results never depend on the number of threads. If the system refuses that many, rayon's global pool is used instead.
+/// Results never depend on the number of threads. If the system cannot create that many, rayon's global pool is used
+/// instead.
 pub fn with_threads<T: Send>(threads: usize, work: impl FnOnce() -> T + Send) -> T {
     match rayon::ThreadPoolBuilder::new().num_threads(threads.max(1)).build() {
         Ok(pool) => pool.install(work),

@@ -1,5 +1,5 @@
-//! Dispatch of observations. Views are updated before the invariants are checked, unless an invariant compares the old
-//! state with the new.
+//! Dispatch of observations. The views (the shared state in `views`) are updated before the invariants are checked,
+//! unless an invariant compares the old state with the new.
 
 use faultline_types::id::{ProcessId, TopicPartition, ValueId};
 use faultline_types::kafka::config::Acks;
@@ -52,7 +52,8 @@ impl InvariantChecker {
             Observation::SendOk { partition, value, offset, acks, .. } => {
                 if let Some(partition) = self.seen.roster.partition(*partition) {
                     self.service.on_ack(partition, at);
-                    // A stale leader on the lost side of a partition keeps acknowledging acks=1 writes.
+                    // Acknowledgements to a lost producer do not show that the cluster has recovered: a stale leader on
+                    // the lost side of a network partition keeps acknowledging acks=1 writes.
                     if !self.is_lost(process) {
                         self.produce.on_ack(process, partition, at);
                         self.groups.on_ack(partition, offset.map_or(0, |offset| offset + 1));
@@ -264,8 +265,8 @@ impl InvariantChecker {
         self.events = events;
     }
 
-    /// Handles the changes of one transaction or batch. Invariants see the store with all of them applied, so the
-    /// preconditions are updated for all of them first.
+    /// Handles the changes of one transaction or batch. Invariants see the store with all these changes applied, so the
+    /// preconditions must be updated for every change before any invariant is checked.
     pub(super) fn on_store_events(&mut self, events: &mut Vec<StoreEvent>, at: Instant, process: ProcessId) {
         for event in events.iter() {
             if let StoreEvent::PartitionState { partition, before, reserve, now } = event {
@@ -325,7 +326,7 @@ impl InvariantChecker {
         }
     }
 
-    /// Handles any election; `who` describes the winner.
+    /// Reports an election of any kind as a violation if the recovery deadline has passed. `who` describes the winner.
     fn on_election(&mut self, who: impl FnOnce() -> String, at: Instant, process: ProcessId) {
         if self.deadline().is_some_and(|deadline| at > deadline) {
             stability::on_election(&who(), self.seen.views(at, process), &mut self.check_log);

@@ -34,14 +34,14 @@ impl InvariantChecker {
         self.recovery_begins(now);
     }
 
-    /// Returns the time at which unmet liveness conditions become violations: `Tq + B`. `None` before the recovery
-    /// phase.
+    /// Returns the time at which unmet liveness conditions become violations: the start of the recovery phase plus the
+    /// recovery bound (`Tq + B`). `None` before the recovery phase.
     pub fn deadline(&self) -> Option<Instant> {
         self.deadline.deadline(&self.seen.roster.facts)
     }
 
-    /// Returns the unmet liveness conditions, at most one per invariant, except those with known violations. Also
-    /// records how long each has been unmet.
+    /// Returns the unmet liveness conditions, at most one per invariant. Omits invariants that the scenario lists as
+    /// known violations. Also records how long each condition has been unmet.
     pub fn unmet(&mut self, now: Instant) -> Vec<Unmet> {
         let unmet = unmet(self.waits(now));
         for wait in &unmet {

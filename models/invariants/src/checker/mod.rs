@@ -202,7 +202,7 @@ impl InvariantChecker {
     }
 
     /// Returns the result of every invariant, in table order, for a run that ends at `now`. An unmet liveness condition
-    /// is a violation, so call this once all have held long enough, or at the deadline.
+    /// is a violation, so call this once all conditions have held long enough, or at the deadline.
     pub fn finish(&self, now: Instant) -> Vec<InvariantReport> {
         self.reports(now, false)
     }
@@ -237,5 +237,5 @@ impl InvariantChecker {
     }
 }
 
-/// The process named when no process is responsible. Faults are also observed on it.
+/// The process that a violation names when no process is responsible. Fault observations are attributed to it too.
 const OBSERVER: ProcessId = ProcessId(0);

@@ -35,14 +35,14 @@ impl InvariantChecker {
         self.seen.roster.is_lost(process)
     }
 
-    /// Returns the earliest time at which the cluster must have noticed the last permanent fault. Invariants that pass
-    /// before then do not show that it has recovered.
+    /// Returns the time by which the cluster must have noticed the last permanent fault. Invariants that pass before
+    /// then do not show that the cluster has recovered.
     pub fn detection_deadline(&self) -> Instant {
         self.deadline.detection(&self.seen.roster.facts)
     }
 
-    /// Returns whether further waiting is pointless: permanent faults waive all of `unmet`, and the survivors have had
-    /// the time to elect leaders and shrink ISRs.
+    /// Returns whether further waiting is pointless: permanent faults waive every condition in `unmet`, and the
+    /// surviving processes have had enough time to elect leaders and shrink ISRs.
     pub fn is_beyond_recovery(&self, now: Instant, unmet: &[Unmet]) -> bool {
         let is_waived = |waiver| unmet.iter().all(|wait| survivors::waives(waiver, wait.law));
         self.deadline.is_failover_overdue(&self.seen.roster.facts, now) && self.waiver(now).is_some_and(is_waived)

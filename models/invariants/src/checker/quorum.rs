@@ -30,7 +30,7 @@ impl InvariantChecker {
         }
         let mut events = std::mem::take(&mut self.events);
         self.seen.store.apply_records(*base_offset, *epoch, records, &self.seen.roster, &mut events);
-        // A batch is atomic: a broker that it registers may also become leader in it.
+        // A batch is atomic, and may both register a broker and make it a leader. Handle partition states first.
         events.sort_by_key(|event| !matches!(event, StoreEvent::PartitionState { .. }));
         self.on_store_events(&mut events, at, process);
         self.events = events;

@@ -135,7 +135,7 @@ impl InvariantChecker {
         }
     }
 
-    /// Handles an observation of a broker's role in a partition, which may be one that the workload does not use.
+    /// Handles an observation of a broker's role in a partition. The partition need not belong to the workload.
     pub(super) fn on_role(&mut self, partition: TopicPartition, observed: &Observed) {
         if observed.at >= self.seen.roster.facts.start {
             self.coverage.on_observation(&observed.what);

@@ -135,8 +135,9 @@ impl InvariantChecker {
         epoch_after_history::check(disk, left, views, &mut self.check_log);
     }
 
-    /// Handles a server becoming leader in `epoch` with a log up to `last`. If a server that lost acknowledged data was
-    /// in its quorum, the transactions committed after `last` are lost, and so are the guarantees that depend on them.
+    /// Handles a server becoming leader in `epoch` with a log that ends at `last`. If its quorum included a server that
+    /// had lost acknowledged data, the transactions committed after `last` are lost. The guarantees that depend on them
+    /// no longer apply.
     pub(super) fn on_zk_leader_elected(&mut self, role: ZkRole, (epoch, last): (u32, Zxid), process: ProcessId) {
         let missed = role == ZkRole::Leading
             && self.seen.history.committed_before(epoch).is_some_and(|committed| last < committed);
@@ -144,7 +145,7 @@ impl InvariantChecker {
         if !(missed || again) || !self.zookeeper.disks.iter().any(|disk| disk.forgot) {
             return;
         }
-        // Two leaders of one epoch assign the same zxids to different transactions, so none is reliable.
+        // Two leaders of one epoch assign the same zxids to different transactions, so treat every transaction as lost.
         let is_lost = |is_newer: bool| again || is_newer;
         let kafkas = is_lost(self.seen.store.is_newer_than(last.0));
         self.check_log.on_forgotten(if kafkas { LostTransactions::Kafkas } else { LostTransactions::Others });

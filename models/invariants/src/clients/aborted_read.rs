@@ -7,7 +7,7 @@ use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, G1a";
 
-/// Checks a value after it was read or its send failed. `both` is true if both have happened.
+/// Checks a value after it was read or its send failed. `both` is true if the value was read and its send also failed.
 pub(crate) fn check(partition: usize, id: ValueId, both: bool, views: Views<'_>, check_log: &mut CheckLog) {
     if both {
         check_log.record_violation(Invariant::AbortedRead, None, views.at, views.process, || {

@@ -8,7 +8,7 @@ use crate::views::records::Placement;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, duplicate; KIP-98";
 
-/// Checks a sighting of `value` at `offset`. The caller counts the check.
+/// Checks that `value`, seen at `offset`, has not been seen at another offset. The caller counts the check.
 pub(crate) fn check(
     partition: usize,
     (value, offset): (ValueId, u64),

@@ -10,7 +10,7 @@ use crate::views::records::Placement;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, inconsistent-offsets";
 
-/// Checks a sighting of `now` at `offset`. The caller counts the check.
+/// Checks that the value `now`, seen at `offset`, matches any value seen there before. The caller counts the check.
 pub(crate) fn check(
     partition: usize,
     now: ObservedValue,

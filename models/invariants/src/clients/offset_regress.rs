@@ -1,6 +1,6 @@
-//! J-OFFSET-REGRESS: the end offset that a leader reports is never below an earlier one, or below a record that was
-//! polled or acknowledged with `acks=all`. A deposed leader may be stale and is not checked. A new leader whose high
-//! watermark has not reached the start of its epoch must return an error.
+//! J-OFFSET-REGRESS: the end offset that a leader reports is never below an earlier end offset, or below a record that
+//! was polled or acknowledged with `acks=all`. A deposed leader may be stale and is not checked. A new leader whose
+//! high watermark has not reached the start of its epoch must return an error.
 
 use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;

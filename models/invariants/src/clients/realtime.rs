@@ -1,9 +1,9 @@
 //! J-REALTIME-ORDER: a record sent after another was acknowledged gets a higher offset. J-REALTIME-LAG: the time from
 //! acknowledgement to consumption.
 //!
-//! The start of a poll is not observed, so the lag is an upper bound on its staleness: the time from the
-//! acknowledgement of its first record until the consumer receives it. The lag is only reported; scenarios can set a
-//! limit.
+//! The lag of a poll is the time from the acknowledgement of its first record until the consumer receives that record.
+//! This is an upper bound on the poll's staleness, because the start of a poll is not observed. The lag is only
+//! reported; scenarios can set a limit.
 
 use faultline_types::time::{Instant, Span};
 
@@ -36,7 +36,7 @@ pub(crate) fn on_ack(partition: usize, value: Value, ack: Ack, views: Views<'_>,
     });
 }
 
-/// Histogram of lags. A bucket is at most an eighth as wide as its value.
+/// Histogram of lags. The width of a bucket is at most an eighth of the lags that it holds.
 #[derive(Clone, Debug)]
 pub(crate) struct RealtimeLag {
     buckets: Vec<u64>,

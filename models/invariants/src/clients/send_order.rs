@@ -9,8 +9,8 @@ use crate::views::records::Records;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, nonmonotonic-send; KAFKA-3197";
 
-/// Checks a partition's complete history. A producer's value ids increase in send order. An indeterminate send uses the
-/// offset at which it was read.
+/// Checks a partition's complete history. A producer's value ids increase in send order. For an indeterminate send, the
+/// check uses the offset at which the record was read.
 pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, check_log: &mut CheckLog) {
     let mut last = None;
     for (id, value) in records.sent() {
@@ -24,9 +24,10 @@ pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, chec
         if behind < offset {
             continue;
         }
-        // One request in flight preserves order as long as each gets a response. A request that the producer abandoned
-        // may still arrive, because the kernel keeps sending the buffer of a closed connection. That allows reordering
-        // only if it was abandoned before the next one was answered; otherwise both were in flight at once.
+        // With one request in flight, order is preserved as long as every request gets a response. A request that the
+        // producer abandoned may still arrive, because the kernel keeps sending the buffer of a closed connection.
+        // Reordering is therefore allowed if the earlier request was abandoned before the next one was answered. If it
+        // was not, the producer had both in flight together, which is a violation.
         let given_up = |before: Instant| earlier.ack.is_none() && earlier.resolved.is_some_and(|at| at <= before);
         let in_line = value.ack.filter(|_| acked.is_some() && value.one_in_flight);
         let sure = value.idempotent || in_line.is_some_and(|ack| !given_up(ack.at));

@@ -9,8 +9,8 @@ use crate::views::records::Records;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, unseen (final polls); precondition: KIP-106, KIP-903, KIP-966";
 
-/// Checks a partition's complete history. Returns whether a consumer reached the end; if none did, the liveness
-/// invariants report the missing final read.
+/// Checks a partition's complete history. Returns whether a consumer reached the end of the partition; if none did, the
+/// liveness invariants report the missing final read.
 pub(crate) fn check(partition: usize, records: &Records, views: Views<'_>, check_log: &mut CheckLog) -> bool {
     let Some((end, reported)) = records.caught_up() else { return false };
     for (id, value, ack) in records.acknowledged() {

@@ -24,13 +24,13 @@ pub(super) struct CommitDurable {
 #[derive(Clone, Debug, Default)]
 struct Committed {
     accepted: Option<Accepted>,
-    /// Requested commits that may follow the acknowledged one in the log, oldest first. They never expire: a
-    /// coordinator that never responded may have written one, however many commits the member has sent since.
+    /// Requested commits that may follow the acknowledged commit in the log, oldest first. They never expire: a
+    /// coordinator may have written such a commit without responding, however many commits the member has sent since.
     attempts: Vec<Attempt>,
 }
 
 /// A commit that a member requested, once or several times in a row. A member that makes no progress repeats its
-/// commit, so there are at most as many attempts as records read.
+/// commit. Repeats share one entry, so there are at most as many entries as records read.
 #[derive(Clone, Copy, Debug)]
 struct Attempt {
     by: ProcessId,
@@ -102,10 +102,11 @@ impl Committed {
     }
 
     fn accept(&mut self, accepted: Accepted) {
-        // Members commit only in stored generations, and no coordinator goes back to an older one. A commit from an
-        // older generation therefore precedes this one in the log, if it was written at all.
+        // Members commit only in stored generations, and no coordinator goes back to an older generation. A commit from
+        // an older generation therefore precedes the accepted commit in the log, if it was written at all.
         self.attempts.retain(|attempt| attempt.generation >= accepted.generation);
-        // So do the same member's earlier commits. If it repeated this commit, assume that the first was acknowledged.
+        // The same member's earlier commits also precede it. If the member repeated this commit, assume that the first
+        // request was the acknowledged one.
         let is_this = |a: &&Attempt| (a.offset, a.generation) == (accepted.offset, accepted.generation);
         if let Some(this) = self.attempts.iter().find(is_this).copied() {
             self.attempts.retain(|attempt| attempt.by != this.by || attempt.asked > this.asked);
@@ -125,8 +126,8 @@ impl Committed {
         views: Views<'_>,
         check_log: &mut CheckLog,
     ) {
-        // A deposed coordinator that does not know it yet serves stale offsets from memory. Kafka does not prevent
-        // this.
+        // Skip deposed coordinators. Until it learns that it was replaced, a coordinator serves stale offsets from
+        // memory, and Kafka does not prevent this.
         let Some(accepted) = self.accepted.filter(|accepted| leader_epoch >= accepted.leader_epoch) else { return };
         check_log.record_checks(Invariant::CommitDurable, 1);
         let is_valid =

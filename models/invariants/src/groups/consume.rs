@@ -1,4 +1,5 @@
-//! L-CONSUME: each group reads every partition at least up to its end offset at the end of the last fault.
+//! L-CONSUME: each group reads every partition at least up to the end offset that the partition had when the last fault
+//! ended.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +15,7 @@ pub(crate) const SOURCE: &str = "Jepsen tests/kafka, final polls";
 #[derive(Clone, Debug)]
 pub(super) struct Consume {
     acknowledged: Vec<u64>,
-    /// The acknowledged ends at the start of the recovery phase.
+    /// The start of the recovery phase, and each partition's end offset of acknowledged records at that time.
     targets: Option<(Instant, Vec<u64>)>,
     read: BTreeMap<Group, Vec<u64>>,
 }

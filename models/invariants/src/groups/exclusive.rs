@@ -63,7 +63,8 @@ impl Exclusive {
             if owner == member {
                 continue;
             }
-            // Generations are stored in the offsets topic. If that record can be lost, the generation id can be reused.
+            // Generations are stored in the offsets topic. If this generation's record may have been lost, its id may
+            // be reused.
             let permit = home.and_then(|home| views.preconditions.log(home, known.written_to.saturating_sub(1)));
             check_log.record_violation(Invariant::Exclusive, permit, views.at, views.process, || {
                 let what = format!("group {group}: {partition} is assigned to both {owner} and {member}");

@@ -28,9 +28,9 @@ struct Coordinators {
     newest: i32,
     /// The leader in that epoch, and the epoch since which it has led without interruption.
     term: Option<(ProcessId, i32)>,
-    /// The latest epoch in which each broker led it. A leader that stays leader in a new epoch does not reload:
-    /// `ReplicaManager.becomeLeaderOrFollower` calls `onLeadershipChange` only for partitions that it did not already
-    /// lead.
+    /// The latest epoch in which each of those brokers led the partition. A leader that stays leader in a new epoch
+    /// does not reload: `ReplicaManager.becomeLeaderOrFollower` calls `onLeadershipChange` only for partitions that the
+    /// broker did not already lead.
     loaded: BTreeMap<ProcessId, i32>,
 }
 
@@ -56,7 +56,8 @@ impl GroupStable {
             Observation::CoordinatorLoaded { partition, leader_epoch, .. } => {
                 let coordinators = self.offsets_partitions.entry(*partition).or_default();
                 coordinators.newest = coordinators.newest.max(*leader_epoch);
-                // Its leadership may have been renewed in a new epoch while it was loading.
+                // The broker may have been re-elected in a newer epoch while it was loading. The load then covers that
+                // epoch too.
                 let goes_on =
                     coordinators.term.is_some_and(|(who, from)| who == views.process && from <= *leader_epoch);
                 let epoch = if goes_on { coordinators.newest } else { *leader_epoch };
@@ -95,8 +96,9 @@ impl GroupStable {
         }
     }
 
-    /// Returns the group's state on the latest coordinator. A deposed coordinator that does not know it yet expires the
-    /// members that have moved to the new one, in a generation that is never stored.
+    /// Returns the group's state on the latest coordinator. Earlier coordinators are ignored: until it learns that it
+    /// was replaced, a coordinator expires the members that have moved to its successor, in a generation that is never
+    /// stored.
     fn seen(&self, group: &Group) -> Option<&GroupView> {
         let is_newest = |process: ProcessId, seen: &GroupView| {
             self.offsets_partitions.get(&seen.partition).is_none_or(|coordinators| {

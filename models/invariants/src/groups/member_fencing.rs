@@ -1,9 +1,9 @@
-//! G-MEMBER-FENCING-CORRECT: a member is not expired within its session timeout of its last heartbeat. The catalogue
-//! also covers static members, which are not modelled.
+//! G-MEMBER-FENCING-CORRECT: a coordinator expires a member only after a full session timeout without a heartbeat. The
+//! catalogue of invariants also covers static members, which are not modelled.
 //!
-//! The timeout is measured on the coordinator's clock: heartbeats expire by its host's `System.nanoTime`
-//! (`SystemTimer.add`), which is not guaranteed to be accurate. A fast or slow clock excuses nothing else: the time of
-//! the last heartbeat is the observed one, not the one that the coordinator stores.
+//! The timeout is measured on the coordinator's clock, because sessions expire by its host's `System.nanoTime`
+//! (`SystemTimer.add`), which may run fast or slow. The check allows for nothing else: it uses the observed time of the
+//! last heartbeat, not the time that the coordinator stores.
 
 use std::collections::BTreeMap;
 

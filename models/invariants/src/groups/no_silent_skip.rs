@@ -1,7 +1,9 @@
-//! G-NO-SILENT-SKIP: a consumer's position passes an offset only if the consumer read it or was notified of a reset.
-//! The last record that it read must precede the next one in the log that it is reading; otherwise the log has diverged
-//! and the consumer skips the replacement records. A leader deposed by an unclean election may keep serving its own
-//! log, so nothing is skipped until the consumer reads from the new leader.
+//! G-NO-SILENT-SKIP: a consumer's position passes an offset only if the consumer read that offset or was notified of a
+//! reset.
+//!
+//! In the log that serves a poll, the poll's first record must directly follow the last record that the consumer read.
+//! Otherwise the log has diverged, and the consumer skips the replacement records. A leader deposed by an unclean
+//! election may keep serving its own log, so nothing is skipped until the consumer reads from the new leader.
 
 use faultline_types::id::{BrokerId, ProcessId, ValueId};
 use faultline_types::observation::Observation;
@@ -27,8 +29,8 @@ impl Read<'_> {
         self.base_offset + self.values.len() as u64
     }
 
-    /// Returns the record before the first one in the log that served it. If that replica has since truncated, uses the
-    /// committed log, provided that it has the record.
+    /// Returns the record that precedes this poll's first record in the replica that served the poll. If that replica
+    /// has since truncated the first record, looks in the committed log instead.
     fn predecessor(&self, partition: usize, views: Views<'_>) -> Option<ValueId> {
         let (first, before) = (self.values.first()?, self.base_offset.checked_sub(1)?);
         let served = views.roster.broker_number(self.replica).map(|broker| views.logs.replica(broker, partition));
@@ -52,7 +54,7 @@ pub(super) struct NoSilentSkip {
 struct Position {
     /// The next offset; `None` if the start position is unknown.
     next: Option<u64>,
-    /// The record before it, if the consumer read that itself.
+    /// The record just before `next`, if this consumer read it.
     last: Option<ValueId>,
 }
 

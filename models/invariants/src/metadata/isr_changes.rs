@@ -69,7 +69,8 @@ pub(crate) fn on_change(partition: usize, first: bool, views: Views<'_>, check_l
     }
 }
 
-/// Returns the oldest ISR change that has been in flight since before the faults ended, or for unusually long.
+/// Returns the oldest ISR change that has been in flight since before the faults ended, or for longer than
+/// `RESPONSE_LIMIT`.
 pub(crate) fn oldest(quiet: Option<Instant>, views: Views<'_>) -> Option<(Instant, String)> {
     let in_flight = (0..views.roster.facts.partitions.len()).flat_map(|partition| {
         let of = views

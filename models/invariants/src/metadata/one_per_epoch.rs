@@ -1,4 +1,5 @@
-//! C-ONE-PER-EPOCH: each controller epoch is claimed by one incarnation of one process, and no other acts in it.
+//! C-ONE-PER-EPOCH: each controller epoch is claimed by one incarnation of one process, and no other incarnation acts
+//! in that epoch.
 
 use faultline_types::id::ProcessId;
 

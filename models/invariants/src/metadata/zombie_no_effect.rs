@@ -1,5 +1,6 @@
-//! C-ZOMBIE-NO-EFFECT: once a newer controller epoch is stored, guarded writes from an older one are rejected, and so
-//! are its requests at brokers that know the newer epoch. Sending them is allowed.
+//! C-ZOMBIE-NO-EFFECT: once a newer controller epoch is stored, a controller of an older epoch has no effect. ZooKeeper
+//! rejects its writes that are conditional on the epoch, and brokers that know the newer epoch reject its requests.
+//! Merely sending such writes and requests is allowed.
 
 use faultline_types::observation::Observation;
 
@@ -12,8 +13,8 @@ pub(crate) const SOURCE: &str = "KAFKA-6082, KAFKA-3083";
 pub(crate) fn check(what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
     match what {
         Observation::ControllerEffect { epoch, path, zxid } => {
-            // The effect is observed when the response arrives, but its position in the transaction order is what
-            // counts.
+            // The write is observed when its response arrives, which may be late. Compare it with the epoch that was
+            // stored just before the write's own transaction.
             let Some(stored) = views.store.controller_epoch_before(zxid.0) else { return };
             check_log.record_checks(Invariant::ZombieNoEffect, 1);
             if stored > *epoch {

@@ -97,7 +97,8 @@ pub(super) fn finish(
     (now, start): (Instant, Instant),
     check_log: &mut CheckLog,
 ) {
-    // A source that has lost records reuses their offsets.
+    // Skip the check if records may be missing for other reasons. For example, a source that has lost records reuses
+    // their offsets.
     if !copies.is_complete() {
         return;
     }

@@ -10,7 +10,8 @@ use faultline_types::time::Instant;
 pub(super) struct MirroredPartition {
     /// Acknowledged records that the target lacks, with their acknowledgement times.
     missing: BTreeMap<u64, (ValueId, Instant)>,
-    /// The same records by age, since the lag is sampled every second even during an hour-long outage.
+    /// The same records, ordered by age. This keeps the lag cheap to sample every second, even during an hour-long
+    /// outage.
     waiting: BTreeSet<(Instant, u64)>,
     /// Source offsets that the target has, as inclusive ranges; nearly always a single range.
     copied: Vec<(u64, u64)>,
@@ -22,8 +23,8 @@ pub(super) struct MirroredPartition {
     lost: Option<(Instant, u64)>,
     /// End offset of the remote partition.
     end: u64,
-    /// Records below this offset are never mirrored. If the source truncates its log, a worker that had read further
-    /// resumes here: mirror offsets carry no leader epoch, so the divergence goes undetected.
+    /// Unmirrored records below this offset will never be mirrored. If the source truncates its log, a worker that had
+    /// read further resumes here: mirror offsets carry no leader epoch, so the divergence goes undetected.
     unseen: u64,
     /// The source's latest leader epoch.
     epoch: i32,
@@ -47,8 +48,8 @@ impl MirroredPartition {
         }
     }
 
-    /// Records that a worker read `found` at `offset`. If another record was acknowledged there, the source has lost
-    /// it.
+    /// Records that a worker read the value `found` at `offset`. If a different record was acknowledged at that offset,
+    /// the source has lost the acknowledged record.
     pub(super) fn read(&mut self, offset: u64, found: ValueId) {
         if self.missing.get(&offset).is_some_and(|(value, _)| *value != found) {
             self.forget(offset);
@@ -161,7 +162,8 @@ impl MirroredPartition {
         self.end
     }
 
-    /// Returns whether every source record should be mirrored: the source lost none, and mirroring began at the first.
+    /// Returns whether every source record should be mirrored: the source has lost no records, and mirroring began at
+    /// the first record.
     pub(super) fn is_complete(&self) -> bool {
         self.unseen == 0
     }
@@ -171,8 +173,8 @@ impl MirroredPartition {
         self.lost
     }
 
-    /// Returns the source and target offsets of the first record from `upstream` on that a consumer misses if it starts
-    /// at `downstream`.
+    /// Finds the first record at or after source offset `upstream` that a consumer misses if it starts at target offset
+    /// `downstream`. Returns the record's source and target offsets.
     pub(super) fn first_skipped(&self, upstream: u64, downstream: u64) -> Option<(u64, u64)> {
         // The half-open ranges of source offsets that such a consumer reads.
         let found: Vec<(u64, u64)> = self.runs.iter().filter_map(|run| run.from(downstream)).collect();
@@ -187,8 +189,9 @@ impl MirroredPartition {
         self.runs.iter().filter_map(missed).min()
     }
 
-    /// Returns how many records a group re-reads if it has read the source up to `upstream` and resumes at
-    /// `downstream`, and its distance from the end of the mirrored records. `None` if the target has duplicates.
+    /// For a group that has read the source up to `upstream` and resumes on the target at `downstream`, returns the
+    /// number of records that it re-reads and the number of mirrored records after `upstream`. `None` if the target has
+    /// duplicates.
     pub(super) fn read_again(&self, upstream: u64, downstream: u64) -> Option<(u64, u64)> {
         let [run] = self.runs.as_slice() else { return None };
         let end = run.upstream + run.length;

@@ -1,5 +1,5 @@
-//! M-LAG-BOUNDED: mirroring lag, in records and in time, stays within the scenario's limits. This is the data that
-//! would be lost with the source (RPO).
+//! M-LAG-BOUNDED: mirroring lag, in records and in time, stays within the scenario's limits. The lag is the data that
+//! would be lost if the source cluster failed (RPO).
 
 use faultline_types::id::ProcessId;
 use faultline_types::time::Instant;

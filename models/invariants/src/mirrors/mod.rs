@@ -34,7 +34,8 @@ pub struct MirrorInfo {
     pub partitions: Vec<TopicPartition>,
     /// Their remote partitions, in the same order.
     pub copies: Vec<TopicPartition>,
-    /// The target cluster, if topics keep their names. Record values then identify their origin.
+    /// The target cluster, set only if remote topics keep their source names. A record's value then identifies the
+    /// cluster that it came from.
     pub keeps_names_in: Option<ClusterId>,
     /// Maximum number of acknowledged records missing at the target.
     pub most_records: Option<u64>,
@@ -95,8 +96,8 @@ impl Heartbeats {
     }
 }
 
-/// Source offsets of each value; a producer retry may have written it twice. `None` if the source has since lost the
-/// record and reused its offset.
+/// Source offsets of each value. There may be several, because a producer retry can write a value twice. An offset is
+/// `None` if the source has since lost the record and reused the offset.
 type SourceOffsets = BTreeMap<ValueId, VecDeque<Option<u64>>>;
 
 /// Checks the invariants of one mirroring flow.
@@ -120,7 +121,7 @@ pub struct MirrorChecker {
     failed_over: BTreeSet<GroupPartition>,
     /// The last time that the lag exceeded one second.
     behind: Instant,
-    /// Records mirrored up to the last sample, and in the last sampling interval.
+    /// Number of records mirrored in total at the last sample, and in the last sampling interval.
     looked: (u64, u64),
     quiet: Option<Instant>,
 }

@@ -1,5 +1,5 @@
-//! M-NO-LOSS: the target has every acknowledged source record below the latest one that it has, except records that the
-//! source deleted by retention or lost.
+//! M-NO-LOSS: the target has no gaps. It has every acknowledged source record that precedes the latest mirrored record,
+//! except those that the source lost or deleted by retention.
 
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::time::Instant;

@@ -1,9 +1,10 @@
 //! M-REREAD-BOUND: a group that fails over re-reads a bounded number of records.
 //!
 //! Offset syncs are `offset.lag.max` records apart, and the offset sync store may round an offset down by about its
-//! distance from the latest sync. A committed offset must be translated within two rounds. The bound is checked only in
-//! steady state: the mirror has not lagged, the target has no duplicates, and a coordinator has served the offset. A
-//! deposed coordinator may serve an offset that the group has already passed.
+//! distance from the latest sync. A committed offset must be translated within two checkpoint intervals. The bound is
+//! checked only in steady state: the mirror has not lagged, the target has no duplicates, and a coordinator has served
+//! the offset. The last condition is needed because a deposed coordinator may serve an offset that the group has
+//! already passed.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +18,8 @@ use crate::check_log::{CheckLog, Invariant};
 
 pub(crate) const SOURCE: &str = "KAFKA-14797, KAFKA-15202";
 
-/// Time without lag before the bound applies. A burst has fewer offset syncs, and groups need time to commit past it.
+/// Time without lag before the bound applies. A burst of records has fewer offset syncs, and groups need time to commit
+/// past the burst.
 pub(super) const STEADY: Span = Span::from_secs(20);
 
 /// A group and the index of a mirrored partition.
@@ -67,8 +69,8 @@ impl Positions {
         self.due.clear();
     }
 
-    /// Checks the offsets that are due. `recent` records were mirrored in the last second; their offset syncs may be in
-    /// flight.
+    /// Checks the committed offsets whose translation is due. `recent` is the number of records mirrored in the last
+    /// second, whose offset syncs may still be in flight.
     pub(super) fn look(
         &mut self,
         facts: &MirrorInfo,
@@ -86,8 +88,8 @@ impl Positions {
                 }
                 continue;
             };
-            // The precision of the translation depends on how much has been mirrored since, up to the time of
-            // translation.
+            // The precision of a translation depends on how many records were mirrored after the committed offset. Keep
+            // updating that number until a coordinator serves the offset.
             if position.served.is_none()
                 && let Some((_, behind)) = copies.read_again(position.upstream, checkpoint.downstream)
             {

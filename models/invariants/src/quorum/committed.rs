@@ -1,5 +1,6 @@
-//! K-COMMITTED-STABLE, K-LEADER-COMPLETE, K-HW-MONOTONIC and K-NO-TRUNC-BELOW-HW: committed metadata is identical in
-//! every log below its high watermark and never changes. The leader has all of it and commits from there.
+//! K-COMMITTED-STABLE, K-LEADER-COMPLETE, K-HW-MONOTONIC and K-NO-TRUNC-BELOW-HW: all voters' logs agree below their
+//! high watermarks, and committed metadata never changes. A new leader has all committed metadata, and continues
+//! committing from its end.
 
 use std::collections::BTreeMap;
 
@@ -85,8 +86,8 @@ impl Committed {
         }
     }
 
-    /// Checks a voter's new high watermark. `leads` is its epoch if it is the leader. A deposed leader may lag behind
-    /// its successor.
+    /// Checks a voter's new high watermark. `leads` holds the voter's epoch if it is the leader. A deposed leader may
+    /// lag behind its successor.
     pub(super) fn on_high_watermark(
         &mut self,
         value: u64,

@@ -1,5 +1,6 @@
-//! The voters of a dynamic metadata quorum, and whether enough of them still have their disks. This is not an
-//! invariant: with too few, no leader can be elected, the voters cannot change, and the cluster cannot recover.
+//! The voters of a dynamic metadata quorum, and whether enough of them still have their disks. This is a precondition,
+//! not an invariant: with too few voters left, no leader can be elected, the voter set cannot change, and the cluster
+//! cannot recover.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +12,8 @@ use faultline_types::kafka::kraft::voters::{VoterChange, VoterChangeEnd, Voters}
 pub(super) struct Members {
     /// The last committed voter set; `None` in a static quorum.
     voters: Option<Voters>,
-    /// The voter set of a change that was written but may never commit. It takes effect on every node that has read it.
+    /// The voter set of a change that was written but may never commit. The change takes effect on every node that has
+    /// read it.
     pending: Option<Voters>,
     /// Voters that have lost their disks.
     replaced: BTreeSet<BrokerId>,
@@ -45,8 +47,8 @@ impl Members {
         }
     }
 
-    /// Handles a leader's first commit in its epoch. That commits all earlier records, so a change not among them is
-    /// void.
+    /// Handles a leader's first commit in its epoch. That commits all earlier records, so a pending voter change that
+    /// is not among them will never commit.
     pub(super) fn on_epoch(&mut self) {
         self.pending = None;
     }
@@ -56,8 +58,8 @@ impl Members {
         self.replaced.insert(node);
     }
 
-    /// Returns whether a majority is permanently impossible. That includes the pending removal of one of two voters: it
-    /// cannot be elected, and the other's log is shorter.
+    /// Returns whether a majority is permanently impossible. That is also the case while the removal of one of two
+    /// voters is pending: the removed voter cannot be elected, and the remaining voter's log is shorter.
     pub(super) fn is_lost(&self) -> bool {
         let has_too_few = |voters: &Voters| {
             let left = voters.iter().filter(|voter| !self.replaced.contains(&voter.node)).count();

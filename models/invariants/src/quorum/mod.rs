@@ -35,7 +35,8 @@ impl QuorumInvariants {
         node.into_iter().for_each(|node| self.members.on_disk_lost(node));
     }
 
-    /// Handles records that a controller learned are committed. A controller with a new disk also reports old ones.
+    /// Handles records that a controller reports as committed. A controller with a new disk also reports old records
+    /// again.
     pub(super) fn on_committed(&mut self, base_offset: u64, records: &[Record]) {
         let known = self.next.saturating_sub(base_offset) as usize;
         self.next = self.next.max(base_offset + records.len() as u64);
@@ -68,8 +69,8 @@ impl QuorumInvariants {
         self.members.is_lost()
     }
 
-    /// Returns the new leader's log end offset if, after a disk loss, it lacks committed records or is the second
-    /// leader of its epoch.
+    /// Returns a new leader's log end offset if a disk loss has broken Raft's guarantees: the leader lacks committed
+    /// records, or is the second leader of its epoch.
     pub(super) fn forgets(&self, what: &Observation, voter: ProcessId) -> Option<u64> {
         let Observation::QuorumRole { role: QuorumRole::Leader, epoch, end, .. } = *what else { return None };
         let forgets =

@@ -33,8 +33,8 @@ impl Deadline {
         self.ended = Some(at);
     }
 
-    /// Treats the fault that just began as a completed event. Connections to lost peers back off as in the longest
-    /// outage.
+    /// Marks the fault that just began as permanent, so that recovery is measured from `at`. Connections to lost peers
+    /// keep backing off, so the recovery bound assumes an outage of at least `TCP_RTO_MAX`.
     pub(crate) fn fault_is_permanent(&mut self, at: Instant) {
         self.fault_ends(at);
         self.longest = self.longest.max(TCP_RTO_MAX);
@@ -66,21 +66,22 @@ impl Deadline {
         self.quiet
     }
 
-    /// Returns the time since which no fault has been active, if the cluster must have recovered by now.
+    /// Returns the start of the current fault-free period, if that period is already longer than the recovery bound.
     pub(crate) fn fault_free_since(&self, facts: &CheckerConfig, now: Instant) -> Option<Instant> {
         let since = self.quiet.max(self.ended).unwrap_or(facts.start).max(facts.start);
         let calm = self.active == 0 || self.quiet.is_some();
         Some(since).filter(|since| calm && now > *since + bound(facts, self.longest))
     }
 
-    /// `Tq + B`.
+    /// Returns the recovery deadline: the start of the recovery phase plus the recovery bound (`Tq + B`).
     pub(crate) fn deadline(&self, facts: &CheckerConfig) -> Option<Instant> {
         Some(self.quiet? + bound(facts, self.longest))
     }
 }
 
-/// `B = B_link + B_zk + B_session + B_link + B_isr`, plus `B_group` where there are groups, after an outage of
-/// `outage`.
+/// Returns the recovery bound after an outage of length `outage`: `B = B_link + B_zk + B_session + B_link + B_isr`. The
+/// terms allow for reconnecting, a ZooKeeper election, new broker sessions, reconnecting again, and ISR recovery. With
+/// consumer groups, `B_group` adds the time for a rebalance.
 fn bound(facts: &CheckerConfig, outage: Span) -> Span {
     let link = outage.min(TCP_RTO_MAX) + RECONNECT_BACKOFF;
     // A member may notice a lost coordinator only when its request times out; the rebalance then waits for all members.
@@ -88,7 +89,7 @@ fn bound(facts: &CheckerConfig, outage: Span) -> Span {
     link + failover(facts) + link + group.map_or(Span::ZERO, |group| group + JOIN_LAPSE)
 }
 
-/// `B_zk + B_session + B_isr`.
+/// Returns the time allowed for a ZooKeeper election, new broker sessions and ISR recovery: `B_zk + B_session + B_isr`.
 fn failover(facts: &CheckerConfig) -> Span {
     let zk = FINALIZE_WAIT + MAX_NOTIFICATION_INTERVAL + facts.tick * u64::from(facts.init_limit);
     let session = facts.broker_start_up + facts.session_timeout + SESSION_CREATION;
@@ -96,8 +97,8 @@ fn failover(facts: &CheckerConfig) -> Span {
     zk + session + isr
 }
 
-const TCP_RTO_MAX: Span = Span::from_secs(120); // TCP_RTO_MAX: a stream notices a healed link no later.
-const RECONNECT_BACKOFF: Span = Span::from_secs(1); // reconnect.backoff.max.ms; ZooKeeper clients pause as long.
+const TCP_RTO_MAX: Span = Span::from_secs(120); // Longest time until TCP notices a healed link.
+const RECONNECT_BACKOFF: Span = Span::from_secs(1); // reconnect.backoff.max.ms; the same for ZooKeeper clients.
 const FINALIZE_WAIT: Span = Span::from_ms(200); // finalizeWait.
 const MAX_NOTIFICATION_INTERVAL: Span = Span::from_secs(60); // maxNotificationInterval.
 const SESSION_CREATION: Span = Span::from_secs(2); // Connection attempts to half-dead servers, registration.
@@ -118,7 +119,7 @@ fn overlapping_faults_count_as_one_outage() {
     deadline.fault_ends(at(61));
     assert_eq!(deadline.deadline(&facts), None);
     deadline.recovery_begins(at(61));
-    // 41 + (0.2 + 60 + 20) + (18 + 2) + 41 + (30 + 1 + 10)
+    // In seconds: link 41, ZooKeeper (0.2 + 60 + 20), session (18 + 2), link 41, ISR (30 + 1 + 10).
     assert_eq!(deadline.deadline(&facts), Some(at(61) + Span::from_ms(223_200)));
     assert_eq!(bound(&facts, Span::from_secs(121)), bound(&facts, Span::from_secs(120)));
 }

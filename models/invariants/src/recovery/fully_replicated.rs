@@ -9,7 +9,8 @@ use crate::views::{ObservedState, Views};
 
 pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus";
 
-/// `TrueHW` of each partition at the last sample. Records committed since may still be in flight.
+/// Each partition's `TrueHW` (the end of its committed log) at the last sample. Records committed since then may still
+/// be in flight.
 #[derive(Clone, Debug)]
 pub(crate) struct FullyReplicated {
     committed: Vec<u64>,
@@ -27,7 +28,8 @@ impl FullyReplicated {
         }
     }
 
-    /// Returns the longest-pending condition. It began when the first missing record was acknowledged, if it was.
+    /// Returns the longest-pending condition. It counts from the acknowledgement of the first missing record, or from
+    /// now if no missing record was acknowledged.
     pub(crate) fn oldest(&self, records: &SharedVec<Records>, views: Views<'_>) -> Option<(Instant, String)> {
         let partitions = 0..self.committed.len();
         let missing = partitions.flat_map(|partition| self.missing(partition, views).map(move |it| (partition, it)));

@@ -1,5 +1,5 @@
-//! R-ONE-ACTING-LEADER: a partition may have two leaders in different epochs while the older one cannot learn of the
-//! newer. Once the faults end, the older one must step down.
+//! R-ONE-ACTING-LEADER: a partition may have two leaders in different epochs for as long as the older leader cannot
+//! learn of the newer one. Once the faults end, the older leader must step down.
 
 use faultline_types::time::Instant;
 

@@ -1,5 +1,6 @@
-//! L-ONE-CONTROLLER: exactly one controller is active. It is the stored one, it has won an election (it may mistake its
-//! id in `/controller` for one: KAFKA-4229, KAFKA-13461), and it has acted since the faults ended.
+//! L-ONE-CONTROLLER: exactly one controller is active. It must be the controller that the stored metadata names, have
+//! won an election, and have acted since the faults ended. The election is checked separately because a broker may
+//! mistake its own id in `/controller` for a win (KAFKA-4229, KAFKA-13461).
 
 use faultline_types::id::ProcessId;
 use faultline_types::time::Instant;

@@ -1,9 +1,9 @@
 //! L-PRODUCE: every partition accepts writes. The workload sends to each partition at a known interval, and the
-//! condition is unmet after three intervals without an acknowledgement. It does not apply if the interval exceeds the
-//! length of the run.
+//! condition is unmet after three intervals without an acknowledgement. The invariant does not apply if the interval
+//! exceeds the length of the run.
 //!
-//! It is also unmet for a producer whose send failed or timed out, until the partition acknowledges another of its
-//! records, even if other producers succeed meanwhile.
+//! The condition is also unmet for a producer whose send failed or timed out, until the partition acknowledges another
+//! record from that producer. Successful sends of other producers do not change that.
 
 use std::collections::BTreeMap;
 
@@ -19,8 +19,8 @@ pub(crate) const SOURCE: &str = "own; Vanlightly/kafka-tlaplus, EventuallyWriteI
 #[derive(Clone, Debug)]
 pub(crate) struct Produce {
     acknowledged: Vec<Option<Instant>>,
-    /// Producers with no acknowledgement from a partition since a send to it failed, with the time of their next send
-    /// to it.
+    /// Producers that have had no acknowledgement from a partition since a failed send, each with the time of its next
+    /// send to that partition.
     failing: BTreeMap<(ProcessId, usize), Option<Instant>>,
     /// The time at which the producers stopped. No acknowledgements are expected after it.
     stopped: Option<Instant>,
@@ -82,4 +82,4 @@ impl Produce {
     }
 }
 
-const INTERVALS: u64 = 3; // One send may meet a leader change, and a batch may linger.
+const INTERVALS: u64 = 3; // One send may hit a leader change, and a batch may linger.

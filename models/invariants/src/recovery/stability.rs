@@ -1,8 +1,8 @@
 //! L-NO-CHURN and L-NO-SPURIOUS-FENCING: long after the last fault, there are no elections except of preferred leaders,
 //! and no continuously running broker loses its registration.
 //!
-//! The catalogue watches for a second recovery period after the deadline. A run ends once it has settled, so runs that
-//! recover in time barely exercise these invariants.
+//! The catalogue of invariants checks these during a second recovery period after the deadline. A run ends as soon as
+//! the cluster has recovered, so runs that recover in time barely exercise these invariants.
 
 use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::time::Instant;
@@ -26,7 +26,8 @@ pub(crate) fn is_churn(partition: usize, before: Option<&LeaderAndIsr>, now: &Le
     before.is_some_and(|before| before.leader != now.leader) && now.leader.is_some() && now.leader.as_ref() != preferred
 }
 
-/// Checks a lost broker registration. No fault has been active since `calm`, long enough for recovery.
+/// Checks a broker that lost its registration. No fault has been active since the time `calm`, which is long enough ago
+/// for the cluster to have recovered.
 pub(crate) fn on_unregistered(broker: usize, calm: Instant, views: Views<'_>, check_log: &mut CheckLog) {
     let (id, process) = views.roster.brokers[broker];
     check_log.record_checks(Invariant::NoSpuriousFencing, 1);

@@ -48,7 +48,8 @@ impl Survivors {
         }
     }
 
-    /// Records that a process started, as a paused one does when it is restarted. Returns whether it had been stopped.
+    /// Records that a process started, which can also happen to a permanently paused process if it is restarted.
+    /// Returns whether a permanent fault had stopped the process.
     pub(crate) fn on_up(&mut self, process: ProcessId) -> bool {
         self.stopped.remove(&process)
     }
@@ -106,7 +107,7 @@ pub(crate) fn has_stranded_partition(views: Views<'_>) -> bool {
     })
 }
 
-/// Returns whether `permit`, a consequence of permanent faults, excuses a violation of `law`.
+/// Returns whether `permit`, a consequence of permanent faults, excuses a violation of `invariant`.
 pub(crate) fn waives(permit: Permit, invariant: Invariant) -> bool {
     match permit {
         Permit::TooFewSurvivingReplicas => matches!(

@@ -1,4 +1,5 @@
-//! R-COMMITTED-READ-ONLY: neither leaders nor followers serve consumers a record at or beyond `TrueHW`.
+//! R-COMMITTED-READ-ONLY: neither leaders nor followers serve consumers a record at or beyond `TrueHW`, the end of the
+//! committed log.
 
 use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;

@@ -1,5 +1,5 @@
 //! R-CONSISTENT-READ: the current leader has every record ever consumed, at the same offset. Each record read is
-//! compared with the committed log, and so is a new leader's log, up to the highest offset read.
+//! compared with the committed log. A new leader's log is compared with it too, up to the highest offset read.
 
 use faultline_types::id::ValueId;
 
@@ -36,8 +36,8 @@ pub(crate) fn on_poll(
     }
 }
 
-/// Checks a new leader of the current epoch, before an allowed loss makes its log the committed one. Consumers have
-/// read up to `read_to`.
+/// Checks a new leader of the current epoch. Call this before an allowed loss replaces the committed log with that
+/// leader's log. Consumers have read up to `read_to`.
 pub(crate) fn on_leader_begin(
     partition: usize,
     broker: usize,

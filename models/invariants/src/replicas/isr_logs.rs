@@ -10,7 +10,7 @@ use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "hachikuji/kafka-specification, WeakIsr and StrongIsr (Kip320)";
 
-/// Checks all members of a leader's ISR and the stored ISR, after either of them or the high watermark changed.
+/// Checks all members of a leader's local ISR and of the stored ISR, after either ISR or the high watermark changed.
 pub(crate) fn check_leader(partition: usize, leader: usize, views: Views<'_>, check_log: &mut CheckLog) {
     if views.leaders.term(leader, partition).is_some() {
         for member in (0..views.roster.brokers.len()).filter(|member| *member != leader) {

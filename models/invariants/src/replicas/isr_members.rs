@@ -2,16 +2,20 @@
 //! only if there are eligible leader replicas (KIP-966). A broker that has been unregistered for some time is in no
 //! newly written ISR, unless it is the last member.
 //!
-//! In ZooKeeper mode the controller learns of an expired session through a watch, and a leader's ISR change may be
-//! processed first. The controller can be unaware for at most its own session timeout, rounded up to a tick and
-//! restarted by each new ZooKeeper leader (`SessionTrackerImpl`, `ExpiryQueue.roundToNextInterval`).
+//! In ZooKeeper mode the controller learns of an expired session through a watch, and may process a leader's ISR change
+//! first. The controller can be unaware of the expiry for at most its own session timeout. That timeout is rounded up
+//! to a tick, and each new ZooKeeper leader restarts it (`SessionTrackerImpl`, `ExpiryQueue.roundToNextInterval`).
 //!
 //! Before protocol 2.7-IV2, leaders write the ISR themselves (`ZkAlterPartitionManager`,
 //! `ReplicationUtils.updateLeaderAndIsr`). Only `Partition.isReplicaIsrEligible` then keeps a dead broker out, and it
-//! consults the leader's own `ZkMetadataCache.hasAliveBroker`, which may be arbitrarily stale. Such a leader violates
-//! the invariant only after the controller has notified it. A broker added earlier stays until it leaves the ISR or
-//! registers, because the controller has already handled its failure. The leader is in every ISR that it writes: if no
-//! controller has handled its session expiry, its next session may carry such a write before it has registered again.
+//! consults the leader's own `ZkMetadataCache.hasAliveBroker`, which may be arbitrarily stale. The check allows for
+//! this:
+//!
+//! - Such a leader violates the invariant only if the controller has already notified it that the broker is dead.
+//! - A dead broker that was added before the notification may stay until it leaves the ISR or registers, because the
+//!   controller has already handled its failure.
+//! - The leader itself is in every ISR that it writes. If no controller has handled its session expiry, it may write an
+//!   ISR in its next session before it has registered again.
 
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::protocol::LeaderAndIsr;
@@ -100,8 +104,8 @@ impl IsrMembers {
         check_log.record_checks(Invariant::IsrSubsetReplicas, 1);
         check_log.record_checks(Invariant::NoFencedInIsr, 1);
         let foreign = |id| replicas.is_some_and(|replicas| !replicas.contains(id));
-        // A state replaced by a later record of the same batch is never visible, and the view already has the later
-        // one.
+        // Ignore a state that a later record of the same batch replaces. It is never visible, and the view already has
+        // the later state.
         let is_stored = || views.store.partition(partition).is_some_and(|it| it.partition_epoch == now.partition_epoch);
         let is_vacant = now.isr.is_empty() && is_stored() && views.store.reserve(partition).is_empty();
         if is_vacant || now.isr.iter().any(foreign) {
@@ -151,8 +155,8 @@ impl IsrMembers {
         }
     }
 
-    /// Returns whether a dead broker was added, now or earlier, by a pre-KIP-497 leader (possibly itself) that did not
-    /// know of its failure when it began the write.
+    /// Returns whether a dead broker was added to the ISR, now or earlier, by a pre-KIP-497 leader that did not know of
+    /// the broker's failure when it began the write. The dead broker may be that leader itself.
     fn was_added_while_dead(
         &self,
         partition: usize,

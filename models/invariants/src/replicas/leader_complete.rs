@@ -8,7 +8,7 @@ pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, LeaderCompleteness; p
 
 /// Checks a `LeaderBegin`. Returns true for an allowed loss, in which case the leader's log replaces the committed log.
 pub(crate) fn check(partition: usize, broker: usize, epoch: i32, views: Views<'_>, check_log: &mut CheckLog) -> bool {
-    // A broker that learns late of its election in an older epoch may lack records committed since.
+    // Skip stale epochs: a broker that learns late of its election may lack records that were committed since.
     if !views.is_current(partition, epoch) || !views.logs.counts(partition, epoch) {
         return false;
     }

@@ -1,4 +1,4 @@
-//! R-NO-FULL-TRUNCATION: a replica fully truncates its log only if it ends before the leader's log start offset.
+//! R-NO-FULL-TRUNCATION: a replica fully truncates its log only if that log ends before the leader's log start offset.
 
 use faultline_types::observation::TruncateReason;
 

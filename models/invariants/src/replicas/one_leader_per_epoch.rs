@@ -15,7 +15,8 @@ pub(crate) struct OneLeaderPerEpoch {
     partitions: SharedVec<Epochs>,
 }
 
-/// Both lists are in order of first observation, which is nearly ascending, so they are searched from the end.
+/// The leaders of one partition's epochs. Both lists are in order of first observation, which is nearly epoch order, so
+/// they are searched from the end.
 #[derive(Clone, Debug, Default)]
 struct Epochs {
     stored: Vec<(i32, BrokerId)>,

@@ -7,14 +7,14 @@ use crate::views::Views;
 pub(crate) const SOURCE: &str =
     "Vanlightly/kafka-tlaplus, ReplicationQuorumSuperset; hachikuji/kafka-specification, ValidHighWatermark (AsyncIsr)";
 
-/// Checks the stored leader's ISR after it or the stored state changed.
+/// Checks the stored leader's local and maximal ISR, after they or the stored state changed.
 pub(crate) fn check(partition: usize, views: Views<'_>, check_log: &mut CheckLog) {
     let Some(state) = views.store.partition(partition) else { return };
     let Some(broker) = state.leader.and_then(|leader| views.roster.broker_number(leader)) else { return };
     let Some(term) = views.leaders.term(broker, partition).filter(|term| term.epoch == state.leader_epoch) else {
         return;
     };
-    // A new leader is observed before its ISR.
+    // `LeaderBegin` is observed before the leader's ISR, so there may be nothing to check yet.
     if term.maximal_isr.is_empty() {
         return;
     }

@@ -1,5 +1,6 @@
-//! R-TRUE-HW-MONOTONIC: a leader's log never ends below `TrueHW`, at its election or after a truncation. Its high
-//! watermark never decreases, and is at least `TrueHW` once it has reached the epoch's start offset.
+//! R-TRUE-HW-MONOTONIC: a leader's log never ends below `TrueHW` (the end of the committed log), at its election or
+//! after a truncation. The leader's high watermark never decreases, and is at least `TrueHW` once it has reached the
+//! epoch's start offset.
 
 use faultline_types::observation::ReplicaRole;
 

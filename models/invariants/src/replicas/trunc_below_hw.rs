@@ -17,7 +17,8 @@ pub(crate) fn check(
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) {
-    // A full truncation follows a leader whose log starts later; recovery removes only what the crash lost.
+    // Exempt two kinds. A full truncation happens because the leader's log starts later. Log recovery removes only what
+    // the crash had already lost.
     if from <= to || matches!(reason, TruncateReason::Full | TruncateReason::Recovery) {
         return;
     }

@@ -1,9 +1,9 @@
 //! R-UNCLEAN-EXCLUSION: a replica that lost records in a crash, committed or not, leaves the stored ISR before its new
 //! incarnation counts as a member.
 //!
-//! ZooKeeper mode guarantees this only in part. The last ISR member stays (KIP-966), and an ISR written after the crash
-//! by a writer unaware of it keeps the replica (KIP-903). It is a violation if a controller elected after the new
-//! registration keeps a membership written before the crash.
+//! ZooKeeper mode guarantees this only in part. The last ISR member stays in the ISR (KIP-966). A replica also stays
+//! if, after the crash, the ISR is written by a leader or controller that is unaware of the crash (KIP-903). It is a
+//! violation if a controller elected after the new registration keeps a membership written before the crash.
 
 use faultline_types::kafka::protocol::LeaderAndIsr;
 
@@ -15,7 +15,7 @@ pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus; KIP-903, KIP-966";
 /// The effect of a crash on a replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Mark {
-    /// No loss, or it has since left the ISR.
+    /// The replica lost nothing, or has left the ISR since the loss.
     #[default]
     Clean,
     /// It may have lost records, which will be known when its log is loaded.

@@ -27,7 +27,7 @@ fn give_up(h: &mut History, value: u64) {
 }
 
 pub(super) const CASES: &[Case] = &[
-    // Records deleted by retention are not lost; unread records after the log start offset are.
+    // Records deleted by retention do not count as lost. Unread records after the log start offset do.
     (
         Invariant::LostWrite,
         |h| {
@@ -120,7 +120,7 @@ pub(super) const CASES: &[Case] = &[
             h.send(2);
             h.write(&[1, 2, 3], 0, 0, &[2, 1]);
         },
-        // Acknowledged out of log order.
+        // Legal: the acknowledgements arrive out of log order.
         |h| {
             h.send(1);
             h.send(2);
@@ -166,7 +166,7 @@ pub(super) const CASES: &[Case] = &[
             h.send(1);
             h.ok(1, Some(0));
         },
-        // Not committed yet, but in its leader's log.
+        // Legal: the record is not committed yet, but is in its leader's log.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1]);
             h.poll(0, &[1]);
@@ -179,7 +179,7 @@ pub(super) const CASES: &[Case] = &[
             h.send(9);
             h.ok(9, Some(1));
         },
-        // Sent before the other was acknowledged.
+        // Legal: the second record was sent before the first was acknowledged.
         |h| {
             h.send(1);
             h.send(2);

@@ -92,7 +92,8 @@ impl History {
         self.broker(broker, Observation::MemberRemoved { group: group(), member: MEMBER, reason, clock });
     }
 
-    /// Observes a heartbeat, and the member's expiry `seconds` later (`ms` later on the broker's clock).
+    /// Observes a heartbeat, and then the member's expiry. The time between them is `seconds` in true time and `ms` on
+    /// the broker's clock.
     fn silent(&mut self, broker: u16, seconds: u64, ms: u64) {
         let clock = Instant::ZERO + Span::from_secs(1_000);
         self.heartbeat_at(broker, 1, clock);
@@ -100,7 +101,7 @@ impl History {
         self.removed_at(broker, RemovalReason::SessionTimeout, clock + Span::from_ms(ms));
     }
 
-    /// Observes an unanswered commit, followed by `more` others, each one offset higher.
+    /// Observes an unanswered commit, followed by `more` further commits, each one offset higher.
     fn commit_unanswered(&mut self, offset: u64, more: u64) {
         (offset..=offset + more).for_each(|offset| self.request_commit(offset));
     }
@@ -178,7 +179,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         },
     ),
     (
-        // Sent once and acknowledged, so it precedes another member's later commit.
+        // The commit was sent once and acknowledged, so it precedes another member's later commit.
         Invariant::CommitDurable,
         |h| {
             h.subscribe();
@@ -189,7 +190,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.accept(1, (1, 1), 4);
             h.serve_offsets(1, 1, Some(5));
         },
-        // Sent twice and acknowledged once.
+        // Legal: the commit was sent twice and acknowledged only once, so the repeat may be written later.
         |h| {
             h.subscribe();
             h.told(0, 9);
@@ -447,7 +448,7 @@ fn groups_are_waited_for() {
         assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [*invariant], "{unmet:#?}");
         assert!(unmet[0].what.contains(words), "{unmet:#?}");
     }
-    // A deposed coordinator that does not know it yet expires members that have moved to the new one.
+    // Until it learns that it was replaced, a coordinator expires members that have moved to its successor.
     let mut history = healed();
     history.loaded(1, 3);
     history.loaded(2, 4);
@@ -457,7 +458,8 @@ fn groups_are_waited_for() {
     history.group_state(2, GroupState::Empty, 2);
     let unmet = history.checker.unmet(history.now());
     assert_eq!(unmet.iter().map(|unmet| unmet.law).collect::<Vec<_>>(), [Invariant::GroupStable], "{unmet:#?}");
-    // A coordinator's group state is void once it unloads, goes down, or is replaced by one without the group.
+    // A coordinator's view of a group no longer counts once the coordinator unloads the group, goes down, or is
+    // replaced by one that does not have the group.
     for lost in
         [|h: &mut History| h.loaded(2, 4), |h: &mut History| h.unloaded(1, 3), |h: &mut History| h.down(1, false)]
     {
@@ -473,7 +475,7 @@ fn groups_are_waited_for() {
         let unmet = history.checker.unmet(history.now());
         assert!(unmet.iter().all(|unmet| unmet.law != Invariant::GroupStable), "{unmet:#?}");
     }
-    // A broker that never stepped down does not reload when it gets a newer epoch after another broker's.
+    // A broker that never stepped down does not reload when it is re-elected, even if another broker led in between.
     let mut history = healed();
     history.loaded(1, 3);
     history.group_state(1, GroupState::Stable, 1);
@@ -486,7 +488,7 @@ fn groups_are_waited_for() {
     assert!(waits(&mut history), "broker 1 is deposed");
     history.broker(1, Observation::LeaderBegin { partition: HOME, leader_epoch: 5, leo: 0 });
     assert!(!waits(&mut history));
-    // A load also covers an epoch that began while it ran, unless another broker led in between.
+    // A load also covers an epoch that began during the load, unless another broker led in between.
     for (terms, is_stable) in [(&[(1, 3), (1, 4)][..], true), (&[(1, 3), (2, 4), (1, 5)], false)] {
         let mut history = healed();
         for (broker, leader_epoch) in terms {

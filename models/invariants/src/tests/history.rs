@@ -173,7 +173,7 @@ impl History {
         txn.zxid
     }
 
-    /// Makes this transaction the base for later ones.
+    /// Makes this transaction the predecessor of those that are proposed next.
     pub(crate) fn settle(&mut self, txn: &Txn) {
         self.digest = self.digest.wrapping_mul(31).wrapping_add(txn.zxid.0);
         self.settled.push((txn.zxid, self.digest));
@@ -347,7 +347,7 @@ impl History {
         self.broker(broker, Observation::HighWatermark { partition: self.partition, value, leader_epoch, role });
     }
 
-    /// Values are sent, appended by these brokers, the first of them the leader, committed and acknowledged.
+    /// Writes values successfully: they are sent, appended by `brokers` (leader first), committed and acknowledged.
     pub(crate) fn write(&mut self, brokers: &[u16], base_offset: u64, leader_epoch: i32, values: &[u64]) {
         values.iter().for_each(|value| self.send(*value));
         brokers.iter().for_each(|broker| self.append(*broker, base_offset, leader_epoch, values));

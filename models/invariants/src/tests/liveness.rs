@@ -38,7 +38,7 @@ const CASES: &[(Invariant, Script, &str)] = &[
     (
         Invariant::OneController,
         |h| {
-            // Not the controller that has acted.
+            // The active controller is not the one that has acted.
             h.broker(1, Observation::ActiveController { active: false });
             h.elect_controller(2, 2);
         },
@@ -297,5 +297,5 @@ fn the_deadline_counts_the_outage_that_was_seen() {
     assert_eq!(history.checker.deadline(), None);
     history.checker.recovery_begins(history.now());
     let bound = history.checker.deadline().map(|deadline| deadline - history.now());
-    assert_eq!(bound.map(|bound| bound.as_ms()), Some(223_202)); // The cut lasted a millisecond longer, counted twice.
+    assert_eq!(bound.map(|bound| bound.as_ms()), Some(223_202)); // The cut's extra 1 ms counts twice in the bound.
 }

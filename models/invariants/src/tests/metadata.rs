@@ -23,7 +23,7 @@ fn load(h: &mut History, epoch: i32, partition_epoch: i32) {
 
 pub(super) const CASES: &[Case] = &[
     (
-        // After a restart, and before it learns its new epoch, it applies a request for its previous incarnation.
+        // After a restart, and before it learns its new epoch, a broker applies a request for its previous incarnation.
         Invariant::BrokerEpoch,
         |h| {
             h.down(2, false);
@@ -91,7 +91,7 @@ pub(super) const CASES: &[Case] = &[
             h.state(Some(1), 0, &[1, 2]);
             answer(h, &[1, 3], Some(1));
         },
-        // Stored, and replaced meanwhile.
+        // Legal: the ISR was stored, but has been replaced since.
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.state(Some(1), 0, &[1]);

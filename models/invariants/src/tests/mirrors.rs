@@ -308,7 +308,8 @@ fn a_group_that_fails_over_while_a_restarted_mirror_catches_up_skips_records() {
         mirror.acknowledged(0..100);
         mirror.copies(0..100, &(0..100).collect::<Vec<_>>());
         mirror.commits(60);
-        // A restarted worker mirrors from offset 40 and syncs the group to the duplicate of its next record.
+        // A restarted worker mirrors again from offset 40, and syncs the group's offset to a duplicate of the group's
+        // next record.
         mirror.begins(Some(39));
         mirror.copies(40..again, &(40..again).collect::<Vec<_>>());
         mirror.fails_over(120);

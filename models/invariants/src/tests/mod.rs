@@ -174,7 +174,7 @@ const CASES: &[Case] = &[
         |h| {
             h.state(Some(1), 0, &[1, 2]);
             h.write(&[1, 2], 0, 0, &[1, 2]);
-            // Not re-registered yet and therefore not a candidate, but elected anyway.
+            // The broker has not re-registered yet and so is not a candidate, but is elected anyway.
             h.down(3, false);
             h.state(Some(1), 0, &[1, 2, 3]);
             h.broker(3, Observation::Up);
@@ -245,7 +245,7 @@ const CASES: &[Case] = &[
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.truncate(3, (2, 1), 0, TruncateReason::DivergingEpoch);
         },
-        // Records of a deposed leader that lie below TrueHW but are not the committed ones.
+        // Legal: a deposed leader truncates records that lie below TrueHW but are not the committed ones.
         |h| {
             h.append(1, 0, 0, &[1, 2]);
             h.state(Some(2), 1, &[2, 3]);
@@ -255,7 +255,7 @@ const CASES: &[Case] = &[
         },
     ),
     (
-        // Below its own high watermark, though another log is committed there.
+        // A replica truncates below its own high watermark. That is a violation even if its records were not committed.
         Invariant::TruncBelowHw,
         |h| {
             h.append(3, 0, 0, &[1]);
@@ -284,7 +284,7 @@ const CASES: &[Case] = &[
             let zxid = h.transact(101, create("/x", "", false));
             h.effect(1, 1, zxid);
         },
-        // Accepted before, reported after.
+        // Legal: the write was accepted before the new controller's election, and only reported after it.
         |h| {
             let zxid = h.transact(101, create("/x", "", false));
             h.elect_controller(2, 2);

@@ -331,7 +331,7 @@ fn an_unclean_election_excuses_what_older_epochs_acknowledged_and_the_elected_le
         h.poll(5, &[10]);
     };
     assert!(lost_writes(by_the_new).0, "acknowledged in the new epoch");
-    // So are records that it acknowledges a second time.
+    // Records that the elected leader acknowledges a second time are guaranteed too.
     let by_both: Script = |h| {
         acknowledged_by_two(h);
         h.state(None, 1, &[1]);
@@ -411,8 +411,8 @@ fn only_lost_offsets_are_excused_and_only_until_they_are_back() {
 }
 
 /// Broker 3 has the uncommitted record 2, loses it in a crash, and restarts with all committed records. The leader may
-/// rely on its earlier fetch offset unless broker 3 has `fetched` since. In that case the crash lost more, and broker 3
-/// has replicated the committed records again.
+/// rely on broker 3's fetch offset from before the crash, unless `fetched` is true. In that variant the crash also lost
+/// committed records, and broker 3 has fetched them again.
 fn commit_on_an_old_fetch(h: &mut History, fetched: bool) {
     h.write(&[1, 2, 3], 0, 0, &[1]);
     h.append(1, 1, 0, &[2]);
@@ -610,7 +610,8 @@ fn lost_zookeeper_transactions_allow_only_violations_that_depend_on_them() {
     let nobodys: Script = |h| {
         h.transact(101, create("/nobodys", "", false));
     };
-    // The lost transaction, and whether it allows a lost record and a reused controller epoch.
+    // Each case: the lost transaction, whether it excuses a lost record, and whether it excuses a reused controller
+    // epoch.
     for (forgotten, explains_loss, explains_epoch) in
         [(state, true, true), (ids, true, true), (controller, false, true), (nobodys, false, false)]
     {

@@ -284,7 +284,7 @@ fn disk_lost(voter: u16) -> (u16, Observation) {
     (voter, Observation::Down { lossy: true, cause: DownCause::DiskLost })
 }
 
-/// Returns whether it is a violation that a dynamic quorum has no controller at the deadline after these events.
+/// Returns whether a violation is reported if, after these events, a dynamic quorum has no controller at the deadline.
 fn lacks_a_controller_after(events: impl IntoIterator<Item = (u16, Observation)>) -> bool {
     let mut facts = facts();
     (0..3).for_each(|voter| facts.processes[voter].kind = ProcessKind::Controller(BrokerId(101 + voter as i32)));

@@ -165,14 +165,15 @@ pub(super) const CASES: &[Case] = &[
         },
     ),
     (
-        // After it has led before.
+        // A broker that has led before reports a lower high watermark in its new epoch.
         Invariant::TrueHwMonotonic,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.begin(1, 1);
             h.high_watermark(&[1], 1, 1);
         },
-        // Restarted with its checkpointed high watermark, which is still below the start of its epoch.
+        // Legal: the leader restarted with its checkpointed high watermark, which is still below the start of its
+        // epoch.
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.down(2, false);
@@ -194,7 +195,7 @@ pub(super) const CASES: &[Case] = &[
         },
     ),
     (
-        // Truncated below its high watermark without reporting a new one.
+        // A replica truncates below its high watermark without reporting a new one.
         Invariant::HwInLog,
         |h| {
             h.append(1, 0, 0, &[1, 2]);
@@ -215,7 +216,7 @@ pub(super) const CASES: &[Case] = &[
         },
     ),
     (
-        // Behind the leader's high watermark.
+        // The joining follower is behind the leader's high watermark.
         Invariant::IsrJoinRule,
         |h| {
             h.state(Some(1), 0, &[1, 2]);
@@ -229,7 +230,7 @@ pub(super) const CASES: &[Case] = &[
         },
     ),
     (
-        // Behind the start of the leader's epoch.
+        // The joining follower is behind the start of the leader's epoch.
         Invariant::IsrJoinRule,
         |h| {
             h.append(1, 0, 0, &[1, 2]);
@@ -262,7 +263,7 @@ pub(super) const CASES: &[Case] = &[
             h.append(2, 0, 5, &[1, 2]);
             cut(h, 2, 1, (ReplicaRole::Follower, TruncateReason::Full), 0);
         },
-        // The leader's log starts after this one ends.
+        // Legal: the leader's log starts after the follower's log ends.
         |h| {
             h.append(2, 0, 5, &[1, 2]);
             h.at_once(|h| {
@@ -282,7 +283,7 @@ pub(super) const CASES: &[Case] = &[
             h.append(2, 0, 0, &[1, 2]);
             h.high_watermark(&[1], 0, 2);
         },
-        // Fetched before the new leader took over, and reported afterwards.
+        // Legal: the fetch happened before the new leader took over, and the high watermark is reported afterwards.
         |h| {
             h.append(1, 0, 0, &[1, 2]);
             h.append(2, 0, 0, &[1, 2]);
@@ -348,7 +349,7 @@ pub(super) const CASES: &[Case] = &[
         },
     ),
     (
-        // Its epoch does not start at its log end offset.
+        // The leader's epoch does not start at its log end offset.
         Invariant::EpochCacheMonotonic,
         |h| {
             h.broker(2, Observation::LeaderBegin { partition: P, leader_epoch: 1, leo: 1 });
@@ -390,7 +391,7 @@ pub(super) const CASES: &[Case] = &[
         },
     ),
     (
-        // Acknowledged, but not committed there.
+        // The record is acknowledged at an offset at which it is not committed.
         Invariant::ExactlyOnce,
         |h| {
             h.send(1);

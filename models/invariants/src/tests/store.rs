@@ -28,7 +28,7 @@ fn applied_is_not_committed_and_dead_tails_stay_dead() {
     let apply = |history: &mut ZkHistory, server, epoch, counter| {
         history.on_apply(server, process, &txn(epoch, counter), u64::from(epoch * 100 + counter));
     };
-    // A commit covers everything before it; an apply may come first.
+    // A commit covers all earlier transactions. A server may apply a transaction before it is committed.
     apply(&mut history, 0, 1, 1);
     assert_eq!(taken(&mut history), []);
     history.on_commit(Zxid::new(1, 2), 1);
@@ -37,7 +37,8 @@ fn applied_is_not_committed_and_dead_tails_stay_dead() {
     apply(&mut history, 1, 1, 1);
     apply(&mut history, 1, 1, 2);
     assert_eq!(taken(&mut history), [(1, 2)]);
-    // (1,3) is in the next leader's log and counts with its establishment; (1,4) is not and never will.
+    // Zxid (1,3) is in the next leader's log, so it is committed when that leader is established. Zxid (1,4) is not in
+    // that log and is never committed.
     apply(&mut history, 0, 1, 3);
     apply(&mut history, 0, 1, 4);
     history.on_established(2, Zxid::new(1, 3));
@@ -62,7 +63,7 @@ fn znodes_become_partition_states_registrations_and_controllers() {
     assert_eq!(store.controller_epoch_before(Zxid::new(1, 4).0), None);
     assert_eq!(store.controller_epoch_before(Zxid::new(1, 5).0), Some(1));
 
-    // Deleted by its owner, and with the session of its owner.
+    // One znode is deleted by its owner, another by the end of its owner's session.
     history.transact(9, TxnBody::Delete { path: znode::CONTROLLER.into() });
     history.expire(3);
     assert_eq!(history.checker.store().controller(), None);

@@ -88,7 +88,8 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| drop(proposed(h)),
     ),
     (
-        // Server 1 delivered the end of epoch 1, server 2 is the first to deliver the beginning of epoch 2.
+        // Server 1 delivered the last transaction of epoch 1. Server 2 skips it, and is the first to deliver a
+        // transaction of epoch 2.
         Invariant::Agreement,
         |h| {
             let last = proposed(h);
@@ -106,7 +107,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         },
     ),
     (
-        // The same, but another server has delivered both.
+        // As above, but another server has delivered both transactions.
         Invariant::TotalOrder,
         |h| {
             let last = proposed(h);
@@ -200,14 +201,14 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         },
     ),
     (
-        // Its log holds the last transaction, its tree does not.
+        // The new leader's log holds the last transaction, but its tree does not.
         Invariant::PrimaryIntegrity,
         |h| {
             let last = proposed(h);
             deliver(h, &[2, 3], &last);
             h.role(1, ZkRole::Leading, 2, last.zxid);
         },
-        // No other server has delivered it yet.
+        // Legal: no other server has delivered the transaction yet.
         |h| {
             let last = proposed(h);
             h.role(1, ZkRole::Leading, 2, last.zxid);
@@ -273,7 +274,8 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         },
     ),
     (
-        // A leader truncates a transaction of its own epoch at a server that has seen the commit.
+        // A leader makes a server truncate a transaction of the leader's own epoch, after that server has seen the
+        // commit.
         Invariant::CommittedMonotonic,
         |h| {
             let (first, second) = (proposed(h), proposed(h));
@@ -281,7 +283,8 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             deliver(h, &[1, 2], &second);
             h.see(1, Observation::ZkTruncate { epoch: 1, from: second.zxid, zxid: first.zxid });
         },
-        // If the server has not seen it, the leader may have committed it after the TRUNC and will resend it.
+        // If the server has not seen the commit, the leader may have committed the transaction after the TRUNC and will
+        // resend it.
         |h| {
             let (first, second) = (proposed(h), proposed(h));
             deliver(h, &[1, 2, 3], &first);
@@ -333,7 +336,8 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         },
     ),
     (
-        // Version 1 is x, but once it was y, in a transaction that the next leader did not have.
+        // Version 1 has the data "x", but a server applies a transaction that gave it "y" and that the next leader
+        // lacked.
         Invariant::VersionAgreement,
         |h| {
             let last = h.transact(101, create("/a", "", false));
@@ -359,7 +363,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.expire(3);
             h.transact(3, create("/x", "", false));
         },
-        // Its requests are rejected, or it is closed again.
+        // Legal: the ended session's requests are rejected, or the session is closed again.
         |h| {
             h.expire(3);
             h.transact(3, TxnBody::Error { error: ZkError::SessionExpired, multi: Vec::new() });

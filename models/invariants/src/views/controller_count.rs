@@ -53,7 +53,7 @@ impl ControllerCount {
         self.active.len()
     }
 
-    /// Returns the times up to `now`, from the end of the warm-up and from the end of the faults.
+    /// Returns two breakdowns of the time up to `now`: since the end of the warm-up, and since the end of the faults.
     pub fn times(&self, now: Instant) -> (ControllerTime, ControllerTime) {
         let mut counted = self.clone();
         counted.count_to(now);

@@ -111,7 +111,8 @@ impl Replica {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Committed {
     entries: SharedLog<Entry>,
-    /// High watermarks of older epochs are ignored, because an allowed loss replaced the committed log.
+    /// The oldest epoch whose high watermarks count. Older ones are ignored, because an allowed loss replaced the
+    /// committed log.
     floor_epoch: i32,
     /// The highest log start offset of any replica. Retention may have deleted earlier records.
     log_start: u64,

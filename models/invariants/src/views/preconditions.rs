@@ -43,7 +43,7 @@ struct LossPeriod {
 
 #[derive(Clone, Debug, Default)]
 struct Partition {
-    /// Whether ZooKeeper lost one of its states, so that an election may use an older one.
+    /// Whether ZooKeeper lost one of the partition's states, so that an election may use an older state.
     is_forgotten: bool,
     unclean: Vec<Unclean>,
     hazards: Vec<LossWindow>,
@@ -66,7 +66,7 @@ impl Unclean {
     }
 }
 
-/// Records from `from` on that were acknowledged up to `until` may be lost.
+/// A window of allowed loss: records at or after offset `from` that were acknowledged by the time `until`.
 #[derive(Clone, Copy, Debug)]
 struct LossWindow {
     broker: usize,
@@ -233,7 +233,7 @@ impl Preconditions {
         broker * self.partitions.len() + partition
     }
 
-    /// Records the hazards of a partition's open loss periods.
+    /// Opens or extends a [`LossWindow`] for each of the partition's open loss periods that allows data loss.
     fn refresh(&mut self, partition: usize, at: Instant) {
         let brokers = self.windows.len() / self.partitions.len();
         let open = (0..brokers).filter(|broker| self.windows[self.index(*broker, partition)].is_some()).count();

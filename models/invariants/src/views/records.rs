@@ -134,8 +134,8 @@ impl Records {
         (entry.sender, entry.sent_at, entry.floor) = (Some(sent.sender), sent.at, self.acked_to);
     }
 
-    /// Records a send that is indeterminate or, if `failed`, definitely failed. Returns whether the value has been
-    /// read.
+    /// Records an unacknowledged send. It definitely failed if `failed` is true, and is indeterminate otherwise.
+    /// Returns whether the value has been read.
     pub(crate) fn on_unacknowledged(&mut self, value: ValueId, at: Instant, failed: bool) -> bool {
         let entry = self.values.entry(value.0);
         entry.resolved.get_or_insert(at);
@@ -182,8 +182,8 @@ impl Records {
         Placement { before, elsewhere, value: record }
     }
 
-    /// Moves a consumer to `offset`, by a poll or a reset. Returns its previous position, if it reached that by
-    /// polling, and the end offset of its furthest earlier poll.
+    /// Moves a consumer to `offset`, by a poll or a reset. Returns its previous position (only if a poll had put it
+    /// there) and the end offset of its furthest earlier poll.
     pub(crate) fn move_to(&mut self, consumer: ProcessId, offset: u64, by_poll: bool) -> (Option<u64>, u64) {
         let reader = self.reader(consumer);
         let (before, furthest) = (reader.by_poll.then_some(reader.offset), reader.furthest);
@@ -194,7 +194,7 @@ impl Records {
         (before, furthest)
     }
 
-    /// Resets a consumer to `to` according to its configuration. It need not read `from..to`.
+    /// Records a configured reset of a consumer's position. The consumer need not read the offsets `from..to`.
     pub(crate) fn reset(&mut self, consumer: ProcessId, from: u64, to: u64) {
         self.move_to(consumer, to, false);
         let skipped = self.reader(consumer).skipped.get_or_insert_default();

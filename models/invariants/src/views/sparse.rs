@@ -92,13 +92,13 @@ impl<T: Copy + Default> Sparse<T> {
     /// Inserts a key into a page, splitting the page if it is full. Returns the page and index.
     fn insert(&mut self, at: usize, index: usize, number: u64) -> (usize, usize) {
         if index == PAGE {
-            // A counter that has filled one page fills the next.
+            // A counter that has filled one page is likely to fill the next, so allocate a whole page.
             self.pages.insert(at + 1, (number, Arc::new(Page::of(number, PAGE))));
             return (at + 1, 0);
         }
         let (first, page) = &mut self.pages[at];
         let page = Arc::make_mut(page);
-        // The later keys belong to another counter; splitting here leaves this one room to grow.
+        // The keys after `index` belong to another counter. Splitting here leaves the current counter room to grow.
         let rest = (page.values.len() == PAGE).then(|| page.split_off(index));
         page.insert(index, number);
         *first = (*first).min(number);

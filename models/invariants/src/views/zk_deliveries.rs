@@ -15,9 +15,9 @@ pub(crate) struct Delivery {
     pub(crate) prev: Zxid,
     /// Whether another server had delivered it.
     pub(crate) known: bool,
-    /// The last transaction before it that others delivered and this server did not.
+    /// The last earlier transaction that other servers delivered and this server did not.
     pub(crate) lacks: Option<Zxid>,
-    /// An earlier transaction that this server delivered but servers that are further ahead did not.
+    /// An earlier transaction that this server delivered, but that the servers ahead of it skipped.
     pub(crate) alone: Option<Zxid>,
 }
 

@@ -1,9 +1,13 @@
 //! The transactions that ZooKeeper has committed, as far as observed.
 //!
-//! A transaction is committed once a leader has a quorum of ACKs for it or a later one, or once a leader whose log has
-//! it is established (a quorum acknowledged NEWLEADER). Being applied is not enough, since a server that fast-forwards
-//! its tree or restarts also applies its uncommitted tail. A tail that the next established leader lacks is dead, even
-//! if a server applies it later.
+//! A transaction is committed in either of two cases:
+//!
+//! - A leader has a quorum of ACKs for it, or for a later transaction.
+//! - A leader whose log contains it is established, which means that a quorum acknowledged NEWLEADER.
+//!
+//! Being applied is not enough, since a server that fast-forwards its tree or restarts also applies its uncommitted
+//! tail. A tail that the next established leader lacks is dead: it is never committed, even if a server applies it
+//! later.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,8 +1,8 @@
-//! Z-ACK-DURABLE: a transaction that a ZooKeeper server acknowledged, individually or through NEWLEADER, survives its
-//! crash.
+//! Z-ACK-DURABLE: a transaction that a ZooKeeper server acknowledged, individually or through NEWLEADER, survives a
+//! crash of that server.
 //!
-//! Checked at each crash. After a host crash only fsynced transactions count, whatever happened to survive. After a
-//! process crash, the log that the server loads counts.
+//! Checked at each crash. After a host crash, only fsynced transactions count as surviving, even if more happen to be
+//! on disk. After a process crash, the check uses the log that the server loads.
 
 use faultline_types::id::Zxid;
 
@@ -12,7 +12,7 @@ use crate::views::zk_disks::ZkDisk;
 
 pub(crate) const SOURCE: &str = "ZOOKEEPER-3911, ZOOKEEPER-4646; Remix (EuroSys '25), CommittedLogDurability";
 
-/// Checks a server crash that leaves its log up to `left`.
+/// Checks a server crash after which the server's log ends at the zxid `left`.
 pub(crate) fn check(disk: &ZkDisk, left: Zxid, views: Views<'_>, check_log: &mut CheckLog) {
     let acknowledged = disk.acknowledged;
     check_log.record_checks(Invariant::AckDurable, u64::from(acknowledged > Zxid::ZERO));

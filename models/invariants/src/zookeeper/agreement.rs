@@ -1,4 +1,5 @@
-//! Z-AGREEMENT: if two ZooKeeper servers each deliver a transaction, at least one of them delivers both.
+//! Z-AGREEMENT: if one ZooKeeper server delivers transaction a and another delivers b, at least one of them delivers
+//! both.
 
 use faultline_types::id::Zxid;
 

@@ -18,11 +18,12 @@ pub(crate) fn on_commit(zxid: Zxid, epoch: u32, views: Views<'_>, check_log: &mu
     }
 }
 
-/// Checks a truncation from `from` to `to`, requested by the leader of `epoch`, at a server that has delivered up to
-/// `delivered`.
+/// Checks a truncation that the leader of `epoch` requested. The server's log ended at `from` and now ends at `to`, and
+/// the server has delivered up to the zxid `delivered`.
 ///
 /// That leader has all commits of earlier epochs from the start. It may have committed a transaction of its own epoch
-/// after the request and will resend it, so truncating that is a violation only if the server has delivered it.
+/// after the request, and will then resend it. Truncating such a transaction is therefore a violation only if the
+/// server has delivered it.
 pub(crate) fn on_truncate(
     (from, to): (Zxid, Zxid),
     epoch: u32,

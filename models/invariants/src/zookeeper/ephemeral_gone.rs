@@ -1,4 +1,5 @@
-//! Z-EPHEMERAL-GONE: once a session's close is applied, it has no ephemeral znodes, and none is created for it.
+//! Z-EPHEMERAL-GONE: once a session's close is applied, the session has no ephemeral znodes, and none is created for
+//! it.
 
 use faultline_types::id::{SessionId, Zxid};
 

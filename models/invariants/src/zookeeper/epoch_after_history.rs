@@ -11,7 +11,7 @@ use crate::views::zk_disks::ZkDisk;
 
 pub(crate) const SOURCE: &str = "ZOOKEEPER-4643";
 
-/// Checks a server crash that leaves its log up to `left`.
+/// Checks a server crash after which the server's log ends at the zxid `left`.
 pub(crate) fn check(disk: &ZkDisk, left: Zxid, views: Views<'_>, check_log: &mut CheckLog) {
     let (epoch, history) = disk.epoch;
     check_log.record_checks(Invariant::EpochAfterHistory, u64::from(epoch > 0));

@@ -1,5 +1,5 @@
 //! Z-LEADER-COMPLETENESS: an established ZooKeeper leader's log has every transaction committed in an earlier epoch.
-//! Z-PREFIX checks their content once it commits.
+//! Z-PREFIX checks the content of those transactions once the leader commits.
 
 use faultline_types::id::Zxid;
 
@@ -9,8 +9,8 @@ use crate::views::Views;
 pub(crate) const SOURCE: &str =
     "Remix (EuroSys '25), LeaderCompleteness; ZOOKEEPER-4643, ZOOKEEPER-4646, ZOOKEEPER-4685";
 
-/// Checks a leader of `epoch` that starts serving with a log up to `last`. Commits of later epochs are ignored: it may
-/// be an old leader whose acknowledgements were delayed.
+/// Checks a leader of `epoch` that starts serving with a log that ends at `last`. Commits of later epochs are ignored,
+/// because this may be an old leader whose acknowledgements were delayed.
 pub(crate) fn on_established(epoch: u32, last: Zxid, views: Views<'_>, check_log: &mut CheckLog) {
     let Some(committed) = views.history.committed_before(epoch) else { return };
     check_log.record_checks(Invariant::LeaderCompleteness, 1);

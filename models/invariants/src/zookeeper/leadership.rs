@@ -15,7 +15,7 @@ pub(crate) struct Leadership {
 }
 
 impl Leadership {
-    /// Whether another server than `process` has led in `epoch`.
+    /// Whether a server other than `process` has led in `epoch`.
     pub(crate) fn led_by_another(&self, epoch: u32, process: ProcessId) -> bool {
         self.leaders.iter().any(|(led, leader)| *led == epoch && *leader != process)
     }

@@ -8,7 +8,7 @@ use crate::views::zk_nodes::Mismatch;
 
 pub(crate) const SOURCE: &str = "ZOOKEEPER-3701";
 
-/// Checks a committed or merely delivered transaction against the committed versions.
+/// Checks a transaction against the committed znode versions. The transaction may be committed or only delivered.
 pub(crate) fn check(zxid: Zxid, writes: u64, mismatches: &[Mismatch], views: Views<'_>, check_log: &mut CheckLog) {
     check_log.record_checks(Invariant::VersionAgreement, writes);
     for mismatch in mismatches {

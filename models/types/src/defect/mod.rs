@@ -1,5 +1,5 @@
-//! Known bugs ("defects") of the real systems as flags, and the versions they affect. With a flag off, the model has
-//! the fixed behaviour.
+//! Known bugs ("defects") of the real systems, and the versions they affect. Each bug is a flag; with the flag off, the
+//! model behaves as if the bug were fixed.
 
 mod table;
 
@@ -21,15 +21,15 @@ pub enum System {
     ZooKeeper,
 }
 
-/// Estimated difficulty of a bug: the number of random schedules that the bug catalogue expects to run before one
-/// triggers it, by its easiest route.
+/// Estimated difficulty of a bug, from the catalogue of historical bugs: the expected number of random fault schedules
+/// needed to trigger it in the easiest way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Mark {
-    /// Up to about 100.
+    /// Up to about 100 schedules.
     Easy,
-    /// 100 to 1,000.
+    /// 100 to 1,000 schedules.
     Medium,
-    /// 1,000 to 100,000.
+    /// 1,000 to 100,000 schedules.
     Hard,
 }
 
@@ -64,7 +64,7 @@ pub struct DefectInfo {
     /// The first affected version of each release line; `None` if the bug predates every version that scenarios can
     /// name.
     pub since: Option<&'static str>,
-    /// The newest `inter.broker.protocol.version` with the behaviour that the bug depends on or is part of.
+    /// The newest `inter.broker.protocol.version` under which the bug can occur; `None` if it can occur under any.
     pub protocol: Option<&'static str>,
     /// Bugs that this one depends on. Enabling it enables them too.
     pub implies: &'static [Defect],
@@ -92,12 +92,12 @@ impl fmt::Display for Defect {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Defects(u128);
 
-// One bit each.
+// Each bug needs one bit of `Defects`.
 const _: () = assert!(Defect::ALL.len() <= u128::BITS as usize);
 
 impl Hash for Defects {
-    /// Hashes the high 64 bits only if any is set, so that runs without the later bugs keep their one-word
-    /// fingerprints.
+    /// Hashes the high 64 bits only if any of them is set. Runs that enable only the first 64 bugs thus keep the
+    /// fingerprints that they had when the set was a `u64`.
     fn hash<H: Hasher>(&self, state: &mut H) {
         state.write_u64(self.0 as u64);
         let later = (self.0 >> u64::BITS) as u64;
@@ -135,15 +135,15 @@ impl Defects {
         Self(self.0 | other.0)
     }
 
-    /// Returns the known bugs of a version. An implied bug is enabled only if the version has it too: where one flag
-    /// depends on another, the real bug has other triggers as well.
+    /// Returns the known bugs of a version. Unlike [`Self::with`], this adds an implied bug only if the version has it
+    /// too: the real bug has other triggers besides the one that its flag implies.
     pub fn of_release(system: System, release: Release) -> Self {
         let has = |defect: &Defect| {
             let DefectInfo { system: affected, since, fixed_in, .. } = defect.facts();
             *affected == system && since.is_none_or(|since| release.has(since)) && !release.has(fixed_in)
         };
-        // This flag preempts threads at the one instruction that matters, which is very rare in practice: it never
-        // happened in 9,731 session expirations.
+        // Leave this bug out. Its flag forces a thread to be preempted at the one instruction that matters, which is
+        // very rare in practice: it never happened in 9,731 session expirations.
         let rare = |defect: &Defect| *defect == Defect::HungEventThread;
         let all = Defect::ALL.iter().filter(|defect| has(defect) && !rare(defect));
         Self(all.fold(0, |bits, defect| bits | 1 << *defect as u8))

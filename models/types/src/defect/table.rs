@@ -93,13 +93,13 @@ defects! {
     HwBeforeTruncation = "R11", "hw-before-truncation", Kafka {
         mark: Medium, ticket: "KAFKA-14704", invariants: ["R-LOG-MATCH", "R-TRUNC-BELOW-HW", "R-CONSISTENT-READ"], fixed_in: "3.4.1, 3.5.0", since: "2.8.0",
     }
-    /// KAFKA-2334, KIP-207: a new leader answers ListOffsets with its high watermark before that has reached the start
-    /// offset of its epoch.
+    /// KAFKA-2334, KIP-207: a new leader answers ListOffsets with its high watermark even while the high watermark is
+    /// below the start offset of the leader's epoch.
     ListOffsetsNotMonotonic = "R12", "list-offsets-not-monotonic", Kafka {
         mark: Easy, ticket: "KAFKA-2334, KIP-207", invariants: ["J-OFFSET-REGRESS"], fixed_in: "2.2.0",
     }
-    /// KAFKA-2143: a follower discards its whole log if its fetch was out of range and the leader's log end offset has
-    /// since overtaken it.
+    /// KAFKA-2143: a follower discards its whole log if its fetch was out of range and the leader's log has since grown
+    /// past the follower's.
     ResetToStartOnOutOfRange = "R14", "reset-to-start-on-out-of-range", Kafka {
         mark: Medium, ticket: "KAFKA-2143", invariants: ["R-NO-FULL-TRUNCATION"], fixed_in: "0.9.0.1, 0.10.0.0",
         protocol: "2.6",
@@ -109,12 +109,13 @@ defects! {
     StaleHwAfterFullTruncation = "R16", "stale-hw-after-full-truncation", Kafka {
         mark: Hard, ticket: "KAFKA-9491", invariants: ["R-HW-IN-LOG", "L-PRODUCE"], fixed_in: "2.4.1, 2.5.0", since: "2.4.0",
     }
-    /// KAFKA-1028, the 2013 result: the controller elects a replica outside the ISR when no ISR member is alive,
-    /// regardless of `unclean.leader.election.enable`.
+    /// KAFKA-1028, shown by Jepsen in 2013: the controller elects a replica outside the ISR when no ISR member is
+    /// alive, regardless of `unclean.leader.election.enable`.
     UncleanElectionDefault = "R17a", "unclean-election-default", Kafka {
         mark: Easy, ticket: "KAFKA-1028; default changed by KIP-106", invariants: ["R-CANDIDATE-COMPLETE", "R-LEADER-COMPLETE", "J-LOST-WRITE", "C-NO-ELECT-OUTSIDE"], fixed_in: "0.8.2.0 (setting), 0.11.0.0 (default)",
     }
-    /// KAFKA-1555, the 2013 result: an ISR of one acknowledges `acks=all` writes, regardless of `min.insync.replicas`.
+    /// KAFKA-1555, shown by Jepsen in 2013: a leader that is alone in the ISR acknowledges `acks=all` writes,
+    /// regardless of `min.insync.replicas`.
     NoMinIsr = "R17b", "no-min-isr", Kafka {
         mark: Easy, ticket: "KAFKA-1555", invariants: ["R-ACK-RULE", "J-LOST-WRITE"], fixed_in: "0.8.2.0",
     }
@@ -153,8 +154,8 @@ defects! {
         mark: Medium, ticket: "KAFKA-4229", invariants: ["L-ONE-CONTROLLER"], fixed_in: "0.10.2.0",
         implies: [InertController],
     }
-    /// KAFKA-13461: a reinitialisation requested while the session is alive makes the controller resign but keeps the
-    /// session.
+    /// KAFKA-13461: if the ZooKeeper client is asked to reinitialise while its session is alive, the controller resigns
+    /// but the session stays open.
     ResignOnAuthEvent = "C09", "resign-on-auth-event", Kafka {
         mark: Easy, ticket: "KAFKA-13461", invariants: ["L-ONE-CONTROLLER"], fixed_in: "3.0.1, 3.1.0", since: "2.8.0",
         implies: [InertController],
@@ -171,10 +172,11 @@ defects! {
         mark: Easy, ticket: "KAFKA-6879, KAFKA-6517, KAFKA-4360", invariants: ["L-ALL-REGISTERED", "L-ONE-CONTROLLER"], fixed_in: "1.1.1, 2.0.0", since: "1.1.0",
     }
     /// KAFKA-8532: the controller's event thread hangs on session expiry. `ClientCnxn.EventThread.queuePacket` checks
-    /// whether the delivery thread has exited and then queues its packet without a lock, so a request made on the dead
-    /// handle at the instant of expiry can land in a queue that is never read again. Seen on 3.6.2 only when forced,
-    /// never in 9,731 expirations; the flag loses one in three such responses. Faultline's fix: the event thread's
-    /// waits end with the session they were made in.
+    /// whether the delivery thread has exited and then queues its packet without a lock. The response to a request made
+    /// on the dead handle at the instant of expiry can therefore land in a queue that is never read again. On 3.6.2
+    /// this happened only when the race was forced, and never in 9,731 ordinary expirations. With the flag on, one in
+    /// three such responses is lost. Faultline's fix: the event thread stops waiting for a request when that request's
+    /// session ends.
     HungEventThread = "C25", "hung-event-thread", Kafka {
         ticket: "KAFKA-8532", invariants: ["L-ALL-REGISTERED", "L-ONE-CONTROLLER"], fixed_in: "never", since: "1.1.0",
     }
@@ -208,23 +210,23 @@ defects! {
     /// No ticket: the controller's write for an AlterPartition is applied but its response is lost, and the ZooKeeper
     /// client's retry conflicts with the version it just wrote. The leader gets INVALID_UPDATE_VERSION and its ISR
     /// change stays pending forever. Found by reading `KafkaZkClient.updateLeaderAndIsr`; affects all versions in
-    /// ZooKeeper mode. Faultline's fix: re-read the state, and report success if it is the requested one.
+    /// ZooKeeper mode. Faultline's fix: re-read the znode, and report success if it holds the requested state.
     OwnWriteTakenForConflict = "X05", "own-write-taken-for-conflict", Kafka {
         ticket: "KafkaZkClient.updateLeaderAndIsr, no ticket", invariants: ["L-ISR-FULL", "L-METADATA-CONVERGES"], fixed_in: "never", since: "2.7.0",
     }
-    /// No ticket: an UpdateMetadata request that the controller timed out and resent on another connection is still
-    /// delivered by TCP when the network partition heals, after later requests. The broker reverts to the old state and
-    /// serves it until the partition changes again. `ZkMetadataCache.updateMetadata` does not compare versions; affects
-    /// all versions in ZooKeeper mode. Faultline's fix: drop a request with an older partition state than the cached
-    /// one.
+    /// No ticket: the controller times out an UpdateMetadata request and resends it on another connection. When the
+    /// network partition heals, TCP still delivers the original, after later requests. The broker reverts to the old
+    /// state and serves it until that topic partition changes again. `ZkMetadataCache.updateMetadata` does not compare
+    /// versions; affects all versions in ZooKeeper mode. Faultline's fix: drop a request with an older partition state
+    /// than the cached one.
     LateUpdateMetadata = "X06", "late-update-metadata", Kafka {
         ticket: "ZkMetadataCache.updateMetadata, no ticket", invariants: ["L-METADATA-CONVERGES"], fixed_in: "never",
     }
     /// No ticket: `/controller` is deleted while a newly elected controller runs its failover. Creating the znode
-    /// consumed the watch, which `processControllerChange` sets again only after the failover; it then finds no znode
-    /// and resigns without starting an election. If no other broker is up, `ActiveControllerCount` stays 0 until one
-    /// starts. Found by fuzzing and confirmed in `KafkaController`; affects all versions in ZooKeeper mode. Faultline's
-    /// fix: a broker that finds no controller starts an election.
+    /// consumed the watch, which `processControllerChange` sets again only after the failover. The controller then
+    /// finds no znode and resigns without starting an election. If no other broker is up, `ActiveControllerCount` stays
+    /// 0 until another broker starts. Found by fuzzing and confirmed in `KafkaController`; affects all versions in
+    /// ZooKeeper mode. Faultline's fix: a broker that finds no controller starts an election.
     ControllerVacancyMissed = "X08", "controller-vacancy-missed", Kafka {
         ticket: "KafkaController.processControllerChange, no ticket", invariants: ["L-ONE-CONTROLLER"], fixed_in: "never", since: "1.1.0",
     }
@@ -245,18 +247,19 @@ defects! {
     ValidationByEndAlone = "X10", "validation-by-end-alone", Kafka {
         ticket: "SubscriptionState.maybeCompleteValidation, no ticket", invariants: ["G-NO-SILENT-SKIP"], fixed_in: "never", since: "2.3.0",
     }
-    /// ZooKeeper mode has no counterpart of KIP-966's unclean-shutdown rule. A controller elected after a broker
-    /// re-registered sees it as alive and leaves it in the ISRs of its previous incarnation, even if the restart lost
-    /// data. Affects all versions in ZooKeeper mode. Faultline's fix: if a registration (czxid) is newer than a
-    /// partition's state (mzxid), the new controller treats the broker as bounced, as `processBrokerChange` does on an
-    /// active controller.
+    /// ZooKeeper mode has no counterpart of KIP-966's unclean-shutdown rule. If a broker re-registers before a new
+    /// controller is elected, that controller does not notice the restart. It leaves the broker in the ISRs of its
+    /// previous incarnation, even if the restart lost data. Affects all versions in ZooKeeper mode. Faultline's fix: if
+    /// a registration (czxid) is newer than a partition's state (mzxid), the new controller treats the broker as
+    /// bounced, as `processBrokerChange` does on an active controller.
     UnnoticedRestart = "X02", "unnoticed-restart", Kafka {
         ticket: "KIP-966 (unclean shutdown), no ticket in ZooKeeper mode", invariants: ["R-LEADER-COMPLETE", "R-CANDIDATE-COMPLETE", "L-ISR-FULL"], fixed_in: "never",
     }
-    /// KAFKA-15510: a follower forgets `lastFetchedEpoch` after an empty response (3.6.x). There is no scenario for it,
-    /// because no known history makes it violate an invariant (the reviewers of the fix, apache/kafka#14457, asked for
-    /// one and got none). The empty response shows that the logs had not diverged; after it the leader's log only grows
-    /// within the epoch, and a new epoch re-adds the partition with the epoch of its last record.
+    /// KAFKA-15510: a follower forgets `lastFetchedEpoch` after an empty response (3.6.x). No scenario reproduces this
+    /// bug, because no known sequence of events makes it violate an invariant (the reviewers of the fix,
+    /// apache/kafka#14457, asked for an example and got none). The empty response shows that the logs had not diverged.
+    /// From then on the leader's log only grows within the epoch, and a new epoch re-adds the partition to the fetcher
+    /// with the epoch of the follower's last record.
     ForgottenFetchedEpoch = "C28", "forgotten-fetched-epoch", Kafka {
         ticket: "KAFKA-15510", invariants: ["R-LOG-MATCH"], fixed_in: "3.7.0", since: "3.5.1, 3.6.0",
     }
@@ -297,15 +300,16 @@ defects! {
     }
     /// ZOOKEEPER-4508: a client that cannot reach any server never expires its session; only a server can report the
     /// expiry. The fixed client gives up after 4/3 of the session timeout without a connection. All 3.8.x. The flag
-    /// applies only to ZooKeeper's own clients, since every Kafka version bundles an unfixed one.
+    /// applies only to plain ZooKeeper clients. Brokers always have the bug, since every Kafka version bundles an
+    /// unfixed client.
     ClientNeverGivesUp = "X04", "client-never-gives-up", ZooKeeper {
         ticket: "ZOOKEEPER-4508", invariants: [], fixed_in: "3.9.3",
     }
-    /// A server whose `acceptedEpoch` ran ahead cannot rejoin for as long as the others keep their leader. This happens
-    /// if it was about to lead and the server that completed its quorum failed before writing the epoch.
-    /// `Learner.registerWithLeader` throws "Leaders epoch, x is less than accepted epoch, y", and the leader ignores
-    /// it. Found by fuzzing; affects all versions. Faultline's fix: a leader steps down when a voter reports a newer
-    /// epoch, so that the next epoch is higher.
+    /// A server whose `acceptedEpoch` is ahead of the leader's epoch cannot rejoin for as long as the others keep that
+    /// leader. This happens if the server was about to lead, and the peer that completed its quorum failed before
+    /// writing the epoch. `Learner.registerWithLeader` throws "Leaders epoch, x is less than accepted epoch, y", and
+    /// the leader does not react. Found by fuzzing; affects all versions. Faultline's fix: a leader steps down when a
+    /// voter reports a newer epoch, so that the next epoch is higher.
     StrandedByAcceptedEpoch = "X07", "stranded-by-accepted-epoch", ZooKeeper {
         ticket: "Learner.registerWithLeader, no ticket", invariants: ["L-ZK-QUORUM"], fixed_in: "never",
     }
@@ -332,8 +336,9 @@ defects! {
     InitialStateReplyLost = "X11", "initial-state-reply-lost", Kafka {
         ticket: "ZkPartitionStateMachine.initializeLeaderAndIsrForPartitions, no ticket", invariants: ["L-METADATA-CONVERGES", "L-NO-OFFLINE"], fixed_in: "never",
     }
-    /// KAFKA-12468: a group's offset is translated linearly from the last offset sync, as if every later record had
-    /// been mirrored at the same distance. The result can be past the end of the remote topic.
+    /// KAFKA-12468: a group's offset is translated linearly from the last offset sync, as if the difference between
+    /// source and target offsets were the same for every later record. The result can be past the end of the remote
+    /// topic.
     LinearOffsetTranslation = "M02", "linear-offset-translation", Kafka {
         mark: Easy, ticket: "KAFKA-12468, KAFKA-12566", invariants: ["M-CHECKPOINT-IN-LOG", "M-CHECKPOINT-SAFE"], fixed_in: "3.4.1, 3.5.0",
     }
@@ -367,8 +372,8 @@ defects! {
     RestartForgetsTranslation = "M06", "restart-forgets-translation", Kafka {
         mark: Medium, ticket: "KAFKA-15905", invariants: ["M-REREAD-BOUND"], fixed_in: "3.7.1, 3.8.0", since: "3.4.1, 3.5.0",
     }
-    /// KAFKA-14610, KAFKA-12558: at most ten offset syncs can be in flight. Further ones are dropped, and the next is
-    /// scheduled as if they had been written.
+    /// KAFKA-14610, KAFKA-12558: at most ten offset syncs can be in flight. Further syncs are dropped, and the next
+    /// sync is scheduled as if they had been written.
     OffsetSyncDropped = "M07", "offset-sync-dropped", Kafka {
         mark: Medium, ticket: "KAFKA-14610, KAFKA-12558", invariants: ["M-REREAD-BOUND"], fixed_in: "3.4.1, 3.5.0",
     }
@@ -386,17 +391,17 @@ defects! {
         ticket: "KAFKA-15591, KAFKA-14312, KAFKA-19880", invariants: ["I-ORDER"], fixed_in: "4.5.0", since: "2.5.0",
     }
     /// No ticket: a batch that expires in flight on its first attempt leaves a gap in its partition's sequence numbers,
-    /// which the producer ignores. If the next leader's log lacks the batch, all later batches are out of order and are
-    /// retried without an epoch bump until they expire too. After a network partition of about `delivery.timeout.ms`,
-    /// the producer may be unable to write to the partition for as long again. In `Sender.failExpiredBatches`, all
-    /// versions since KIP-91 (2.1). Faultline's fix: mark the sequences of every batch that expires in flight as
-    /// unresolved, as is done for retried batches.
+    /// and the producer ignores the gap. If the next leader's log lacks the batch, all later batches are out of order
+    /// and are retried without an epoch bump until they expire too. After a network partition that lasts about
+    /// `delivery.timeout.ms`, the producer may be unable to write to the topic partition for another
+    /// `delivery.timeout.ms`. In `Sender.failExpiredBatches`, all versions since KIP-91 (2.1). Faultline's fix: mark
+    /// the sequences of every batch that expires in flight as unresolved, as is done for retried batches.
     ExpiredUnderWay = "X14", "expired-under-way", Kafka {
         ticket: "Sender.failExpiredBatches, no ticket", invariants: ["L-PRODUCE"], fixed_in: "never", since: "2.1.0",
     }
     /// KAFKA-13173, KRaft mode: brokers whose sessions expire together are fenced in one batch, each as if the others
-    /// were still active. The change for the last broker puts the earlier ones back into the ISRs it leaves. A new
-    /// controller starts a fresh session for every broker, so all brokers that were already down expire together.
+    /// were still active. The change that removes the last of them from an ISR therefore puts the earlier ones back. A
+    /// new controller starts a fresh session for every broker, so all brokers that were already down expire together.
     ConcurrentExpirations = "K08", "concurrent-expirations", Kafka {
         ticket: "KAFKA-13173", invariants: ["C-EPOCH-MONOTONIC", "C-ISR-CHANGE-CAS", "C-ATOMIC-BATCH"], fixed_in: "3.0.0", since: "2.8.0",
     }
@@ -410,38 +415,38 @@ defects! {
         ticket: "KAFKA-10533", invariants: ["K-LEADER-COMPLETE", "K-HW-MONOTONIC", "K-COMMITTED-STABLE"], fixed_in: "2.8.0",
     }
     /// KAFKA-12619, KRaft mode: a new leader commits records held by a majority before that majority has a record of
-    /// its own epoch. A voter that lacks them can still be elected.
+    /// the leader's own epoch. A voter that lacks the committed records can then still be elected.
     CommitPreviousEpoch = "K05", "commit-previous-epoch", Kafka {
         ticket: "KAFKA-12619", invariants: ["K-LEADER-COMPLETE", "K-COMMITTED-STABLE"], fixed_in: "2.8.0",
     }
-    /// KAFKA-13959, KRaft mode: a broker is unfenced only once it has read every committed record, rather than its own
-    /// registration. A record is appended every half second and tells the broker only that the previous one is
-    /// committed, so the broker never catches up.
+    /// KAFKA-13959, KRaft mode: a broker is unfenced only once it has read every committed record, although reading its
+    /// own registration should suffice. A record is appended every half second and tells the broker only that the
+    /// previous one is committed, so the broker never catches up.
     UnfenceNeedsLogEnd = "K12", "unfence-needs-log-end", Kafka {
         ticket: "KAFKA-13959", invariants: ["L-ALL-REGISTERED"], fixed_in: "3.3.0", since: "2.8.0",
     }
     /// KAFKA-19354, KRaft mode: a broker that has not heard from the quorum leader for
-    /// `controller.quorum.fetch.timeout.ms` fetches from `controller.quorum.bootstrap.servers`. They return the leader,
-    /// but the broker keeps asking them. If the leader is not a bootstrap server, the broker gets no metadata until the
-    /// next epoch. Also affects controllers that are not voters.
+    /// `controller.quorum.fetch.timeout.ms` fetches from `controller.quorum.bootstrap.servers`. Their responses name
+    /// the leader, but the broker keeps fetching from the bootstrap servers. If the leader is not one of them, the
+    /// broker gets no metadata until the next epoch. Also affects controllers that are not voters.
     LeaderFoundInVain = "K16", "leader-found-in-vain", Kafka {
         ticket: "KAFKA-19354", invariants: ["L-METADATA-CONVERGES"], fixed_in: "4.2.0", since: "2.8.0",
     }
     /// No ticket, KRaft mode: a broker has persisted the quorum leader's id, but a power loss erased its copy of the
     /// metadata log, which holds the voters and their endpoints. If the first controller it contacts after restarting
-    /// is the leader, the broker exits, because the response is meant for a follower and it is not one yet. This
-    /// repeats on every start until the epoch changes or it contacts another controller first. Also affects a broker
-    /// that exits between learning of the leader and fetching its first records. In
+    /// is the leader, the broker exits: the response is meant for a follower, and the broker is not a follower yet.
+    /// This repeats on every start until the epoch changes or the broker contacts another controller first. Also
+    /// affects a broker that exits between learning of the leader and fetching its first records. In
     /// `KafkaRaftClient.maybeHandleCommonResponse`, all versions since KIP-853; found by fuzzing and seen on real
     /// brokers. Faultline's fix: follow the leader that responded.
     LeaderWithoutAddress = "X15", "leader-without-address", Kafka {
         ticket: "KafkaRaftClient.maybeHandleCommonResponse, no ticket", invariants: ["L-ALL-REGISTERED"], fixed_in: "never", since: "3.9.0",
     }
     /// No ticket, KRaft mode: a controller cannot restart if it lost an election to another candidate in the same epoch
-    /// and was then removed from the voters. `quorum-state` records its vote for itself, so it resumes as a candidate,
-    /// which only a voter can be, and nothing ever updates that file. A broker in the same process stays down with it.
-    /// In `QuorumState.initialize`, all versions since KIP-996. Found by comparing the models with the source.
-    /// Faultline's fix: follow the winner.
+    /// and was then removed from the voters. `quorum-state` records that it voted for itself, so it tries to resume as
+    /// a candidate, but only a voter can be a candidate. Nothing ever updates that file. A broker in the same process
+    /// stays down too. In `QuorumState.initialize`, all versions since KIP-996. Found by comparing the models with the
+    /// source. Faultline's fix: follow the winner of the election.
     RemovedCandidate = "X16", "removed-candidate", Kafka {
         ticket: "QuorumState.initialize, no ticket", invariants: ["L-ALL-REGISTERED"], fixed_in: "never", since: "4.0.0",
     }

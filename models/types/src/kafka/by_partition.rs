@@ -3,8 +3,8 @@
 
 use crate::id::{Topic, TopicPartition};
 
-/// Topic numbers are grouped in blocks. Mirrored topics use only the start of some blocks, and the gaps cost neither
-/// memory nor time.
+/// Size of a block of topic numbers. Mirrored topics use only the start of some blocks, so storing each block
+/// separately keeps the gaps from costing memory or time.
 const BLOCK: usize = Topic::MOST as usize;
 /// Number of blocks: those below the internal topics, plus one for the internal topics.
 const BLOCKS: usize = (Topic::FIRST_INTERNAL as usize).div_ceil(BLOCK) + 1;

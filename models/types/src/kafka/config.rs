@@ -11,8 +11,8 @@ options! {
     pub struct BrokerConfig {
         /// The broker's id.
         broker_id: i32 = 0, "broker.id" in 0..=32_767;
-        /// The broker's rack. Replicas of a partition are spread over racks, and a replica selector may prefer the
-        /// consumer's.
+        /// The broker's rack. Replicas of a partition are spread over racks, and a replica selector may prefer a
+        /// replica in the consumer's rack.
         rack: Option<Text> = None, "broker.rack";
         /// The requested ZooKeeper session timeout.
         zookeeper_session_timeout_ms: u32 = 18_000, "zookeeper.session.timeout.ms" in 1..=3_600_000;
@@ -74,8 +74,8 @@ options! {
         log_segment_bytes: u32 = 1_073_741_824, "log.segment.bytes" in 14..=2_147_483_647;
         /// The log directories (`log.dirs` or `log.dir`). A new log goes to the one with the fewest logs.
         log_dirs: LogDirs = LogDirs::default(), "log.dirs";
-        /// Directory of the metadata log in KRaft mode; unset means the first of `log.dirs`. The broker halts if it
-        /// fails.
+        /// Directory of the metadata log in KRaft mode; unset means the first of `log.dirs`. The broker halts if this
+        /// directory fails.
         metadata_log_dir: Option<Text> = None, "metadata.log.dir";
         /// Threads that recover the logs of a directory after an unclean stop.
         num_recovery_threads_per_data_dir: u32 = 1, "num.recovery.threads.per.data.dir" in 1..=2_147_483_647;
@@ -83,7 +83,8 @@ options! {
         log_roll_hours: u32 = 168, "log.roll.hours" in 1..=2_147_483_647;
         /// Segment roll age in milliseconds; defaults to `log.roll.hours`.
         log_roll_ms: Option<u64> = None, "log.roll.ms";
-        /// Age at which a segment is deleted, -1 for never. Compared with its newest record's timestamp.
+        /// Age at which a segment is deleted, -1 for never. The age is measured from the timestamp of its newest
+        /// record.
         log_retention_hours: i64 = 168, "log.retention.hours" in -1..=2_147_483_647i64;
         /// Retention time in minutes; defaults to `log.retention.hours`.
         log_retention_minutes: Option<i64> = None, "log.retention.minutes";
@@ -97,8 +98,8 @@ options! {
         message_max_bytes: u32 = 1_048_588, "message.max.bytes" in 0..=2_147_483_647;
         /// Clock that stamps records. With `LogAppendTime` the broker checks no timestamps.
         log_message_timestamp_type: TimestampType = TimestampType::CreateTime, "log.message.timestamp.type";
-        /// Maximum time by which a record's timestamp may be ahead of the leader's clock (KIP-937). One hour since 4.0
-        /// (KIP-1030).
+        /// Maximum time by which a record's timestamp may be ahead of the leader's clock (KIP-937). The default is one
+        /// hour since Kafka 4.0 (KIP-1030).
         log_message_timestamp_after_max_ms: u64 = 9_223_372_036_854_775_807, "log.message.timestamp.after.max.ms" in 0..=9_223_372_036_854_775_807u64;
         /// Maximum time by which a record's timestamp may be behind the leader's clock (KIP-937).
         log_message_timestamp_before_max_ms: u64 = 9_223_372_036_854_775_807, "log.message.timestamp.before.max.ms" in 0..=9_223_372_036_854_775_807u64;
@@ -124,9 +125,11 @@ options! {
         controlled_shutdown_max_retries: u32 = 3, "controlled.shutdown.max.retries" in 0..=2_147_483_647;
         /// Backoff between controlled shutdown attempts.
         controlled_shutdown_retry_backoff_ms: u32 = 5_000, "controlled.shutdown.retry.backoff.ms" in 0..=3_600_000;
-        /// Number of request handler threads. It matters up to protocol 2.6, where each can block on a partition lock.
+        /// Number of request handler threads. It matters only up to inter-broker protocol 2.6, where each thread can
+        /// block on a partition lock.
         num_io_threads: u32 = 8, "num.io.threads" in 1..=2_147_483_647;
-        /// The inter-broker protocol version. Defaults to the newest under which all enabled known bugs can occur.
+        /// The inter-broker protocol version. Defaults to the newest version under which all enabled known bugs can
+        /// occur.
         inter_broker_protocol_version: Option<ProtocolVersion> = None, "inter.broker.protocol.version";
     }
 }
@@ -315,7 +318,7 @@ pub enum Strategy {
     Range,
     /// `RoundRobinAssignor`: all partitions in turn.
     RoundRobin,
-    /// `StickyAssignor`: evenly, and members keep what they had.
+    /// `StickyAssignor`: an even distribution in which members keep their partitions where possible.
     Sticky,
 }
 
@@ -329,8 +332,8 @@ impl Strategy {
 pub struct Strategies(pub std::sync::Arc<[Strategy]>);
 
 impl Default for Strategies {
-    /// The Java client's default also lists the cooperative assignor, second. While all members use that default, the
-    /// group picks the range assignor (KIP-726).
+    /// Omits the cooperative assignor, which the Java client's default lists second. As long as all members use that
+    /// default, the group picks the range assignor (KIP-726).
     fn default() -> Self {
         Self([Strategy::Range].into())
     }
@@ -362,7 +365,7 @@ pub enum OffsetReset {
     Earliest,
     /// At the log's end.
     Latest,
-    /// It stops with an error.
+    /// The consumer stops with an error.
     None,
 }
 

@@ -51,7 +51,7 @@ const RELEASES: &[(&str, u8)] = &[
 /// An inter-broker protocol version, from 0.10.2 to 3.9. Later versions compare greater.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ProtocolVersion {
-    /// Position among the releases.
+    /// Index into `RELEASES`.
     release: u8,
     change: u8,
 }
@@ -113,7 +113,7 @@ impl ProtocolVersion {
         Self::PARTS.into_iter().find(|(_, part)| *part == defect).map(|(since, _)| since)
     }
 
-    /// Returns the newest version under which `defect` can occur; `None` if it can under any.
+    /// Returns the newest version under which `defect` can occur; `None` if it can occur under any version.
     pub fn needed_by(defect: Defect) -> Option<Self> {
         defect.facts().protocol.and_then(|text| Self::parse(text).ok())
     }

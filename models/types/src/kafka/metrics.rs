@@ -62,8 +62,8 @@ metrics! {
     GlobalPartitionCount = "kafka.controller:type=KafkaController", Max;
     /// Live brokers, including those in controlled shutdown.
     ActiveBrokerCount = "kafka.controller:type=KafkaController", Max;
-    /// `ControllerState.value` of the event in progress, 0 without one. Observed when the event thread blocks or falls
-    /// idle.
+    /// `ControllerState.value` of the event in progress, or 0 if there is none. Observed when the event thread blocks
+    /// or becomes idle.
     ControllerState = "kafka.controller:type=KafkaController", Max;
     /// Queued events. Observed when the event thread blocks or becomes idle.
     EventQueueSize = "kafka.controller:type=ControllerEventManager", Max;
@@ -75,19 +75,20 @@ metrics! {
     LeaderElectionRateAndTimeMs = "kafka.controller:type=ControllerStats", Sum;
     /// Duration of every controller election, resignation and expiry event.
     ControllerChangeRateAndTimeMs = "kafka.controller:type=ControllerStats", Sum;
-    /// Leaders chosen outside the ISR, whether their election is stored or not.
+    /// Leaders chosen from outside the ISR, whether or not the election was then stored.
     UncleanLeaderElectionsPerSec = "kafka.controller:type=ControllerStats", Sum;
     /// Partitions that this broker leads.
     LeaderCount = "kafka.server:type=ReplicaManager", Sum;
     /// Partitions of which this broker has a replica.
     PartitionCount = "kafka.server:type=ReplicaManager", Sum;
-    /// Replicas on a failed disk. 0 as long as a failed disk ends the process.
+    /// Replicas in failed log directories. The broker model never sets this gauge, so it is always 0.
     OfflineReplicaCount = "kafka.server:type=ReplicaManager", Sum;
-    /// Led partitions whose committed ISR is smaller than their assignment: does not move while ISR changes fail.
+    /// Partitions led by this broker whose committed ISR is smaller than their assignment. The value does not change
+    /// while ISR changes fail.
     UnderReplicatedPartitions = "kafka.server:type=ReplicaManager", Sum;
-    /// Led partitions whose committed ISR is smaller than `min.insync.replicas`.
+    /// Partitions led by this broker whose committed ISR is smaller than `min.insync.replicas`.
     UnderMinIsrPartitionCount = "kafka.server:type=ReplicaManager", Sum;
-    /// Led partitions whose committed ISR has just `min.insync.replicas` members.
+    /// Partitions led by this broker whose committed ISR has exactly `min.insync.replicas` members.
     AtMinIsrPartitionCount = "kafka.server:type=ReplicaManager", Sum;
     /// Successful ISR shrinks.
     IsrShrinksPerSec = "kafka.server:type=ReplicaManager", Sum;
@@ -111,7 +112,7 @@ metrics! {
     ZooKeeperExpiresPerSec = "kafka.server:type=SessionExpireListener", Sum;
 }
 
-/// The last values of some metrics of a process. A value is observed when it changes.
+/// The latest values of a process's metrics. Each change is emitted as an observation.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Metrics(BTreeMap<Metric, u64>);
 

@@ -356,7 +356,7 @@ pub struct FetchedPartition {
     /// Set if the follower's log diverges from the leader's: the leader's largest epoch not above the follower's, and
     /// its end offset.
     pub diverging_epoch: Option<EpochEnd>,
-    /// The follower that a consumer is to read from instead; there are no records then.
+    /// The follower that the consumer should read from instead. If set, the response has no records.
     pub preferred_read_replica: Option<BrokerId>,
     /// With NOT_LEADER_OR_FOLLOWER or FENCED_LEADER_EPOCH, the leader to retry at.
     pub current_leader: Option<CurrentLeader>,
@@ -451,7 +451,7 @@ pub struct MetadataResponse {
 pub struct PartitionMetadata {
     /// The partition.
     pub partition: TopicPartition,
-    /// `LeaderNotAvailable` if there is none alive.
+    /// `LeaderNotAvailable` if the partition has no live leader.
     pub error: ErrorCode,
     /// The leader.
     pub leader: Option<BrokerId>,
@@ -491,7 +491,7 @@ pub struct LeaderAndIsrRequest {
     pub controller_epoch: i32,
     /// The receiver's broker epoch, as far as the controller knows.
     pub broker_epoch: i64,
-    /// Leaders named in it that are alive.
+    /// The live brokers among the leaders that this request names.
     pub live_leaders: Vec<BrokerId>,
     /// The partitions.
     pub partitions: Vec<PartitionLeadership>,

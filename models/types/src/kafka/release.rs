@@ -23,12 +23,12 @@ const RELEASES: &[&str] = &[
 /// First release with KAFKA-15583, which `Partition` implements for both modes.
 pub const STRICT_MIN_ISR: &str = "3.7.0";
 
-/// Before KIP-601 only the kernel timed out a connection attempt, after two minutes. This is the largest value that the
-/// properties allow.
+/// Connection setup timeout for versions before KIP-601, in which only the kernel timed out a connection attempt, after
+/// two minutes. It is the largest value that the properties allow.
 const NO_SETUP_TIMEOUT: &str = "3600000";
 
-/// Earlier `KafkaConfig.Defaults`, plus the `LogManager` expiry of producer ids, which used to match that of
-/// transactional ids.
+/// Broker defaults of earlier versions (`KafkaConfig.Defaults`). Includes the expiry time of producer ids in
+/// `LogManager`, which used to equal that of transactional ids.
 const BROKER: &[ChangedDefault] = &[
     // Before KAFKA-5642, ZooKeeper requests were synchronous.
     ("1.1.0", "zookeeper.max.in.flight.requests", "1"),
@@ -48,7 +48,7 @@ const PRODUCER: &[ChangedDefault] = &[
     ("2.7.0", "socket.connection.setup.timeout.ms", NO_SETUP_TIMEOUT),
     ("2.7.0", "socket.connection.setup.timeout.max.ms", NO_SETUP_TIMEOUT),
     ("3.0.0", "acks", "1"),
-    // KIP-679 made it the default in 3.0.0, where KAFKA-13598 left it off.
+    // KIP-679 enabled idempotence by default in 3.0.0, but a bug (KAFKA-13598) left it off until these versions.
     ("3.0.1, 3.1.1, 3.2.0", "enable.idempotence", "false"),
 ];
 
@@ -83,7 +83,8 @@ pub(super) fn apply_newer_client_defaults(
     }
 }
 
-/// The ZooKeeper version bundled with each Kafka version onwards, from its `gradle/dependencies.gradle`.
+/// Pairs of a Kafka version and the ZooKeeper version bundled from then on, according to Kafka's
+/// `gradle/dependencies.gradle`.
 const ZOOKEEPER: &[(&str, &str)] = &[
     ("0.11.0.0", "3.4.10"),
     ("2.0.0", "3.4.13"),
@@ -153,8 +154,8 @@ impl KafkaRelease {
         self.0.has(first)
     }
 
-    /// Whether it has the min ISR rules of KAFKA-15583: `min.insync.replicas` is capped at the replication factor, and
-    /// the high watermark does not advance while the ISR is smaller than that.
+    /// Whether this version has the min ISR rules of KAFKA-15583: `min.insync.replicas` is capped at the replication
+    /// factor, and the high watermark does not advance while the ISR is below `min.insync.replicas`.
     pub fn has_strict_min_isr(self) -> bool {
         self.0.has(STRICT_MIN_ISR)
     }
@@ -183,15 +184,16 @@ impl KafkaRelease {
         GROUP_GAPS.iter().filter_map(move |gap| gap.of(self.0))
     }
 
-    /// Returns whether this version predates a broker property, whose value then only emulates the earlier behaviour.
+    /// Returns whether this version predates a broker property. The model then uses the property only to emulate the
+    /// earlier behaviour.
     pub fn lacks(self, option: &str) -> bool {
         BROKER.iter().any(|(since, name, before)| *name == option && *before == NO_SETUP_TIMEOUT && !self.0.has(since))
     }
 
     /// Returns this version's default broker configuration.
     pub fn broker(self) -> BrokerConfig {
-        // All protocols with AlterPartition behave alike. Leave those unset, so that a known bug can select an older
-        // one.
+        // All protocol versions with AlterPartition behave alike. Leave the property unset for those, so that a known
+        // bug can select an older protocol.
         let protocol = Some(self.protocol()).filter(|protocol| !protocol.has_alter_partition());
         let mut config = BrokerConfig { inter_broker_protocol_version: protocol, ..BrokerConfig::default() };
         self.0.restore(BROKER, |name, value| config.set(name, value));

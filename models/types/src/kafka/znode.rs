@@ -97,7 +97,7 @@ pub struct ControllerZnode {
     pub version: u32,
     /// The controller's broker id.
     pub brokerid: i32,
-    /// Wall clock of its election, ms.
+    /// Wall-clock time of the election, in milliseconds.
     pub timestamp: String,
 }
 
@@ -106,7 +106,7 @@ pub struct ControllerZnode {
 pub struct BrokerZnode {
     /// Format version, 5.
     pub version: u32,
-    /// Wall clock of the registration, ms.
+    /// Wall-clock time of the registration, in milliseconds.
     pub timestamp: String,
     /// `broker.rack`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -127,7 +127,7 @@ pub struct TopicZnode {
 pub struct PartitionStateZnode {
     /// Format version, 1.
     pub version: u32,
-    /// -1 for none.
+    /// The leader's broker id; -1 for none.
     pub leader: i32,
     /// Rises with every election.
     pub leader_epoch: i32,
@@ -170,7 +170,7 @@ impl PartitionStateZnode {
     }
 }
 
-/// Content of a child of `/isr_change_notification`: partitions whose leader has written another ISR.
+/// Content of a child of `/isr_change_notification`: the partitions whose leader has changed the ISR.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IsrChangeZnode {
     /// Format version, 1.

@@ -100,7 +100,7 @@ observations! {
         ZkLoaded {
             /// The last transaction of its log.
             zxid: Zxid,
-            /// The last one that an fsync is known to have covered, or that came back after a power loss.
+            /// The last transaction that an fsync is known to have covered, or that survived a power loss.
             durable: Zxid,
         } = 7,
         /// A server enters an election.
@@ -192,7 +192,8 @@ observations! {
             session: SessionId,
             /// Its timeout.
             timeout: Span,
-            /// Time on the leader's clock since it last learned of contact with the client, or since it became leader.
+            /// Time since the leader last learned of contact with the client, or since it became leader, measured on
+            /// the leader's clock.
             silent: Span,
         } = 19,
     }
@@ -215,8 +216,8 @@ observations! {
         } = 21,
         /// An application that creates znodes in sequence got the result of a write.
         ZkWrite {
-            /// The znode's number in the application's sequence, or that of the previous one if the application failed
-            /// before writing the next.
+            /// The znode's number in the application's sequence. If the application failed before it could write the
+            /// znode, this is the previous znode's number.
             number: u64,
             /// Time since the operation was issued.
             took: Span,
@@ -225,10 +226,10 @@ observations! {
             /// The error, if any. [`ZkError::ConnectionLoss`] means the outcome is indeterminate.
             error: Option<ZkError>,
         } = 22,
-        /// A client read a znode, or its absence, as left by the last transaction that changed it. Versions of a znode
-        /// are reported in order, but some may be skipped.
+        /// A client read a znode, or found it missing. Versions of a znode are reported in order, but some may be
+        /// skipped.
         ZkRead {
-            /// That transaction, as far as it can be reconstructed from the znode.
+            /// The last transaction that changed the znode, as far as it can be reconstructed from the znode.
             txn: Arc<Txn>,
         } = 81,
     }
@@ -266,8 +267,8 @@ observations! {
             /// The partition states it loaded.
             states: Arc<[ServedState]>,
         } = 27,
-        /// The sum of ActiveControllerCount seen by a site's metrics scraper changed, or the number of brokers it
-        /// reaches did.
+        /// A site's metrics scraper saw a change in the sum of ActiveControllerCount, or in the number of brokers that
+        /// it can reach.
         ControllersSeen {
             /// The scraper's site.
             site: Arc<str>,
@@ -276,18 +277,18 @@ observations! {
             /// Number of brokers that answered.
             reached: u32,
         } = 28,
-        /// The failover is complete: the controller has read the cluster's state and acts.
+        /// The failover is complete: the controller has read the cluster's state and is handling events.
         ControllerReady {
             /// Its epoch.
             epoch: i32,
         } = 29,
-        /// The controller finished an event that made it write or respond.
+        /// The controller finished handling an event for which it wrote metadata or sent a response.
         ControllerActed {
             /// Its epoch.
             epoch: i32,
         } = 30,
-        /// A write guarded by the version of `/controller_epoch` was accepted by the store and reported to the
-        /// controller.
+        /// ZooKeeper accepted a write that was conditional on the version of `/controller_epoch`, and the controller
+        /// received the response.
         ControllerEffect {
             /// Epoch of the controller that wrote.
             epoch: i32,
@@ -889,11 +890,11 @@ observations! {
         MirrorBegins {
             /// The source partition.
             partition: TopicPartition,
-            /// Offset of the last record known to be on the target, after which the task resumes; `None` if no offset
-            /// is stored.
+            /// Offset of the last record known to be on the target; the task resumes after it. `None` if no offset is
+            /// stored.
             stored: Option<u64>,
         } = 82,
-        /// The tasks that a worker runs, or withholds as group leader, changed.
+        /// A worker's set of running tasks changed, or it began or ceased to withhold tasks as group leader.
         MirrorTasks {
             /// Number of tasks it runs.
             tasks: u16,

@@ -9,7 +9,7 @@ options! {
     /// `zoo_sample.cfg` where the code has none (`initLimit`, `syncLimit`) or a different one (`tickTime` is 3000 in
     /// `QuorumPeerConfig`, but 2000 in the sample file that most deployments start from).
     pub struct ZooKeeperConfig {
-        /// The unit of the limits and of session expiry.
+        /// Length of a tick, which is the unit of `initLimit`, `syncLimit` and session expiry.
         tick_time: u32 = 2000, "tickTime" in 1..=3_600_000;
         /// Ticks a follower may take to connect and synchronise.
         init_limit: u32 = 10, "initLimit" in 1..=1_000_000;
@@ -75,8 +75,8 @@ impl ZooKeeperConfig {
     }
 
     /// Returns the actual timeout of a socket read whose `SO_TIMEOUT` is `limit`. Java waits in `poll`, and Linux lets
-    /// that timer fire up to 0.1 % late, at most 100 ms (`select_estimate_accuracy`), unless the core wakes earlier. On
-    /// a busy machine, 40 waits of 10 s were 6.5 to 10.2 ms late.
+    /// that timer fire up to 0.1 % late, at most 100 ms (`select_estimate_accuracy`), unless the CPU core wakes
+    /// earlier. In a measurement on a busy machine, 40 waits of 10 s each ended 6.5 to 10.2 ms late.
     pub fn read_timeout(limit: Span, random: &mut Random) -> Span {
         let slack = (limit / 1_000).min(Span::from_ms(100)).as_ns() / 2;
         limit + Span::from_ns(slack + random.below(slack.max(1)))
@@ -96,8 +96,8 @@ pub enum ClientCnxnSocket {
     /// `ClientCnxnSocketNIO`: nothing follows the ConnectRequest until it is answered, and closing takes 100 ms.
     #[default]
     Nio,
-    /// `ClientCnxnSocketNetty`, which TLS needs: queued requests follow the ConnectRequest at once. So a request may
-    /// take effect in a session that the client never learns of (KAFKA-14845).
+    /// `ClientCnxnSocketNetty`, which TLS needs: queued requests follow the ConnectRequest without waiting for its
+    /// response. A request may therefore take effect in a session that the client never learns of (KAFKA-14845).
     Netty,
 }
 

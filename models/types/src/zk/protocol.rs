@@ -162,7 +162,7 @@ impl Op {
 pub enum CreateMode {
     /// Stays until it is deleted.
     Persistent,
-    /// As persistent, with a number of ten digits appended: the parent's `cversion`.
+    /// Like `Persistent`, with the parent's `cversion` appended to the name as ten digits.
     PersistentSequential,
     /// Deleted when the session that created it ends.
     Ephemeral,
@@ -199,8 +199,9 @@ crate::numbered! {
             /// The parent's stat.
             stat: Stat,
         } = 5,
-        /// Results of [`Op::Multi`], one per operation. If one fails, none takes effect: those before it report
-        /// [`ZkError::RolledBack`], it reports its error, and those after it report [`ZkError::RuntimeInconsistency`].
+        /// Results of [`Op::Multi`], one per operation. If one operation fails, none takes effect. The failed operation
+        /// reports its error, earlier ones report [`ZkError::RolledBack`], and later ones report
+        /// [`ZkError::RuntimeInconsistency`].
         Multi(Vec<Result<OpResult, ZkError>>) = 6,
         /// Result of [`Op::Sync`].
         Synced = 7,
@@ -226,9 +227,9 @@ pub enum ZkError {
     SessionExpired,
     /// The session has been moved to another server.
     SessionMoved,
-    /// Within a failed multi: would have worked (code 0 of `ErrorResult`).
+    /// Within a failed multi: the operation would have succeeded (code 0 of `ErrorResult`).
     RolledBack,
-    /// Within a failed multi: not tried.
+    /// Within a failed multi: the operation was not tried.
     RuntimeInconsistency,
     /// Client side: the connection was lost, the outcome is unknown.
     ConnectionLoss,
@@ -303,7 +304,7 @@ crate::numbered! {
         } = 1,
         /// A new node.
         Create {
-            /// Its path, number included.
+            /// Its path, including any sequence number.
             path: Path,
             /// Its content.
             data: Data,

@@ -18,7 +18,8 @@ pub(super) struct Blocked {
     /// Calls that have not returned: their start, and whether they wait for memory.
     open: BTreeMap<ProcessId, (Instant, bool)>,
     totals: BTreeMap<(ProcessId, bool), BlockedProducer>,
-    /// Producers that have had metadata since their start, and those that have blocked for metadata all the same.
+    /// Producers that have had metadata since their start. `rebootstrapped` holds those that later blocked for metadata
+    /// again.
     had_metadata: BTreeSet<ProcessId>,
     rebootstrapped: BTreeSet<ProcessId>,
 }
@@ -58,7 +59,7 @@ impl Blocked {
         sum.unsent += (now - from).as_ns() / state.scenario.workload.interval(of).as_ns().max(1);
     }
 
-    /// The producers that were blocked for at least [`STALL`] in all, and why.
+    /// Returns the producers that were blocked for a total of at least [`STALL`], and the causes.
     pub(super) fn finish(mut self, now: Instant, state: &State) -> (Vec<BlockedProducer>, Vec<Cause>) {
         self.close_all(now, state);
         let all: Vec<_> = self.totals.into_values().filter(|sum| sum.total >= STALL).collect();
@@ -69,7 +70,7 @@ impl Blocked {
     }
 }
 
-/// The number of producers that share the workload, and the options of this one.
+/// Returns the number of producers that share the workload, and the configuration of the producer `process`.
 fn producer_of(process: ProcessId, state: &State) -> Option<(u32, &ProducerConfig)> {
     match &state.deployment.process(process)?.kind {
         ProcessKind::Producer { of, config, .. } => Some((*of, config)),

@@ -4,7 +4,7 @@ use faultline_types::id::ClusterId;
 use faultline_types::time::{Instant, Span};
 use serde::{Serialize, Serializer};
 
-/// An effect that a cause explains. The order is that of severity.
+/// An effect that a cause explains. Variants are ordered by severity, the most severe first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Symptom {
@@ -63,13 +63,14 @@ cause_ids! {
     MinIsr = "min-isr",
     /// The leader rejected records because the producer's clock was too far from its own.
     ClockSkew = "clock-skew",
-    /// A KRaft leader held the high watermark for a follower whose log directory had failed.
+    /// In KRaft mode, a leader held back the high watermark while it waited for a follower whose log directory had
+    /// failed.
     OfflineReplica = "offline-replica",
     /// All replicas of a partition were down or on the other side of a network partition.
     NoReplica = "no-replica",
     /// A producer could reach no broker.
     ClientIsolated = "client-isolated",
-    /// A leader that the producer could not reach kept its session, so no failover happened.
+    /// The producer could not reach the leader, but the leader kept its session, so no failover happened.
     LeaderUnreachable = "leader-unreachable",
     /// A leader could not reach the controller to shrink its ISR.
     ControllerUnreachable = "controller-unreachable",
@@ -160,7 +161,7 @@ pub struct Cause {
     pub id: CauseId,
     /// One sentence with the names and settings of this run.
     pub text: String,
-    /// The usual remedy, if there is one. It has not been simulated; `sim audit` does that.
+    /// The usual remedy, if there is one. The remedy has not been simulated; `sim audit` simulates remedies.
     pub fix: Option<String>,
     /// The effect that it explains.
     pub explains: Symptom,
@@ -168,13 +169,13 @@ pub struct Cause {
     pub cluster: ClusterId,
     /// Moment at which it first applied.
     pub at: Instant,
-    /// Longest part of one stall that it explains; zero for other effects.
+    /// Longest time within one stall for which this cause applied; zero for effects other than stalls.
     #[serde(rename = "duration_ns")]
     pub duration: Span,
 }
 
 impl Cause {
-    /// A cause without a remedy or duration, in the first cluster.
+    /// Creates a cause in the first cluster, with no remedy or duration.
     pub fn new(id: CauseId, explains: Symptom, at: Instant, text: String) -> Self {
         Self { id, text, fix: None, explains, cluster: ClusterId::default(), at, duration: Span::ZERO }
     }

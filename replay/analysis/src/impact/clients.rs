@@ -107,7 +107,8 @@ impl Clients {
         self.stopped = true;
     }
 
-    /// Downtimes, periods without a producer, and the number of records that were due in those.
+    /// Returns the clients' downtimes, the periods without a running producer, and the number of records that were due
+    /// in those periods.
     pub(super) fn finish(mut self, now: Instant) -> (Vec<Downtime>, Vec<NoProducer>, u64) {
         self.stop(now);
         self.downtime.retain(|period| period.until > period.from);

@@ -12,7 +12,7 @@ use super::diagnosis::Diagnosis;
 use super::stall::{self, Samples, absent, quorum_name};
 use super::state::State;
 
-/// Shorter gaps in the metadata log are an ordinary election.
+/// Shortest gap in the metadata log that counts as a stall. An ordinary election causes shorter gaps.
 const METADATA_STALL: Span = Span::from_secs(5);
 
 /// Follows controllers, voters and group coordinators.

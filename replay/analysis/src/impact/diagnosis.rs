@@ -9,20 +9,21 @@ use faultline_types::time::{Instant, Span};
 
 use super::state::{Absence, ActiveFault, Partition, State};
 
-/// Longest time that reconnecting may take after a fault: TCP's largest retransmission timeout of 120 s, then an
-/// election.
+/// Longest time that reconnecting may take after a fault: TCP's largest retransmission timeout of 120 s, plus time for
+/// an election.
 pub(super) const RECONNECT: Span = Span::from_secs(150);
 
 /// A condition that blocks a client, with the details that its sentence needs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Reason {
-    /// `votes` is the most that any voter can collect; `lost` voters are down or have no vote.
+    /// No voter can collect a majority. `votes` is the highest number of votes that any voter can collect. `lost`
+    /// counts the voters that are down or cannot vote.
     NoQuorum {
         voters: Vec<ProcessId>,
         votes: usize,
         lost: usize,
-        /// Whether the placement of the voters is at fault: one site, which holds half of them or more, is down or cut
-        /// off.
+        /// Whether the placement of the voters is to blame: a single site holds at least half of them, and is down or
+        /// cut off.
         is_site_failure: bool,
     },
     MinoritySide {
@@ -55,7 +56,7 @@ pub(super) enum Reason {
     NoIsrCandidate {
         leader: ProcessId,
     },
-    /// Without an absence, the leader is cut off from the quorum.
+    /// The leader has not been replaced yet. If `absence` is `None`, it is running but cut off from the quorum.
     Failover {
         leader: ProcessId,
         absence: Option<Absence>,
@@ -92,7 +93,7 @@ pub(super) enum Reason {
     HighWatermark {
         follower: ProcessId,
     },
-    /// The release holds the high watermark while the ISR is below min ISR.
+    /// This Kafka version does not advance the high watermark while the ISR is below `min.insync.replicas`.
     UncommittedBelowMinIsr {
         in_sync: usize,
     },
@@ -106,7 +107,7 @@ pub(super) enum Reason {
     },
 }
 
-/// A cluster at one moment, with the quorum worked out once for all waiting clients.
+/// A cluster's state at one moment. The state of the quorum is computed once and shared by all waiting clients.
 pub(super) struct Diagnosis<'a> {
     state: &'a State,
     session_servers: Vec<ProcessId>,
@@ -117,8 +118,8 @@ impl<'a> Diagnosis<'a> {
         Self { state, session_servers: state.session_servers() }
     }
 
-    /// Conditions that keep a producer from writing to a partition since `since`. Each of them suffices; there is at
-    /// least one.
+    /// Returns the conditions that block a producer which has waited for a partition since the time `since`. Each
+    /// condition alone would block it. The result is never empty.
     pub(super) fn write(&self, producer: ProcessId, partition: TopicPartition, since: Instant) -> Vec<Reason> {
         let state = self.state;
         let Some(partition) = state.partitions.get(&partition).filter(|partition| !partition.replicas.is_empty())
@@ -134,7 +135,8 @@ impl<'a> Diagnosis<'a> {
         let mut reasons = Vec::new();
         reasons.extend(self.leadership(producer, partition, &reachable, needs_all));
         if needs_all && let Some(reason) = self.too_few_replicas(partition, &reachable) {
-            // A failover that is merely under way would not help.
+            // With too few replicas, completing a failover, ISR shrink or election would not help, so drop those
+            // reasons.
             reasons.retain(|it| !matches!(it, Reason::Failover { .. } | Reason::IsrShrink { .. } | Reason::Election));
             reasons.push(reason);
         }
@@ -161,7 +163,7 @@ impl<'a> Diagnosis<'a> {
         Some(Reason::TooFewReplicas { reachable, replicas: replicas.len(), down })
     }
 
-    /// The obstacle to a new leader or a smaller ISR, if the write needs either.
+    /// Returns the reason why the partition has no new leader or smaller ISR yet, if the write needs either.
     fn leadership(
         &self,
         producer: ProcessId,
@@ -201,14 +203,15 @@ impl<'a> Diagnosis<'a> {
         })
     }
 
-    /// The reason for a stall although the producer reaches the leader and the leader its ISR.
+    /// Returns the reason for a stall in which the producer can reach the leader, and the leader can reach its ISR.
     fn unblocked(&self, producer: ProcessId, partition: &Partition, since: Instant, needs_all: bool) -> Reason {
         let state = self.state;
         let involved: Vec<ProcessId> = partition.replicas.iter().copied().chain([producer]).collect();
         if partition.rejects_timestamps_of.contains(&producer) {
             return Reason::ClockSkew { producer };
         }
-        // With ZooKeeper the leader epoch changes with the ISR, and the leader forgets that the follower was caught up.
+        // This applies only in KRaft mode. In ZooKeeper mode the leader epoch changes with the ISR, and the leader
+        // forgets that the follower was caught up.
         let is_awaited = |follower: &&ProcessId| {
             let has_just_failed =
                 state.failed_dirs.get(follower).is_some_and(|at| state.now - *at <= state.replica_lag());
@@ -231,7 +234,8 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
-    /// The reason for which a consumer that last fetched from `source` has not received an acknowledged record.
+    /// Returns the reason why a consumer has not received an acknowledged record. It last fetched from the broker
+    /// `source`.
     pub(super) fn read(
         &self,
         consumer: ProcessId,
@@ -268,7 +272,7 @@ impl<'a> Diagnosis<'a> {
         self.other(&involved)
     }
 
-    /// The reason for which the metadata quorum or the ensemble commits nothing.
+    /// Returns the reason why the metadata quorum or the ZooKeeper ensemble commits nothing.
     pub(super) fn metadata(&self) -> Reason {
         self.no_quorum()
             .or_else(|| self.state.disturbance(&self.state.voters).map(of_fault))
@@ -295,14 +299,14 @@ impl<'a> Diagnosis<'a> {
         self.session_servers.iter().any(|server| self.state.reaches(broker, *server))
     }
 
-    /// The reason when nothing between `involved` is blocked.
+    /// Returns the reason for a stall in which no path between the `involved` processes is blocked.
     fn other(&self, involved: &[ProcessId]) -> Reason {
         let state = self.state;
         let with_voters = [involved, &state.voters].concat();
         if let Some(fault) = state.disturbance(involved).or_else(|| state.disturbance(&with_voters)) {
             return of_fault(fault);
         }
-        // A partition that is still active can block a path that the rules above do not follow, such as that to a
+        // An active network partition can block a path that the rules above do not examine, such as the path to a
         // coordinator.
         let partition = state.faults.values().find(|fault| fault.blocks());
         match state.last_fault {

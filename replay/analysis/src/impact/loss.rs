@@ -16,10 +16,10 @@ use crate::verdict::losses::{Acknowledged, Loss, LossKind, Losses};
 /// Leader changes at which acknowledged records went missing.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LossCauses {
-    /// The last crash of each broker that destroyed data, and whether it took the whole disk.
+    /// The time of each broker's last crash that destroyed data, and whether the whole disk was lost.
     crashes: BTreeMap<ProcessId, (Instant, bool)>,
     latest: BTreeMap<TopicPartition, Election>,
-    /// Elections that lost records, each with the last moment at which it did.
+    /// Elections that lost records, each with the time of its latest loss.
     lossy: BTreeMap<TopicPartition, Vec<(Election, Instant)>>,
 }
 
@@ -52,7 +52,8 @@ impl LossCauses {
             }
             Observation::LeaderBegin { partition, .. } => {
                 let known = state.partitions.get(partition).and_then(|known| Some((known, known.leader?)));
-                // An epoch bump of the same leader loses nothing, and must not hide the election before it.
+                // Ignore an epoch bump that keeps the same leader and loses nothing, so that it does not hide the
+                // preceding election.
                 if let Some((known, previous)) = known.filter(|(_, it)| *it != seen.process || loss.is_some()) {
                     let election = Election {
                         at: seen.at,

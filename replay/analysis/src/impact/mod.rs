@@ -26,7 +26,7 @@ pub use writes::{Stalled, by_producer};
 use crate::timeline::errors::Errors;
 use crate::timeline::figures::Summary;
 
-/// Shortest wait that counts as a stall. A healthy cluster acknowledges and delivers faster.
+/// Shortest wait that counts as a stall. A healthy cluster acknowledges and delivers records in less time.
 pub const STALL: Span = Span::from_secs(1);
 
 /// Impact of one run, over all its clusters.
@@ -40,14 +40,14 @@ pub struct Impact {
     pub write_stalls: Vec<WriteStall>,
     /// Periods in which an application had no running producer, by start time.
     pub no_producer: Vec<NoProducer>,
-    /// Producers that were blocked in `send()` for at least [`STALL`] in all.
+    /// Producers that were blocked in `send()` for a total of at least [`STALL`].
     pub blocked_producers: Vec<BlockedProducer>,
     /// Producers and consumers that were down or paused, by start time.
     pub client_downtime: Vec<Downtime>,
-    /// Share of records acknowledged within 1 s, in parts per million; `None` without producers. Records that were due
-    /// while no producer was running, or while theirs was blocked in `send()`, count as unacknowledged.
+    /// Share of records acknowledged within 1 s, in parts per million; `None` without producers. A record counts as
+    /// unacknowledged if it was due while no producer was running, or while its producer was blocked in `send()`.
     pub availability_ppm: Option<u64>,
-    /// Sends that failed for certain, by error.
+    /// Sends that definitely failed, by error.
     pub rejected_sends: Errors,
     /// Sends that failed but may be in the log, by error.
     pub indeterminate_sends: Errors,
@@ -94,7 +94,8 @@ pub struct WriteStall {
     pub causes: Vec<CauseId>,
 }
 
-/// A period in which no producer of an application was running. A standby cluster shares the application of the others.
+/// A period in which no producer of an application was running. If a cluster is a standby, the producers of all
+/// clusters form one application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct NoProducer {
     /// Cluster of the producer that stopped last.
@@ -119,7 +120,7 @@ pub struct BlockedProducer {
     pub total: Span,
     /// Calls that failed after `max.block.ms`.
     pub timed_out: u64,
-    /// Records that were due meanwhile and were never handed over.
+    /// Records that were due while the producer was blocked, and were never passed to `send()`.
     pub unsent: u64,
 }
 
@@ -143,7 +144,7 @@ pub struct RecordLoss {
     pub partition: TopicPartition,
     /// Number of records.
     pub records: u64,
-    /// Causes; each was necessary.
+    /// The causes. Each of them was necessary for the loss.
     pub causes: Vec<CauseId>,
     /// The first of the records.
     pub first: crate::verdict::losses::Acknowledged,
@@ -170,9 +171,9 @@ pub struct ReadStall {
     pub consumer: ProcessId,
     /// The partition.
     pub partition: TopicPartition,
-    /// Acknowledgement of the first delayed record.
+    /// Time at which the first delayed record was acknowledged.
     pub from: Instant,
-    /// Delivery of the last delayed record, or the end of the run.
+    /// Time at which the last delayed record was delivered, or the end of the run.
     pub until: Instant,
     /// Longest time from acknowledgement to delivery within the period.
     pub delay: Span,
@@ -197,7 +198,7 @@ pub struct Skip {
     pub cause: CauseId,
 }
 
-/// A period in which the metadata quorum committed nothing while voters stood for election, or ZooKeeper had no leader.
+/// A period in which ZooKeeper had no leader, or in which the metadata quorum held elections and committed nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct MetadataStall {
     /// The cluster.
@@ -231,7 +232,7 @@ impl WriteStall {
 }
 
 impl Impact {
-    /// The longest write stall; the earliest one among equals.
+    /// The longest write stall. Ties go to the earliest.
     pub fn worst_stall(&self) -> Option<&WriteStall> {
         self.write_stalls.iter().rev().max_by_key(|stall| stall.duration())
     }

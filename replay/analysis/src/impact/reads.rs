@@ -38,20 +38,20 @@ struct Cursor {
     /// The first position. Earlier records are not meant for this reader.
     first: u64,
     position: u64,
-    /// The next offset that has never been passed. It is above `position` while records are read again.
+    /// The lowest offset that the reader has never passed. It is above `position` while the reader re-reads records.
     unread: u64,
     consumer: ProcessId,
     /// The broker that served the last poll.
     source: Option<ProcessId>,
     delivered: Vec<ValueId>,
     jumps: Vec<Jump>,
-    /// The last moment at which a leader began with a log that ended below the position.
+    /// The last time that a new leader's log ended below the reader's position.
     truncated: Option<Instant>,
     stalls: Vec<ReadStall>,
     samples: Samples,
 }
 
-/// The position moved forward without a delivery.
+/// A forward move of a reader's position that delivered no records.
 #[derive(Clone, Copy, Debug)]
 struct Jump {
     at: Instant,
@@ -125,8 +125,7 @@ impl Reads {
             let cause = if log.start > invalid { CauseId::Retention } else { CauseId::OffsetReset };
             cursor.jumps.push(Jump { at: seen.at, from, to: offset, cause });
         }
-        // Records that are read again are not late, and neither is a record that replaced a lost one at the same
-        // offset.
+        // Do not count a record as late if it is being re-read, or if it replaced a lost record at the same offset.
         let delivered = from.checked_sub(offset).and_then(|index| values.get(index as usize));
         if end > from
             && let Some((value, since)) = log.acknowledged.get(&from)
@@ -200,14 +199,14 @@ impl Cursor {
         }
     }
 
-    /// First offset, number, moment and cause of the records of `log` that were passed over, per jump.
+    /// Returns the records of `log` that the reader skipped, one entry per jump, as (first offset, count, time, cause).
     fn skipped(&mut self, log: &[(u64, ValueId)], now: Instant) -> Vec<(u64, u64, Instant, CauseId)> {
         self.delivered.sort_unstable();
         let passed = log.iter().filter(|(offset, _)| (self.first..self.position).contains(offset));
         let mut skipped: Vec<(u64, u64, Instant, CauseId)> = Vec::new();
         for (offset, _) in passed.filter(|(_, value)| self.delivered.binary_search(value).is_err()) {
             let jump = self.jumps.iter().rev().find(|jump| (jump.from..jump.to).contains(offset));
-            // Without a jump, the offset was read before a truncation put another record there.
+            // If no jump covers the offset, the reader read it before a truncation put another record there.
             let (at, cause) = jump.map_or((self.truncated.unwrap_or(now), CauseId::Truncation), |it| (it.at, it.cause));
             match skipped.last_mut() {
                 Some((_, records, last_at, last_cause)) if (*last_at, *last_cause) == (at, cause) => *records += 1,

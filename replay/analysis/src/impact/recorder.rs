@@ -27,7 +27,7 @@ use crate::timeline::figures::Figures;
 use crate::timeline::per_cluster::{PerCluster, combine};
 use crate::verdict::checker::CheckResults;
 
-/// Invariants that hold exactly if a stale controller, or a stale quorum behind it, changes nothing.
+/// Invariants that all pass if and only if stale controllers, and any stale quorum behind them, change nothing.
 const FENCING: [Invariant; 5] = [
     Invariant::OnePerEpoch,
     Invariant::ZombieNoEffect,
@@ -58,7 +58,7 @@ struct Cluster {
     losses: LossCauses,
     /// Moment, producer and error of the first failed send of each kind.
     first_failures: Vec<(Instant, ProcessId, ErrorCode)>,
-    /// The producer that stopped last, with the predicate that says how.
+    /// The producer that stopped last, with a phrase that describes how it stopped.
     stopped_producer: Option<(ProcessId, String)>,
 }
 
@@ -134,7 +134,7 @@ impl Recorder {
         impact.read_stalls.sort_by_key(|stall| stall.from);
         impact.metadata_stalls.sort_by_key(|stall| stall.from);
         impact.skips.sort_by_key(|skip| skip.at);
-        // Two controllers within one instant are a handover.
+        // A split brain of zero duration is only a handover between two controllers.
         impact.causes.retain(|cause| cause.explains != Symptom::SplitBrain || split_brain > Span::ZERO);
         impact.causes.sort_by_key(|cause| (cause.explains, std::cmp::Reverse(cause.duration)));
         impact
@@ -223,7 +223,8 @@ impl Cluster {
         for stall in &mut stalls {
             let main = self.samples.get(&key(stall)).map(Samples::main).unwrap_or_default();
             stall.causes = main.into_iter().map(|(reason, ..)| reason.id()).collect();
-            // A partition that only waited for the producer to return from `send()` has no samples.
+            // A stall has no samples if it was due only to the producer being blocked in `send()`. Use the reason for
+            // that block.
             if stall.causes.is_empty() {
                 let own = blocked.iter().filter(|it| it.producer == stall.producer);
                 stall.causes =
@@ -249,7 +250,7 @@ impl Cluster {
         impact.causes.extend(all.map(|cause| Cause { cluster: self.id, ..cause }));
     }
 
-    /// Causes that lie in the producers: their downtime, timeouts and retries.
+    /// Returns the causes that originate in the producers: their downtime, timeouts and retries.
     fn client_causes(&self, impact: &Impact, duplicates: u64, now: Instant) -> Vec<Cause> {
         let mut causes = Vec::new();
         let idle = impact.no_producer.iter().filter(|period| period.cluster == self.id);

@@ -13,7 +13,7 @@ use crate::timeline::{about, many};
 
 /// Interval between diagnoses. Every stall is sampled at least once.
 pub(super) const SAMPLE: Span = Span::from_ms(500);
-/// A reason is a main cause of a stall if it held for at least one in this many samples.
+/// A reason is a main cause of a stall if it held in at least 1 / `MAIN_SHARE` of the samples.
 const MAIN_SHARE: u64 = 5;
 
 /// Reasons seen during one stall, each with its first moment and its number of samples.
@@ -33,8 +33,8 @@ impl Samples {
 
     /// The main reasons with their first moment and duration, one of each kind, the longest first.
     pub(super) fn main(&self) -> Vec<(&Reason, Instant, Span)> {
-        // Reasons of one kind differ in details, such as the number of replicas that are down. The commonest stands for
-        // all.
+        // Reasons of one kind differ in details, such as the number of replicas that are down. Report the most frequent
+        // one for each kind.
         let mut kinds: BTreeMap<CauseId, (u64, &Reason, Instant, u64)> = BTreeMap::new();
         for (reason, (at, samples)) in &self.reasons {
             let (most, commonest, first, all) = kinds.entry(reason.id()).or_insert((0, reason, *at, 0));
@@ -296,7 +296,8 @@ fn were(count: usize) -> &'static str {
     if count == 1 { "was" } else { "were" }
 }
 
-/// The predicate for a process that does not serve; `otherwise` if it is running.
+/// Returns a phrase that describes why a process is not serving. Returns the text `otherwise` if the process is
+/// running.
 pub(super) fn absent(absence: Option<&Absence>, otherwise: &str) -> String {
     match absence {
         Some(Absence::Killed) => "was killed".to_owned(),

@@ -28,12 +28,12 @@ pub(super) struct State {
     /// Running brokers with a failed log directory, and when it failed.
     pub(super) failed_dirs: BTreeMap<ProcessId, Instant>,
     pub(super) faults: ActiveFaults<ActiveFault>,
-    /// The last begin or end of a fault.
+    /// The last time that a fault began or ended.
     pub(super) last_fault: Option<Instant>,
     /// Directed pairs of hosts between which no packet passes.
     blocked: BTreeSet<(HostId, HostId)>,
     pub(super) voters: Vec<ProcessId>,
-    /// Voters whose vote went with their disk (KIP-853).
+    /// Voters that can no longer vote because they lost their disk (KIP-853).
     pub(super) without_vote: BTreeSet<ProcessId>,
     zookeeper_leader: Option<ProcessId>,
     /// The controller with the highest epoch, while it is active.
@@ -95,7 +95,7 @@ impl LongestStreak {
 }
 
 impl ActiveFault {
-    /// Whether it stops all traffic on its links for as long as it lasts.
+    /// Whether the fault stops all traffic on its links for its whole duration.
     pub(super) fn blocks(&self) -> bool {
         (self.scope.silent && &*self.kind != "flap") || matches!(&*self.kind, "refuse" | "route-lost")
     }
@@ -209,7 +209,7 @@ impl State {
     fn on_voters(&mut self, ids: &[BrokerId]) {
         let voters = self.deployment.controllers().filter(|(id, _)| ids.contains(id));
         self.voters = voters.map(|(_, process)| process).collect();
-        // A voter that is removed comes back with the vote of its new disk.
+        // Forget removed voters: if one is added again, it votes with its new disk.
         self.without_vote.retain(|voter| self.voters.contains(voter));
     }
 
@@ -262,7 +262,7 @@ impl State {
         self.scenario.topology.site_name_of(self.host(process))
     }
 
-    /// Whether both are running and packets pass both ways, as TCP needs.
+    /// Whether both processes are running and packets pass in both directions, as TCP needs.
     pub(super) fn reaches(&self, a: ProcessId, b: ProcessId) -> bool {
         let (from, to) = (self.host(a), self.host(b));
         let is_blocked = self.blocked.contains(&(from, to)) || self.blocked.contains(&(to, from));
@@ -297,7 +297,8 @@ impl State {
         self.voters.iter().copied().filter(follows).collect()
     }
 
-    /// An active fault that disturbs one of `processes`, or the traffic among them, without blocking it.
+    /// Returns an active fault that degrades one of `processes`, or the traffic among them, without blocking that
+    /// traffic.
     pub(super) fn disturbance(&self, processes: &[ProcessId]) -> Option<&ActiveFault> {
         let hosts: Vec<HostId> = processes.iter().map(|process| self.host(*process)).collect();
         let touches = |scope: &FaultScope| {

@@ -22,11 +22,11 @@ pub(crate) struct Writes {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Wait {
-    /// Records whose outcome is open.
+    /// Number of records whose send has not completed.
     pending: u64,
     /// Start of the wait. A failed send does not end it: the producer still cannot write.
     since: Option<Instant>,
-    /// Whether it waits only because the producer is blocked in `send()`.
+    /// Whether the wait is due only to the producer being blocked in `send()`.
     held_up: bool,
 }
 
@@ -39,7 +39,7 @@ impl Wait {
 }
 
 impl Writes {
-    /// Counts no time before `start`.
+    /// Creates a tracker that ignores the time before `start`.
     pub(crate) fn new(start: Instant) -> Self {
         Self { start, ..Self::default() }
     }
@@ -107,7 +107,7 @@ impl Writes {
         }
     }
 
-    /// Open waits that are due to the partition itself: producer, partition and start.
+    /// Returns the ongoing waits as (producer, partition, start). Omits waits that are due only to a blocked `send()`.
     pub(crate) fn open(&self) -> impl Iterator<Item = (ProcessId, TopicPartition, Instant)> {
         let own = self.waits.iter().filter(|(_, wait)| !wait.held_up);
         own.filter_map(|((producer, partition), wait)| Some((*producer, *partition, wait.since?)))
@@ -118,7 +118,7 @@ impl Writes {
         self.waits.keys().map(|(_, partition)| partition).collect::<BTreeSet<_>>().len()
     }
 
-    /// All stalls of a run that ends `now`, by start time and without causes.
+    /// Returns all stalls of a run that ends at `now`, sorted by start time. Their causes are not filled in.
     pub(crate) fn finish(mut self, now: Instant) -> Vec<WriteStall> {
         self.interrupt(now, |_| true);
         self.stalls.sort_by_key(|stall| (stall.from, stall.producer, stall.partition));
@@ -136,10 +136,10 @@ fn stall(
     Some(WriteStall { producer, partition, from, until, resumed, causes: Vec::new() })
 }
 
-/// The worst stall of one producer, with the partitions that suffered about as much.
+/// The worst stall of one producer, with the number of partitions that stalled for a similar time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stalled {
-    /// Start of the first of those stalls.
+    /// Start of the earliest stall among those partitions.
     pub from: Instant,
     /// Partitions that stalled for at least half of `longest`.
     pub partitions: usize,
@@ -147,7 +147,7 @@ pub struct Stalled {
     pub longest: Span,
 }
 
-/// Summarises stalls per producer, for the verdict and the timeline alike.
+/// Summarises stalls per producer. Both the verdict and the timeline use this summary.
 pub fn by_producer(stalls: &[WriteStall]) -> BTreeMap<ProcessId, Stalled> {
     let mut own: BTreeMap<ProcessId, Vec<&WriteStall>> = BTreeMap::new();
     stalls.iter().for_each(|stall| own.entry(stall.producer).or_default().push(stall));
@@ -177,7 +177,7 @@ mod tests {
     const FAIL: Observation =
         Observation::SendUnknown { partition: PARTITION, value: VALUE, error: ErrorCode::RequestTimedOut };
 
-    /// Producer, start, end and resumption of each stall in a run of 100 s whose warm-up lasts 5 s.
+    /// Returns (producer, start, end, resumed) for each stall in a run of 100 s whose warm-up lasts 5 s.
     fn stalls(history: &[(u64, u16, Observation)]) -> Vec<(u16, u64, u64, bool)> {
         let at = |second| Instant::ZERO + Span::from_secs(second);
         let mut writes = Writes::new(at(5));

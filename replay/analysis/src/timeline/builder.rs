@@ -1,7 +1,7 @@
 //! The timeline of one cluster: observations condensed into [`Event`]s.
 //!
-//! Similar observations that are close in time become one event with a count. A lost broker moves a hundred partitions,
-//! and that is one line for an operator.
+//! Similar observations that are close in time become one event with a count. For example, a broker failure may move a
+//! hundred partitions, but an operator wants to read only one line.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,7 +25,7 @@ use super::{outages, wording};
 use crate::impact::writes::Writes;
 use crate::verdict::losses::{Loss, LossKind, Losses};
 
-/// Similar events that are closer than this are merged.
+/// Similar events are merged if they are less than this far apart.
 const WINDOW: Span = Span::from_ms(1_500);
 /// Shortest stall that gets a line in the timeline.
 pub const OUTAGE: Span = Span::from_secs(3);
@@ -46,7 +46,7 @@ pub struct Line {
 }
 
 impl Line {
-    /// The line of an event at one moment.
+    /// Creates the line for an event that has no duration.
     pub fn new(at: Instant, event: Event, names: &Names) -> Self {
         let (topic, text) = wording::describe(&event, names);
         Self { at, until: at, topic, text, event }
@@ -104,7 +104,8 @@ enum Kind {
 }
 
 impl Kind {
-    /// A process may be killed or restarted again a second later, and that is another event.
+    /// Returns the window within which events of this kind are merged. It is zero for crashes and restarts, because
+    /// another one a second later is a separate event.
     fn window(self) -> Span {
         use ProcessChange::{DiskLost, Killed, KilledWithLoss, PowerLoss, PowerLossWithLoss, Restarted};
         match self {
@@ -123,7 +124,7 @@ impl Timeline {
         Self::starting_at(names, Instant::ZERO)
     }
 
-    /// An empty timeline whose write stalls count from `start`, the end of the warm-up, as those of the verdict do.
+    /// Creates an empty timeline. As in the verdict, write stalls are measured from `start`, the end of the warm-up.
     pub fn starting_at(names: Names, start: Instant) -> Self {
         Self {
             consumers: GroupTimeline::new(names.clone()),
@@ -177,11 +178,13 @@ impl Timeline {
                 }
             }
             Observation::ActiveController { active } => self.on_active(at, process, *active),
-            // The number of servers that a monitor reaches is part of the line, but no reason for one.
+            // Add a line only if the sum changed. The line shows how many servers the scraper reaches, but a change in
+            // that number alone adds no line.
             Observation::ControllersSeen { site, sum, .. } if self.seen.insert(site.clone(), *sum) != Some(*sum) => {
                 self.show(seen);
             }
-            // Only a quorum that has lost data has a leader with a shorter log.
+            // A new leader's log is shorter than the committed log only if the quorum has lost data. Rewind in that
+            // case.
             Observation::QuorumRole { role: QuorumRole::Leader, end, .. } => {
                 self.metadata_end = self.metadata_end.min(*end);
             }
@@ -191,7 +194,7 @@ impl Timeline {
         }
     }
 
-    /// The lines of a run that ends `now`, in the order of time.
+    /// Returns the lines of a run that ends at `now`, in time order.
     pub fn finish(mut self, now: Instant) -> Vec<Line> {
         let partitions = self.writes.partitions();
         self.entries.extend(outages::entries(self.writes.finish(now), partitions));
@@ -352,7 +355,7 @@ impl Timeline {
     }
 
     fn on_isr(&mut self, seen: &Observed, partition: TopicPartition, leader_epoch: i32, isr: &Arc<[BrokerId]>) {
-        // A stale leader's view of the ISR is its own.
+        // Ignore the ISR that a stale leader reports.
         if self.isr.get(&partition).is_some_and(|(newest, _)| leader_epoch < *newest) {
             return;
         }
@@ -404,7 +407,7 @@ impl Timeline {
         event
     }
 
-    /// Like [`Self::merge`], and returns the number of partitions that the event covers with this one.
+    /// Like [`Self::merge`], and also returns the number of partitions that the event covers, including `partition`.
     fn cover(&mut self, at: Instant, kind: Kind, partition: TopicPartition, new: Event) -> (&mut Event, usize) {
         self.merge(at, kind, new);
         let (index, partitions) = self.open.entry(kind).or_default();

@@ -8,8 +8,8 @@ use serde::{Serialize, Serializer};
 
 use super::grouped;
 
-/// Number of failures per error. It prints as `REQUEST_TIMED_OUT` for one kind, else as `15 REQUEST_TIMED_OUT, 3
-/// UNKNOWN_MEMBER_ID`.
+/// Number of failures per error. A single kind of error prints as `REQUEST_TIMED_OUT`; several print as `15
+/// REQUEST_TIMED_OUT, 3 UNKNOWN_MEMBER_ID`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Errors(BTreeMap<ErrorCode, u64>);
 

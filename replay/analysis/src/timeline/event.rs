@@ -21,45 +21,48 @@ pub enum Event {
     FaultsEnded { faults: Vec<FaultId> },
     /// The same `change` happened to several `processes`.
     Processes { change: ProcessChange, processes: Vec<ProcessId> },
-    /// The controller `fenced` or unfenced `brokers`.
+    /// The controller fenced `brokers`, or unfenced them if `fenced` is false.
     Fencing { fenced: bool, brokers: Vec<BrokerId> },
-    /// ZooKeeper's `leader` expired so many `sessions`; `owners` are those that are known.
+    /// ZooKeeper's leader expired sessions. `sessions` is their number, and `owners` lists the known owners.
     SessionsExpiring { leader: ProcessId, sessions: usize, owners: Vec<ProcessId> },
     /// ZooKeeper's `leader` stepped down or died.
     ZooKeeperLeaderLost { leader: ProcessId },
-    /// A ZooKeeper `client` wrote again `after` a gap.
+    /// A ZooKeeper client wrote successfully again. `after` is the length of the gap.
     ZooKeeperWritesResumed { client: ProcessId, after: Span },
     /// The set of `active` controllers changed; `elected` is the winner and epoch of an election at the same instant.
     Controllers { active: Vec<ProcessId>, elected: Option<(ProcessId, i32)> },
     /// The `voters` of the metadata quorum changed.
     Voters { voters: Vec<BrokerId> },
-    /// `brokers` rejected so many `requests` of a stale `controller` with this `epoch`.
+    /// Brokers rejected requests from a stale controller. `requests` is their number, and `epoch` is that controller's
+    /// epoch.
     StaleRequests { brokers: Vec<ProcessId>, requests: u64, controller: BrokerId, epoch: i32 },
-    /// No metadata was committed for `duration`, with so many `failed_elections`.
+    /// No metadata was committed for a while. `failed_elections` is the number of elections that failed meanwhile.
     MetadataStalled { duration: Span, failed_elections: u64 },
-    /// `brokers` changed so many `partitions`; `first` and `change` describe the first one.
+    /// Brokers changed partitions. `partitions` is their number; `first` and `change` describe the first one.
     Partitions { change: PartitionChange, first: TopicPartition, partitions: usize, brokers: Vec<ProcessId> },
-    /// Acknowledged `records` of so many `partitions`, starting with `first`, are missing at the leader.
+    /// Acknowledged records are missing at the leader. `records` and `partitions` are counts; `first` is the first
+    /// partition affected.
     RecordsMissing { how: Missing, records: u64, first: TopicPartition, partitions: usize },
-    /// Sends of a `producer` failed with these `errors`; `indeterminate` ones may be in the log.
+    /// A producer's sends failed. If `indeterminate` is true, the records may be in the log.
     SendsFailed { producer: ProcessId, indeterminate: bool, errors: Errors },
-    /// Each of these `producers` could not write to so many `partitions` out `of` all, for up to `longest`.
+    /// Producers could not write. `partitions` is the number of stalled partitions per producer, `of` the total number
+    /// of partitions, and `longest` the longest stall.
     WritesStalled { producers: Vec<ProcessId>, partitions: usize, of: usize, longest: Span },
-    /// The stalls ended, and writes `resumed` everywhere or did not.
+    /// The stalls ended. `resumed` is true if writes resumed everywhere.
     StallsEnded { resumed: bool },
     /// No producer was running for `duration`.
     NoProducer { duration: Span },
     /// A `change` of a consumer `group`.
     Group { group: Group, change: GroupChange },
-    /// A `reader` skipped `records` of so many `partitions` for this `cause`.
+    /// A consumer or group skipped records. `records` and `partitions` are counts.
     RecordsSkipped { reader: String, records: u64, partitions: usize, cause: CauseId },
-    /// A `mirror` lagged by up to `records` and `age`.
+    /// A mirror lagged. `records` and `age` are its maximum lag in records and in time.
     MirrorLagging { mirror: String, records: u64, age: Span },
-    /// A `mirror` caught up `after` lagging.
+    /// A mirror caught up. `after` is the time for which it had lagged.
     MirrorCaughtUp { mirror: String, after: Span },
     /// A cause with this `id` and `text` began to apply.
     Cause { id: CauseId, text: Arc<str> },
-    /// The previous so many `lines` repeated so many `times`.
+    /// The preceding lines repeated. `lines` is the length of the cycle, and `times` the number of repeats.
     Repeated { lines: usize, times: usize },
 }
 
@@ -98,15 +101,15 @@ pub enum ProcessChange {
 #[serde(tag = "kind", rename_all = "snake_case")]
 #[expect(missing_docs, reason = "each variant's comment names its fields")]
 pub enum PartitionChange {
-    /// Leadership moved `from` one broker `to` another.
+    /// Leadership moved to another broker.
     LeaderMoved { from: ProcessId, to: ProcessId },
     /// The ISR shrank to `isr`.
     IsrShrunk { isr: Arc<[BrokerId]> },
     /// The ISR expanded to `isr`.
     IsrExpanded { isr: Arc<[BrokerId]> },
-    /// A follower truncated its log `from` one offset `to` another.
+    /// A follower truncated its log. `from` and `to` are the end offsets before and after.
     Truncated { from: u64, to: u64 },
-    /// A log that had ended at `from` ended at `to` after a restart.
+    /// A replica lost unflushed records in a crash. `from` and `to` are the end offsets before and after.
     UnflushedLost { from: u64, to: u64 },
 }
 
@@ -118,7 +121,7 @@ pub enum Missing {
     NewLeader(ProcessId),
     /// This stale leader acknowledged them after it had been replaced.
     StaleLeader(ProcessId),
-    /// The acknowledgement arrived after its sender had been replaced.
+    /// The acknowledgement arrived after the leader that sent it had been replaced.
     Late,
 }
 
@@ -131,12 +134,13 @@ pub enum GroupChange {
     CoordinatorLost { coordinator: ProcessId },
     /// Offset commits failed with these `errors`.
     CommitsFailed { errors: Errors },
-    /// A commit succeeded `after` failures.
+    /// A commit succeeded again. `after` is the time for which commits had failed.
     CommitsResumed { after: Span },
-    /// Its lag grew to so many `records`.
+    /// The group lagged. `records` is its maximum lag.
     Lagging { records: u64 },
-    /// Its lag ended `after` this time; it `skipped` records, or read them all.
+    /// The group's lag ended. `after` is its duration. `skipped` is true if the group skipped records instead of
+    /// reading them all.
     LagEnded { after: Span, skipped: bool },
-    /// It was still lagging at the end of the run, `after` this time.
+    /// The group was still lagging at the end of the run. `after` is the time for which it had lagged.
     StillLagging { after: Span },
 }

@@ -6,8 +6,8 @@ use faultline_types::id::FaultId;
 
 /// A value for each active fault.
 ///
-/// A fault without duration, such as a failover by an operator, is observed to end before it begins, and is never
-/// active.
+/// For an instantaneous fault, such as a failover by an operator, `FaultEnd` is observed before `FaultBegin`. Such a
+/// fault is never active.
 #[derive(Clone, Debug)]
 pub(crate) struct ActiveFaults<T> {
     active: BTreeMap<FaultId, T>,

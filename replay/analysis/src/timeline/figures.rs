@@ -36,7 +36,7 @@ pub struct Figures {
     isr: BTreeMap<TopicPartition, usize>,
     last_controller: Option<ProcessId>,
     polled: u64,
-    /// Offset after the last record of the warm-up. Reads below it are not counted, just as those writes are not.
+    /// Offset after the last record of the warm-up. Neither writes nor reads below it are counted.
     warm_up_end: BTreeMap<TopicPartition, u64>,
     rejected: Errors,
     indeterminate: Errors,
@@ -52,7 +52,7 @@ pub struct Counts {
     pub sent: u64,
     /// Records acknowledged.
     pub acknowledged: u64,
-    /// Of those, within one second.
+    /// Records acknowledged within one second.
     pub acknowledged_promptly: u64,
     /// Sends that definitely failed.
     pub refused: u64,
@@ -60,7 +60,7 @@ pub struct Counts {
     pub unknown: u64,
     /// Controller elections won.
     pub controller_elections: u64,
-    /// Of those, elections that changed the controller.
+    /// Controller elections that changed the controller.
     pub controller_changes: u64,
     /// ZooKeeper leaders established.
     pub zookeeper_elections: u64,
@@ -162,9 +162,9 @@ pub struct Summary {
 pub struct Balance {
     /// Total number of partitions that ever had a leader, including internal ones.
     pub partitions: u64,
-    /// At the end of the warm-up.
+    /// Most partitions led by one broker at the end of the warm-up.
     pub most_led_before: u64,
-    /// At the end of the run.
+    /// Most partitions led by one broker at the end of the run.
     pub most_led_after: u64,
 }
 
@@ -339,7 +339,7 @@ fn max_partitions_led(leaders: &BTreeMap<TopicPartition, ProcessId>) -> u64 {
     led.into_values().max().unwrap_or(0)
 }
 
-/// Returns the longest wait up to `now` and its key, the lowest among equals.
+/// Returns the longest wait up to `now` and its key. Ties go to the lowest key.
 fn worst<T: Copy + Ord>(waits: &BTreeMap<T, Waiting>, now: Instant) -> (Span, Option<T>) {
     let waits = waits.iter().map(|(of, waiting)| (waiting.longest(now), *of));
     let worst = waits.max_by_key(|(longest, of)| (*longest, std::cmp::Reverse(*of)));

@@ -133,7 +133,8 @@ impl GroupTimeline {
         }
     }
 
-    /// Records that a broker stopped coordinating all groups, or those of the offsets partition `of`.
+    /// Records that a broker stopped coordinating groups. If the parameter `of` is set, only the groups in that offsets
+    /// partition are affected.
     fn lose_coordinator(&mut self, at: Instant, who: ProcessId, of: Option<TopicPartition>) {
         let lost = |(coordinator, partition): (ProcessId, TopicPartition)| {
             coordinator == who && of.is_none_or(|of| of == partition)

@@ -10,10 +10,10 @@ use super::event::Event;
 use super::names::Names;
 use crate::verdict::mirrors::MirrorVerdict;
 
-/// Lag worth reporting. A healthy mirror fetches, flushes and commits every few seconds.
+/// Smallest lag that is worth reporting. A healthy mirror fetches, flushes and commits every few seconds.
 pub const LATE: Span = Span::from_secs(10);
 
-/// Returns a line for each period of lag, dated from its first delayed record, and one for its end.
+/// Returns two lines for each period of lag: one at the time of its first delayed record, and one at its end.
 pub fn lags(MirrorVerdict { name, figures, .. }: &MirrorVerdict) -> Vec<Line> {
     let line = |at, event| Line::new(at, event, &Names::default());
     let mut lines = Vec::new();

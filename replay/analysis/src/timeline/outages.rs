@@ -11,11 +11,11 @@ use super::builder::{Entry, OUTAGE};
 use super::event::Event;
 use crate::impact::{Impact, Stalled, Symptom, WriteStall, by_producer};
 
-/// Resets that are closer than this are one event: a consumer resets its partitions broker by broker.
+/// Offset resets less than this far apart form one event, because a consumer resets its partitions broker by broker.
 const RESETS: Span = Span::from_secs(3);
 
-/// Events for each outage, which is a run of overlapping stalls. `stalls` are sorted by start; `of` partitions are
-/// written to.
+/// Returns the events for each outage, which is a series of overlapping stalls. `stalls` must be sorted by start time.
+/// `of` is the number of partitions that producers write to.
 pub(super) fn entries(mut stalls: Vec<WriteStall>, of: usize) -> Vec<Entry> {
     stalls.retain(|stall| stall.duration() >= OUTAGE);
     let mut entries = Vec::new();
@@ -36,7 +36,7 @@ pub(super) fn entries(mut stalls: Vec<WriteStall>, of: usize) -> Vec<Entry> {
     entries
 }
 
-/// One event for each set of producers that suffered alike.
+/// Returns one event for each set of producers that stalled on equally many partitions for about the same time.
 fn stalled(outage: &[WriteStall], of: usize) -> Vec<Entry> {
     let mut alike: BTreeMap<(usize, String), (Instant, Vec<ProcessId>, Span)> = BTreeMap::new();
     for (producer, Stalled { from, partitions, longest }) in by_producer(outage) {
@@ -50,7 +50,7 @@ fn stalled(outage: &[WriteStall], of: usize) -> Vec<Entry> {
     alike.into_iter().map(entry).collect()
 }
 
-/// Events that only the finished [`Impact`] knows, each with its cluster.
+/// Returns the events that can be derived only from the finished [`Impact`], each with its cluster.
 pub(super) fn of_impact(impact: &Impact, deployment: &Deployment) -> Vec<(ClusterId, Instant, Event)> {
     let mut events = Vec::new();
     for period in &impact.no_producer {
@@ -74,7 +74,7 @@ pub(super) fn of_impact(impact: &Impact, deployment: &Deployment) -> Vec<(Cluste
         events.push((first.cluster, first.at, event));
     }
     let mut shown = BTreeSet::new();
-    // Duplicates are counted in the final logs, so their cause has no moment.
+    // Duplicates are counted in the final logs, so their cause has no time to place it on the timeline.
     let has_moment = |explains| explains != Symptom::Duplicates;
     for cause in impact
         .causes
@@ -96,8 +96,8 @@ mod tests {
     use super::super::names::Names;
     use super::*;
 
-    /// The lines of a run of a minute with three partitions. Each stall has a producer, a partition, a start and
-    /// perhaps an end, in ms.
+    /// Returns the lines of a one-minute run with three partitions. Each stall is (producer, partition, start, optional
+    /// end), with times in ms.
     fn text(stalls: &[(u16, u16, u64, Option<u64>)]) -> Vec<(u64, String)> {
         let at = |ms| Instant::ZERO + Span::from_ms(ms);
         let stall = |&(producer, partition, from, until): &(u16, u16, u64, Option<u64>)| WriteStall {

@@ -39,8 +39,8 @@ impl<T> PerCluster<T> {
             return self.clusters.iter_mut().for_each(|one| take(one, seen));
         }
         let (cluster, is_mirror) = self.of.get(usize::from(seen.process.0)).copied().unwrap_or_default();
-        // A worker has clients in two clusters. Their observations concern only the mirror, except for the offsets that
-        // it commits for groups at the target.
+        // A MirrorMaker worker has clients in two clusters. Observations of those clients concern only the mirror,
+        // except for the offsets that the worker commits for groups at the target.
         let is_of_two = matches!(seen.what.family(), Family::Client | Family::Group);
         if is_mirror && is_of_two && !matches!(seen.what, Observation::Commit { .. }) {
             return;
@@ -50,7 +50,7 @@ impl<T> PerCluster<T> {
         }
     }
 
-    /// Returns a cluster's value, or the first if there is no such cluster.
+    /// Returns a cluster's value, or the first cluster's value if there is no such cluster.
     pub fn of(&self, cluster: ClusterId) -> &T {
         self.clusters.get(usize::from(cluster.0)).unwrap_or(&self.clusters[0])
     }
@@ -71,7 +71,8 @@ impl<T> PerCluster<T> {
     }
 }
 
-/// Returns whether an observation is global. Those are observed at process 0, whichever cluster it is in.
+/// Returns whether an observation is global. Global observations are attributed to process 0, whichever cluster that
+/// process is in.
 fn is_global(what: &Observation) -> bool {
     is_fault(what) || matches!(what, Observation::LastRead)
 }
@@ -169,8 +170,8 @@ impl PerCluster<Figures> {
         self.show(seen, Figures::observe);
     }
 
-    /// Returns the combined metrics and, with several clusters, those of each. `judgements` has one result per named
-    /// cluster; otherwise it is empty and `judgement` is used.
+    /// Returns the combined metrics and, with several clusters, each cluster's metrics. `judgements` has one result per
+    /// named cluster. Without named clusters it is empty, and `judgement` is used instead.
     pub fn of_run(
         &self,
         ended: Instant,

@@ -25,12 +25,14 @@ pub struct Affected {
 enum Which {
     Lost(ValueId),
     SkippedAt(u64),
-    /// The oldest record that this producer had pending at, or first sent after, this moment.
+    /// The oldest record that this producer had pending at this time or, if there was none, the next record that it
+    /// sent.
     Stalled(ProcessId, Instant),
 }
 
 impl Affected {
-    /// A lost record, or else a skipped one, or else the first of the longest stall; `None` if there is none of these.
+    /// Returns a lost record, or else a skipped record, or else the first record of the longest stall; `None` if there
+    /// is none of these.
     pub fn worst(impact: &Impact, deployment: &Deployment) -> Option<Self> {
         let first_cause: Option<CauseId> = impact.causes.first().map(|cause| cause.id);
         let loss = impact
@@ -59,7 +61,7 @@ impl Affected {
     }
 }
 
-/// Collects the observations of an affected record's partition, during a repetition of the run.
+/// Collects the observations of an affected record's partition while the run is repeated.
 #[derive(Clone, Debug)]
 pub struct Tracer<'a> {
     record: Affected,
@@ -171,7 +173,7 @@ struct Path {
 }
 
 impl Path {
-    /// The predicate for an observation that concerns the record.
+    /// Returns the phrase that describes an observation, if the observation concerns the record.
     fn step(&mut self, seen: &Observed) -> Option<String> {
         let process = seen.process;
         let held_at = self.holders.get(&process).copied();

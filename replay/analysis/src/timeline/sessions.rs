@@ -21,9 +21,9 @@ pub struct SessionFigures {
 pub struct SessionSummary {
     /// Completed writes.
     pub writes: u64,
-    /// Of those, acknowledged.
+    /// Completed writes that were acknowledged.
     pub acknowledged: u64,
-    /// Of those, indeterminate.
+    /// Completed writes with an indeterminate outcome.
     pub unknown: u64,
     /// The longest time in which an application had no write acknowledged, ns.
     pub longest_gap: Span,

@@ -10,7 +10,7 @@ use super::names::Names;
 use super::{about, many, mirrors};
 use crate::impact::CauseId;
 
-/// The topic for the margin, and the text.
+/// Returns an event's label for the margin, and its text.
 pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
     let name = |process: &ProcessId| names.process(*process);
     match event {
@@ -142,7 +142,7 @@ fn process_change(change: ProcessChange, who: &str, count: usize) -> (&'static s
 
 const UNFLUSHED: &str = "; unflushed data is lost";
 
-/// Topic, verb in singular and plural, and the details of the first partition.
+/// Returns the label for the margin, the verb in singular and plural, and the details of the first partition.
 fn partition_change(change: &PartitionChange, names: &Names) -> (&'static str, [&'static str; 2], String) {
     let members = |isr: &[_]| format!("to [{}]", list(isr).replace(' ', ""));
     match change {

@@ -50,12 +50,13 @@ pub struct CheckResults {
     pub expectations: Vec<Met>,
     /// ZooKeeper sessions of brokers and applications that expired, from the end of the warm-up on.
     pub sessions_expired: u64,
-    /// Time with none, one, and several active controllers, from the end of the warm-up.
+    /// Time spent with no, one, and several active controllers, from the end of the warm-up.
     pub controllers: [Span; 3],
     /// The sum of ActiveControllerCount at the end.
     pub controllers_at_end: usize,
     /// Time from the end of the last fault until all liveness invariants held and kept holding. `None` if they never
-    /// did; zero without faults. A permanent fault counts from its start, and only surviving processes have to recover.
+    /// did; zero without faults. After a permanent fault, the time is measured from the fault's start, and only
+    /// surviving processes have to recover.
     pub recovery: Option<Span>,
     /// Details of the recovery.
     pub recovered: Recovery,
@@ -83,8 +84,8 @@ impl CheckResults {
         self.broken().next().is_none() && !self.expectations.iter().any(Met::fails)
     }
 
-    /// Returns the id, time and description of the first violation, or else of the first failed expectation, dated
-    /// `ended`.
+    /// Returns the id, time and description of the first violation, or else of the first failed expectation. A failed
+    /// expectation gets the time `ended`.
     pub fn first_broken(&self, ended: Instant) -> Option<(String, Instant, String)> {
         if let Some((name, violation)) = self.broken().min_by_key(|(_, violation)| violation.at) {
             return Some((name.to_owned(), violation.at, violation.what.clone()));
@@ -151,7 +152,7 @@ impl RunChecker {
         self.recovery.fault_is_permanent(now, self.checker.detection_deadline());
     }
 
-    /// Returns the value of each gauge as if the lost processes had never been expected; empty if none is lost.
+    /// Returns the corrections that make each gauge ignore the lost processes; empty if no process is lost.
     fn gauges_of_survivors(&self, store: &StoreSummary) -> Vec<(Gauge, SurvivorAdjustment)> {
         let processes = (0..).map(ProcessId).zip(&self.checker.facts().processes);
         let lost: Vec<Kind> = processes.filter(|(id, _)| self.is_lost(*id)).map(|(_, process)| process.kind).collect();
@@ -241,7 +242,7 @@ impl RunChecker {
         }
         let by_invariants = self.checker.deadline().unwrap_or(Instant::MAX);
         let deadline = self.limit.map_or(by_invariants, |limit| (quiet + limit).min(by_invariants));
-        // If they started to hold just before the deadline, allow the full hold time.
+        // If the invariants started to hold just before the deadline, allow the full hold time.
         self.held_since.is_none() && now > deadline
     }
 
@@ -327,15 +328,15 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
         wanted: process.cluster == deployment.cluster && !matches!(process.kind, ProcessKind::Mirror { .. }),
     });
     let replication_factor = u32::from(workload.replication_factor);
-    // Partitions that a mirror also writes to contain records that no local producer sent.
+    // Do not check partitions that a mirror also writes to: they contain records that no local producer sent.
     let into = scenario.mirrors.iter().filter(|mirror| mirror.to == deployment.cluster && mirror.keeps_names());
     let shared: Vec<TopicPartition> = into.flat_map(|mirror| scenario.mirrored(mirror).1).collect();
     let partitions = workload.all_partitions().filter(|partition| !shared.contains(partition));
     let partitions = partitions.map(|partition| PartitionInfo { partition, replication_factor });
     let offsets_partitions = brokers.first().map_or(1, |b| b.config.offsets_topic_num_partitions);
     let offsets_factor = brokers.first().map_or(1, |b| b.config.offsets_topic_replication_factor);
-    // The offsets topic exists only if there is a group. Mirror workers form one in their target cluster, and the
-    // workers that write heartbeats form another in the source.
+    // The offsets topic exists only if there is a group. Mirror workers form a group in their target cluster, and the
+    // workers that write heartbeats form another in the source cluster.
     let beats = |mirror: &Mirror| mirror.from == deployment.cluster && mirror.config.connect.emit_heartbeats_enabled;
     let has_workers = scenario.mirrors.iter().any(|mirror| mirror.to == deployment.cluster || beats(mirror));
     let has_groups = has_workers || !workload.groups().is_empty();

@@ -18,7 +18,7 @@ type Value = Option<u64>;
 pub(super) struct Checks {
     all: Vec<Watched>,
     start: Instant,
-    /// Kept only where levels are checked.
+    /// Recent sends. Present only if some check measures a level.
     send_window: Option<SendWindow>,
     /// The next whole second at which levels are sampled.
     next: Instant,
@@ -35,7 +35,7 @@ struct Watched {
     seen: Option<(u64, u64)>,
     /// Start of the current continuous period outside the bound.
     missed: Option<Instant>,
-    /// Start of the first such period that lasted too long.
+    /// Start of the first period outside the bound that lasted too long.
     broken: Option<Instant>,
 }
 

@@ -5,8 +5,8 @@ use faultline_invariants::{Coverage, InvariantReport, Outcome, ServiceLevels, Vi
 use super::checker::CheckResults;
 use super::mirrors::MirrorVerdict;
 
-/// Combines clusters' results. An invariant is violated if it is in any cluster, whose name then prefixes the message.
-/// Metrics take the worst value or the sum.
+/// Combines clusters' results. An invariant is violated if it is violated in any cluster; that cluster's name then
+/// prefixes the message. Metrics take the worst value or the sum.
 ///
 /// # Panics
 /// If `clusters` is empty.
@@ -52,7 +52,7 @@ fn join(mut all: CheckResults, other: CheckResults) -> CheckResults {
     let ([none, one, several], [other_none, other_one, other_several]) = (all.controllers, other.controllers);
     all.controllers = [none.max(other_none), one.min(other_one), several.max(other_several)];
     all.controllers_at_end += other.controllers_at_end;
-    // The slowest, or one that never recovered.
+    // Keep the recovery of the slowest cluster, or of a cluster that never recovered.
     if all.recovery.is_some() && other.recovery.is_none_or(|took| Some(took) > all.recovery) {
         (all.recovery, all.recovered) = (other.recovery, other.recovered);
     }

@@ -51,9 +51,9 @@ pub struct Meter {
     serving: Vec<(ProcessId, ZkRole)>,
     /// Names of sites, by id.
     sites: Vec<Arc<str>>,
-    /// The sum of ActiveControllerCount that each site's monitor shows.
+    /// The sum of ActiveControllerCount that each site's metrics scraper shows.
     seen: BTreeMap<Arc<str>, u64>,
-    /// Kept only where metrics are bounded.
+    /// Latest value of each broker metric. Present only if an expectation refers to a metric.
     metrics: Option<BTreeMap<(Metric, ProcessId), u64>>,
     /// For each `throughout` gauge, its smallest and largest value and when each was first seen.
     extremes: Vec<[(u64, Instant); 2]>,
@@ -64,7 +64,7 @@ pub struct Meter {
     store_at_start: StoreSummary,
     early: Early,
     waiting: Waiting,
-    /// Kept only where losses are bounded.
+    /// Tracker of lost records. Present only if an expectation limits losses.
     losses: Option<Losses>,
     checks: Checks,
     survivors: Vec<(Gauge, SurvivorAdjustment)>,
@@ -126,7 +126,7 @@ impl Meter {
         self.survivors = survivors;
     }
 
-    /// Handles an observation. Call after the invariant checker has.
+    /// Handles an observation. Call after the invariant checker has handled it.
     pub fn observe(&mut self, seen: &Observed, controllers: usize, store: &StoreSummary) {
         if let Some(losses) = &mut self.losses {
             losses.observe(seen);
@@ -300,8 +300,9 @@ impl Meter {
         }
     }
 
-    /// Returns whether a gauge has been observed. A monitor that has not scraped yet would show 0. Brokers report a
-    /// metric when it changes, so having no reports at all means that metrics were not collected.
+    /// Returns whether a gauge has been observed; an unobserved gauge would wrongly read 0. A scraper's gauge is
+    /// unknown until its first scrape. Brokers report a metric when it changes, so having no reports at all means that
+    /// metrics were not collected.
     fn is_known(&self, gauge: Gauge) -> bool {
         match gauge {
             Gauge::ControllersSeenFrom(site) => self.seen.contains_key(&self.sites[usize::from(site.0)]),
@@ -416,7 +417,8 @@ fn met(section: &str, word: &str, bound: Bound, unit: Unit, value: u64, when: &s
     }
 }
 
-/// Returns whether this is a per-record observation. They are two thirds of all observations, and no total counts them.
+/// Returns whether this is a per-record observation. These make up two thirds of all observations, and do not
+/// contribute to any total.
 fn is_per_record(what: &Observation) -> bool {
     matches!(
         what,

@@ -3,9 +3,9 @@
 //!
 //! It also reports when records go missing: a new leader lacks them, or a deposed leader keeps acknowledging writes.
 //!
-//! The invariants check whether a guarantee was violated; this measures what was lost. A record is kept if its
+//! The invariants check whether a guarantee was violated; this module measures what was lost. A record is kept if its
 //! partition's last leader has it, or had it until retention deleted it. If that leader has failed permanently, the
-//! longest surviving replica is used instead.
+//! surviving replica with the longest log is used instead.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,9 +26,9 @@ pub struct Losses {
     partitions: BTreeMap<TopicPartition, Partition>,
     /// Start of each active fault.
     faults: ActiveFaults<Instant>,
-    /// Moment at which each process that is down went down.
+    /// The processes that are down, each with the time at which it went down.
     down: BTreeMap<ProcessId, Instant>,
-    /// Processes that a fault still held down at the final read.
+    /// Processes that were still down because of a fault at the final read.
     gone: BTreeSet<ProcessId>,
 }
 
@@ -54,7 +54,7 @@ struct Partition {
     /// The brokers that act as leader, including deposed ones.
     acting: Vec<ProcessId>,
     acknowledged: SharedLog<Acknowledged>,
-    /// The record that consumers last read at each offset. Kept only where logs are not observed.
+    /// The record that consumers last read at each offset. Tracked only if replica logs are not observed.
     read: BTreeMap<u64, ValueId>,
     /// Number of acknowledged records already reported as missing.
     reported: u64,
@@ -103,7 +103,8 @@ impl Losses {
                 log.extend(values.iter().copied());
             }
             Observation::Truncate { partition, to, reason: TruncateReason::Full, .. } => {
-                // The replica restarts at the leader's log start offset. Records deleted before it still count as kept.
+                // The replica restarts at the leader's log start offset. Records below that offset were deleted by
+                // retention and still count as kept.
                 let leader = self.partitions.get(partition).and_then(|partition| partition.leader);
                 let log = leader.and_then(|(_, leader)| self.logs.get(&(*partition, leader)));
                 let mut below = log.cloned().unwrap_or_default();
@@ -153,7 +154,7 @@ impl Losses {
         logs.map(|((_, process), log)| (*process, log))
     }
 
-    /// Whether the partition's logs are observed. Those of real hosts are not.
+    /// Whether the partition's replica logs are observed. On real hosts they are not.
     fn has_log(&self, partition: TopicPartition) -> bool {
         self.replicas(partition).next().is_some()
     }
@@ -214,7 +215,7 @@ impl Losses {
     pub fn missing(&self) -> impl Iterator<Item = (TopicPartition, Acknowledged)> {
         self.partitions.iter().flat_map(|(partition, known)| {
             let (kept, has_log) = (self.sorted_values(*partition), self.has_log(*partition));
-            // Without logs, only a record that another one has displaced is known to be missing.
+            // If logs are not observed, a record is known to be missing only if another record was seen at its offset.
             let is_known = move |record: &Acknowledged| has_log || record.offset.is_some();
             let missing =
                 known.acknowledged.iter().filter(move |it| is_known(it) && kept.binary_search(&it.value).is_err());

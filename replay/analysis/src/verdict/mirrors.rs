@@ -44,7 +44,7 @@ pub struct MirrorRunChecker {
 pub struct MirrorVerdict {
     /// Its name, such as `west-east`.
     pub name: String,
-    /// Reports of the invariants that were checked, or that state why they were not.
+    /// Reports of the invariants that were checked, and of those that have a reason for not being checked.
     pub reports: Vec<InvariantReport>,
     /// The mirror's metrics.
     pub figures: MirrorFigures,

@@ -9,7 +9,7 @@ use faultline_scenario::schedule::Schedule;
 use faultline_types::id::{FaultId, HostId, ProcessId};
 use faultline_types::observation::{FaultScope, Observation};
 
-/// The permanent faults of a schedule, and the processes on which their effect matters.
+/// The permanent faults of a schedule, and the processes to consider when assessing their effect.
 #[derive(Clone, Debug)]
 pub(super) struct PermanentFaults {
     faults: BTreeMap<FaultId, Fault>,
@@ -17,7 +17,7 @@ pub(super) struct PermanentFaults {
 }
 
 impl PermanentFaults {
-    /// Creates an empty set that concerns the processes selected by `concerns`.
+    /// Creates an empty set. Only processes that the predicate `concerns` accepts are considered.
     pub(super) fn new(deployment: &Deployment, concerns: impl Fn(&Process) -> bool) -> Self {
         let processes = deployment.processes.iter().filter(|process| concerns(process));
         Self { faults: BTreeMap::new(), processes: processes.map(|process| (process.id, process.host)).collect() }

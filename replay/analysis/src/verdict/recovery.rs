@@ -21,7 +21,7 @@ pub struct Watch {
     healed: Option<Instant>,
     held_since: Option<Instant>,
     is_over: bool,
-    /// Time before which a permanent fault may still be undetected, so that recovery is not final.
+    /// Time until which a permanent fault may still be undetected. Recovery is not final before then.
     not_before: Instant,
     /// Liveness invariants that were unmet after the last fault, with the time at which each recovered.
     back: BTreeMap<Invariant, Option<Instant>>,
@@ -36,12 +36,13 @@ pub struct Recovery {
     /// Time from then until every liveness invariant held. `None` if they did not hold for long enough; zero without
     /// faults.
     pub took: Option<Span>,
-    /// Recovery time of each invariant that was unmet at or after that time, slowest first.
+    /// Recovery time of each invariant that was unmet at or after the last fault event, slowest first.
     pub back: Vec<(Invariant, Span)>,
 }
 
 impl Watch {
-    /// Creates a tracker. A cluster has recovered once all invariants have held for `hold`, over more than one check.
+    /// Creates a tracker. A cluster has recovered once all invariants have held for the duration `hold` and in at least
+    /// two checks.
     pub fn new(hold: Span) -> Self {
         Self {
             hold: hold.max(MIN_HOLD),

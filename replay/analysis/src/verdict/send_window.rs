@@ -64,7 +64,8 @@ impl SendWindow {
         self.seconds.get_mut(usize::try_from(number.checked_sub(self.first)?).ok()?)
     }
 
-    /// Returns a level over the window of length `over` before `now`, a whole second. `None` if nothing was sent in it.
+    /// Returns a level for the window that ends at `now`, which must be a whole second. `over` is the window's length.
+    /// `None` if nothing was sent in the window.
     pub(super) fn level(&self, level: Level, over: Span, now: Instant) -> Option<u64> {
         // Whether a record was acknowledged within a second is known only a second later.
         let end = if level == Level::Availability { now - SECOND.min(now - Instant::ZERO) } else { now };
@@ -86,7 +87,7 @@ impl SendWindow {
         for (number, second) in seconds {
             all.extend(&second.took);
             let waiting = second.sent.saturating_sub(second.took.len() as u64);
-            // Unacknowledged records count with a lower bound on their age.
+            // For an unacknowledged record, use a lower bound on its age as the latency.
             let age = now.since(Instant::ZERO + SECOND * (number + 1));
             all.extend((0..waiting).map(|_| age));
         }
@@ -112,7 +113,8 @@ mod tests {
         Instant::ZERO + Span::from_ms(ms)
     }
 
-    /// Ten records per second for 20 s, acknowledged after 10 ms, except that those of seconds 10 to 12 never are.
+    /// Ten records per second for 20 s. Each is acknowledged after 10 ms, except that the records of seconds 10 to 12
+    /// are never acknowledged.
     fn send_window(longest: u64) -> SendWindow {
         let mut send_window = SendWindow::new(Span::from_secs(longest));
         for number in 0..200 {

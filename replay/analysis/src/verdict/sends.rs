@@ -11,7 +11,8 @@ use faultline_types::time::{Instant, Span};
 pub struct Early(BTreeSet<ValueId>);
 
 impl Early {
-    /// Handles an observation; `started` is true after the warm-up. Returns whether it is the outcome of such a record.
+    /// Handles an observation; `started` is true after the warm-up. Returns whether the observation is the outcome of a
+    /// record sent during the warm-up.
     pub fn observe(&mut self, what: &Observation, started: bool) -> bool {
         match what {
             Observation::Send { value, .. } if !started => {

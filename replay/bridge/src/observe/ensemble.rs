@@ -1,9 +1,9 @@
-//! Roles and epochs of ZooKeeper servers, inferred from their answers to `srvr`.
+//! Roles and epochs of ZooKeeper servers, inferred from their responses to `srvr`.
 //!
-//! The answer has a role and a zxid, but no epoch. A leader's zxid is in its own epoch from the start (`Leader.lead`).
-//! A follower reports its last transaction, which stays in the previous epoch until the next write, so its epoch is
-//! taken from the leader. A server that does not answer keeps its last role for as long as a fault can explain the
-//! silence.
+//! A response has a role and a zxid, but no epoch. A leader's zxid is in the leader's own epoch from the start
+//! (`Leader.lead`). A follower reports its last transaction, which stays in the previous epoch until the next write, so
+//! a follower's epoch is taken from the leader. A server that does not respond keeps its last role for as long as a
+//! fault can explain the silence.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,8 +38,8 @@ struct Server {
 type Changes = Vec<(ProcessId, Observation)>;
 
 impl Ensemble {
-    /// Takes any entry of a history, and returns the role changes that follow from it and from the time that has
-    /// passed.
+    /// Handles a history entry of any kind. Returns the role changes that follow from the entry and from the time that
+    /// has passed.
     pub(super) fn take(&mut self, at: Instant, process: ProcessId, saw: &Saw) -> Changes {
         let mut changes = Changes::new();
         if self.faults.is_empty() && at - self.last_fault_end >= MAX_SILENCE {
@@ -74,7 +74,7 @@ impl Ensemble {
             ZkRole::Following => self.servers.values().filter_map(Server::leader_epoch).fold(zxid.epoch(), u32::max),
             _ => zxid.epoch(),
         };
-        // A silent leader of an older epoch has lost its quorum to this one.
+        // An unresponsive leader of an older epoch must have lost its quorum to the new leader.
         for (id, other) in self.servers.iter_mut().filter(|(id, _)| role == ZkRole::Leading && **id != process) {
             if other.silent_since.is_some() && other.leader_epoch().is_some_and(|older| older < epoch) {
                 other.stop_serving(*id, changes);

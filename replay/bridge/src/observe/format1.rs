@@ -1,4 +1,4 @@
-//! Corrections that make a history of format 1 mean the same as one of the current format.
+//! Upgrades a history of format 1, so that it has the same meaning as one in the current format.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use faultline_types::observation::ZkRole;
 use super::history::{History, Saw};
 use super::tasks;
 
-/// Upgrades a history whose entries are in the order of time.
+/// Upgrades a history. Its entries must be in time order.
 pub(super) fn upgrade(history: &mut History) {
     let schedule = Schedule::draw(&history.scenario, history.header.seed);
     end_periodic_faults(history, &schedule);
@@ -23,8 +23,8 @@ fn scheduled<'a>(schedule: &'a Schedule, fault: u32, kind: &str) -> Option<&'a T
     schedule.faults.iter().find(|timed| timed.id.0 == fault && timed.fault.kind() == kind)
 }
 
-/// Format 1 records the end of a fault that is between two cycles when its time is up at the end of the whole fault
-/// phase.
+/// Moves the end of each periodic fault back to its scheduled end. If such a fault was between two cycles when it was
+/// due to end, format 1 recorded its end only at the end of the whole fault phase.
 fn end_periodic_faults(history: &mut History, schedule: &Schedule) {
     let mut due = BTreeMap::new();
     for entry in &mut history.entries {
@@ -43,8 +43,9 @@ fn end_periodic_faults(history: &mut History, schedule: &Schedule) {
     history.entries.sort_by_key(|entry| entry.at_us);
 }
 
-/// Format 1 has `looking` also for a server that did not answer. That is the likely meaning while the server is paused,
-/// or while a fault is on the path between it and its observer.
+/// Replaces the role `looking` with `unreachable` where the server probably did not respond. Format 1 used `looking`
+/// for both. A missing response is the likely meaning while the server is paused, or while a fault affects the path
+/// between the server and its observer.
 fn mark_unreachable(history: &mut History, schedule: &Schedule) {
     let History { scenario, deployment, entries, .. } = history;
     let mut cut: BTreeMap<u32, Vec<(HostId, HostId)>> = BTreeMap::new();

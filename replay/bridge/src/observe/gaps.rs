@@ -9,8 +9,8 @@ use super::history::{History, Phase, Saw};
 use super::tasks;
 
 impl History {
-    /// Returns where the history stops, if that is before the end of its run. Such a history can show a violation, but
-    /// not the absence of one: recovery and the final read are missing.
+    /// Describes where the history stops, if it stops before the end of its run. Such a history can show a violation
+    /// but cannot rule one out, because recovery and the final read are missing.
     pub fn cut_short(&self) -> Option<String> {
         let mut phases = self.entries.iter().filter_map(|entry| match entry.saw {
             Saw::Phase(phase) => Some((phase, entry.at_us)),
@@ -39,7 +39,7 @@ impl History {
                 periods.entry(server).or_default().push(until - since.max(start));
             }
         };
-        // A server that a fault has stopped is known not to answer.
+        // Do not warn about a server that a fault has stopped: it is not expected to respond.
         let mut stopped = BTreeSet::new();
         for entry in &self.entries {
             let (server, at) = (entry.of.as_str(), self.header.clock.instant(entry.at_us));

@@ -211,7 +211,8 @@ pub enum Saw {
     Role {
         /// The role.
         role: ZkRole,
-        /// The zxid in its response. A follower's may be from an earlier epoch than the one that it serves in.
+        /// The zxid in the server's response. A follower's zxid may be from an earlier epoch than the one that it
+        /// serves in.
         zxid: Zxid,
     },
     /// A broker's `ActiveControllerCount` gauge.
@@ -235,7 +236,7 @@ pub enum Saw {
         /// The ISR.
         isr: Vec<i32>,
     },
-    /// A ZooKeeper server does not answer its observer. Its next [`Saw::Role`] ends that.
+    /// A ZooKeeper server does not respond to its observer. It counts as unreachable until its next [`Saw::Role`].
     Unreachable,
 }
 
@@ -343,7 +344,8 @@ impl History {
             let has_ended = || entries.iter().any(|entry| entry.saw == Saw::Phase(Phase::End));
             let entry: Entry = match parse(line) {
                 Ok(entry) => entry,
-                // A writer that was killed leaves half a line. The missing `end` marks the history as incomplete.
+                // A writer that was killed leaves half a line. Drop that line; the missing `end` marks the history as
+                // incomplete.
                 Err(error) if error.is_truncated && lines.peek().is_none() && !has_ended() => break,
                 Err(error) => return Err(wrong(number, &error.field, error.what)),
             };

@@ -55,8 +55,8 @@ impl Record {
         })
     }
 
-    /// Assumes that a broker knows its registration as soon as it is in ZooKeeper, because broker logs are not read. A
-    /// broker that does not know it goes undetected.
+    /// Infers that a broker knows its registration as soon as the registration is in ZooKeeper, because broker logs are
+    /// not read. A broker that is unaware of its registration therefore goes undetected.
     #[must_use]
     pub fn with_registrations_from_store(mut self, deployment: &Deployment) -> Self {
         let path = |(id, process)| (format!("{BROKER_IDS}/{id}"), deployment.name(process).to_owned());
@@ -124,7 +124,7 @@ impl Record {
         self.zookeeper_serves
     }
 
-    /// Returns the rest of the scenario's `phases.warm_up`, which counts from the beginning of the history.
+    /// Returns the remaining time of the scenario's `phases.warm_up`, which starts at the beginning of the history.
     pub(super) fn warm_up_left(&self) -> Duration {
         Duration::from_micros(self.warm_up_end_us.saturating_sub(now_us()))
     }

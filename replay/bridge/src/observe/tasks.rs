@@ -25,8 +25,9 @@ pub fn hosts(deployment: &Deployment) -> Vec<HostId> {
     hosts
 }
 
-/// Returns the host whose observer probes the servers on `host`: the first one in the same site, so that no partition
-/// between sites blinds it. In a site without clients it is the one that creates the topics.
+/// Returns the host whose observer probes the servers on `host`. This is the first client host in the same site, so
+/// that a network partition between sites cannot cut the observer off. If the site has no clients, it is the host that
+/// creates the topics.
 pub(super) fn observer_of(host: HostId, scenario: &Scenario, deployment: &Deployment) -> HostId {
     let site = |host: HostId| scenario.topology.hosts[usize::from(host.0)].site;
     hosts(deployment).into_iter().find(|client| site(*client) == site(host)).unwrap_or(scenario.workload.admin)

@@ -122,8 +122,8 @@ fn role(ms: u64, server: &str, role: &str, epoch: u64) -> Value {
     entry(ms, server, &json!({"role": {"role": role, "zxid": epoch << 32}}))
 }
 
-/// Returns whether L-ZK-QUORUM is violated and the number of elections, for an ensemble that zk4 leads and a fault from
-/// 10 s to 40 s.
+/// Returns whether L-ZK-QUORUM is violated, and the number of elections. Initially zk4 leads the ensemble, and a fault
+/// lasts from 10 s to 40 s.
 fn ensemble(during: &[Value]) -> (bool, usize) {
     let mut header = header();
     header["sees"] = json!(["roles"]);
@@ -176,7 +176,7 @@ fn a_healthy_cluster_still_waits_for_the_end_of_the_warm_up() {
     }
     let began = Moment::now();
     let mut header: Header = serde_json::from_value(header()).expect("it is a header");
-    // Without observers no invariant waits for anything.
+    // Without observers, no liveness condition is ever pending.
     (header.clock.began_us, header.sees) = (now_us(), Vec::new());
     let mut scenario = faultline_scenario::Scenario::library("stretch-cluster").expect("it is built in");
     scenario.phases.warm_up = faultline_types::time::Span::from_secs(7);
@@ -204,7 +204,7 @@ fn an_election_is_inferred_from_the_znodes_that_one_transaction_wrote() {
     ]);
     let elected: Vec<_> =
         seen.iter().filter(|seen| matches!(seen.what, Observation::ControllerBegin { epoch: 2 })).collect();
-    // Once when both znodes are known, and again after the gauge's late 0.
+    // The election is observed twice: when both znodes are known, and again after the gauge's late reading of 0.
     assert_eq!(elected.iter().map(|seen| seen.at.as_ms()).collect::<Vec<_>>(), [4, 7]);
     assert!(
         elected.iter().all(|seen| seen.process == ProcessId(6)),

@@ -1,8 +1,9 @@
 //! Converts history entries to the models' observations.
 //!
-//! Most entries map directly. Two things are inferred from ZooKeeper: controller elections, which write `/controller`
-//! and `/controller_epoch` in one transaction, and the version of the partition state that a broker serves, which its
-//! responses omit.
+//! Most entries map directly. Two things are inferred from ZooKeeper:
+//!
+//! - Controller elections, which write `/controller` and `/controller_epoch` in one transaction.
+//! - The version of the partition state that a broker serves, which the broker's responses omit.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,7 +19,7 @@ use faultline_types::zk::protocol::{Data, Path, Txn, TxnBody};
 use super::ensemble::Ensemble;
 use super::history::{Clock, Entry, Phase, Saw};
 
-/// Consumers do not learn which replica served them.
+/// Placeholder for the broker that served a poll, since real consumers do not learn which replica served them.
 const UNKNOWN_BROKER: BrokerId = BrokerId(-1);
 
 /// Leader, leader epoch and ISR of a partition.
@@ -209,7 +210,7 @@ impl Translator {
     fn served(&self, partition: TopicPartition, reported: &State) -> Observation {
         let (leader, leader_epoch, isr) = reported.clone();
         let stored = self.stored.get(&partition).filter(|(state, _)| same(state, reported));
-        // The ISR's order is irrelevant, but brokers keep the stored order.
+        // The order of an ISR is irrelevant here. Use the stored order, as brokers do.
         let isr = stored.map_or(isr, |((_, _, isr), _)| isr.clone());
         let partition_epoch = stored.map_or(-1, |(_, version)| *version);
         let state = ServedState { partition, leader, leader_epoch, isr, partition_epoch };
@@ -227,7 +228,7 @@ impl Translator {
                 scope: Box::default(),
             },
             Saw::FaultEnds { fault } => Observation::FaultEnd { fault: FaultId(*fault) },
-            // A process exit loses no data, since the kernel has its writes.
+            // A process exit loses no data, since its writes are already in the kernel's page cache.
             Saw::Killed => Observation::Down { lossy: false, cause: DownCause::Killed },
             Saw::Exited { why } => Observation::Down { lossy: false, cause: DownCause::Exited(why.as_str().into()) },
             Saw::Paused => Observation::Pause,

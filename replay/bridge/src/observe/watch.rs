@@ -26,7 +26,7 @@ const PROGRESS: Duration = Duration::from_secs(20);
 const FINAL_READ_TIMEOUT: Duration = Duration::from_secs(120);
 /// Time allowed for an observer to start.
 const START: Duration = Duration::from_secs(60);
-/// Number of clock probes per observer. The one with the shortest round trip is used.
+/// Number of clock probes per observer. The probe with the shortest round trip is used.
 const CLOCK_PROBES: usize = 5;
 /// Number of an observer's earlier stderr lines kept for error messages.
 const MAX_STDERR_LINES: usize = 5;

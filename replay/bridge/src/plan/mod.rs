@@ -1,4 +1,5 @@
-//! Steps for each host, compiled from a schedule and an inventory. Exports share the compiler, so it is in `scenarios`.
+//! Steps for each host, compiled from a schedule and an inventory. `sim export` uses the same compiler, so its code is
+//! under `scenarios/`.
 
 mod pods;
 

@@ -1,4 +1,4 @@
-//! The faults that are active on real hosts, followed by their steps.
+//! The faults that are active on real hosts, tracked through their steps.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use faultline_types::id::FaultId;
 use faultline_types::time::Span;
 
 /// A fault is active from its first step until its scheduled end has passed and all its steps are rolled back. Neither
-/// is enough alone: a flap may be between two cuts at its end, and a host may roll a step back late.
+/// condition is enough alone: a flapping link is healthy between two cuts, and a host may roll a step back late.
 #[derive(Debug, Default)]
 pub(super) struct ActiveFaults {
     faults: BTreeMap<FaultId, Progress>,
@@ -14,14 +14,14 @@ pub(super) struct ActiveFaults {
 
 #[derive(Debug)]
 struct Progress {
-    /// Scheduled end, since the beginning of the fault phase.
+    /// Scheduled end, measured from the beginning of the fault phase.
     end: Span,
     open_steps: usize,
     has_ended: bool,
 }
 
 impl ActiveFaults {
-    /// Notes a step of a fault that is scheduled until `end`. Returns whether the fault begins with it.
+    /// Records a step of a fault that is scheduled until `end`. Returns whether this step begins the fault.
     pub(super) fn step_begins(&mut self, fault: FaultId, end: Span) -> bool {
         let is_first = !self.faults.contains_key(&fault);
         self.faults.entry(fault).or_insert(Progress { end, open_steps: 0, has_ended: false }).open_steps += 1;

@@ -1,7 +1,7 @@
 //! Executes a plan on real hosts.
 //!
-//! Each host runs its script and accepts commands; this process keeps the time. A host rolls everything back when its
-//! input ends, its connection closes, or it receives no keep-alive for [`LEASE`].
+//! Each host runs its script and accepts commands; this process decides when each step is due. A host rolls everything
+//! back when its input ends, its connection closes, or it receives no keep-alive for [`LEASE`].
 
 mod active;
 mod observed;
@@ -42,11 +42,11 @@ pub enum Event {
     Ready {
         /// Its name.
         host: String,
-        /// Offset of its clock from the local one and the uncertainty, in milliseconds. `None` if its `date` has only
-        /// whole seconds.
+        /// Offset of its clock from the local clock, and the uncertainty of that offset, in milliseconds. `None` if the
+        /// host's `date` command prints only whole seconds.
         clock_ahead_ms: Option<(i64, u64)>,
     },
-    /// The clock starts.
+    /// The schedule starts.
     Started {
         /// Milliseconds since the epoch.
         at: u64,
@@ -127,7 +127,7 @@ pub trait Desk {
 pub fn run(plan: &Plan, frontend: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
     let scripts = plan.hosts.iter().map(|host| (&host.host, script::script(&plan.scenario, host))).collect();
     let mut hosts = Hosts::open(scripts).map_err(|error| vec![Trouble::Failed(error.to_string())])?;
-    // Return without a rollback: any changes found belong to another run.
+    // If the check fails, return without a rollback: any changes that it found belong to another run.
     hosts.check(frontend).map_err(|failure| vec![failure])?;
     let mut failures: Vec<Trouble> = Vec::new();
     failures.extend(hosts.execute(plan, frontend).err());

@@ -95,7 +95,7 @@ struct ObservedRun<'a> {
     frontend: &'a mut dyn Desk,
     deployment: &'a Deployment,
     watch: Watch,
-    /// The faults that have a step, by their position in the history.
+    /// The faults that have at least one step. A fault's index here is its number in the history.
     faults: Vec<FaultId>,
     active: ActiveFaults,
     /// When the fault phase began.
@@ -272,7 +272,8 @@ impl Lead for ObservedRun<'_> {
 }
 
 impl Desk for ObservedRun<'_> {
-    /// Prefers a holder that the user named or that can be queried over the observed one.
+    /// Asks the frontend first, which knows holders that the user named or that can be queried. Falls back to the
+    /// observed holder of the role.
     fn who_is(&mut self, role: &str) -> Option<String> {
         let seen = || {
             let process = self.watch.record.roles().resolve(plan::role(role)?, self.deployment)?;
@@ -290,7 +291,7 @@ impl Desk for ObservedRun<'_> {
         self.frontend.tell(event);
     }
 
-    /// Also processes the observers' output, since it is called repeatedly while steps execute.
+    /// Also processes the observers' output, since this method is called repeatedly while steps execute.
     fn is_over(&mut self) -> bool {
         let listen_result = self.watch.listen(Instant::now()).and_then(|_| self.note_ended_faults());
         self.failed = self.failed.take().or(listen_result.err());

@@ -1,4 +1,4 @@
-//! The steps of a host as a shell script. Exports share these scripts, so they are in `scenarios`.
+//! The steps of a host as a shell script. `sim export` uses the same scripts, so their code is under `scenarios/`.
 
 pub use faultline_hosts::script::*;
 

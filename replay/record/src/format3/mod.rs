@@ -12,7 +12,7 @@ use serde::Deserialize;
 use serde::de::{DeserializeSeed, Deserializer, EnumAccess, Error, MapAccess, SeqAccess, VariantAccess, Visitor};
 
 const TYPES: &str = include_str!("types.json");
-/// No record is larger; a damaged length must not make the reader allocate without bound.
+/// Maximum size of a record in bytes, so that a damaged length cannot make the reader allocate without bound.
 const LIMIT: usize = 256 << 20;
 
 /// Decodes `body` to a value with names. Also returns the number of bytes read.

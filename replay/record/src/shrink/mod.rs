@@ -7,10 +7,11 @@
 //!
 //! A candidate is accepted if it fails with the case's seeds. A failure that depends on one race would meet that test
 //! but disappear after any code change. The smallest case is therefore perturbed at the end. If it no longer fails,
-//! shrinking restarts from the smallest earlier case that does, and accepts only robust candidates ([`robust`]).
+//! shrinking restarts from the smallest earlier case that still fails when perturbed, and accepts only candidates that
+//! also do ([`robust`]).
 //!
-//! The result depends only on the case, the target and the run budget, not on threads or timing, unless the time budget
-//! expires, which [`Shrunk::cut`] reports.
+//! The result depends only on the case, the target and the run budget, not on threads or timing. The exception is a
+//! time budget that expires, which [`Shrunk::cut`] reports.
 
 mod ddmin;
 mod passes;
@@ -36,8 +37,8 @@ use crate::record::{Record, RecordedViolation};
 use crate::subject::Subject;
 use trial::{BudgetExhausted, Trials};
 
-/// Time by which a candidate may fail later than the current smallest case before its run is abandoned. The last pass
-/// has no limit.
+/// A candidate's run is abandoned if it has not failed this long after the time at which the current smallest case
+/// fails. The last pass has no such limit.
 const MAX_EXTRA_DELAY: Span = Span::from_secs(30);
 /// Number of other seeds with which the smallest case is finally tried.
 const OTHER_SEEDS: u64 = 10;
@@ -145,11 +146,11 @@ pub struct Minimal {
     pub hosts: usize,
     /// Clients.
     pub clients: usize,
-    /// Whether a removal was also rejected if it still failed, but not under every perturbation.
+    /// Whether removals also had to fail under every perturbation to be accepted.
     pub robustly: bool,
 }
 
-/// The case does not violate the target, or the budget ran out before it did.
+/// The case does not violate the target, or the budget ran out before its run reached the violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NotFailing;
 
@@ -253,8 +254,8 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         Ok(Some(found.index))
     }
 
-    /// Repeatedly tries the candidates that `propose` derives from the current smallest case. After a success it
-    /// continues at the same index of the new candidates. Returns whether it made progress.
+    /// Repeatedly tries the candidates that `propose` derives from the current smallest case. After accepting a
+    /// candidate, it continues at the same index in the new list of candidates. Returns whether it made progress.
     fn pass(
         &mut self,
         name: &str,

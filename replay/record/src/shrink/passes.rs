@@ -73,7 +73,7 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         })
     }
 
-    /// Returns the current case with each single fault, host and client removed, and how many of each there are.
+    /// Returns the numbers of faults, hosts and clients, and one candidate for the removal of each of them.
     pub(super) fn single_removals(&self) -> (Minimal, Vec<Scenario>) {
         let scenario = self.current();
         let without_fault = |index| {

@@ -51,8 +51,8 @@ fn with_readers(scenario: &Scenario, host: HostId) -> Vec<Scenario> {
 }
 
 impl<S: Subject + Sync> Shrinker<'_, S> {
-    /// If the smallest case is not robust, restarts from the smallest earlier case that is. If there is none, keeps the
-    /// smallest.
+    /// If the smallest case is not robust, restarts from the smallest earlier case that is robust. If there is none,
+    /// keeps the smallest case.
     pub(super) fn make_robust(&mut self) -> Result<(), BudgetExhausted> {
         self.trials.require_failure_under(disturbed);
         self.trials.limit = Instant::MAX;

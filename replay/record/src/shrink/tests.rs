@@ -93,7 +93,7 @@ fn ddmin_finds_the_few_that_matter() {
 
 #[test]
 fn ddmin_is_1_minimal_where_less_is_not_always_better() {
-    // Accepted: an odd number of the first ten, or everything.
+    // The predicate accepts all 20 items, or any list with an odd number of items below 10.
     let accepts = |items: &[u32]| items.iter().filter(|item| **item < 10).count() % 2 == 1 || items.len() == 20;
     let mut items: Vec<u32> = (0..20).collect();
     let result: Result<(), Infallible> =
@@ -158,7 +158,7 @@ fn a_scenario_is_run_once_and_a_budget_of_runs_is_kept() {
 
 #[test]
 fn a_fragile_case_is_given_up_for_a_robust_one() {
-    // One fault suffices if there is no extra ZooKeeper session; two always do.
+    // One fault suffices if there is no extra ZooKeeper session. Two faults always suffice.
     let breaks =
         |scenario: &Scenario| kills(scenario) >= 2 || kills(scenario) == 1 && scenario.workload.sessions.is_empty();
     let shrunk = shrink_with(&Fake::new(breaks), 2, None);

@@ -9,11 +9,11 @@ use super::trial::BudgetExhausted;
 use crate::record::RecordedViolation;
 use crate::subject::Subject;
 
-/// The shortest fault that is tried, and the finest round time.
+/// The shortest fault duration that is tried, and the finest granularity of start times.
 const MIN_DURATION: Span = Span::from_ms(10);
 /// Leading digits of the durations that are tried: round, but close enough together to be useful.
 const DIGITS: [u64; 8] = [10, 15, 20, 30, 40, 50, 60, 80];
-/// Round times.
+/// Granularities to which times are rounded, coarsest first.
 const GRIDS: [Span; 5] =
     [Span::from_secs(10), Span::from_secs(1), Span::from_ms(500), Span::from_ms(100), Span::from_ms(10)];
 const SECOND: Span = Span::from_secs(1);
@@ -104,7 +104,8 @@ fn is_round(span: Span) -> bool {
     value < 100
 }
 
-/// The neighbours of a time on every grid that it is not on.
+/// Returns `span` rounded down and up to each of the `GRIDS`, stopping at the first one that it is already a multiple
+/// of.
 fn round(span: Span) -> Vec<Span> {
     let coarser = GRIDS.into_iter().take_while(|grid| !span.as_ns().is_multiple_of(grid.as_ns()));
     coarser.flat_map(|grid| [down(span, grid), up(span, grid)]).collect()

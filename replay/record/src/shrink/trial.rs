@@ -1,7 +1,7 @@
-//! Runs candidates in parallel, each at most once. The first in list order that fails is chosen.
+//! Runs candidates in parallel, each at most once. The first failing candidate in list order is chosen.
 //!
-//! The result does not depend on the number of threads: every candidate before the chosen one is run to completion, and
-//! speculative runs after it are counted only when they are needed.
+//! The result does not depend on the number of threads. Every candidate before the chosen one is run to completion.
+//! Runs of later candidates are speculative, and count against the budget only if their results are needed later.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -140,7 +140,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
         with_threads(self.budget.jobs.min(seeds.len()), || seeds.par_iter().filter(violates).count())
     }
 
-    /// Tries candidates until all before the first success have been tried.
+    /// Tries candidates in parallel, until one reproduces the failure and all earlier candidates have been tried.
     fn try_all(&self, candidates: &[Scenario]) -> BTreeMap<usize, TrialResult> {
         let best = AtomicUsize::new(usize::MAX);
         let is_cancelled = |index: usize| best.load(Ordering::Relaxed) < index || self.budget.is_over();
@@ -156,7 +156,8 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
         with_threads(self.budget.jobs.min(candidates.len()), || pending.par_bridge().filter_map(attempt).collect())
     }
 
-    /// Tries a candidate and its perturbed copies until one passes. Returns `None` if it was cancelled.
+    /// Tries a candidate and its perturbed copies, stopping at the first that does not fail. Returns `None` if it was
+    /// cancelled.
     fn try_one(&self, candidate: &Scenario, is_cancelled: &dyn Fn() -> bool) -> Option<TrialResult> {
         let mut tried = TrialResult { broken: None, runs: Vec::new() };
         if !candidate.round_trips() {

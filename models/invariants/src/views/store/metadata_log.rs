@@ -89,7 +89,7 @@ impl StoreView {
         out: &mut Vec<StoreEvent>,
     ) {
         if admitted {
-            // Its epoch is the offset of its earlier registration record.
+            // The broker epoch is the offset of the broker's earlier registration record.
             self.take(broker_epoch as u64, StoreChange::Registered(broker), roster, out);
         } else {
             self.take(at, StoreChange::Unregistered(broker), roster, out);

@@ -160,9 +160,9 @@ impl StoreView {
         self.taken_over = self.taken_over.max(election.map_or(0, |(at, _)| *at));
     }
 
-    /// Returns whether the broker's ISR membership applies to its current registration: since it registered, the state
-    /// was written or a new controller was elected and took it over. Otherwise the membership belongs to an earlier
-    /// incarnation whose end the controller has not yet noticed.
+    /// Returns whether the broker's ISR membership applies to its current registration. It does if, since the broker
+    /// registered, the partition's state was written or a newly elected controller completed its failover. Otherwise
+    /// the membership belongs to an earlier incarnation whose end the controller has not yet noticed.
     pub(crate) fn is_membership_current(&self, partition: usize, broker: usize) -> bool {
         let vouched = self.written[partition].max(self.taken_over);
         self.registered[broker].is_some_and(|registered| registered < vouched)
@@ -173,8 +173,9 @@ impl StoreView {
         self.newest.max(self.producer_ids) > at
     }
 
-    /// Returns whether a partition depends on a write after position `at`: its own state, or a producer id allocation,
-    /// without which a new producer's batches would be mistaken for an old one's.
+    /// Returns whether a partition depends on a write after position `at`. That write may be the partition's own state
+    /// or a producer id allocation. If an allocation is lost, a new producer's batches can be mistaken for an old
+    /// producer's.
     pub(crate) fn depends_on(&self, partition: usize, at: u64) -> bool {
         self.written[partition].max(self.producer_ids) > at
     }

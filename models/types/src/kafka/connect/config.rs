@@ -38,8 +38,8 @@ options! {
         emit_checkpoints_enabled: bool = true, "emit.checkpoints.enabled";
         /// Interval between checkpoints.
         emit_checkpoints_interval_seconds: u32 = 60, "emit.checkpoints.interval.seconds" in 1..=2_147_483;
-        /// Whether translated offsets are committed for the same group on the target, as long as it has no members
-        /// there.
+        /// Whether translated offsets are committed for the same group on the target, as long as that group has no
+        /// members there.
         sync_group_offsets_enabled: bool = false, "sync.group.offsets.enabled";
         /// Interval between group offset syncs.
         sync_group_offsets_interval_seconds: u32 = 60, "sync.group.offsets.interval.seconds" in 1..=2_147_483;
@@ -64,7 +64,7 @@ options! {
 
 options! {
     /// Options of the worker for the opposite direction, which has its group in the source cluster and writes the
-    /// heartbeats. An unset one has the value of the flow's own worker.
+    /// heartbeats. An unset option takes its value from the flow's own worker.
     pub struct SourceWorkerConfig {
         /// See [`ConnectConfig::session_timeout_ms`].
         session_timeout_ms: Option<u32> = None, "session.timeout.ms";
@@ -78,7 +78,8 @@ options! {
 }
 
 impl SourceWorkerConfig {
-    /// Prefix of these options among those of a flow. MirrorMaker passes them to its connectors under the same one.
+    /// Prefix of these options in a flow's configuration. MirrorMaker passes them to its connectors with the same
+    /// prefix.
     pub const PREFIX: &str = "source.cluster.";
 
     /// Returns this worker's full configuration, falling back to that of the flow's own worker.
@@ -94,7 +95,7 @@ impl SourceWorkerConfig {
         }
     }
 
-    /// Sets an option if the value is in the range that it has for any worker.
+    /// Sets an option after validating the value against the range that [`ConnectConfig`] allows.
     fn set_checked(&mut self, name: &str, value: &str) -> Result<(), OptionError> {
         if !value.trim().is_empty() {
             ConnectConfig::default().set(name, value)?;
@@ -137,7 +138,7 @@ pub struct MirrorConfig {
     pub producer: ProducerConfig,
     /// Properties with the prefix `source.cluster.`.
     pub source_worker: SourceWorkerConfig,
-    /// The Kafka release of MirrorMaker's clients, in full; `None` if it is that of the target cluster.
+    /// The full Kafka version of MirrorMaker's clients; `None` means the target cluster's version.
     pub client_version: Option<String>,
 }
 
@@ -207,7 +208,8 @@ impl MirrorConfig {
         })
     }
 
-    /// Accepts the workers' "unlimited" timeouts, which are beyond the range of the producer's options.
+    /// Sets a producer option. Also accepts the workers' "unlimited" timeouts, which exceed the range that
+    /// [`ProducerConfig`] allows.
     fn set_producer(&mut self, name: &str, value: &str) -> Result<(), OptionError> {
         let is_unlimited = value.trim().parse::<i64>().is_ok_and(|ms| ms >= i32::MAX.into());
         match name {

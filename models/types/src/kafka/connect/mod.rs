@@ -24,10 +24,11 @@ pub const MOST_PARTITIONS: u32 = (1 << (u64::BITS - UPSTREAM_BITS - SHIFT_BITS))
 /// Facts about the rest of the deployment that a flow's workers depend on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct DeploymentContext {
-    /// Whether the opposite direction is mirrored too. A real process then runs a worker for it, with or without
-    /// heartbeats.
+    /// Whether the opposite direction is mirrored too. A real MirrorMaker process then runs a worker for that
+    /// direction, even if heartbeats are disabled.
     pub has_opposite_flow: bool,
-    /// If the source's groups may begin after the mirror, the partitions that they read and that `topics` accepts.
-    /// Otherwise the groups count as older than the mirror, although a simulation starts both at once.
+    /// The partitions that the source's consumer groups read and that the `topics` filter accepts. Set only if those
+    /// groups may start after the mirror, so that the connector has to discover them. With `None`, the groups are
+    /// assumed to predate the mirror, although a simulation starts both together.
     pub late_groups_read: Option<Arc<[TopicPartition]>>,
 }

@@ -1,4 +1,5 @@
-//! The part of MirrorMaker that reads each option. It decides which prefix the option needs in `mm2.properties`.
+//! Maps each option to the part of MirrorMaker that reads it. That part determines which prefix the option needs in
+//! `mm2.properties`.
 
 /// A part of a MirrorMaker process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -11,13 +12,14 @@ pub enum Reader {
     HeartbeatConnector,
     /// The consumer that reads the source.
     Consumer,
-    /// The producer that writes the copies. The worker creates it, not the connector.
+    /// The producer that writes to the target. It is created by the worker, not by the connector.
     Producer,
     /// The admin clients of the connectors.
     Admin,
 }
 
-/// Options by reader, simulated or not. The first match counts, and a name that ends in a dot is a prefix.
+/// The options that each part reads, whether or not they are simulated. The first match wins, and a name that ends in a
+/// dot is a prefix.
 const READERS: &[(Reader, &[&str])] = &[
     (Reader::HeartbeatConnector, &["emit.heartbeats."]),
     (
@@ -69,7 +71,7 @@ const READERS: &[(Reader, &[&str])] = &[
 ];
 
 impl Reader {
-    /// The reader of an option, named without the prefix of a cluster or flow. `None` if it is not known.
+    /// Returns the part that reads `option`, or `None` if it is unknown. `option` must have no cluster or flow prefix.
     pub fn of(option: &str) -> Option<Self> {
         let matches = |name: &&str| option == *name || name.ends_with('.') && option.starts_with(name);
         READERS.iter().find(|(_, names)| names.iter().any(matches)).map(|(reader, _)| *reader)

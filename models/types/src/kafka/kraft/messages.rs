@@ -92,7 +92,7 @@ crate::numbered! {
     /// The request-specific body of a [`RaftResponse`].
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub enum RaftAnswer {
-        /// An empty body, for requests without a variant below.
+        /// An empty body, for requests that have no response variant of their own.
         Heard = 0,
         /// Response to [`RaftRequest::Vote`].
         Vote {
@@ -175,10 +175,10 @@ pub struct BrokerHeartbeat {
 /// The controller's response to a heartbeat (`BrokerHeartbeatResponse`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct HeartbeatAnswer {
-    /// Whether it has applied its own registration.
+    /// Whether the broker has applied its own registration.
     pub is_caught_up: bool,
-    /// Whether it is fenced.
+    /// Whether the broker is fenced.
     pub is_fenced: bool,
-    /// Whether it may stop now.
+    /// Whether the broker may stop now.
     pub should_shut_down: bool,
 }

@@ -21,7 +21,7 @@ pub enum Reader {
 const CONTROLLERS: &[&str] = &[
     "auto.leader.rebalance.enable",
     "broker.session.timeout.ms",
-    // Brokers follow the metadata log as observers, which never vote or lead.
+    // These options affect only voters. Brokers follow the metadata log as observers, which never vote or lead.
     "controller.quorum.append.linger.ms",
     "controller.quorum.auto.join.enable",
     "controller.quorum.election.backoff.max.ms",
@@ -35,11 +35,12 @@ const EVERY_NODE: &[&str] = &[
     "controller.quorum.fetch.timeout.ms",
     "controller.quorum.request.timeout.ms",
     "controller.quorum.retry.backoff.ms",
-    // A broker applies these two to auto-created topics, the controller to CreateTopics requests that leave them open.
+    // A broker applies these two options to auto-created topics. The controller applies them to CreateTopics requests
+    // that do not specify the values.
     "default.replication.factor",
     "num.partitions",
     "broker.id",
-    // Controllers ignore it, but importers place them by it.
+    // Controllers ignore this option, but the importers use it to assign a controller to a site.
     "broker.rack",
     "log.dirs",
     "metadata.log.dir",

@@ -82,7 +82,7 @@ impl KraftRelease {
         GAPS.iter().filter_map(move |gap| gap.of(self.0))
     }
 
-    /// Returns the differences from the model that only consumer groups meet.
+    /// Returns the differences from the model that affect only consumer groups.
     pub fn group_gaps(self) -> impl Iterator<Item = &'static str> {
         GROUP_GAPS.iter().filter_map(move |gap| gap.of(self.0))
     }
@@ -139,7 +139,7 @@ pub struct Rules {
     pub wake_on_high_watermark: bool,
     /// A broker that refuses a produce or fetch request names the current leader (KIP-951).
     pub leader_hints: bool,
-    /// Groups are served by the coordinator of KIP-848, those of the classic protocol included.
+    /// The group coordinator of KIP-848 serves all groups, including those that use the classic protocol.
     pub coordinator_runtime: bool,
     /// The kraft.version feature exists (KIP-853).
     pub knows_version: bool,
@@ -148,7 +148,7 @@ pub struct Rules {
     /// Controllers can join the voters automatically (KAFKA-19078).
     pub auto_join: bool,
     /// `min.insync.replicas` is capped at the replication factor, and the high watermark does not advance while the ISR
-    /// is smaller than that (KAFKA-15583).
+    /// is below `min.insync.replicas` (KAFKA-15583).
     pub guards_high_watermark: bool,
     /// A leader rejects a fetch from an earlier incarnation of a follower (`Replica.updateFetchStateOrThrow`).
     pub rejects_stale_fetches: bool,
@@ -156,14 +156,14 @@ pub struct Rules {
     pub fails_over_log_dirs: bool,
     /// A broker shuts down if it cannot report a failed log directory within `log.dir.failure.timeout.ms` (KIP-858).
     pub log_dir_failure_deadline: bool,
-    /// The controller honours `unclean.leader.election.enable`. Earlier ones ignore it
+    /// The controller honours `unclean.leader.election.enable`. Earlier versions ignore it
     /// (`ConfigurationControlManager.uncleanLeaderElectionEnabledForTopic`).
     pub unclean_elections: bool,
     /// Preferred leaders are elected periodically from the controller's activation (`registerElectPreferred`). Earlier
     /// releases start the interval when a partition loses its preferred leader.
     pub periodic_leader_balance: bool,
-    /// Replicas that leave an ISR below `min.insync.replicas` stay eligible to lead (KIP-966). The default for new
-    /// clusters since 4.1.
+    /// Replicas that leave the ISR while it is below `min.insync.replicas` stay eligible to lead (KIP-966). The default
+    /// for new clusters since 4.1.
     pub eligible_replicas: bool,
     /// The controller checks for expired sessions eight times per session timeout (KAFKA-17793). Earlier versions check
     /// when the next session is due to expire.
@@ -171,10 +171,12 @@ pub struct Rules {
     /// A broker's session outlives its clean shutdown, and its next incarnation is rejected until the session expires
     /// (KAFKA-19047). Still the case in 4.4.0.
     pub sessions_outlive_brokers: bool,
-    /// A heartbeat times out after one heartbeat interval, and a failure does not delay the next one (KAFKA-19294).
-    /// Earlier versions time out after half a session and back off for up to a whole one.
+    /// A heartbeat times out after one heartbeat interval, and a failure does not delay the next heartbeat
+    /// (KAFKA-19294). Earlier versions time out after half the session timeout and back off for up to a whole session
+    /// timeout.
     pub steady_heartbeats: bool,
-    /// A new controller also starts sessions for fenced brokers, so one that starts then has to wait (KAFKA-19130).
+    /// A new controller also starts sessions for fenced brokers. A broker that restarts just then has to wait for that
+    /// session to expire (KAFKA-19130).
     pub fenced_have_sessions: bool,
 }
 

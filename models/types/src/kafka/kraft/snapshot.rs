@@ -21,7 +21,8 @@ pub struct Snapshot {
     pub voters: Option<(u64, Voters)>,
     /// Digest of the records.
     pub digest: u64,
-    /// Time of the last record. The model uses the snapshot time, since a quorum is never idle for long.
+    /// Time of the last record. The model approximates it by the time of the snapshot, since a quorum is never idle for
+    /// long.
     pub at: Instant,
 }
 
@@ -61,7 +62,8 @@ pub struct SnapshotGenerator {
     /// Bytes committed since the last snapshot.
     bytes: u64,
     since: Instant,
-    /// Whether the node has caught up with the high watermark since it started. Earlier batches do not count.
+    /// Whether the node has caught up with the high watermark since it started. Batches before that do not trigger a
+    /// snapshot.
     is_loaded: bool,
 }
 

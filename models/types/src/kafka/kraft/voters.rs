@@ -26,7 +26,7 @@ impl Directory {
 }
 
 impl Hash for Directory {
-    /// Hashes nothing for a static quorum, which keeps fingerprints from before directory ids existed.
+    /// Hashes nothing for a static quorum, so that its fingerprints are the same as before directory ids were modelled.
     fn hash<H: Hasher>(&self, state: &mut H) {
         if *self != Self::ANY {
             state.write_u32(self.0);
@@ -68,7 +68,7 @@ impl Voters {
         self.0.is_empty()
     }
 
-    /// Returns whether this node and directory id is a voter.
+    /// Returns whether a voter has this node id and directory id.
     pub fn has(&self, replica: Replica) -> bool {
         self.0.contains(&replica)
     }
@@ -108,7 +108,7 @@ crate::numbered! {
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(rename_all = "snake_case")]
     pub enum VoterChangeEnd {
-        /// It is committed.
+        /// The change is committed.
         Done = 0,
         /// Another change is in progress.
         OtherUnderWay = 1,
