@@ -12,7 +12,7 @@ use crate::visibility::Visibility;
 
 macro_rules! invariants {
     ($($invariant:ident, $name:literal, $($file:ident)::+ $(, $description:literal)?;)*) => {
-        /// An invariant, named as in the catalogue of invariants.
+        /// An invariant that Faultline checks.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
         pub enum Invariant {
             $( #[doc = concat!("`", $name, "`, checked in `", stringify!($($file)::+), "`.")] $invariant, )*
@@ -188,7 +188,7 @@ impl fmt::Display for Invariant {
     }
 }
 
-/// The reason why a violation is allowed: a precondition (section 0.4 of the catalogue of invariants) does not hold.
+/// The reason why a violation is allowed: a precondition does not hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Permit {
     /// The write used `acks=0`.

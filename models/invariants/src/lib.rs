@@ -18,7 +18,7 @@
 //! one with related invariants. The file cites the invariant's origin in `SOURCE`. State that several invariants need
 //! is kept in `views`.
 //!
-//! Producers apply the error table (section 0.3 of the catalogue): they report a definite failure as `SendFail` and
+//! Producers apply the error table: they report a definite failure as `SendFail` and
 //! an indeterminate one as `SendUnknown`. Neither requires the record to be in the log.
 
 mod check_log;

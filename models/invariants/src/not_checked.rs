@@ -1,4 +1,4 @@
-//! Invariants of the catalogue that are not checked, and why.
+//! Known invariants that are not checked, and why.
 
 /// Ids of unchecked invariants, each with what checking it would need. The metadata quorum (K) invariants on snapshots
 /// and on single steps are not listed.

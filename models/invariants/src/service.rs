@@ -1,4 +1,4 @@
-//! Service metrics (section 10 of the catalogue of invariants). They are not invariants, but a scenario's expectations
+//! Service metrics. They are not invariants, but a scenario's expectations
 //! can set limits on them.
 
 use faultline_types::time::{Instant, Span};

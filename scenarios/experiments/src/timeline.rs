@@ -40,7 +40,7 @@ pub(super) struct Timeline {
     /// Indices of the active faults, by state.
     open: BTreeMap<String, Vec<usize>>,
     /// Indices of the faults that end immediately by themselves, unless the experiment ends them later.
-    add_momentary: Vec<usize>,
+    momentary: Vec<usize>,
     /// Times at which states expire.
     ends: BTreeMap<String, Span>,
 }
@@ -111,7 +111,7 @@ impl Timeline {
     /// Returns the line and text of each active fault that will not end by itself.
     pub(super) fn lasting(&self) -> Vec<(usize, String)> {
         let open = self.open.iter().filter(|(state, _)| !self.ends.contains_key(*state)).flat_map(|(_, all)| all);
-        let open = open.filter(|index| !self.add_momentary.contains(index));
+        let open = open.filter(|index| !self.momentary.contains(index));
         let lines: BTreeSet<_> = open.map(|index| (self.hits[*index].line, self.hits[*index].words.clone())).collect();
         lines.into_iter().collect()
     }
@@ -131,7 +131,7 @@ impl Timeline {
         }
         let first = self.hits.len();
         self.add(state, effect, line);
-        self.add_momentary.extend(first..self.hits.len());
+        self.momentary.extend(first..self.hits.len());
     }
 
     /// Returns the current effects of `state`.
@@ -174,7 +174,7 @@ impl Timeline {
     /// Returns all faults, except those that were undone at the moment they started.
     pub(super) fn finish(mut self) -> Vec<Hit> {
         self.end_until(Span::MAX);
-        for index in self.add_momentary {
+        for index in self.momentary {
             let hit = &mut self.hits[index];
             hit.until = hit.until.or(Some(hit.at));
         }

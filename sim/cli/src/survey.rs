@@ -70,7 +70,7 @@ fn queue(word: &str) -> Result<QueueKind, String> {
 /// Runs each seed from the start, and sums the checks of each invariant.
 struct SweepRunner {
     queue: QueueKind,
-    /// For each invariant, in catalogue order: its id, the number of checks, and the violations that the configuration
+    /// For each invariant, in table order: its id, the number of checks, and the violations that the configuration
     /// allows.
     judged: Mutex<Vec<(&'static str, u64, u64)>>,
 }

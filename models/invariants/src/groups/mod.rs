@@ -1,4 +1,4 @@
-//! Invariants on consumer groups and committed offsets (section 7 of the catalogue). [`GroupInvariants`] passes every
+//! Invariants on consumer groups and committed offsets. [`GroupInvariants`] passes every
 //! group observation to each of them.
 
 pub(super) mod commit_durable;

@@ -1,4 +1,4 @@
-//! The recovery deadline of a cluster after its faults end (section 9 of the catalogue of invariants).
+//! The recovery deadline of a cluster after its faults end.
 
 use faultline_types::time::{Instant, Span};
 

@@ -1,4 +1,4 @@
-//! Preconditions of the guarantees (section 0.4 of the catalogue). Tracks unclean elections and restarts that lost
+//! Preconditions of the guarantees. Tracks unclean elections and restarts that lost
 //! unflushed records, and decides whether the configuration allows a violation.
 
 use faultline_types::kafka::config::Acks;

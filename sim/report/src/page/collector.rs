@@ -147,7 +147,7 @@ impl Collector {
     }
 }
 
-/// Lists the violations in the order of the verdict: by time, then by position in the catalogue.
+/// Lists the violations in the order of the verdict: by time, then by position in the table of invariants.
 fn violations(judgement: &CheckResults, start: Instant) -> Vec<ViolationMarker> {
     let marker = |(report, violation): (&InvariantReport, &Violation)| ViolationMarker {
         law: report.name.to_owned(),

@@ -39,7 +39,7 @@ pub(super) struct CheckpointSpec {
     pub(super) partitions: Vec<(TopicPartition, TopicPartition)>,
     /// The groups of the source.
     pub(super) groups: Arc<[Group]>,
-    /// See [`Surroundings::late_groups_read`](super::Surroundings::late_groups_read).
+    /// See [`DeploymentContext::late_groups_read`](super::DeploymentContext::late_groups_read).
     pub(super) late_groups_read: Option<Arc<[TopicPartition]>>,
     pub(super) syncs: ClientSpec<ConsumerConfig>,
     /// The checkpoints topic. The model gives each group its own partition, so that records need not name the group.
