@@ -1,5 +1,5 @@
-//! Measured runs of real clusters, one JSON object per line. This directory is a crate so that the files are part of a
-//! package.
+//! Measured runs of real clusters, one JSON object per line. This directory is a crate so that Cargo packages the data
+//! files.
 
 /// Runs of Kafka 3.6.2 in ZooKeeper mode.
 pub const KAFKA_3_6_2: &str = include_str!("kafka-3.6.2.jsonl");

@@ -1,6 +1,6 @@
 //! The `sim` command.
 
-/// A run allocates and frees a few messages at every event, all on one thread.
+/// A fast allocator, because a run allocates and frees a few messages at every event, all on one thread.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

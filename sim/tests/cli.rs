@@ -114,7 +114,7 @@ fn diff_reports_the_differing_inputs_and_the_first_divergence() {
         assert!(seeds.contains(part), "`{part}` is missing in:\n{seeds}");
     }
     let setting = text(&sim(folder.path(), &["diff", "acks-1-loss", "--set", "acks=all"]));
-    // A stall counts from the sends that were in flight at the cut, at +20 s.
+    // The partition begins at +20 s. The stall starts slightly earlier, with the sends that were in flight then.
     for part in ["  acks\n    first    1\n    second   all\n", "The timelines first differ at +19.9"] {
         assert!(setting.contains(part), "`{part}` is missing in:\n{setting}");
     }

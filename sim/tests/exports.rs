@@ -65,7 +65,8 @@ impl Directory {
     /// Replaces a program with a shell script.
     #[cfg(unix)]
     fn stub(&self, program: &str, script: &str) {
-        // A child writes it: a descriptor of this process could leak into another test's fork and cause ETXTBSY.
+        // Write the stub from a child process. A file descriptor opened by this process could leak into another test's
+        // fork and cause ETXTBSY.
         let write = r#"printf '#!/bin/sh\n%s\n' "$2" >"bin/$1" && chmod +x "bin/$1""#;
         assert_eq!(run(self.command("sh").args(["-c", write, "sh", program, script])).status, Some(0));
     }

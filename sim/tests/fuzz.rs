@@ -175,7 +175,8 @@ fn guided_search_depends_neither_on_jobs_nor_on_kills() {
     assert_eq!(results(&at("two")), whole);
     let corpus = |name: &str| fs::read_to_string(at(name).join("corpus.json")).unwrap();
     assert_eq!(corpus("one"), corpus("two"));
-    // Killed in the second generation: the corpus is rebuilt from the first, so the second gets the same cases.
+    // The campaign is killed in the second generation. On resume, the corpus is rebuilt from the first generation, so
+    // the second generation gets the same cases.
     let lines: Vec<String> =
         fs::read_to_string(at("one").join("results.jsonl")).unwrap().lines().map(str::to_owned).collect();
     run("1", "killed");

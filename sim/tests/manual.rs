@@ -96,7 +96,8 @@ fn every_link_in_the_manual_resolves() {
     }
 }
 
-/// Runs the command in the first line of a `console` block, and returns the block with as many lines of current output.
+/// Runs the command in the first line of a `console` block. Returns the block with its current output, cut to the same
+/// number of lines.
 fn refreshed(block: &str) -> String {
     let (prompt, shown) = block.split_once('\n').expect("a console block has a command and its output");
     let words = prompt.strip_prefix("$ sim ").and_then(shlex::split).expect("a console block starts with `$ sim`");

@@ -90,7 +90,8 @@ fn a_run_can_be_stepped_both_ways() {
         let (_, step) = place.split_once("step ").expect("a position includes its step");
         step.split(' ').next().and_then(|word| word.parse::<u64>().ok()).expect("a step is a number")
     };
-    // Positions: start; n; n, n; b; b, b. Stepping back visits the inputs in reverse, starting with the last but one.
+    // The positions are: the start, after one `n`, after three, then after one `b` and after three. Stepping back
+    // visits the inputs in reverse, starting with the last but one.
     assert!(places[0].starts_with("At +0.000s"), "{shown}");
     assert_eq!(places[4], places[2], "back over the third input\n{shown}");
     assert_eq!(places[5], places[1], "back over the second\n{shown}");
@@ -169,7 +170,7 @@ fn both_seeds_can_be_given_and_are_reported() {
     assert!(replay.contains("the same run"), "{replay}");
 }
 
-/// The violation depends on milliseconds: it is unlikely before the power loss and certain well after it.
+/// The violation depends on millisecond timing: it is unlikely before the power loss and certain well after it.
 #[test]
 fn odds_name_the_moment_at_which_a_loss_became_likely() {
     let folder = tempfile::tempdir().expect("a temporary directory can be created");

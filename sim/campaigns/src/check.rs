@@ -140,7 +140,7 @@ impl Check {
         Self { seeds, ..self }
     }
 
-    /// Runs only one seed, such as that of a failure.
+    /// Runs only one seed, for example to repeat a failure.
     pub fn seed(self, seed: u64) -> Self {
         self.seeds(seed..seed.saturating_add(1))
     }

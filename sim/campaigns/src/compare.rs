@@ -18,7 +18,7 @@ pub const MIN_SEEDS: usize = 5;
 struct Metric {
     id: &'static str,
     label: &'static str,
-    /// Value of `metric` in JSON. Scripts match on it, so it keeps its first wording.
+    /// Value of the JSON field `metric`. Scripts match on it, so it must not be reworded.
     metric: &'static str,
     value: fn(&Answer, &CheckResults) -> f64,
 }
@@ -92,9 +92,9 @@ pub struct Difference {
     pub second: f64,
     /// Mean of `second - first` over the seeds.
     pub more: f64,
-    /// 95 % confidence interval of `more`. Meaningless unless [`Difference::has_interval`].
+    /// 95 % confidence interval of the mean difference (`more`). Valid only if [`Difference::has_interval`] is true.
     pub interval: (f64, f64),
-    /// Number of seeds that ran on both.
+    /// Number of seeds that ran on both scenarios.
     pub seeds: usize,
 }
 
@@ -103,7 +103,7 @@ fn seconds(span: Span) -> f64 {
 }
 
 impl Numbers {
-    /// Runs the scenario with this seed to its end, past violations.
+    /// Runs the scenario to its end with this seed, continuing after violations.
     pub fn of(scenario: &Scenario, seed: u64) -> Self {
         Self::with_metrics(scenario, seed).0
     }
@@ -128,7 +128,7 @@ impl Difference {
     }
 }
 
-/// Compares pairs of runs, each pair with one seed. Metrics that are 0 in every run are left out.
+/// Compares pairs of runs; both runs of a pair have the same seed. Metrics that are 0 in every run are left out.
 pub fn differences(pairs: &[(Numbers, Numbers)]) -> Vec<Difference> {
     let of = |index: usize| {
         let values: Vec<(f64, f64)> = pairs.iter().map(|(first, second)| (first.0[index], second.0[index])).collect();

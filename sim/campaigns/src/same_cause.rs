@@ -1,7 +1,8 @@
 //! Preserves the cause of a failure while it is shrunk.
 //!
-//! An invariant identifies what went wrong. An expectation such as `permitted_losses: 0` does not: any loss violates
-//! it, and the smallest one is always a single replica that loses its page cache.
+//! A violated invariant identifies what went wrong, but a failed expectation such as `permitted_losses: 0` does not.
+//! Any loss violates that expectation, so the shrinker would always end at the smallest loss: a single replica that
+//! loses its page cache.
 
 use std::convert::Infallible;
 use std::ops::ControlFlow;
@@ -17,7 +18,7 @@ use faultline_scenario::{Scenario, Seeds};
 use faultline_types::kafka::config::Acks;
 use faultline_types::observation::Observed;
 
-/// The simulator, for which a run fails only if it has the given cause and durability settings.
+/// A simulator that counts a run as failed only if it has the given cause and durability settings.
 #[derive(Clone, Debug, Default)]
 pub struct SameCause(Option<(Cause, Vec<Durability>)>);
 
@@ -25,7 +26,8 @@ pub struct SameCause(Option<(Cause, Vec<Durability>)>);
 type Durability = (String, u16, u32, Acks);
 
 impl SameCause {
-    /// Preserves the main cause of `violation` in this run, if it is an expectation on loss or availability.
+    /// Creates a simulator that preserves the main cause of `violation` in this run. This applies only to failed
+    /// expectations on loss or availability.
     pub fn of(scenario: &Scenario, seeds: Seeds, schedule: &Schedule, violation: &RecordedViolation) -> Self {
         let cause = symptom(violation).and_then(|symptom| {
             let (_, causes) = run(scenario, seeds, schedule, &mut |_| ControlFlow::Continue(()));

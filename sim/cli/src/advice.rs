@@ -17,7 +17,8 @@ pub(super) fn warnings(scenario: &Scenario) -> Vec<String> {
     scenario.cluster_ids().flat_map(of).collect()
 }
 
-/// Returns the warnings that `remarks` do not contain yet. An import reports some of them itself, with file and line.
+/// Returns the warnings that are not already in `remarks`. The importer reports some warnings itself, with file and
+/// line.
 pub(super) fn further_warnings(scenario: &Scenario, remarks: &[String]) -> Vec<String> {
     let is_new = |warning: &String| {
         // A warning may start with the name of its cluster.

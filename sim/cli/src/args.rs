@@ -144,7 +144,7 @@ pub struct RunFlags {
     /// scenario's known bug.
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Separate seed for the warm-up. Runs that share it start identically, regardless of `--seed`.
+    /// Separate seed for the warm-up. Runs with the same warm-up seed start identically, regardless of `--seed`.
     #[arg(long, value_name = "SEED")]
     pub start_up_seed: Option<u64>,
     /// Output format.
@@ -156,15 +156,16 @@ pub struct RunFlags {
     /// Write a replay file even if the run passes. A failing run always writes one.
     #[arg(long, value_name = "FILE")]
     pub record: Option<PathBuf>,
-    /// Write the result in six parts: scenario, steps, expected, observed, cause, remedy. As JSON if the name ends in
-    /// `.json`.
+    /// Write a test report in six parts: scenario, steps, expected, observed, cause, remedy. The format is JSON if the
+    /// file name ends in `.json`, otherwise text.
     #[arg(long, value_name = "FILE", conflicts_with = "check_determinism")]
     pub result: Option<PathBuf>,
     /// Write the result of a Chaos Toolkit experiment as a journal for `chaos report`. Like Chaos Toolkit, the run
     /// continues after invariant violations.
     #[arg(long, value_name = "FILE", conflicts_with = "check_determinism")]
     pub journal: Option<PathBuf>,
-    /// Continue after invariant violations to see their consequences. They still count in the verdict and exit status.
+    /// Continue after an invariant violation, to see its consequences. The violation still counts in the verdict and
+    /// exit status.
     #[arg(long, conflicts_with = "check_determinism")]
     pub keep_going: bool,
     /// Faults that replace the scenario's own.

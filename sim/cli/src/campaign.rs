@@ -17,8 +17,8 @@ pub(super) use super::signal::interruptible;
 use super::{Exit, Failure, output};
 use faultline_run::run::{Finished, Run};
 
-/// Maximum number of threads, unless there are more cores. More gain nothing, and the system may refuse them. Results
-/// do not depend on the thread count.
+/// Maximum number of threads, unless the machine has more cores. More threads gain nothing, and the system may refuse
+/// to create them. Results do not depend on the thread count.
 const MAX_THREADS: usize = 256;
 
 /// Returns the number of threads for `--jobs`; 0 means one per core.
@@ -43,7 +43,8 @@ impl Work {
         Ok(Self { jobs: threads(jobs), progress: ProgressLine::new(total, "runs"), stop: interruptible()? })
     }
 
-    /// Announces `count` runs beyond those that are done, for work whose total grows.
+    /// Tells the progress display that `count` more runs follow those already done. Used when the total is not known in
+    /// advance.
     pub(super) fn expect(&self, count: u64) {
         self.progress.expect(count);
     }

@@ -52,7 +52,7 @@ pub(super) fn seeds(text: &str) -> Result<(u64, u64), String> {
     if from < to { Ok((from, to)) } else { Err(expected()) }
 }
 
-/// Parses a seed range like [`seeds`], allowing at most `most` seeds.
+/// Parses a seed range like [`seeds`], allowing at most `max_seeds` seeds.
 pub(super) fn seeds_up_to(text: &str, max_seeds: u64) -> Result<(u64, u64), String> {
     let (from, to) = seeds(text)?;
     if to - from <= max_seeds { Ok((from, to)) } else { Err(format!("expected at most {max_seeds} seeds")) }

@@ -10,7 +10,7 @@ use super::{Failure, input};
 
 /// The file that marks a directory as a chart.
 const CHART: &str = "Chart.yaml";
-/// The chart's default values, which always apply beneath other values files.
+/// File with the chart's default values. They always apply, and other values files override them.
 const VALUES: &str = "values.yaml";
 /// The chart's template directory.
 const TEMPLATES: &str = "templates";
@@ -58,7 +58,8 @@ pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)
     Ok(manifests)
 }
 
-/// Returns whether `path` belongs to a subchart of another named chart, whose values take precedence.
+/// Returns whether `path` belongs to a subchart of one of the `named` charts. The parent chart's values take
+/// precedence.
 fn is_subchart(path: &Path, named: &[PathBuf]) -> bool {
     let above = path.ancestors().skip(1).filter(|folder| folder.ends_with("charts")).filter_map(Path::parent).map(here);
     let mut ways = above
@@ -72,7 +73,8 @@ pub(super) fn is_whole(path: &Path) -> bool {
     path.join(CHART).is_file() || path.extension().is_some_and(|ending| ending == "tgz")
 }
 
-/// Returns the chart that `path` refers to: the chart itself, a file that is incomplete without it, or its values.
+/// Returns the chart that `path` belongs to. The path may be the chart itself, a file that cannot be used without the
+/// chart, or a values file.
 fn chart_of(path: &Path) -> Option<PathBuf> {
     if is_whole(path) {
         return Some(path.to_owned());
@@ -119,8 +121,8 @@ fn is_known(values: &Path) -> bool {
     import::is_values_of_known_chart(&read(values))
 }
 
-/// Returns whether a chart defines its own servers and is not a copy of Bitnami's. Other charts only wrap subcharts,
-/// which their values describe completely.
+/// Returns whether a chart defines its own servers and is not a copy of Bitnami's chart. Other charts only wrap
+/// subcharts, so their values files describe them completely.
 fn is_own(chart: &Path) -> bool {
     let kinds = ["StatefulSet", "Deployment", "DaemonSet", "Kafka"];
     let starts = |text: String| {
@@ -156,7 +158,7 @@ fn render_chart<'a>(
     Ok(Some((command, text)))
 }
 
-/// Returns the release name: the chart's directory name, if it is a valid one.
+/// Returns the Helm release name: the chart's directory name, if Helm accepts it.
 fn release(chart: &Path) -> Option<String> {
     let folder = chart.canonicalize().ok()?;
     let name = folder.file_stem()?.to_str()?;

@@ -27,7 +27,7 @@ pub struct ClusterArgs {
     /// MSK, an Ansible inventory with templates or a playbook, Kubernetes StatefulSets, or server set-up scripts.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     pub cluster: Vec<String>,
-    /// Broker `server.properties` files, one per broker or one for all: paths or patterns.
+    /// Broker `server.properties` files, as paths or patterns. Pass one file per broker, or one for all brokers.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     pub server_properties: Vec<String>,
     /// ZooKeeper `zoo.cfg` files, one per server or one for all.
@@ -40,16 +40,19 @@ pub struct ClusterArgs {
     /// Number of brokers, if it differs from the number of files.
     #[arg(long, value_name = "N")]
     pub brokers: Option<u16>,
-    /// Kafka version, with its defaults and known bugs, or `fixed` for no known bugs.
+    /// Kafka version to simulate, with its defaults and known bugs. The value `fixed` selects an idealised version
+    /// without known bugs.
     #[arg(long, value_name = "RELEASE", value_parser = kafka_version)]
     pub kafka_version: Option<Version<AnyKafka>>,
-    /// ZooKeeper version, with its defaults and known bugs, or `fixed` for no known bugs.
+    /// ZooKeeper version to simulate, with its defaults and known bugs. The value `fixed` selects an idealised version
+    /// without known bugs.
     #[arg(long, value_name = "RELEASE", value_parser = zookeeper_version)]
     pub zookeeper_version: Option<Version<ZooKeeperRelease>>,
     /// Replicas per partition. Default: `default.replication.factor`.
     #[arg(long, value_name = "N")]
     pub replication_factor: Option<u16>,
-    /// Group machines into sites by `rack` (the default), `host` or `subnet`, or spread them over a number of sites.
+    /// How machines are grouped into sites (data centres or availability zones): by `rack` (the default), `host` or
+    /// `subnet`. A number, such as 2, spreads the machines over that many sites.
     #[arg(long, value_name = "WHAT", value_parser = Sites::parse)]
     pub sites: Option<Sites>,
     /// One-way latency between any two sites. Default: 1ms between availability zones of one region, otherwise 15ms.
@@ -124,8 +127,8 @@ impl ClusterArgs {
         !self.words().is_empty()
     }
 
-    /// Returns the scenario to run: `named`, or else `default`. If the user's files are given, returns their cluster,
-    /// with the faults of `named` if that is given.
+    /// Returns the scenario to run: the one called `named`, or else `default`. If the user passed configuration files,
+    /// returns the cluster in those files, with the faults of the `named` scenario if there is one.
     ///
     /// # Errors
     /// There is no such scenario, a pattern matches nothing, a file cannot be read, or a flag that needs files was
@@ -159,7 +162,8 @@ impl ClusterArgs {
     }
 
     /// Like [`Self::choose`], for commands that may need a WAN. Most files do not define sites, so the machines are
-    /// spread over two if a WAN is `needed` or the faults of `named` would have no target without one.
+    /// spread over two sites if `needed` is true, or if the faults of the `named` scenario have no target without a
+    /// WAN.
     ///
     /// # Errors
     /// See [`Self::choose`].
@@ -189,8 +193,8 @@ impl ClusterArgs {
         }
     }
 
-    /// Imports the user's files and `more` as a scenario called `name`, and returns it with remarks. Returns `None` if
-    /// no files were given.
+    /// Imports the user's files and the extra paths in `more` as a scenario called `name`, and returns it with remarks.
+    /// Returns `None` if no files were given.
     ///
     /// # Errors
     /// A pattern matches nothing, or a file cannot be read.
@@ -285,7 +289,8 @@ impl ClusterArgs {
     }
 }
 
-/// Returns whether a file is commonly found in a configuration directory, so that `conf/*` matches it too.
+/// Returns whether this is an auxiliary file that configuration directories commonly contain, and that `conf/*`
+/// therefore matches.
 fn is_auxiliary_file(path: &Path) -> bool {
     let endings = ["properties", "conf", "xml", "xsl", "md", "service", "jks", "p12", "pem", "crt", "key"];
     let names = ["myid", "Dockerfile", "Vagrantfile", "ansible.cfg", "java.env", "README", "LICENSE"];
@@ -316,7 +321,7 @@ struct Files {
     variables: Option<String>,
     /// Unrelated files, each with a description of what was expected. Kafka ships a dozen next to `server.properties`.
     others: Vec<(String, String)>,
-    /// Files in a directory that are skipped, each with the file that is used for the same node.
+    /// Skipped files of a directory, each paired with the file that is used instead for the same node.
     variants: Vec<(String, String)>,
 }
 
@@ -411,7 +416,7 @@ impl Files {
     }
 }
 
-/// Compose file names. If a directory has one, its other files are ignored.
+/// Names of Compose files. If a directory contains one, its other files are ignored.
 const PROJECTS: &[&str] = &["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 
 /// Returns the files in a directory that configure a cluster.
@@ -432,7 +437,8 @@ pub(super) fn within(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     if paths.is_empty() { Err(bad(&"no file in this directory configures a cluster")) } else { Ok(paths) }
 }
 
-/// Returns the selected files of a directory as one text, each after a line with its path, with `separator` between.
+/// Concatenates the selected files of a directory. Each file is preceded by a line with its path, and files are joined
+/// by `separator`.
 fn concatenate_files(folder: &str, is_selected: &dyn Fn(&str) -> bool, separator: &str) -> Option<String> {
     let entries = Path::new(if folder.is_empty() { "." } else { folder }).read_dir().ok()?;
     let mut paths: Vec<PathBuf> = entries.filter_map(|entry| Some(entry.ok()?.path())).collect();

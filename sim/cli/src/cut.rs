@@ -16,8 +16,8 @@ const HEADING: &str = "Site failure";
 /// Flags that replace the faults of a scenario with one partition or site failure.
 #[derive(Clone, Debug, Default, Args)]
 pub struct CutArgs {
-    /// Replace the scenario's faults with a network partition of this duration, such as `40s` or `forever`, starting 10
-    /// s after the warm-up. Without `--cut-site`, every site is partitioned from every other.
+    /// Replace the scenario's faults with a network partition of this duration, such as `40s` or `forever`. The
+    /// partition starts 10s after the warm-up. Without `--cut-site`, every site is partitioned from every other.
     #[arg(long, value_name = "SPAN", help_heading = HEADING)]
     pub cut: Option<String>,
     /// Affect only this site (data centre or availability zone); the others still reach each other.
@@ -38,8 +38,8 @@ fn kind() -> impl TypedValueParser<Value = SiteFailure> {
 }
 
 impl CutArgs {
-    /// Returns the scenario with the cut in place of its own faults; unchanged without `--cut`. Adds a remark on the
-    /// expectations that go with those faults.
+    /// Returns the scenario with its faults replaced by the cut, or unchanged without `--cut`. Expectations that depend
+    /// on the replaced faults are dropped, with a remark.
     ///
     /// # Errors
     /// The duration is invalid, a site does not exist, or the scenario has only one site.

@@ -132,8 +132,8 @@ pub(super) fn first_seed(scenario: &Scenario) -> u64 {
     (0..shown.within.into()).find(|seed| breaks(scenario, &shown.law, *seed)).unwrap_or(0)
 }
 
-/// Like [`first_seed`], for callers that need only the schedule. Runs nothing if all candidate seeds generate the same
-/// schedule.
+/// Like [`first_seed`], for callers that need only the fault schedule. Runs no simulation if all candidate seeds
+/// generate the same schedule.
 pub(super) fn first_schedule(scenario: &Scenario) -> u64 {
     let within = scenario.demonstrates.as_ref().map_or(1, |shown| shown.within);
     let first = Schedule::draw(scenario, 0);

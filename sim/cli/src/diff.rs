@@ -19,15 +19,16 @@ use super::plan::{self, Plan};
 use super::set::{self, SetArgs};
 use super::{Exit, Failure, output, print};
 
-/// Lines of each timeline that are printed; further ones are counted.
+/// Maximum number of lines printed from each timeline; further lines are only counted.
 const MAX_LINES: usize = 12;
 
 /// Arguments of `sim diff`.
 #[derive(Debug, Args)]
 pub struct DiffArgs {
-    /// A replay file, or a scenario by name or file, optionally with a seed: `stretch-cluster@7`.
+    /// The first run: a replay file, a built-in scenario or a scenario file. Append `@SEED` to a scenario to choose its
+    /// seed, as in `stretch-cluster@7`.
     pub one: String,
-    /// The run to compare it with. Default, with `--set`: the first one.
+    /// The second run. May be omitted with `--set`, which then compares the first run with and without the setting.
     #[arg(required_unless_present = "set")]
     pub other: Option<String>,
     /// Override a setting of the second run: `sim diff acks-1-loss --set acks=all`. Repeatable.
@@ -117,7 +118,7 @@ fn timeline_and_verdict(plan: &Plan) -> (Vec<Line>, String) {
     let mut reporter = Reporter::new(&plan.scenario);
     let (finished, _) = print::finish(plan.begin(), &mut reporter);
     let Report { answer, mut timeline } = reporter.finish(&finished);
-    // Warm-ups always differ in timing and are irrelevant here.
+    // Ignore the warm-ups, which always differ in timing.
     timeline.retain(|line| line.at >= finished.start);
     (timeline, verdict::text(&answer, &finished.judgement, false))
 }

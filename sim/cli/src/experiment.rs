@@ -20,19 +20,20 @@ const DEFAULT_CLUSTER: &str = "stretch-cluster";
 
 /// The cluster that another tool's experiment runs on, and the mapping of its targets.
 #[derive(Clone, Debug, Default, Args)]
-// A heading would otherwise extend to the flags that a command declares after these.
+// Reset the help heading, which would otherwise also apply to the flags that a command declares after these.
 #[command(next_help_heading = None::<&str>)]
 pub struct ExperimentArgs {
-    /// Built-in scenario or scenario file whose cluster the experiment runs on, unless you pass your own files.
-    /// Default: stretch-cluster.
+    /// Built-in scenario or scenario file that provides the cluster for the experiment. Not used if you pass your own
+    /// cluster's files. Default: stretch-cluster.
     #[arg(long, value_name = "SCENARIO", help_heading = "Experiments of other tools")]
     pub on: Option<String>,
-    /// Map a name, address or label in the experiment to a process, host, site or role of the cluster, or to `nobody`.
+    /// Map a name, address or label in the experiment to a process, host, site or role of the simulated cluster. The
+    /// value `nobody` maps it to no target.
     #[arg(long, value_name = "NAME=WHO", value_parser = pair, help_heading = "Experiments of other tools")]
     pub target: Vec<(String, String)>,
     /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios
-    /// settings` lists the keys. With an experiment of another tool, a name without a dot sets a variable: `--set
-    /// LATENCY=100ms`, `--set 1=start`.
+    /// settings` lists the keys. With another tool's experiment, a key without a dot sets a variable of the experiment
+    /// instead: `--set LATENCY=100ms` sets `LATENCY`, and `--set 1=start` sets `$1`.
     #[arg(long, value_name = "KEY=VALUE", value_parser = super::set::pair, help_heading = super::set::HEADING)]
     pub set: Vec<(String, String)>,
 }
@@ -41,8 +42,8 @@ pub struct ExperimentArgs {
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "Experiments of other tools")]
 pub struct CheckArgs {
-    /// Only check the experiments for problems; no cluster is needed. Exits with status 1 if the tool would reject
-    /// something.
+    /// Check the experiments for problems without importing them; no cluster is needed. Exits with status 1 if the tool
+    /// that an experiment was written for would reject part of it.
     #[arg(long)]
     pub check: bool,
     /// With `--check`: exit with status 1 on warnings too.
@@ -83,9 +84,9 @@ pub(super) struct File {
 /// An experiment applied to a cluster.
 pub(super) struct AppliedExperiment {
     pub scenario: Scenario,
-    /// Remarks about the cluster, and the import result of each line.
+    /// Remarks about the cluster, and about how each line of the experiment was imported.
     pub remarks: Vec<String>,
-    /// The same remarks, with the lines that were imported exactly reduced to a count.
+    /// The same remarks, except that lines which were imported exactly are only counted.
     pub differences: Vec<String>,
 }
 
@@ -99,7 +100,8 @@ impl File {
             return Ok(None);
         }
         let text = input::read_properties(Path::new(named))?;
-        // An imported scenario quotes its experiment in its header, and must not be mistaken for it.
+        // An imported scenario quotes its experiment in its header, so take care not to mistake the scenario for an
+        // experiment.
         let begins =
             |line: &str| ["topology:", "cluster:", "clusters:", "base:"].iter().any(|key| line.starts_with(key));
         let tool = if text.lines().any(begins) { None } else { experiments::recognise(named, &text) };
@@ -242,7 +244,8 @@ impl CheckArgs {
     }
 }
 
-/// Applies the experiment's faults to the cluster in the other files, or else to the one named by `--on`.
+/// Applies the experiment's faults to the cluster in the user's configuration files, or else to the scenario named by
+/// `--on`.
 ///
 /// # Errors
 /// The experiment cannot be read, or it names an unknown target.
@@ -283,7 +286,7 @@ pub(super) fn place(
     differences.push(format!("{}: {imported} imported exactly; `{import}` lists each line", file.name));
     let mut scenario = placed.scenario;
     name.clone_into(&mut scenario.name);
-    // Report a scenario that cannot be read back now, rather than when the file is run.
+    // Validate the scenario now, so that an error is reported at import and not when the file is run.
     plan::read_back(&scenario, &format!("{}: the experiment does not fit this cluster", file.name))?;
     if scenario.faults.is_empty() {
         remarks.push(format!("{}: the experiment has no effect on this cluster", file.name));

@@ -96,7 +96,7 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     verdict::rows(&mut head, "Invariant", invariant.map(|(invariant, _)| invariant.description().to_owned()));
     verdict::rows(&mut head, "Run", [format!("{} (seed {})", plan.scenario.name, plan.seeds)]);
     write!(out, "{head}")?;
-    // A stall that merely accompanies a violation would distract from it.
+    // Explaining a stall that merely accompanies a violation would distract from the violation.
     let affected = Affected::worst(&answer.impact, &plan.scenario.deployment());
     if let Some(record) = affected.filter(|record| invariant.is_none() || record.fate() != "stalled") {
         write!(out, "{}", follow(&plan, record, &timeline))?;
@@ -200,11 +200,12 @@ fn chain(plan: &Plan, violation: &RecordedViolation) -> Vec<Link> {
 struct Needed {
     /// Schedule positions of the faults without which the outcome does not occur.
     each: BTreeSet<usize>,
-    /// Whether these faults are sufficient. If not, at least one of the others is also needed.
+    /// Whether these faults alone cause the outcome. If not, at least one other fault is also needed.
     is_enough: bool,
 }
 
-/// Returns whether the violation, or else the worst effect, also occurs with another schedule.
+/// Returns whether the violation also occurs with another schedule. If there is no violation, tests the worst effect
+/// instead.
 fn persists(plan: &Plan, schedule: &Schedule, violation: Option<&RecordedViolation>, answer: &Answer) -> bool {
     if let Some(violation) = violation {
         return violates(&plan.scenario, plan.seeds, schedule, &violation.law);
@@ -219,7 +220,8 @@ fn violates(scenario: &Scenario, seeds: Seeds, schedule: &Schedule, invariant: &
     finished.outcome.violation.is_some_and(|violation| violation.law == invariant)
 }
 
-/// Removes each fault in turn. The result is `None` if there are too many, or after an interrupt.
+/// Repeats the run with each fault removed in turn. The result is `None` if there are too many faults, or after an
+/// interrupt.
 fn needed(
     plan: &Plan,
     persists: &(dyn Fn(&Schedule) -> bool + Sync),
@@ -294,7 +296,7 @@ fn events(
             _ => false,
         };
         let is_loss = matches!(line.event, Event::RecordsMissing { .. });
-        // Where no chain leads to the violation, the whole timeline is the answer.
+        // If no causal chain leads to the violation, show the whole timeline.
         let is_on_the_way =
             (chain.is_empty() || chain.iter().any(|link| line.at == link.at)) && line.topic != "monitor";
         if is_fault || is_loss || is_on_the_way {

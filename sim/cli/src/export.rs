@@ -20,25 +20,27 @@ pub struct ExportArgs {
     /// The tool that will run the faults.
     #[arg(long, value_name = "TOOL", value_parser = target())]
     pub to: Target,
-    /// Seed for the fault schedule, as in `sim run`. A replay file contains its own.
+    /// Seed for the fault schedule, as in `sim run`. A replay file contains its own seed.
     #[arg(long)]
     pub seed: Option<u64>,
     /// Output file. Default: standard output.
     #[arg(long = "out", short = 'o', visible_alias = "output", value_name = "FILE")]
     pub output: Option<PathBuf>,
-    /// Name of a scenario's host or process on the target, such as `--name broker1=kafka-0`.
+    /// Map a host or process of the scenario to its name on the real system, such as `--name broker1=kafka-0`.
     #[arg(long, value_name = "NAME=THERE", value_parser = experiment::pair)]
     pub name: Vec<(String, String)>,
     /// The namespace of the pods, for Chaos Mesh.
     #[arg(long, value_name = "NAME", default_value = "kafka")]
     pub namespace: String,
-    /// The IPv4 address of a host, such as `--address kafka1=10.0.0.3`. Scripts look the others up when they start.
+    /// The IPv4 address of a host, such as `--address kafka1=10.0.0.3`. Exported scripts look up the addresses of all
+    /// other hosts when they start.
     #[arg(long, value_name = "HOST=IP", value_parser = address)]
     pub address: Vec<(String, Ipv4Addr)>,
     /// Paths and names on the target.
     #[command(flatten)]
     pub layout: LayoutArgs,
-    /// Export `host-crash` as a hard reboot of the host (shell, chaos-toolkit). Without this flag it is left out.
+    /// Export `host-crash` faults as a hard reboot of the host (for `--to shell` and `--to chaos-toolkit`). By default,
+    /// these faults are left out.
     #[arg(long)]
     pub allow_reboot: bool,
     /// Exit with status 0 even if some faults are left out.
@@ -52,10 +54,11 @@ pub struct ExportArgs {
 /// Paths and names on the target that a scenario does not specify.
 #[derive(Debug, Args)]
 pub struct LayoutArgs {
-    /// The directory that disk faults hit; for Chaos Mesh, the mount path of the volume. Default: /var/lib/kafka.
+    /// The directory that disk faults affect; for Chaos Mesh, the mount path of the volume. Default: /var/lib/kafka.
     #[arg(long, value_name = "DIR", value_parser = absolute_path)]
     pub data_dir: Option<String>,
-    /// The server's container in each pod, for Chaos Mesh. Default: kafka, or zookeeper.
+    /// Name of the server's container in each pod, for Chaos Mesh. Default: `kafka`, or `zookeeper` for ZooKeeper
+    /// servers.
     #[arg(long, value_name = "NAME")]
     pub container: Option<String>,
 }
@@ -126,7 +129,7 @@ fn host_of(scenario: &Scenario, name: &str) -> Option<HostId> {
     scenario.topology.host(name).or_else(|| Some(deployment.process(deployment.named(name)?)?.host))
 }
 
-/// Refuses names that quoting cannot make safe: a tool would read them as options.
+/// Rejects names that a tool would read as command-line options, since quoting cannot make those safe.
 fn check_names(scenario: &Scenario, options: &Options) -> Result<(), Failure> {
     let hosts = scenario.topology.hosts.iter().map(|host| &host.name).filter(|name| !options.names.contains_key(*name));
     let mut names = hosts.map(|name| (name, name)).chain(&options.names);

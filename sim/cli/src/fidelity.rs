@@ -31,14 +31,15 @@ pub struct FidelityArgs {
     /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
-    /// Pass if at least this share of each table agrees, such as 80%, instead of testing whether chance explains the
-    /// disagreements. Use it in CI to keep a known gap from growing.
+    /// Pass if, for each system, at least this share of the metrics (such as 80%) matches the real runs. Replaces the
+    /// default statistical test. Results such as lost writes must still match exactly. Use it in CI to keep a known gap
+    /// from growing.
     #[arg(long, value_name = "PERCENT", value_parser = percent)]
     pub at_least: Option<u8>,
     /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
-    /// Print each case's scenario for this seed as a file for `sim run`, without running anything.
+    /// Print the scenario YAML that each case uses with this seed, and exit. `sim run` accepts it.
     #[arg(long, value_name = "SEED")]
     pub rig: Option<u64>,
 }
@@ -51,8 +52,8 @@ fn percent(text: &str) -> Result<u8, String> {
 /// Cases of one system with their measured runs.
 type Cases<'a> = BTreeMap<&'a str, &'a [MeasuredRun]>;
 
-/// Simulates the measured runs and prints the comparison. The exit status is 1 if there is more disagreement than
-/// chance explains.
+/// Simulates the measured runs and prints the comparison. The exit status is 1 if there are more disagreements than
+/// sampling noise explains.
 ///
 /// # Errors
 /// The input is invalid, or the output cannot be written.
@@ -123,7 +124,7 @@ fn measured(path: &Path) -> Result<Suite, Failure> {
     for (index, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
         if let Err(error) = serde_json::from_str::<serde_json::Map<String, serde_json::Value>>(line) {
             let (line, column) = (index + 1, error.column().max(1));
-            // The parser saw only one line, so the position in its message would be wrong.
+            // The parser saw only one line, so the line number in its message would be wrong.
             let error = error.to_string();
             let what = error.rsplit_once(" at line ").map_or(error.as_str(), |(what, _)| what);
             return Err(Failure::Input(format!(
@@ -156,7 +157,7 @@ fn compare_runs(
     }
     let chance = Chance::of(&runs);
     let outcome = Outcome::of(&reports, chance.as_ref(), args.at_least);
-    // Incomplete tables decide nothing.
+    // After an interrupt the tables are incomplete, so report no verdict.
     let decided = Some(&outcome).filter(|_| !work.is_interrupted());
     match args.format {
         Format::Text => {
@@ -178,8 +179,8 @@ fn compare_runs(
     Ok(outcome.pass)
 }
 
-/// Simulates each case with `seeds` and compares. Seeds cycle through the case's measured runs. Cases without any run
-/// after Ctrl-C are omitted.
+/// Simulates each case with `seeds` and compares the results with its measured runs, through which the seeds cycle.
+/// After Ctrl-C, cases that have no simulated run are omitted.
 fn simulated(cases: &Cases<'_>, seeds: (u64, u64), work: &Work) -> (Vec<CaseRuns>, Vec<CaseReport>) {
     let tasks: Vec<(&str, &MeasuredRun, u64)> = cases
         .iter()

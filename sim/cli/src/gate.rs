@@ -10,10 +10,11 @@ use super::changes::length;
 #[derive(Clone, Copy, Debug, Default, Args)]
 #[command(next_help_heading = "CI gates (exit status 1 if a run misses one)")]
 pub struct GateArgs {
-    /// The mildest verdict that fails the command. Default: fail.
+    /// Fail the command if a run has this verdict or a worse one. Default: `fail`.
     #[arg(long, value_enum, value_name = "VERDICT")]
     pub fail_on: Option<FailOn>,
-    /// Longest time for which any producer may be unable to write to any partition, e.g. `30s`.
+    /// Maximum write outage, such as `30s`: the time for which any one producer is unable to write to any one
+    /// partition.
     #[arg(long, value_name = "SPAN", value_parser = span)]
     pub max_outage: Option<Span>,
     /// Maximum number of acknowledged records that may be lost.
@@ -48,7 +49,7 @@ pub(super) fn span(text: &str) -> Result<Span, String> {
     length(text).ok_or_else(|| "expected a number with a unit, such as 30s or 2m".to_owned())
 }
 
-/// Parses a percentage into parts per million. The sign is required: `0.99` could mean 99 % or 0.99 %.
+/// Parses a percentage into parts per million. The percent sign is required: `0.99` could mean 99 % or 0.99 %.
 fn percentage(text: &str) -> Result<u64, String> {
     let number = text.trim().strip_suffix('%').and_then(|number| number.trim().parse::<f64>().ok());
     let ppm = number.filter(|number| (0.0..=100.0).contains(number)).map(|number| (number * 10_000.0).round() as u64);

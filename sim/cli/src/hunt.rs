@@ -31,8 +31,8 @@ use super::{Exit, Failure, campaign as threads, output, plan};
 /// Arguments of `sim defects hunt`.
 #[derive(Debug, Args)]
 pub struct HuntArgs {
-    /// Known bugs to search for, by name or id. Default: all that are expected within 1,000 random schedules (marks E
-    /// and M).
+    /// Known bugs to search for, by name or id. Default: all bugs that a random search is expected to find within 1,000
+    /// schedules (difficulty marks E and M, for easy and medium).
     #[arg(value_name = "SWITCH")]
     pub defects: Vec<String>,
     /// Give up on a bug after this many schedules.
@@ -41,13 +41,13 @@ pub struct HuntArgs {
     /// Run at least this many schedules per campaign, to narrow the confidence interval of the failure rate.
     #[arg(long, default_value_t = 64)]
     pub at_least: u64,
-    /// Search strategy. Give it twice to compare both.
+    /// Search strategy. Repeat the flag to compare both strategies.
     #[arg(long, value_enum, default_values_t = [StrategyArg::Random])]
     pub strategy: Vec<StrategyArg>,
-    /// Campaigns per bug and strategy, each with its own seeds.
+    /// Number of independent searches (campaigns) per bug and strategy, each with its own seeds.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=1_000))]
     pub campaigns: u64,
-    /// Fault profile: wan, disk, clock, flap or everything.
+    /// Kinds of fault to generate: `wan`, `disk`, `clock`, `flap` or `everything`.
     #[arg(long, default_value = "everything", value_name = "WORD")]
     pub profile: String,
     /// Time limit for shrinking the first failure of each bug; `0s` disables shrinking.
@@ -59,7 +59,8 @@ pub struct HuntArgs {
     /// Number of parallel runs; 0 means one per core. Results do not depend on it.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
-    /// Built-in scenario or scenario file from which cluster configurations are generated. Default: that of `sim fuzz`.
+    /// Built-in scenario or scenario file from which cluster configurations are generated. Default: the same as for
+    /// `sim fuzz`.
     #[arg(long, value_name = "NAME|FILE")]
     pub scenario: Option<String>,
     /// Changes to the scenario.
@@ -70,7 +71,7 @@ pub struct HuntArgs {
     pub set: super::set::SetArgs,
 }
 
-/// Distance between the first seeds of campaigns, so that they share none.
+/// Distance between the first seeds of campaigns, so that no two campaigns share a seed.
 const SEED_STRIDE: u64 = 1 << 32;
 
 /// Searches for each bug and prints the table. Ctrl-C stops it with the results so far.
@@ -101,7 +102,7 @@ pub(super) fn hunt(args: &HuntArgs) -> Result<Exit, Failure> {
         let row = if one_way {
             hunts.pop().map(|(hunt, took)| hunter.row(defect, hunt, took)).transpose()?
         } else {
-            // An interrupted search does not show how many schedules a search needs.
+            // Drop interrupted searches, which do not show how many schedules are needed.
             hunts.retain(|(hunt, _)| !hunt.is_interrupted);
             let comparison = Comparison { defect, strategy, hunts: &hunts, within: args.within };
             (!hunts.is_empty()).then(|| comparison.cells())
@@ -142,8 +143,8 @@ fn defects(args: &HuntArgs) -> Result<Vec<Defect>, Failure> {
     args.defects.iter().map(|word| fuzz::defect(word)).collect()
 }
 
-/// Adds to `known` the invariants that are violated only by bugs that `defect` implies. A run that stopped at one of
-/// them might never reach the bug that is searched for.
+/// Adds to `known` the invariants that the bugs implied by `defect` violate, unless `defect` violates them too. A run
+/// that stopped at such a violation might never trigger the target bug.
 fn tolerate_implied_violations(defect: Defect, known: &mut Vec<Invariant>) {
     let implied = Defects::NONE.with(defect).iter().filter(|other| *other != defect);
     for name in implied.flat_map(|other| other.facts().laws) {
@@ -387,7 +388,7 @@ impl Comparison<'_> {
         let firsts: Vec<Option<u64>> =
             self.hunts.iter().map(|(hunt, _)| hunt.first.as_ref().map(|first| first.schedules)).collect();
         let found = firsts.iter().flatten().count();
-        // A campaign that found nothing counts as its limit, so the mean is a lower bound.
+        // For a campaign that found nothing, use its schedule limit. The mean is then a lower bound.
         let mut counted: Vec<u64> = firsts.iter().map(|first| first.unwrap_or(self.within)).collect();
         let mean = counted.iter().sum::<u64>() as f64 / counted.len().max(1) as f64;
         counted.sort_unstable();

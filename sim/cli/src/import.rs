@@ -22,7 +22,7 @@ pub struct ImportArgs {
     /// Output file for the scenario. Default: standard output.
     #[arg(long = "out", short = 'o', visible_alias = "output", value_name = "FILE")]
     pub output: Option<PathBuf>,
-    /// Files by kind, and values that the files do not specify.
+    /// Configuration files by kind, and values that the files do not specify.
     #[command(flatten)]
     pub cluster: ClusterArgs,
     /// Flags for linting other tools' experiments.

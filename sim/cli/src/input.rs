@@ -40,7 +40,7 @@ pub(super) fn scenario_file(path: &Path) -> Result<Scenario, Failure> {
     base::parse(path, &text).map_err(|errors| list(&errors))
 }
 
-/// Loads `name_or_path` under the name `name`, with only its Kafka version overridden.
+/// Loads the scenario `name_or_path`, renames it to `name`, and overrides its Kafka version.
 ///
 /// # Errors
 /// The scenario is not valid with that version.

@@ -75,7 +75,7 @@ pub(super) fn invariants(args: &InvariantsArgs) -> Result<Exit, Failure> {
     Ok(Exit::Clean)
 }
 
-/// Names the id of a renamed invariant, which JSON and stored files keep.
+/// Returns a note with the former id of a renamed invariant. JSON output and stored files still use that id.
 fn other_id(invariant: Invariant) -> String {
     if invariant.name() == invariant.label() { String::new() } else { format!(" (id in JSON: {})", invariant.name()) }
 }

@@ -70,8 +70,8 @@ impl Journal {
             "node": "simulated",
             "experiment": experiment,
             "start": date(finished.start),
-            // Chaos Toolkit marks a run as failed when a probe gives no answer. A probe that cannot be simulated is
-            // treated as in a dry run, which completes without evaluating it.
+            // Chaos Toolkit marks a run as failed when a probe gives no answer. A probe that cannot be simulated does
+            // not fail the run: it is skipped, as in a dry run.
             "status": if is_silent { "failed" } else { "completed" },
             "deviated": during == Some(false) || after == Some(false),
             "steady_states": {"before": state_before, "after": state_after, "during": during_all},
@@ -82,16 +82,17 @@ impl Journal {
         })
     }
 
-    /// Returns the state of the hypothesis before (0), during (1) or after (2) the method.
+    /// Returns the state of the steady-state hypothesis. `moment` is 0 before the experiment's method, 1 during it and
+    /// 2 after it.
     fn state(&self, finished: &Finished, moment: usize, at: Span) -> (Held, Value) {
         let mut all = Some(true);
         let mut probes = Vec::new();
         for (probe, answers) in self.outline.probes.iter().zip(&self.outline.answers) {
-            // The experiment's assertions are the scenario's checks, in the same order.
+            // The experiment's assertions were imported as the scenario's checks, in the same order.
             let expectations = &finished.judgement.expectations;
             let met = answers[moment].and_then(|check| expectations.iter().find(|met| met.check == Some(check)));
             let held = met.filter(|met| met.known).map(|met| met.met);
-            // A failed probe fails the hypothesis; an unknown one leaves it undecided.
+            // A failed probe fails the hypothesis. A probe with an unknown result leaves the hypothesis undecided.
             all = if held == Some(false) || all == Some(false) { Some(false) } else { all.and(held) };
             let mut run = run(&Activity { at, until: at, ..probe.clone() }, finished.start);
             run["tolerance_met"] = json!(held);

@@ -75,8 +75,8 @@ pub enum Exit {
 }
 
 impl Exit {
-    /// Reports failures to write additional outputs. They set the exit status only if it was otherwise clean, so they
-    /// never hide a violation.
+    /// Reports errors in writing additional output files. These errors change the exit status only if it would be 0, so
+    /// they never hide a violation.
     fn with_output_errors(self, failures: impl IntoIterator<Item = Failure>) -> Self {
         failures.into_iter().fold(self, |exit, failure| {
             let otherwise = failure.tell();

@@ -5,7 +5,8 @@ use tracing_subscriber::prelude::*;
 
 use crate::output;
 
-/// Installs a logger if `RUST_LOG` is set. An invalid value gets a warning, since it may be meant for another program.
+/// Installs a logger if `RUST_LOG` is set. An invalid value causes only a warning, since it may be meant for another
+/// program.
 #[expect(clippy::disallowed_methods, reason = "logging does not affect a run")]
 pub(crate) fn init() {
     let Some(filter) = std::env::var("RUST_LOG").ok().filter(|filter| !filter.is_empty()) else { return };

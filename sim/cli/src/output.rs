@@ -56,7 +56,7 @@ fn or_lost<T>(done: io::Result<T>, otherwise: T) -> io::Result<T> {
     done.or_else(|error| match error.kind() {
         ErrorKind::Interrupted => Err(error),
         _ => {
-            // Only the first error is the cause.
+            // Keep only the first error; later ones are its consequences.
             let _ = LOST.set(error);
             Ok(otherwise)
         }

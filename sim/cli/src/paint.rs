@@ -1,4 +1,4 @@
-//! Terminal colours. Reports are plain text everywhere else, so each line is classified by its prefix.
+//! Terminal colours. Reports are generated as plain text, so each line is coloured according to its prefix.
 
 use std::borrow::Cow;
 

@@ -16,8 +16,8 @@ use super::set::SetArgs;
 use super::{Failure, defects, input};
 pub(super) use faultline_report::plan::Plan;
 
-/// Returns the run in a replay file, or a run of a built-in scenario or scenario file. The default seed is that of `sim
-/// run`.
+/// Returns the run in a replay file, or a run of a built-in scenario or scenario file. The default seed is the same as
+/// for `sim run`.
 ///
 /// # Errors
 /// There is no such run, or a different seed was given with a replay file.
@@ -45,7 +45,8 @@ pub(super) fn is_replay(named: &str) -> bool {
     path.is_file() && std::fs::read(path).is_ok_and(|bytes| faultline_record::file::is_replay(&bytes))
 }
 
-/// Rejects work that would run out of memory, possibly hours later. Up to `jobs` of the `runs` execute at once.
+/// Rejects work that would run out of memory, possibly hours later. `runs` is the total number of runs, of which up to
+/// `jobs` execute in parallel.
 ///
 /// # Errors
 /// The estimated memory for records and partitions exceeds what is available.

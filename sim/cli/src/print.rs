@@ -32,7 +32,7 @@ pub struct OutputFlags {
     /// Print only the verdict, and nothing if it is PASS.
     #[arg(long, short)]
     pub quiet: bool,
-    /// Print every invariant, expectation and cause, and the ignored settings.
+    /// Print all invariants, expectations and causes, as well as the settings that were ignored.
     #[arg(long = "invariants", alias = "laws", short_alias = 'v', visible_alias = "verbose", conflicts_with = "quiet")]
     pub laws: bool,
 }
@@ -44,7 +44,8 @@ pub(super) struct Ended {
     pub answer: Answer,
 }
 
-/// Runs the plan and prints its report as text. `notes` on the input follow the verdict; `again` repeats the run.
+/// Runs the plan and prints its report as text. Prints `notes` (remarks about the input files) after the verdict.
+/// `again` is the command line shown for repeating the run.
 ///
 /// # Errors
 /// The output cannot be written.
@@ -107,7 +108,7 @@ pub(super) fn print_json(plan: &Plan, flags: &RunFlags, out: impl Write) -> Resu
     Ok(Ended { exit, answer: report.answer, finished })
 }
 
-/// Applies the gates to the answer, and returns a function that applies them to the exit status.
+/// Applies the CI gates to `answer`, and returns a function that applies them to the exit status.
 fn enforce(answer: &mut Answer, flags: &RunFlags) -> impl Fn(Exit) -> Exit + use<> {
     let limits = flags.gate.limits();
     let fails = limits.first_failure(&answer.metrics()).is_some();

@@ -43,7 +43,7 @@ impl ProgressLine {
         self.show();
     }
 
-    /// Raises the total, if necessary, to `count` more than are done.
+    /// Raises the total, if necessary, so that at least `count` units of work remain.
     pub(super) fn expect(&self, count: u64) {
         self.bar.set_length(self.bar.length().unwrap_or(0).max(self.bar.position() + count));
     }

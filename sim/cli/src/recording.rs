@@ -31,8 +31,8 @@ pub(super) fn keep(
     Ok(Some(path.display().to_string()))
 }
 
-/// Returns the default name of a replay file: scenario and seed. If a different run already has that name (with other
-/// options, for example), the fingerprint is appended.
+/// Returns the default name of a replay file, made of the scenario name and the seed. If that file already holds a
+/// different run (with other options, for example), the fingerprint is appended.
 pub(super) fn default_file_name(record: &Record) -> PathBuf {
     let stem = format!("{}-{}", record.scenario.name, record.seeds.faults);
     let path = PathBuf::from(format!("{stem}.flt"));

@@ -90,7 +90,7 @@ pub(super) fn piped(words: &[String], seed: u64) -> String {
     format!("{} | {}{}", command(words), command(&run), source(words))
 }
 
-/// Returns a shell comment with a reminder if the scenario came from standard input.
+/// If the scenario came from standard input, returns a shell comment that says so.
 fn source(words: &[String]) -> &'static str {
     let is_piped = words.iter().any(|word| word == STANDARD_INPUT);
     if is_piped { " # with the same scenario on standard input" } else { "" }

@@ -32,8 +32,8 @@ pub struct ReplayArgs {
     /// Output format.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,
-    /// Jump to this time and print the state and the next events. Repeatable. Times count from the end of the warm-up:
-    /// `95.5s`, `2m`, `-3s`.
+    /// Jump to this time and print the state and the next events. Repeatable. Times are relative to the end of the
+    /// warm-up, such as `95.5s`, `2m` or `-3s`.
     #[arg(long, value_name = "TIME", allow_hyphen_values = true, conflicts_with_all = ["until", "step"])]
     pub at: Vec<String>,
     /// Print the timeline up to this time, and the state at that point.
@@ -68,7 +68,7 @@ pub(super) fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
     let Ok(verdict) = player::replay(&record, &subject);
     match args.format {
         Format::Text => {
-            // A run that diverged is not the recorded one, and one that panicked has no report.
+            // Print no report if the run diverged from the recording or panicked.
             let report = subject.0.0.into_inner().filter(|_| matches!(verdict, Verdict::Same { .. }));
             if let Some((finished, report)) = &report {
                 writeln!(out, "{}", verdict::text(&report.answer, &finished.judgement, false))?;
@@ -87,7 +87,7 @@ pub(super) fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
     })
 }
 
-/// The simulator, keeping the report of its last run.
+/// A simulator that keeps the report of its last run.
 #[derive(Default)]
 struct Reporting(RefCell<Option<(Finished, Report)>>);
 
@@ -183,7 +183,7 @@ fn difference(file: &str, record: &Record, divergence: &Divergence) -> String {
         }
         return out;
     }
-    // The recording has no events to compare with, but running twice can expose non-determinism.
+    // The recording has no events to compare with, so run twice to look for non-determinism.
     let make = || Run::new(record.scenario.clone(), record.seeds, &record.schedule);
     let parted = divergence.found.or(divergence.recorded).map_or(Instant::MAX, |checkpoint| checkpoint.at);
     let (same, words) = doctor::examine(&make, parted);

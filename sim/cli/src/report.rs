@@ -42,7 +42,7 @@ pub struct ReportArgs {
     /// Output format.
     #[arg(long = "as", value_enum, default_value_t = Kind::Page, value_name = "KIND")]
     pub kind: Kind,
-    /// Output file. Default: scenario and seed, such as `hw-truncation-1.html`.
+    /// Output file. Default: named after the scenario and seed, such as `hw-truncation-1.html`.
     #[arg(long, short, visible_alias = "output", value_name = "FILE")]
     pub out: Option<PathBuf>,
     /// Exit with status 0 once the file is written, even if the run fails.
@@ -118,7 +118,7 @@ pub(super) fn report(args: &ReportArgs) -> Result<Exit, Failure> {
     Ok(if page.clean || args.exit_zero { Exit::Clean } else { Exit::Broken })
 }
 
-/// Loads the run of a replay file, which no flag may change.
+/// Loads the run in a replay file. Flags that would change the run are rejected.
 fn recorded(args: &ReportArgs, path: &Path) -> Result<(Plan, Vec<Command>), Failure> {
     let is_changed = args.seed.or(args.start_up_seed).is_some() || args.changes.is_any() || args.cut.cut.is_some();
     if is_changed || args.cluster.is_given() {

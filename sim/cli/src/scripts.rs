@@ -26,7 +26,7 @@ pub(super) fn beside(file: &Path, text: &str) -> BTreeMap<String, String> {
             {
                 continue;
             }
-            // A library refers to files next to itself.
+            // Paths in a sourced library are relative to that library.
             let from = |file: &Path| {
                 ["", "../", "../../"]
                     .map(|up| file.with_file_name(format!("{up}{path}")))

@@ -47,10 +47,10 @@ impl SetArgs {
         Ok(changed)
     }
 
-    /// Refuses settings for the replay file `name`.
+    /// Rejects `--set` for the replay file `name`, since a recorded run cannot be changed.
     ///
     /// # Errors
-    /// There are any.
+    /// Any setting was given.
     pub(super) fn refuse_for_replay(&self, name: impl std::fmt::Display) -> Result<(), Failure> {
         if self.set.is_empty() {
             return Ok(());
@@ -79,7 +79,7 @@ fn describe(before: &Scenario, after: &Scenario) -> String {
         let [was, is] = [0, 1].map(|index| values[index].as_deref().unwrap_or("unset"));
         format!("{key}={is} (was {was})")
     };
-    // The version implies them, and the list is long.
+    // Omit the known bugs: they follow from the version, and the list is long.
     let changes: Vec<String> = differences.iter().filter(|it| !it.key.ends_with("known.bugs")).map(change).collect();
     match changes.is_empty() {
         true => "changed: nothing, the scenario already has these values".to_owned(),
@@ -93,8 +93,9 @@ impl ClusterArgs {
         !self.cluster.is_empty() || !self.server_properties.is_empty() || self.mm2_properties.is_some()
     }
 
-    /// Returns the scenario to run, with `--set` and the other overrides applied: `named`, or else `default`. If the
-    /// user's files are given, returns their cluster, with the faults of `named` if that is given.
+    /// Returns the scenario to run, with `--set` and the other overrides applied: the one called `named`, or else
+    /// `default`. If the user passed configuration files, returns the cluster in those files, with the faults of the
+    /// `named` scenario if there is one.
     ///
     /// # Errors
     /// There is no such scenario, a file cannot be read, or an override is invalid.
@@ -109,8 +110,8 @@ impl ClusterArgs {
         let source = named.unwrap_or(default);
         let has_source =
             !is_experiment && !self.has_files() && before.others.is_empty() && source != input::STANDARD_INPUT;
-        // Unlike `--set kafka.version`, the flag also brings the release's defaults, which takes the scenario's source
-        // text.
+        // Unlike `--set kafka.version`, `--kafka-version` also applies that version's defaults. To do so, the scenario
+        // must be parsed again from its source text.
         if let Some(release) = self.kafka_version.filter(|_| has_source && before.cluster.has_kafka()) {
             let scenario = input::scenario_in_release(source, &before.name, &release.to_string())
                 .map_err(|why| Failure::Input(format!("--kafka-version {release}: {why}")))?;
@@ -141,7 +142,7 @@ impl ClusterArgs {
         let mut rest = self.without_flags();
         rest.onto.set.clear();
         if rest.is_given() {
-            // Explains which flag needs files.
+            // Called only for its error, which names the flag that needs cluster files.
             rest.choose_as_written(None, &scenario.name)?;
         }
         let mut remarks = Vec::new();
@@ -160,7 +161,8 @@ impl ClusterArgs {
     ) -> Result<Scenario, Failure> {
         let mut pairs: Vec<Pair> = flags.iter().map(|(_, pair)| pair.clone()).collect();
         for (key, value) in &self.onto.set {
-            // An experiment may well have a variable named `rate` or `retries`.
+            // An experiment may have a variable with the name of a setting, such as `rate` or `retries`. The variable
+            // takes precedence.
             match (is_experiment, scenario.is_setting(key)) {
                 (true, false) => {}
                 (true, true) if !key.contains('.') => remarks.push(format!(
@@ -182,7 +184,7 @@ impl ClusterArgs {
         Ok(changed)
     }
 
-    /// Returns these arguments without those that [`Self::flags`] returns.
+    /// Returns a copy of these arguments with the flags that [`Self::flags`] lists cleared.
     fn without_flags(&self) -> Self {
         if self.has_files() {
             return self.clone();
@@ -197,7 +199,8 @@ impl ClusterArgs {
         }
     }
 
-    /// Returns the flags that act as settings on a scenario. With cluster files, the importer takes them instead.
+    /// Returns the flags that are shorthand for `--set` on a scenario. If cluster files are given, the importer handles
+    /// these flags instead.
     fn flags(&self) -> Vec<(&'static str, Pair)> {
         let flags = [
             ("--kafka-version", "kafka.version", self.kafka_version.map(|version| version.to_string())),

@@ -54,18 +54,19 @@ pub struct ShrinkArgs {
     /// Require the same violation message (ignoring numbers), not just the same invariant.
     #[arg(long)]
     pub same_signature: bool,
-    /// Accept any cause for a failed expectation on loss or outage, and lower the replication factor, min ISR and
-    /// `acks` too.
+    /// Allow the minimised run to lose data or availability for a different reason. Applies when an expectation on loss
+    /// or outage failed. By default, the cause, replication factor, `min.insync.replicas` and `acks` are preserved.
     #[arg(long)]
     pub any_cause: bool,
-    /// Output replay file; the scenario is written next to it as `*.yaml`. Default: `*.min.flt` next to the input.
+    /// Output replay file. The scenario is written next to it as `*.yaml`. Default: `*.min.flt` next to the input file.
     #[arg(long, short, visible_alias = "output", value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// Time limit. If it is reached, the result depends on the machine's speed, and the output notes that.
+    /// Stop after this much time. If the limit is reached, the result depends on the machine's speed, and the output
+    /// says so.
     #[arg(long, value_name = "SPAN", default_value = "60s", default_value_if("runs", ArgPredicate::IsPresent, None))]
     pub budget: Option<String>,
-    /// Maximum number of runs, which gives the same result on every machine. Disables the time limit unless `--budget`
-    /// is given too.
+    /// Stop after this many runs. Unlike a time limit, this gives the same result on every machine. Disables the
+    /// default time limit, but not an explicit `--budget`.
     #[arg(long, value_name = "N")]
     pub runs: Option<u64>,
     /// Number of parallel runs; 0 means one per core. The result does not depend on it.
@@ -111,7 +112,7 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
     };
     let target = Target {
         law: broken.law.clone(),
-        // Unrelated panics share an id, so always compare their signatures.
+        // All panics have the same id, even unrelated ones, so always compare their signatures.
         signature: (args.same_signature || broken.law == PANIC).then(|| broken.signature()),
         seeds: given.case.seeds,
     };
@@ -423,7 +424,8 @@ impl ShrinkReport<'_> {
         let mut out = format!("{:<30}{:>14}{:>14}\n", "", "before", "after");
         let (before, after) = (&self.given.case.scenario, &shrunk.case.scenario);
         let mut figures = self.figures();
-        // The JSON form of this row counts the warm-up, as its `at_ns` does.
+        // Replace the last row. In JSON its times include the warm-up, like `at_ns`; in text they count from the end of
+        // the warm-up.
         figures.pop();
         figures.push(("violation at", [since_warm_up(&shrunk.original, before), since_warm_up(&shrunk.broken, after)]));
         for (name, [before, after]) in figures {

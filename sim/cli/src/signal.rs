@@ -18,7 +18,8 @@ struct SignalState {
 
 static SIGNALS: OnceLock<SignalState> = OnceLock::new();
 
-/// Returns a flag that the first signal sets; a second signal exits immediately. The handlers are installed only once.
+/// Returns a flag that the first signal sets. A second signal ends the process immediately. The handlers are installed
+/// only once.
 ///
 /// # Errors
 /// The signal handlers cannot be installed.

@@ -45,7 +45,7 @@ pub struct SurveyArgs {
     /// Event queue implementation: wheel, binary-heap, 4-ary-heap or radix-heap. Affects only speed.
     #[arg(long, hide = true, value_name = "KIND", default_value = QueueKind::default().name(), value_parser = queue)]
     pub queue: QueueKind,
-    /// Also list every invariant with its number of checks.
+    /// Also list every invariant with the number of times that it was checked.
     #[arg(long = "invariants", alias = "laws", short_alias = 'v', visible_alias = "verbose")]
     pub laws: bool,
     /// Output files.
@@ -67,7 +67,7 @@ fn queue(word: &str) -> Result<QueueKind, String> {
     QueueKind::parse(word).ok_or_else(|| format!("there is no such queue; expected one of: {all}"))
 }
 
-/// Runs each seed from the start, and sums the checks of each invariant.
+/// Runs each seed from the start, and adds up how often each invariant was checked.
 struct SweepRunner {
     queue: QueueKind,
     /// For each invariant, in catalogue order: its id, the number of checks, and the violations that the configuration
@@ -104,7 +104,7 @@ impl Runner for SweepRunner {
 }
 
 impl SweepRunner {
-    /// Formats the totals; empty if all seeds had already been run.
+    /// Formats the totals; empty if an earlier survey had already run all seeds.
     fn text(self) -> String {
         let all = self.judged.into_inner().unwrap_or_else(PoisonError::into_inner);
         if all.is_empty() {

@@ -6,7 +6,7 @@ use faultline_report::page::sheet::Tone;
 use faultline_report::report::answer::{Metrics, NamedCause, Status};
 use faultline_types::time::Span;
 
-/// The headline figures of each run, with its seed.
+/// The main metrics of each run, with its seed.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tally(pub(super) Vec<(u64, Metrics)>);
 
@@ -29,7 +29,7 @@ impl Tally {
         self.0.len() as u64
     }
 
-    /// Returns the worst run, with the smallest seed among equals.
+    /// Returns the worst run; on a tie, the one with the smallest seed.
     pub(super) fn worst(&self) -> Option<(u64, &Metrics)> {
         self.0.iter().map(|(seed, run)| (*seed, run)).max_by_key(|(seed, run)| (severity(run), Reverse(*seed)))
     }
@@ -39,7 +39,7 @@ impl Tally {
         self.worst().map(|(_, run)| run.status)
     }
 
-    /// Returns the largest value of a figure.
+    /// Returns the largest value of a metric.
     pub(super) fn max<T: Ord + Default>(&self, figure: impl Fn(&Metrics) -> T) -> T {
         self.0.iter().map(|(_, run)| figure(run)).max().unwrap_or_default()
     }
@@ -55,7 +55,8 @@ impl Tally {
         counts.into_iter().filter(|(_, runs)| *runs > 0).collect()
     }
 
-    /// Formats the worst status, with its share unless all runs have it: `DEGRADED`, `FAIL in 1 of 4`.
+    /// Formats the worst status, such as `DEGRADED`. If only some runs have that status, adds their share: `FAIL in 1
+    /// of 4`.
     pub(super) fn status_text(&self) -> String {
         match self.statuses()[..] {
             [] => "not run".to_owned(),
@@ -69,7 +70,8 @@ impl Tally {
         self.statuses().into_iter().map(|(status, runs)| (tone(status), runs)).collect()
     }
 
-    /// Returns each kind of cause with its number of runs. Order and wording are those of the worst runs.
+    /// Returns each kind of cause with its number of runs. The order and wording of the causes are taken from the worst
+    /// runs.
     pub(super) fn causes(&self) -> Vec<(&NamedCause, u64)> {
         let mut runs: Vec<&Metrics> = self.0.iter().map(|(_, run)| run).collect();
         runs.sort_by_key(|run| Reverse(severity(run)));

@@ -81,7 +81,7 @@ pub(super) fn at(record: &Record, moments: &[String], out: &mut impl Write) -> R
     let moments: Vec<_> =
         moments.iter().map(|text| parse_moment(text, start)).collect::<Result<_, _>>().map_err(flag("--at"))?;
     let mut check = Check::new(record);
-    // For a few jumps, dense snapshots are not worth their cost.
+    // Limit the number of snapshots: a few jumps do not justify the cost of many.
     let snapshots = (8 * moments.len()).clamp(2, SNAPSHOTS);
     let mut tape = Tape::record(run, snapshots, &mut |checkpoint| check.pass(checkpoint));
     for at in moments {

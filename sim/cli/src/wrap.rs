@@ -11,8 +11,8 @@ use super::paint::painted;
 /// Minimum terminal width for wrapping. Narrower output is left as it is.
 const MIN_WIDTH: usize = 40;
 
-/// A writer that wraps lines at word boundaries. Commands are not wrapped, so that they can be pasted; nor are tables
-/// and plots.
+/// A writer that wraps lines at word boundaries. Tables, plots and commands are not wrapped, so that they stay aligned
+/// and can be pasted.
 pub(super) struct Wrapped<W: Write> {
     to: W,
     /// Wrapping width; `None` disables wrapping.
@@ -58,7 +58,7 @@ impl<W: Write> Write for Wrapped<W> {
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        // A prompt has no trailing newline.
+        // Write the incomplete line too, because a prompt has no trailing newline.
         self.write_line()?;
         self.to.flush()
     }
@@ -84,7 +84,7 @@ fn wrapped(line: &str, width: usize) -> Cow<'_, str> {
     format!("{}{end}", lines.join("\n")).into()
 }
 
-/// Returns the column after the last gap of two or more spaces within the first `most` columns.
+/// Returns the column after the last gap of two or more spaces within the first `max_column` columns.
 fn text_column(text: &str, max_column: usize) -> usize {
     let mut column = 0;
     let mut blanks = 2;

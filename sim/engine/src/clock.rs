@@ -53,7 +53,7 @@ impl Clock {
         if self.drift_ppb == 0 {
             return local;
         }
-        // Rounding down here and in `monotonic` loses less than 1 ns each.
+        // Add 2 ns, because rounding down loses less than 1 ns here and less than 1 ns in `monotonic`.
         Span::from_ns(scale(local.as_ns(), BILLION as u64, self.rate()).saturating_add(2))
     }
 
@@ -76,8 +76,8 @@ impl Clock {
 
 const BILLION: i64 = 1_000_000_000;
 
-/// Wall-clock time at the start of a run: 2026-01-01. It is far from zero so that a clock that is set back still shows
-/// a valid time, from which servers derive ids.
+/// Wall-clock time at the start of a run: 2026-01-01. Servers derive ids from the wall clock, so it starts far from
+/// zero and stays valid when it is set back.
 const WALL_ORIGIN_NS: u64 = 1_767_225_600 * BILLION as u64;
 
 fn scale(value: u64, numerator: u64, denominator: u64) -> u64 {

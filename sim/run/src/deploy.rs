@@ -42,9 +42,9 @@ use crate::inject::netem;
 
 /// Random spread of process start times, as in a configuration management run.
 const START_SPREAD: Span = Span::from_ms(500);
-/// Start delay of brokers, which gives the ensemble time to elect a leader, as unit file ordering would.
+/// Start delay of brokers. It gives the ensemble time to elect a leader, as the ordering of systemd units would.
 const BROKERS_AFTER: Span = Span::from_secs(2);
-/// Start delay of clients, by which the brokers have registered.
+/// Start delay of clients, long enough for the brokers to register.
 const CLIENTS_AFTER: Span = Span::from_secs(6);
 /// Time at which the topics exist, so that producers, consumers and MirrorMaker workers begin.
 const TRAFFIC_AFTER: Span = Span::from_secs(10);
@@ -71,7 +71,7 @@ pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64
         host: process.host,
         restart,
         start_at: start_at(&views[usize::from(process.cluster.0)].scenario, process, parts.contains(&process.id), seed),
-        // A combined node starts with its controller.
+        // A combined node starts with its controller, so the controller gets the broker's start-up time.
         start_up: if matches!(process.kind, ProcessKind::Broker { .. }) || wholes.contains(&process.id) {
             scenario.broker_restart_time()
         } else {
@@ -144,7 +144,8 @@ fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, proce
         ProcessKind::Producer { ordinal, of, config } => {
             let workload = &scenario.workload;
             let interval = workload.interval(*of);
-            // Stagger the producers' round robins, so that each partition is probed at an even pace.
+            // Each producer writes to the partitions in round-robin order. Stagger the producers, so that each
+            // partition receives evenly spaced writes.
             let round = interval * u64::from(workload.topics) * u64::from(workload.partitions);
             let lag = round.scaled(u64::from(*ordinal), u64::from(*of));
             Node::Producer(Producer::new(ProducerSpec {
@@ -265,8 +266,8 @@ fn controller(scenario: &Scenario, deployment: &Deployment, node: BrokerId) -> C
     })
 }
 
-/// Returns the replica id for a broker's metadata fetches. On a combined node it must differ from the id of the
-/// controller, which votes.
+/// Returns the replica id for a broker's metadata fetches. On a combined node, it must differ from the controller's id,
+/// which is a voter's id.
 fn observer(scenario: &Scenario, broker: BrokerId) -> BrokerId {
     let mut controllers = scenario.cluster.kafka.quorum.iter().flat_map(|quorum| &quorum.controllers);
     if controllers.any(|controller| controller.id == broker) { BrokerId(-1 - broker.0) } else { broker }
@@ -336,7 +337,7 @@ fn sites(scenario: &Scenario) -> SiteGraph {
 }
 
 /// Returns the profile of a healthy link. Delay, uniform jitter, independent loss and rate use the engine's plain link,
-/// which keeps streams in order. Any other option makes the whole link a netem, with the same semantics as in a fault.
+/// which keeps streams in order. With any other option, the whole link behaves like netem, as it does in a fault.
 fn link(wire: &faultline_scenario::netem::Netem) -> LinkProfile {
     let wire = netem(wire);
     let loss = match wire.loss {
@@ -344,7 +345,7 @@ fn link(wire: &faultline_scenario::netem::Netem) -> LinkProfile {
         Loss::Random(chance) if chance.correlation == Ppm::NEVER => Some(chance.probability),
         Loss::Random(_) | Loss::GilbertElliott { .. } | Loss::FourState { .. } => None,
     };
-    // Any netem option that is added later counts as not plain.
+    // Compare all remaining fields at once, so that a netem option added in the future also makes the link a netem.
     let rest = Netem { delay: Span::ZERO, jitter: Span::ZERO, loss: Loss::None, rate: 0, ..wire };
     match loss {
         Some(loss) if rest == Netem::default() => {
@@ -354,7 +355,8 @@ fn link(wire: &faultline_scenario::netem::Netem) -> LinkProfile {
     }
 }
 
-/// Returns the profile of links within a site. They share no bandwidth, so a rate applies to each host's interface.
+/// Returns the profile of links within a site. These links share no bandwidth, so a rate limit applies to each host's
+/// interface.
 fn inside(wire: &faultline_scenario::netem::Netem) -> LinkProfile {
     let plain = link(wire);
     if plain.rate == 0 { plain } else { LinkProfile { netem: Some(netem(wire)), ..LinkProfile::default() } }

@@ -35,11 +35,11 @@ impl std::fmt::Display for Panicked {
 }
 
 thread_local! {
-    /// Whether panics of this thread are caught here, and the last one.
+    /// Whether this thread's panics are being caught, and the last panic that was caught.
     static CAUGHT: RefCell<(bool, Option<Panicked>)> = const { RefCell::new((false, None)) };
 }
 
-/// Calls `task`; a panic within is returned and not printed.
+/// Calls `task`. If it panics, the panic is returned as an error instead of being printed.
 ///
 /// # Errors
 /// The task panicked.

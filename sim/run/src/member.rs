@@ -69,7 +69,8 @@ impl Members {
         self.clusters.of(cluster)
     }
 
-    /// Registers the permanent faults of `schedule` with the checkers, which cannot tell them from their observations.
+    /// Registers the permanent faults of `schedule` with the checkers. Observations alone do not show that a fault is
+    /// permanent.
     pub(crate) fn set_schedule(&mut self, schedule: &Schedule) {
         self.clusters.all_mut().iter_mut().for_each(|member| member.run_checker.set_schedule(schedule));
         self.mirrors.iter_mut().for_each(|mirror| mirror.set_schedule(schedule));
@@ -147,7 +148,7 @@ impl Members {
         settled == self.clusters.all().len() && self.mirrors.iter().all(|mirror| mirror.is_settled(now))
     }
 
-    /// Returns whether a liveness invariant started waiting after `since`.
+    /// Returns whether a liveness invariant that does not hold now stopped holding after `since`.
     pub(crate) fn waits_since(&mut self, since: Instant, now: Instant) -> bool {
         let members = self.clusters.all_mut().iter_mut();
         members.flat_map(|member| member.run_checker.waits(now)).any(|wait| wait.since > since)
@@ -164,7 +165,8 @@ impl Members {
         let checker =
             |member: Member| (member.scenario.cluster_name.clone(), member.run_checker.finish(now, ended_early));
         let mut clusters: Vec<_> = self.clusters.into_all().into_iter().map(checker).collect();
-        // A named cluster is one of several, although the others may have been removed.
+        // Only an unnamed cluster is reported alone. A named cluster belongs to a multi-cluster scenario, even if the
+        // other clusters have been removed.
         if clusters[0].0.is_empty() {
             return Verdicts { whole: clusters.remove(0).1, clusters: Vec::new(), mirrors: Vec::new() };
         }

@@ -75,7 +75,7 @@ impl Monitors {
             steps: BTreeSet::new(),
         };
         for (monitor, Monitor { host, .. }) in all.monitors.iter().enumerate() {
-            // In KRaft mode the controllers have the gauge.
+            // In KRaft mode, the controllers report ActiveControllerCount, not the brokers.
             let in_quorum = deployment.controllers().next().is_some();
             let brokers = deployment.brokers().filter(|_| !in_quorum);
             for (_, broker) in brokers.chain(deployment.controllers()) {

@@ -1,8 +1,8 @@
 //! One run: warm-up, fault phase, recovery phase, and a final read of everything that was written.
 //!
-//! During the fault phase, no operator intervenes. In the recovery phase all faults are off, and every liveness
-//! invariant must hold for a while, by a deadline derived from the settings. Finally producers stop and consumers catch
-//! up, so that acknowledged records can be compared with readable ones. ZooKeeper clients stop writing then too.
+//! During the fault phase, no operator intervenes. In the recovery phase all faults are off. Every liveness invariant
+//! must then hold for a while, before a deadline that is derived from the settings. Finally, producers and ZooKeeper
+//! clients stop writing and consumers catch up, so that acknowledged records can be compared with readable ones.
 //!
 //! Permanent faults stay active to the end. Recovery and the final read then concern the surviving processes only.
 
@@ -29,7 +29,7 @@ use crate::monitor::Monitors;
 
 /// Interval between checkpoints, and between checks of the liveness invariants.
 const CHECKPOINT_INTERVAL: Span = Span::from_secs(1);
-/// Time limit of the final read: many times a batch's retry back-off plus a fetch's long poll.
+/// Time limit of the final read. It is many times longer than a batch's retry backoff plus a fetch's long poll.
 const FINAL_READ_TIMEOUT: Span = Span::from_secs(20);
 
 /// Bytes per replica in [`Run::weight`], across brokers, clients and checkers. A clone of `stretch-cluster` with its
@@ -131,8 +131,8 @@ impl Run {
         Self::deploy(scenario.into(), seeds.into(), schedule)
     }
 
-    // Not generic, and neither are the methods that advance the run: generic code is compiled in the calling crate,
-    // which the dev profile does not optimise.
+    // This function and the methods that advance the run are deliberately not generic. Generic code is compiled in the
+    // calling crate, which the dev profile does not optimise.
     fn deploy(scenario: Arc<Scenario>, seeds: Seeds, schedule: &Schedule) -> Self {
         let deployment = Arc::new(scenario.deployment());
         let start = Instant::ZERO + scenario.phases.warm_up;
@@ -202,7 +202,8 @@ impl Run {
         self
     }
 
-    /// Disables the clusters' invariant checks, which take a tenth of the run time. The result says nothing about them.
+    /// Disables the clusters' invariant checks, which take a tenth of the run time. The result then says nothing about
+    /// those invariants.
     #[must_use]
     pub fn without_invariants(mut self) -> Self {
         self.clusters.without_invariants();
@@ -250,7 +251,8 @@ impl Run {
         self.faults_end
     }
 
-    /// Estimates the bytes that a clone does not share with one taken a virtual second apart. Never 0.
+    /// Estimates the bytes that two clones of this run do not share if they are taken one virtual second apart. Never
+    /// 0.
     pub fn weight(&self) -> u64 {
         let replicas = self.clusters.all().iter().map(|cluster| {
             let workload = &cluster.scenario.workload;
@@ -476,7 +478,7 @@ impl Run {
                 _ => {}
             }
         }
-        // The phase's end is checked again at once, since there may be nothing to wait for.
+        // Check immediately whether the phase is over, since there may be nothing to wait for.
         self.phase = Phase::LastRead { deadline: now + FINAL_READ_TIMEOUT };
     }
 

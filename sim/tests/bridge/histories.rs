@@ -80,7 +80,8 @@ fn a_real_run_is_compared_with_seeds_that_have_its_controller() {
     let (status, text) = bridge("compare", APART, &["--seeds", "0..12"]);
     line(&text, "h.jsonl: 11 s of warm-up, controller broker1, ZooKeeper leader zk1");
     assert!(status == 0 && !text.contains("warning"), "{text}");
-    // With broker 2 or 3 as the controller, the other cannot shrink its ISRs and stalls for all 70 s.
+    // If broker 2 or 3 were the controller, the other of the two could not shrink its ISRs and would stall for all 70
+    // s.
     let longest = line(&text, "the worst partition").split_whitespace().rev().nth(1).expect("it has columns");
     assert!(longest.parse::<f64>().expect("the simulated maximum") < 50.0, "{text}");
 }

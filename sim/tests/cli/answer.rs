@@ -45,7 +45,7 @@ impl Directory {
     }
 }
 
-/// Both renderings of a run that violates nothing.
+/// Returns the text report and the JSON summary of a run that has no violation.
 #[track_caller]
 fn run(args: &str) -> (Text, Summary) {
     let directory = Directory::new();
@@ -92,7 +92,7 @@ impl Text {
 }
 
 impl Summary {
-    /// Returns a figure after checking its range. Durations are in whole seconds.
+    /// Returns a metric after checking that it is in `range`. Durations are in whole seconds.
     #[track_caller]
     fn within(&self, field: &str, range: RangeInclusive<u64>) -> u64 {
         let unit = if field.ends_with("_ns") { 1_000_000_000 } else { 1 };
@@ -170,7 +170,7 @@ fn duplicates_account_for_the_difference_between_records_sent_and_delivered() {
 #[test]
 fn failed_rebalances_are_counted_and_traced_to_the_assignment_that_cannot_be_stored() {
     let (text, summary) = run("rebalance-loop.yaml --seed 1");
-    // One every 100 ms for 50 s.
+    // One rebalance fails every 100 ms for 50 s.
     let failed = summary.within("failed_rebalances", 450..=550);
     assert_eq!(text.head().count(" group rebalances failed"), failed);
     text.head().line(&["Cause", "could not store the assignment of group orders", "min.insync.replicas=3"]);
@@ -249,7 +249,7 @@ fn a_cut_between_two_data_centres_with_a_witness_is_reported_at_its_full_length(
     text.head().line(&["group g was up to", "behind"]);
     // The idle partitions of `__consumer_offsets` must not dilute this figure.
     let under_replicated = Text(text.line(&["8 partitions under-replicated for up to"]).to_owned());
-    // They leave the ISRs 30 to 45 s into the partition of 120 s.
+    // The followers leave the ISRs 30 to 45 s into the 120 s network partition.
     assert!((75..=100).contains(&under_replicated.count(" s; maximum replication lag")), "{}", under_replicated.0);
 }
 

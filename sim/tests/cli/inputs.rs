@@ -105,7 +105,7 @@ fn seconds_down(flags: &[&str]) -> u64 {
 #[test]
 fn an_imported_broker_takes_the_stated_time_to_restart() {
     assert!((10..=20).contains(&seconds_down(&[])));
-    // Longer than recovery may take without it: the run must still pass.
+    // A 4-minute start-up exceeds the usual recovery deadline. The deadline must allow for it, so that the run passes.
     assert_eq!(seconds_down(&["--broker-start-up", "4m"]), 240);
     let refused = exits(2, folder().path(), &[&["import", "--broker-start-up", "20s..10s"]]);
     assert!(refused.contains("ascending range"), "{refused}");
@@ -128,7 +128,8 @@ fn a_rolling_restart_without_start_up_time_gets_a_warning() {
 fn too_many_partitions_are_refused_before_they_are_listed() {
     let folder = zones(&[("wide.yaml", "base: stretch-cluster\nworkload: {topics: 10000, partitions: 10000}")]);
     for args in [&["run", "--topics", "10000", "--partitions", "10000"][..], &["run", "wide.yaml"]] {
-        // Listing them takes more than a gigabyte, so the command would abort under this limit.
+        // Listing all partitions would take more than a gigabyte and abort under this memory limit, so the input must
+        // be rejected first.
         let mut limited = std::process::Command::new("sh");
         limited.args(["-c", "ulimit -d 400000; exec \"$@\"", "sh", env!("CARGO_BIN_EXE_sim")]).args(args);
         let output = limited.current_dir(folder.path()).output().unwrap();

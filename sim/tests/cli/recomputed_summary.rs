@@ -206,7 +206,8 @@ impl Run {
                 }
             };
             if event.what["reason"] == "full" {
-                // The replica starts over at the leader's log start, below which retention has deleted the records.
+                // The replica restarts from the leader's log start offset, because retention has deleted the earlier
+                // records.
                 let deleted = leaders.get(&partition).and_then(|(_, leader)| logs.get(&(partition, *leader))).cloned();
                 logs.insert(replica, deleted.unwrap_or_default());
             }

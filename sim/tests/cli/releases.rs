@@ -87,7 +87,7 @@ fn controller_options_in_the_brokers_files_have_no_effect_and_are_reported() {
         run.line(&[&format!("broker1.properties:{line}:"), option, "warning:", "no effect"]);
     }
     assert_eq!(run.text.matches("`min.insync.replicas=2` is set on a broker").count(), 1, "{}", run.text);
-    // Without eligible leader replicas each broker keeps its own value.
+    // Without eligible leader replicas, each broker keeps its own `min.insync.replicas`.
     imported("4.0.0", "").line(&["RF 3, min ISR 2"]);
 }
 

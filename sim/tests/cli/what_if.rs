@@ -65,7 +65,7 @@ fn set_applies_to_imported_files() {
 #[test]
 fn import_flags_also_change_a_scenario() {
     let (_, printed) = typed("scenarios settings three-zones --kafka-version 3.9.1 --wan 3ms --replication-factor 2");
-    // The release brings its defaults: `linger.ms` has been 5 only since 4.0.
+    // The version also sets its defaults: `linger.ms` has been 5 only since 4.0.
     assert_contains(
         &printed,
         &["\nkafka.version=3.9.1\n", "\nlinger.ms=0\n", "\nwan=3ms\n", "\nreplication.factor=2\n"],

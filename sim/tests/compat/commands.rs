@@ -39,7 +39,7 @@ fn every_command_has_the_flags_it_had() {
     }
 }
 
-/// These are no longer listed by `--help`, but scripts still use them.
+/// Commands and flags that `--help` no longer lists must keep working, because scripts still use them.
 #[test]
 fn hidden_commands_and_flags_are_still_accepted() {
     for typed in ["laws --help", "run --laws --help", "survey --laws --queue wheel --help"] {

@@ -7,7 +7,7 @@ use std::process::Command;
 
 use super::{run, sim, temp_dir_with, text};
 
-/// Runs a command that writes to the named pipe `pipe`, and saves the pipe's output in the file `came`.
+/// Runs a command that writes to the named pipe `pipe`, and saves the pipe's output in the file named by `received`.
 fn run_into_pipe(folder: &Path, args: &[&str], received: &str) {
     let pipe = folder.join("pipe");
     assert!(Command::new("mkfifo").arg(&pipe).status().expect("the Unix tool runs").success());

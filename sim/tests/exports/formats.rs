@@ -15,8 +15,8 @@ fn exported(tool: &str, faults: &[&str], flags: &[&str]) -> ProcessOutput {
     export(&directory, tool, flags)
 }
 
-/// Runs a script with every tool replaced by a stub, and returns its exit status and the calls. Every name has the
-/// address 10.0.0.9. The stubs of `failing` exit with 1.
+/// Runs a script with every tool replaced by a stub, and returns its exit status and the recorded calls. Every host
+/// name resolves to 10.0.0.9. The stubs named in `failing` exit with status 1.
 fn calls(directory: &Directory, script: &str, failing: &str) -> (Option<i32>, String) {
     for tool in ["ssh", "pumba", "toxiproxy-cli", "sleep"] {
         let status = u8::from(tool == failing);

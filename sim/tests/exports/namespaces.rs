@@ -60,7 +60,7 @@ echo "$ON systemctl $*" >>"$HERE/calls""#,
     ("fallocate", r#": >"$3"; echo "$ON fallocate" >>"$HERE/calls""#),
     ("sync", r#"echo "$ON sync" >>"$HERE/calls""#),
     ("findmnt", r#"echo "$DATA""#),
-    // The data directory is to look like a file system of its own.
+    // Make the data directory look like a separate file system.
     ("stat", r#"case "$*" in '-c %d /') echo 0 ;; *) PATH=${PATH#*:} exec stat "$@" ;; esac"#),
 ];
 
@@ -105,7 +105,8 @@ impl Lab {
         lab.directory.scenario(faults);
         let export = lab.directory.sim(&["export", "--to", "shell", "s.yaml", "--allow-reboot"]);
         assert_eq!(export.status, Some(0), "{}", export.err);
-        // No line may reboot this machine. Its clock is a stub, so it may as well run NTP.
+        // Redirect the reboot, so that the script cannot reboot the test machine. Drop the NTP check, since the
+        // commands that set the clock are stubs.
         let script = export.out.replace("/proc/sysrq-trigger", "\"$HERE/reboot\"").replace("    need_free_clock\n", "");
         assert!(!script.contains("sysrq-trigger"));
         lab.directory.write("reboot", "");
@@ -160,7 +161,8 @@ impl Lab {
 
 impl Drop for Lab {
     fn drop(&mut self) {
-        // A script that outlives a failed test does nothing without its state, so that must go before the stubs do.
+        // A script may outlive a failed test. Delete its state before the stubs, because without its state the script
+        // does nothing.
         self.sh("rm -rf run; for host in a b c; do ip netns del $LAB$host; done");
     }
 }
@@ -204,7 +206,7 @@ fn an_interrupted_script_leaves_every_host_as_it_found_it() {
         } else {
             assert_eq!(status, Some(130), "{case}");
         }
-        // The output ends when the last host's script has.
+        // The output ends when the last host's script has exited.
         lines.for_each(drop);
         assert!(interrupted.elapsed() < Duration::from_secs(60), "{case}");
         lab.assert_clean(&case);

@@ -81,12 +81,13 @@ fn import(files: &[(&str, &str)]) -> Import {
     try_import(files, &names).unwrap_or_else(|errors| panic!("{errors}\n{files:#?}"))
 }
 
-/// A resource of Strimzi on four lines and a separator; `metadata` and `spec` are the insides of flow maps.
+/// Returns a Strimzi resource as four lines plus a document separator. `metadata` and `spec` are the contents of YAML
+/// flow mappings.
 fn strimzi(kind: &str, metadata: &str, spec: &str) -> String {
     format!("apiVersion: kafka.strimzi.io/v1beta2\nkind: {kind}\nmetadata: {{{metadata}}}\nspec: {{{spec}}}\n---\n")
 }
 
-/// The same for Confluent for Kubernetes.
+/// Like [`strimzi`], for Confluent for Kubernetes.
 fn confluent(kind: &str, metadata: &str, spec: &str) -> String {
     strimzi(kind, metadata, spec).replace("kafka.strimzi.io/v1beta2", "platform.confluent.io/v1beta1")
 }

@@ -24,7 +24,7 @@ fn each_namespace_of_a_stretched_cluster_is_a_site() {
     assert_eq!((import.sites().as_str(), import.unread()), (sites, vec![]));
     import.reports("topology: 6 brokers and 3 controllers on 9 hosts in 3 sites");
     assert_eq!(import.scenario().topology.links[0].netem.delay.as_ms(), 15);
-    // The other regions' voters are known from the list of one.
+    // One region's list of voters also reveals the voters in the other regions.
     let alone = sample("cfk-three-regions", &["lyon.yaml"]);
     assert_eq!(alone.sites(), "lyon: brokers 10, 11; controller 9990 | oslo: controller 9991 | riga: controller 9992");
 }

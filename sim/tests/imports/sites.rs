@@ -22,7 +22,7 @@ fn stateful_set(metadata: &str, replicas: u8, (roles, first): (&str, u8), voters
     )
 }
 
-/// Three combined nodes with these fields in their pod, in each format, and the sites of the nodes' ids.
+/// Returns the same deployment in each supported format: three combined nodes whose pods have the fields in `pod`.
 fn in_each_format(pod: &str) -> [String; 5] {
     let (kafka, pool) = ("version: 3.9.0", "replicas: 3, roles: [broker, controller]");
     let template = format!("template: {{pod: {{{pod}}}}}");
@@ -200,7 +200,7 @@ fn independent_clusters_in_two_namespaces_stay_apart() {
         let import = import(&[("k.yaml", &text.concat())]);
         assert_eq!(import.sites().replace("999", ""), "east: broker 0; controller 0 | west: broker 0; controller 0");
     }
-    // Unnamed zones are not shared.
+    // Two clusters do not share zones that have no names.
     let spec = format!("kafka: {{replicas: 2, rack: {{topologyKey: {ZONE}}}}}, zookeeper: {{replicas: 1}}");
     let text = strimzi("Kafka", "name: east", &spec) + &strimzi("Kafka", "name: west", &spec);
     let sites = import(&[("k.yaml", &text)]).scenario().topology.sites;

@@ -2,7 +2,7 @@
 
 use super::{Import, import, try_import};
 
-/// A cluster on lines 1 to 7 with the configuration `c`, and `more` from line 8.
+/// Returns a cluster with the configuration `c` on lines 1 to 7, followed by the text in `more` from line 8.
 fn cluster(version: &str, brokers: &str, subnets: &str, more: &str) -> String {
     format!(
         "resource \"aws_msk_cluster\" \"shop\" {{\n  kafka_version = {version}\n  number_of_broker_nodes = {brokers}\n  \

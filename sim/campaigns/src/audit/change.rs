@@ -1,4 +1,4 @@
-//! Changes that may remove a cause, with their costs.
+//! Changes that may remove the cause of a missed goal, each with a cost.
 
 use std::collections::BTreeMap;
 
@@ -15,11 +15,12 @@ use serde::Serialize;
 
 use super::failure::{add_host, server_sites, site_of};
 
-/// The name of a new site for a tiebreaking voter. The importer recognises it in a host name.
+/// Name of a new site for a tiebreaking voter. The importer places a host whose name contains this word in its own
+/// site.
 const WITNESS: &str = "witness";
 /// One-way latency between new availability zones.
 const ZONE_DELAY: Span = Span::from_ms(1);
-/// Lowest timeout that is proposed. Below it, a GC pause looks like a failure.
+/// Lowest timeout that the audit proposes. With a shorter timeout, a GC pause looks like a failure.
 const MIN_TIMEOUT_MS: u64 = 4_000;
 
 /// A change of a cluster's settings or topology.
@@ -42,8 +43,8 @@ pub enum Change {
 }
 
 impl Change {
-    /// Returns the cost by which the search orders candidates: settings are cheapest, then machines, then giving up
-    /// redundancy.
+    /// Returns the cost by which the search orders candidates. Changing a setting is cheapest, moving or adding a
+    /// server costs more, and reducing redundancy costs most.
     pub(super) fn cost(&self) -> u32 {
         match self {
             Self::Setting { key: "min.insync.replicas", value } if value == "1" => 60,
@@ -123,7 +124,7 @@ impl Change {
         }
     }
 
-    /// Describes the trade-off of the change that the simulation does not measure.
+    /// Describes any drawback of the change that the simulation does not measure.
     pub fn trade_off(&self, cluster: &Scenario) -> Option<String> {
         Some(match self {
             Self::Setting { key: "min.insync.replicas", value } => {
@@ -153,8 +154,8 @@ impl Change {
     }
 }
 
-/// Returns sets of changes that may each remove one of `causes` from a cluster that must resume writes within
-/// `max_outage`.
+/// Returns sets of changes, each of which may remove one of `causes`. `max_outage` is the time within which the cluster
+/// must resume writes.
 pub(super) fn proposals(cluster: &Scenario, causes: &[CauseId], max_outage: Span) -> Vec<Vec<Change>> {
     if server_sites(cluster).len() == 1 && causes.contains(&CauseId::ClientDown) {
         return vec![vec![Change::Spread]];
@@ -220,8 +221,8 @@ fn next_node_id(cluster: &Scenario) -> i32 {
     kafka.brokers.iter().map(|it| it.id.0).chain(controllers).max().unwrap_or(0).saturating_add(1)
 }
 
-/// Returns changes after which no site holds half of the voters. If `moves` is set, voters with a dedicated host are
-/// moved before any are added.
+/// Returns changes after which no site holds half of the voters. If `moves` is true, voters that have a dedicated host
+/// are moved before new voters are added.
 fn balance_voters(cluster: &Scenario, moves: bool) -> Option<Vec<Change>> {
     let (topology, deployment, mut voters) = (&cluster.topology, cluster.deployment(), voters(cluster));
     let mut sites: Vec<&str> = server_sites(cluster).into_iter().map(|site| topology.site_name(site)).collect();
@@ -262,7 +263,7 @@ fn balance_voters(cluster: &Scenario, moves: bool) -> Option<Vec<Change>> {
     (!changes.is_empty()).then_some(changes)
 }
 
-/// Proposes a broker for the site with the fewest, if that site has fewer brokers than `min.insync.replicas`.
+/// Proposes a new broker for the site with the fewest brokers, if it has fewer than `min.insync.replicas`.
 fn add_broker(cluster: &Scenario) -> Option<Change> {
     let mut counts: BTreeMap<SiteId, usize> = BTreeMap::new();
     cluster.cluster.kafka.brokers.iter().for_each(|it| *counts.entry(site_of(cluster, it.host)).or_default() += 1);
@@ -294,8 +295,8 @@ fn spread(cluster: &mut Scenario) -> Result<(), String> {
     set_racks(cluster)
 }
 
-/// Returns the site of that name, adding it if necessary. A new site gets the highest existing latency to every other
-/// site.
+/// Returns the site with this name, adding it if necessary. All links of a new site get the highest latency of any
+/// existing link.
 fn find_or_add_site(cluster: &mut Scenario, name: &str) -> SiteId {
     let topology = &mut cluster.topology;
     topology.site(name).unwrap_or_else(|| {

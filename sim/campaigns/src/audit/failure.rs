@@ -13,14 +13,15 @@ use faultline_types::id::HostId;
 use faultline_types::time::Span;
 use serde::Serialize;
 
-/// A failure lasts this much longer than the goal's longest outage, so that merely outlasting it does not meet the
-/// goal.
+/// Time by which a failure outlasts the goal's outage limit, so that a cluster cannot meet the goal by waiting for the
+/// failure to end.
 const MARGIN: Span = Span::from_secs(30);
 /// Extra one-way latency of a slow site.
 const SLOW: Span = Span::from_ms(300);
 /// Time that a broker gets for a controlled shutdown, as in Kubernetes' default grace period.
 const GRACE: Span = Span::from_secs(30);
-/// Time between two restarts, besides the start-up: for the shutdown, and for rejoining the ISRs.
+/// Interval between two restarts, excluding the broker's start-up time. It allows a broker to shut down and rejoin the
+/// ISRs.
 const SETTLE: Span = Span::from_secs(40);
 
 /// A kind of standard failure.
@@ -32,7 +33,7 @@ pub enum Kind {
     SiteLost,
     /// A site is cut off from all others.
     SiteIsolated,
-    /// The link between two of three or more sites is cut.
+    /// The link between two sites is cut. Needs at least three sites.
     LinkCut,
     /// A site's outgoing packets are dropped.
     OneWayCut,
@@ -53,9 +54,9 @@ pub struct Failure {
     pub kind: Kind,
     /// Its name, such as `london lost`.
     pub name: String,
-    /// The cluster under this failure and no other.
+    /// The cluster, with this failure as its only fault.
     pub scenario: Scenario,
-    /// The site whose producers are cut off along with it.
+    /// The site that the failure isolates, if any. Its producers are exempt from the outage limit.
     pub isolated: Option<SiteId>,
 }
 
@@ -92,7 +93,7 @@ pub fn standard(cluster: &Scenario, max_outage: Span) -> Vec<Failure> {
                 Some(*site),
             );
         }
-        // Between two sites, a link cut is the isolation of either.
+        // With only two sites, cutting the link is the same as isolating a site, so skip it.
         for (index, a) in sites.iter().enumerate().filter(|_| sites.len() > 2) {
             for b in &sites[index + 1..] {
                 let cut = Fault::cut(Route::between(Place::Site(*a), Place::Site(*b)));
@@ -159,7 +160,7 @@ pub(super) fn site_of(cluster: &Scenario, host: HostId) -> SiteId {
     cluster.topology.hosts[usize::from(host.0)].site
 }
 
-/// Adds a host with the hardware of `like`.
+/// Adds a host with the same hardware as the existing host `like`.
 pub(super) fn add_host(cluster: &mut Scenario, name: &str, site: SiteId, like: HostId) -> HostId {
     let topology = &mut cluster.topology;
     let mut name = name.to_owned();

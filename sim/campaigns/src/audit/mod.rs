@@ -19,7 +19,7 @@ use serde::Serialize;
 
 use self::failure::{Failure, Kind};
 
-/// The failures that a cluster must survive, and the limits within which it must.
+/// The failures that a cluster must survive, and the limits on their impact.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Goal {
     /// Kinds of failure.
@@ -35,7 +35,7 @@ pub struct Goal {
 #[derive(Clone, Debug)]
 pub struct Trial {
     metrics: Metrics,
-    /// Write outage of the producers that the goal covers.
+    /// Write outage of the producers that are not in an isolated site.
     covered_outage: Span,
     never_resumed: bool,
     /// Median write latency before the failure.
@@ -73,7 +73,7 @@ pub struct Outcome {
     pub latency_ns: Span,
     /// Whether every seed met the goal; `None` if the goal does not cover this failure.
     pub meets_goal: Option<bool>,
-    /// One cause of each kind, those of the worst seed first.
+    /// One cause of each kind, starting with the worst seed's causes.
     pub causes: Vec<NamedCause>,
 }
 
@@ -81,7 +81,7 @@ pub struct Outcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Interrupted;
 
-/// Runs a task for each number below a count, perhaps in parallel, and returns the results in order.
+/// Calls a task with each number in `0..count`, possibly in parallel, and returns the results in order.
 pub type Executor<'a> = &'a dyn Fn(u64, &(dyn Fn(u64) -> Trial + Sync)) -> Result<Vec<Trial>, Interrupted>;
 
 /// The goal and the seeds, which are the same for every variant of the cluster.

@@ -1,4 +1,5 @@
-//! Best-first search for the cheapest changes that meet the goal. The causes of each miss decide what is tried next.
+//! Best-first search for the cheapest changes that meet the goal. When a failure misses the goal, its causes determine
+//! which changes are tried next.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,11 +30,11 @@ pub struct Search {
     pub recommendation: Option<Recommendation>,
     /// Number of variants that were simulated.
     pub tried: usize,
-    /// Whether it stopped at [`MAX_CANDIDATES`] with candidates left.
+    /// Whether the search stopped at [`MAX_CANDIDATES`] with candidates left.
     pub hit_limit: bool,
 }
 
-/// Returns whether every failure that the goal covers met it.
+/// Returns whether the cluster met the goal in every failure that the goal covers.
 pub fn meets_goal(matrix: &[Outcome]) -> bool {
     matrix.iter().all(|outcome| outcome.meets_goal != Some(false))
 }
@@ -49,7 +50,7 @@ impl Audit<'_> {
         let (mut changes, mut current, mut outcomes) = (Vec::new(), cluster.clone(), matrix.to_vec());
         loop {
             for more in proposals(&current, &causes(&outcomes), self.goal.max_outage) {
-                // An invalid combination, such as a timeout below its heartbeat interval, is no candidate.
+                // Skip invalid combinations, such as a timeout below its heartbeat interval.
                 let Ok(next) = more.iter().try_fold(current.clone(), |it, change| change.apply(&it)) else { continue };
                 if seen.insert(next.to_yaml()) {
                     let all = combine(&changes, more);
@@ -62,7 +63,7 @@ impl Audit<'_> {
             search.tried += 1;
             let mut covered = failure::standard(&current, self.goal.max_outage);
             covered.retain(|failure| self.goal.survive.contains(&failure.kind));
-            // Most candidates miss on any seed, so one is tried first.
+            // Most candidates miss the goal with every seed, so try a single seed first.
             outcomes = self.run(&covered, self.seeds.start..self.seeds.start + 1)?;
             if meets_goal(&outcomes) {
                 outcomes = self.matrix(&current)?;

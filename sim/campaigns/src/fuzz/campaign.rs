@@ -15,7 +15,7 @@ use faultline_types::observation::Observed;
 use super::case::{self, CaseResult, Runner};
 use super::spec::Spec;
 
-/// Interval between ticks while no result arrives.
+/// Interval between [`CampaignEvent::Tick`] events while no result arrives.
 const TICK: Duration = Duration::from_millis(200);
 
 /// A progress event of a campaign.

@@ -72,8 +72,8 @@ pub trait Runner: Sync {
     /// Warms up a configuration, passing every observation to `watcher`.
     fn start_up(&self, scenario: &Arc<Scenario>, seed: u64, watcher: &mut impl Observer) -> Self::World;
 
-    /// Runs a case from its warmed-up configuration. Passes the observations after the warm-up to `watcher`, and all
-    /// checkpoints from the start of the run to `on_checkpoint`.
+    /// Runs a case from its warmed-up configuration. `watcher` receives the observations after the warm-up.
+    /// `on_checkpoint` receives all checkpoints, including those of the warm-up.
     fn run(
         &self,
         world: &Self::World,
@@ -82,7 +82,7 @@ pub trait Runner: Sync {
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> Finished;
 
-    /// Like [`Self::run`], with the impact on clients if this runner measures it.
+    /// Like [`Self::run`], but also returns the impact on clients if this runner measures it.
     fn run_measured(
         &self,
         world: &Self::World,
@@ -115,7 +115,7 @@ impl Runner for Forks {
             });
             run
         });
-        // After a panic or violation in the warm-up, each seed runs from the start and reproduces it.
+        // If the warm-up panicked or violated an invariant, each seed runs from the start and reproduces that failure.
         let started = started.ok().filter(|run| !run.is_over() && !run.is_broken());
         StartedUp(started.map(|run| (run, checkpoints)))
     }
@@ -189,7 +189,8 @@ pub fn run<R: Runner>(
     (result, record)
 }
 
-/// A subject that turns panics into outcomes, so that a recorded panic can be verified like any other recording.
+/// Wraps a simulator and turns its panics into outcomes, so that a recorded panic can be verified like any other
+/// recording.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Guarded<S>(pub S);
 

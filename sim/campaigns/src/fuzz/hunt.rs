@@ -1,7 +1,8 @@
 //! Measures how many schedules a search needs to reach its first failure.
 //!
-//! A search stops at a point that does not depend on threads: a random search evaluates its results block by block, a
-//! guided one generation by generation. The result is the number of the first failing schedule.
+//! The point at which a search stops does not depend on the number of threads: a random search evaluates its results
+//! after each block of schedules, and a guided search after each generation. The result is the number of the first
+//! failing schedule.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -25,7 +26,8 @@ const BLOCK: u64 = 8 * SEEDS_PER_WORLD;
 /// Limits on the length of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Number of schedules after which the search gives up. Rounded up to whole configurations.
+    /// Number of schedules after which the search gives up. Rounded up so that the last configuration runs all its
+    /// seeds.
     pub within: u64,
     /// Minimum number of schedules, to narrow the confidence interval of the failure rate.
     pub at_least: u64,
@@ -36,10 +38,10 @@ pub struct Limits {
 pub struct Hunt {
     /// Number of schedules run.
     pub schedules: u64,
-    /// Number that failed because of the target bug.
+    /// Number of schedules that failed because of the target bug.
     pub failures: u64,
-    /// Number that violate the same invariant without the target bug, because of another known bug or a bug in
-    /// Faultline.
+    /// Number of schedules that also violate the same invariant without the target bug, because of another known bug or
+    /// a bug in Faultline.
     pub unrelated: u64,
     /// Number of runs that panicked. These are bugs in Faultline.
     pub panics: u64,
@@ -92,8 +94,8 @@ pub trait SearchTarget {
     fn did(&self, failed: &Record) -> bool;
 }
 
-/// A known bug caused a failure if fixing only that bug removes the violation. The bugs that it implies stay enabled;
-/// if they violate the invariant by themselves, this one is not the cause.
+/// A known bug caused a failure if fixing only that bug removes the violation. The bugs that it implies stay enabled,
+/// so a violation that they cause by themselves is not attributed to the target bug.
 impl SearchTarget for Defect {
     fn did(&self, failed: &Record) -> bool {
         let Some(broken) = &failed.outcome.violation else { return false };

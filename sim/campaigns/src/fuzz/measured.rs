@@ -16,8 +16,8 @@ use serde::Serialize;
 
 use super::case::Runner;
 
-/// Adds [`Metrics`] to the results of another runner, if `enabled`. Measuring costs time, which a search for violations
-/// can save.
+/// Adds [`Metrics`] to the results of another runner if `enabled` is true. Measuring takes time, so a search that looks
+/// only for violations can turn it off.
 #[derive(Clone, Copy, Debug)]
 pub struct Measured<R> {
     /// The runner.
@@ -27,7 +27,7 @@ pub struct Measured<R> {
 }
 
 impl<R: Runner> Runner for Measured<R> {
-    /// The inner world, with a recorder that has observed its warm-up.
+    /// The inner runner's warmed-up configuration, with a recorder that has observed the warm-up.
     type World = (R::World, Option<Recorder>);
 
     fn start_up(&self, scenario: &Arc<Scenario>, seed: u64, watcher: &mut impl Observer) -> Self::World {
@@ -61,7 +61,7 @@ impl<R: Runner> Runner for Measured<R> {
         };
         let mut is_first = true;
         let mut both = |seen: &Observed| {
-            // A world whose warm-up failed is run again from its beginning.
+            // If the warm-up failed, the case runs again from the start, so the recorder must start afresh too.
             if std::mem::take(&mut is_first)
                 && seen.at.since(faultline_types::time::Instant::ZERO) < case.scenario.phases.warm_up
             {
@@ -81,7 +81,7 @@ impl<R: Runner> Runner for Measured<R> {
 pub struct Spread {
     /// The lowest value.
     pub min: u64,
-    /// The median; of two middle values, the higher.
+    /// The median; for an even number of runs, the higher of the two middle values.
     pub median: u64,
     /// The highest value.
     pub max: u64,
@@ -101,7 +101,8 @@ impl Spread {
     }
 }
 
-/// Returns each kind of cause with its number of runs and its text in the first of them, most common first.
+/// Returns each kind of cause, most common first, with the number of runs that have it and its text in the first such
+/// run.
 pub fn causes<'a>(runs: impl IntoIterator<Item = &'a Metrics>) -> Vec<(&'a str, u64, &'a str)> {
     let mut kinds: Vec<(&str, u64, &str)> = Vec::new();
     for run in runs {

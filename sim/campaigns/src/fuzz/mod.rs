@@ -1,7 +1,8 @@
 //! Fuzzing: runs many fault schedules and finds the smallest seed of each failure.
 //!
-//! - [`spec`] defines a campaign. A case's result depends only on that and its seed, never on jobs, shard or order.
-//! - [`case`] runs one case, and [`campaign`] runs all on several threads.
+//! - [`spec`] defines a campaign. A case's result depends only on that definition and its seed, never on jobs, shard or
+//!   order.
+//! - [`case`] runs one case, and [`campaign`] runs all cases on several threads.
 //! - [`store`] persists finished cases, so that they survive an interrupt or a kill.
 //! - [`findings`] groups failures, and [`summary`] computes totals.
 //! - [`junit`] and [`annotate`] write output for CI systems.

@@ -26,7 +26,7 @@ pub struct Spec {
     pub scenario: String,
     /// The fault profile.
     pub profile: Profile,
-    /// Whether cluster configurations are generated or kept.
+    /// Whether cluster configurations are generated at random or taken from the scenario.
     pub configuration: Configuration,
     /// The search strategy.
     pub strategy: Strategy,
@@ -65,7 +65,7 @@ impl Spec {
         world % self.shard.1 == self.shard.0 - 1
     }
 
-    /// Describes the differences between two campaigns. The build does not count as one.
+    /// Describes the differences between two campaigns, ignoring which build started them.
     pub fn differences(&self, other: &Self) -> Vec<String> {
         let mut found = Vec::new();
         let mut compare = |what: &str, mine: String, theirs: String| {

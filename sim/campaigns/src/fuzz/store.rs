@@ -179,7 +179,7 @@ impl Store {
         write_atomically(&path, &text)
     }
 
-    /// Returns the build that started the campaign. Its results are kept as they are.
+    /// Returns the build that started the campaign. Results from that build are kept unchanged.
     pub fn begun_by(&self) -> &str {
         &self.begun_by
     }

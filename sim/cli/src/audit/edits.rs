@@ -84,7 +84,7 @@ pub(super) fn of(cluster: &Scenario, recommendation: &Recommendation, files: &[(
 struct Files<'a>(&'a [(String, String)]);
 
 impl Files<'_> {
-    /// Replaces a property where it is set, and adds it to the other property files of its kind.
+    /// Replaces the property in the files that set it, and adds it to the other property files of the same kind.
     fn set(&self, key: &str, value: &str, kind: Kind) -> Vec<Edit> {
         let kind_of =
             |file: &str| self.0.iter().find(|(name, _)| name == file).and_then(|(name, text)| import::kind(name, text));
@@ -111,7 +111,8 @@ impl Files<'_> {
         edits
     }
 
-    /// Replaces the value of a key, written as a property, in YAML, or as a variable of a container image.
+    /// Replaces the value of a key, whether it is written as a property, in YAML, or as a container's environment
+    /// variable.
     fn replace(&self, key: &str, new: &dyn Fn(&str) -> String) -> Vec<Edit> {
         let variable = key.to_uppercase().replace('.', "_");
         let names = [key.to_owned(), format!("KAFKA_{variable}"), format!("KAFKA_CFG_{variable}")];

@@ -25,7 +25,7 @@ use super::{Exit, Failure, gate, input, output, plan, repeat};
 
 /// Maximum number of seeds per failure.
 const MAX_SEEDS: u64 = 1_000;
-/// Longest outage that a goal may allow. Every failure is simulated for longer than that.
+/// Highest outage limit that a goal may have. Every failure is simulated for longer than the limit.
 const MAX_GOAL_OUTAGE: Span = Span::from_secs(3_600);
 /// Partitions per broker in the default workload, so that every broker leads and follows.
 const PARTITIONS_PER_BROKER: usize = 2;
@@ -37,7 +37,7 @@ pub struct AuditArgs {
     /// used.
     #[arg(required_unless_present_any = ["cluster", "server_properties"])]
     pub scenario: Option<String>,
-    /// Seeds `A..B` for each failure, B excluded.
+    /// Run each failure with the seeds `A..B`, B excluded.
     #[arg(long, default_value = "0..3", value_parser = |text: &str| seeds_up_to(text, MAX_SEEDS))]
     pub seeds: (u64, u64),
     /// Number of parallel runs; 0 means one per core.
@@ -52,7 +52,8 @@ pub struct AuditArgs {
     /// Write the recommended cluster as a scenario file.
     #[arg(long, short, visible_alias = "output", value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// Print one failure, such as `london-lost`, as a scenario file for `sim run -`, without running anything.
+    /// Print the scenario YAML of one failure, such as `london-lost`, and exit. `sim run -` reads it from standard
+    /// input.
     #[arg(long, value_name = "FAILURE")]
     pub show: Option<String>,
     /// The failures that the cluster must survive.
@@ -192,8 +193,8 @@ fn read_files(args: &AuditArgs) -> Result<Vec<(String, String)>, Failure> {
     Ok(files)
 }
 
-/// Returns commands to try next: one that shows the timeline of the first missed (or else the worst) failure, and one
-/// with a stricter goal.
+/// Returns two commands to try next. The first shows the timeline of the first failure that missed the goal, or else of
+/// the worst failure. The second audits with a stricter goal.
 fn follow_up(chosen: &[String], matrix: &[Outcome]) -> Vec<Command> {
     let worst = matrix.iter().rev().max_by_key(|outcome| (outcome.meets_goal == Some(false), outcome.status));
     let same = [vec!["audit".to_owned()], chosen.to_vec(), repeat::options::<Changes>(&[])].concat();

@@ -60,7 +60,7 @@ impl Findings<'_> {
         format!("{}: {lost} lost, writes resume within {}", kinds.join(", "), about(*max_outage))
     }
 
-    /// The verdict, with the causes of the first missed failure and the recommendation in brief.
+    /// Returns the verdict, the causes of the first failure that missed the goal, and a summary of the recommendation.
     fn summary(&self) -> String {
         let mut out = self.headline() + "\n";
         rows(&mut out, "Goal", [self.goal()]);

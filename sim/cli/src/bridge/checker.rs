@@ -96,7 +96,7 @@ fn print_json(history: &History, flags: &OutputFlags, out: impl Write) -> Result
     Ok(exit)
 }
 
-/// Checks a history and measures its impact. `watcher` sees what the observers saw.
+/// Checks a history and measures its impact. `watcher` receives the observations that were made on the real hosts.
 fn check(history: &History, mut watcher: impl FnMut(&Observed)) -> (Verdict, Finished, Report) {
     let scenario = actual_scenario(history);
     let schedule = Schedule::draw(&history.scenario, history.header.seed);
@@ -107,7 +107,8 @@ fn check(history: &History, mut watcher: impl FnMut(&Observed)) -> (Verdict, Fin
         }
         roles.observe(seen);
         let mut seen = Cow::Borrowed(seen);
-        // A history does not record the links that a fault hits. The causes need them, and the schedule has them.
+        // A history does not record which links a fault affects. Cause analysis needs them, so take them from the
+        // schedule.
         if let Observation::FaultBegin { fault, .. } = seen.what
             && let Some(timed) = schedule.faults.iter().find(|timed| timed.id == fault)
             && let Observation::FaultBegin { scope: hit, .. } = &mut seen.to_mut().what

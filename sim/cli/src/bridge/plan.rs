@@ -25,7 +25,7 @@ pub struct PlanCommand {
     /// Write the scripts to this directory as `HOST.sh`, or the Chaos Mesh workflow as `workflow.yaml`.
     #[arg(long, short, visible_alias = "output", value_name = "DIR")]
     pub out: Option<PathBuf>,
-    /// Paths and names inside pods. For other hosts, the inventory specifies them.
+    /// Paths and names inside Kubernetes pods. For other kinds of host, the inventory specifies these.
     #[command(flatten)]
     pub layout: crate::export::LayoutArgs,
     /// Output format.

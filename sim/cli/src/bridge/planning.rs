@@ -22,7 +22,7 @@ pub struct PlanArgs {
     /// Inventory of the real hosts; `sim bridge inventory` prints a template.
     #[arg(long, value_name = "FILE")]
     pub inventory: PathBuf,
-    /// Seed for the fault schedule, as in `sim run`. A replay file contains its own.
+    /// Seed for the fault schedule, as in `sim run`. A replay file contains its own seed.
     #[arg(long)]
     pub seed: Option<u64>,
     /// Settings to override.
@@ -92,7 +92,7 @@ pub(super) fn refuse_pods(file: &std::path::Path, inventory: &Inventory) -> Resu
 /// Formats the plan's steps with their times and hosts, the skipped faults, and the differences from a simulation.
 pub(super) fn overview(plan: &Plan) -> String {
     let mut out = format!("{}: {} on {} hosts\n", plan.scenario, show_span(plan.end), plan.hosts.len());
-    // The same step on several hosts is one line.
+    // Print a step that runs on several hosts as one line.
     let mut lines: Vec<(&Step, Vec<&str>)> = Vec::new();
     for host in &plan.hosts {
         for step in &host.steps {

@@ -24,7 +24,7 @@ use super::checker::{self, JudgeArgs};
 use super::compare::{self, CompareArgs};
 use super::planning::{PlanArgs, PlanInputs, inventory, overview, refuse_pods};
 
-/// Timeout of the `--ask` command. It is shorter than the time that hosts wait for a heartbeat.
+/// Timeout of the `--ask` command. It is shorter than the time that hosts wait for a heartbeat before they roll back.
 const ASK_TIMEOUT: Duration = Duration::from_secs(5);
 /// Highest number given to a scenario's history files in one directory.
 const MAX_HISTORIES: u32 = 9_999;
@@ -38,15 +38,16 @@ pub struct RunCommand {
     /// The process that holds a role named in the schedule, such as `--role controller=broker2`.
     #[arg(long = "role", value_name = "ROLE=PROCESS")]
     pub roles: Vec<String>,
-    /// Shell command that resolves a role when a fault that targets it begins. It receives the role as `$1` and prints
-    /// a process name, such as `broker2`.
+    /// Shell command that finds the current holder of a role, such as the controller, when a fault that targets the
+    /// role begins. The command receives the role as `$1` and must print a process name, such as `broker2`.
     #[arg(long, value_name = "COMMAND")]
     pub ask: Option<String>,
-    /// File for the history of an observed run (the inventory needs an `observer`). Default: the next unused
+    /// Write the history of the run to this file. Needs an `observer` in the inventory. Default: the next unused
     /// `SCENARIO-N.history.jsonl`.
     #[arg(long, value_name = "FILE")]
     pub history: Option<PathBuf>,
-    /// Compare an observed run with simulated runs of the same scenario, on seeds `A..B` (B excluded).
+    /// Compare the history of the run with simulated runs of the same scenario, using the seeds `A..B` (B excluded).
+    /// Needs an `observer` in the inventory.
     #[arg(long, value_name = "SEEDS", value_parser = seeds)]
     pub compare: Option<(u64, u64)>,
     /// Output format.

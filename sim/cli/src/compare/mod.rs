@@ -23,24 +23,26 @@ use super::{Exit, Failure, output, plan, set};
 /// Arguments of `sim compare`.
 #[derive(Debug, Args)]
 pub struct CompareArgs {
-    /// A built-in scenario or a scenario file. Its faults hit every variant, including a cluster from `--cluster`.
+    /// A built-in scenario or a scenario file. Its faults are applied to every compared variant, including a cluster
+    /// from `--cluster`.
     pub first: Option<String>,
     /// A second scenario, whose cluster and clients are compared with the first. Not needed with `--vary`.
     pub second: Option<String>,
-    /// Run one variant for each value of a setting, such as `--vary min.insync.replicas=1,2,3`. Takes the keys of
-    /// `--set`. If repeated, every combination runs.
+    /// Run one variant for each value of a setting, such as `--vary min.insync.replicas=1,2,3`. Accepts the same keys
+    /// as `--set`. If the flag is repeated, every combination of values runs.
     #[arg(long, value_name = "KEY=A,B,C", value_parser = Varied::parse, help_heading = set::HEADING)]
     pub vary: Vec<Varied>,
-    /// Kafka release of the first scenario, with its defaults, or `fixed` for no known bugs.
+    /// Kafka version of the first scenario, with that version's defaults. The value `fixed` selects an idealised
+    /// version without known bugs.
     #[arg(long, value_name = "RELEASE", conflicts_with = "kafka_version")]
     pub first_version: Option<String>,
-    /// Kafka release of the second scenario. To compare two releases, name one scenario twice.
+    /// Kafka version of the second scenario. To compare two versions, name the same scenario twice.
     #[arg(long, value_name = "RELEASE", conflicts_with = "kafka_version", requires = "second")]
     pub second_version: Option<String>,
-    /// Seeds `A..B`, B excluded. Each runs on every variant; confidence intervals need at least 5.
+    /// Seeds `A..B`, B excluded. Each seed runs on every variant. Confidence intervals need at least 5 seeds.
     #[arg(long, default_value = "0..50", value_parser = seeds)]
     pub seeds: (u64, u64),
-    /// Parallel runs; 0 is one per core.
+    /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
     /// Output format.
@@ -52,7 +54,7 @@ pub struct CompareArgs {
     /// The user's configuration files, and settings for all variants.
     #[command(flatten)]
     pub cluster: ClusterArgs,
-    /// A partition in place of the first scenario's faults.
+    /// A network partition that replaces the first scenario's faults.
     #[command(flatten)]
     pub cut: CutArgs,
     /// Changes to all variants.
@@ -76,7 +78,7 @@ pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
         Format::Json => remarks.iter().for_each(output::print_stderr),
     }
     out.flush()?;
-    // Variants take turns, so that an interrupt leaves seeds that all of them have run.
+    // Run each seed on all variants before the next seed, so that an interrupt leaves comparable results.
     let count = variants.len() as u64;
     let total = (to - from).saturating_mul(count);
     let work = Work::new(total, args.jobs)?;

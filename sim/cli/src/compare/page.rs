@@ -79,7 +79,7 @@ fn causes(outcomes: &[Outcome]) -> Part {
     Part::Grid(Grid { title: "Causes".to_owned(), corner: "variant", head, rows: outcomes.iter().map(of).collect() })
 }
 
-/// Plots `value` for every run, labelled with the worst one from `column` of the summary.
+/// Plots `value` for every run. The label is the worst value, taken from the summary column with index `column`.
 fn dots(outcomes: &[Outcome], title: &str, unit: DotUnit, column: usize, value: fn(&Metrics) -> f64) -> Part {
     let of = |outcome: &Outcome| DotRow {
         group: String::new(),

@@ -1,4 +1,4 @@
-//! The results of a comparison, and the tables that text and page share.
+//! The results of a comparison, and the tables that the text and HTML reports share.
 
 use std::collections::BTreeMap;
 
@@ -35,8 +35,8 @@ pub(super) struct Comparison {
 }
 
 impl Comparison {
-    /// Collects `runs`, in which variants take turns with the seeds from `first_seed` on. Seeds that an interrupt left
-    /// incomplete are dropped; returns `None` if that leaves none.
+    /// Collects `runs`, which hold one run per variant for `first_seed`, then for the next seed, and so on. Seeds that
+    /// an interrupt left incomplete are dropped. Returns `None` if no seed is complete.
     pub(super) fn new(
         variants: Vec<Variant>,
         first_seed: u64,

@@ -7,7 +7,7 @@ use faultline_campaigns::compare::MIN_SEEDS;
 
 use super::results::{self, Comparison, SUMMARY};
 
-/// Widest value in the table of settings. A setting with a longer one gets a line for each variant.
+/// Maximum width of a value in the table of settings. A setting with a longer value is printed on one line per variant.
 const MAX_VALUE_WIDTH: usize = 40;
 
 /// Writes what was run, the settings that differ, the results with their causes, and the differences.
@@ -68,7 +68,7 @@ fn settings(comparison: &Comparison, out: &mut impl Write) -> io::Result<()> {
         let by_setting = [vec![row("", names.clone())], short].concat();
         let by_variant: Vec<Vec<String>> =
             (0..=names.len()).map(|column| by_setting.iter().map(|row| row[column].clone()).collect()).collect();
-        // The shorter of the two lists goes across.
+        // Use the variants or the settings as columns, whichever are fewer.
         table(if by_variant.len() > by_setting.len() { &by_variant } else { &by_setting }, usize::MAX, out)?;
     }
     for row in long {
@@ -82,7 +82,8 @@ fn row(name: &str, cells: impl IntoIterator<Item = String>) -> Vec<String> {
     [name.to_owned()].into_iter().chain(cells).collect()
 }
 
-/// Writes rows of equal length. The first `words` columns are aligned left, the others right.
+/// Writes rows of equal length. `words` is the number of leading columns that are left-aligned; the rest are
+/// right-aligned.
 fn table(rows: &[Vec<String>], words: usize, out: &mut impl Write) -> io::Result<()> {
     let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
     for row in rows {

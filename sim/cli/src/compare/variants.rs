@@ -1,4 +1,4 @@
-//! The scenarios that `sim compare` runs: one or two named ones, times the values of `--vary`.
+//! The scenarios that `sim compare` runs: one or two named scenarios, each combined with every value of `--vary`.
 
 use faultline_import::{AnyKafka, Version};
 use faultline_report::report::text::members;
@@ -51,7 +51,7 @@ pub(super) struct Variant {
 /// Returns the variants, the baseline first, and the remarks to print above the comparison.
 ///
 /// # Errors
-/// There are fewer than two or too many, or one of them is invalid.
+/// There are fewer than two variants or too many, or a variant is invalid.
 pub(super) fn all(args: &CompareArgs) -> Result<(Vec<Variant>, Vec<String>), Failure> {
     check(args)?;
     let mut sources = vec![("first", args.first.as_deref(), args.first_version.as_deref())];
@@ -65,7 +65,8 @@ pub(super) fn all(args: &CompareArgs) -> Result<(Vec<Variant>, Vec<String>), Fai
                 let what = "has several clusters; compare its settings with --vary, or write one cluster into a file of its own";
                 return Err(Failure::Input(format!("{}: {what}", scenario.name)));
             }
-            // A built-in scenario's expectations describe its own faults and settings. Those in a user's file are SLOs.
+            // Drop a built-in scenario's expectations, which hold only for its own faults and settings. Expectations in
+            // a user's file are SLOs, so they stay.
             if origin.is_some_and(|name| faultline_scenario::library::find(name).is_ok()) {
                 scenario = scenario.in_each_cluster(|it| {
                     it.expect = Expect { known_breaches: it.expect.known_breaches.clone(), ..Expect::default() };
@@ -79,7 +80,7 @@ pub(super) fn all(args: &CompareArgs) -> Result<(Vec<Variant>, Vec<String>), Fai
             }
             let mut scenario = args.cut.apply(scenario, &mut own)?;
             plan::change(&mut scenario, &args.changes)?;
-            // The table of settings replaces the lines about varied values.
+            // With `--vary`, omit the "changed:" remarks, since the table of settings shows the same values.
             for remark in own.into_iter().filter(|remark| pairs.is_empty() || !remark.starts_with("changed: ")) {
                 let is_own = args.second.is_some() && remark.starts_with("changed: ");
                 let remark =
@@ -142,7 +143,7 @@ fn combinations(varied: &[Varied]) -> Result<Vec<Vec<Pair>>, Failure> {
     Ok(all)
 }
 
-/// Loads one variant. The varied values join those of `--set`, so that they are validated together.
+/// Loads one variant. The values of `--vary` are added to those of `--set`, so that both are validated together.
 fn choose(args: &CompareArgs, source: (&str, Option<&str>, Option<&str>), pairs: &[Pair]) -> Result<Chosen, Failure> {
     let (label, named, release) = source;
     let mut cluster = args.cluster.clone();

@@ -30,13 +30,13 @@ pub struct DrArgs {
     /// Cluster configuration files, instead of a scenario.
     #[command(flatten)]
     pub cluster: ClusterArgs,
-    /// Seeds `A..B`, B excluded. With all strategies and disasters, a seed takes up to a minute of CPU time.
+    /// Seeds `A..B`, B excluded. With all strategies and disasters, each seed takes up to a minute of CPU time.
     #[arg(long, default_value = "0..2", value_parser = seeds)]
     pub seeds: (u64, u64),
     /// Run only this strategy.
     #[arg(long, value_parser = strategy)]
     pub strategy: Option<Strategy>,
-    /// Run only this disaster. A network partition may have any length, such as `cut-30s`.
+    /// Run only this disaster. For a network partition, you can choose any duration, as in `cut-30s`.
     #[arg(long, value_parser = disaster)]
     pub disaster: Option<Disaster>,
     /// Time until an alert reaches an operator.
@@ -45,20 +45,20 @@ pub struct DrArgs {
     /// Time to decide on a failover.
     #[arg(long, value_name = "A..B", default_value = "2m..10m", value_parser = range)]
     pub decide: (Span, Span),
-    /// Time until clients have resolved the new address and started.
+    /// Time after a failover until clients have resolved the new address and started.
     #[arg(long, value_name = "A..B", default_value = "30s..90s", value_parser = range)]
     pub names: (Span, Span),
     /// Time to provision a new cluster for a restore from backup.
     #[arg(long, value_name = "A..B", default_value = "20m..1h", value_parser = range)]
     pub provision: (Span, Span),
-    /// Time from the failover (without one, from the disaster) until the lost site returns. Real sites take longer,
-    /// which leaves more records to reconcile.
+    /// Time until the lost site returns, counted from the failover, or from the disaster if there is no failover. Real
+    /// sites take longer than the default, which leaves more records to reconcile.
     #[arg(long, value_name = "A..B", default_value = "5m..15m", value_parser = range)]
     pub returns: (Span, Span),
     /// Interval between backups.
     #[arg(long, value_name = "SPAN", default_value = "10m", value_parser = span)]
     pub backup_every: Span,
-    /// Parallel runs; 0 means one per core.
+    /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
     /// Also write an HTML report with one dot per run.

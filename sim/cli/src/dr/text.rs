@@ -57,7 +57,8 @@ fn chance_of_worse(seeds: u64) -> String {
     )
 }
 
-/// Prints the RPO that a network partition would have caused, had the site been lost at its end.
+/// Prints the replication lag at the end of each network partition. That would be the RPO if the site were lost at that
+/// moment.
 fn mirror_lag(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
     for Cell { strategy, disaster, figures } in cells {
         let behind = figures.iter().filter_map(|(_, figures)| figures.behind);
@@ -127,7 +128,7 @@ pub(super) fn failback_downtime(strategy: Strategy, figures: &Figures) -> Option
     Some(back.rto.unwrap_or(Span::MAX))
 }
 
-/// Formats values as `median (max)`, or as one value if both read the same.
+/// Formats values as `median (max)`, or as one value if both format identically.
 pub(super) fn spread<T: Copy + Ord>(values: impl Iterator<Item = T>, show: impl Fn(T) -> String) -> String {
     let Some(Spread { median, max, .. }) = Spread::of(values) else { return String::new() };
     let (median, max) = (show(median), show(max));

@@ -19,13 +19,14 @@ pub struct FuzzArgs {
     /// Configuration files of the user's own cluster.
     #[command(flatten)]
     pub cluster: ClusterArgs,
-    /// Seeds `A..B`, B excluded. Default: 0..100, or unbounded from 0 with `--for`.
+    /// Seeds `A..B`, B excluded. Default: 0..100. With `--for`, the default is to start at 0 and continue until the
+    /// time is up.
     #[arg(long, value_name = "A..B", value_parser = seeds)]
     pub seeds: Option<(u64, u64)>,
     /// Stop after this time, such as `10m`. Runs in progress are completed.
     #[arg(long = "for", value_name = "SPAN")]
     pub time: Option<String>,
-    /// Fault profile: wan, disk, clock, flap or everything.
+    /// Kinds of fault to generate: `wan`, `disk`, `clock`, `flap` or `everything`.
     #[arg(long, default_value = "everything", value_name = "WORD")]
     pub profile: String,
     /// Search strategy.
@@ -46,7 +47,7 @@ pub struct FuzzArgs {
     /// Output files.
     #[command(flatten)]
     pub outputs: Outputs,
-    /// Print the first seed's case as a scenario file with an explicit schedule, without running anything.
+    /// Print the scenario YAML that is generated for the first seed, with an explicit fault schedule, and exit.
     #[arg(long)]
     pub show: bool,
     /// Changes to the scenario.
@@ -60,7 +61,8 @@ pub struct FuzzArgs {
 /// Outputs of a campaign in addition to its report.
 #[derive(Clone, Debug, Args)]
 pub struct Outputs {
-    /// Store results and replay files in this directory, and resume an earlier campaign with the same options.
+    /// Store results and replay files in this directory. If it holds an earlier campaign with the same options, that
+    /// campaign is resumed.
     #[arg(long, short, visible_alias = "output", value_name = "DIR")]
     pub out: Option<PathBuf>,
     /// Write a JUnit report.

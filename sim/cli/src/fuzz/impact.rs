@@ -1,4 +1,4 @@
-//! The impact on clients over all runs of a campaign, as text, JSON and a table for the page.
+//! The impact on clients over all runs of a campaign, as text, as JSON and as a table for the HTML report.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 /// Maximum number of causes to print. The JSON summary lists all.
 const MAX_CAUSES: usize = 5;
-/// The recovery time of a run that did not recover, or stopped at a violation before it could.
+/// Recovery time assigned to a run that did not recover, or that stopped early at a violation.
 const NEVER: u64 = u64::MAX;
 
 /// A row of the table.
@@ -47,7 +47,7 @@ fn time(ns: u64) -> String {
     if ns == NEVER { "not reached".to_owned() } else { about(Span::from_ns(ns)) }
 }
 
-/// The results of a campaign, with the gates applied.
+/// The results of a campaign, with the CI gates applied.
 pub(super) struct Impacts<'a> {
     results: &'a BTreeMap<u64, CaseResult>,
     /// Singular noun for a case.
@@ -64,7 +64,7 @@ impl<'a> Impacts<'a> {
         self.results.values().filter_map(|result| Some((result.seed, result.metrics.as_deref()?)))
     }
 
-    /// Counts the runs that passed, were degraded and failed. An unmeasured run counts only if it failed.
+    /// Counts the PASS, DEGRADED and FAIL runs. A run whose impact was not measured is counted only if it failed.
     fn counts(&self) -> [u64; 3] {
         let count = |wanted| self.results.values().filter(|result| status(result) == Some(wanted)).count() as u64;
         [Status::Pass, Status::Degraded, Status::Fail].map(count)
@@ -143,7 +143,7 @@ impl<'a> Impacts<'a> {
         out
     }
 
-    /// The table for the page; none if nothing was measured.
+    /// Returns the table for the HTML report; `None` if nothing was measured.
     pub(super) fn part(&self) -> Option<Part> {
         let row = |(name, cells): (&str, [String; 4])| Row {
             name: name.to_owned(),
@@ -173,7 +173,7 @@ impl<'a> Impacts<'a> {
 
 const HEAD: [&str; 4] = ["min", "median", "max", "worst seed"];
 
-/// The status of a run. `--fail-on degraded` fails the command and leaves the run DEGRADED.
+/// Returns the status of a run. `--fail-on degraded` fails the command, but the run's status stays DEGRADED.
 fn status(result: &CaseResult) -> Option<Status> {
     match (&result.failure, &result.metrics) {
         (Some(failure), _) if failure.law != faultline_report::report::limits::FAIL_ON_DEGRADED => Some(Status::Fail),

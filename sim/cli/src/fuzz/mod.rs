@@ -129,7 +129,7 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
         name: scenario.name.clone(),
         scenario: scenario.to_yaml(),
         profile,
-        // A generated configuration would discard the given cluster or settings.
+        // Do not generate configurations if the user passed a cluster or settings, which they would replace.
         configuration: if args.keep_configuration || own_files { Configuration::Kept } else { Configuration::Drawn },
         strategy: args.strategy.into(),
         from,
@@ -170,7 +170,8 @@ pub(super) fn base(name: Option<&str>, defects: &[String], changes: &Changes) ->
 fn changed(mut scenario: Scenario, defects: &[String], changes: &Changes) -> Result<Scenario, Failure> {
     switch_on(&mut scenario, defects)?;
     if let Some(phase) = changes.duration.as_deref().and_then(length) {
-        // A campaign ignores the scenario's own faults, so those that no longer fit must not fail validation.
+        // A campaign ignores the scenario's own faults. Drop those that end after the fault phase, so that they do not
+        // fail validation.
         scenario.faults.retain(|fault| fault.last_event() <= phase);
     }
     plan::change(&mut scenario, changes)?;

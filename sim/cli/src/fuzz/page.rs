@@ -18,7 +18,8 @@ use super::impact::Impacts;
 use super::repeat::Repeat;
 use super::report::cases;
 
-/// Renders the report. Replay files are in `folder`, and the commands work from the campaign's working directory.
+/// Renders the report. Replay files are in `folder`. The suggested commands are relative to the campaign's working
+/// directory.
 pub(super) fn html(
     spec: &Spec,
     results: &BTreeMap<u64, CaseResult>,

@@ -19,7 +19,7 @@ pub(super) struct Progress {
 }
 
 impl Progress {
-    /// Creates the display, with `finished` of `total` cases already done.
+    /// Creates the display. `finished` is the number of cases that are already done.
     pub(super) fn new(cases: &'static str, total: Option<u64>, finished: u64, failures: u64) -> Self {
         let bar = match total {
             Some(total) => ProgressBar::new(total),

@@ -11,7 +11,8 @@ pub(crate) enum Repeat {
     /// `sim fuzz`.
     Campaign {
         again: RepeatCommand,
-        /// First seed of a guided search. Each case depends on the earlier ones, which must be run too.
+        /// First seed of a guided search. Each case depends on the earlier cases, so repeating one means running them
+        /// too.
         from: Option<u64>,
     },
     /// `sim run`.

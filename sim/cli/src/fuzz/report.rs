@@ -41,7 +41,7 @@ pub(super) fn cases(spec: &Spec) -> &'static str {
     if spec.configuration == Configuration::AsWritten { "runs" } else { "schedules" }
 }
 
-/// Formats the text report. Replay files are in `folder`; `more` is printed before the failures.
+/// Formats the text report. Replay files are in `folder`. The extra text in `more` is printed before the failures.
 pub(super) fn text(
     spec: &Spec,
     summary: &Summary,
@@ -86,7 +86,7 @@ pub(super) fn text(
     out.push_str(more);
     let _ = writeln!(out, "\n{} of {} failed", summary.failures, many(summary.cases, one));
     for group in &summary.groups {
-        // A gate concerns the whole run, whatever its number of faults.
+        // A missed CI gate applies to the whole run, so omit the number of faults.
         let faults = if group.law.starts_with("--") {
             String::new()
         } else {

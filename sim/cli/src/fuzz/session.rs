@@ -36,7 +36,7 @@ const PAGE: &str = "index.html";
 pub(crate) struct Session {
     store: Option<Store>,
     results: BTreeMap<u64, CaseResult>,
-    /// Without an output directory: the recording of the smallest seed in each failure group.
+    /// The recording of the smallest seed in each failure group. Used only if there is no output directory.
     records: BTreeMap<(String, String), (u64, Box<Record>)>,
     progress: Progress,
     stopwatch: Stopwatch,
@@ -83,7 +83,7 @@ impl Session {
             None => (None, BTreeMap::new()),
         };
         if limits.is_any() {
-            // A gate cannot pass a run whose impact was never measured, so those are run again.
+            // CI gates need the impact of each run, so drop the results without one. Those cases run again.
             results.retain(|_, result| result.metrics.is_some() || result.failure.is_some());
             results.values_mut().for_each(|result| result.enforce(&limits));
         }
@@ -125,7 +125,7 @@ impl Session {
                     Ok(())
                 }
             };
-            // The stored result stays free of gates, so that the campaign can be continued with others.
+            // Apply the CI gates only after storing the result, so that the campaign can be resumed with other gates.
             result.enforce(&self.limits);
             self.ran = (self.ran.0 + 1, self.ran.1 + result.inputs);
             self.progress.finished(result.failure.is_some());
@@ -175,7 +175,7 @@ impl Session {
         self.results.keys().copied().collect()
     }
 
-    /// Prints the report and writes the output files. `more` is printed before the failures.
+    /// Prints the report and writes the output files. The extra text in `more` is printed before the failures.
     ///
     /// # Errors
     /// No case was run.
@@ -250,7 +250,7 @@ fn wants_annotations(annotate: Option<Annotate>) -> bool {
 
 impl From<StoreError> for Failure {
     fn from(error: StoreError) -> Self {
-        // An unusable directory is a problem for the user to fix.
+        // An unusable directory counts as bad input, since the user must fix it.
         Self::Input(error.to_string())
     }
 }

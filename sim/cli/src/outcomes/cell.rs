@@ -36,7 +36,8 @@ enum FinalState {
 
 impl FinalState {
     fn of(judgement: &CheckResults) -> Self {
-        // After a permanent fault, a liveness invariant may fail without being violated.
+        // After a permanent fault, a liveness invariant may fail to hold without that counting as a violation. Include
+        // both cases.
         let fails = |invariant| {
             let mut reports = judgement.reports.iter().filter(|report| report.law == invariant);
             reports.any(|report| report.permitted > 0 || matches!(report.outcome, Outcome::Broken(_)))
@@ -67,10 +68,10 @@ impl FinalState {
 pub(super) struct Ended {
     metrics: Metrics,
     state: FinalState,
-    /// Whether the longest stall had not ended when its producer or the run stopped.
+    /// Whether the longest stall was still in progress when its producer stopped or the run ended.
     is_outage_open: bool,
     no_controller: Span,
-    /// Time for which each site's monitoring saw no, one and several controllers.
+    /// Time for which each site's monitoring saw no controller, one controller, and several controllers.
     shown: BTreeMap<Arc<str>, [Span; 3]>,
     session_expired: bool,
     controller_changed: bool,
@@ -78,7 +79,7 @@ pub(super) struct Ended {
 }
 
 impl Ended {
-    /// Runs the scenario to its end, past violations.
+    /// Runs the scenario to its end, continuing after violations.
     pub(super) fn of(scenario: &Arc<Scenario>, seed: u64) -> Self {
         let run = Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed)).beyond_violations();
         let (start, mut shown, mut recorder) = (run.start(), Shown::default(), Recorder::new(scenario));
@@ -121,13 +122,13 @@ pub(super) struct Cell {
     pub(super) tally: Tally,
     states: BTreeMap<FinalState, u64>,
     is_outage_open: bool,
-    /// No controller, and several.
+    /// Occurrences of no active controller, and of several active controllers.
     controllers: [Occurrences; 2],
-    /// The same as seen by each site's monitoring.
+    /// The same two conditions, as seen by each site's monitoring.
     shown: BTreeMap<Arc<str>, [Occurrences; 2]>,
     sessions_expired: u64,
     controllers_changed: u64,
-    /// Violated invariants by label: number of runs, first seed and its description.
+    /// Violated invariants by label, each with its number of runs, its first seed, and the violation in that seed.
     pub(super) violations: BTreeMap<&'static str, (u64, u64, String)>,
 }
 
@@ -184,7 +185,7 @@ impl Cell {
         self.states.iter().map(line).chain(self.alarms()).collect()
     }
 
-    /// Returns split brain and violations, which a recovery does not undo.
+    /// Returns lines about split brain and invariant violations, which matter even if the cluster recovered.
     fn alarms(&self) -> Vec<String> {
         let mut lines = Vec::new();
         let split_brain = self.controllers[1].longest;
@@ -206,7 +207,7 @@ impl Cell {
         sums(self.controllers)
     }
 
-    /// Returns the same for each site's monitoring.
+    /// Returns how often each site's monitoring saw a sum of ActiveControllerCount other than 1.
     pub(super) fn monitors(&self) -> Vec<String> {
         self.shown.iter().map(|(site, shown)| format!("{site}: {}", sums(*shown).join(", "))).collect()
     }
@@ -231,7 +232,7 @@ fn or(lines: Vec<String>, otherwise: &str) -> Vec<String> {
     if lines.is_empty() { vec![otherwise.to_owned()] } else { lines }
 }
 
-/// Adds up how long each site's monitor shows a sum of 0, 1, or more.
+/// Adds up the time for which each site's monitoring shows an ActiveControllerCount sum of 0, of 1, and above 1.
 #[derive(Default)]
 struct Shown {
     /// The current sum of each site, and the time since which it has been shown.

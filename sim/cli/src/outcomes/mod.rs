@@ -34,16 +34,17 @@ pub struct OutcomesArgs {
     /// Configuration files of the user's own cluster.
     #[command(flatten)]
     pub cluster: ClusterArgs,
-    /// Run only this row, such as `one-way` (two sites) or `isolate-SITE` (three or more).
+    /// Run only this row of the table, such as `one-way` (needs two sites) or `isolate-SITE` (needs three or more
+    /// sites).
     #[arg(long)]
     pub variant: Option<String>,
-    /// Run only this duration, such as `30s` or `forever`.
+    /// Run only this fault duration, such as `30s` or `forever`.
     #[arg(long, value_name = "SPAN")]
     pub cut: Option<String>,
-    /// Seeds `A..B` of each cell, B excluded.
+    /// Run each cell of the table with the seeds `A..B`, B excluded.
     #[arg(long, default_value = "0..21", value_parser = seeds)]
     pub seeds: (u64, u64),
-    /// Parallel runs; 0 is one per core.
+    /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
     /// Also write the tables as an HTML report.

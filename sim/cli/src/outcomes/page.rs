@@ -25,7 +25,8 @@ pub(super) fn html(table: &Table) -> String {
     })
 }
 
-/// Renders one aspect. Only the first grid `describes` the variants.
+/// Renders the grid of one aspect. If `describes` is true, as for the first grid, the variants' descriptions are
+/// included.
 fn grid(table: &Table, aspect: &Aspect, describes: bool) -> Part {
     let cell = |cell: &Cell| {
         let text = table.lines(aspect, cell).join("\n");

@@ -1,4 +1,4 @@
-//! The results of `sim outcomes`, in the form that text and page share.
+//! The results of `sim outcomes`, in the form that the text and HTML reports share.
 
 use faultline_analysis::timeline::many;
 use faultline_report::report::answer::{Metrics, Status};
@@ -89,8 +89,8 @@ impl Table {
             .filter_map(|(case, _)| self.cells().filter(|it| it.case == case).max_by_key(|it| severity(it.worst)))
     }
 
-    /// Returns the verdict: the worst status with the count of cells, then the worst cell and the conditions of the
-    /// runs.
+    /// Returns the lines of the verdict: the worst status with its number of cells, the worst cell, and the conditions
+    /// of the runs.
     pub(super) fn verdict(&self) -> Vec<String> {
         let Some(worst) = self.cells().max_by_key(|it| severity(it.worst)) else {
             return vec!["No run finished.".to_owned()];

@@ -32,7 +32,7 @@ fn grid(table: &Table, aspect: &Aspect, out: &mut impl Write) -> io::Result<()> 
     Ok(())
 }
 
-/// Lists the violated invariants, with a command for each cell that reproduces the first.
+/// Lists the violated invariants. Each cell gets a command that reproduces its first violation.
 fn violations(table: &Table, out: &mut impl Write) -> io::Result<()> {
     let any = table.cells().any(|placed| !placed.cell.violations.is_empty());
     writeln!(out, "\nInvariants violated{}", if any { "\n" } else { ": none" })?;

@@ -15,7 +15,8 @@ use crate::net::resolver::Answer;
 use crate::net::rule::{Effect, Rule, RuleId};
 
 impl<P: Process> Simulation<P> {
-    /// `kill -9`. The kernel closes the process's connections; its supervisor starts it again unless it is held down.
+    /// Kills a process (`kill -9`). The kernel closes its connections. Its supervisor restarts it, unless automatic
+    /// restarts are disabled.
     pub fn kill(&mut self, id: ProcessId) {
         if self.is_up(id) {
             self.take_down(id, DownCause::Killed, Loss::Memory);
@@ -42,7 +43,8 @@ impl<P: Process> Simulation<P> {
 
     /// Sends SIGTERM; the process decides when to exit. A paused process handles the signal when it resumes.
     pub fn terminate(&mut self, id: ProcessId) {
-        // A joined part is signalled first, and passes the signal on.
+        // A joined process (see [`Simulation::join`]) is not signalled while its part is up. The part is signalled
+        // first, and passes the signal on.
         if !self.part(id).is_some_and(|part| self.is_up(part)) {
             self.deliver(id, Input::Terminate);
         }
@@ -96,7 +98,7 @@ impl<P: Process> Simulation<P> {
     /// Delivers a timer payload to a process now. Does nothing if the process is down or paused.
     pub fn signal(&mut self, id: ProcessId, timer: P::Timer) {
         if self.slots[usize::from(id.0)].run == RunState::Up {
-            // No timer has this id.
+            // Id 0 is safe to use, because no real timer has it.
             self.handle(id, Input::Timer { id: TimerId(0), timer });
         }
     }
@@ -160,8 +162,8 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Cuts a host's power: its processes die and it stops responding. `loss` decides what happens to data that was not
-    /// fsynced: lost at random, lost entirely, or, with [`Loss::Memory`], written back just in time.
+    /// Cuts a host's power: its processes die and it stops responding. `loss` decides whether data that was not fsynced
+    /// is lost at random, lost entirely, or kept ([`Loss::Memory`], as if it had been written back just in time).
     pub fn crash_host(&mut self, id: HostId, loss: Loss) {
         let host = &mut self.hosts[usize::from(id.0)];
         if !host.up {
@@ -187,7 +189,8 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Boots a host, and starts the processes that were running or are supervised, unless they are held down.
+    /// Boots a host. Starts the processes that were running or are supervised, unless their automatic restarts are
+    /// disabled.
     pub fn boot_host(&mut self, id: HostId) {
         let host = &mut self.hosts[usize::from(id.0)];
         if host.up {
@@ -220,8 +223,8 @@ impl<P: Process> Simulation<P> {
         self.network.remove_rule(id)
     }
 
-    /// Resets every established connection between a host in `some` and one in `others` at both ends, as a firewall
-    /// does. If `ports` is not empty, only connections to those ports are reset.
+    /// Resets both ends of every established connection between the host sets `some` and `others`, as a firewall does.
+    /// If `ports` is not empty, only connections to those ports are reset.
     pub fn reset_connections(&mut self, some: &[HostId], others: &[HostId], ports: &[Port]) {
         for index in 0..self.conns.len() {
             let Connection { ends: [a, b], port, .. } = &self.conns[index];
@@ -257,7 +260,8 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Makes one of a process's directories, a file system of its own, fail with EIO, or repairs it.
+    /// Makes one of a process's directories fail with EIO, or repairs it. The directory is treated as a separate file
+    /// system.
     pub fn set_dir_failing(&mut self, process: ProcessId, dir: u8, failing: bool) {
         let host = self.slot(process).host;
         let dirs = &mut self.hosts[usize::from(host.0)].disk.state.failing_dirs;
@@ -295,7 +299,8 @@ impl<P: Process> Simulation<P> {
         self.hosts[usize::from(id.0)].clock.jump(by_ns);
     }
 
-    /// Makes host `at` resolve the name of host `name` incorrectly. Existing connections are unaffected.
+    /// Injects a wrong DNS answer. `at` is the host that performs the lookup, and `name` the host that it looks up.
+    /// Existing connections are unaffected.
     pub fn break_name(&mut self, at: HostId, name: HostId, answer: Answer) {
         self.hosts[usize::from(at.0)].resolver.inject_answer(name, answer);
     }
@@ -378,6 +383,6 @@ impl<P: Process> Simulation<P> {
     }
 }
 
-/// Number of scheduling delays in the teardown of a killed process. Fitted to measurements: peers of a killed JVM
-/// noticed after 18 to 85 ms, and their clients 24 to 139 ms after the kill.
+/// Number of scheduling delays in the teardown of a killed process. Fitted to measurements: the peers of a killed JVM
+/// noticed 18 to 85 ms after the kill, and their clients 24 to 139 ms after it.
 const TEARDOWN_STEPS: u32 = 19;

@@ -90,7 +90,7 @@ impl<P: Process> Simulation<P> {
     pub(super) fn on_disk(&mut self, host: HostId, round: u32) {
         let disk = &mut self.hosts[usize::from(host.0)].disk;
         let Some(request) = disk.next_done(round) else { return };
-        // The requesting incarnation is gone, and its successor reuses the token numbers.
+        // Drop the result if the requesting incarnation is gone, because its successor reuses the token numbers.
         if self.slots[usize::from(request.process.0)].incarnation != request.incarnation {
             return;
         }

@@ -9,7 +9,7 @@ use crate::net::tcp::Stamp;
 /// A queued event. It is small, because message payloads are stored in their connection or datagram slot.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Event<T> {
-    /// The supervisor starts a process, if it is still down in that incarnation.
+    /// The supervisor starts a process, unless it has been started since the event was queued.
     Start {
         process: ProcessId,
         incarnation: u32,
@@ -34,7 +34,7 @@ pub(crate) enum Event<T> {
         side: Side,
         packet: Packet,
     },
-    /// The kernel closes the end `side` of a process that has died.
+    /// The kernel closes one end (`side`) of a connection whose process has died.
     TornDown {
         conn: ConnRef,
         side: Side,
@@ -57,7 +57,7 @@ pub(crate) enum Packet {
     SynAck,
     /// The third packet of the handshake.
     Established,
-    /// A segment, plus the `more` segments that follow it.
+    /// A segment and the segments that follow it in the same packet; `more` is their number.
     Data {
         sequence: u32,
         more: u16,
@@ -91,19 +91,19 @@ pub(crate) enum AckInfo {
 pub struct EventCounts {
     /// Processes started.
     pub starts: u64,
-    /// Messages of streams handed to processes.
+    /// Stream messages delivered to processes.
     pub messages: u64,
-    /// Datagrams handed to processes.
+    /// Datagrams delivered to processes.
     pub datagrams: u64,
     /// Opened, accepted and closed notifications delivered to processes.
     pub connections: u64,
     /// Timers fired.
     pub timers: u64,
-    /// Disk requests ended.
+    /// Disk requests completed.
     pub disk: u64,
     /// All events taken from the queue, including those that reach no process.
     pub queued: u64,
-    /// Segments sent again.
+    /// Segments retransmitted.
     pub retransmissions: u64,
     /// Packets lost on the way, or at a dead host.
     pub lost: u64,

@@ -78,7 +78,7 @@ impl<P: Process> Simulation<P> {
         self.arm_retransmit_timer(conn, side);
     }
 
-    /// The timer of a handshake packet expired.
+    /// Handles the expiry of a handshake packet's timer.
     pub(super) fn retry_handshake(&mut self, conn: ConnRef, side: Side) {
         let known = &mut self.conns[conn.index as usize];
         let end = &known.ends[usize::from(side)];
@@ -129,7 +129,7 @@ impl<P: Process> Simulation<P> {
                 self.send_bare(conn, 0, Packet::Established);
                 self.deliver(process, Input::Opened { conn: id });
             }
-            // Our ACK was lost; without it the peer would ask again.
+            // Our ACK was lost. Resend it, or the peer would keep retransmitting its SYN-ACK.
             EndState::Established | EndState::Orphaned => {
                 self.send_bare(conn, 0, Packet::Established);
             }
@@ -138,7 +138,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// The handshake is complete for the accepting end. Returns whether there is still a process to accept it.
+    /// Completes the handshake at the accepting end. Returns whether a process is still there to accept the connection.
     pub(super) fn on_established(&mut self, conn: ConnRef) -> bool {
         let Some(known) = self.connection(conn) else { return false };
         let (end, port, peer) = (&known.ends[1], known.port, known.ends[0].process);
@@ -165,7 +165,7 @@ impl<P: Process> Simulation<P> {
         true
     }
 
-    /// An end becomes established; its handshake packet gives the first measurement of the round trip.
+    /// Marks an end as established, and takes the first round-trip sample from its handshake packet.
     fn settle(&mut self, conn: ConnRef, side: Side) {
         let known = &mut self.conns[conn.index as usize];
         let end = &mut known.ends[usize::from(side)];

@@ -1,6 +1,6 @@
 //! Joined processes: two model processes that form one OS process, such as a combined Kafka controller and broker. One
-//! is the *whole* and the other its *part*. The part starts right after the whole and exits first on SIGTERM, and
-//! neither outlives the other.
+//! is called the *whole* and the other its *part*. The part starts right after the whole, and exits first on SIGTERM.
+//! Neither outlives the other.
 //!
 //! External operations on such a process must be applied to both.
 

@@ -39,8 +39,9 @@ pub use self::view::Unacknowledged;
 use crate::net::Network;
 use crate::net::connection::{Body, Connection};
 
-/// Maximum number of observations buffered before they go to the observer. This is a few simulated seconds' worth, so
-/// the invariant checkers' code is not reloaded on every event, and the buffer still fits in the L2 cache.
+/// Maximum number of observations buffered before they go to the observer. A batch covers a few simulated seconds, so
+/// the invariant checkers' code is not reloaded into the CPU cache on every event. The buffer still fits in the L2
+/// cache.
 const OBSERVATION_BATCH: usize = 4_096;
 
 /// A deployment in virtual time.
@@ -197,7 +198,7 @@ impl<P: Process> Simulation<P> {
         &mut self.slots[usize::from(id.0)].process
     }
 
-    /// Whether a process runs or is paused.
+    /// Returns whether a process is running or paused.
     pub fn is_up(&self, id: ProcessId) -> bool {
         self.slot(id).run != RunState::Down
     }
@@ -207,7 +208,7 @@ impl<P: Process> Simulation<P> {
         self.slot(id).run == RunState::Paused
     }
 
-    /// Whether a host has power.
+    /// Returns whether a host has power.
     pub fn is_host_up(&self, id: HostId) -> bool {
         self.hosts[usize::from(id.0)].up
     }
@@ -222,7 +223,7 @@ impl<P: Process> Simulation<P> {
         self.slot(id).host
     }
 
-    /// The disk of a host as its processes see it.
+    /// Returns the state of a host's disk, as its processes see it.
     pub fn disk(&self, id: HostId) -> &DiskState {
         &self.hosts[usize::from(id.0)].disk.state
     }
@@ -250,7 +251,7 @@ impl<P: Process> Simulation<P> {
     fn on_timer(&mut self, process: ProcessId, id: TimerId, timer: P::Timer) {
         let slot = &mut self.slots[usize::from(process.0)];
         if slot.run == RunState::Paused || slot.input_takes > Span::ZERO {
-            // The timer stays set until it is read, because an earlier input may cancel it.
+            // Keep the timer set until the process reads it, because an earlier queued input may cancel it.
             if let Ok(index) = slot.timers.binary_search_by_key(&id, |(other, _)| *other) {
                 slot.timers[index].1 = None;
             }

@@ -12,7 +12,7 @@ use crate::net::rule::{Effect, Rule};
 use crate::net::tcp::Stamp;
 
 impl<P: Process> Simulation<P> {
-    /// A packet from the end `side` arrives at the host of the other.
+    /// Handles a packet that arrives from the end `side`.
     pub(super) fn on_packet(&mut self, conn: ConnRef, side: Side, packet: Packet) {
         let now = self.now;
         let Some(known) = self.connection(conn) else { return };
@@ -52,7 +52,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Data from the end `side` arrives.
+    /// Handles data that arrives from the end `side`.
     fn on_data(&mut self, conn: ConnRef, side: Side, (sequence, more): (u32, u16), ack: Receipt, stamp: Stamp) {
         let (now, receiver) = (self.now, 1 - side);
         if self.conns[conn.index as usize].ends[usize::from(receiver)].state == EndState::SynReceived
@@ -89,7 +89,7 @@ impl<P: Process> Simulation<P> {
         }
         let first = sequence.max(half.received);
         if orphaned && matches!(half.segment(first).body, Body::Message(_) | Body::Ahead) {
-            // The data will never be read (`TCPAbortOnData`).
+            // Reset the connection, because the data will never be read (`TCPAbortOnData`).
             self.send_reset(conn, receiver);
             return self.forget_end(conn, receiver);
         }
@@ -112,7 +112,7 @@ impl<P: Process> Simulation<P> {
             if paused {
                 let unread = unread.saturating_add(segment.bytes);
                 if unread > room {
-                    // Nothing of the packet from here on is kept.
+                    // The receive buffer is full: drop this segment and the rest of the packet.
                     (received..=last).for_each(|sequence| half.segment(sequence).arrived = false);
                     half.refused = true;
                     break;
@@ -165,7 +165,7 @@ impl<P: Process> Simulation<P> {
         let end = &self.conns[conn.index as usize].ends[usize::from(side)];
         let (process, id, incarnation) = (end.process, end.id, end.incarnation);
         if self.slot(process).incarnation != incarnation {
-            // Its process has died; the kernel is about to close it.
+            // The receiving process has died, and the kernel is about to close this end.
             return;
         }
         match body {
@@ -194,7 +194,7 @@ impl<P: Process> Simulation<P> {
         let is_event = at_once || half.needs_acks();
         let wait = half.ack_delay(self.now, &self.hosts[usize::from(from.0)].tcp);
         let delay = if at_once { Span::ZERO } else { wait };
-        // For link queues it is sent now, because a delayed ACK must not block other packets.
+        // Pass the ACK through the link queues now, even if it is delayed, so that it does not block other packets.
         let ack = half.receipt();
         let header = || known.header(1 - side, IP_TCP_HEADERS, false);
         let fate = self.network.transit(self.now, (from, to), IP_TCP_HEADERS, header);
@@ -220,8 +220,8 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Applies a new blocking rule to delayed ACKs, whose delivery was decided when their delay began. A rejecting rule
-    /// sends its RST at the time the ACK would have left.
+    /// Applies a new blocking rule to delayed ACKs, whose delivery was already decided when their delay began. A rule
+    /// that rejects packets sends its RST at the time the ACK would have left.
     pub(super) fn lose_waiting_acks(&mut self, rule: &Rule) {
         for index in 0..self.conns.len() {
             for side in [0, 1] {

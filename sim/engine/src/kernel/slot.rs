@@ -35,7 +35,7 @@ pub(crate) struct OpenConn {
     pub(crate) side: Side,
 }
 
-/// A process and what its kernel keeps for it.
+/// A process, with the kernel's state for it.
 #[derive(Clone, Debug)]
 pub(crate) struct Slot<P: Process> {
     pub(crate) process: P,
@@ -43,14 +43,14 @@ pub(crate) struct Slot<P: Process> {
     pub(crate) stream: u64,
     pub(crate) host: HostId,
     pub(crate) restart: RestartPolicy,
-    /// The process that it is a part of, and starts with.
+    /// The process that this one is joined to as a part, and starts with.
     pub(crate) part_of: Option<ProcessId>,
     /// Minimum and maximum start-up time.
     pub(crate) start_up: (Span, Span),
     pub(crate) run: RunState,
     /// Whether automatic restarts are disabled.
     pub(crate) held_down: bool,
-    /// Its host starts it when it boots.
+    /// Whether the process starts when its host boots.
     pub(crate) starts_at_boot: bool,
     pub(crate) incarnation: u32,
     /// The monotonic clock as the process saw it last.
@@ -60,7 +60,7 @@ pub(crate) struct Slot<P: Process> {
     /// Bytes that it has on its host's disk.
     pub(crate) on_disk: u64,
     pub(crate) listening: Vec<Port>,
-    /// Timers set, by id; without a ticket if the timer fired while the process was paused.
+    /// Pending timers, sorted by id. A timer that fired while the process was paused has no ticket.
     pub(crate) timers: Vec<(TimerId, Option<Ticket>)>,
     /// Open connections.
     pub(crate) conns: ByConn<OpenConn>,
@@ -126,7 +126,7 @@ impl<P: Process> Slot<P> {
     }
 
     pub(crate) fn add_timer(&mut self, id: TimerId, ticket: Ticket) {
-        // Ids only grow, so the place is the end.
+        // Ids only grow, so a new timer normally goes at the end.
         let index = match self.timers.last() {
             Some((last, _)) if *last > id => self.timers.partition_point(|(other, _)| *other < id),
             _ => self.timers.len(),
@@ -135,7 +135,7 @@ impl<P: Process> Slot<P> {
     }
 
     pub(crate) fn take_timer(&mut self, id: TimerId) -> Option<Option<Ticket>> {
-        // Mostly one of the newest.
+        // The timer is usually one of the newest, so check those first.
         let tail = self.timers.len().saturating_sub(TAIL);
         let index = match self.timers[tail..].iter().rposition(|(other, _)| *other <= id) {
             Some(behind) => Some(tail + behind).filter(|index| self.timers[*index].0 == id)?,

@@ -28,8 +28,8 @@ pub struct SimulationSpec<P> {
 /// A host.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct HostSpec {
-    /// Key of the RNG streams of the host and its links, as [`faultline_types::random::named`] derives from a name;
-    /// `None` uses its position. Must be unique among hosts.
+    /// Key of the RNG streams of the host and its links, such as [`faultline_types::random::named`] derives from a
+    /// name. `None` uses the host's index. Must be unique among hosts.
     pub stream: Option<u64>,
     /// The host's site.
     pub site: u16,
@@ -70,7 +70,7 @@ pub enum RestartPolicy {
 }
 
 impl Default for RestartPolicy {
-    /// 5 s, as the unit files of Kafka and ZooKeeper packages have it (`RestartSec=5`).
+    /// Restarts after 5 s, like the systemd unit files of Kafka and ZooKeeper packages (`RestartSec=5`).
     fn default() -> Self {
         Self::After(Span::from_secs(5))
     }

@@ -23,15 +23,15 @@ use crate::net::tcp::{Stamp, wheel};
 use crate::net::{LOST, SenderFeedback};
 
 pub(super) const IP_UDP_HEADERS: u32 = 28;
-/// With timestamps.
+/// Size of the IP and TCP headers in bytes, including the timestamp option.
 pub(super) const IP_TCP_HEADERS: u32 = 52;
 
 /// Reason why data has not been sent yet.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Unsent {
-    /// Each write leaves by itself (`TCP_NODELAY`).
+    /// The process has just written it. Each write is sent in its own packet (`TCP_NODELAY`).
     JustWritten,
-    /// It waited for an ACK, and fills whole packets.
+    /// The data has waited for an ACK, and is coalesced into full packets.
     Queued,
 }
 
@@ -44,7 +44,7 @@ impl<P: Process> Simulation<P> {
         ConnRef { index: index as u32, generation: self.conns[index].generation }
     }
 
-    /// A process writes to a connection.
+    /// Handles a process's write to a connection.
     pub(super) fn send(&mut self, me: ProcessId, id: ConnId, message: P::Message) {
         let slot = self.slot(me);
         let (host, Some(open)) = (slot.host, slot.conn(id)) else { return };
@@ -68,7 +68,7 @@ impl<P: Process> Simulation<P> {
         self.flush(open.conn, open.side, Unsent::JustWritten);
     }
 
-    /// Sends what was never sent, as far as that is allowed.
+    /// Sends as much unsent data as is currently allowed.
     fn flush(&mut self, conn: ConnRef, side: Side, unsent: Unsent) {
         let half = &mut self.conns[conn.index as usize].halves[usize::from(side)];
         if half.backoff > 0 || half.blocked {
@@ -91,7 +91,8 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Sends a segment, and `more` after it in the same packet. Returns when the last of it leaves.
+    /// Sends a segment in one packet with the segments that follow it; `more` is their number. Returns the time at
+    /// which the last byte leaves.
     fn transmit(&mut self, conn: ConnRef, side: Side, sequence: u32, more: u16) -> Instant {
         let (now, known) = (self.now, &mut self.conns[conn.index as usize]);
         let [from, to] = [known.ends[usize::from(side)].host, known.ends[usize::from(1 - side)].host];
@@ -103,7 +104,8 @@ impl<P: Process> Simulation<P> {
         let together = sequence..sequence + u32::from(more) + 1;
         let data = together.clone().fold(0, |bytes: u32, next| bytes.saturating_add(half.segment(next).bytes));
         let (bytes, leaves) = (data.saturating_add(IP_TCP_HEADERS), half.departure(now, data));
-        // Each packet is acknowledged as it comes, and starts the timer anew.
+        // Large data takes several packets, and the ACK of each restarts the timer. So the timeout counts from the last
+        // packet.
         let last_leaves = leaves + self.network.spread((from, to), bytes);
         together.for_each(|sequence| half.segment(sequence).sent_at = last_leaves);
         if half.deadline == Instant::MAX {
@@ -127,7 +129,8 @@ impl<P: Process> Simulation<P> {
         last_leaves
     }
 
-    /// Sends a segment again, and with it what fits. Returns one past the last.
+    /// Retransmits a segment, with the following segments that fit in its packet. Returns the sequence number after the
+    /// last one.
     fn retransmit(&mut self, conn: ConnRef, side: Side, sequence: u32) -> u32 {
         self.counts.retransmissions += 1;
         let half = &mut self.conns[conn.index as usize].halves[usize::from(side)];
@@ -161,7 +164,8 @@ impl<P: Process> Simulation<P> {
         }
         let due = half.due(tcp);
         match half.timer {
-            // The timer may be late by its wheel bucket, but resetting it would not make it earlier.
+            // Keep the timer. It may fire late because of its timer wheel bucket, but resetting it would not make it
+            // earlier.
             Some((_, set_for, _)) if set_for <= due => return,
             Some((.., ticket)) => {
                 self.queue.cancel(ticket);
@@ -227,7 +231,7 @@ impl<P: Process> Simulation<P> {
         self.arm_retransmit_timer(conn, side);
     }
 
-    /// An ACK arrives at the end `side`.
+    /// Handles an ACK that arrives at the end `side`.
     pub(super) fn on_ack(&mut self, conn: ConnRef, side: Side, ack: Receipt, info: AckInfo) {
         let now = self.now;
         let Self { conns, hosts, .. } = self;
@@ -241,7 +245,7 @@ impl<P: Process> Simulation<P> {
         let was_lost = half.backoff > 0;
         let progress = half.acknowledge(now, ack, tcp);
         if info == AckInfo::WindowClosed {
-            // Probes that are answered do not count as unanswered retransmissions.
+            // The peer answered the zero-window probe, so reset the count of unanswered retransmissions.
             half.blocked = true;
             half.retries = 0;
             return;
@@ -278,13 +282,13 @@ impl<P: Process> Simulation<P> {
         }
         self.flush(conn, side, Unsent::Queued);
         let half = &self.conns[conn.index as usize].halves[usize::from(side)];
-        // The deadline has moved closer, and in-flight data may already be lost.
+        // Re-arm the timer: the deadline has moved closer, and in-flight data may already be lost.
         if half.timer.is_some() || was_lost {
             self.arm_retransmit_timer(conn, side);
         }
     }
 
-    /// A process closes a connection.
+    /// Handles a process's request to close a connection.
     pub(super) fn close(&mut self, me: ProcessId, id: ConnId) {
         let slot = &mut self.slots[usize::from(me.0)];
         if let Some(open) = slot.conn(id) {
@@ -317,7 +321,7 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// RST to the peer of the end `side`.
+    /// Sends RST to the peer of the end `side`.
     pub(super) fn send_reset(&mut self, conn: ConnRef, side: Side) {
         if self.connection(conn).is_none() || !self.send_bare(conn, side, Packet::Reset) {
             self.arm_retransmit_timer(conn, 1 - side);
@@ -345,7 +349,7 @@ impl<P: Process> Simulation<P> {
         true
     }
 
-    /// Delivers the immediate feedback for a blocked packet from the end `side`. A missing route fails only a
+    /// Notifies the end `side` immediately that its packet was blocked. A missing route is reported only for a
     /// connection attempt.
     pub(super) fn send_feedback(&mut self, conn: ConnRef, side: Side, feedback: SenderFeedback, opens: bool) {
         let packet = match feedback {

@@ -80,7 +80,7 @@ impl<P: Process> Simulation<P> {
         self.trace.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
-    /// Ends the trace and returns what is left of it.
+    /// Stops tracing and returns the entries that have not been taken yet.
     pub fn end_trace(&mut self) -> Vec<TraceEntry<P::Message, P::Timer>> {
         self.trace.take().unwrap_or_default()
     }

@@ -47,8 +47,8 @@ impl<P: Process> Simulation<P> {
         (conn.generation == open.conn.generation).then(|| conn.ends[1 - usize::from(open.side)].process)
     }
 
-    /// Returns all connection directions with unacknowledged data. ACKs count from their arrival, even if the sender
-    /// has not processed them yet.
+    /// Returns all connection directions with unacknowledged data. Data is treated as acknowledged once its ACK has
+    /// arrived, even if the sender has not processed the ACK yet.
     pub fn unacknowledged(&self) -> Vec<Unacknowledged> {
         let mut found = Vec::new();
         for conn in &self.conns {

@@ -11,15 +11,15 @@
 
 use faultline_types::time::{Instant, Span};
 
-/// Bytes of data in a full packet of 1,500 (`tcp_current_mss`, with timestamps).
+/// TCP payload of a 1,500-byte packet (`tcp_current_mss`, with timestamps).
 pub(crate) const FULL_SEGMENT: u32 = 1_448;
 /// `TCP_INIT_CWND`.
 const INITIAL: u32 = 10 * FULL_SEGMENT;
 /// Maximum send buffer size, which bounds the window (`net.ipv4.tcp_wmem[2]`).
 const MAX_SEND_BUFFER: u32 = 4 << 20;
 
-/// The window of one direction. Packets that leave at once count as full ones, since Linux counts packets; those that
-/// wait are merged and count by their bytes.
+/// Congestion window for one direction of a connection. Linux measures it in packets, so a write that is sent
+/// immediately is rounded up to whole segments. Queued writes are coalesced and use only their actual size.
 #[derive(Clone, Debug)]
 pub(crate) struct Window {
     size: u32,
@@ -112,7 +112,7 @@ mod tests {
         let mut window = Window::default();
         let mut small = |ms| (window.departure(at(ms), 100, RTT) - Instant::ZERO).as_ms();
         assert!((0..10).all(|_| small(1_000) == 1_000));
-        // Hundreds more fit into the 20 packets of the next round trip, merged.
+        // Queued writes are coalesced, so hundreds more fit into the 20 packets of the next round trip.
         assert!((0..270).all(|_| small(1_000) == 1_030));
     }
 
@@ -131,13 +131,13 @@ mod tests {
         let mut window = Window::default();
         assert_eq!(departure(&mut window, 1_000, 150), 1_090);
         assert_eq!(departure(&mut window, 1_120, 100), 1_120);
-        // 260 packets, halved once.
+        // The window has 260 packets. One idle timeout halves it.
         let mut idle = window.clone();
         idle.restart(at(1_120 + 231), TIMEOUT);
         assert_eq!(departure(&mut idle, 1_351, 131), 1_381);
         idle.restart(at(10_000), TIMEOUT);
         assert_eq!(departure(&mut idle, 10_000, 11), 10_030);
-        // Without a restart, as for data that waited in the kernel, the window is kept.
+        // Data that was already queued does not trigger `restart()`, so the window keeps its size.
         assert_eq!(departure(&mut window, 10_000, 260), 10_000);
     }
 
@@ -148,7 +148,7 @@ mod tests {
         assert_eq!(departure(&mut window, 1_000, 1), 1_000);
         assert_eq!(departure(&mut window, 1_030, 2), 1_030);
         assert_eq!(departure(&mut window, 1_060, 5), 1_090);
-        // A second timeout undoes what was reached.
+        // A second timeout resets the window to one packet again.
         window.collapse(at(2_000));
         assert_eq!(departure(&mut window, 2_000, 2), 2_030);
     }

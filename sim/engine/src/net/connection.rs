@@ -1,8 +1,9 @@
 //! A TCP connection between two processes, with the kernel state of both hosts.
 //!
-//! A message is one segment. Its body moves out of the sender's queue when the receiver's kernel accepts it, since it
-//! is never needed again; the rest of the entry stays until it is acknowledged. ACKs on a healthy stream are not queued
-//! as events. Their arrival times wait in [`Half::acks`] until the sender next uses the stream.
+//! A message is one segment. When the receiver's kernel accepts a segment, the body moves out of the sender's queue,
+//! since the sender never needs it again. The rest of the queue entry stays until the segment is acknowledged. ACKs on
+//! a healthy stream are not queued as events. Their arrival times wait in [`Half::acks`] until the sender next uses the
+//! stream.
 
 use std::collections::VecDeque;
 
@@ -31,13 +32,13 @@ pub(crate) enum EndState {
     Unborn,
     /// SYN sent.
     SynSent,
-    /// SYN-ACK sent; the process does not know yet.
+    /// SYN-ACK sent; the process has not been notified yet.
     SynReceived,
     /// Open.
     Established,
     /// The process has closed it or died; the kernel still delivers the pending data.
     Orphaned,
-    /// Forgotten. What arrives is answered by RST.
+    /// The kernel has dropped this end. Arriving packets are answered with RST.
     Gone,
 }
 
@@ -66,7 +67,8 @@ pub(crate) struct Connection<M> {
 }
 
 impl<M> Connection<M> {
-    /// Returns the header that rules match for a packet of `bytes`, including headers, from the end `side`.
+    /// Returns the header that network rules match on, for a packet from the end `side`. `bytes` is the packet's size
+    /// including headers.
     pub(crate) fn header(&self, side: Side, bytes: u32, opens: bool) -> Header {
         let [dialled, accepted] = &self.ends;
         let flow = u64::from(dialled.process.0) << 48 | u64::from(accepted.process.0) << 32 | u64::from(dialled.id.0);
@@ -83,7 +85,7 @@ pub(crate) enum Body<M> {
     /// The beginning of the message that the next segment completes.
     Ahead,
     Fin,
-    /// The receiver has it.
+    /// The body has been moved to the receiver.
     Taken,
 }
 
@@ -95,7 +97,7 @@ pub(crate) struct Segment<M> {
     /// Time of its last departure, which the congestion window may put in the future.
     pub(crate) sent_at: Instant,
     pub(crate) retransmitted: bool,
-    /// Reached the receiver, in order or not.
+    /// Whether the segment has reached the receiver, in order or not.
     pub(crate) arrived: bool,
 }
 
@@ -118,10 +120,10 @@ pub(crate) struct Receipt {
     echo: Stamp,
 }
 
-/// One direction of a connection: the state of its sender and, further down, of its receiver.
+/// One direction of a connection: the state of its sender, followed by the state of its receiver.
 #[derive(Clone, Debug)]
 pub(crate) struct Half<M> {
-    /// From `una` on.
+    /// Unacknowledged and unsent segments, starting at `una`.
     pub(crate) segments: VecDeque<Segment<M>>,
     /// First segment not acknowledged.
     pub(crate) una: u32,
@@ -131,18 +133,18 @@ pub(crate) struct Half<M> {
     pub(crate) window: Window,
     /// When to retransmit; [`Instant::MAX`] while nothing is unacknowledged.
     pub(crate) deadline: Instant,
-    /// Number of timeout doublings since the last progress. While it is not zero only the head is sent.
+    /// Number of timeout doublings since the last progress. While it is not zero, only the oldest segment is sent.
     pub(crate) backoff: u32,
     /// Number of unanswered retransmissions.
     pub(crate) retries: u32,
-    /// When the first of them was sent (`retrans_stamp`).
+    /// Time of the first unanswered retransmission (`retrans_stamp`).
     pub(crate) retransmits_since: Instant,
     /// The queued retransmission event, if any: its time, the deadline it was set for, and its ticket. There is none
     /// while all data is known to be acknowledged in time.
     pub(crate) timer: Option<(Instant, Instant, Ticket)>,
-    /// The tail loss probe has been sent since the last progress.
+    /// Whether the tail loss probe has been sent since the last progress.
     pub(crate) probed: bool,
-    /// When new data was last sent, or the last progress made: the probe's time counts from here.
+    /// Time at which new data was last sent or acknowledged. The tail loss probe is scheduled from this time.
     pub(crate) probe_from: Instant,
     /// Whether the receiver has reported a full buffer.
     pub(crate) blocked: bool,
@@ -212,13 +214,13 @@ impl<M> Half<M> {
         push_back(&mut self.segments, Segment { body, bytes, sent_at, retransmitted, arrived });
     }
 
-    /// Records an ACK that is not queued as an event. It supersedes any that would arrive later.
+    /// Records an ACK that is not queued as an event. It supersedes recorded ACKs that would arrive later.
     pub(crate) fn expect(&mut self, ack: Ack) {
         while self.acks.pop_back_if(|later| later.arrives >= ack.arrives).is_some() {}
         push_back(&mut self.acks, ack);
     }
 
-    /// One past the last segment appended.
+    /// Returns the sequence number after the last appended segment.
     pub(crate) fn end(&self) -> u32 {
         self.una + self.segments.len() as u32
     }
@@ -227,13 +229,13 @@ impl<M> Half<M> {
         &mut self.segments[(sequence - self.una) as usize]
     }
 
-    /// Whether something that was sent is not acknowledged.
+    /// Returns whether any sent data is unacknowledged.
     pub(crate) fn is_outstanding(&self) -> bool {
         self.una < self.next
     }
 
-    /// Returns whether the next timer is a tail loss probe. There is one per episode, while data is in flight and
-    /// before any timeout.
+    /// Returns whether the next timer is a tail loss probe. At most one probe is sent until there is progress, and only
+    /// while data is in flight and no timeout has occurred.
     pub(crate) fn may_probe(&self) -> bool {
         self.is_outstanding() && self.backoff == 0 && !self.probed && !self.blocked
     }
@@ -256,7 +258,8 @@ impl<M> Half<M> {
         }
     }
 
-    /// Returns when the congestion window lets the last of `bytes` sent at `now` leave.
+    /// Returns the time at which the congestion window lets the last byte of a write leave. The write has size `bytes`
+    /// and is made at `now`.
     pub(crate) fn departure(&mut self, now: Instant, bytes: u32) -> Instant {
         self.window.departure(now, bytes, self.rtt.min_rtt())
     }
@@ -276,8 +279,8 @@ impl<M> Half<M> {
         self.pingpong |= self.last_received_at > Instant::ZERO && now.since(self.last_received_at) < tcp.ack_delay;
     }
 
-    /// Updates the echoed timestamp for data starting at `sequence`: that of the first segment not yet covered by an
-    /// ACK, or of the latest duplicate (`tcp_replace_ts_recent`).
+    /// Updates the echoed timestamp for data starting at `sequence`. The receiver echoes the timestamp of the first
+    /// segment not yet covered by an ACK, or of the latest duplicate (`tcp_replace_ts_recent`).
     pub(crate) fn update_echo(&mut self, now: Instant, sequence: u32, stamp: Stamp) {
         let owes = self.ack_due.is_some_and(|due| due > now);
         if sequence < self.received || sequence == self.received && !owes {
@@ -315,7 +318,7 @@ impl<M> Half<M> {
             && at <= now
         {
             self.acks.pop_front();
-            // Half of them were already piggybacked on earlier data.
+            // Skip ACKs that were already piggybacked on earlier data, as about half are.
             if ack.next > self.una {
                 self.acknowledge(at, ack, tcp);
             }
@@ -334,10 +337,10 @@ impl<M> Half<M> {
             oldest.get_or_insert(segment.sent_at);
             copied |= segment.retransmitted;
         }
-        // The RTT sample uses the oldest segment (`first_ackt`), so an ACK delay counts in full. After a retransmission
-        // the echoed timestamp is used instead (`tcp_ack_update_rtt`). If the data arrived but its ACKs were lost, the
-        // receiver's next packet acknowledges it, possibly many seconds after the last copy, and that whole time counts
-        // as a round trip.
+        // The RTT sample uses the oldest segment (`first_ackt`), so it includes the whole ACK delay. After a
+        // retransmission, the echoed timestamp is used instead (`tcp_ack_update_rtt`). If the data arrived but its ACKs
+        // were lost, the receiver's next packet acknowledges it. That may be many seconds after the last
+        // retransmission, and the whole time is taken as the RTT.
         if let Some(sent_at) = oldest {
             let rtt = if copied { echo.age(at) } else { at - sent_at };
             self.rtt.sample(at, rtt, tcp.rto_min);
@@ -354,21 +357,22 @@ impl<M> Half<M> {
         true
     }
 
-    /// The timeout passed: doubles it.
+    /// Doubles the retransmission timeout after it has expired.
     pub(crate) fn back_off(&mut self, now: Instant, tcp: &TcpConfig) {
         if self.retries == 0 {
             self.retransmits_since = now;
         }
         self.backoff += 1;
         self.retries += 1;
-        // A probe of a closed window is no sign of loss.
+        // A zero-window probe does not indicate packet loss.
         if !self.blocked {
             self.window.collapse(now);
         }
         self.deadline = now + tcp.backed_off(self.rtt.timeout(tcp), self.backoff);
     }
 
-    /// Returns a packet's arrival time, given the network's. Packets stay in order unless netem reorders them.
+    /// Returns a packet's arrival time, given the time that the network computed. Packets stay in order unless netem
+    /// reorders them.
     pub(crate) fn arrival(&mut self, at: Instant, ordered: bool) -> Instant {
         if !ordered {
             return at;
@@ -389,7 +393,7 @@ impl<M> Half<M> {
         self.coalescible_segments(self.next, self.end())
     }
 
-    /// Returns how many of the segments between `sequence` and `end` fit into the packet of the first.
+    /// Returns how many of the segments between `sequence` and `end` fit into the first segment's packet.
     fn coalescible_segments(&self, sequence: u32, end: u32) -> u16 {
         let mut from = self.segments.range((sequence - self.una) as usize..(end - self.una) as usize);
         let mut room = from.next().map_or(0, |head| FULL_SEGMENT.saturating_sub(head.bytes));
@@ -445,9 +449,9 @@ fn the_round_trip_of_the_oldest_segment_that_an_ack_covers_is_measured() {
         assert!(half.acknowledge(Instant::from_ns(1_030_000_000), Receipt { next: 2, ..half.receipt() }, &tcp));
         half.rtt.timeout(&tcp)
     };
-    // 30 ms and 200 ms, in whole ticks of 4 ms.
+    // An RTT of 30 ms plus the 200 ms minimum for variation, rounded up to whole ticks of 4 ms.
     assert_eq!(timeout(None), Span::from_ms(232));
     assert_eq!(timeout(Some(1_000)), Span::from_ms(232));
-    // 830 ms, and twice as much for its variation.
+    // An RTT of 830 ms, plus twice that for its variation.
     assert_eq!(timeout(Some(200)), Span::from_ms(2_492));
 }

@@ -29,9 +29,9 @@ use self::topology::{CERTAIN, Line, Route, Routing, Shaper, SiteGraph, ways};
 pub(crate) struct Fate {
     /// When it arrives, unless it is lost.
     pub(crate) at: Option<Instant>,
-    /// When a copy of it arrives, if there is one.
+    /// Arrival time of the duplicate, if the packet is duplicated.
     pub(crate) copy: Option<Instant>,
-    /// Whether it keeps its place among the packets of its stream: netem alone lets them overtake each other.
+    /// Whether the packet stays in order within its stream. Only netem can reorder packets.
     pub(crate) ordered: bool,
     /// Immediate feedback to the sender, if the packet is blocked.
     pub(crate) feedback: SenderFeedback,
@@ -52,7 +52,7 @@ pub(crate) const LOST: Fate = Fate { at: None, copy: None, ordered: true, feedba
 /// A directed pair of hosts.
 #[derive(Clone, Debug)]
 struct Pair {
-    /// `None` on the same host.
+    /// The route between the hosts; `None` if both are the same host.
     route: Option<u32>,
     /// Whether the hosts are at different sites.
     crosses_sites: bool,
@@ -168,7 +168,7 @@ impl Network {
         true
     }
 
-    /// Bytes sent to other sites so far.
+    /// Returns the bytes sent between sites so far.
     pub(crate) fn between_sites(&self) -> u64 {
         self.between_sites
     }
@@ -197,7 +197,7 @@ impl Network {
         slowest.map_or(Span::ZERO, |rate| Span::from_secs(1).scaled(behind, rate))
     }
 
-    /// Decides the fate of a packet that leaves at `now`.
+    /// Decides whether and when a packet that leaves at `now` arrives.
     pub(crate) fn transit(
         &mut self,
         now: Instant,
@@ -294,8 +294,8 @@ impl Network {
         if pair.cuts > 0 { answer.map(|_| SenderFeedback::Nothing) } else { answer }
     }
 
-    /// Passes a packet through the pair's netem rules in order. `ways` holds the route latency of each copy, which is
-    /// added.
+    /// Passes a packet through the pair's netem rules in order. `ways` holds the route latency of each copy of the
+    /// packet, which is added to the netem delay.
     fn disturb(
         &mut self,
         pair: usize,
@@ -333,7 +333,7 @@ fn on_links(
 ) -> Option<Span> {
     let mut way = route.delay;
     if route.jitter > Span::ZERO || route.survival < CERTAIN {
-        // One random word decides both, so that enabling loss or jitter does not shift the other's values.
+        // One random word decides both loss and jitter, so that enabling one does not shift the other's random values.
         let word = base.get_or_insert_with(draws).word();
         if word & u64::from(u32::MAX) >= route.survival {
             return None;

@@ -25,21 +25,21 @@ pub enum Effect {
     Above(u32),
     /// Drops packets of some connections.
     Flows {
-        /// The share of connections; which ones is a hash of the connection and the seed.
+        /// Share of the connections that are affected. They are chosen by a hash of the connection and the seed.
         flows: Ppm,
         /// The share of their packets.
         packets: Ppm,
     },
-    /// Treats it as netem would.
+    /// Impairs it as netem would.
     Netem(Netem),
 }
 
 /// Selects packets by the listening port of their connection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct PortFilter {
-    /// Packets from that end.
+    /// Ports whose listening end sends the packet.
     pub src: Vec<Port>,
-    /// Packets to that end.
+    /// Ports whose listening end receives the packet.
     pub dst: Vec<Port>,
 }
 
@@ -113,7 +113,7 @@ impl Rule {
             }
     }
 
-    /// Whether it drops every packet between its hosts.
+    /// Returns whether the rule drops every packet between its hosts.
     pub(super) fn is_plain_cut(&self) -> bool {
         self.effect == Effect::Cut && self.ports.is_all()
     }

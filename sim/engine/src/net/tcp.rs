@@ -14,16 +14,16 @@ pub struct TcpConfig {
     /// `net.ipv4.tcp_retries2`: an established connection is dropped after the time that this many retransmissions
     /// would take with an initial timeout of 200 ms ([`TcpConfig::give_up_time`]).
     pub retries2: u32,
-    /// `net.ipv4.tcp_orphan_retries` in effect: the same for a connection that its process has closed.
+    /// Effective value of `net.ipv4.tcp_orphan_retries`: like `retries2`, for a connection that its process has closed.
     pub orphan_retries: u32,
     /// `net.ipv4.tcp_syn_retries`.
     pub syn_retries: u32,
-    /// `net.ipv4.tcp_syn_linear_timeouts`: timeouts of a SYN that do not double the next one (since 6.5).
+    /// `net.ipv4.tcp_syn_linear_timeouts`: number of SYN timeouts without exponential backoff (since Linux 6.5).
     pub syn_linear_timeouts: u32,
     /// `net.ipv4.tcp_synack_retries`.
     pub synack_retries: u32,
-    /// Bytes buffered per connection for a process that does not read: the data share of `tcp_rmem` 131072. Also the
-    /// per-process limit for datagrams.
+    /// Bytes buffered per connection for a process that does not read: the part of the 131,072 bytes of `tcp_rmem` that
+    /// holds data. Also the per-process buffer limit for datagrams.
     pub receive_buffer: u32,
     /// `TCP_DELACK_MIN`: time for which the ACK of in-order data waits to be piggybacked, on an interactive connection.
     pub ack_delay: Span,
@@ -52,9 +52,9 @@ const TCP_RTO_MIN: Span = Span::from_ms(200);
 const TIMEOUT_MIN: Span = Span::from_ms(2);
 /// A tick of the kernel: `CONFIG_HZ=250`, as distributions build it.
 const JIFFY: Span = Span::from_ms(4);
-/// Buckets of a level of the timer wheel (`LVL_SIZE`), as a power of two.
+/// Number of buckets per level of the timer wheel (`LVL_SIZE`), as a power of two.
 const LEVEL_BITS: u32 = 6;
-/// By how much coarser each level is than the one below (`LVL_CLK_SHIFT`), as a power of two.
+/// Factor by which each level is coarser than the level below (`LVL_CLK_SHIFT`), as a power of two.
 const LEVEL_SHIFT: u32 = 3;
 /// Levels of the wheel.
 const LEVELS: u32 = 9;
@@ -62,9 +62,9 @@ const LEVELS: u32 = 9;
 /// The kernel's tick count at boot, which wraps at 32 bits five minutes later (`INITIAL_JIFFIES`).
 const INITIAL_JIFFIES: u64 = (1 << 32) - Span::from_secs(300).as_ns() / JIFFY.as_ns();
 
-/// Returns the actual duration of a kernel timer set for `after` at monotonic time `now`. Linux rounds up to ticks, and
-/// puts distant timers in coarser buckets of its wheel, so they fire up to an eighth late (`calc_wheel_index`, since
-/// 4.8). Buckets are aligned to the tick count since boot.
+/// Returns the actual duration of a kernel timer. `now` is the monotonic time at which it is set, and `after` is its
+/// nominal duration. Linux rounds up to ticks, and puts distant timers in coarser buckets of its wheel, so they fire up
+/// to an eighth late (`calc_wheel_index`, since 4.8). Buckets are aligned to the tick count since boot.
 pub(crate) fn wheel(now: Instant, after: Span) -> Span {
     let tick = JIFFY.as_ns();
     let jiffies = after.as_ns().div_ceil(tick);
@@ -94,7 +94,7 @@ impl Stamp {
 }
 
 impl TcpConfig {
-    /// `base` doubled `backoff` times, at most [`TcpConfig::rto_max`].
+    /// Returns `base` doubled `backoff` times, capped at [`TcpConfig::rto_max`].
     pub(crate) fn backed_off(&self, base: Span, backoff: u32) -> Span {
         (base * (1 << backoff.min(32))).min(self.rto_max)
     }
@@ -113,11 +113,12 @@ impl TcpConfig {
     }
 }
 
-/// The round-trip estimator of Linux (`tcp_rtt_estimator`): RFC 6298, except that the variation never counts less than
-/// `rto_min`, grows at once and shrinks only once per round trip.
+/// The round-trip estimator of Linux (`tcp_rtt_estimator`). It follows RFC 6298, except that the variation is at least
+/// `rto_min`, grows immediately, and shrinks only once per round trip.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RttEstimator {
-    /// Eight times the smoothed round trip, 0 before the first measurement. All in nanoseconds.
+    /// Eight times the smoothed round trip; 0 before the first measurement. This and the following values are in
+    /// nanoseconds.
     srtt8: u64,
     /// Four times the mean deviation.
     deviation4: u64,
@@ -154,7 +155,7 @@ impl RttEstimator {
         self.srtt8 = self.srtt8 - srtt + rtt_ns;
         let (error, mean) = (rtt_ns.abs_diff(srtt), self.deviation4 >> 2);
         if error >= mean {
-            // A sudden improvement must not look like variation: it counts an eighth.
+            // A sudden drop in the RTT must not look like variation, so it has only an eighth of the weight.
             let more = error - mean;
             self.deviation4 += if rtt_ns < srtt { more >> 3 } else { more };
         } else {
@@ -241,13 +242,13 @@ fn a_timer_is_late_by_at_most_a_bucket_of_its_level() {
             let takes = wheel(Instant::from_ns(now), after);
             assert!(takes > after, "{after_ms} ms after {now} ns: fires after {takes}");
             assert!(takes - after <= Span::from_ms(bucket_ms + 4), "{after_ms} ms after {now} ns: {takes} late");
-            // The count of ticks wraps five minutes after boot, and so does every level then.
+            // The tick count wraps five minutes after boot, so the buckets of every level are aligned to that time.
             let before_wrap = 300_000_000_000 % (bucket_ms * 1_000_000);
             let fires = now + takes.as_ns() + bucket_ms * 1_000_000 - before_wrap;
             assert!(fires.is_multiple_of(bucket_ms * 1_000_000), "on the grid of its level");
         }
     };
-    // 63 ticks fit into the lowest level, eight times as many into each next one.
+    // The lowest level spans 63 ticks, and each further level eight times as many.
     check(204, 4);
     check(248, 4);
     check(252, 32);

@@ -15,7 +15,8 @@ use super::netem::{Netem, NetemState, Ppm};
 pub struct LinkProfile {
     /// One-way latency.
     pub delay: Span,
-    /// Plus or minus up to this much, uniformly. Streams stay in order; datagrams may overtake each other.
+    /// Maximum deviation from the delay in either direction, uniformly distributed. Streams stay in order; datagrams
+    /// may overtake each other.
     pub jitter: Span,
     /// Packet loss rate.
     pub loss: Ppm,
@@ -23,8 +24,8 @@ pub struct LinkProfile {
     pub rate: u64,
     /// Maximum queueing time before a packet is dropped; zero is unlimited.
     pub queue: Span,
-    /// A netem that packets pass first. All users of a link share it; inside a site each host has its own. It may
-    /// reorder the packets of a stream.
+    /// A netem that packets pass through before the link. Between sites, all hosts share one netem; inside a site, each
+    /// host has its own. It may reorder the packets of a stream.
     pub netem: Option<Netem>,
 }
 
@@ -55,7 +56,7 @@ pub(crate) struct Route {
     pub(crate) jitter: Span,
     /// Chance of arriving, in parts per 2^32.
     pub(crate) survival: u64,
-    /// Links with a bounded rate, as indices into the network's lines.
+    /// Bandwidth-limited links on the route, as indices into the network's list of [`Line`]s.
     pub(crate) lines: Vec<u32>,
     /// Links with a netem, as indices into the network's shapers, in route order.
     pub(crate) shapers: Vec<u32>,
@@ -73,7 +74,8 @@ pub(crate) struct Line {
 #[derive(Clone, Debug)]
 pub(crate) struct Shaper {
     pub(crate) netem: Netem,
-    /// One for all that use a link; inside a site one for each host of the network.
+    /// Netem states. A link between sites has one shared state. The inside of a site has one state per host of the
+    /// network.
     pub(crate) states: Vec<NetemState>,
 }
 

@@ -98,7 +98,8 @@ impl Collector {
         }
     }
 
-    /// Returns the page without its causal chain and messages, which [`super::add_details`] adds, and without commands.
+    /// Returns the page. It still lacks the commands, and also the causal chain and messages that
+    /// [`super::add_details`] adds.
     pub fn finish(mut self, finished: &Finished) -> Page {
         let (start, end) = (self.start, finished.outcome.ended);
         self.end_seconds(end);
@@ -115,7 +116,7 @@ impl Collector {
             }));
             plots.extend(part.series.finish(start, &part.name, |process| self.names.process(process)));
         }
-        // In a run with mirrors, their lag is the first thing that readers look for.
+        // Put the charts of mirror lag first, since readers look for them first.
         let plots = finished.mirrors.iter().map(|mirror| mirrors::lag_plot(mirror, start)).chain(plots).collect();
         let mut lanes = self.processes.finish(end, start);
         self.mirrors.mark(&mut lanes, &finished.mirrors, start, end);

@@ -127,7 +127,7 @@ pub struct Lane {
     pub site: String,
     /// `zookeeper`, `controller`, `broker`, `producer`, `consumer`, `mirror`, `admin` or `client`.
     pub kind: &'static str,
-    /// State over time, without gaps. The state of a running client is the service that it gets.
+    /// State over time, without gaps. For a running client, the state shows whether its writes or reads are stalled.
     pub states: Vec<StateInterval>,
     /// State of its ZooKeeper session, or of a KRaft broker's registration.
     pub session: Vec<StateInterval>,
@@ -189,7 +189,7 @@ pub struct Plot {
     pub at: Vec<f64>,
     /// Series with one value per sample time.
     pub curves: Vec<Curve>,
-    /// Scatter series. A chart that has any draws them instead of its curves.
+    /// Scatter series. If there are any, they are drawn instead of the curves.
     pub points: Vec<Points>,
 }
 

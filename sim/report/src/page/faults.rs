@@ -86,7 +86,8 @@ pub(super) fn site_links(topology: &Topology) -> Vec<SiteLink> {
         .collect()
 }
 
-/// Describes the lasting effect of a fault on the network. Without its parameters, `name` is the label.
+/// Describes the lasting effect of a fault on the network. If the fault's parameters are unknown (`fault` is `None`),
+/// `name` is used as the label.
 fn network(fault: Option<&Fault>, name: &str, scope: &FaultScope) -> Option<NetworkFault> {
     if scope.links.is_empty() {
         return None;

@@ -25,7 +25,8 @@ struct View {
 #[derive(Clone, Debug, Default)]
 pub(super) struct KraftMetrics {
     views: BTreeMap<ProcessId, View>,
-    /// Committed batches by cluster name and base offset. They supply what a controller loads from a snapshot.
+    /// Committed batches by cluster name and base offset. Used to derive the metadata that a controller loads from a
+    /// snapshot.
     logs: BTreeMap<String, BTreeMap<u64, Arc<[Record]>>>,
 }
 

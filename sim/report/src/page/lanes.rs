@@ -31,7 +31,7 @@ impl Track {
                 self.past.push((since, at, before, was));
             }
         }
-        // A state of zero length does not split the one around it.
+        // If the previous state had zero length, merge the equal states before and after it.
         let goes_on = self.past.pop_if(|(_, until, last, text)| *until == at && *last == state && *text == more);
         self.now = Some((goes_on.map_or(at, |(since, ..)| since), state, more));
     }
@@ -59,7 +59,7 @@ struct Member {
     controls: Option<i32>,
     role: Option<(ZkRole, u32)>,
     quorum_role: Option<QuorumRole>,
-    /// Number of mirror tasks, and whether others are withheld.
+    /// Number of MirrorMaker tasks, and whether further tasks are withheld.
     tasks: Option<(u16, bool)>,
 }
 
@@ -188,7 +188,7 @@ impl Processes {
                 member.quorum_role = Some(*role);
             }
             Observation::Metric { metric: Metric::LeaderCount, value, .. } => return member.count_leaders(at, *value),
-            // Followers commit the same records later.
+            // Use only the leader's commits, since followers commit the same records later.
             Observation::MetadataCommitted { records, .. } if member.quorum_role == Some(QuorumRole::Leader) => {
                 let cluster = member.cluster;
                 return records.iter().for_each(|record| self.on_registration(at, cluster, record));

@@ -1,4 +1,5 @@
-//! Service of MirrorMaker flows: their lag, and when they replicated nothing although records were waiting.
+//! The state of MirrorMaker flows: their lag, and the periods in which they replicated nothing although records were
+//! waiting.
 
 use std::collections::BTreeMap;
 
@@ -43,7 +44,7 @@ impl Mirrors {
     pub(super) fn observe(&mut self, seen: &Observed) {
         let Observation::SendOk { partition, .. } = &seen.what else { return };
         let Some(flow) = self.workers.get(&seen.process) else { return };
-        // Heartbeats, checkpoints and offsets are not the workload's records.
+        // Ignore heartbeats, checkpoints and offsets, which are not the workload's records.
         if partition.topic.original().0 >= Topic::MOST {
             return;
         }

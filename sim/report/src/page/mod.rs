@@ -38,7 +38,8 @@ use data::seconds;
 /// Adds the causal chain of the first violation, if any, and the messages around it and around each fault. `run` is a
 /// fresh copy of the same run.
 pub fn add_details(page: Page, plan: &Plan, mut run: Run) -> Page {
-    // Both passes share the run up to the first moment of interest.
+    // The causal chain and the messages each need a pass over the run. Run their common prefix, up to the first event
+    // of interest, only once.
     let begin = moments(plan, &page).into_iter().min().unwrap_or(run.start());
     let before = Instant::ZERO + (begin - Instant::ZERO).saturating_sub(messages::AROUND.0);
     run.advance_to(before, &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
@@ -98,7 +99,7 @@ pub fn html(page: &Page) -> String {
 
 /// Fills a template with its parts and its JSON data.
 fn filled(template: &str, parts: &[(&str, &str)], data: &str) -> String {
-    // Within a script element only `<` could end it, or begin a comment.
+    // Escape `<`, the only character that could end the script element or begin a comment in it.
     let data = data.replace('<', "\\u003c");
     let common = [("{{page.css}}", include_str!("page.css")), ("{{common.js}}", include_str!("common.js"))];
     let mut out = template.to_owned();

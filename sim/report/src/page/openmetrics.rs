@@ -89,8 +89,8 @@ impl Observer for OpenMetrics {
             Observation::Up => record(self.up.entry(seen.process).or_default(), seen.at, 1),
             Observation::Down { .. } => {
                 record(self.up.entry(seen.process).or_default(), seen.at, 0);
-                // The format has no staleness marker. Left at its last value, a dead controller would still count as
-                // active.
+                // The format has no staleness marker, so set the gauges of a dead process to 0. Otherwise a dead
+                // controller would still appear active.
                 let own = self.gauges.values_mut().filter_map(|series| series.get_mut(&seen.process));
                 own.for_each(|samples| record(samples, seen.at, 0));
             }
@@ -102,7 +102,7 @@ impl Observer for OpenMetrics {
     }
 }
 
-/// Records a change. Of several changes within a millisecond the last one counts.
+/// Records a change. If several changes fall within one millisecond, only the last is kept.
 fn record(samples: &mut Samples, at: Instant, value: i64) {
     samples.pop_if(|(last, _)| (*last - Instant::ZERO).as_ms() == (at - Instant::ZERO).as_ms());
     if samples.last().is_none_or(|(_, last)| *last != value) {

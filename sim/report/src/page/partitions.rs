@@ -16,7 +16,7 @@ struct Partition {
     leader: Option<ProcessId>,
     epoch: i32,
     isr: Vec<BrokerId>,
-    /// Largest ISR so far. It stands for the replication factor, which differs between workload, internal and remote
+    /// Largest ISR so far. It is used as the replication factor, which differs between workload, internal and remote
     /// topics.
     replicas: usize,
 }

@@ -96,7 +96,8 @@ impl Series {
         let slowest = |second: &Second| (second.acknowledged > 0).then(|| second.slowest.as_ns() as f64 / 1e6);
         let slowest = Curve { name: "slowest".to_owned(), tone: None, values: self.past.iter().map(slowest).collect() };
         let (waiting, failed) = self.writes.curves(name);
-        // A moment with two controllers must show, and otherwise a moment with none.
+        // Plot the second's maximum if it had two or more controllers, and otherwise its minimum, so that brief
+        // anomalies are visible.
         let controllers = count("controllers", None, |second| match second.controllers {
             (_, maximum) if maximum > 1 => maximum,
             (minimum, _) => minimum,

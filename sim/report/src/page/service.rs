@@ -1,4 +1,4 @@
-//! Service that clients get, drawn over the state of their processes.
+//! The write and read stalls of clients, drawn on top of their process states.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,10 +11,11 @@ use faultline_types::time::Instant;
 
 use super::data::{Lane, StateInterval, seconds};
 
-/// Changes, by time, in the number of a client's partitions that are stalled and in the number that it has.
+/// Changes over time in two counts for a client: its stalled partitions, and all its partitions.
 type Changes = BTreeMap<Instant, (i64, i64)>;
 
-/// Tracks which partitions each client uses, so that the stalls of the [`Impact`] can be shown as a share of them.
+/// Tracks which partitions each client uses, so that the stalls in the [`Impact`] can be shown as a share of those
+/// partitions.
 #[derive(Clone, Debug)]
 pub(super) struct Service {
     /// Partitions that each producer has written to.
@@ -116,8 +117,8 @@ fn stalled(changes: &Changes, verb: &str, start: Instant) -> Vec<StateInterval> 
     stretches
 }
 
-/// Replaces the parts of `states` in which the process was running normally, or waiting, with the `service` stretches
-/// that cover them. Both lists must be in order of time and free of overlaps.
+/// Overlays the `service` intervals on `states`, replacing only the parts in which the process was running normally or
+/// waiting. Both lists must be in order of time and free of overlaps.
 pub(super) fn overlay(states: &[StateInterval], service: &[StateInterval]) -> Vec<StateInterval> {
     let mut merged = Vec::new();
     for state in states {

@@ -8,8 +8,8 @@ use faultline_types::time::{Instant, Span};
 
 use super::data::{Curve, Points, SeriesTone, millis, seconds};
 
-/// Resolution of the latency scatter plot. It keeps the slowest write per second, outcome and band of latency, so that
-/// its size does not depend on the write rate.
+/// Resolution of the latency scatter plot, in latency bands per factor of ten. The plot keeps only the slowest write
+/// for each second, outcome and band, so that its size does not depend on the write rate.
 const BANDS_PER_DECADE: f64 = 8.0;
 
 #[derive(Clone, Debug, Default)]
@@ -64,7 +64,7 @@ impl Writes {
         }
     }
 
-    /// Returns one curve per producer of its pending writes, and one of its failed writes so far.
+    /// Returns two curves per producer: its pending writes, and its cumulative failed writes.
     pub(super) fn curves(&self, name: impl Fn(ProcessId) -> String) -> (Vec<Curve>, Vec<Curve>) {
         let curves = |pick: fn(&(u64, u64)) -> u64| {
             let curve = |(id, producer): (&ProcessId, &Producer)| Curve {

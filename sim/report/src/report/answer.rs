@@ -14,11 +14,11 @@ use serde::{Deserialize, Serialize};
 use super::limits::Limits;
 use super::{effects, violations};
 
-/// Longest write stall of a run that passes. An ordinary failover takes less.
+/// Longest write stall that still gives the verdict PASS. An ordinary failover is shorter.
 pub const MAX_PASSING_OUTAGE: Span = Span::from_secs(30);
 /// Consumer delay and metadata stalls below this need no explanation next to the verdict.
 const MIN_EXPLAINED_DELAY: Span = Span::from_secs(10);
-/// A cause of stalls is minor if it explains less than this fraction of the worst one.
+/// A cause of stalls is minor if its duration, multiplied by this factor, is below the write outage.
 const MINOR_SHARE: u64 = 5;
 
 /// The verdict, from best to worst.
@@ -73,7 +73,7 @@ pub struct Answer {
     pub impact: Impact,
 }
 
-/// The headline figures of a run, small enough to keep for every seed of a campaign.
+/// The main metrics of a run, small enough to keep for every seed of a campaign.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Metrics {
     /// The verdict.
@@ -190,7 +190,7 @@ fn is_main(cause: &Cause, impact: &Impact) -> bool {
                 || cause.duration > MAX_PASSING_OUTAGE
                 || impact.worst_stall().is_some_and(|stall| stall.causes.contains(&cause.id))
         }
-        // Consumers are bound to be late during a write outage.
+        // Consumers are always late during a write outage, so explain only a delay that clearly exceeds the outage.
         Symptom::ConsumerDelay => {
             cause.duration >= MIN_EXPLAINED_DELAY
                 && impact.consumer_delay() > impact.write_outage() + MIN_EXPLAINED_DELAY
@@ -200,7 +200,7 @@ fn is_main(cause: &Cause, impact: &Impact) -> bool {
     }
 }
 
-/// Prefixes the name of the cluster, unless the sentence names one of its processes.
+/// Prefixes the cause with its cluster's name, unless the text already names a process of that cluster.
 fn with_cluster(cause: &Cause, scenario: &Scenario) -> Cause {
     let name = scenario.name_of_cluster(cause.cluster).unwrap_or_default();
     if name.is_empty() || cause.text.contains(&format!("{name}.")) {

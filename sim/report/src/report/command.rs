@@ -6,7 +6,7 @@ use std::env;
 /// Joins words with shell quoting.
 pub fn quoted<W: AsRef<str>>(words: impl IntoIterator<Item = W>) -> String {
     let quote = |word: W| {
-        // Only a NUL cannot be quoted, and no argument has one.
+        // Quoting fails only for a NUL byte, which no argument contains.
         shlex::try_quote(word.as_ref()).map_or_else(|_| word.as_ref().to_owned(), Cow::into_owned)
     };
     words.into_iter().map(quote).collect::<Vec<_>>().join(" ")

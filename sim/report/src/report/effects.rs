@@ -20,7 +20,7 @@ use super::numbers::percent;
 
 /// Maximum number of names to list; longer lists become a count.
 const MAX_NAMES: usize = 3;
-/// Availability at or above which it is not mentioned, in parts per million.
+/// Availability is reported only if it is below this value, in parts per million.
 const FULLY_AVAILABLE: u64 = 999_900;
 
 /// Returns all effects on clients. There is at least one.
@@ -30,12 +30,13 @@ pub(super) fn of(scenario: &Scenario, finished: &Finished, impact: &Impact) -> V
     if finished.judgement.recovery.is_none() {
         list.recovery(finished);
     }
-    // On a slow link, writes trickle through without a long stall. Their latency is then the worse effect.
+    // On a slow link, writes trickle through without a long stall. Their latency is then a worse effect than the
+    // outage.
     let counts = &impact.summary.counts;
     let late_seconds = (counts.sent - counts.acknowledged_promptly.min(counts.sent))
         / u64::from(scenario.workload.records_per_second.max(1));
     let is_slow = Span::from_secs(late_seconds) > impact.write_outage() * 2;
-    // A brief failover must not push a long loss of the control plane out of the headline.
+    // If the control plane was down far longer than writes were, report that first.
     let is_control_plane = impact.longest_metadata_stall() > impact.write_outage() * 10;
     if is_control_plane {
         list.coordination();
@@ -81,7 +82,8 @@ impl Effects<'_> {
         }
     }
 
-    /// Names the clusters that lost records, if there are several. A mirror may still hold copies.
+    /// Names the clusters that lost records, if the run has several clusters. Another cluster may still hold mirrored
+    /// copies.
     fn clusters_with_loss(&self) -> String {
         if self.scenario.others.is_empty() {
             return String::new();
@@ -103,8 +105,8 @@ impl Effects<'_> {
             self.add("no-producer", idle > MAX_PASSING_OUTAGE, format!("no producer was running for {}", outage(idle)));
         }
         let longest = impact.worst_stall().map_or(Span::ZERO, |stall| stall.duration());
-        // Producers share a line if they lost equally many partitions, for a similar time and on the same side of the
-        // threshold.
+        // Producers are reported on one line if they could not write to the same number of partitions for a similar
+        // time. Their outages must also be on the same side of the threshold for DEGRADED.
         let mut alike: BTreeMap<_, (Vec<ProcessId>, Span)> = BTreeMap::new();
         for (producer, Stalled { partitions: count, longest: worst, .. }) in by_producer(&impact.write_stalls) {
             let cluster = self.deployment.process(producer).map(|process| process.cluster).unwrap_or_default();
@@ -137,7 +139,7 @@ impl Effects<'_> {
         }
     }
 
-    /// Names producers by their sites if they are all the producers there.
+    /// Names the producers. If they are all the producers of their sites, names the sites instead.
     fn producers(&self, cluster: ClusterId, producers: &[ProcessId]) -> String {
         let all = self.deployment.processes.iter();
         let all = all.filter(|it| it.cluster == cluster && matches!(it.kind, ProcessKind::Producer { .. }));
@@ -158,7 +160,8 @@ impl Effects<'_> {
             return;
         };
         let during = self.impact.summary.phases.iter().find(|phase| phase.phase == Phase::During);
-        // An absent or blocked producer sends nothing, so the share of the sent records would look better than it was.
+        // Omit the share during the faults if a producer was absent or blocked. Such a producer sends nothing, so the
+        // share would look too good.
         let text =
             match during.filter(|_| self.impact.no_producer.is_empty() && self.impact.blocked_producers.is_empty()) {
                 Some(during) => format!(
@@ -255,7 +258,7 @@ impl Effects<'_> {
             let (reader, delay) = (stall.reader.name(&self.deployment), about(stall.delay));
             let effect = format!("{reader} was up to {delay} behind acknowledged writes");
             self.add("consumer-delay", false, effect);
-            // Late records are the worst effect of a run in which little else happened.
+            // If consumer delay far exceeds the other effects, it is the worst effect of the run.
             if stall.delay > impact.write_outage().max(impact.longest_metadata_stall()) * 2
                 && impact.failed_rebalances == 0
             {
@@ -308,7 +311,7 @@ impl Effects<'_> {
     }
 }
 
-/// Formats the length of an outage. Rounding must not make one that degrades the run look like one that passes.
+/// Formats the duration of an outage. Rounding must not make an outage that causes DEGRADED look short enough for PASS.
 fn outage(length: Span) -> String {
     let is_just_above = length > MAX_PASSING_OUTAGE && about(length) == about(MAX_PASSING_OUTAGE);
     if is_just_above { length.to_string() } else { about(length) }

@@ -59,7 +59,8 @@ pub fn findings(summary: &Summary, judgement: &CheckResults, is_kraft: bool) -> 
                 continue;
             };
             let [now, usual] = [then, before].map(|one| one.latency_p50_ns);
-            // With both near and far leaders, the median can jump between the two although nothing is slower.
+            // With both near and far leaders, the median can jump between their latencies although nothing is slower.
+            // So the new median must also exceed the earlier 99th percentile.
             if now > NEGLIGIBLE_LATENCY.max(before.latency_p99_ns)
                 && now.as_ns() / (100 + SLOWDOWN_PERCENT) > usual.as_ns() / 100
             {
@@ -86,7 +87,7 @@ pub fn findings(summary: &Summary, judgement: &CheckResults, is_kraft: bool) -> 
         found(Weight::Medium, "slow recovery", text);
     }
     let Balance { partitions, most_led_before: before, most_led_after: after } = summary.balance;
-    // Losing a leader always adds at least one partition to another broker.
+    // Ignore an increase of one partition, which follows from any lost leader.
     if after > before + 1 && after * 100 > before * (100 + IMBALANCE_PERCENT) {
         let text = format!(
             "one broker leads {after} of {partitions} partitions at the end, up from at most {before}; \

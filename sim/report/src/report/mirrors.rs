@@ -30,8 +30,8 @@ pub fn text(mirrors: &[MirrorVerdict], start: Instant) -> String {
     out
 }
 
-/// Shortest heartbeat gap that is reported. Short gaps are normal: a fetch may wait half a second, and a heartbeat for
-/// the next fetch.
+/// Shortest heartbeat gap that is reported. Short gaps are normal: a fetch may wait half a second, and a heartbeat may
+/// have to wait for the next fetch.
 const MIN_REPORTED_GAP: Span = Span::from_secs(5);
 
 fn heartbeats(out: &mut String, heartbeats: &Heartbeats, start: Instant) {
@@ -78,7 +78,8 @@ fn chart(lag: &[(Instant, Lag)], max_lag: u64) -> String {
     lag.chunks(lag.len().div_ceil(COLUMNS).max(1)).map(|part| level(worst(part))).collect()
 }
 
-/// Returns the JSON line. `lag` has a triple for each second: time, number of records, and age of the oldest.
+/// Returns the JSON line. Its `lag` field has one triple per second: the time, the number of unmirrored records, and
+/// the age of the oldest one.
 pub fn json(mirror: &MirrorVerdict) -> Value {
     let MirrorVerdict { name, reports, figures } = mirror;
     let broken = reports.iter().filter(|report| matches!(report.outcome, faultline_invariants::Outcome::Broken(_)));

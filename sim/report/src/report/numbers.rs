@@ -18,12 +18,13 @@ const FOUR_NINES: Span = Span::from_ms(3_153_600);
 /// Number of the slowest liveness invariants that are listed.
 const SLOWEST: usize = 3;
 
-/// Formats the metrics that need no [`Impact`]. If there are several clusters, `of` names one: ` of east`.
+/// Formats the metrics that need no [`Impact`]. If there are several clusters, `of` is a suffix that names the cluster,
+/// such as ` of east`.
 pub fn figures(of: &str, summary: &Summary, judgement: &CheckResults) -> String {
     metrics(of, summary, judgement, None)
 }
 
-/// Formats the metrics of one cluster. `impact` is that of the whole run, with the cluster's index.
+/// Formats the metrics of one cluster. `impact` holds the impact of the whole run and the index of this cluster.
 pub(super) fn metrics(
     of: &str,
     summary: &Summary,
@@ -39,7 +40,7 @@ pub(super) fn metrics(
         }
     };
     let service = &judgement.service;
-    // Metrics of the whole run are listed under a cluster only if it is the only one.
+    // List the metrics of the whole run under a cluster only if the run has no other cluster.
     let whole = impact.map(|(impact, _)| impact).filter(|impact| impact.clusters.is_empty());
     if counts.sent > 0 {
         row("writes", writes(summary, impact.map_or(Span::ZERO, |(impact, _)| impact.longest_without_producer())));

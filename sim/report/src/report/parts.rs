@@ -15,7 +15,7 @@ use super::text::{fault, members};
 use super::{verdict, violations};
 use crate::plan::Plan;
 
-/// Time after its end during which a fault is still named as a possible cause.
+/// Time after the end of a fault during which it is still reported as a possible cause.
 const AFTERMATH: Span = Span::from_secs(120);
 
 /// The six parts, each with its lines.

@@ -109,7 +109,7 @@ pub fn members(cluster: &Cluster) -> String {
     format!("{kafka}, {metadata}")
 }
 
-/// Formats a cluster with its workload and enabled known bugs. `sites` ends the first line.
+/// Formats a cluster with its workload and enabled known bugs. The text in `sites` is appended to the first line.
 fn cluster(scenario: &Scenario, sites: &str) -> String {
     let mut out = String::new();
     let cluster = &scenario.cluster;
@@ -195,7 +195,7 @@ pub fn timeline(lines: &[Line], start: Instant) -> String {
 fn warm_up_leaders(starting: &[Line]) -> Vec<&Line> {
     let mut newest = BTreeMap::new();
     for line in starting {
-        // Real hosts show a controller's election, but not the end of its takeover.
+        // Accept an election too: on real hosts, observers see a controller's election but not the end of its takeover.
         if let Event::Observed {
             observation:
                 Observation::ZkRole { .. } | Observation::ControllerBegin { .. } | Observation::ControllerReady { .. },
@@ -203,7 +203,7 @@ fn warm_up_leaders(starting: &[Line]) -> Vec<&Line> {
         }
         | Event::Controllers { elected: Some(_), .. } = line.event
         {
-            // The text starts with the process, whose name starts with its cluster's.
+            // The text starts with the process name, which has the cluster name as a prefix.
             let cluster =
                 line.text.split(' ').next().and_then(|name| name.rsplit_once('.')).map(|(cluster, _)| cluster);
             newest.insert((cluster, line.topic), line);
@@ -240,8 +240,8 @@ pub fn moment(at: Instant, start: Instant) -> String {
     format!("{sign}{}.{:03}", span.as_ns() / 1_000_000_000, span.as_ms() % 1_000)
 }
 
-/// Formats the last lines: the fingerprint and the commands to run next. `again` repeats the run, `page` writes its
-/// HTML report, and `replay` is the replay file of a failed run.
+/// Formats the last lines: the fingerprint and the commands to run next. `again` is the command line that repeats the
+/// run, `page` is the one that writes its HTML report, and `replay` is the replay file of a failed run.
 pub fn next(finished: &Finished, again: &str, page: &str, replay: Option<&str>) -> String {
     let mut out = String::new();
     let Outcome { fingerprint, events, ended, .. } = &finished.outcome;

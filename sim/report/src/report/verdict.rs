@@ -95,8 +95,8 @@ fn named<'a>(reports: impl ExactSizeIterator<Item = &'a InvariantReport>) -> Str
     reports.take(MAX_NAMED).map(|report| report.name).collect::<Vec<_>>().join(", ") + more
 }
 
-/// Formats the violations of a run, followed by `sentences`. It omits the status, which needs the impact; prefer
-/// [`text`].
+/// Formats the violations of a run, followed by `sentences`. The status is omitted, because computing it needs the
+/// impact. Prefer [`text`].
 #[doc(hidden)]
 pub fn verdict(finished: &Finished, sentences: &[String]) -> String {
     let failures = violations::effects(finished).into_iter().map(|effect| format!("{}\n", effect.text));

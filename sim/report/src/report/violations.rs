@@ -16,8 +16,8 @@ use super::text::moment;
 /// Maximum number of candidate bugs to name; the rest are counted.
 const MAX_DEFECTS: usize = 3;
 
-/// Returns the violations of a run, earliest first. Simultaneous ones keep catalogue order, which lists the simplest
-/// first.
+/// Returns the violations of a run, earliest first. Simultaneous violations keep the order of the invariant catalogue,
+/// which lists the simplest invariants first.
 pub(crate) fn in_order(judgement: &CheckResults) -> Vec<(&InvariantReport, &Violation)> {
     let violated = judgement.reports.iter().filter_map(|report| match &report.outcome {
         Outcome::Broken(violation) => Some((report, violation)),

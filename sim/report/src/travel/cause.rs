@@ -1,8 +1,8 @@
 //! Traces a violation back through the inputs that caused it.
 //!
-//! A step is an input that a process handled. It was triggered by the step that sent the message, set the timer or
-//! issued the disk request, and so on back to a process start. Most of such a chain repeats, as with a follower's fetch
-//! loop, so only the last of equal steps between the same two processes is kept.
+//! A step is an input that a process handled. Each step was triggered by an earlier step that sent the message, set the
+//! timer or issued the disk request, and so on back to a process start. Most of such a chain is repetition, such as a
+//! follower's fetch loop. Where equal steps recur between the same two processes, only the last is kept.
 //!
 //! The run is executed twice: once to record the triggers, and once to describe the few steps in the chain.
 
@@ -21,7 +21,7 @@ use super::post::InFlight;
 use super::tape::NodeNoted;
 use super::words;
 
-/// Maximum length of a chain. Of a longer one, only the end is followed.
+/// Maximum number of steps in a chain. A longer chain is traced back only this far.
 const MAX_CHAIN_LENGTH: usize = 20_000;
 
 /// A step of the chain.
@@ -48,8 +48,8 @@ pub enum ExplainedViolation {
     Loss,
 }
 
-/// Returns the chain from the current state of `run` to the first such event. Empty if no step causes it, as when an
-/// invariant is checked by a deadline or at the end.
+/// Returns the chain from the current state of `run` to the first event of the kind given by `violation`. The chain is
+/// empty if no step causes the event, as when an invariant is checked at a deadline or at the end of the run.
 pub fn of_violation(run: Run, violation: ExplainedViolation) -> Vec<Link> {
     let chain = Steps::up_to(violation, run.clone()).chain();
     links(run, &chain)
@@ -62,7 +62,8 @@ struct Steps {
     /// The current step of each process.
     current: BTreeMap<ProcessId, u32>,
     sent: InFlight<u32>,
-    /// The step that requested each timer, disk operation and connection, by the process's id for it.
+    /// The step that requested each timer, disk operation and connection, keyed by the process and its id for the
+    /// request.
     asked: BTreeMap<(ProcessId, Pending), u32>,
     /// The step that last opened a connection between two processes.
     dialled: BTreeMap<(ProcessId, ProcessId), u32>,
@@ -89,7 +90,7 @@ impl Steps {
             for noted in run.simulation_mut().take_trace() {
                 steps.take(&noted, &run);
             }
-            // Deadlines and faults are not steps.
+            // There may be no new step, since deadlines and faults are not inputs.
             let step = (steps.trigger.len() > before).then(|| steps.trigger.len() as u32 - 1);
             if run.is_broken() {
                 steps.violation = step;

@@ -1,9 +1,10 @@
 //! The determinism check: runs the same simulation twice and finds the first difference.
 //!
 //! The two runs use separate threads, and one uses a differently laid out heap, to expose any dependence on addresses,
-//! threads or a hasher's random keys. Effects are compared as well as inputs, so that a difference is attributed to the
-//! process that caused it rather than the first one that it reached. The state of every process is also compared once a
-//! second, since a difference may stay latent for a long time. Only the current second's events are kept.
+//! threads or a hasher's random keys. Each process's outputs (effects) are compared as well as its inputs. That finds
+//! the process that caused a difference, rather than the next process to receive a different input. The state of every
+//! process is also compared once a second, since a difference may stay latent for a long time. Only the current
+//! second's events are kept.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -291,7 +292,7 @@ fn difference<M: Payload, T: Clone + Hash>(
     Difference { agreed: before + same as u64, first, second, handling: handling.map(|at| one[at].clone()), reordered }
 }
 
-/// Returns the sorted digests of the effects of the input at `from`.
+/// Returns the sorted digests of the effects that the input at index `from` caused.
 fn effects_of<M: Payload, T: Hash>(noted: &[TraceEntry<M, T>], from: usize) -> Vec<u64> {
     let effects = noted[from + 1..].iter().take_while(|n| matches!(n.what, What::Effect(_)));
     let mut digests: Vec<_> = effects.map(|n| n.digest()).collect();
@@ -299,7 +300,7 @@ fn effects_of<M: Payload, T: Hash>(noted: &[TraceEntry<M, T>], from: usize) -> V
     digests
 }
 
-/// Process names without connection peers, which are unknown once the runs are over.
+/// Resolves process names only. The peer of a connection cannot be looked up after the runs have ended.
 struct Unconnected<F>(F);
 
 impl<F: Fn(ProcessId) -> String> Names for Unconnected<F> {

@@ -61,7 +61,8 @@ impl Point {
         wilson(self.broke, self.futures)
     }
 
-    /// Returns whether `later` is significantly more probable: the intervals do not overlap.
+    /// Returns whether the failure probability at `later` is significantly higher, so that the confidence intervals do
+    /// not overlap.
     pub fn is_below(&self, later: &Self) -> bool {
         self.interval().1 < later.interval().0
     }
@@ -95,8 +96,8 @@ pub struct Odds {
     pub jump: Option<Jump>,
 }
 
-/// Calls a task with every number below a count and returns the results in any order. After an interrupt, some or all
-/// may be missing.
+/// Calls a task with each number in `0..count` and returns the results in any order. After an interrupt, some or all
+/// results may be missing.
 pub type Map<'a> = &'a dyn Fn(u64, &(dyn Fn(u64) -> Fate + Sync)) -> Vec<Fate>;
 
 struct Sampler<'a> {
@@ -138,7 +139,7 @@ pub fn ask(record: &Record, effort: Effort, map: Map<'_>) -> Option<Odds> {
         let narrower = if first_half { early.1.is_below(&point) } else { point.is_below(&late.1) };
         known.insert(index + 1, (middle, point));
         if !narrower {
-            // The rise is spread over both halves.
+            // The rise is spread over both halves, so stop bisecting.
             window = None;
             break;
         }
@@ -177,8 +178,8 @@ fn steepest(known: &[(Run, Point)]) -> Option<usize> {
     candidates.max_by(|a, b| rise(a).partial_cmp(&rise(b)).unwrap_or(std::cmp::Ordering::Equal))
 }
 
-/// Returns the shortest interval with a significant rise, the steepest on a tie. Otherwise returns the adjacent points
-/// with the largest rise.
+/// Returns the shortest interval with a significant rise; on a tie, the steepest. If no rise is significant, returns
+/// the adjacent points with the largest rise.
 fn widest(points: &[Point]) -> Option<(Point, Point)> {
     let pairs = (0..points.len()).flat_map(|a| (a + 1..points.len()).map(move |b| (points[a], points[b])));
     let certain =

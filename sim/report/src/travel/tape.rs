@@ -90,11 +90,11 @@ pub struct Tape {
 }
 
 impl Tape {
-    /// Runs to the end, keeping at most `most` snapshots and no more than [`Tape::room`], and passing each checkpoint
-    /// to `on_checkpoint`. The head is then at the start.
+    /// Runs to the end and passes each checkpoint to `on_checkpoint`. Keeps at most `max_count` snapshots, and no more
+    /// than [`Tape::room`] allows. The returned tape is positioned at the start.
     ///
     /// # Panics
-    /// If `most` is less than 2.
+    /// If `max_count` is less than 2.
     pub fn record(run: Run, max_count: usize, on_checkpoint: &mut dyn FnMut(Checkpoint)) -> Self {
         assert!(max_count >= 2, "seeking needs at least two snapshots");
         let max_count = max_count.min(Self::room(&run));
@@ -211,7 +211,7 @@ impl Tape {
         None
     }
 
-    /// Returns the next `most` events that match `wanted`, without moving.
+    /// Returns up to `max_count` upcoming events that match `wanted`, without moving.
     pub fn ahead(&self, max_count: usize, wanted: impl Fn(&NodeNoted) -> bool) -> Vec<NodeNoted> {
         let mut head = self.head.clone();
         head.run.simulation_mut().start_trace();

@@ -240,7 +240,7 @@ impl Injector {
         processes.iter().map(|process| Undo::Resume(*process)).collect()
     }
 
-    /// Fills each disk, leaving `leave` bytes free.
+    /// Fills each disk. `leave` is the number of bytes that stay free.
     fn fill_disks(&mut self, leave: u64, hosts: &[HostId], sim: &mut Simulation<Node>) -> Vec<Undo> {
         let fill = |host: &HostId| {
             let capacity = sim.disk(*host).used.saturating_add(leave);

@@ -36,9 +36,10 @@ const MIN_DRIFT_PPB: i32 = -999_000_000;
 /// A scheduled action of the injector.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Step {
-    /// The grace period after SIGTERM is over: kill the process if it still runs. Ordered before the end of that fault.
+    /// The grace period after SIGTERM is over: kill the process if it is still running. Sorts before an `End` at the
+    /// same time.
     GraceOver(usize, ProcessId),
-    /// Ordered before `Begin` at the same time, so that back-to-back faults do not overlap.
+    /// A fault ends. Sorts before a `Begin` at the same time, so that back-to-back faults do not overlap.
     End(usize),
     Begin(usize),
     /// An intermittent fault switches on.
@@ -76,7 +77,7 @@ enum Undo {
     Drift(HostId, i32),
     Name(HostId, HostId, Answer),
     Ensemble(Ensemble, Vec<ProcessId>),
-    /// Redirected clients to point back, and the range of DNS cache delays.
+    /// Points redirected clients back to their own cluster. Holds the clients and the range of DNS cache delays.
     Names(Vec<names::Moves>, (Span, Span)),
 }
 
@@ -84,7 +85,7 @@ enum Undo {
 #[derive(Clone, Debug)]
 struct Cycle {
     what: IntermittentFault,
-    /// Duration of the active period; `off` is that of the pause.
+    /// Duration of the active period. `off` is the duration of the inactive period.
     on: Span,
     off: Span,
 }
@@ -105,7 +106,8 @@ pub(crate) struct Injector {
     steps: BTreeMap<(Instant, Step), ()>,
     undo: BTreeMap<usize, Vec<Undo>>,
     cycles: BTreeMap<usize, Cycle>,
-    /// Number of faults that keep a target down, paused or powered off. It is released when the last one ends.
+    /// Number of faults that keep each target down, paused or powered off. The target is released when the last of
+    /// these faults ends.
     holds: BTreeMap<Hold, u32>,
     /// Clients whose DNS name points to another cluster, each with its counterpart there.
     away: BTreeMap<ProcessId, ProcessId>,
@@ -342,7 +344,8 @@ impl Injector {
         }
     }
 
-    /// Restarts ZooKeeper servers with other `server.N` lines. A server that a fault holds down reads them later.
+    /// Restarts ZooKeeper servers with new `server.N` lines. A server that a fault keeps down reads the new lines when
+    /// it next starts.
     fn reconfigure(&self, sim: &mut Simulation<Node>, ensemble: &Ensemble, servers: &[ProcessId]) {
         for server in servers {
             sim.kill(*server);

@@ -1,7 +1,8 @@
 //! DNS-based failover and failback of clients.
 //!
-//! An application has a client in each cluster that it may use, and one of them runs. A client whose DNS name points
-//! elsewhere continues as long as it is up. When it would restart, its counterpart in the other cluster starts instead.
+//! An application has a client in each cluster that it may use, and only one of these clients runs. A client whose DNS
+//! name has been pointed to another cluster keeps running as long as it is up. When it would restart, its counterpart
+//! in the other cluster starts instead.
 
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Simulation;
@@ -18,7 +19,8 @@ const POLL_INTERVAL: Span = Span::from_secs(1);
 pub(super) type Moves = (ProcessId, ProcessId);
 
 impl Injector {
-    /// Repoints the clients' DNS names as their caches expire: the first after `within.0`, the last after `within.1`.
+    /// Repoints the clients' DNS names as their caches expire. `within` holds the delays of the first and the last
+    /// client.
     pub(super) fn redirect(&mut self, clients: &[Moves], within: (Span, Span), sim: &Simulation<Node>) {
         for (after, (client, instead)) in spread(within, clients) {
             self.steps.insert((sim.now() + after, Step::LearnsName(*client, *instead)), ());
@@ -32,7 +34,7 @@ impl Injector {
         self.steps.insert((sim.now() + POLL_INTERVAL, Step::LooksUpName(client)), ());
     }
 
-    /// Starts a redirected client's counterpart once the client is down and no fault holds it.
+    /// Starts a redirected client's counterpart once the client is down and no fault keeps it down.
     pub(super) fn look_up_name(&mut self, client: ProcessId, sim: &mut Simulation<Node>) {
         let Some(instead) = self.away.get(&client).copied() else { return };
         let is_held = self.holds.contains_key(&Hold::Down(client)) || !sim.is_host_up(sim.host_of(client));
@@ -85,7 +87,7 @@ impl Injector {
     fn redirect_client(&mut self, client: ProcessId, instead: ProcessId, sim: &mut Simulation<Node>) {
         self.away.insert(client, instead);
         set_redirected(client, true, sim);
-        // Neither its supervisor nor its host starts it again.
+        // Prevent both the supervisor and a host reboot from restarting the client.
         sim.hold_down(client);
     }
 

@@ -16,7 +16,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::{Injector, Step};
 
-/// `retry.backoff.ms` of the tool.
+/// `retry.backoff.ms` of the Kafka command-line tool.
 const POLL_INTERVAL: Span = Span::from_ms(100);
 /// `default.api.timeout.ms`, after which the tool gives up.
 const API_TIMEOUT: Span = Span::from_secs(60);
@@ -24,7 +24,7 @@ const API_TIMEOUT: Span = Span::from_secs(60);
 /// An operator's request that awaits its response.
 #[derive(Clone, Debug)]
 pub(super) struct VoterRequest {
-    /// The controller to add or remove; an arbitrary one for a version upgrade.
+    /// The controller to add or remove. For a version upgrade, this is an arbitrary controller.
     controller: ProcessId,
     since: Instant,
     /// The leader that received the request, with its incarnation.

@@ -1,5 +1,5 @@
-//! Backup and restore. The object store is calculated rather than simulated: records that were uploaded in time are
-//! restored at a fixed rate.
+//! Backup and restore. The object store is not simulated. The result is calculated by assuming that the records
+//! uploaded before the disaster are restored at a fixed rate.
 
 use faultline_types::time::Span;
 
@@ -11,8 +11,8 @@ use super::tracker::RecordTracker;
 /// Restore rate from the object store into a new cluster, in bytes per second.
 const RESTORES_PER_SECOND: u64 = 100_000_000;
 
-/// Returns the results for one cluster with backups. `alive` holds those of the simulated cluster, which apply unless
-/// the disaster calls for a restore.
+/// Returns the results for one cluster with backups. `alive` holds the results of the simulated cluster, which are
+/// returned unchanged unless the disaster requires a restore.
 pub(super) fn figures(
     alive: Figures,
     tracker: &RecordTracker,
@@ -26,7 +26,8 @@ pub(super) fn figures(
     if !restores {
         return alive;
     }
-    // The service is older than the run, so records that were not uploaded are estimated from its load.
+    // The service is assumed to have run for longer than the simulation, so estimate the records not yet uploaded from
+    // its write rate.
     let missing = Operator::draw(seed, 2, (Span::ZERO, operator.backup_every));
     let gone = u64::from(service.scenario.workload.records_per_second) * missing.as_ms() / 1_000;
     let kept = course.disaster_at - missing.min(course.disaster_at - faultline_types::time::Instant::ZERO);

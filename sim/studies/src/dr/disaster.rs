@@ -60,7 +60,7 @@ pub struct Operator {
     pub provision: (Span, Span),
     /// Interval between uploads to the object store.
     pub backup_every: Span,
-    /// Time from the failover (without one, from the disaster) until the lost site returns.
+    /// Time until the lost site returns, counted from the failover, or from the disaster if there is no failover.
     pub returns: (Span, Span),
 }
 

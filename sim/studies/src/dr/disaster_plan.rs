@@ -16,11 +16,11 @@ use faultline_types::time::{Instant, Span};
 use super::disaster::{Disaster, Operator};
 use super::strategy::Strategy;
 
-/// Earliest start of a disaster after the warm-up. By then MirrorMaker has translated the groups' offsets, some time
-/// ago.
+/// Earliest start of a disaster after the warm-up. By then MirrorMaker has already translated the consumer groups'
+/// offsets.
 const EARLIEST_START: Span = Span::from_secs(180);
-/// Range of the random extra delay. MirrorMaker commits and translates offsets every minute, and producers write at
-/// regular times, so a fixed start would always hit the same phase.
+/// Maximum random delay added to the start of a disaster. MirrorMaker commits and translates offsets every minute, and
+/// producers write at regular times, so a fixed start would always fall at the same point of those cycles.
 const WITHIN: Span = Span::from_secs(60);
 /// Time that a run continues after the last action. It exceeds the clients' request timeouts.
 const SETTLE_TIME: Span = Span::from_secs(90);
@@ -28,7 +28,7 @@ const SETTLE_TIME: Span = Span::from_secs(90);
 const THROTTLE_DURATION: Span = Span::from_secs(600);
 /// Bandwidth of the limited link, as a percentage of the service's traffic.
 const THROTTLE_PERCENT: u64 = 60;
-/// The limited link's queue holds one second of packets divided by this.
+/// The limited link's queue holds `1 / QUEUE_PER_SECOND` seconds of packets.
 const QUEUE_PER_SECOND: u64 = 5;
 /// Size of a full packet in bytes.
 const PACKET: u64 = 1_500;
@@ -59,7 +59,7 @@ pub(super) struct Service {
 pub(super) struct DisasterPlan {
     pub(super) disaster: Disaster,
     pub(super) schedule: Schedule,
-    /// Time at which clients are hit.
+    /// Time at which the disaster affects clients.
     pub(super) disaster_at: Instant,
     pub(super) failback: Option<FailbackPlan>,
     pub(super) ends: Instant,
@@ -210,7 +210,7 @@ impl Service {
         let step = |at, cluster, fault| Planned { cluster, ..Planned::new(at, Span::ZERO, fault) };
         let acts = moments.acts?;
         let moves = returns + FAILBACK_DELAY;
-        // From then on, clients that start at the old site connect to the new one.
+        // After the failover, clients that start at the old site connect to the new site.
         faults.push(step(acts, standby, Fault::Redirect { first: Span::ZERO, last: Span::ZERO }));
         faults.push(step(acts, standby, Fault::FailOver { first, last }));
         faults.push(step(moves, self.used, Fault::FailBack { first, last }));

@@ -41,7 +41,8 @@ pub fn measure(
     seed: u64,
 ) -> Result<Vec<Figures>, String> {
     let service = Service::new(scenario, strategy)?;
-    // The backup strategy has one cluster, and the mirrors added for failback keep no copies before it.
+    // The backup strategy uses only one cluster. For the other strategies, count copies in the original scenario, since
+    // the mirrors added for failback copy nothing until then.
     let copies = strategy.copies(if strategy == Strategy::Backup { &service.scenario } else { scenario });
     let go_on = &mut |_| ControlFlow::Continue(());
     let mut so_far = Observers { tracker: RecordTracker::new(&service), recorder: Recorder::new(&service.scenario) };

@@ -23,14 +23,14 @@ type Period = (Instant, Instant);
 pub(super) struct Outages {
     /// One list per partition, in order of time.
     partitions: Vec<Vec<Period>>,
-    /// Shortest time between two periods that ends an outage.
+    /// Minimum time that writes must continue between two periods for the outage to count as ended.
     sustained: Span,
     end: Instant,
 }
 
 impl Outages {
-    /// Finds the outages of a run that ended at `end`. `started` has the first start of each producer that ever ran,
-    /// and `pause` is the time between two sends of one producer to one partition.
+    /// Finds the outages of a run that ended at `end`. `started` holds the first start time of each producer that ever
+    /// ran. `pause` is the time between two sends of one producer to one partition.
     pub(super) fn new(impact: &Impact, started: &BTreeMap<ProcessId, Instant>, pause: Span, end: Instant) -> Self {
         let down = impact.client_downtime.iter().filter(|period| started.contains_key(&period.client));
         let not_started = started.values().map(|at| (Instant::ZERO, *at));
@@ -42,7 +42,7 @@ impl Outages {
         // The empty list stands for the partitions that never stalled.
         let partitions = stalls.into_values().chain([Vec::new()]);
         let partitions = partitions.map(|stalls| covered(stalls.iter().chain(&absent), started.len())).collect();
-        // A producer stalls only at its next send.
+        // Add `pause`, because a stall becomes visible only at the producer's next send.
         Self { partitions, sustained: SUSTAINED + pause, end }
     }
 

@@ -19,8 +19,8 @@ use super::figures::{Failback, Figures};
 use super::recovery::Outages;
 use super::strategy::Strategy;
 
-/// A record's identity: its origin cluster and value id. A record that applications write to several clusters counts
-/// once.
+/// A record's identity: its origin cluster and value id. A record that applications write to several clusters has a
+/// single identity.
 type Record = (ClusterId, ValueId);
 
 #[derive(Clone, Copy, Debug)]
@@ -36,8 +36,8 @@ enum Part {
 struct Member {
     cluster: ClusterId,
     part: Part,
-    /// Index of the application that this process belongs to. A consumer group is one application in any cluster, and
-    /// so are the n-th consumers of an active-passive pair.
+    /// Index of the application that this process belongs to. A consumer group is the same application in every
+    /// cluster. In an active-passive pair, the n-th consumers of both clusters are also one application.
     application: usize,
     /// Whether it is in the site that the disaster hits.
     is_hit: bool,
@@ -54,8 +54,8 @@ struct RecordState {
     /// Whether any consumer received it.
     read: bool,
     readers: Readers,
-    /// Bit set of the clusters that it reached before the site returned; `since` holds those that it reached
-    /// afterwards.
+    /// Bit set of the clusters that the record reached before the site returned. The field `since` holds the clusters
+    /// that it reached afterwards.
     before: u8,
     since: u8,
 }
@@ -73,13 +73,14 @@ pub(super) struct RecordTracker {
     clusters: u8,
     destroyed: u8,
     emptied: u8,
-    /// Whether each record is written to several clusters, and so counts as having one origin.
+    /// Whether each record is written to several clusters. Its copies are then treated as having one origin.
     is_written_twice: bool,
     /// Whether mirrored topics keep their names, so that a record's origin comes from its value id.
     keeps_names: bool,
     members: Vec<Member>,
     records: BTreeMap<Record, RecordState>,
-    /// The records that each application received. `again` counts duplicates after the disaster and after the failback.
+    /// The records that each application received. The field `again` counts the duplicates read after the disaster and
+    /// after the failback.
     got: BTreeSet<(usize, Record)>,
     again: [u64; 2],
     /// First start of each producer.
@@ -166,8 +167,8 @@ impl RecordTracker {
         (if self.is_written_twice { ClusterId(0) } else { origin }, value)
     }
 
-    /// Returns the bit for a kind of reader, determined by whether it read before the disaster, in the affected site,
-    /// and from the primary cluster.
+    /// Returns the bit for a kind of reader. The kind depends on three things: whether the read was before the
+    /// disaster, whether the reader is in the affected site, and whether it reads the primary cluster.
     fn reader(&self, member: &Member, at: Instant) -> Readers {
         let kind =
             u8::from(at < self.disaster_at) << 2 | u8::from(member.is_hit) << 1 | u8::from(member.cluster == self.used);

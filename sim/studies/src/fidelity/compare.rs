@@ -1,7 +1,8 @@
 //! Compares the measured and simulated runs of a case, metric by metric.
 //!
-//! If the runs of a case take different branches (a race), the shares of the branches must be compatible, and times are
-//! compared within each branch. Otherwise all runs must take the same branch and have equal categories.
+//! The overall outcome of a run is called its branch. If the runs of a case take different branches (a race), the
+//! shares of the branches must be compatible, and times are compared within each branch. Otherwise all runs must take
+//! the same branch and agree on every categorical metric.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -55,8 +56,8 @@ pub struct Finding {
     pub agree: bool,
     /// The reason for a disagreement, or a note on what was not compared.
     pub remark: String,
-    /// For a disagreement, the probability of one at least as large between samples of the same distribution. `None` if
-    /// no disagreement is allowed at all.
+    /// For a disagreement, the probability that two samples of the same distribution differ at least as much. `None` if
+    /// the metric must match exactly.
     pub p: Option<f64>,
 }
 
@@ -118,7 +119,7 @@ impl CaseReport {
         Self { case: case.to_owned(), real_runs: real.len(), simulated_runs: simulated.len(), findings }
     }
 
-    /// Returns whether all findings that must always hold agree (no data loss, who may lead).
+    /// Returns whether all findings that must match exactly agree, such as lost writes and which servers became leader.
     pub fn is_possible(&self) -> bool {
         self.findings.iter().all(|finding| finding.agree || finding.p.is_some())
     }
@@ -149,7 +150,8 @@ fn branches(real: &[Measures], simulated: &[Measures]) -> Finding {
     }
 }
 
-/// Compares a category. In a race, only the loss of acknowledged writes is checked.
+/// Compares a categorical metric. If the runs take different branches (`race`), only the loss of acknowledged writes is
+/// checked.
 fn category(category: Category, real: &[Measures], simulated: &[Measures], race: bool) -> Option<Finding> {
     let values = |runs: &[Measures]| {
         let mut counts: BTreeMap<String, usize> = BTreeMap::new();
@@ -183,7 +185,7 @@ fn category(category: Category, real: &[Measures], simulated: &[Measures], race:
 
 fn branch_findings(real: &[Measures], simulated: &[Measures], course: Option<Branch>) -> Vec<Finding> {
     if real.is_empty() || simulated.is_empty() {
-        // The comparison of the branch shares covers this.
+        // A branch that only one side took is already covered by the comparison of the branch shares.
         return Vec::new();
     }
     let metrics: BTreeSet<Metric> = real.iter().chain(simulated).flat_map(|run| run.numbers.keys().copied()).collect();
@@ -210,7 +212,7 @@ fn number(metric: Metric, real: &[Measures], simulated: &[Measures], course: Opt
         (Some(first), Some(second)) => {
             let resolution = Sample::of(real.iter().map(|run| run.resolution).collect()).map_or(0.0, |all| all.median);
             let grain = metric.grain(resolution);
-            // The value closest to the simulated median that the measured median could represent.
+            // Find the value closest to the simulated median that is consistent with the measured median.
             let least = if metric.may_be_late() { first.min } else { first.median };
             let most = if metric.may_be_early() { first.max } else { first.median };
             let nearest = second.median.clamp(least - grain, most + grain);

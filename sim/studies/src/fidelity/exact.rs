@@ -46,13 +46,14 @@ pub fn median_p_value(sample: &[f64], runs: usize, median: f64) -> f64 {
     (2.0 * below.min(above)).min(1.0)
 }
 
-/// Returns the two-sided probability that at most `beyond` of `others` values lie beyond the middle one of `runs`
-/// values, if all are from one continuous distribution (an exceedance test). For one run this is `2 * (beyond + 1) /
-/// (others + 1)`.
+/// Exceedance test of two samples, of sizes `runs` and `others`, from one continuous distribution. Returns the
+/// two-sided probability that no more than `beyond` values of the second sample lie past the middle value of the first.
+/// For one run this is `2 * (beyond + 1) / (others + 1)`.
 pub fn rank_p_value(runs: usize, others: usize, beyond: usize) -> f64 {
     let factorials = log_factorials((runs + others) as u64);
     let choose = |n: usize, k: usize| factorials[n] - factorials[k] - factorials[n - k];
-    // All orders are equally likely. Count those with `inner` runs and exactly `count` others before the middle run.
+    // All orderings are equally likely. Count those in which the middle run is preceded by `inner` runs and exactly
+    // `count` values of the second sample.
     let (inner, outer) = (runs / 2, runs.saturating_sub(runs / 2 + 1));
     let exactly = |count: usize| {
         (choose(inner + count, count) + choose(outer + others - count, outer) - choose(runs + others, runs)).exp()
@@ -62,7 +63,7 @@ pub fn rank_p_value(runs: usize, others: usize, beyond: usize) -> f64 {
 
 #[test]
 fn ranks_have_their_exact_probabilities() {
-    // Two of three runs come first among 23 values in 3/23 x 2/22 of all orders.
+    // Among 23 values, the first two both belong to the three runs in 3/23 x 2/22 of all orderings.
     let three = 2.0 * 3.0 / 23.0 * 2.0 / 22.0;
     for (runs, others, beyond, expected) in
         [(1, 20, 0, 2.0 / 21.0), (1, 99, 4, 0.1), (1, 20, 15, 1.0), (3, 20, 0, three)]
@@ -72,7 +73,7 @@ fn ranks_have_their_exact_probabilities() {
     }
 }
 
-/// Likelihoods that differ by rounding only count as equal.
+/// Tolerance within which likelihoods are treated as equal, to allow for rounding.
 const TIE: f64 = 1e-9;
 
 /// Visits every possible first row with these margins.
@@ -125,6 +126,7 @@ fn known_tables_have_their_known_probabilities() {
     check(&[1, 9], &[11, 3], 0.002_76);
     check(&[5, 0], &[0, 5], 0.007_94);
     check(&[2, 2, 2], &[2, 2, 2], 1.0);
-    // Of the twenty ways to place three of six in three pairs of places, only the eight with one in each are likelier.
+    // There are twenty ways to choose three of six values that form three pairs. Only the eight that take one value
+    // from each pair give a likelier table.
     check(&[2, 1, 0], &[0, 1, 2], 0.6);
 }

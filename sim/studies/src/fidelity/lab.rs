@@ -12,7 +12,7 @@ pub struct LabRun {
     /// The run's case; runs with the same name are compared together. Its `/`-separated `key=value` parts are kernel
     /// settings, which are recorded nowhere else.
     pub case: String,
-    /// Server to site, `A` or `B`; servers are `s1`, `s2` ... by sid.
+    /// The site (`A` or `B`) of each server. Servers are named `s1`, `s2` and so on, after their sid.
     pub sites: BTreeMap<String, String>,
     /// The leader when the fault began.
     pub leader0: String,
@@ -48,7 +48,7 @@ pub struct Conf {
     pub sync_limit: u32,
     /// The session timeout asked for, ms.
     pub session_ms: u64,
-    /// From the result of a write to the next one, ms.
+    /// Pause between the result of a write and the next write, ms.
     pub pause_ms: u64,
     /// Additional lines of `zoo.cfg`.
     #[serde(default)]
@@ -115,8 +115,8 @@ impl LabRun {
         self.t_heal + self.late("heal") - self.fault_at_ms()
     }
 
-    /// Returns the ms between the recorded time (the middle of the command) and a packet filter being added or removed.
-    /// Signals take effect immediately.
+    /// Returns the delay in ms from the recorded time of a command (the middle of its execution) until its packet
+    /// filter was added or removed. It is 0 for signals, which take effect immediately.
     fn late(&self, what: &str) -> f64 {
         let share = if what == "fault" { FILTER_ADDED } else { FILTERS_FLUSHED };
         let command = self.events.iter().find(|event| event.src == "lab" && event.kind == what);
@@ -155,8 +155,8 @@ impl LabRun {
         self.late("heal")
     }
 
-    /// Returns the ms before the fault at which the leader began to serve, if recorded. Its quorum checks run every
-    /// tick from then on.
+    /// Returns how long before the fault the leader began to serve, in ms, if that was recorded. The leader checks its
+    /// quorum once per tick from that time on.
     pub fn led_since(&self) -> Option<f64> {
         let begins = |event: &&Event| event.src == self.leader0 && role(&event.msg) == Some(Role::Leading);
         self.events
@@ -176,7 +176,8 @@ impl LabRun {
         let Some(&(since, first, _)) = tried.iter().rfind(|(at, _, confirmed)| *confirmed && *at < 0.0) else {
             return Vec::new();
         };
-        // After an expiry, a new handle shuffles again. Until then no server comes up twice.
+        // Stop at the first repeated server. The order holds only until the session expires and a new handle shuffles
+        // the servers again.
         let mut order = vec![first];
         for (_, server, _) in tried.iter().filter(|(at, _, confirmed)| *at > since && !confirmed) {
             if order.contains(server) {
@@ -224,8 +225,8 @@ impl LabRun {
 }
 
 impl Event {
-    /// Returns the time of a client's log line, the server it names, and whether that confirmed the session or was only
-    /// tried.
+    /// Returns the time of a client's log line, the server that it names, and whether that server confirmed the session
+    /// or was only tried.
     fn tries(&self) -> Option<(f64, u8, bool)> {
         let confirmed = self.msg.strip_prefix("Session establishment complete on server ");
         let server = confirmed.or_else(|| self.msg.strip_prefix("Opening socket connection to server "))?;
@@ -251,12 +252,12 @@ impl Client {
 /// Fraction of the command's duration after which an added packet filter takes effect. Measured by sending packets 0.3
 /// ms apart while running each of the rig's commands 117 times on an equally loaded machine: mean 0.70, median 0.70.
 const FILTER_ADDED: f64 = 0.7;
-/// The same for flushed filters: mean 0.51, median 0.53. This command runs longer after its effect, because it waits
-/// for the kernel to release the rules (an RCU grace period).
+/// Like [`FILTER_ADDED`], for flushing the filters: mean 0.51, median 0.53. This command continues for longer after it
+/// takes effect, because it waits for the kernel to release the rules (an RCU grace period).
 const FILTERS_FLUSHED: f64 = 0.5;
 
 /// Time after the end of the fault at which the rig killed its clients if nothing had recovered, in ms: a 151 s timeout
-/// plus 4 s. Later session expirations are caused by that.
+/// plus 4 s. Sessions that expire later do so because their clients were killed.
 const CLIENTS_END: f64 = 155_000.0;
 
 /// Parses a server name: `s3` is 3.
@@ -283,7 +284,8 @@ fn filters_count_from_their_effect_and_nothing_after_the_rig_has_ended_its_clien
         "dt":10000.0},{"src":"s1","kind":"log","msg":"Expiring session 0x1","dt":12000.0},
         {"src":"s1","kind":"log","msg":"Expiring session 0x2","dt":165010.0}]}"#;
     let run = |fault: &str| serde_json::from_str::<LabRun>(&line.replace("FAULT", fault)).expect("it is a run");
-    // In force 4 ms after the middle of its command; gone at the middle.
+    // The filter takes effect 4 ms after the middle of the command that adds it, and ends at the middle of the command
+    // that removes it.
     assert_eq!((run("cut").fault_at_ms(), run("cut").duration_ms()), (5_004.0, 9_996.0));
     assert_eq!((run("stop").fault_at_ms(), run("stop").duration_ms()), (5_000.0, 10_000.0));
     assert_eq!(run("cut").story().expiring, [11_996.0]);

@@ -8,7 +8,7 @@ use super::{kafka, kraft, mirror};
 /// A numeric metric of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Metric {
-    /// The first follower at another site than the leader goes LOOKING, ms after the fault.
+    /// The first follower outside the leader's site goes LOOKING, ms after the fault.
     FarLooking,
     /// The first follower at the leader's site goes LOOKING, ms after the fault.
     NearLooking,
@@ -136,7 +136,8 @@ impl Metric {
         }
     }
 
-    /// Returns whether machine load delayed it, so that the minimum is used instead of the median.
+    /// Returns whether load on the lab machine delayed this metric, in which case the measured minimum is used instead
+    /// of the median.
     pub fn may_be_late(self) -> bool {
         match self {
             Self::Kafka(metric) => metric.may_be_late(),
@@ -146,7 +147,7 @@ impl Metric {
         }
     }
 
-    /// Returns whether machine load made it early, so that the maximum is used.
+    /// Returns whether load on the lab machine shortened this metric, in which case the measured maximum is used.
     pub fn may_be_early(self) -> bool {
         matches!(self, Self::Kraft(metric) if metric.may_be_early())
     }

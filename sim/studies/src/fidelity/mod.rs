@@ -1,9 +1,10 @@
-//! Validation against real clusters: simulates the rigs of measured runs and compares each metric.
+//! Validation against real clusters: simulates the test rigs of measured runs and compares each metric.
 //!
 //! [`lab`] reads the measurements. [`rig`] builds each run's rig as an ordinary scenario, using only the settings that
-//! the run recorded, and [`simulate`] runs it. Both sides are summarised as a [`story::RunEvents`], from which
-//! [`metrics`] computes the same metrics. [`compare`] tests whether they agree, [`noise`] whether the small number of
-//! measured runs explains the disagreements, and [`outcome`] whether the models pass; [`report`] prints the tables.
+//! the run recorded, and [`simulate`] runs it. Measured and simulated runs are both summarised as a
+//! [`story::RunEvents`], from which [`metrics`] computes the same metrics. [`compare`] tests whether the metrics agree.
+//! [`noise`] tests whether the small number of measured runs explains the disagreements. [`outcome`] decides whether
+//! the models pass, and [`report`] prints the tables.
 //!
 //! By design, no rule depends on which case is being compared.
 

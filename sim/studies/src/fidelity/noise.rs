@@ -1,9 +1,9 @@
 //! Estimates how many disagreements are due to sampling noise alone.
 //!
-//! The median of three measured runs says little about a bimodal distribution, and hundreds of findings are tested. So
-//! the model is compared with itself: as many simulated runs as there are measured ones stand in for them, and the
-//! remaining runs are compared with those by the same rules. The resulting disagreements are what an error-free model
-//! would show.
+//! The median of three measured runs says little about a bimodal distribution, and hundreds of findings are tested. The
+//! model is therefore compared with itself. Some simulated runs, as many as there are measured runs, are treated as the
+//! measurements. The remaining simulated runs are compared with them by the usual rules. The resulting disagreements
+//! are what an error-free model would show.
 
 use faultline_types::random::{Purpose, Random};
 use serde::Serialize;
@@ -49,8 +49,9 @@ impl Chance {
         Some(Self { mean, high: shares[shares.len() * 95 / 100 - 1] })
     }
 
-    /// Returns whether chance explains the disagreements: there are no more than expected, none concerns a property
-    /// that must always hold (no data loss, who may lead), and none is significant at the family-wise 1 % level.
+    /// Returns whether chance explains the disagreements. It does if there are no more than expected, none is
+    /// significant at the family-wise 1 % level, and none concerns a result that must match exactly, such as lost
+    /// writes or which servers became leader.
     pub fn explains(&self, reports: &[CaseReport]) -> bool {
         let findings = reports.iter().flat_map(|report| &report.findings);
         let disagreeing = findings.clone().filter(|finding| !finding.agree).count();

@@ -17,8 +17,8 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// Decides by `floor`, the percentage of findings that must agree, or else by whether `chance` explains the
-    /// disagreements.
+    /// Decides whether the models pass. If `floor` is given, that percentage of the findings must agree. Otherwise
+    /// sampling noise, as estimated in `chance`, must explain the disagreements.
     pub fn of(reports: &[CaseReport], chance: Option<&Chance>, floor: Option<u8>) -> Self {
         let findings = || reports.iter().flat_map(|report| &report.findings);
         let (total, disagreeing) = (findings().count(), findings().filter(|finding| !finding.agree).count());

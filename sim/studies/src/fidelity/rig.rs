@@ -40,17 +40,19 @@ pub(super) const RAM_DISK: Disk = Disk {
     capacity: 100_000_000_000,
     block: 4_096,
 };
-/// Boot time of the lab machine on its wall clock, modulo [`UPTIME_PERIOD`]. All runs fall within 37 minutes. It is
-/// inferred from two observations. Every session expired 398 ms past a multiple of 2,000 ms, because ZooKeeper's expiry
-/// buckets are multiples of a tick. And retransmissions after a heal arrived at or just after 238 ms past a multiple of
-/// 256 ms (1,006 ms past a multiple of 2,048 ms for long timers), because those are the buckets of the kernel's timer
-/// wheel.
+/// Boot time of the lab machine on its wall clock, modulo [`UPTIME_PERIOD`]. All runs fall within 37 minutes. The boot
+/// time is inferred from two observations:
+///
+/// - Every session expired 398 ms past a multiple of 2,000 ms, because ZooKeeper's expiry buckets are multiples of a
+///   tick.
+/// - Retransmissions after a heal arrived at or just after 238 ms past a multiple of 256 ms (1,006 ms past a multiple
+///   of 2,048 ms for long timers), because those are the buckets of the kernel's timer wheel.
 const BOOTED: Span = Span::from_ms(16_398);
 /// The least common multiple of the periods described at [`BOOTED`].
 const UPTIME_PERIOD: Span = Span::from_ms(256_000);
-/// Several ensembles shared two cores. Waits with a mean of 4 ms, and 50 ms once in a few hundred, fit the measured
-/// pauses between a client's writes, the elections, and the 13 ms between two followers that lose their leader
-/// together.
+/// Maximum scheduling delay of a thread; several ensembles shared two cores. It gives a mean wait of 4 ms, and 50 ms
+/// once in a few hundred waits. That fits three measurements: the pauses between a client's writes, the election times,
+/// and the 13 ms between two followers that lose their leader together.
 const THREAD_DELAY: Span = Span::from_ms(128);
 /// The part of a case name that marks runs in which every DNS lookup timed out.
 const DNS_BLACKHOLE: &str = "dns-blackhole";
@@ -60,7 +62,7 @@ const SYSCTLS: [&str; 5] =
 /// The sites' names in measured runs.
 const SITES: [&str; 2] = ["A", "B"];
 
-/// Builds the scenario for `run`, with the fault beginning `at` after the warm-up.
+/// Builds the scenario for `run`. `at` is the delay from the end of the warm-up to the fault.
 ///
 /// # Errors
 /// The run cannot be expressed as a scenario.
@@ -178,7 +180,8 @@ fn topology(run: &LabRun, uptime: Span, tcp: Option<Tcp>) -> Topology {
     }
 }
 
-/// Returns the servers in the order they were tried, with those never tried last, and whether to shuffle them instead.
+/// Returns the servers in the order in which the client tried them, followed by those that it never tried. Also returns
+/// whether the client should shuffle them instead.
 fn ordered(servers: Vec<Sid>, tried: &[u8]) -> (Vec<Sid>, bool) {
     let mut order: Vec<Sid> = tried.iter().map(|sid| Sid(*sid)).filter(|sid| servers.contains(sid)).collect();
     let shuffle = order.is_empty();

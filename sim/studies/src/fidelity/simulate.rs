@@ -27,9 +27,9 @@ const AFTERWARDS: Span = Span::from_secs(5);
 /// A client counts as writing if it issued a successful write within this time.
 const RECENT_WRITE_WINDOW: Span = Span::from_ms(1_500);
 
-/// Returns the scenario for a measured run. The fault begins at the measured phase of the leader's tick if that was
-/// recorded, and at an arbitrary one otherwise. The time at which the leader starts serving depends on the seed but not
-/// on later faults, so the warm-up is run first to find it.
+/// Returns the scenario for a measured run. The fault begins at the same offset within the leader's tick as in the
+/// measured run, or at an arbitrary offset if none was recorded. The time at which the leader starts serving depends on
+/// the seed but not on later faults, so the warm-up is run first to find that time.
 ///
 /// # Errors
 /// The rig cannot be expressed.
@@ -52,8 +52,8 @@ pub fn scenario(run: &LabRun, seed: u64) -> Result<Scenario, String> {
     rig::scenario(run, Span::from_ns((ahead + tick.as_ns() - now) % tick.as_ns()))
 }
 
-/// Returns a phase within `tick`, spread evenly and without pattern over the seeds (multiples of the golden ratio
-/// modulo one).
+/// Returns an offset within `tick`. Offsets are spread evenly and without pattern over the seeds (multiples of the
+/// golden ratio modulo one).
 pub(super) fn arbitrary(tick: Span, seed: u64) -> Span {
     const GOLDEN: u64 = 618_034;
     tick.scaled(seed * GOLDEN % 1_000_000, 1_000_000)
@@ -106,8 +106,8 @@ pub(super) fn unexpected(finished: &Finished, defects: Defects) -> Option<String
     Some(format!("invariant {invariant} was violated: {}", violation.what))
 }
 
-/// Returns whether a violation is expected: liveness is what is being measured here, and the known bugs of the measured
-/// version violate some other invariants.
+/// Returns whether a violation is expected. Liveness violations are expected, because liveness is what these runs
+/// measure. Violations caused by known bugs of the measured version are expected too.
 fn is_expected(invariant: &str, defects: Defects) -> bool {
     invariant.starts_with("L-") || defects.iter().any(|defect| defect.facts().laws.contains(&invariant))
 }
@@ -153,8 +153,8 @@ impl Recorder {
             if let ProcessKind::Session { config } = &process.kind {
                 let far = scenario.topology.site_name_of(process.host) != near;
                 let local = config.servers.len() < scenario.cluster.zookeeper.servers.len();
-                // A site that holds every server gives both of its clients the same servers: the second is the local
-                // one.
+                // If one site holds every server, both of its clients have the same server list. Treat the second
+                // client as the local one.
                 let local = local || clients.values().any(|client: &Client| client.side == Side { far, local });
                 clients.insert(process.id, Client::new(&process.name, Side { far, local }));
             }

@@ -61,7 +61,8 @@ pub struct RunEvents {
     pub recovered: bool,
     /// Roles that servers took after the fault began, in order of time.
     pub roles: Vec<(f64, usize, Role)>,
-    /// Times at which leaders expired a session. A leader without a quorum does so too, but cannot commit it.
+    /// Times at which leaders expired a session. A leader without a quorum also expires sessions, but cannot commit the
+    /// expiry.
     pub expiring: Vec<f64>,
     /// The results of each client application.
     pub sessions: BTreeMap<Side, SessionEvents>,

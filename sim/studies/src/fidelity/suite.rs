@@ -70,7 +70,7 @@ impl Suite {
         let schema = |line: &str| serde_json::from_str(line).map_or_else(|_| String::new(), |Schema { schema }| schema);
         let schemas: Vec<String> = text.lines().map(schema).collect();
         let mirrors: Vec<MirrorRun> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
-        // The input may be a subset of the built-in runs, which then supply the earlier faults.
+        // The input may be a subset of the built-in runs, so look up earlier faults in the built-in runs too.
         let krafts = if schemas.iter().any(|schema| schema == kraft::lab::SCHEMA) {
             text.lines().chain(kraft::KRAFT_4_1_1.lines()).filter_map(|line| serde_json::from_str(line).ok()).collect()
         } else {

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::trace::Trace;
 
-/// Weight of a feature that only one case has reached.
+/// Weight of a coverage feature that only one case has reached.
 const RARE: u64 = 1_000_000;
 
 /// A schedule in the corpus.
@@ -104,7 +104,7 @@ impl Corpus {
 
     fn energy(&self, entry: &Entry) -> u64 {
         let rarity = |feature: &u64| RARE / u64::from(self.reached.get(feature).copied().unwrap_or(1).max(1));
-        // Cap the weight: a schedule with very many new features is merely an early one.
+        // Cap the weight: a schedule that reached very many new features merely ran early in the search.
         let rarity = entry.features.iter().map(rarity).sum::<u64>().min(8 * RARE);
         let children = u64::from(self.children.get(&entry.number).copied().unwrap_or(0));
         (rarity / (1 + children)).max(1)

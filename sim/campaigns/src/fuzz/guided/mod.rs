@@ -1,12 +1,13 @@
 //! Coverage-guided search: schedules that reach new coverage are kept and mutated.
 //!
-//! Cases run in generations. A generation is planned from the corpus as the previous one left it, and its results are
-//! processed in case order once all have finished. Results therefore depend neither on the number of jobs nor on
-//! completion order, and a campaign that was killed resumes as if it had not been.
+//! Cases run in generations. Each generation is planned from the corpus at the end of the previous generation. Its
+//! results are processed in case order once all cases have finished. Results therefore depend neither on the number of
+//! jobs nor on completion order, and a campaign that is killed and resumed gives the same results as an uninterrupted
+//! one.
 //!
-//! Every second case is generated from its number, exactly as in a random campaign. The others mutate a schedule from
-//! the corpus and usually keep its seed. Up to the first mutation they repeat the parent's run, so its events recur at
-//! the same times.
+//! Every second case is generated from its number, exactly as in a random campaign. The other cases mutate a schedule
+//! from the corpus and usually keep its seed. Up to the first mutated fault they repeat the parent's run, so the
+//! parent's events recur at the same times.
 
 pub mod corpus;
 pub mod trace;
@@ -33,7 +34,7 @@ use super::spec::Spec;
 const GENERATION: u64 = 16;
 /// One case in this many is generated from scratch.
 const FRESH: u64 = 2;
-/// Interval between ticks while no result arrives.
+/// Interval between progress updates while no result arrives.
 const TICK: Duration = Duration::from_millis(200);
 
 /// A case whose schedule was kept, and the schedule as a scenario file.
@@ -124,7 +125,8 @@ fn plan(swarm: &Swarm, corpus: &Corpus, number: u64) -> Planned {
         other: other.map(|entry| &entry.schedule),
     };
     let schedule = mutate(&parent.schedule, material, &mut random);
-    // Occasionally use a new seed, since schedules alone cannot find what depends on other randomness.
+    // Occasionally use a new seed. Mutating only the schedule cannot find failures that depend on the run's other
+    // randomness.
     let faults = if random.chance(3, 4) { parent.seeds.faults } else { number };
     let case = Case { scenario, seeds: Seeds { start_up: world, faults }, schedule };
     Planned { number, case, parent: Some(parent.number) }
@@ -182,7 +184,7 @@ fn run_generation<R: Runner, E>(
     })
 }
 
-/// Returns whether a random campaign also runs this case, so that its seed alone repeats it.
+/// Returns whether a random campaign also runs this case, in which case its seed is enough to repeat it.
 pub fn is_drawn(seeds: Seeds) -> bool {
     seeds == seeds_of(seeds.faults) && seeds.start_up == world_of(seeds.faults)
 }

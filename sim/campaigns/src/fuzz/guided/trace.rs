@@ -24,7 +24,7 @@ use faultline_types::time::{Instant, Span};
 
 /// Events closer together than this count as one point in time.
 const MOMENT: Span = Span::from_ms(100);
-/// Maximum number of interesting times per run. More would not make it a better parent.
+/// Maximum number of interesting times kept per run. More would not improve the mutation of its schedule.
 const MAX_MOMENTS: usize = 256;
 
 /// The coverage of a run so far.
@@ -36,7 +36,7 @@ pub struct Trace {
     features: BTreeSet<u64>,
     moments: Vec<Span>,
     last: BTreeMap<ProcessId, Discriminant<Observation>>,
-    /// Pairs seen so far, which is most of those that occur.
+    /// Hashes of the pairs of successive observation kinds seen so far. Most pairs recur, and are then skipped.
     pairs: BTreeSet<u64>,
     cluster: Cluster,
     state: Option<u64>,

@@ -1,9 +1,9 @@
 //! Statistical tests of real runs against simulated ones, valid even for a single real run.
 //!
-//! The simulated runs are a prediction. A real result disagrees if it falls outside it: an outcome that no seed
-//! produced, or a number beyond the simulated range by more than the tolerance. A significance level alone is not
-//! enough, since one run against `n` seeds never gives a p-value below `1 / (n + 1)`. With enough runs, a result inside
-//! the range also disagrees if it is significant.
+//! The simulated runs form a prediction. A real result disagrees if it is an outcome that no seed produced, or a number
+//! beyond the simulated range by more than the tolerance. A significance level alone is not enough, since one run
+//! against `n` seeds never gives a p-value below `1 / (n + 1)`. With enough runs, a result inside the range also
+//! disagrees if the difference is statistically significant.
 
 use std::collections::BTreeSet;
 
@@ -53,7 +53,8 @@ impl Test {
     fn of_values(real: &[f64], simulated: &[f64], min_tolerance: f64) -> Self {
         let mut real = real.to_vec();
         real.sort_by(f64::total_cmp);
-        // Of two middle values, each side takes the one that is nearer to the other side.
+        // With an even number of real runs there are two middle values. Each one-sided test uses the value that favours
+        // agreement.
         let (upper, lower) = (real[real.len() / 2], real[(real.len() - 1) / 2]);
         let tolerance = |value: f64| min_tolerance.max(SHARE * value);
         let below = simulated.iter().filter(|value| **value <= upper + tolerance(upper)).count();

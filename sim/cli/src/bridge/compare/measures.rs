@@ -108,7 +108,7 @@ impl Measures {
         self.numbers.keys().copied()
     }
 
-    /// Returns the value of a metric; `None` for a recovery that never came.
+    /// Returns the value of a metric; `None` for a recovery time if the run never recovered.
     pub(super) fn value(&self, metric: Metric) -> Option<f64> {
         // An invariant that already held when the faults ended has no entry.
         let held_at_once = matches!(metric, Metric::Back(invariant) if !self.violated.contains(&invariant));

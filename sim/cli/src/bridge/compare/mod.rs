@@ -63,7 +63,7 @@ pub(super) fn compare(args: &CompareArgs) -> Result<Exit, Failure> {
     let real: Vec<Measures> = histories.iter().map(Measures::of_history).collect();
     let work = Work::new(args.seeds.1 - args.seeds.0, args.jobs)?;
     let starts: Vec<Start> = histories.iter().map(Start::of).collect();
-    // The real runs may have started differently, so the seeds take their states in turn.
+    // The real runs may have started in different states, so the seeds cycle through those states.
     let results = work.map(args.seeds.0..args.seeds.1, |seed| {
         let (run, is_matched) = starts[(seed % starts.len() as u64) as usize].run(seed);
         (Measures::simulated(run, visibility), is_matched)

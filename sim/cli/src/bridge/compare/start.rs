@@ -14,12 +14,12 @@ use faultline_types::time::{Instant, Span};
 
 use crate::bridge::checker;
 
-/// Start-ups to try for each broker of the cluster. If all brokers are equally likely to become the controller, one
-/// seed in 20,000 finds no match.
+/// Warm-up seeds to try per broker, to find a warm-up that elects the real run's controller. If all brokers are equally
+/// likely to be elected, one seed in 20,000 finds no match.
 const ATTEMPTS_PER_BROKER: u64 = 10;
-/// Distance between the start-up seeds that one seed tries, so that neighbouring seeds do not share them.
+/// Distance between the warm-up seeds that are tried for one seed, so that neighbouring seeds try different ones.
 const SEED_STRIDE: u64 = 1 << 32;
-/// Interval at which a start-up is checked for the wrong roles, and abandoned.
+/// Interval at which a warm-up is checked. It is abandoned if the wrong process holds a role.
 const STEP: Span = Span::from_ms(500);
 /// Head start of the intended ZooKeeper leader over the servers with lower ids.
 const HEAD_START: Span = Span::from_ms(500);
@@ -44,7 +44,7 @@ impl Leaders {
         }
     }
 
-    /// Returns each role that `wanted` knows, as a pair of the actual and the wanted holder.
+    /// Returns the actual and the intended holder of each role whose holder is known in `wanted`.
     fn against(self, wanted: Self) -> impl Iterator<Item = (Option<ProcessId>, ProcessId)> {
         let roles = [(self.controller, wanted.controller), (self.zookeeper, wanted.zookeeper)];
         roles.into_iter().filter_map(|(actual, wanted)| Some((actual, wanted?)))
@@ -88,8 +88,8 @@ impl Start {
         Self { scenario: Arc::new(scenario), schedule, leaders: Leaders { zookeeper, ..real }, text }
     }
 
-    /// Returns the run of `seed` under the real run's faults, and whether a start-up with the real run's leaders was
-    /// found.
+    /// Returns a simulated run of `seed` with the real run's faults, and whether its warm-up elects the same leaders as
+    /// the real run.
     pub(super) fn run(&self, seed: u64) -> (Run, bool) {
         let attempts = ATTEMPTS_PER_BROKER * self.scenario.cluster.kafka.brokers.len().max(1) as u64;
         let start_ups = || (0..attempts).map(|attempt| seed.wrapping_add(attempt * SEED_STRIDE));
@@ -104,7 +104,7 @@ impl Start {
         }
     }
 
-    /// Returns a run before its first event, in which the process `early` starts at once.
+    /// Returns a run before its first event. The process given as `early` starts immediately.
     fn begin(&self, seeds: Seeds, early: Option<ProcessId>) -> Run {
         let mut run = Run::new(Arc::clone(&self.scenario), seeds, &self.schedule).beyond_violations();
         early.into_iter().for_each(|process| run.simulation_mut().start(process));
@@ -126,8 +126,9 @@ impl Start {
 
 /// Orders the starts of the ZooKeeper servers so that `leader` wins the first election, and returns the winner.
 ///
-/// Among empty servers the highest id of the first quorum wins (`FastLeaderElection.totalOrderPredicate`), so the lower
-/// half of the ids never can. Another server of the same site then stands in, if there is one.
+/// Among servers without data, the highest id in the first quorum wins (`FastLeaderElection.totalOrderPredicate`), so a
+/// server in the lower half of the ids cannot win. If `leader` is such a server, another server of its site is used
+/// instead, if there is one.
 fn bias_first_election(leader: ProcessId, scenario: &mut Scenario) -> Option<ProcessId> {
     let deployment = scenario.deployment();
     let site = |process: ProcessId| Some(scenario.topology.site_name_of(deployment.process(process)?.host));

@@ -68,7 +68,8 @@ struct Key {
 }
 
 impl Key {
-    /// Combines time and sequence into one comparable number. Sequences are unique, so the slot is not needed.
+    /// Combines the time and the sequence number into one comparable number. Sequence numbers are unique, so the slot
+    /// is not needed.
     fn rank(self) -> u128 {
         u128::from(self.at.as_ns()) << 64 | u128::from(self.sequence)
     }
@@ -113,8 +114,8 @@ impl Order {
         }
     }
 
-    /// Inserts a key. The wheel's path is inlined so that the key stays in registers; the other kinds stay out of the
-    /// event loop.
+    /// Inserts a key. The code for the wheel is inlined so that the key stays in registers. The code for the other
+    /// queue kinds is kept out of the event loop.
     #[inline]
     fn push(&mut self, key: Key) {
         if let Self::Wheel(wheel) = self { wheel.push(key.at, key.sequence, key.slot) } else { self.push_any(key) }
@@ -133,7 +134,7 @@ impl Order {
 
 #[derive(Clone, Debug)]
 struct Entry<E> {
-    /// Sequence of the stored event. A key with another sequence belongs to a cancelled event.
+    /// Sequence number of the stored event. A key with another sequence number belongs to a cancelled event.
     sequence: u64,
     event: Option<E>,
 }

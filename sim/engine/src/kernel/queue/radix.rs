@@ -1,6 +1,5 @@
-//! A radix heap (Ahuja, Mehlhorn, Orlin, Tarjan 1990): since time never runs backwards, a key lies in the bucket of the
-//! highest bit in which its time differs from the last one taken out. Keys of one moment are in one bucket, in the
-//! order of insertion.
+//! A radix heap (Ahuja, Mehlhorn, Orlin, Tarjan 1990). Time never runs backwards, so a key's bucket is the highest bit
+//! in which its time differs from the time last popped. Keys with the same time share a bucket, in insertion order.
 
 use std::collections::VecDeque;
 
@@ -14,11 +13,11 @@ const BUCKETS: usize = u64::BITS as usize;
 #[derive(Clone, Debug)]
 pub(super) struct Radix {
     len: usize,
-    /// Not later than any key inside.
+    /// Lower bound on the times of all keys in the heap.
     last: u64,
-    /// Keys of the moment `last`.
+    /// Keys whose time equals `last`.
     due: VecDeque<Key>,
-    /// By the highest bit that differs from `last`.
+    /// Later keys, indexed by the highest bit in which their time differs from `last`.
     buckets: Vec<Vec<Key>>,
     /// Bitmap of non-empty buckets.
     occupied: u64,

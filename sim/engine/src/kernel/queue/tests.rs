@@ -84,19 +84,19 @@ fn all_kinds_do_the_same_whatever_is_asked() {
                     tickets.push(queues.each_mut().map(|queue| queue.push(due, step)));
                 }
                 3 | 4 if !tickets.is_empty() => {
-                    // Most timers are cancelled soon, some are long gone.
+                    // Mostly cancel a recent event, and sometimes one that has long left the queue.
                     let back = random.below(tickets.len() as u64).min(random.below(2_000)) as usize;
                     let ticket = tickets[tickets.len() - 1 - back];
                     let done: Vec<_> = queues.iter_mut().zip(ticket).map(|(queue, t)| queue.cancel(t)).collect();
                     assert!(done.iter().all(|d| *d == done[0]), "seed {seed}, step {step}: {done:?}");
                 }
                 5 if random.below(50) == 0 => {
-                    // A clone continues as the original would, and so does a queue of another kind.
+                    // Cloning a queue or changing its kind must not affect the order of events.
                     turn += 1;
                     let kinds = QueueKind::ALL.into_iter().cycle().skip(turn);
                     queues.iter_mut().zip(kinds).for_each(|(queue, kind)| queue.reorder(kind));
                     queues = queues.clone();
-                    // Some events come later, some at once.
+                    // Reschedule the events: a third of them move to a later time.
                     let later = random_span(&mut random);
                     let change = |step: &u64, at| if step.is_multiple_of(3) { at + later } else { at };
                     queues.iter_mut().for_each(|queue| queue.retime(change));

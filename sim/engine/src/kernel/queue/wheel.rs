@@ -6,10 +6,10 @@ use faultline_types::time::Instant;
 
 use super::Key;
 
-/// A tick lasts 2^20 ns, about a millisecond. Longer ticks sort more keys than necessary; shorter ones are mostly
-/// empty.
+/// A tick lasts 2^20 ns, about a millisecond. With longer ticks, more keys would be sorted than necessary. With shorter
+/// ticks, most would be empty.
 const TICK_BITS: u32 = 20;
-/// Each level has 64 slots, as many as a word has bits.
+/// Each level has 64 slots, so that its bitmap fits in one word.
 const LEVEL_BITS: u32 = 6;
 const SLOTS: usize = 1 << LEVEL_BITS;
 /// Enough levels to cover the whole time range.
@@ -34,11 +34,11 @@ struct Link {
 
 #[derive(Clone, Debug)]
 pub(super) struct Wheel {
-    /// The present tick. Keys of this one and of earlier ones are in `near`.
+    /// The current tick. Keys of this tick and of earlier ticks are in `near`.
     tick: u64,
     /// Sorted keys, with the next one last.
     near: Vec<Key>,
-    /// By slot of the slab.
+    /// List links, indexed by the event's slab slot.
     links: Vec<Link>,
     /// The first link of each slot.
     heads: Vec<u32>,
@@ -85,7 +85,8 @@ impl Wheel {
         self.near[place] = key;
     }
 
-    /// Puts a key of a later tick into its slot: that of the highest digit in which the two ticks differ.
+    /// Puts the key of a later tick into its slot. The level is the highest digit in which that tick differs from the
+    /// current one.
     fn link(&mut self, key: Key, tick: u64) {
         let level = (tick ^ self.tick).ilog2() / LEVEL_BITS;
         let slot = (tick >> (level * LEVEL_BITS)) as usize % SLOTS;

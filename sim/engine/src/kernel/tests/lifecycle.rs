@@ -39,7 +39,7 @@ fn a_timer_follows_its_hosts_clock_when_the_drift_changes() {
             log.iter().find(|(_, note)| *note == Note::Timer(1)).map(|(at, _)| at.as_ns())
         };
         let (drifting, accurate) = (fired(0).expect("it fires"), fired(1));
-        // By the clock of its own host, which is what is logged. It is never early.
+        // The logged time is from the host's own clock. By that clock, the timer never fires early.
         assert!((1_000_000_000..1_000_000_010).contains(&drifting), "{drift_ppb} ppb: {drifting}");
         assert_eq!(accurate, Some(1_000_000_000), "another host's timer stays");
     }

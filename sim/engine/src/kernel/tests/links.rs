@@ -5,7 +5,7 @@ use crate::net::netem::{Chance, Loss as Losses, Netem, Ppm, Slot};
 
 const ALL: Chance = Chance { probability: Ppm::ALWAYS, correlation: Ppm::NEVER };
 
-/// Returns the arrival times in ms of `datagrams` sent at once over such a link.
+/// Sends a number of `datagrams` together over a link with this netem, and returns their arrival times in ms.
 fn arrivals(netem: Netem, datagrams: u32) -> Vec<u64> {
     let link = LinkProfile { delay: Span::from_ms(1), netem: Some(netem), ..LinkProfile::default() };
     let mut world = World::with(2, link, RestartPolicy::default());
@@ -25,7 +25,7 @@ fn a_link_does_what_netem_says_on_top_of_its_delay() {
     assert_eq!(arrivals(Netem { corrupt: ALL, ..Netem::default() }, 3), [] as [u64; 0]);
     assert_eq!(arrivals(Netem { delay, limit: 2, ..Netem::default() }, 5), [11, 11]);
     assert_eq!(arrivals(Netem { delay, reorder: ALL, ..Netem::default() }, 1), [1]);
-    // 1,028 bytes with their headers take 10 ms each.
+    // Each datagram is 1,028 bytes including headers, and takes 10 ms.
     assert_eq!(arrivals(Netem { rate: 102_800, ..Netem::default() }, 3), [11, 21, 31]);
     let slot = Slot { min: Span::from_ms(100), max: Span::from_ms(100), packets: 1, bytes: 0 };
     assert_eq!(arrivals(Netem { delay, slot: Some(slot), ..Netem::default() }, 3), [101, 201, 301]);

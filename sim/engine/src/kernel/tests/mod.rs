@@ -103,7 +103,7 @@ impl Process for Node {
     }
 }
 
-/// Processes 0, 1, 2 ... each on a host and a site of its own, `rtt` apart from each other.
+/// A simulation in which each process has its own host and site. The round-trip time between any two is `rtt`.
 struct World {
     sim: Simulation<Node>,
     seen: Vec<Observed>,
@@ -114,7 +114,8 @@ impl World {
         Self::with(processes, LinkProfile { delay: rtt / 2, ..LinkProfile::default() }, RestartPolicy::default())
     }
 
-    /// Threads wait up to `thread_delay` for a core, and a start takes two to three seconds.
+    /// Creates a world in which threads wait up to `thread_delay` for a core, and a process takes two to three seconds
+    /// to start.
     fn on_a_busy_machine(processes: u16, thread_delay: Span) -> Self {
         let start_up = (Span::from_secs(2), Span::from_secs(3));
         Self::built(processes, LinkProfile::default(), RestartPolicy::Never, (thread_delay, start_up))
@@ -141,7 +142,7 @@ impl World {
         Self::placed(sites, &(0..processes).collect::<Vec<_>>(), restart, (thread_delay, start_up))
     }
 
-    /// One process on a host of each of these sites.
+    /// Creates one host and process for each site index in `of_hosts`.
     fn between(sites: SiteGraph, of_hosts: &[u16]) -> Self {
         Self::placed(sites, of_hosts, RestartPolicy::default(), Default::default())
     }
@@ -183,7 +184,7 @@ impl World {
         self.sim.execute(ProcessId(id), effect);
     }
 
-    /// Process `from` dials process `to` and both learn of it.
+    /// Opens a connection between two processes, and runs until both have been notified.
     fn open(&mut self, from: u16, to: u16) -> ConnId {
         let conn = self.dial(from, to);
         let now = self.sim.now().as_ms();

@@ -34,9 +34,9 @@ enum TrafficPattern {
 /// Returns when the oldest segment is resent by the `k`-th timeout, in ms after the write.
 ///
 /// With two segments, the probe is due after two round trips plus 2 ms. Timeouts count from the probe, starting at one
-/// round trip plus 200 ms, and the timer wheel delays each by at most an eighth plus two ticks. The probe itself (`k` =
-/// 0) resends only the last segment. That reveals the hole, which is filled after a round trip plus a reordering window
-/// of a quarter of one.
+/// round trip plus 200 ms. The timer wheel delays each timeout by at most an eighth plus two ticks. The probe itself
+/// (`k` = 0) resends only the last segment. That reveals the hole, which is filled after one round trip plus a
+/// reordering window of a quarter of a round trip.
 fn due(rtt_ms: u64, k: u32) -> std::ops::RangeInclusive<u64> {
     let probe = 2 * rtt_ms + 2;
     if k == 0 {
@@ -54,7 +54,8 @@ fn after_a_silent_cut_the_stream_moves_at_the_next_doubled_timeout() {
             for cut_ms in [1, 100, 400, 1_000, 30_000, 40_000] {
                 let delivered = delivered_after(rtt_ms, talk, cut_ms);
                 let next = (0..).find(|k| *due(rtt_ms, *k).end() >= cut_ms).expect("it doubles");
-                // If the partition heals while a timer is late, either of two timeouts may be the one.
+                // If the partition heals while a timer may or may not have fired, either this timeout or the next
+                // delivers the message.
                 let open = *due(rtt_ms, next).start() < cut_ms;
                 let right =
                     due(rtt_ms, next).contains(&delivered) || open && due(rtt_ms, next + 1).contains(&delivered);
@@ -97,8 +98,8 @@ fn retransmissions_come_when_a_real_kernel_sends_them() {
 }
 
 /// Measured on Linux 6.18 (veth, RTT 0, HZ=250): five short segments were lost, and two more were written before the
-/// timeout. The timeout resends the five as one packet. The two follow its ACK, which takes 48 ms from a receiver that
-/// has replied before.
+/// timeout. The timeout resends the five lost segments as one packet. The two new segments follow that packet's ACK,
+/// which takes 48 ms if the receiver has replied before.
 #[test]
 fn a_timeout_sends_again_all_that_fits_in_a_packet_and_its_ack_may_wait() {
     let delivered = |lost: u32, answers: bool| {
@@ -184,8 +185,8 @@ fn after_a_one_way_cut_the_side_whose_data_arrived_waits_long_for_its_next_ack()
         world.send(0, conn, 1..2);
         world.run_to(13_000);
         world.sim.remove_rule(rule);
-        // The data arrived when the partition began, and its last copy seconds ago. The peer's message carries the
-        // first ACK.
+        // The data arrived when the partition began, and its last retransmission arrived seconds ago. The peer's
+        // message carries the first ACK.
         world.send(1, accepted, 50..51);
         world.run_to(60_000);
         let rule = world.cut(0, 1);
@@ -200,8 +201,8 @@ fn after_a_one_way_cut_the_side_whose_data_arrived_waits_long_for_its_next_ack()
     assert!(delivered_after(1) > 5_000, "{} ms", delivered_after(1));
 }
 
-/// Seen with `tcpdump` on election connections of ZooKeeper after a cut of a minute: twelve writes that had waited left
-/// as one packet of 1,326 bytes.
+/// Seen with `tcpdump` on ZooKeeper's election connections after a one-minute network partition: twelve queued writes
+/// left as one packet of 1,326 bytes.
 #[test]
 fn writes_that_waited_for_the_end_of_a_cut_fill_whole_packets() {
     let packets = |writes: u32| {
@@ -218,7 +219,7 @@ fn writes_that_waited_for_the_end_of_a_cut_fill_whole_packets() {
         let data = 1_000 + 100 * u64::from(writes);
         (world.sim.network.between_sites() - before - data) / u64::from(crate::kernel::stream::IP_TCP_HEADERS)
     };
-    // Each with its ACK. The first is the one that was sent again.
+    // The counts include an ACK for each packet. The first packet is the retransmission.
     assert_eq!([1, 14, 15].map(packets), [4, 4, 6]);
 }
 
@@ -251,7 +252,7 @@ fn a_connection_is_given_up_after_tcp_retries2() {
     world.cut(0, 1);
     world.send(0, conn, 1..2);
     world.run_to(2_000_000);
-    // Linux documents 924.6 s for a base of 200 ms; the probe and the wheel add to it.
+    // Linux documents 924.6 s for a base timeout of 200 ms. The tail loss probe and the timer wheel add to that.
     let closed = world.when(0, Note::Closed(CloseReason::TimedOut)).expect("given up") - 1_000;
     assert!((924_600..945_000).contains(&closed), "{closed}");
     assert_eq!(world.when(1, Note::Closed(CloseReason::Eof)), None, "the other end knows nothing");

@@ -76,7 +76,7 @@ fn rules_end_with_what_they_are_for() {
         world.run_to(5_000);
         assert_eq!(world.received(1), [1], "it arrives once the rule is gone");
     }
-    // By size: a message has 1,000 bytes and 52 of headers.
+    // By size: a message has 1,000 bytes of data and 52 bytes of headers.
     for (above, passes) in [(1_051, false), (1_052, true), (1_499, true)] {
         let mut world = World::new(2, Span::from_ms(10));
         let conn = world.open(0, 1);
@@ -152,7 +152,7 @@ fn a_process_short_of_cpu_takes_its_inputs_one_after_the_other() {
     world.run_to(1_800);
     assert_eq!(world.received(1), [1, 2, 3, 4, 5]);
     assert_eq!(world.when(1, Note::Timer(1)), Some(1_605), "a timer waits for its turn");
-    // Back at full speed it reads at once what waits.
+    // Back at full speed, the process immediately reads its queued inputs.
     world.send(0, conn, 6..9);
     world.run_to(1_850);
     assert_eq!(world.received(1).len(), 5);
@@ -161,7 +161,7 @@ fn a_process_short_of_cpu_takes_its_inputs_one_after_the_other() {
     world.send(0, conn, 9..10);
     world.run_to(1_860);
     assert_eq!(world.received(1).last(), Some(&9));
-    // Neither a pause nor death in the middle is a problem.
+    // A CPU-starved process can be paused or killed while it handles an input.
     world.sim.set_input_time(ProcessId(1), Span::from_ms(100));
     world.send(0, conn, 10..13);
     world.run_to(1_900);

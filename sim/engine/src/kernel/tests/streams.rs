@@ -49,7 +49,7 @@ fn syn_is_retried_at_1_2_3_4_5_7_11_19_35_67_s_and_given_up_at_131() {
         world.run_to(200_000);
         (world.when(0, Note::Opened(conn)), world.when(0, Note::Closed(CloseReason::TimedOut)))
     };
-    // The wheel makes each a little later.
+    // The timer wheel delays each retry slightly.
     let is_at = |at: Option<u64>, due: u64| at.is_some_and(|at| (due..=due + due / 16 + 40).contains(&at));
     for (heal_ms, due) in [(999, 1_000), (1_100, 2_000), (4_200, 5_000), (5_300, 7_000), (38_000, 67_000)] {
         let (opened, closed) = opened_after(heal_ms);
@@ -93,7 +93,7 @@ fn kill_is_seen_at_once_a_host_crash_when_the_host_is_back() {
     world.run_to(2_000);
     world.sim.boot_host(HostId(1));
     world.run_to(10_000);
-    // Sent again at 215 ms times 1, 2, 4, 8: the first after the boot is answered by RST.
+    // Retransmissions follow after 215 ms times 1, 2, 4 and 8. The first one after the boot is answered by RST.
     let reset = world.when(0, Note::Closed(CloseReason::Reset)).expect("the new kernel does not know it") - 1_000;
     assert!((1_700..1_900).contains(&reset), "{reset}");
     assert!(world.received(1).is_empty());
@@ -161,7 +161,7 @@ fn an_ack_that_waits_meets_a_rule_that_begins_before_it_is_sent() {
     let after = |effect: RuleEffect, rule_after_ms: u64| {
         let mut world = World::new(2, Span::from_ms(10));
         let conn = world.open(0, 1);
-        // The receiver has answered at once before, so its ACKs wait.
+        // The receiver has replied immediately before, so it delays its ACKs.
         world.sim.process_mut(ProcessId(1)).echo = true;
         world.send(0, conn, 0..1);
         world.run_to(2_000);
@@ -177,7 +177,7 @@ fn an_ack_that_waits_meets_a_rule_that_begins_before_it_is_sent() {
         (world.sim.events().retransmissions - before, world.when(1, Note::Closed(CloseReason::Reset)))
     };
     use RuleEffect::{Above, Cut, NoRoute, Reset};
-    // It arrives after 5 ms, and its ACK, of 52 bytes, waits for 40.
+    // The message arrives after 5 ms. Its ACK has 52 bytes and is delayed by 40 ms.
     for (effect, stops) in [(Cut, true), (NoRoute, true), (Above(51), true), (Above(52), false)] {
         assert_eq!(after(effect, 25), (u64::from(stops), None), "{effect:?}");
         assert_eq!(after(effect, 50), (0, None), "{effect:?}, too late");
@@ -186,8 +186,8 @@ fn an_ack_that_waits_meets_a_rule_that_begins_before_it_is_sent() {
     assert_eq!(after(Reset, 50), (0, None));
 }
 
-/// Messages have 1,000 bytes and a full packet 1,448, so the 20 packets of the second window hold 27 messages and a
-/// packet.
+/// Messages have 1,000 bytes and a full packet holds 1,448. The 20 packets of the second window therefore hold 27
+/// messages, plus one more packet.
 #[test]
 fn bulk_data_arrives_in_windows_that_double_each_round_trip() {
     let mut world = World::new(2, Span::from_ms(10));

@@ -45,7 +45,7 @@ pub enum Distribution {
     Normal,
     /// Many packets a little early, a few very late; jitter is the standard deviation. The shape parameter is 3.
     Pareto,
-    /// A quarter of the normal and three quarters of the Pareto deviation, as iproute2 makes its table.
+    /// A quarter of the normal deviation plus three quarters of the Pareto deviation, as in iproute2's table.
     ParetoNormal,
 }
 
@@ -68,8 +68,8 @@ pub enum Loss {
         /// Loss in the good state (`1-k`).
         good: Ppm,
     },
-    /// `loss state`: the 4-state Markov chain. State 1 is a good gap, 2 good in a burst, 3 lost in a burst, 4 lost
-    /// alone.
+    /// `loss state`: the 4-state Markov chain. A packet is delivered outside a burst in state 1, delivered within a
+    /// burst in state 2, lost within a burst in state 3, and lost in isolation in state 4.
     FourState {
         /// From 1 to 3.
         p13: Ppm,
@@ -87,7 +87,7 @@ pub enum Loss {
 /// Parameters of one netem queueing discipline.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Netem {
-    /// Added to every packet that is not reordered.
+    /// Delay added to every packet that is not reordered.
     pub delay: Span,
     /// Spread of the delay. It reorders packets, as it does in the kernel.
     pub jitter: Span,
@@ -111,13 +111,14 @@ pub struct Netem {
     pub overhead: i32,
     /// Cell size of the link in bytes; packets occupy whole cells. 0 disables cells.
     pub cell: u32,
-    /// Whether packets keep their order despite jitter. On a real host this is done with a rate too high to matter.
+    /// Whether packets keep their order despite jitter. On a real host, this is done by setting a rate limit that is
+    /// too high to matter.
     pub keep_order: bool,
     /// Packets leave only when a slot is open.
     pub slot: Option<Slot>,
     /// Maximum number of queued packets; 0 is unlimited. The kernel's default is 1,000.
     pub limit: u32,
-    /// Whether all sending hosts share one netem, as at a router. Otherwise each has its own.
+    /// Whether all sending hosts share one netem, as at a router. Otherwise each host has its own.
     pub shared: bool,
 }
 
@@ -330,11 +331,12 @@ fn normal(slice: u32) -> i128 {
     i128::from(NORMAL[(slice & 0xff) as usize])
 }
 
-/// The deviation of a Pareto distribution of shape 3 from its mean 3/2, in units of its standard deviation sqrt(3)/2
-/// over [`NORMAL_ONE`]: the cube root of 1/u, for u in 4,096 equal slices by the upper bits of `draw`.
+/// Returns a random deviation from the mean (3/2) of a Pareto distribution of shape 3. The result is scaled so that one
+/// standard deviation (sqrt(3)/2) equals [`NORMAL_ONE`]. The Pareto value is the cube root of 1/u, where the upper bits
+/// of `draw` choose u from 4,096 equal slices.
 fn pareto(draw: u32) -> i128 {
     let slice = u128::from(draw >> 20);
-    // 8,192 / 2 slice + 1 is 1/u; three times 16 bits more give the root 16 binary places.
+    // 1/u is 8,192 / (2 * slice + 1). Shifting by 3 * 16 bits gives the cube root 16 fractional bits.
     let cube = (8_192u128 << 48) / (2 * slice + 1);
     let mut root = 0u128;
     for bit in (0..24).rev() {

@@ -31,7 +31,7 @@ fn loss_has_the_rates_that_were_measured_in_a_real_kernel() {
         (random(10, 50), 0..=2_500),
         (random(50, 25), 490_000..=510_000),
         (random(100, 0), 1_000_000..=1_000_000),
-        // Stationary share of the bad state p / (p + r) = 1/10, of which 80 % is lost.
+        // The stationary share of the bad state is p / (p + r) = 1/10, and that state loses 80 % of packets.
         (Loss::GilbertElliott { p: Ppm(10_000), r: Ppm(90_000), bad: Ppm(800_000), good: Ppm::NEVER }, 74_000..=86_000),
         (
             Loss::FourState {
@@ -78,15 +78,15 @@ fn delay_rate_limit_and_copies() {
     assert!((2_300..2_700).contains(&early), "1 in 4 of those after the gap: {early}");
 }
 
-/// Runs 400,000 packets of a loss and returns how many of a million are lost.
+/// Sends 400,000 packets through a loss model and returns the loss rate in parts per million.
 fn lost_ppm(loss: Loss) -> u64 {
     run(Netem { loss, ..Netem::default() }, 400_000).0 * 5 / 2
 }
 
 #[test]
 fn correlation_changes_the_rate_of_loss_as_in_the_kernel() {
-    // Per cent: the nominal loss, the correlation, and what a real kernel lost of 40,000 packets, with room for its
-    // sampling error (three standard deviations) and ours.
+    // Columns, in percent: the nominal loss, the correlation, and the loss that a real kernel showed over 40,000
+    // packets. The range allows for the sampling error of the measurement (three standard deviations) and of this test.
     for (nominal, correlation, lost) in [
         (10, 25, 15_500..=21_000),
         (30, 25, 227_000..=240_000),
@@ -110,8 +110,9 @@ fn correlation_changes_the_rate_of_loss_as_in_the_kernel() {
 #[test]
 fn bursts_have_the_rates_that_were_measured_in_a_real_kernel() {
     let percent = |n: u32| Ppm(n * 10_000);
-    // `gemodel 5% 20% 100% 0%` lost 150 of 1,000, `gemodel 5% 20% 70%` 13.1 %, `state 5% 80%` 65 of 1,000, `state 50%
-    // 50%` 50 %: the model stands at the stationary rates, which are 20, 14, 5.9 and 50 %.
+    // Loss measured on a real kernel: 150 of 1,000 packets for `gemodel 5% 20% 100% 0%`, 13.1 % for `gemodel 5% 20%
+    // 70%`, 65 of 1,000 for `state 5% 80%`, and 50 % for `state 50% 50%`. The model gives the stationary rates, which
+    // are 20, 14, 5.9 and 50 %.
     let gilbert = |bad| Loss::GilbertElliott { p: percent(5), r: percent(20), bad, good: Ppm::NEVER };
     let state = |p13, p31| Loss::FourState { p13, p31, p32: Ppm::NEVER, p23: Ppm::ALWAYS, p14: Ppm::NEVER };
     for (loss, lost) in [
@@ -129,7 +130,7 @@ fn bursts_have_the_rates_that_were_measured_in_a_real_kernel() {
 fn a_packet_that_is_doubled_and_lost_arrives_once_and_its_copy_takes_its_own_chance() {
     let half = Loss::Random(Chance { probability: Ppm(500_000), correlation: Ppm::NEVER });
     let always = Chance { probability: Ppm::ALWAYS, correlation: Ppm::NEVER };
-    // A real kernel delivered 400 of 400, 107 of them twice.
+    // A real kernel delivered all of 400 packets, 107 of them twice.
     let (lost, twice, _) = run(Netem { duplicate: always, loss: half, ..Netem::default() }, 40_000);
     assert_eq!(lost, 0);
     assert!((9_700..10_300).contains(&twice), "a quarter comes twice: {twice}");
@@ -143,7 +144,7 @@ fn a_rate_or_keep_order_stops_jitter_from_reordering() {
         let arrivals: Vec<u64> = (0..).zip(delays).map(|(n, delay)| n * 1_000 + delay).collect();
         arrivals.windows(2).filter(|pair| pair[1] < pair[0]).count()
     };
-    // A real kernel had 195 in 400.
+    // A real kernel had 195 inversions in 400 packets.
     assert!((160..230).contains(&inversions(jitter)), "{}", inversions(jitter));
     assert_eq!(inversions(Netem { keep_order: true, ..jitter }), 0);
     assert_eq!(inversions(Netem { rate: 10_000_000, ..jitter }), 0);
@@ -151,7 +152,7 @@ fn a_rate_or_keep_order_stops_jitter_from_reordering() {
 
 #[test]
 fn a_full_queue_drops_at_its_tail_at_the_rate_of_the_link() {
-    // 200 packets of 1,000 bytes within 100 ms into 1 Mbit/s: `rate 1mbit limit 20` delivered 32 of them.
+    // A real kernel with `rate 1mbit limit 20` delivered 32 of 200 packets of 1,000 bytes that were sent within 100 ms.
     let mut random = Random::new(3, Purpose::Link, 0);
     let mut state = NetemState::default();
     let netem = Netem { rate: 125_000, limit: 20, ..Netem::default() };
@@ -160,7 +161,7 @@ fn a_full_queue_drops_at_its_tail_at_the_rate_of_the_link() {
         state.pass(&netem, &mut random, now, 1_000)[0].is_some()
     });
     assert_eq!(passed.count(), 32);
-    // A damaged packet takes its time on the line too; cells and overhead add to it.
+    // A corrupt packet also takes transmission time. Cells and overhead add to the transmission time.
     let damaged = Chance { probability: Ppm::ALWAYS, correlation: Ppm::NEVER };
     let mut state = NetemState::default();
     let line = Netem { rate: 100_000, overhead: 20, cell: 50, ..Netem::default() };
@@ -178,7 +179,7 @@ fn slots_gather_packets() {
     assert!(lost == 0 && delays.iter().all(|us| *us <= 30_000));
     let mean = delays.iter().sum::<u64>() / 10_000;
     assert!((11_500..14_500).contains(&mean), "half a slot in the mean: {mean} us");
-    // At most so many in each slot: a thousand packets a second back up.
+    // With a limit on the packets or bytes per slot, 1,000 packets per second build up a backlog.
     for netem in [slots(10, 0), slots(0, 1_000)] {
         let (_, _, delays) = run(netem, 1_000);
         let last = delays.last().copied().unwrap_or(0);

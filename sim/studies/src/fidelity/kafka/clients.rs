@@ -9,7 +9,7 @@ use faultline_types::time::{Instant, Span};
 use super::story::Producer;
 use crate::fidelity::simulate::ms;
 
-/// A gap counts if it ends no earlier than this long before the fault.
+/// Gaps that end more than this long before the fault are ignored.
 const BEFORE: Span = Span::from_secs(5);
 /// A consumer records only gaps longer than this.
 const MIN_CONSUMER_GAP: Span = Span::from_secs(1);

@@ -16,7 +16,8 @@ const RESTART_AFTER: f64 = 5_000.0;
 /// A measured run.
 #[derive(Clone, Debug, Deserialize)]
 pub struct KafkaRun {
-    /// `TOPOLOGY/FAULT[-SECONDS][@SITE]`, and further words: runs of the same name are compared together.
+    /// The case name: `TOPOLOGY/FAULT[-SECONDS][@SITE]`, optionally followed by further parts. Runs with the same name
+    /// are compared together.
     pub case: String,
     /// The run's position, from 1, among several runs on the same cluster.
     #[serde(default)]
@@ -184,7 +185,7 @@ impl KafkaRun {
         self.words().any(|word| word.starts_with("cut-") || word.starts_with("oneway-"))
     }
 
-    /// Returns the reason the run is not representative of any version, if there is one.
+    /// Returns the reason why the run is not representative of any Kafka version, if there is one.
     pub fn unfit(&self) -> Option<&'static str> {
         let is = |word: &str| self.words().any(|other| other == word);
         (is("diskloop") && !is("ext4")).then_some("unlike a disk, a full tmpfs also fails reads of sparse files")

@@ -20,29 +20,29 @@ pub enum Metric {
     IsrFull,
     /// Every partition has acknowledged a record to every producer, ms after the heal.
     Written,
-    /// All of these, ms after the heal.
+    /// All of the above conditions hold, ms after the heal.
     Everything,
     /// Time without an active controller, ms.
     NoController,
     /// Time with two or more active controllers, ms.
     TwoControllers,
-    /// Controllers elected.
+    /// Number of controller elections.
     Controllers,
-    /// Brokers' sessions ended.
+    /// Number of broker sessions that ended.
     SessionsEnded,
-    /// Brokers registered.
+    /// Number of broker registrations.
     Registrations,
-    /// Partitions' leaders changed.
+    /// Number of partition leader changes.
     LeaderChanges,
-    /// ISRs shrunk.
+    /// Number of ISR shrinks.
     IsrShrinks,
-    /// ISRs expanded.
+    /// Number of ISR expansions.
     IsrExpansions,
-    /// The longest time between two acknowledgements, default timeouts, ms.
+    /// The longest time between two acknowledgements for the producer with default timeouts, ms.
     ProducerGap(Site),
     /// The same for a single partition, ms.
     PartitionGap(Site),
-    /// Records that failed, default timeouts.
+    /// Failed records of the producer with default timeouts.
     Failed(Site),
     /// The first failed record of the producer with the 30 s timeout, ms after the fault.
     FirstFailed(Site),
@@ -115,9 +115,9 @@ impl Metric {
         }
     }
 
-    /// Returns whether load on the lab machine delayed it, so that the minimum is used instead of the median. The
-    /// controller writes ISRs one request at a time: after `cut-60`, all were full 2, 10, 7 and 20 s after ZooKeeper
-    /// served, at loads of 51, 71, 79 and 95.
+    /// Returns whether load on the lab machine delayed this metric, in which case the measured minimum is used instead
+    /// of the median. The controller writes ISRs one request at a time. In four runs of `cut-60`, all ISRs were full 2,
+    /// 10, 7 and 20 s after ZooKeeper served again, at machine loads of 51, 71, 79 and 95.
     pub fn may_be_late(self) -> bool {
         matches!(self, Self::IsrFull | Self::Everything)
     }

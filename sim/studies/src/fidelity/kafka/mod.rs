@@ -12,6 +12,6 @@ mod clients;
 mod store;
 
 /// Measurements of Kafka 3.6.2 on ZooKeeper 3.8.2 and 3.8.4 (each run names its version), in the raw format but reduced
-/// to what the metrics need. Some runs come from an overloaded machine, which delays the brokers' recovery.
-/// `ack_before_fault_ms` distinguishes them from the others, whose median is 60 to 75 ms.
+/// to what the metrics need. Some runs come from an overloaded machine, which delays the brokers' recovery. They can be
+/// recognised by `ack_before_fault_ms`, whose median is 60 to 75 ms in the other runs.
 pub const KAFKA_3_6_2: &str = faultline_measurements::KAFKA_3_6_2;

@@ -48,11 +48,12 @@ const BUFFER: u64 = 67_108_864;
 /// s) plus the leaders' check interval (15 s), so every leader requests ISR changes from the controller.
 const EARLIER_CUT: (Span, Span) = (Span::from_secs(46), Span::from_secs(60));
 
-/// Builds the scenario for `run`. The fault begins `at` after the warm-up, or later if the measured cluster had been
-/// through an earlier fault, which is then replayed first. That matters because brokers connect to the controller on
-/// their first ISR change, and data sent on an existing connection during the fault arrives when TCP retransmits it. A
-/// cluster's runs mostly used one type of fault, and a network partition also affects the kernels' round-trip
-/// estimates.
+/// Builds the scenario for `run`. `at` is the delay from the end of the warm-up to the fault.
+///
+/// If the measured cluster had been through an earlier fault, that fault is replayed first and the measured fault
+/// begins later. The replay matters because brokers connect to the controller on their first ISR change, and data sent
+/// on an existing connection during the fault arrives when TCP retransmits it. A network partition also affects the
+/// kernels' round-trip estimates. The runs on one cluster mostly used the same type of fault.
 ///
 /// # Errors
 /// The run cannot be expressed as a scenario.
@@ -64,8 +65,8 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
     let Events { faults, supervised, started } = events(run)?;
     let earlier = run.nth_in_cluster.is_some_and(|nth| nth > 1).then(|| {
         let same = faults.first().filter(|_| run.cuts_line() && sessions_outlive_cuts(run));
-        // Not `at`: brokers ping ZooKeeper in step with their last request, so the fault would always hit the same
-        // point of that cycle.
+        // Do not delay the earlier fault by `at`. Brokers ping ZooKeeper in step with their last request, so the
+        // measured fault would then always begin at the same point of the ping cycle.
         Planned::new(Span::ZERO, EARLIER_CUT.0, same.cloned().unwrap_or_else(cut_between_brokers))
     });
     let at = if earlier.is_some() { at + EARLIER_CUT.0 + EARLIER_CUT.1 } else { at };
@@ -95,7 +96,7 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
             faults: at + longest.max(duration + late),
             quiet_hold: Span::from_secs(60),
             quiet_limit: None,
-            // The brokers start when those of the measured run did.
+            // Do not randomise the timers: the brokers start at the same times as in the measured run.
             random_timers: false,
         },
         faults: earlier.into_iter().chain(faults).collect(),
@@ -162,9 +163,9 @@ fn clients(run: &KafkaRun, site: Site) -> HostId {
     HostId((run.topology.brokers.len() + run.topology.zookeepers.len()) as u16 + site as u16)
 }
 
-/// Returns the ZooKeeper servers, with start times that make the recorded leader win. Among servers without history,
-/// the highest id present when a quorum forms wins, so the leader starts first, then the lower ids, then the rest. A
-/// leader whose id is too low for that swaps it with the lowest id that can win.
+/// Returns the ZooKeeper servers, with start times that make the recorded leader win. Among servers without data, the
+/// highest id present when a quorum forms wins. The leader therefore starts first, then the lower ids, then the rest.
+/// If the leader's id is too low to win, it is swapped with the lowest id that can win.
 fn servers(run: &KafkaRun) -> Vec<ZooKeeperServer> {
     let sids = || run.topology.zookeepers.keys().copied();
     let wins = sids().nth(sids().count() / 2).map_or(run.zk_leader0, |lowest| lowest.max(run.zk_leader0));
@@ -220,9 +221,9 @@ fn cluster(run: &KafkaRun) -> Result<Cluster, String> {
     })
 }
 
-/// Returns whether brokers keep their sessions during a partition between the sites: neither site has a quorum, and the
-/// ZooKeeper leader notices that first. Otherwise an earlier partition may have moved partition leaders and the
-/// controller.
+/// Returns whether brokers keep their sessions during a partition between the sites. They do if neither site has a
+/// quorum and the ZooKeeper leader notices that before it expires them. Otherwise an earlier partition may have moved
+/// partition leaders and the controller.
 fn sessions_outlive_cuts(run: &KafkaRun) -> bool {
     let number =
         |name: &str, default: u64| settings(run).get(name).and_then(|value| value.parse().ok()).unwrap_or(default);
@@ -295,7 +296,7 @@ fn cut_between_brokers() -> Fault {
     Fault::cut(Route { ports, ..Route::between(london, frankfurt) })
 }
 
-/// Derives the faults from the case name, which is their only record.
+/// Derives the faults from the case name, since the measurements record them nowhere else.
 fn events(run: &KafkaRun) -> Result<Events, String> {
     let [london, frankfurt] = sites();
     let victim = || {

@@ -20,17 +20,18 @@ use super::store::Store;
 use super::story::{AfterHeal, Clients, RunEvents, Site};
 use crate::fidelity::simulate::{Record, arbitrary, ms, unexpected, watch};
 
-/// Time allowed for recovery after the fault ends, as in the measured runs: for faults shorter than [`LONG_FAULT`], and
-/// for longer ones.
+/// Time allowed for recovery after the fault ends, as in the measured runs. The first value applies to faults shorter
+/// than [`LONG_FAULT`], the second to longer faults.
 const RECOVERY_TIMEOUT: (Span, Span) = (Span::from_secs(240), Span::from_secs(330));
 /// See [`RECOVERY_TIMEOUT`].
 const LONG_FAULT: Span = Span::from_secs(100);
 /// Time the cluster must stay healthy before a run ends, because ISR shrinks that waited for ZooKeeper are written
 /// late.
 const QUIET: Span = Span::from_secs(7);
-/// A fault begins at a random point of an idle broker's longest cycle, its check for lagging replicas.
+/// Period of an idle broker's slowest timer, the check for lagging replicas. A fault begins at a random point of this
+/// period.
 const PERIOD: Span = Span::from_secs(15);
-/// Number of startup seeds tried until the intended broker becomes the controller; each has a 1 in 4 chance.
+/// Maximum number of warm-up seeds to try. Each seed has a 1 in 4 chance of making the intended broker the controller.
 const START_UPS: u64 = 100;
 /// Distance between startup seeds, larger than the number of seeds of a case.
 const START_UP_STEP: u64 = 1_000_000;
@@ -102,7 +103,7 @@ impl Held {
         self.since = if holds { self.since.or(Some(at)) } else { None };
     }
 
-    /// Returns the ms after `heal` since which it has held, or 0 if it already held then.
+    /// Returns the time at which the condition began to hold, in ms after `heal`; 0 if it already held then.
     fn after(self, heal: Instant) -> Option<f64> {
         self.since.map(|since| if since > heal { ms(since - heal) } else { 0.0 })
     }

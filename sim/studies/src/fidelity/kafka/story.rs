@@ -10,9 +10,9 @@ use serde::Deserialize;
 pub struct RunEvents {
     /// Whether the cluster recovered within the time allowed.
     pub recovered: bool,
-    /// Whether every broker was restarted, in which case times after the fault are not compared. Eight JVMs starting
-    /// together saturate the lab's two cores: a broker took a median of 8 s to load its 30 small logs, against 2 s when
-    /// it started alone.
+    /// Whether every broker was restarted. If so, times after the fault are not compared, because eight JVMs starting
+    /// together saturate the lab's two cores: a broker took a median of 8 s to load its 30 small logs, compared with 2
+    /// s when it started alone.
     pub all_started_anew: bool,
     /// The accuracy of its times in ms: the 99th percentile of the acknowledgement latency before the fault.
     pub resolution: f64,
@@ -46,8 +46,8 @@ pub enum Site {
     Frankfurt,
 }
 
-/// Time after the end of the fault from which each condition held permanently, in ms: 0 if it always held, `None` if it
-/// never did.
+/// Time from the end of the fault until each condition held permanently, in ms. It is 0 if the condition always held,
+/// and `None` if it never did.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Deserialize)]
 pub struct AfterHeal {
     /// A quorum of ZooKeeper servers serves under a leader.
@@ -84,7 +84,8 @@ pub struct Znodes {
 /// The outages and errors of one site's clients.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 pub struct Clients {
-    /// The consumer's longest gap between records that ended after the fault began; 0 if none was longer than 1 s.
+    /// The consumer's longest gap between records, among the gaps that ended after the fault began; 0 if no gap was
+    /// longer than 1 s.
     pub consumer_outage_ms: f64,
     /// The producer with default timeouts.
     pub patient: Producer,

@@ -33,7 +33,7 @@ pub struct KraftRun {
     pub t_heal: f64,
     metrics: Recorded,
     events: Vec<LogEvent>,
-    /// For each earlier fault, the brokers that lost their leaderships in it.
+    /// For each earlier fault, the brokers that lost their partition leaderships during that fault.
     #[serde(skip)]
     pub displaced: Vec<Vec<i32>>,
 }
@@ -83,10 +83,11 @@ struct LogEvent {
     epoch: i32,
 }
 
-/// The client whose writes are compared: the one next to the brokers that are not cut off, writing to the topic whose
-/// minimum ISR they can meet.
+/// The client whose writes are compared. It is located with the brokers that are not cut off, and writes to a topic
+/// whose minimum ISR those brokers can meet.
 const SURVIVING: &str = "surviving side/t";
-/// The best accuracy of measured times, in ms; the machine was overloaded.
+/// Lower bound on the resolution of measured times, in ms. The lab machine was overloaded, so times are no more
+/// accurate than this.
 const MIN_RESOLUTION_MS: f64 = 100.0;
 /// Maximum time between the end of a fault and the next one in a session, in ms. A longer gap means that a fault of
 /// another case came in between.
@@ -103,7 +104,8 @@ impl KraftRun {
         let mut displaced: Vec<Vec<i32>> = earlier.iter().map(|run| run.brokers()).collect();
         let pause = earlier.last().map(|last| self.fault_epoch_ms - last.fault_epoch_ms - last.t_heal);
         if pause.is_some_and(|pause| pause > MAX_FAULT_GAP_MS) {
-            // The fault in between hit the site of the then active controller, which has since been replaced.
+            // A fault of another case came in between. It affected the site of the controller that was active then,
+            // which has since been replaced.
             displaced.push(BROKERS.filter(|node| site(*node) != site(self.leader_before)).collect());
         }
         displaced.retain(|brokers| !brokers.is_empty());
@@ -153,8 +155,9 @@ impl KraftRun {
         }
     }
 
-    /// Returns the measured metrics. Followers should learn of a new leader after one link latency; any extra delay
-    /// came from the machine, which was busiest just then, and sets the resolution.
+    /// Returns the measured metrics. Followers should learn of a new leader after one link latency. Any extra delay
+    /// came from the lab machine, which was busiest just then, so that delay is used as the resolution of the run's
+    /// times.
     pub fn measures(&self) -> Measures {
         let noted =
             |role: &'static str| self.events.iter().filter(move |noted| noted.kind == "raft" && noted.what == role);

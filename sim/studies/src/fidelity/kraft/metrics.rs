@@ -16,11 +16,13 @@ pub enum Metric {
     NewController,
     /// Total increase of the epoch.
     Epochs,
-    /// The first broker that is cut off is fenced, ms after the fault, or after another controller is active.
+    /// The first cut-off broker is fenced, in ms after the fault. If another controller became active first, the time
+    /// counts from then.
     FirstFenced,
     /// The last such broker is fenced, counted the same way.
     LastFenced,
-    /// The last such broker is unfenced, ms after the heal, or after the leader that it knows has stepped down.
+    /// The last cut-off broker is unfenced, in ms after the heal or after the quorum leader known to that broker has
+    /// stepped down.
     LastAdmitted,
     /// The producer next to the surviving brokers gets its first acknowledgement, ms after the last broker is fenced.
     FirstAnswer,
@@ -90,14 +92,15 @@ impl Metric {
         self == Self::Epochs
     }
 
-    /// Returns whether load on the lab machine delayed it, so that the minimum is used instead of the median. This
-    /// applies to events that follow work done by a dozen JVMs on two busy cores.
+    /// Returns whether load on the lab machine delayed this metric, in which case the measured minimum is used instead
+    /// of the median. This applies to events that follow work done by a dozen JVMs on two busy cores.
     pub fn may_be_late(self) -> bool {
         !matches!(self, Self::StepDown | Self::NewLeader | Self::Epochs | Self::Gap)
     }
 
-    /// Returns whether the load made it early, so that the maximum is used. A request to a broker that is cut off times
-    /// out 30 s after it was sent, and in the lab it had been in flight for up to 8 s when the partition began.
+    /// Returns whether load on the lab machine shortened this metric, in which case the measured maximum is used. A
+    /// request to a cut-off broker times out 30 s after it was sent. In the lab, such a request had already been in
+    /// flight for up to 8 s when the partition began.
     pub fn may_be_early(self) -> bool {
         self == Self::Gap
     }
@@ -115,7 +118,7 @@ pub fn measure(run_events: &RunEvents) -> Measures {
     let min_of = |times: &[f64]| times.iter().copied().reduce(f64::min);
     let max_of = |times: &[f64]| times.iter().copied().reduce(f64::max);
     let claim = first(&|event| matches!(event, Event::Active(node) if *node != run_events.leader));
-    // A new controller gives every broker a new session.
+    // A new controller gives every broker a new session, so count from the time at which it became active.
     let after_claim = |at: f64| at - claim.filter(|claim| *claim < at).unwrap_or(0.0);
     let left = |event: &Event| matches!(event, Event::Role { node, leads: false, .. } if *node == run_events.leader);
     let led = |event: &Event| matches!(event, Event::Role { node, leads: true, .. } if *node != run_events.leader);

@@ -24,8 +24,9 @@ pub const MOVE: (Span, Span) = (Span::from_secs(5), Span::from_secs(30));
 /// Downtime of brokers that are stopped to move their leaderships, and the time until they are in sync again.
 const DISPLACE: (Span, Span) = (Span::from_secs(5), Span::from_secs(20));
 
-/// Builds the scenario for `run`, which first moves the quorum leadership `moves` times. The fault is added only once
-/// the resulting leader is known: `leader` gives its id and the fault's delay after that preparation.
+/// Builds the scenario for `run`. The scenario first moves the quorum leadership; `moves` is the number of moves. The
+/// fault is added only once the resulting leader is known: `leader` holds its id, and the delay from the end of the
+/// moves to the fault.
 ///
 /// # Errors
 /// The run cannot be expressed as a scenario.
@@ -46,7 +47,7 @@ pub fn scenario(run: &KraftRun, moves: u32, leader: Option<(BrokerId, Span)>) ->
     let mut ready = MOVE.1 * u64::from(moves);
     scenario.phases.faults = ready + MOVE.1;
     if let Some((leader, after)) = leader {
-        // Swap the two broker sites if the leader is at the other one than in the lab.
+        // Swap the two broker sites if the simulated leader is not at the same site as the lab's leader.
         let is_mirrored = site(run.leader_before) != 2 && site(run.leader_before) != site(leader.0);
         let here = |broker: i32| BrokerId(if is_mirrored { (broker + 1) % 4 + 1 } else { broker });
         for displaced in &run.displaced {

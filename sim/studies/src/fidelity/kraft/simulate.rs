@@ -19,15 +19,15 @@ use super::rig::{self, MOVE, OBSERVATION_PERIOD};
 use crate::fidelity::metrics::Measures;
 use crate::fidelity::simulate::{Record, arbitrary, ms, unexpected, watch};
 
-/// A fault begins at any point between two heartbeats of a broker.
+/// Heartbeat interval of a broker. A fault begins at a random point of this interval.
 const HEARTBEAT: Span = Span::from_secs(2);
 /// Maximum number of times the leadership is moved.
 const MAX_MOVES: u32 = 8;
 /// The site that has a controller and no brokers.
 const WITNESS: u16 = 2;
 
-/// Returns the scenario for a measured run. As in the lab, a leader at the site without brokers is moved before the WAN
-/// is partitioned.
+/// Returns the scenario for a measured run. If the quorum leader is at the site without brokers, the leadership is
+/// moved before the WAN is partitioned, as it was in the lab.
 ///
 /// # Errors
 /// The rig cannot be expressed, or the quorum has no leader.
@@ -41,7 +41,7 @@ pub fn scenario(run: &KraftRun, seed: u64) -> Result<Scenario, String> {
     Err("the quorum leader stays at the site without brokers, however often it is restarted".to_owned())
 }
 
-/// Returns the leader after `moves` moves, which does not depend on later faults.
+/// Returns the quorum leader after the given number of leadership moves. The result does not depend on later faults.
 fn leader(scenario: Scenario, moves: u32, seed: u64) -> Result<BrokerId, String> {
     let ready = Instant::ZERO + scenario.phases.warm_up + MOVE.1 * u64::from(moves);
     let controllers: BTreeMap<ProcessId, BrokerId> =

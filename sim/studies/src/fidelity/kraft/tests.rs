@@ -34,8 +34,8 @@ fn every_measured_case_is_repeated_by_its_rig() {
             }
             "kraft-4.1.1/cut-follower-site-30s" | "kraft-4.1.1/isolate-one-broker-30s" => {
                 assert_eq!(simulated.branch, Branch::NoElection, "pre-vote keeps the leader");
-                // A 9 s session whose last heartbeat is up to 2 s before the partition, checked up to 1.1 s after it
-                // expires.
+                // The session lasts 9 s. Its last heartbeat is up to 2 s before the partition, and its expiry is
+                // detected up to 1.1 s late.
                 within(Metric::LastFenced, 7_000.0, 10_200.0);
             }
             "kraft-3.6.2/cut-active-controller-site-30s" => within(Metric::StepDown, 30_000.0, 40_000.0),

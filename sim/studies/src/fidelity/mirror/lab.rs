@@ -68,8 +68,8 @@ impl MirrorRun {
         self.case.rsplit('/').next().unwrap_or_default()
     }
 
-    /// Adds the earlier faults of its session, taken from `all` runs of the file. A restarted process has no state from
-    /// them and counts its time from zero.
+    /// Adds the earlier faults of this run's lab session. `all` holds every run in the file. A restarted process keeps
+    /// no state from earlier faults, and counts its time from zero.
     pub fn after(mut self, all: &[Self]) -> Self {
         let before = |other: &&Self| {
             let is_same = !self.session.is_empty() && other.session == self.session;

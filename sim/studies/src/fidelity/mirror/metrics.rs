@@ -9,7 +9,7 @@ pub enum Metric {
     Latency,
     /// The lag when the fault ends.
     BehindAtHeal,
-    /// The last record mirrored during a fault that does not stop the flow immediately, ms after the fault.
+    /// The last record is mirrored, ms after the fault. Applies to faults that do not stop the flow immediately.
     LastCopy,
     /// The first record mirrored, ms after the heal.
     FirstCopy,
@@ -73,9 +73,9 @@ impl Metric {
         matches!(self, Self::Lag | Self::BehindAtHeal | Self::Duplicates | Self::CopiedAgain | Self::Lost)
     }
 
-    /// Returns the smallest meaningful difference in records, at 200 records per second. On the loaded lab machine a
-    /// run's median record latency was up to 0.18 s, and a new task's clients took two seconds to start, during which
-    /// its one-minute offset flush interval was already running.
+    /// Returns the smallest meaningful difference in records, at 200 records per second. On the loaded lab machine, a
+    /// run's median record latency was up to 0.18 s. A new task's clients also took two seconds to start, while the
+    /// task's one-minute offset flush interval was already running.
     pub fn grain(self) -> f64 {
         match self {
             Self::Lag | Self::BehindAtHeal | Self::Lost => 36.0,
@@ -84,9 +84,9 @@ impl Metric {
         }
     }
 
-    /// Returns whether load on the lab machine delayed it, so that the minimum is used instead of the median. Traffic
-    /// resumes after a partition with a TCP retransmission, whose backoff doubles from a round-trip time that was
-    /// longer on the loaded machine.
+    /// Returns whether load on the lab machine delayed this metric, in which case the measured minimum is used instead
+    /// of the median. After a partition, traffic resumes with a TCP retransmission. Its backoff depends on the
+    /// round-trip time, which was longer on the loaded machine.
     pub fn may_be_late(self) -> bool {
         matches!(self, Self::Lag | Self::Latency | Self::FirstCopy | Self::Rejoined)
     }

@@ -21,11 +21,11 @@ const RIG: &str = include_str!("rig.yaml");
 const QUEUE_MS: u64 = 200;
 /// Bytes of a full packet.
 const PACKET: u64 = 1_500;
-/// Time for which runs are observed after the end of a fault. It exceeds both Connect's delay for a departed worker's
-/// tasks and the time a flow takes to catch up.
+/// Time for which runs are observed after the end of a fault. It exceeds both the delay before Kafka Connect reassigns
+/// a departed worker's tasks and the time that a flow takes to catch up.
 pub const OBSERVATION_PERIOD: Span = Span::from_secs(420);
 
-/// Builds the scenario for `run`, with the fault beginning `at` after the warm-up.
+/// Builds the scenario for `run`. `at` is the delay from the end of the warm-up to the fault.
 ///
 /// # Errors
 /// The run cannot be expressed as a scenario.

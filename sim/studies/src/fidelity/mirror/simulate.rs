@@ -18,20 +18,20 @@ use crate::fidelity::compare::Sample;
 use crate::fidelity::metrics::{self, Measures};
 use crate::fidelity::simulate::{Record, arbitrary, ms, unexpected, watch};
 
-/// A fault begins at any point between two heartbeats of a worker.
+/// Heartbeat interval of a worker. A fault begins at a random point of this interval.
 const HEARTBEAT: Span = Span::from_secs(3);
 /// Time for which a run without a fault is observed.
 const STEADY: Span = Span::from_secs(60);
-/// Time after the loss of a site within which records in flight arrive, if they ever do. Later mirroring does not count
-/// towards the loss.
+/// Time after the loss of a site within which records in flight arrive, if they ever do. Records that are mirrored
+/// later do not change the number of lost records.
 const IN_FLIGHT: Span = Span::from_secs(1);
 /// The flow has caught up when no record has been waiting longer than this.
 const CAUGHT_UP: Span = Span::from_ms(500);
 /// Time for which a run continues after recovery.
 const QUIET: Span = Span::from_secs(5);
 
-/// Returns the scenario for a measured run. The fault begins as long after the start of mirroring as it did in that
-/// run, which determines when offsets were last flushed, translated and synced.
+/// Returns the scenario for a measured run. The time from the start of mirroring to the fault is the same as in the
+/// measured run, because it determines when offsets were last flushed, translated and synced.
 ///
 /// # Errors
 /// The rig cannot be expressed, or mirroring does not start.
