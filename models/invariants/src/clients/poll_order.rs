@@ -1,8 +1,8 @@
 //! J-POLL-SKIP and J-NONMONOTONIC-POLL: unless its position is changed, a consumer continues where it stopped. It
 //! neither skips nor repeats records.
 //!
-//! Offsets without a record are ignored: the catalogue compares indexes of the version log, not offsets. A simulated
-//! consumer polls one partition at a time, so this also covers Jepsen's checks within a single operation.
+//! Offsets without a record are ignored: Jepsen compares indexes of the version log, not offsets. A simulated consumer
+//! polls one partition at a time, so this also covers Jepsen's checks within a single operation.
 
 use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;

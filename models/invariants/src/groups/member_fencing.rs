@@ -1,5 +1,5 @@
-//! G-MEMBER-FENCING-CORRECT: a coordinator expires a member only after a full session timeout without a heartbeat. The
-//! catalogue of invariants also covers static members, which are not modelled.
+//! G-MEMBER-FENCING-CORRECT: a coordinator expires a member only after a full session timeout without a heartbeat.
+//! Static members are not modelled.
 //!
 //! The timeout is measured on the coordinator's clock, because sessions expire by its host's `System.nanoTime`
 //! (`SystemTimer.add`), which may run fast or slow. The check allows for nothing else: it uses the observed time of the

@@ -1,8 +1,8 @@
 //! L-NO-CHURN and L-NO-SPURIOUS-FENCING: long after the last fault, there are no elections except of preferred leaders,
 //! and no continuously running broker loses its registration.
 //!
-//! The catalogue of invariants checks these during a second recovery period after the deadline. A run ends as soon as
-//! the cluster has recovered, so runs that recover in time barely exercise these invariants.
+//! A full check would need a second recovery period after the deadline. A run ends as soon as the cluster has
+//! recovered, so runs that recover in time barely exercise these invariants.
 
 use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::time::Instant;

@@ -8,7 +8,7 @@ use faultline_types::zk::protocol::{Txn, TxnBody};
 use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
 
-pub(crate) const SOURCE: &str = "ExpiryQueue, SessionTrackerImpl.checkSession; rule of this catalogue";
+pub(crate) const SOURCE: &str = "ExpiryQueue, SessionTrackerImpl.checkSession; Faultline's own rule";
 
 /// Checks a leader's expiry of a session.
 pub(crate) fn on_expiring(session: SessionId, timeout: Span, silent: Span, views: Views<'_>, check_log: &mut CheckLog) {

@@ -21,8 +21,8 @@ pub enum System {
     ZooKeeper,
 }
 
-/// Estimated difficulty of a bug, from the catalogue of historical bugs: the expected number of random fault schedules
-/// needed to trigger it in the easiest way.
+/// Estimated difficulty of a bug: the expected number of random fault schedules needed to trigger it in the easiest
+/// way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Mark {
     /// Up to about 100 schedules.
@@ -46,11 +46,11 @@ impl fmt::Display for Mark {
 /// Public information about a known bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DefectInfo {
-    /// Id in the bug catalogue; ids that start with `X` are not in the catalogue.
+    /// Short, stable id, such as `R01`.
     pub id: &'static str,
     /// The name used in scenario files.
     pub word: &'static str,
-    /// The catalogue's difficulty estimate, if it has one.
+    /// The estimated difficulty, if there is an estimate.
     pub mark: Option<Mark>,
     /// The ticket that reports the bug.
     pub ticket: &'static str,

@@ -1,4 +1,4 @@
-//! The table of known bugs, based on public reports and the catalogue of historical bugs.
+//! The table of known bugs, based on public reports.
 
 use serde::{Deserialize, Serialize};
 

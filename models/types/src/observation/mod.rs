@@ -1,9 +1,8 @@
 //! Events that an operator or a checker could see. Invariants read nothing else, so they can also be checked on real
 //! hosts.
 //!
-//! The fields follow section 0.1 of the catalogue of invariants. The driver stamps every observation with the true
-//! time, the process and its incarnation ([`Observed`]). The enum is versioned: readers of recorded observations reject
-//! any other [`VERSION`].
+//! The driver stamps every observation with the true time, the process and its incarnation ([`Observed`]). The enum is
+//! versioned: readers of recorded observations reject any other [`VERSION`].
 
 mod families;
 mod parts;

@@ -105,7 +105,7 @@ fn hit(line: usize, json: &str) -> Result<Hit, String> {
     // not exist in the cluster.
     let has_victim = fault.process().is_some() || fault.host().is_some() || fault.route().is_some();
     if !(has_victim || fault == Fault::DeleteController) || until < at || until > LATEST {
-        return Err("no export contains this fault".to_owned());
+        return Err("this fault cannot come from an export".to_owned());
     }
     let whom = |names| TargetSelector { names, ..TargetSelector::default() };
     Ok(Hit { line, words: shortened(&text), at, until: Some(until), fault, whom: whom(on), toward: whom(toward) })

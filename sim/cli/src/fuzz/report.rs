@@ -41,7 +41,7 @@ pub(super) fn cases(spec: &Spec) -> &'static str {
     if spec.configuration == Configuration::AsWritten { "runs" } else { "schedules" }
 }
 
-/// Formats the text report. Replay files are in `folder`; `more` is printed before the failures.
+/// Formats the text report. Replay files are in `folder`. The extra text in `more` is printed before the failures.
 pub(super) fn text(
     spec: &Spec,
     summary: &Summary,
@@ -81,12 +81,18 @@ pub(super) fn text(
     let _ = writeln!(out, "\nshare of {cases} with");
     for (word, count) in &summary.reached {
         let permille = count * 1000 / summary.cases.max(1);
+        // The keys are stored in campaign files, so two keep their former names there.
+        let word = match word.as_str() {
+            "lossy restart" => "unflushed data lost",
+            "ambiguous write" => "indeterminate write",
+            other => other,
+        };
         let _ = writeln!(out, "  {word:<26} {:>3}.{} %", permille / 10, permille % 10);
     }
     out.push_str(more);
     let _ = writeln!(out, "\n{} of {} failed", summary.failures, many(summary.cases, one));
     for group in &summary.groups {
-        // A gate concerns the whole run, whatever its number of faults.
+        // A missed CI gate applies to the whole run, so omit the number of faults.
         let faults = if group.law.starts_with("--") {
             String::new()
         } else {

@@ -1,8 +1,8 @@
 //! Disaster recovery: RTO, RPO, lost records and failback of each strategy.
 //!
-//! [`strategy`] maps strategies to scenarios, [`disaster`] lists the disasters, and `course` schedules one with the
-//! operator's response. `recovery` derives the RTO from the run's impact, `witness` follows records across clusters,
-//! and [`figures`] holds the results.
+//! [`strategy`] maps strategies to scenarios, [`disaster`] lists the disasters, and `disaster_plan` schedules one with
+//! the operator's response. `recovery` derives the RTO from the run's impact, `tracker` follows records across
+//! clusters, and [`figures`] holds the results.
 
 mod backup;
 pub mod disaster;
@@ -41,7 +41,8 @@ pub fn measure(
     seed: u64,
 ) -> Result<Vec<Figures>, String> {
     let service = Service::new(scenario, strategy)?;
-    // The backup strategy has one cluster, and the mirrors added for failback keep no copies before it.
+    // The backup strategy uses only one cluster. For the other strategies, count copies in the original scenario, since
+    // the mirrors added for failback copy nothing until then.
     let copies = strategy.copies(if strategy == Strategy::Backup { &service.scenario } else { scenario });
     let go_on = &mut |_| ControlFlow::Continue(());
     let mut so_far = Observers { tracker: RecordTracker::new(&service), recorder: Recorder::new(&service.scenario) };
