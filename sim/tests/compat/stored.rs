@@ -31,8 +31,9 @@ fn an_old_campaign_resumes() {
     let write =
         |name: &str, text: String| std::fs::write(folder.path().join(name), text).expect("the file can be written");
     std::fs::create_dir(folder.path().join("out")).expect("a directory can be created");
+    let scenario = include_str!("data/tiny.yaml").replace("description: \"", "description: \"Since reworded. ");
     let campaign = json!({
-        "build": "faultline 0.1.0", "name": "tiny", "scenario": include_str!("data/tiny.yaml"), "profile": "wan",
+        "build": "faultline 0.1.0", "name": "tiny", "scenario": scenario, "profile": "wan",
         "configuration": "kept", "strategy": "random", "from": 0, "to": 3, "shard": [1, 1]
     });
     let result = |seed: u64, failure: serde_json::Value| {

@@ -155,7 +155,8 @@ impl Swarm {
             Configuration::Drawn => scenario = generate_clusters(&scenario, world),
             Configuration::Kept | Configuration::AsWritten => {}
         }
-        scenario.description = format!("World {world} of the profile `{}` on {}.", self.profile.word(), self.base.name);
+        scenario.description =
+            format!("Generated configuration {world} of the profile `{}` on {}.", self.profile.word(), self.base.name);
         scenario.chaos = Some(faults::draw(self.profile, &scenario, world));
         scenario
     }

@@ -79,8 +79,11 @@ impl Spec {
         compare("strategy", format!("{:?}", self.strategy), format!("{:?}", other.strategy));
         compare("seeds", self.seeds(), other.seeds());
         compare("shard", format!("{}/{}", self.shard.0, self.shard.1), format!("{}/{}", other.shard.0, other.shard.1));
-        // A later build may format the same scenario differently.
-        let read = |text: &str| Scenario::parse("the campaign's scenario", text).ok();
+        // A later build may format the same scenario differently, or reword the description of a built-in one.
+        let read = |text: &str| {
+            let scenario = Scenario::parse("the campaign's scenario", text).ok()?;
+            Some(Scenario { description: String::new(), ..scenario })
+        };
         if found.is_empty() && self.scenario != other.scenario && read(&self.scenario) != read(&other.scenario) {
             found.push(
                 "the scenario, its known bugs, or `--duration`, `--topics`, `--partitions`, `--rate` or \
