@@ -61,7 +61,7 @@ pub struct Link {
 pub struct Disk {
     /// Latency of an fsync with nothing to write.
     pub fsync: Span,
-    /// Jitter of that latency, as half of its range.
+    /// Mean extra latency of an fsync. The extra latency is uniform between zero and twice this value.
     pub fsync_jitter: Span,
     /// Latency of a zero-length read.
     pub read: Span,

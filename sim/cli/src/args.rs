@@ -58,7 +58,7 @@ pub struct Cli {
 pub enum Command {
     /// Start here: run the standard failures for a cluster, and recommend verified changes that meet a goal.
     ///
-    /// Exit status: 0 done, 1 an invariant was violated or, with --check, the goal was missed, 2 bad input.
+    /// Exit status: 0 done, 1 invariant violated (or goal missed, with --check), 2 bad input.
     Audit(AuditArgs),
     /// Run a scenario once and report the verdict, the impact on clients, the causes and the timeline.
     Run(RunArgs),

@@ -33,8 +33,8 @@ pub struct ClusterArgs {
     /// ZooKeeper `zoo.cfg` files, one per server or one for all.
     #[arg(long, value_name = "FILE", num_args = 1.., requires = "server_properties")]
     pub zoo_cfg: Vec<String>,
-    /// MirrorMaker's `connect-mirror-maker.properties`, which defines the clusters and replication flows. Broker files
-    /// that you also pass are assigned to those clusters.
+    /// MirrorMaker's `connect-mirror-maker.properties`, which defines the clusters and replication flows. If you also
+    /// pass broker files, they are matched to those clusters by each cluster's `bootstrap.servers`.
     #[arg(long, value_name = "FILE")]
     pub mm2_properties: Option<PathBuf>,
     /// Number of brokers, if it differs from the number of files.

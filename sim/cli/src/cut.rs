@@ -23,8 +23,8 @@ pub struct CutArgs {
     /// Affect only this site (data centre or availability zone); the others still reach each other.
     #[arg(long, value_name = "SITE", requires = "cut", help_heading = HEADING)]
     pub cut_site: Option<String>,
-    /// Failure mode of `--cut-site`: it is partitioned (the default), it loses power, its outgoing packets are dropped,
-    /// or its packets take 500 ms longer.
+    /// How the site in `--cut-site` fails: `isolate` (the default) partitions it, `power-loss` crashes its hosts,
+    /// `one-way` drops its outgoing packets, and `slow` adds 500 ms to its links in each direction.
     #[arg(long, value_name = "KIND", requires = "cut_site", value_parser = kind(), help_heading = HEADING)]
     pub cut_kind: Option<SiteFailure>,
     /// Affect only the link between `--cut-site` and this site: a partial partition.

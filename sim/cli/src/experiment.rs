@@ -23,17 +23,18 @@ const DEFAULT_CLUSTER: &str = "stretch-cluster";
 // Reset the help heading, which would otherwise also apply to the flags that a command declares after these.
 #[command(next_help_heading = None::<&str>)]
 pub struct ExperimentArgs {
-    /// Built-in scenario or scenario file that provides the cluster for the experiment. Not used if you pass your own
-    /// cluster's files. Default: stretch-cluster.
+    /// Built-in scenario or scenario file that provides the cluster when the input is another tool's chaos experiment,
+    /// such as a Chaos Mesh file. Not used if you pass your own cluster's files. Default: stretch-cluster.
     #[arg(long, value_name = "SCENARIO", help_heading = "Experiments of other tools")]
     pub on: Option<String>,
     /// Map a name, address or label in the experiment to a process, host, site or role of the simulated cluster. The
     /// value `nobody` maps it to no target.
     #[arg(long, value_name = "NAME=WHO", value_parser = pair, help_heading = "Experiments of other tools")]
     pub target: Vec<(String, String)>,
-    /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable; `sim scenarios
-    /// settings` lists the keys. With another tool's experiment, a key without a dot sets a variable of the experiment
-    /// instead: `--set LATENCY=100ms` sets `LATENCY`, and `--set 1=start` sets `$1`.
+    /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable;
+    /// `sim scenarios settings` lists the keys. With another tool's experiment, a key without a dot sets a variable of
+    /// the experiment instead: `--set LATENCY=100ms` sets `LATENCY`, and `--set 1=start` sets a script's first
+    /// argument. In that case, write `producer.acks` to change `acks`.
     #[arg(long, value_name = "KEY=VALUE", value_parser = super::set::pair, help_heading = super::set::HEADING)]
     pub set: Vec<(String, String)>,
 }

@@ -32,8 +32,8 @@ pub struct ExportArgs {
     /// The namespace of the pods, for Chaos Mesh.
     #[arg(long, value_name = "NAME", default_value = "kafka")]
     pub namespace: String,
-    /// The IPv4 address of a host, such as `--address kafka1=10.0.0.3`. Exported scripts look up the addresses of all
-    /// other hosts when they start.
+    /// The IPv4 address of a host, such as `--address kafka1=10.0.0.3`. For a host without `--address`, an exported
+    /// script looks up the address at start-up.
     #[arg(long, value_name = "HOST=IP", value_parser = address)]
     pub address: Vec<(String, Ipv4Addr)>,
     /// Paths and names on the target.

@@ -19,8 +19,8 @@ use super::{Exit, Failure, input, output};
 pub struct OddsArgs {
     /// Replay file of a run that violated an invariant or an expectation.
     pub file: PathBuf,
-    /// Number of forked runs per point in time. 50 runs can distinguish probabilities that differ by about 30
-    /// percentage points, and 400 runs by about 10.
+    /// Number of forked runs per point in time. The smallest detectable change in probability is about 30 percentage
+    /// points with 50 runs, and about 10 with 400 runs.
     #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u64).range(1..=100_000))]
     pub futures: u64,
     /// Number of points in time, evenly spaced from the end of the warm-up to just before the violation.

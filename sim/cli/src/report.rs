@@ -33,7 +33,7 @@ pub struct ReportArgs {
     /// Seed, as for `sim run`.
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Separate seed for the warm-up.
+    /// Seed for the warm-up, in which the cluster starts before any fault. Default: the value of `--seed`.
     #[arg(long, value_name = "SEED")]
     pub start_up_seed: Option<u64>,
     /// Continue after a violation, to see its consequences.

@@ -28,8 +28,8 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Expect {
     expect
 }
 
-/// Returns every name by which a file can refer to an invariant. A renamed invariant has two names: its label and its
-/// id.
+/// Returns every name by which a file can refer to an invariant. A renamed invariant has two: its current name
+/// (`label`) and its original, stable id (`name`).
 pub(crate) fn invariant_text() -> Vec<(&'static str, Invariant)> {
     let mut words: Vec<_> = Invariant::ALL
         .iter()

@@ -1,4 +1,5 @@
-//! Tests every fault kind in every spelling: its description, and its round trip through a file.
+//! Tests each way to write each fault kind in YAML: the fault's description, and that it parses the same after
+//! printing.
 
 use faultline_types::time::Span;
 

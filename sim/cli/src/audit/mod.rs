@@ -37,7 +37,7 @@ pub struct AuditArgs {
     /// used.
     #[arg(required_unless_present_any = ["cluster", "server_properties"])]
     pub scenario: Option<String>,
-    /// Run each failure with the seeds `A..B`, B excluded.
+    /// Run each failure with the seeds `A..B` (B excluded). A single number N means `0..N`.
     #[arg(long, default_value = "0..3", value_parser = |text: &str| seeds_up_to(text, MAX_SEEDS))]
     pub seeds: (u64, u64),
     /// Number of parallel runs; 0 means one per core.
@@ -52,8 +52,8 @@ pub struct AuditArgs {
     /// Write the recommended cluster as a scenario file.
     #[arg(long, short, visible_alias = "output", value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// Print the scenario YAML of one failure, such as `london-lost`, and exit. `sim run -` reads it from standard
-    /// input.
+    /// Print the scenario YAML of one failure, such as `london-lost`, and exit. Pipe the output to `sim run -` to run
+    /// that failure.
     #[arg(long, value_name = "FAILURE")]
     pub show: Option<String>,
     /// The failures that the cluster must survive.

@@ -13,8 +13,8 @@ use crate::testing::Harness;
 use crate::world::KAFKA_PORT;
 use crate::zk::client::scripted::{ScriptedServer, ServerBehaviour, TestNode, server_address};
 
-/// Scripted peer. Forwards requests injected by datagram to broker `to`, and answers incoming requests from a list
-/// until that is empty.
+/// Scripted peer. A test injects requests as datagrams, and the peer sends them to the broker at `to`. The peer answers
+/// incoming requests from `answers`, and stops responding once that queue is empty.
 #[derive(Clone, Debug, Hash)]
 struct Peer {
     to: Address,
@@ -163,7 +163,7 @@ fn spec(id: i32) -> BrokerSpec {
     }
 }
 
-/// ZooKeeper (0), broker 5 (1), a peer of it (2).
+/// Returns a harness in which process 0 is ZooKeeper, process 1 is broker 5, and process 2 is a scripted peer.
 fn broker_stage(behaviour: ServerBehaviour) -> Stage {
     let broker = TestNode::Subject(Actor::Broker(Broker::new(spec(5))));
     Harness::new(vec![TestNode::Server(ScriptedServer::new(behaviour)), broker, peer(1)])

@@ -1,9 +1,9 @@
 //! `IncrementalCooperativeAssignor`: assigns tasks to workers (KIP-415).
 //!
 //! The tasks of a departed worker are withheld for a while in case it returns. The assignor keeps the previous
-//! assignment only in memory, and a returning worker has a new member id. So if a group's only worker briefly loses its
-//! membership, it treats its old member id as a departed worker and withholds its own tasks. A restarted worker
-//! remembers nothing, and gets all tasks immediately.
+//! assignment only in memory, and a returning worker has a new member id. A group's only worker is also its leader, and
+//! runs the assignor. If it briefly loses its membership, it treats its old member id as a departed worker and
+//! withholds its own tasks. A restarted worker remembers nothing, and gets all tasks immediately.
 //!
 //! Connectors are not modelled, only their tasks.
 
@@ -42,7 +42,8 @@ pub(super) struct AssignmentInput<'a> {
     pub(super) completed: Option<i32>,
     /// `scheduled.rebalance.max.delay.ms`. At 0, no tasks are withheld.
     pub(super) max_delay: Span,
-    /// [`Defect::LostTasksForgotten`](faultline_types::defect::Defect::LostTasksForgotten)
+    /// Whether lost tasks stay unassigned until another rebalance when `max_delay` is 0
+    /// ([`Defect::LostTasksForgotten`](faultline_types::defect::Defect::LostTasksForgotten)).
     pub(super) forgets: bool,
 }
 
@@ -55,7 +56,7 @@ impl Assignor {
             self.previous.clear();
         }
         let active: BTreeSet<u16> = reported.values().flatten().copied().collect();
-        // A revocation that was ignored is repeated.
+        // A member still runs a task that was revoked, so start again from the tasks that are actually running.
         if !std::mem::take(&mut self.revoked).is_disjoint(&active) {
             self.previous.clone_from(&active);
         }
@@ -170,7 +171,7 @@ mod tests {
     }
 
     /// A group leader that assigns once per generation and receives each of its own assignments. The fields are the
-    /// assignor, the generation, the maximum delay, and whether the bug is enabled.
+    /// assignor, the generation, the maximum delay, and whether `Defect::LostTasksForgotten` is enabled.
     struct Leader(Assignor, i32, Span, bool);
 
     impl Leader {
@@ -220,7 +221,7 @@ mod tests {
             leader.ask(0, 2, &[(1, &[]), (2, &[])]);
             let lost: &[u16] = if forgets { &[] } else { &[1] };
             assert_eq!(leader.ask(20, 2, &[(1, &[0]), (3, &[])]), (shares(&[(1, &[0]), (3, lost)]), None));
-            // By the next rebalance, the zero delay has elapsed.
+            // Even with the bug, the next rebalance assigns the lost task.
             assert_eq!(leader.ask(90, 2, &[(1, &[0]), (3, lost)]), (shares(&[(1, &[0]), (3, &[1])]), None));
         }
     }

@@ -18,7 +18,8 @@ pub(super) enum PartitionState {
     Offline,
 }
 
-/// `ReplicaState`. The model never deletes topics, so only the initial deletion state remains.
+/// `ReplicaState`. The model never deletes topics, so it omits the deletion states except `DeletionIneligible`, which
+/// controller start-up uses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum ReplicaState {
     /// Before the first transition.
@@ -29,7 +30,7 @@ pub(super) enum ReplicaState {
     Online,
     /// Its broker or disk is gone.
     Offline,
-    /// The state that controller start-up gives a replica that is not online.
+    /// Was not online when the controller started.
     DeletionIneligible,
 }
 
@@ -63,14 +64,15 @@ pub(super) struct ControllerContext {
     pub(super) live_brokers: BTreeMap<BrokerId, i64>,
     /// Live brokers that have requested a controlled shutdown.
     pub(super) shutting_down: BTreeSet<BrokerId>,
-    /// Live brokers that are treated as dead until the state machines have started; empty except during a failover. See
+    /// Brokers that restarted before this controller was elected, with their epochs. They are treated as dead until the
+    /// state machines have started, so this is empty except during a failover. See
     /// [`faultline_types::defect::Defect::UnnoticedRestart`].
     pub(super) unnoticed_restarts: BTreeMap<BrokerId, i64>,
     /// Topics as last read.
     pub(super) topics: BTreeSet<Topic>,
-    /// Whether partitions or topics have changed since they were last counted.
+    /// Whether partitions or topics have changed since the controller's metrics last counted them.
     pub(super) changed: bool,
-    /// Shared, so that a snapshot of an idle controller costs nothing.
+    /// All partitions. Copy-on-write, so that a snapshot of the simulation does not copy an unchanged map.
     partitions: Arc<BTreeMap<TopicPartition, PartitionInfo>>,
     /// Replicas whose brokers answered KAFKA_STORAGE_ERROR.
     pub(super) offline_dirs: BTreeMap<BrokerId, BTreeSet<TopicPartition>>,

@@ -3,8 +3,8 @@
 //! A session tracks which partitions may have changed (are *dirty*), so the cost of a fetch depends on the changes and
 //! not on the number of partitions. All other partitions are *quiet*: the fetcher is at their end, knows their high
 //! watermark and, if it is a follower, is in the ISR. For a quiet partition, each fetch of the session counts as a
-//! fetch at the log end. [`Session::last_fetch`] holds the time of the latest one, and [`super::remote::RemoteReplica`]
-//! copies it before the partition changes.
+//! fetch at the log end. The time of that fetch is stored only once, in [`Session::last_fetch`]. Before a quiet
+//! partition changes, its [`super::remote::RemoteReplica`] copies that time as the follower's last fetch time.
 
 use faultline_types::by_conn::ByConn;
 use faultline_types::id::{BrokerId, ConnId, TopicPartition};
@@ -87,7 +87,7 @@ impl Session {
     }
 }
 
-/// `FetchSessionCache`, without its limit: a session lives as long as its connection.
+/// `FetchSessionCache`, without a size limit or eviction: a session lives as long as its connection.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct FetchSessions {
     /// Sessions by id; id 0 is unused. A vector, because nearly every broker event looks up one or two sessions.

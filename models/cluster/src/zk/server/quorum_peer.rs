@@ -45,8 +45,8 @@ impl Server {
         self.after_steps(ctx, SHUT_DOWN_STEPS, ZkServerTimer::ShutDown(self.generation));
     }
 
-    /// Continues the shutdown after the role's threads have ended. Only now does a leader close its learners' sockets
-    /// (`Leader.shutdown`), so they go LOOKING after it.
+    /// Continues the shutdown after the role's threads have ended. A leader closes its learners' sockets only at this
+    /// point (`Leader.shutdown`), so the learners go LOOKING later than the leader.
     pub(super) fn shut_down(&mut self, ctx: &mut Ctx<'_>) {
         for conn in std::mem::take(&mut self.learners_to_close) {
             ctx.close(conn);
@@ -67,7 +67,8 @@ impl Server {
         self.join(ctx);
     }
 
-    /// Waits until the whole log is on disk, because a server must not lose the transactions it votes with.
+    /// Waits until the whole log is on disk. The server's vote carries its last zxid, so it must not lose any
+    /// transaction up to that zxid.
     pub(super) fn join(&mut self, ctx: &mut Ctx<'_>) {
         if self.adopt_epoch(ctx).is_err() {
             return ctx.exit(DISK_FAILED);
@@ -79,16 +80,17 @@ impl Server {
         }
     }
 
-    /// Returns whether startup fails. A crash between writing the log and `currentEpoch` leaves transactions of a newer
-    /// epoch, which makes `loadDataBase` fail on every start (ZOOKEEPER-1653, ZOOKEEPER-2354).
+    /// Returns whether startup fails. A crash after writing the log but before writing `currentEpoch` leaves
+    /// transactions that are newer than `currentEpoch`, which makes `loadDataBase` fail on every start (ZOOKEEPER-1653,
+    /// ZOOKEEPER-2354).
     pub(super) fn refuses_to_start(&self) -> bool {
         self.spec.defects.has(Defect::EpochFileMismatchRefusesStart)
             && self.storage.last_zxid().epoch() > self.storage.current_epoch
     }
 
-    /// Advances `currentEpoch` to the epoch of the last logged transaction, as Faultline's fix for the bug in
-    /// [`Self::refuses_to_start`]. This is safe because the server had accepted that epoch, and had logged the epoch's
-    /// whole initial history before any of its transactions.
+    /// Advances `currentEpoch` to the epoch of the last logged transaction. This is Faultline's fix for the bug
+    /// described at [`Self::refuses_to_start`]. It is safe because the server has accepted that epoch, and logs a new
+    /// epoch's transactions only after the whole history that the epoch's leader started with.
     pub(super) fn adopt_epoch(&mut self, ctx: &mut Ctx<'_>) -> Result<(), DiskError> {
         let logged = self.storage.last_zxid().epoch();
         if self.spec.defects.has(Defect::EpochFileMismatchRefusesStart) {
@@ -166,9 +168,10 @@ impl Server {
 
     /// Delivers a notification to the election thread after `waits` times the mean scheduling delay.
     ///
-    /// The delay is constant, because the total hardly varies over a chain of short steps. Measurements agree: of real
-    /// servers electing together in one data centre, four in five resent at the same moment as their neighbour in every
-    /// interval. That happens only if a notification takes longer than a timer is late.
+    /// The delay is constant, because it is the sum of several short thread hand-overs, which varies little.
+    /// Measurements agree: in elections within one data centre, four in five real servers resent their notifications at
+    /// the same moment as their neighbour, in every interval. Servers stay in step like this only if each one's timer
+    /// fires, however late, before the neighbour's notification arrives and restarts that timer.
     pub(super) fn schedule_notification(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -216,7 +219,7 @@ impl Server {
         }
     }
 
-    /// `WorkerReceiver` queues a notification for the electing thread, and wakes it if it sleeps.
+    /// `WorkerReceiver`: queues a notification for the election thread, and wakes that thread if it is waiting.
     fn queue_for_election(&mut self, ctx: &mut Ctx<'_>, from: Sid, n: Notification) {
         let Role::Looking(looking) = &mut self.role else { return };
         looking.queue.push_back((from, n));
@@ -254,7 +257,7 @@ impl Server {
         wait
     }
 
-    /// Handles `notTimeout` or `finalizeWait` passing without a notification.
+    /// Handles the election timer: no notification arrived within `notTimeout` or `finalizeWait`.
     pub(super) fn election_timer(&mut self, ctx: &mut Ctx<'_>) {
         let longest = Span::from_ms(self.spec.config.max_notification_interval.into());
         let Role::Looking(looking) = &mut self.role else { return };
@@ -282,7 +285,8 @@ impl Server {
         if vote.leader == self.spec.sid { self.lead(ctx) } else { self.follow(ctx, vote.leader) }
     }
 
-    /// Starts serving. The tree is now known to be committed, so any unreported transactions are reported.
+    /// Starts serving. All transactions in the tree are now known to be committed, so this emits the observations that
+    /// were held back for them.
     pub(super) fn now_serving(&mut self, ctx: &mut Ctx<'_>, role: ZkRole, epoch: u32) {
         let history = self.history();
         let from = history.count_through(self.reported.zxid);
@@ -309,7 +313,8 @@ impl Server {
         ctx.observe(Observation::ZkRole { role, epoch, last_zxid: self.storage.last_zxid() });
     }
 
-    /// Rewinds the reported position after the history was truncated.
+    /// Moves `reported`, the position up to which observations were emitted, back to `end` after the history was
+    /// truncated.
     pub(super) fn rewind_reported(&mut self, end: Position) {
         self.rebuilt = true;
         if self.reported.zxid > end.zxid {
@@ -319,5 +324,5 @@ impl Server {
 }
 
 /// Number of thread hand-overs in a role's shutdown: one to the role's own thread, then one each to the request
-/// throttler and the commit processor, which that thread joins.
+/// throttler and the commit processor. The role's thread waits for both to exit (`Thread.join`).
 const SHUT_DOWN_STEPS: u64 = 3;
