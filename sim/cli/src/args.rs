@@ -56,13 +56,13 @@ pub struct Cli {
 /// The subcommands.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Start here: run the standard failures for a cluster, and recommend verified changes that meet a goal.
+    /// Start here: simulate standard failures on a cluster, and recommend changes that meet your goal in simulation.
     ///
     /// Exit status: 0 done, 1 invariant violated (or goal missed, with --check), 2 bad input.
     Audit(AuditArgs),
     /// Run a scenario once and report the verdict, the impact on clients, the causes and the timeline.
     Run(RunArgs),
-    /// Replay a recorded run and verify it at every checkpoint, or inspect its state at any point in time.
+    /// Replay a recorded run and check that it matches the recording, or inspect its state at any point in time.
     Replay(ReplayArgs),
     /// Write a run as one HTML file: verdict, topology, swimlanes, charts and timeline.
     ///

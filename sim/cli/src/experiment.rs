@@ -25,11 +25,11 @@ const DEFAULT_CLUSTER: &str = "stretch-cluster";
 pub struct ExperimentArgs {
     /// Built-in scenario or scenario file that provides the cluster when the input is another tool's chaos experiment,
     /// such as a Chaos Mesh file. Not used if you pass your own cluster's files. Default: stretch-cluster.
-    #[arg(long, value_name = "SCENARIO", help_heading = "Experiments of other tools")]
+    #[arg(long, value_name = "SCENARIO", help_heading = "Chaos experiments from other tools")]
     pub on: Option<String>,
     /// Map a name, address or label in the experiment to a process, host, site or role of the simulated cluster. The
     /// value `nobody` maps it to no target.
-    #[arg(long, value_name = "NAME=WHO", value_parser = pair, help_heading = "Experiments of other tools")]
+    #[arg(long, value_name = "NAME=WHO", value_parser = pair, help_heading = "Chaos experiments from other tools")]
     pub target: Vec<(String, String)>,
     /// Override a setting, such as `--set min.insync.replicas=2` or `--set acks=1`. Repeatable;
     /// `sim scenarios settings` lists the keys. With another tool's experiment, a key without a dot sets a variable of
@@ -41,7 +41,7 @@ pub struct ExperimentArgs {
 
 /// Flags for linting other tools' experiments.
 #[derive(Clone, Debug, Default, Args)]
-#[command(next_help_heading = "Experiments of other tools")]
+#[command(next_help_heading = "Chaos experiments from other tools")]
 pub struct CheckArgs {
     /// Check the experiments for problems without importing them; no cluster is needed. Exits with status 1 if the tool
     /// that an experiment was written for would reject part of it.

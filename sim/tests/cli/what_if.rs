@@ -113,7 +113,7 @@ fn shared_flags_are_spelled_alike_in_all_commands() {
                     assert!(flag.get_default_values().iter().all(|it| it.to_string_lossy().contains("..")), "{place}");
                 }
                 Some("seed" | "format" | "jobs" | "page") if command.get_name() != "import" => {
-                    let misplaced = [Some("Experiments of other tools"), Some("Your own cluster")];
+                    let misplaced = [Some("Chaos experiments from other tools"), Some("Your own cluster")];
                     assert!(!misplaced.contains(&flag.get_help_heading()), "{place}");
                 }
                 _ => {}

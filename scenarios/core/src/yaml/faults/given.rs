@@ -251,7 +251,7 @@ impl Given<'_, '_> {
                 (latency, latency)
             }
             (None, None, None) => {
-                self.fields.item().error("field `latency` is missing; or give `read` and `sync`");
+                self.fields.item().error("specify either `latency`, or `read` and `sync`");
                 (Span::ZERO, Span::ZERO)
             }
             (latency, read, sync) => {

@@ -105,7 +105,7 @@ impl<'a> Targets<'a> {
             let impossible: Vec<&str> =
                 kinds.filter(|kind| kind.needs().missing(self.scenario) == Some(what)).map(ChaosKind::word).collect();
             if !impossible.is_empty() {
-                item.error(format!("{} need {what}; set their weights to 0", impossible.join(", ")));
+                item.error(format!("the fault kinds {} need {what}; set their weights to 0", impossible.join(", ")));
             }
         }
     }

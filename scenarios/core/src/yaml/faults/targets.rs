@@ -73,7 +73,7 @@ impl Targets<'_> {
             let mut route = Route { from: from.0, to: to.0, both_ways: both == Some(true), ports: self.ports(fields) };
             if let (Some(false), Some(direction)) = (both, &direction) {
                 if route.to.is_empty() || choice.is_some() {
-                    direction.error("`direction: from` reverses the route: name both ends, or swap `from` and `to`");
+                    direction.error("`direction: from` reverses the route, so it needs both ends. Specify both, or swap `from` and `to`");
                 }
                 std::mem::swap(&mut route.from, &mut route.to);
             }
@@ -167,7 +167,7 @@ impl Targets<'_> {
         let count = if hosts.is_some() { named.len() } else { server_hosts(self.scenario).len() };
         if item.report.is_clean() && count < shape.least_hosts() {
             let (word, min_hosts) = (shape.word(), shape.least_hosts());
-            item.error(format!("`{word}` needs {min_hosts} hosts or more to split; there are {count}"));
+            item.error(format!("shape `{word}` needs at least {min_hosts} hosts; found {count}"));
         }
         Choice::Split { shape, hosts: named }
     }

@@ -11,6 +11,7 @@ use clap::Args;
 use faultline_analysis::timeline::many;
 use faultline_bridge::observe::history::History;
 use faultline_bridge::observe::tasks;
+use faultline_scenario::Scenario;
 use faultline_scenario::schedule::Schedule;
 use faultline_studies::fidelity::compare::CaseReport;
 use faultline_studies::fidelity::report;
@@ -120,7 +121,9 @@ fn conclusion(report: &CaseReport) -> String {
 /// Returns whether both histories have the same scenario, fault schedule and observer coverage.
 fn is_comparable(history: &History, first: &History) -> bool {
     let schedule = |history: &History| Schedule::draw(&history.scenario, history.header.seed);
-    history.scenario == first.scenario
+    // Histories from different builds may word the description differently.
+    let scenario = |history: &History| Scenario { description: String::new(), ..Scenario::clone(&history.scenario) };
+    scenario(history) == scenario(first)
         && schedule(history) == schedule(first)
         && history.header.visibility() == first.header.visibility()
 }
