@@ -2,7 +2,7 @@
 """Measure the manual's tables and retake its screenshot.
 
 Each table replaces the text between `<!-- NAME -->` and `<!-- end of NAME -->` in its page, and names the build and
-the hardware that produced it. Pass a release build. All parts together take about 12 CPU minutes.
+the hardware that produced it. Pass a release build. All parts take up to 20 minutes on 2 cores.
 """
 
 import argparse
