@@ -650,7 +650,7 @@ docker stop kafka-ui
         "{printed:?}"
     );
     assert!(printed[3].starts_with("8: skipped: docker stop kafka-ui"), "{printed:?}");
-    assert!(placed.assumed.iter().any(|text| text.contains("`kafka-ui` is no server")), "{:?}", placed.assumed);
+    assert!(placed.assumed.iter().any(|text| text.contains("`kafka-ui` is not a server")), "{:?}", placed.assumed);
 }
 
 #[test]
