@@ -1,7 +1,7 @@
 name: late-update-metadata
 description: |-
-  The brokers of the two sites lose one another for a minute, while ZooKeeper's traffic passes. The kernel still has the
-  UPDATE_METADATA that the controller has given up and repeated, and delivers it last.
+  The brokers of the two sites are partitioned for a minute, while ZooKeeper's traffic passes. TCP still holds an
+  UPDATE_METADATA request that the controller has timed out and sent again, and delivers it after the retry.
 
 topology:
   sites: [london, frankfurt]

@@ -1,6 +1,6 @@
 name: one-way-cut
 description: |-
-  Nothing from London reaches Frankfurt for 30 s; the other direction is sound.
+  Nothing from London reaches Frankfurt for 30 s; the other direction works.
 
 topology:
   sites: [london, frankfurt]

@@ -1,6 +1,6 @@
 name: short
 description: |-
-  The line between two sites is cut for 5 s. Quick enough for a gate.
+  The link between two sites is cut for 5 s. Short enough for CI.
 
 topology:
   sites: [london, frankfurt]
