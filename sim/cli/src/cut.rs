@@ -23,7 +23,7 @@ pub struct CutArgs {
     /// Affect only this site (data centre or availability zone); the others still reach each other.
     #[arg(long, value_name = "SITE", requires = "cut", help_heading = HEADING)]
     pub cut_site: Option<String>,
-    /// How the site in `--cut-site` fails: `isolate` (the default) partitions it, `power-loss` crashes its hosts,
+    /// Failure mode for `--cut-site`: `isolate` (the default) partitions it, `power-loss` crashes its hosts,
     /// `one-way` drops its outgoing packets, and `slow` adds 500 ms to its links in each direction.
     #[arg(long, value_name = "KIND", requires = "cut_site", value_parser = kind(), help_heading = HEADING)]
     pub cut_kind: Option<SiteFailure>,

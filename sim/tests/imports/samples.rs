@@ -133,3 +133,19 @@ fn event_streams_is_read_as_strimzi_also_with_a_placeholder() {
     }
     sample("unquoted-placeholder", &["*"]).reports("instance.yaml:16: `{{ disk_class }}` is a template placeholder");
 }
+
+#[test]
+fn rust_log_adds_diagnostics_on_stderr_only() {
+    let import = |filter: &str| {
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_sim"));
+        command.current_dir(directory("strimzi-jbod")).env("RUST_LOG", filter).args(["import", "kafka.yaml"]);
+        let output = command.output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        (output.stdout, String::from_utf8(output.stderr).unwrap())
+    };
+    let ((plain, quiet), (logged, log), (_, warning)) = (import(""), import("debug"), import("a=b=c"));
+    assert_eq!(plain, logged);
+    assert!(!quiet.contains("DEBUG"), "{quiet}");
+    assert!(log.contains("read a file path=kafka.yaml") && log.contains("importing files"), "{log}");
+    assert!(warning.contains("ignoring RUST_LOG"), "{warning}");
+}

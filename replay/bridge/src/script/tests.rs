@@ -85,7 +85,7 @@ fn containers_are_ended_paused_and_started_by_their_engine() {
         let done = orders.map(|order| format!("{order}{} 0", if order.contains(' ') { "" } else { " -" }));
         assert_eq!(answers, done);
 
-        let logged = fs::read_to_string(folder.join("told")).expect("it was told something");
+        let logged = fs::read_to_string(folder.join("told")).expect("a stub logged a call");
         let engine = engine.command();
         let done: Vec<&str> = logged.lines().filter_map(|line| line.strip_prefix(engine)?.strip_prefix(' ')).collect();
         let done: Vec<&str> = done.into_iter().filter(|line| !line.starts_with("inspect")).collect();

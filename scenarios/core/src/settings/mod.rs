@@ -88,7 +88,7 @@ impl Scenario {
     /// Returns the effective value of every setting, defaults included, by the shortest key that
     /// [`Scenario::with_setting`] accepts for it. Faults and expectations are not settings.
     ///
-    /// Where brokers or clients differ, the value lists one value for each, separated by `, `. With several clusters,
+    /// If brokers or clients differ, the value lists one value for each, separated by `, `. With several clusters,
     /// keys start with the cluster's name. Derived entries, which cannot be set, are `mode`, `known.bugs`,
     /// `not.simulated` and those that start with `layout.`, such as `layout.voters` = `london 2, frankfurt 2`.
     pub fn setting_values(&self) -> BTreeMap<String, String> {
