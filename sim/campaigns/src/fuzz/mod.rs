@@ -4,6 +4,7 @@
 //!   order.
 //! - [`case`] runs one case, and [`campaign`] runs all cases on several threads.
 //! - [`store`] persists finished cases, so that they survive an interrupt or a kill.
+//! - [`shards`] divides a campaign between machines, and [`merge`] combines their directories.
 //! - [`findings`] groups failures, and [`summary`] computes totals.
 //! - [`junit`] and [`annotate`] write output for CI systems.
 //! - [`guided`] chooses schedules by coverage, and [`hunt`] counts schedules to the first failure.
@@ -18,6 +19,8 @@ pub mod hunt;
 pub mod junit;
 pub mod measured;
 pub mod memory;
+pub mod merge;
+pub mod shards;
 pub mod spec;
 pub mod store;
 pub mod summary;

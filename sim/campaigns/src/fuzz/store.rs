@@ -4,6 +4,8 @@
 //! campaign.json      the specification; a different campaign is rejected
 //! results.jsonl      one line per finished case, in order of completion
 //! failures/17.flt    the replay file of seed 17
+//! command.json       the options of the last invocation, written by the command line
+//! resumed-by.txt     a build that added results although another one started the campaign
 //! index.html         the HTML report
 //! corpus.json        the state of a guided search after its last complete generation
 //! corpus/17.yaml     the schedule of case 17, which reached new coverage, as a scenario file
@@ -29,6 +31,7 @@ use super::spec::Spec;
 const CAMPAIGN: &str = "campaign.json";
 const RESULTS: &str = "results.jsonl";
 const FAILURES: &str = "failures";
+const RESUMED_BY: &str = "resumed-by.txt";
 const CORPUS: &str = "corpus";
 const CORPUS_STATE: &str = "corpus.json";
 
@@ -78,11 +81,56 @@ pub struct Store {
     folder: PathBuf,
     results: File,
     begun_by: String,
+    /// The current build, if another one started the campaign and the directory does not record that yet.
+    resumed_by: Option<String>,
+}
+
+/// The contents of an output directory.
+#[derive(Debug)]
+pub struct Stored {
+    /// The directory.
+    pub folder: PathBuf,
+    /// The specification, with the build that started the campaign.
+    pub spec: Spec,
+    /// Another build that has added results.
+    pub resumed_by: Option<String>,
+    /// The finished cases by seed.
+    pub results: BTreeMap<u64, CaseResult>,
+}
+
+impl Stored {
+    /// Reads a directory without changing it. Returns `None` if it holds no campaign.
+    ///
+    /// # Errors
+    /// A file is unreadable or damaged, or the campaign is still running.
+    pub fn read(folder: &Path) -> Result<Option<Self>, StoreError> {
+        let Some(spec) = read_spec(folder)? else { return Ok(None) };
+        let path = folder.join(RESULTS);
+        let file = File::open(&path).map_err(io_error(&path))?;
+        file.try_lock_shared().map_err(lock_error(folder))?;
+        let text = fs::read(&path).map_err(io_error(&path))?;
+        let results = parse_results(&path, complete_lines(&text))?;
+        let resumed_by = read_if_present(&folder.join(RESUMED_BY))?;
+        let resumed_by = resumed_by.map(|build| String::from_utf8_lossy(&build).trim().to_owned());
+        Ok(Some(Self { folder: folder.to_owned(), spec, resumed_by, results }))
+    }
+}
+
+/// Returns the path of a seed's replay file within an output directory.
+pub(super) fn replay_name(seed: u64) -> String {
+    format!("{FAILURES}/{seed}.flt")
 }
 
 fn io_error(path: &Path) -> impl FnOnce(io::Error) -> StoreError {
     let path = path.to_owned();
     |source| StoreError::Io { path, source }
+}
+
+fn lock_error(folder: &Path) -> impl FnOnce(TryLockError) -> StoreError {
+    move |error| match error {
+        TryLockError::WouldBlock => StoreError::InUse { path: folder.to_owned() },
+        TryLockError::Error(source) => StoreError::Io { path: folder.join(RESULTS), source },
+    }
 }
 
 impl Store {
@@ -95,13 +143,10 @@ impl Store {
         fs::create_dir_all(&failures).map_err(io_error(&failures))?;
         let path = folder.join(RESULTS);
         let results = OpenOptions::new().create(true).read(true).append(true).open(&path).map_err(io_error(&path))?;
-        match results.try_lock() {
-            Ok(()) => {}
-            Err(TryLockError::WouldBlock) => return Err(StoreError::InUse { path: folder.to_owned() }),
-            Err(TryLockError::Error(source)) => return Err(StoreError::Io { path, source }),
-        }
+        results.try_lock().map_err(lock_error(folder))?;
         let begun_by = check_campaign(folder, spec)?;
-        let store = Self { folder: folder.to_owned(), results, begun_by };
+        let resumed_by = (begun_by != spec.build).then(|| spec.build.clone());
+        let store = Self { folder: folder.to_owned(), results, begun_by, resumed_by };
         let finished = store.read(&path)?;
         tracing::debug!(directory = %folder.display(), finished = finished.len(), "opened a campaign");
         Ok((store, finished))
@@ -110,24 +155,12 @@ impl Store {
     /// Reads the finished results, and truncates a partial last line.
     fn read(&self, path: &Path) -> Result<BTreeMap<u64, CaseResult>, StoreError> {
         let text = fs::read(path).map_err(io_error(path))?;
-        let complete = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |newline| newline + 1);
-        if complete < text.len() {
-            tracing::debug!(bytes = text.len() - complete, "truncating a partly written result");
-            self.results.set_len(complete as u64).map_err(io_error(path))?;
+        let complete = complete_lines(&text);
+        if complete.len() < text.len() {
+            tracing::debug!(bytes = text.len() - complete.len(), "truncating a partly written result");
+            self.results.set_len(complete.len() as u64).map_err(io_error(path))?;
         }
-        let mut finished = BTreeMap::new();
-        for (number, line) in (1..).zip(text[..complete].split(|byte| *byte == b'\n')) {
-            if line.is_empty() {
-                continue;
-            }
-            let result: CaseResult = serde_json::from_slice(line).map_err(|error| StoreError::Damaged {
-                path: path.to_owned(),
-                line: number,
-                why: format!("invalid case result: {error}"),
-            })?;
-            finished.insert(result.seed, result);
-        }
-        Ok(finished)
+        parse_results(path, complete)
     }
 
     /// Stores a result, and the recording of a failure.
@@ -136,9 +169,27 @@ impl Store {
     /// A file cannot be written.
     pub fn keep(&mut self, result: &mut CaseResult, record: Option<&Record>) -> Result<(), StoreError> {
         if let (Some(failure), Some(record)) = (&mut result.failure, record) {
-            let name = format!("{FAILURES}/{}.flt", result.seed);
+            let name = replay_name(result.seed);
             faultline_record::file::write(&self.folder.join(&name), record)?;
             failure.replay = Some(name);
+        }
+        self.append(result)
+    }
+
+    /// Stores a result of the output directory `from`, with a copy of its replay file.
+    pub(super) fn copy(&mut self, result: &CaseResult, from: &Path) -> Result<(), StoreError> {
+        if result.failure.as_ref().is_some_and(|failure| failure.replay.is_some()) {
+            let name = replay_name(result.seed);
+            let source = from.join(&name);
+            write_atomically(&self.folder.join(name), &fs::read(&source).map_err(io_error(&source))?)?;
+        }
+        self.append(result)
+    }
+
+    fn append(&mut self, result: &CaseResult) -> Result<(), StoreError> {
+        if let Some(build) = &self.resumed_by {
+            write_atomically(&self.folder.join(RESUMED_BY), format!("{build}\n").as_bytes())?;
+            self.resumed_by = None;
         }
         let path = self.folder.join(RESULTS);
         let mut line = serde_json::to_vec(result).map_err(io::Error::from).map_err(io_error(&path))?;
@@ -190,28 +241,68 @@ impl Store {
     }
 }
 
+/// Returns `text` without a partial last line.
+fn complete_lines(text: &[u8]) -> &[u8] {
+    &text[..text.iter().rposition(|byte| *byte == b'\n').map_or(0, |newline| newline + 1)]
+}
+
+fn parse_results(path: &Path, text: &[u8]) -> Result<BTreeMap<u64, CaseResult>, StoreError> {
+    let mut finished = BTreeMap::new();
+    for (number, line) in (1..).zip(text.split(|byte| *byte == b'\n')) {
+        if line.is_empty() {
+            continue;
+        }
+        let result: CaseResult = serde_json::from_slice(line).map_err(|error| StoreError::Damaged {
+            path: path.to_owned(),
+            line: number,
+            why: format!("invalid case result: {error}"),
+        })?;
+        finished.insert(result.seed, result);
+    }
+    Ok(finished)
+}
+
+/// Reads the specification of the campaign in `folder`; `None` if there is none.
+pub(super) fn read_spec(folder: &Path) -> Result<Option<Spec>, StoreError> {
+    let path = folder.join(CAMPAIGN);
+    let Some(text) = read_if_present(&path)? else { return Ok(None) };
+    let damaged = |line, why: String| StoreError::Damaged {
+        path: path.clone(),
+        line,
+        why: format!("invalid campaign description: {why}"),
+    };
+    let spec: Spec = serde_json::from_slice(&text).map_err(|error| damaged(error.line(), error.to_string()))?;
+    let (number, of) = spec.shard;
+    if !(1..=of).contains(&number) {
+        return Err(damaged(1, format!("there is no shard {number}/{of}")));
+    }
+    Ok(Some(spec))
+}
+
 /// Checks that the directory belongs to this campaign or is new. Returns the build that started it.
 fn check_campaign(folder: &Path, spec: &Spec) -> Result<String, StoreError> {
-    let path = folder.join(CAMPAIGN);
-    match fs::read(&path) {
-        Ok(text) => {
-            let known: Spec = serde_json::from_slice(&text).map_err(|error| StoreError::Damaged {
-                path: path.clone(),
-                line: error.line(),
-                why: format!("invalid campaign description: {error}"),
-            })?;
-            let differences = known.differences(spec);
-            if differences.is_empty() {
-                return Ok(known.build);
-            }
-            Err(StoreError::Other { path: folder.to_owned(), differences: differences.join("; ") })
-        }
-        Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            let text = serde_json::to_vec_pretty(spec).map_err(io::Error::from).map_err(io_error(&path))?;
-            write_atomically(&path, &text)?;
-            Ok(spec.build.clone())
-        }
-        Err(source) => Err(StoreError::Io { path, source }),
+    let Some(known) = read_spec(folder)? else {
+        let path = folder.join(CAMPAIGN);
+        let text = serde_json::to_vec_pretty(spec).map_err(io::Error::from).map_err(io_error(&path))?;
+        write_atomically(&path, &text)?;
+        return Ok(spec.build.clone());
+    };
+    let differences = known.differences(spec);
+    if differences.is_empty() {
+        return Ok(known.build);
+    }
+    Err(StoreError::Other { path: folder.to_owned(), differences: differences.join("; ") })
+}
+
+/// Reads a file; `None` if it does not exist.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn read_if_present(path: &Path) -> Result<Option<Vec<u8>>, StoreError> {
+    match fs::read(path) {
+        Ok(bytes) => Ok(Some(bytes)),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        Err(source) => Err(StoreError::Io { path: path.to_owned(), source }),
     }
 }
 

@@ -1,0 +1,159 @@
+//! Combines the output directories of a campaign's shards into the directory that a single run would have written.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use faultline_analysis::timeline::{grouped, many};
+use thiserror::Error;
+
+use super::shards;
+use super::spec::{Spec, Strategy};
+use super::store::{Store, StoreError, Stored, read_spec, replay_name};
+
+/// Maximum number of missing shards that an error names. It counts the rest.
+const MAX_NAMED: usize = 50;
+
+/// An error in merging.
+#[derive(Debug, Error)]
+pub enum MergeError {
+    /// The directories are not exactly the finished shards of one campaign. Each problem is one line.
+    #[error("cannot merge:\n  {}", .0.join("\n  "))]
+    Refused(Vec<String>),
+    /// A directory cannot be read or written.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+}
+
+/// All shards of one campaign.
+#[derive(Debug)]
+pub struct Shards {
+    whole: Spec,
+    shards: Vec<Stored>,
+}
+
+impl Shards {
+    /// Reads the directories and checks that they belong together.
+    ///
+    /// # Errors
+    /// A directory is unreadable or from another build or campaign, or a shard is missing, duplicated or incomplete.
+    pub fn read(folders: &[PathBuf]) -> Result<Self, MergeError> {
+        let (mut shards, mut problems) = (Vec::new(), Vec::new());
+        for folder in folders {
+            match Stored::read(folder)? {
+                Some(shard) => shards.push(shard),
+                None => problems.push(format!(
+                    "{} holds no campaign; expected a directory that `sim fuzz` or `sim survey` wrote with --out",
+                    folder.display()
+                )),
+            }
+        }
+        refuse(problems)?;
+        shards.sort_by_key(|shard| shard.spec.shard.0);
+        let first = shards.first().ok_or_else(|| MergeError::Refused(vec!["no directory was given".to_owned()]))?;
+        refuse(shards.iter().filter_map(|shard| mismatch(first, shard)).collect())?;
+        let mut problems = coverage(&first.spec, &shards);
+        problems.extend(shards.iter().flat_map(|shard| incomplete(shard).into_iter().chain(lost_replay(shard))));
+        refuse(problems)?;
+        Ok(Self { whole: Spec { shard: (1, 1), ..first.spec.clone() }, shards })
+    }
+
+    /// Returns the specification of the whole campaign.
+    pub fn spec(&self) -> &Spec {
+        &self.whole
+    }
+
+    /// Returns the shards in ascending order.
+    pub fn iter(&self) -> impl Iterator<Item = &Stored> {
+        self.shards.iter()
+    }
+
+    /// Copies the results and replay files to `out`. Like a campaign, an interrupted merge resumes there.
+    ///
+    /// # Errors
+    /// The directory cannot be written, or holds another campaign or the results of another build.
+    pub fn write(self, out: &Path) -> Result<(), MergeError> {
+        if let Some(known) = read_spec(out)?.filter(|known| known.build != self.whole.build) {
+            let (out, build) = (out.display(), known.build);
+            return refuse(vec![format!("{out} holds a campaign of another build, {build}; use a different `--out`")]);
+        }
+        let (mut store, present) = Store::open(out, &self.whole)?;
+        for shard in &self.shards {
+            // A result with metrics supersedes one without, as when a campaign resumes with a CI gate.
+            let new = shard.results.values().filter(|result| {
+                present.get(&result.seed).is_none_or(|old| old.metrics.is_none() && result.metrics.is_some())
+            });
+            for result in new {
+                store.copy(result, &shard.folder)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn refuse(problems: Vec<String>) -> Result<(), MergeError> {
+    if problems.is_empty() { Ok(()) } else { Err(MergeError::Refused(problems)) }
+}
+
+/// Describes why `shard` cannot be part of the same campaign as `first`.
+fn mismatch(first: &Stored, shard: &Stored) -> Option<String> {
+    let (reference, folder, spec) = (first.folder.display(), shard.folder.display(), &shard.spec);
+    if spec.build != first.spec.build {
+        return Some(format!("{folder} is from build {}, but {reference} is from {}", spec.build, first.spec.build));
+    }
+    if let Some(build) = &shard.resumed_by {
+        return Some(format!("{folder} has results of two builds, {} and {build}; run that shard anew", spec.build));
+    }
+    if spec.strategy != Strategy::Random {
+        return Some(format!("{folder} holds a guided search, which has no shards"));
+    }
+    let (of, expected) = (spec.shard.1, first.spec.shard.1);
+    if of != expected {
+        return Some(format!("{folder} is one of {}, but {reference} is one of {expected}", many(of, "shard")));
+    }
+    let differences = first.spec.differences(&Spec { shard: first.spec.shard, ..spec.clone() });
+    (!differences.is_empty())
+        .then(|| format!("{folder} was run with other options than {reference} ({})", differences.join("; ")))
+}
+
+/// Describes the duplicate and missing shards. A shard without seeds cannot be run, and is not missed.
+fn coverage(spec: &Spec, given: &[Stored]) -> Vec<String> {
+    let of = spec.shard.1;
+    let mut folders: BTreeMap<u64, Vec<String>> = BTreeMap::new();
+    for shard in given {
+        folders.entry(shard.spec.shard.0).or_default().push(shard.folder.display().to_string());
+    }
+    let duplicates = folders.iter().filter(|(_, folders)| folders.len() > 1);
+    let mut problems: Vec<String> =
+        duplicates.map(|(number, folders)| format!("duplicate shard {number}/{of}: {}", folders.join(", "))).collect();
+    let missing = shards::occupied(spec).filter(|number| !folders.contains_key(number));
+    let named: Vec<String> = missing.take(MAX_NAMED).map(|number| format!("{number}/{of}")).collect();
+    if !named.is_empty() {
+        let more = match shards::most(spec).min(of).saturating_sub((folders.len() + named.len()) as u64) {
+            0 => String::new(),
+            count => format!(" and {} more", grouped(count)),
+        };
+        let plural = if named.len() > 1 { "s" } else { "" };
+        problems.push(format!("missing shard{plural} {}{more}", named.join(", ")));
+    }
+    problems
+}
+
+/// Describes how a shard's results differ from its seeds. A campaign that only a time limit ends is never incomplete.
+fn incomplete(Stored { folder, spec, results, .. }: &Stored) -> Option<String> {
+    let (folder, (number, of)) = (folder.display(), spec.shard);
+    if let Some(seed) = results.keys().find(|seed| !spec.includes(**seed)) {
+        return Some(format!("{folder} has a result for seed {seed}, which is not in shard {number}/{of}"));
+    }
+    let seed = spec.to.and_then(|_| shards::seeds(spec).find(|seed| !results.contains_key(seed)))?;
+    Some(format!(
+        "incomplete shard {number}/{of}: {folder} has {} and lacks seed {seed}; run its command again to finish it",
+        many(results.len() as u64, "result")
+    ))
+}
+
+/// Names the first replay file that a result refers to and the directory lacks.
+fn lost_replay(Stored { folder, results, .. }: &Stored) -> Option<String> {
+    let recorded = results.values().filter(|result| result.failure.as_ref().is_some_and(|it| it.replay.is_some()));
+    let lost = recorded.map(|result| folder.join(replay_name(result.seed))).find(|path| !path.is_file())?;
+    Some(format!("the replay file {} is missing; copy the shard's whole directory", lost.display()))
+}

@@ -1,0 +1,69 @@
+//! The division of a campaign's seeds into shards.
+//!
+//! Configurations are dealt to the shards in turn ([`Spec::includes_world`]). These functions enumerate the result
+//! without visiting the seeds of other shards.
+
+use std::ops::Range;
+
+use super::spec::Spec;
+
+/// Returns the seed after the last one.
+fn end(spec: &Spec) -> u64 {
+    spec.to.unwrap_or(u64::MAX)
+}
+
+/// Returns the configurations of the whole campaign.
+fn worlds(spec: &Spec) -> Range<u64> {
+    spec.world_of(spec.from)..end(spec).div_ceil(spec.configuration.seeds_per_world())
+}
+
+/// Returns the largest number of shards that all contain a seed.
+pub fn most(spec: &Spec) -> u64 {
+    let worlds = worlds(spec);
+    worlds.end.saturating_sub(worlds.start)
+}
+
+/// Returns the numbers of the campaign's shards that contain a seed.
+pub fn occupied(spec: &Spec) -> impl Iterator<Item = u64> {
+    let (first, of) = (worlds(spec).start, spec.shard.1);
+    (0..most(spec).min(of)).map(move |step| (first + step) % of + 1)
+}
+
+/// Returns the seeds of the specification's shard in ascending order.
+pub fn seeds(spec: &Spec) -> impl Iterator<Item = u64> + use<> {
+    let (from, to, group) = (spec.from, end(spec), spec.configuration.seeds_per_world());
+    let ((number, of), worlds) = (spec.shard, worlds(spec));
+    let in_first_round = (worlds.start - worlds.start % of).checked_add(number - 1);
+    std::iter::successors(in_first_round, move |world| world.checked_add(of))
+        .take_while(move |world| *world < worlds.end)
+        .flat_map(move |world| (world * group).max(from)..(world * group).saturating_add(group).min(to))
+}
+
+#[test]
+fn the_enumeration_agrees_with_the_specification() {
+    use faultline_scenario::swarm::{Configuration, Profile};
+
+    let ranges = [(0, 1), (0, 64), (5, 6), (13, 51), (u64::MAX - 21, u64::MAX)];
+    for configuration in [Configuration::Kept, Configuration::AsWritten] {
+        for ((from, to), of) in ranges.into_iter().flat_map(|range| [1, 2, 3, 7, 50].map(|of| (range, of))) {
+            let shard = |number| Spec {
+                build: String::new(),
+                name: String::new(),
+                scenario: String::new(),
+                profile: Profile::Everything,
+                configuration,
+                strategy: super::spec::Strategy::Random,
+                from,
+                to: Some(to),
+                shard: (number, of),
+            };
+            let included = |number| (from..to).filter(|seed| shard(number).includes(*seed)).collect::<Vec<_>>();
+            for number in 1..=of {
+                assert_eq!(seeds(&shard(number)).collect::<Vec<_>>(), included(number), "{:?}", shard(number));
+            }
+            let mut numbers: Vec<u64> = occupied(&shard(1)).collect();
+            numbers.sort_unstable();
+            assert_eq!(numbers, (1..=of).filter(|number| !included(*number).is_empty()).collect::<Vec<_>>());
+        }
+    }
+}
