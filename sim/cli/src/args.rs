@@ -21,6 +21,8 @@ use super::fuzz::args::FuzzArgs;
 use super::gate::GateArgs;
 use super::import::ImportArgs;
 use super::invariants::InvariantsArgs;
+use super::kubernetes::pod::PodArgs;
+use super::merge::MergeArgs;
 use super::odds::OddsArgs;
 use super::outcomes::OutcomesArgs;
 use super::print::OutputFlags;
@@ -86,6 +88,8 @@ pub enum Command {
     Fuzz(FuzzArgs),
     /// Run many seeds of one scenario and print the range of outage, loss and recovery, with the worst seed.
     Survey(SurveyArgs),
+    /// Combine the output directories of a campaign's shards into one, with the report of a single run.
+    Merge(MergeArgs),
     /// Tabulate write outage, lost records and recovery for each network partition or site failure, by duration.
     Outcomes(OutcomesArgs),
     /// Run two scenarios, or the values of a setting (`--vary`), on the same seeds, and compare outage, losses and
@@ -119,6 +123,9 @@ pub enum Command {
     Completions(CompletionsArgs),
     /// Write a man page for each command.
     Man(ManArgs),
+    /// Run one shard in a pod. `--kubernetes` starts this command.
+    #[command(hide = true)]
+    KubernetesPod(PodArgs),
 }
 
 /// Arguments of `sim run`.

@@ -1,6 +1,6 @@
 //! Flags that turn a command into a CI gate.
 
-use clap::{Args, ValueEnum};
+use clap::{Args, Command, FromArgMatches, ValueEnum};
 use faultline_report::report::limits::Limits;
 use faultline_types::time::Span;
 
@@ -35,6 +35,12 @@ pub enum FailOn {
 }
 
 impl GateArgs {
+    /// Parses gates that were stored as words.
+    pub(super) fn parse(words: &[String]) -> Result<Self, clap::Error> {
+        let command = Self::augment_args(Command::new("sim").no_binary_name(true));
+        Self::from_arg_matches(&command.try_get_matches_from(words)?)
+    }
+
     pub(super) fn limits(&self) -> Limits {
         Limits {
             fail_on_degraded: self.fail_on == Some(FailOn::Degraded),

@@ -26,7 +26,9 @@ pub mod import;
 mod input;
 mod invariants;
 mod journal;
+mod kubernetes;
 mod logging;
+mod merge;
 pub mod odds;
 pub mod outcomes;
 mod output;
@@ -149,6 +151,7 @@ pub fn main() -> ExitCode {
         Some(Command::Shrink(args)) => shrink::shrink(&args),
         Some(Command::Fuzz(args)) => fuzz::fuzz(&args),
         Some(Command::Survey(args)) => survey::survey(&args),
+        Some(Command::Merge(args)) => merge::merge(&args),
         Some(Command::Outcomes(args)) => outcomes::outcomes(&args),
         Some(Command::Dr(args)) => dr::dr(&args),
         Some(Command::Fidelity(args)) => fidelity::fidelity(&args),
@@ -160,6 +163,7 @@ pub fn main() -> ExitCode {
         Some(Command::Defects(command)) => defects::defects(&command),
         Some(Command::Completions(args)) => shell::completions(&args),
         Some(Command::Man(args)) => shell::man(&args),
+        Some(Command::KubernetesPod(args)) => kubernetes::pod::pod(&args),
     });
     let exit = match carried_out {
         Ok(Ok(exit)) => exit,

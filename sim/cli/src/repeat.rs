@@ -3,6 +3,7 @@
 use clap::parser::ValueSource;
 use clap::{Args, Command, CommandFactory};
 use faultline_report::report::command::command;
+use serde::{Deserialize, Serialize};
 
 use super::args::{Cli, RunFlags};
 use super::gate::GateArgs;
@@ -31,8 +32,13 @@ pub(super) fn options<T: Args>(all_but: &[&str]) -> Vec<String> {
     words
 }
 
+/// Returns the ids of the options of `T`.
+pub(super) fn ids<T: Args>() -> Vec<String> {
+    T::augment_args(Command::new("")).get_arguments().map(|option| option.get_id().to_string()).collect()
+}
+
 /// A command that repeats a run, without its seed flags.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) struct RepeatCommand(Vec<String>);
 
 impl RepeatCommand {
@@ -65,17 +71,33 @@ impl RepeatCommand {
 
     /// Returns another subcommand for the same run, without the CI gates, which only `sim run` accepts.
     fn as_command(&self, name: &str) -> Self {
-        let gates = GateArgs::augment_args(Command::new(""));
-        let is_gate = |word: &str| gates.get_arguments().any(|option| word.strip_prefix("--") == option.get_long());
-        let mut words = vec![name.to_owned()];
-        let mut rest = self.0[1..].iter();
+        let (words, _) = self.split_gates();
+        Self([name.to_owned()].into_iter().chain(words.into_iter().skip(1)).collect())
+    }
+
+    /// Returns the CI gates with their values.
+    pub(super) fn gates(&self) -> Vec<String> {
+        self.split_gates().1
+    }
+
+    /// Replaces the CI gates.
+    pub(super) fn set_gates(&mut self, gates: Vec<String>) {
+        self.0 = [self.split_gates().0, gates].concat();
+    }
+
+    /// Returns the words that do not belong to a CI gate, and those that do.
+    fn split_gates(&self) -> (Vec<String>, Vec<String>) {
+        let options = GateArgs::augment_args(Command::new(""));
+        let is_gate = |word: &str| options.get_arguments().any(|option| word.strip_prefix("--") == option.get_long());
+        let (mut others, mut gates) = (Vec::new(), Vec::new());
+        let mut rest = self.0.iter().cloned();
         while let Some(word) = rest.next() {
-            match is_gate(word) {
-                true => _ = rest.next(),
-                false => words.push(word.clone()),
+            match is_gate(&word) {
+                true => gates.extend([word].into_iter().chain(rest.next())),
+                false => others.push(word),
             }
         }
-        Self(words)
+        (others, gates)
     }
 
     /// Formats the command with the given seed flags.

@@ -1,6 +1,5 @@
 //! `sim survey`: a seed sweep of one scenario with its own faults and expectations.
 
-use std::cell::RefCell;
 use std::fmt::Write as _;
 use std::ops::ControlFlow;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -19,10 +18,12 @@ use faultline_scenario::swarm::{Case, Configuration, Profile};
 use super::changes::{Changes, seeds};
 use super::cluster::ClusterArgs;
 use super::cut::CutArgs;
-use super::fuzz::args::Outputs;
+use super::fuzz::args::{Outputs, shard};
+use super::fuzz::check_shard;
 use super::fuzz::repeat::Repeat;
 use super::fuzz::session::Session;
 use super::gate::GateArgs;
+use super::kubernetes::{self, args::KubernetesArgs, plan::JobPlan};
 use super::repeat::RepeatCommand;
 use super::{Exit, Failure, campaign as threads, output, plan};
 
@@ -42,11 +43,20 @@ pub struct SurveyArgs {
     /// Number of parallel runs; 0 means one per core.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
+    /// Run only shard I of N. `sim merge` combines the shards' output directories.
+    #[arg(long, value_name = "I/N", default_value = "1/1", value_parser = shard)]
+    pub shard: (u64, u64),
     /// Event queue implementation: wheel, binary-heap, 4-ary-heap or radix-heap. Affects only speed.
     #[arg(long, hide = true, value_name = "KIND", default_value = QueueKind::default().name(), value_parser = queue)]
     pub queue: QueueKind,
     /// Also list every invariant with the number of times that it was checked.
-    #[arg(long = "invariants", alias = "laws", short_alias = 'v', visible_alias = "verbose")]
+    #[arg(
+        long = "invariants",
+        alias = "laws",
+        short_alias = 'v',
+        visible_alias = "verbose",
+        conflicts_with = "kubernetes"
+    )]
     pub laws: bool,
     /// Output files.
     #[command(flatten)]
@@ -60,6 +70,9 @@ pub struct SurveyArgs {
     /// Limits on the impact.
     #[command(flatten)]
     pub gate: GateArgs,
+    /// Running on Kubernetes.
+    #[command(flatten)]
+    pub kubernetes: KubernetesArgs,
 }
 
 fn queue(word: &str) -> Result<QueueKind, String> {
@@ -68,7 +81,8 @@ fn queue(word: &str) -> Result<QueueKind, String> {
 }
 
 /// Runs each seed from the start, and adds up how often each invariant was checked.
-struct SweepRunner {
+#[derive(Default)]
+pub(super) struct SweepRunner {
     queue: QueueKind,
     /// For each invariant, in table order: its id, the number of checks, and the violations that the configuration
     /// allows.
@@ -140,20 +154,27 @@ pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
         strategy: Strategy::Random,
         from: args.seeds.0,
         to: Some(args.seeds.1),
-        shard: (1, 1),
+        shard: args.shard,
     };
+    check_shard(&spec)?;
     let swarm = spec.swarm().map_err(Failure::Input)?;
-    let session = RefCell::new(Session::new(&args.outputs, &spec, &scenario, None, args.gate.limits())?);
-    let stop = threads::interruptible()?;
-    let done = session.borrow().done();
     let surveyor = Measured { inner: SweepRunner { queue: args.queue, judged: Mutex::default() }, enabled: true };
-    let ran =
-        campaign::run(&spec, &swarm, &surveyor, jobs, &|seed| done.binary_search(&seed).is_ok(), &stop, &mut |event| {
-            session.borrow_mut().on_progress(event, &stop)
-        });
-    let ran = ran.and_then(|()| session.borrow_mut().on_progress(CampaignEvent::Tick, &stop));
-    let repeat = Repeat::Run(again);
+    let job = JobPlan::new(&args.kubernetes, &spec, &scenario, surveyor.enabled, None)?;
+    if let Some(job) = job.as_ref().filter(|_| args.kubernetes.print_job) {
+        return kubernetes::print_job(job);
+    }
+    let mut session = Session::new(&args.outputs, &spec, &scenario, None, args.gate.limits(), Repeat::Run(again))?;
+    let stop = threads::interruptible()?;
+    let ran = match &job {
+        Some(job) => kubernetes::run(job, jobs, &mut session, &stop),
+        None => {
+            let done = session.done();
+            let is_done = |seed| done.binary_search(&seed).is_ok();
+            let on_progress = &mut |event| session.on_progress(event, &stop);
+            campaign::run(&spec, &swarm, &surveyor, jobs, &is_done, &stop, on_progress)
+        }
+    };
+    let ran = ran.and_then(|()| session.on_progress(CampaignEvent::Tick, &stop));
     let checks = if args.laws { surveyor.inner.text() } else { String::new() };
-    let verdict = session.into_inner().finish(&args.outputs, &spec, &repeat, &checks)?;
-    Ok(verdict.with_output_errors(ran.err()))
+    session.finish(ran, &args.outputs, &spec, &checks)
 }

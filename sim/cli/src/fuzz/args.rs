@@ -8,6 +8,7 @@ use faultline_campaigns::fuzz::spec::Strategy;
 use super::super::changes::{Changes, seeds};
 use super::super::cluster::ClusterArgs;
 use super::super::gate::GateArgs;
+use super::super::kubernetes::args::KubernetesArgs;
 
 /// Arguments of `sim fuzz`.
 #[derive(Debug, Args)]
@@ -41,14 +42,15 @@ pub struct FuzzArgs {
     /// Number of parallel runs; 0 means one per core. Results do not depend on it.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
-    /// Run only shard I of N. Seeds that share a generated configuration stay in one shard.
+    /// Run only shard I of N. Seeds that share a generated configuration stay in one shard. `sim merge` combines the
+    /// shards' output directories.
     #[arg(long, value_name = "I/N", default_value = "1/1", value_parser = shard)]
     pub shard: (u64, u64),
     /// Output files.
     #[command(flatten)]
     pub outputs: Outputs,
     /// Print the scenario YAML that is generated for the first seed, with an explicit fault schedule, and exit.
-    #[arg(long)]
+    #[arg(long, conflicts_with = "kubernetes")]
     pub show: bool,
     /// Changes to the scenario.
     #[command(flatten)]
@@ -56,6 +58,9 @@ pub struct FuzzArgs {
     /// Limits on the impact.
     #[command(flatten)]
     pub gate: GateArgs,
+    /// Running on Kubernetes.
+    #[command(flatten)]
+    pub kubernetes: KubernetesArgs,
 }
 
 /// Outputs of a campaign in addition to its report.
@@ -104,7 +109,7 @@ pub enum Annotate {
 }
 
 /// Parses a shard such as `1/4`.
-fn shard(text: &str) -> Result<(u64, u64), String> {
+pub(crate) fn shard(text: &str) -> Result<(u64, u64), String> {
     let expected = || "expected I/N with 1 <= I <= N, such as 1/4".to_owned();
     let (part, of) = text.split_once('/').ok_or_else(expected)?;
     let (part, of) = (part.parse().map_err(|_| expected())?, of.parse().map_err(|_| expected())?);

@@ -16,15 +16,17 @@ use faultline_campaigns::fuzz::campaign::{self, CampaignEvent};
 use faultline_campaigns::fuzz::case::Forks;
 use faultline_campaigns::fuzz::guided;
 use faultline_campaigns::fuzz::measured::Measured;
+use faultline_campaigns::fuzz::shards;
 use faultline_campaigns::fuzz::spec::{Spec, Strategy};
 use faultline_scenario::Scenario;
-use faultline_scenario::swarm::{Configuration, Profile, SEEDS_PER_WORLD, Swarm};
+use faultline_scenario::swarm::{Configuration, Profile, Swarm};
 use faultline_types::defect::{Defect, System};
 
 use self::args::{FuzzArgs, StrategyArg};
 use self::repeat::Repeat;
 use self::session::Session;
 use super::changes::{Changes, length};
+use super::kubernetes::{self, plan::JobPlan};
 use super::{Exit, Failure, campaign as threads, input, output, plan};
 
 const DEFAULT_SCENARIO: &str = "stretch-cluster";
@@ -44,17 +46,22 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     let time = args.time.as_deref().map(time).transpose()?;
     let limits = args.gate.limits();
     let runner = Measured { inner: Forks, enabled: limits.is_any() };
-    let session = RefCell::new(Session::new(&args.outputs, &spec, &swarm.base, time, limits)?);
+    let job = JobPlan::new(&args.kubernetes, &spec, &swarm.base, runner.enabled, time)?;
+    if let Some(job) = job.as_ref().filter(|_| args.kubernetes.print_job) {
+        return kubernetes::print_job(job);
+    }
+    let session = RefCell::new(Session::new(&args.outputs, &spec, &swarm.base, time, limits, Repeat::new(&spec))?);
     let stop = threads::interruptible()?;
     let done: Vec<u64> = session.borrow().done();
     let is_done = |seed: u64| done.binary_search(&seed).is_ok();
     let jobs = threads::threads(args.jobs);
-    let ran = match spec.strategy {
-        Strategy::Random => {
+    let ran = match (&job, spec.strategy) {
+        (Some(job), _) => kubernetes::run(job, jobs, &mut session.borrow_mut(), &stop),
+        (None, Strategy::Random) => {
             let on_progress = &mut |event| session.borrow_mut().on_progress(event, &stop);
             campaign::run(&spec, &swarm, &runner, jobs, &is_done, &stop, on_progress)
         }
-        Strategy::Guided => {
+        (None, Strategy::Guided) => {
             let mut corpus = session.borrow_mut().corpus()?;
             guided::run(
                 (&spec, &swarm),
@@ -69,18 +76,14 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     };
     // An interrupt may arrive after the last progress event.
     let ran = ran.and_then(|()| session.borrow_mut().on_progress(CampaignEvent::Tick, &stop));
-    // Report the findings even if the campaign ended with an error, such as a full disk.
-    let verdict = session.into_inner().finish(
-        &args.outputs,
-        &spec,
-        &Repeat::new(&spec),
-        &unchecked(&swarm.base, spec.configuration),
-    )?;
-    Ok(verdict.with_output_errors(ran.err()))
+    session.into_inner().finish(ran, &args.outputs, &spec, &unchecked(&swarm.base, spec.configuration))
 }
 
 /// Returns a note on the scenario's expectations that a campaign does not check; empty if there are none.
-fn unchecked(scenario: &Scenario, configuration: Configuration) -> String {
+pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> String {
+    if configuration == Configuration::AsWritten {
+        return String::new();
+    }
     let mut kept = scenario.clone();
     kept.drop_schedule_expectations();
     let count = |id| {
@@ -136,15 +139,32 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
         to,
         shard: args.shard,
     };
-    if to.is_some_and(|to| !(from..to).any(|seed| spec.includes(seed))) {
-        let ((part, of), seeds) = (args.shard, spec.seeds());
-        return Err(Failure::Input(format!(
-            "--shard {part}/{of}: this shard contains none of the seeds {seeds}. Groups of {SEEDS_PER_WORLD} \
-             seeds share a configuration and stay together, so {of} shards need at least {} seeds",
-            of.saturating_mul(SEEDS_PER_WORLD)
-        )));
-    }
+    check_shard(&spec)?;
     Ok(spec)
+}
+
+/// Checks that the shard contains a seed.
+pub(super) fn check_shard(spec: &Spec) -> Result<(), Failure> {
+    if shards::seeds(spec).next().is_some() {
+        return Ok(());
+    }
+    let ((part, of), seeds) = (spec.shard, spec.seeds());
+    Err(Failure::Input(format!(
+        "--shard {part}/{of}: this shard contains none of the seeds {seeds}. {}",
+        seeds_needed(spec, of)
+    )))
+}
+
+/// Returns a sentence on how many seeds it takes to fill `shards` shards.
+pub(super) fn seeds_needed(spec: &Spec, shards: u64) -> String {
+    match spec.configuration.seeds_per_world() {
+        1 => format!("{shards} shards need at least {shards} seeds"),
+        group => format!(
+            "Groups of {group} seeds share a configuration and stay together, so {shards} shards need at least {} \
+             seeds",
+            shards.saturating_mul(group)
+        ),
+    }
 }
 
 /// Returns the scenario from which configurations are generated. Without a name, that is the small default scenario.

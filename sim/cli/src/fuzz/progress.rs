@@ -16,6 +16,8 @@ pub(super) struct Progress {
     last_line: Duration,
     ran: u64,
     failures: u64,
+    /// Text after the counts.
+    note: String,
 }
 
 impl Progress {
@@ -35,7 +37,7 @@ impl Progress {
         bar.set_draw_target(ProgressDrawTarget::stderr_with_hz(5));
         bar.set_position(finished);
         bar.reset_eta();
-        Self { bar, cases, total, last_line: Duration::ZERO, ran: 0, failures }
+        Self { bar, cases, total, last_line: Duration::ZERO, ran: 0, failures, note: String::new() }
     }
 
     /// Records a finished case.
@@ -45,10 +47,20 @@ impl Progress {
         self.bar.inc(1);
     }
 
+    /// Sets the text after the counts.
+    pub(super) fn set_note(&mut self, note: &str) {
+        self.note = format!("; {note}");
+    }
+
+    /// Calls `print` with the bar hidden.
+    pub(super) fn suspend(&self, print: impl FnOnce()) {
+        self.bar.suspend(print);
+    }
+
     /// Updates the display. Returns a line to print if one is due and there is no terminal.
     pub(super) fn tick(&mut self, elapsed: Duration) -> Option<String> {
         let rate = self.rate(elapsed);
-        let message = format!("{rate:.1} {}/s, {} failed", self.cases, self.failures);
+        let message = format!("{rate:.1} {}/s, {} failed{}", self.cases, self.failures, self.note);
         if !self.bar.is_hidden() {
             self.bar.set_message(message);
             self.bar.tick();

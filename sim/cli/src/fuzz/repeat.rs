@@ -1,12 +1,22 @@
 //! Builds the command that repeats one seed of a campaign.
 
+use std::path::Path;
+
 use faultline_campaigns::fuzz::spec::{Spec, Strategy};
+use faultline_campaigns::fuzz::store::{read_if_present, write_atomically};
+use serde::{Deserialize, Serialize};
 
 use super::super::repeat::{self, RepeatCommand};
 use super::args::FuzzArgs;
+use crate::Failure;
+use crate::kubernetes::args::KubernetesArgs;
+
+/// File name of the template in the output directory, where `sim merge` reads it.
+const FILE: &str = "command.json";
 
 /// Template of the command that repeats a seed.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum Repeat {
     /// `sim fuzz`.
     Campaign {
@@ -20,14 +30,42 @@ pub(crate) enum Repeat {
 }
 
 impl Repeat {
-    /// Creates the template for a campaign, without the flags that select seeds or outputs.
+    /// Creates the template for a campaign, without the flags that select seeds, outputs or machines.
     pub(super) fn new(spec: &Spec) -> Self {
         let all_but = ["seeds", "time", "jobs", "shard", "out", "junit", "json", "annotate", "show"];
+        let kubernetes = repeat::ids::<KubernetesArgs>();
+        let all_but: Vec<&str> = all_but.into_iter().chain(kubernetes.iter().map(String::as_str)).collect();
         let words = [vec!["fuzz".to_owned()], repeat::options::<FuzzArgs>(&all_but)].concat();
         Self::Campaign {
             again: RepeatCommand::new(words),
             from: (spec.strategy == Strategy::Guided).then_some(spec.from),
         }
+    }
+
+    /// Reads the template from an output directory; `None` if the build that wrote the directory did not store it.
+    pub(crate) fn load(folder: &Path) -> Result<Option<Self>, Failure> {
+        let path = folder.join(FILE);
+        let parse = |text: Vec<u8>| serde_json::from_slice(&text);
+        let repeat = read_if_present(&path)?.map(parse).transpose();
+        repeat.map_err(|error| Failure::Input(format!("{}:{}: invalid command: {error}", path.display(), error.line())))
+    }
+
+    /// Writes the template to an output directory.
+    pub(super) fn save(&self, folder: &Path) -> Result<(), Failure> {
+        let text = serde_json::to_vec(self).map_err(anyhow::Error::from)?;
+        Ok(write_atomically(&folder.join(FILE), &text)?)
+    }
+
+    /// Returns the CI gates with their values.
+    pub(crate) fn gates(&self) -> Vec<String> {
+        let (Self::Campaign { again, .. } | Self::Run(again)) = self;
+        again.gates()
+    }
+
+    /// Replaces the CI gates.
+    pub(crate) fn set_gates(&mut self, gates: Vec<String>) {
+        let (Self::Campaign { again, .. } | Self::Run(again)) = self;
+        again.set_gates(gates);
     }
 
     /// Returns the command that repeats `seed`.

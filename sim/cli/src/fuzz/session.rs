@@ -1,6 +1,7 @@
 //! The state of a running campaign: stored results, progress display and final report.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::io::Write;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -12,7 +13,7 @@ use faultline_campaigns::fuzz::guided::corpus::Corpus;
 use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::store::{Store, StoreError, write_atomically};
 use faultline_campaigns::fuzz::summary::Summary;
-use faultline_campaigns::fuzz::{annotate, junit};
+use faultline_campaigns::fuzz::{annotate, junit, shards};
 use faultline_record::record::Record;
 use faultline_report::report::answer;
 use faultline_report::report::limits::Limits;
@@ -44,6 +45,9 @@ pub(crate) struct Session {
     timed_out: bool,
     ran: (u64, u64),
     stopped: bool,
+    /// Whether an error ended the campaign early.
+    aborted: bool,
+    repeat: Repeat,
     /// Warnings about the cluster's settings.
     warnings: Vec<String>,
     not_simulated: Vec<String>,
@@ -63,6 +67,7 @@ impl Session {
         base: &Scenario,
         time: Option<Duration>,
         limits: Limits,
+        repeat: Repeat,
     ) -> Result<Self, Failure> {
         let warnings = advice::warnings(base);
         warnings.iter().for_each(|warning| output::print_stderr(format_args!("warning: {warning}")));
@@ -78,6 +83,7 @@ impl Session {
                         spec.build
                     ));
                 }
+                repeat.save(folder)?;
                 (Some(store), results)
             }
             None => (None, BTreeMap::new()),
@@ -87,7 +93,7 @@ impl Session {
             results.retain(|_, result| result.metrics.is_some() || result.failure.is_some());
             results.values_mut().for_each(|result| result.enforce(&limits));
         }
-        let total = spec.to.map(|to| (spec.from..to).filter(|seed| spec.includes(*seed)).count() as u64);
+        let total = spec.to.map(|_| shards::seeds(spec).count() as u64);
         let failures = results.values().filter(|result| result.failure.is_some()).count() as u64;
         let stopwatch = Stopwatch::start();
         let progress = Progress::new(report::cases(spec), total, results.len() as u64, failures);
@@ -101,6 +107,8 @@ impl Session {
             timed_out: false,
             ran: (0, 0),
             stopped: false,
+            aborted: false,
+            repeat,
             warnings,
             not_simulated: answer::not_simulated(base),
             limits,
@@ -175,19 +183,44 @@ impl Session {
         self.results.keys().copied().collect()
     }
 
-    /// Prints the report and writes the output files. The extra text in `more` is printed before the failures.
+    /// Returns the finished cases by seed.
+    pub(crate) fn results(&self) -> &BTreeMap<u64, CaseResult> {
+        &self.results
+    }
+
+    /// Sets the text that follows the counts in the progress display.
+    pub(crate) fn set_note(&mut self, note: &str) {
+        self.progress.set_note(note);
+    }
+
+    /// Prints a line to standard error without garbling the progress display.
+    pub(crate) fn print(&self, line: impl Display) {
+        self.progress.suspend(|| output::print_stderr(line));
+    }
+
+    /// Prints the report and writes the output files. The extra text in `more` is printed before the failures. If `ran`
+    /// is an error, such as a full disk, the findings up to it are still reported.
     ///
     /// # Errors
     /// No case was run.
     pub(crate) fn finish(
         mut self,
+        ran: Result<(), Failure>,
         outputs: &Outputs,
         spec: &Spec,
-        repeat: &Repeat,
         more: &str,
     ) -> Result<Exit, Failure> {
         self.progress.clear();
+        self.aborted = ran.is_err();
+        match ran {
+            Err(failure) if self.results.is_empty() => Err(failure),
+            ran => Ok(self.report(outputs, spec, more)?.with_output_errors(ran.err())),
+        }
+    }
+
+    fn report(mut self, outputs: &Outputs, spec: &Spec, more: &str) -> Result<Exit, Failure> {
         let mut missing = self.write_kept_recordings();
+        let repeat = &self.repeat;
         let summary = Summary::of(&self.results);
         let speed = Speed { cases: self.ran.0, inputs: self.ran.1, elapsed: self.stopwatch.elapsed() };
         let folder = self.store.as_ref().map(Store::folder);
@@ -215,7 +248,7 @@ impl Session {
                 &speed,
                 repeat,
                 &impacts,
-                (self.stopped, &self.warnings, &self.not_simulated),
+                (self.stopped || self.aborted, &self.warnings, &self.not_simulated),
             );
             missing.extend(write_atomically(path, text.as_bytes()).err().map(Failure::from));
         }

@@ -1,0 +1,50 @@
+//! The description of a campaign that pods receive.
+
+use std::sync::atomic::AtomicBool;
+
+use faultline_campaigns::fuzz::campaign::{self, CampaignEvent};
+use faultline_campaigns::fuzz::case::Forks;
+use faultline_campaigns::fuzz::measured::Measured;
+use faultline_campaigns::fuzz::spec::Spec;
+use faultline_scenario::swarm::Configuration;
+use serde::{Deserialize, Serialize};
+
+use crate::Failure;
+use crate::survey::SweepRunner;
+
+/// Everything that the results of a shard depend on.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Task {
+    /// The whole campaign.
+    pub(super) spec: Spec,
+    /// Whether to measure the impact on clients.
+    pub(super) measured: bool,
+    /// Number of shards.
+    pub(super) shards: u64,
+}
+
+impl Task {
+    /// Returns the specification of a shard, counting from 1.
+    pub(super) fn shard(&self, number: u64) -> Spec {
+        Spec { shard: (number, self.shards), ..self.spec.clone() }
+    }
+
+    /// Runs the seeds of a shard, except those to `skip`, as `sim fuzz` or `sim survey` would.
+    pub(super) fn run(
+        &self,
+        shard: u64,
+        jobs: usize,
+        skip: &(dyn Fn(u64) -> bool + Sync),
+        stop: &AtomicBool,
+        on_progress: &mut dyn FnMut(CampaignEvent) -> Result<(), Failure>,
+    ) -> Result<(), Failure> {
+        let (spec, enabled) = (self.shard(shard), self.measured);
+        let swarm = spec.swarm().map_err(Failure::Input)?;
+        if spec.configuration == Configuration::AsWritten {
+            let runner = Measured { inner: SweepRunner::default(), enabled };
+            campaign::run(&spec, &swarm, &runner, jobs, skip, stop, on_progress)
+        } else {
+            campaign::run(&spec, &swarm, &Measured { inner: Forks, enabled }, jobs, skip, stop, on_progress)
+        }
+    }
+}
