@@ -1,0 +1,116 @@
+# Publishes binaries and a container image for each tag that starts with `v`.
+name: release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+env:
+  CARGO_PROFILE_RELEASE_DEBUG: "0"
+  # The same as in the Dockerfile.
+  RUSTUP_TOOLCHAIN: "1.93"
+  # Every build runs these seeds, and nothing is released unless all agree on the build name and the fingerprint.
+  SEEDS: 0..16
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  binaries:
+    strategy:
+      matrix:
+        include:
+          - {runner: ubuntu-24.04, target: x86_64-unknown-linux-musl}
+          - {runner: ubuntu-24.04-arm, target: aarch64-unknown-linux-musl}
+          - {runner: macos-15-intel, target: x86_64-apple-darwin}
+          - {runner: macos-15, target: aarch64-apple-darwin}
+    runs-on: ${{ matrix.runner }}
+    env:
+      TARGET: ${{ matrix.target }}
+    steps:
+      - uses: actions/checkout@v4
+        with: {persist-credentials: false}
+      - name: Install a C compiler for static binaries
+        if: runner.os == 'Linux'
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes musl-tools
+          echo "CC_${TARGET//-/_}=musl-gcc" >> "$GITHUB_ENV"
+      - name: Build
+        run: |
+          rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --target "$TARGET"
+          cargo build --release --locked -p sim --target "$TARGET"
+          mkdir dist
+          cp LICENSE-APACHE LICENSE-MIT "target/$TARGET/release/"{sim,faultline} dist
+          tar -czf "faultline-$TARGET.tar.gz" -C dist sim faultline LICENSE-APACHE LICENSE-MIT
+      - name: Run the campaign
+        run: dist/sim fuzz --seeds "$SEEDS" --json "$TARGET.json"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.target }}
+          path: |
+            faultline-${{ matrix.target }}.tar.gz
+            ${{ matrix.target }}.json
+
+  images:
+    strategy:
+      matrix:
+        include:
+          - {runner: ubuntu-24.04, arch: amd64}
+          - {runner: ubuntu-24.04-arm, arch: arm64}
+    runs-on: ${{ matrix.runner }}
+    env:
+      ARCH: ${{ matrix.arch }}
+    steps:
+      - uses: actions/checkout@v4
+        with: {persist-credentials: false}
+      - name: Build
+        run: |
+          docker build --tag "faultline:$ARCH" .
+          docker save --output "image-$ARCH.tar" "faultline:$ARCH"
+      - name: Run the campaign with a pod's restrictions
+        run: |
+          mkdir --mode=777 out
+          docker run --rm --read-only --cap-drop=ALL --network=none --volume "$PWD/out:/out" "faultline:$ARCH" \
+            fuzz --seeds "$SEEDS" --json /out/summary.json
+          cp out/summary.json "image-$ARCH.json"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: image-${{ matrix.arch }}
+          path: image-${{ matrix.arch }}.*
+
+  publish:
+    needs: [binaries, images]
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+      packages: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+    steps:
+      - uses: actions/download-artifact@v4
+        with: {merge-multiple: true}
+      - name: Check that all builds agree
+        run: |
+          jq --raw-output '"\(input_filename): \(.build), \(.fingerprint)"' ./*.json
+          jq --exit-status --slurp 'map([.build, .fingerprint]) | unique | length == 1' ./*.json
+      - name: Push the image
+        run: |
+          image="ghcr.io/${GITHUB_REPOSITORY,,}:$GITHUB_REF_NAME"
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
+          for arch in amd64 arm64; do
+            docker load --input "image-$arch.tar"
+            docker tag "faultline:$arch" "$image-$arch"
+            docker push "$image-$arch"
+          done
+          docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+          echo "IMAGE=$image" >> "$GITHUB_ENV"
+      - name: Create the release
+        run: |
+          sha256sum faultline-*.tar.gz > SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "Container image: $IMAGE" faultline-*.tar.gz SHA256SUMS

@@ -1,0 +1,14 @@
+# The image for `sim fuzz --kubernetes`; see docs/guides/kubernetes.md.
+FROM rust:1.93-bookworm AS build
+WORKDIR /source
+# The context includes .git: the build takes its name from the commit, and pods refuse a campaign of another build.
+COPY . .
+RUN git rev-parse --verify HEAD \
+    || { echo "Build the image in a clone, not in a linked worktree or a source archive." >&2; exit 1; }
+RUN CARGO_PROFILE_RELEASE_DEBUG=0 cargo build --release --locked -p sim
+
+FROM gcr.io/distroless/cc-debian12:nonroot
+COPY --from=build /source/target/release/sim /source/target/release/faultline /usr/local/bin/
+COPY LICENSE-APACHE LICENSE-MIT /usr/share/doc/faultline/
+USER 65532:65532
+ENTRYPOINT ["sim"]
