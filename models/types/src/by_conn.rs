@@ -1,21 +1,33 @@
 //! Per-connection storage for a process or for the kernel that runs it.
 
 use std::collections::VecDeque;
+use std::hash::{Hash, Hasher};
 
 use crate::id::ConnId;
 
 /// A map keyed by the connection ids of one process. Ids only increase, so the lookup that every message needs is an
 /// array index. The map holds a slot for every id from its oldest connection onwards.
-#[derive(Clone, Debug, Hash)]
+#[derive(Clone, Debug)]
 pub struct ByConn<V> {
-    /// Connection id of the first slot. The first and last slots are always occupied.
+    /// Connection id of the first slot. The first slot is always occupied.
     first: u32,
+    /// Empty slots at the back are kept. Otherwise a process that has one old connection and keeps reconnecting would
+    /// remove and refill the whole gap on every attempt.
     slots: VecDeque<Option<V>>,
 }
 
 impl<V> Default for ByConn<V> {
     fn default() -> Self {
         Self { first: 0, slots: VecDeque::new() }
+    }
+}
+
+/// Ignores the empty slots at the back.
+impl<V: Hash> Hash for ByConn<V> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        let used = self.slots.iter().rposition(Option::is_some).map_or(0, |last| last + 1);
+        (self.first, used).hash(state);
+        self.slots.range(..used).for_each(|slot| slot.hash(state));
     }
 }
 
@@ -49,10 +61,9 @@ impl<V> ByConn<V> {
     /// Removes and returns the value for `conn`.
     pub fn remove(&mut self, conn: ConnId) -> Option<V> {
         let removed = self.slots.get_mut(conn.0.wrapping_sub(self.first) as usize)?.take();
-        while self.slots.pop_front_if(|place| place.is_none()).is_some() {
-            self.first += 1;
-        }
-        while self.slots.pop_back_if(|place| place.is_none()).is_some() {}
+        let oldest = self.slots.iter().position(Option::is_some);
+        self.slots.drain(..oldest.unwrap_or(self.slots.len()));
+        self.first += oldest.unwrap_or(1) as u32;
         removed
     }
 
@@ -77,7 +88,22 @@ fn it_behaves_like_a_btree_map() {
         assert_eq!(map.get(conn), tree.get(&conn));
         assert_eq!(map.get_mut(ConnId(n / 8)), tree.get_mut(&ConnId(n / 8)));
         assert!(map.iter().eq(tree.iter().map(|(conn, value)| (*conn, value))));
-        let ends = [map.slots.front(), map.slots.back()];
-        assert!(ends.into_iter().flatten().all(Option::is_some), "removal leaves no empty slot at either end");
+        assert!(map.slots.front().is_none_or(Option::is_some), "removal leaves no empty slot at the front");
     }
+}
+
+#[test]
+fn short_connections_after_an_old_one_keep_their_slots_and_leave_the_hash_unchanged() {
+    use crate::fingerprint::Fingerprint;
+
+    let mut map = ByConn::default();
+    map.insert(ConnId(1), 7u8);
+    for conn in (2..=100).map(ConnId) {
+        map.insert(conn, 0);
+        map.remove(conn);
+    }
+    assert_eq!(map.slots.len(), 100);
+    assert_eq!(Fingerprint::of(&map), Fingerprint::of(&(1u32, VecDeque::from([Some(7u8)]))));
+    map.remove(ConnId(1));
+    assert_eq!(Fingerprint::of(&map), Fingerprint::of(&(2u32, VecDeque::<Option<u8>>::new())));
 }
