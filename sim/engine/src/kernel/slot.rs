@@ -61,7 +61,8 @@ pub(crate) struct Slot<P: Process> {
     pub(crate) on_disk: u64,
     pub(crate) listening: Vec<Port>,
     /// Pending timers, sorted by id. A timer that fired while the process was paused has no ticket.
-    pub(crate) timers: Vec<(TimerId, Option<Ticket>)>,
+    /// Timeouts expire at the front and short timers at the back, so neither moves the others, which can be thousands.
+    pub(crate) timers: VecDeque<(TimerId, Option<Ticket>)>,
     /// Open connections.
     pub(crate) conns: ByConn<OpenConn>,
     /// Inputs that a paused process has not read.
@@ -93,7 +94,7 @@ impl<P: Process> Slot<P> {
             numbers: Numbers::default(),
             on_disk: 0,
             listening: Vec::new(),
-            timers: Vec::new(),
+            timers: VecDeque::new(),
             conns: ByConn::default(),
             inbox: VecDeque::new(),
             unread_datagrams: 0,
@@ -127,21 +128,22 @@ impl<P: Process> Slot<P> {
 
     pub(crate) fn add_timer(&mut self, id: TimerId, ticket: Ticket) {
         // Ids only grow, so a new timer normally goes at the end.
-        let index = match self.timers.last() {
-            Some((last, _)) if *last > id => self.timers.partition_point(|(other, _)| *other < id),
-            _ => self.timers.len(),
-        };
-        self.timers.insert(index, (id, Some(ticket)));
+        if self.timers.back().is_none_or(|(last, _)| *last <= id) {
+            return self.timers.push_back((id, Some(ticket)));
+        }
+        self.timers.insert(self.timers.partition_point(|(other, _)| *other < id), (id, Some(ticket)));
     }
 
     pub(crate) fn take_timer(&mut self, id: TimerId) -> Option<Option<Ticket>> {
         // The timer is usually one of the newest, so check those first.
-        let tail = self.timers.len().saturating_sub(TAIL);
-        let index = match self.timers[tail..].iter().rposition(|(other, _)| *other <= id) {
-            Some(behind) => Some(tail + behind).filter(|index| self.timers[*index].0 == id)?,
-            None => self.timers[..tail].binary_search_by_key(&id, |(other, _)| *other).ok()?,
+        if let Some((_, ticket)) = self.timers.pop_back_if(|(last, _)| *last == id) {
+            return Some(ticket);
+        }
+        let index = match self.timers.iter().rev().take(TAIL).position(|(other, _)| *other <= id) {
+            Some(behind) => Some(self.timers.len() - 1 - behind).filter(|index| self.timers[*index].0 == id)?,
+            None => self.timers.binary_search_by_key(&id, |(other, _)| *other).ok()?,
         };
-        Some(self.timers.remove(index).1)
+        self.timers.remove(index).map(|(_, ticket)| ticket)
     }
 }
 
