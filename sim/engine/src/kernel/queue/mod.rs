@@ -88,6 +88,7 @@ impl Ord for Key {
 }
 
 #[derive(Clone, Debug)]
+#[expect(clippy::large_enum_variant, reason = "a box would add a load to every operation of the default queue")]
 enum Order {
     Wheel(Wheel),
     BinaryHeap(Lazy<BinaryHeap<Reverse<Key>>>),
@@ -116,15 +117,20 @@ impl Order {
 
     /// Inserts a key. The code for the wheel is inlined so that the key stays in registers. The code for the other
     /// queue kinds is kept out of the event loop.
-    #[inline]
+    #[inline(always)]
     fn push(&mut self, key: Key) {
-        if let Self::Wheel(wheel) = self { wheel.push(key.at, key.sequence, key.slot) } else { self.push_any(key) }
+        if let Self::Wheel(wheel) = self {
+            wheel.push(key.at, key.slot);
+        } else {
+            self.push_any(key.at, key.sequence, key.slot);
+        }
     }
 
     #[inline(never)]
-    fn push_any(&mut self, key: Key) {
+    fn push_any(&mut self, at: Instant, sequence: u64, slot: u32) {
+        let key = Key { at, sequence, slot };
         match self {
-            Self::Wheel(wheel) => wheel.push(key.at, key.sequence, key.slot),
+            Self::Wheel(wheel) => wheel.push(key.at, key.slot),
             Self::BinaryHeap(heap) => heap.push(key),
             Self::QuaternaryHeap(heap) => heap.push(key),
             Self::RadixHeap(heap) => heap.push(key),
@@ -132,11 +138,23 @@ impl Order {
     }
 }
 
+/// A slot of the slab.
 #[derive(Clone, Debug)]
-struct Entry<E> {
-    /// Sequence number of the stored event. A key with another sequence number belongs to a cancelled event.
-    sequence: u64,
-    event: Option<E>,
+enum Entry<E> {
+    /// A queued event. A key with another sequence number belongs to a cancelled event.
+    Queued { sequence: u64, event: E },
+    /// A member of the list of free slots.
+    Free { next: u32 },
+}
+
+impl<E> Entry<E> {
+    /// Returns the sequence number of the queued event.
+    fn sequence(&self) -> Option<u64> {
+        match self {
+            Self::Queued { sequence, .. } => Some(*sequence),
+            Self::Free { .. } => None,
+        }
+    }
 }
 
 /// The queue of future events.
@@ -144,7 +162,8 @@ struct Entry<E> {
 pub struct Queue<E> {
     order: Order,
     entries: Vec<Entry<E>>,
-    free: Vec<u32>,
+    /// The first free slot, or the length of `entries` if there is none.
+    free: u32,
     sequence: u64,
 }
 
@@ -157,7 +176,7 @@ impl<E> Default for Queue<E> {
 impl<E> Queue<E> {
     /// Creates an empty queue.
     pub fn new(kind: QueueKind) -> Self {
-        Self { order: Order::new(kind), entries: Vec::new(), free: Vec::new(), sequence: 0 }
+        Self { order: Order::new(kind), entries: Vec::new(), free: 0, sequence: 0 }
     }
 
     /// Switches to another implementation. Tickets stay valid.
@@ -174,7 +193,9 @@ impl<E> Queue<E> {
     pub fn retime(&mut self, mut f: impl FnMut(&E, Instant) -> Instant) {
         let mut keys = Vec::new();
         while let Some(key) = self.next_key(Instant::MAX) {
-            let event = self.entries[key.slot as usize].event.as_ref().expect("a live key has an event");
+            let Entry::Queued { event, .. } = &self.entries[key.slot as usize] else {
+                unreachable!("a live key has an event")
+            };
             keys.push(Key { at: f(event, key.at), ..key });
         }
         // Simultaneous keys must be inserted in sequence order.
@@ -188,25 +209,38 @@ impl<E> Queue<E> {
     pub fn push(&mut self, at: Instant, event: E) -> Ticket {
         self.sequence += 1;
         let sequence = self.sequence;
-        let slot = self.free.pop().unwrap_or_else(|| self.new_slot());
-        self.entries[slot as usize] = Entry { sequence, event: Some(event) };
+        let slot = self.free;
+        if slot as usize >= self.entries.len() {
+            self.grow();
+        }
+        let entry = &mut self.entries[slot as usize];
+        let Entry::Free { next } = *entry else { unreachable!("the free list holds only free slots") };
+        (*entry, self.free) = (Entry::Queued { sequence, event }, next);
         self.order.push(Key { at, sequence, slot });
         Ticket { slot, sequence }
     }
 
     #[cold]
-    fn new_slot(&mut self) -> u32 {
-        self.entries.push(Entry { sequence: 0, event: None });
-        (self.entries.len() - 1) as u32
+    fn grow(&mut self) {
+        self.entries.push(Entry::Free { next: self.free + 1 });
+    }
+
+    /// Frees a slot and returns its event.
+    #[inline(always)]
+    fn release(&mut self, slot: u32) -> E {
+        let next = std::mem::replace(&mut self.free, slot);
+        match std::mem::replace(&mut self.entries[slot as usize], Entry::Free { next }) {
+            Entry::Queued { event, .. } => event,
+            Entry::Free { .. } => unreachable!("a live key has an event"),
+        }
     }
 
     /// Cancels an event. Returns whether it was still queued.
     pub fn cancel(&mut self, ticket: Ticket) -> bool {
-        let entry = &mut self.entries[ticket.slot as usize];
-        if entry.sequence != ticket.sequence || entry.event.take().is_none() {
+        if self.entries[ticket.slot as usize].sequence() != Some(ticket.sequence) {
             return false;
         }
-        self.free.push(ticket.slot);
+        self.release(ticket.slot);
         let entries = &self.entries;
         let is_live = |key: Key| is_live(entries, key);
         match &mut self.order {
@@ -221,11 +255,11 @@ impl<E> Queue<E> {
     /// Removes and returns the next event, if it is due by `limit`.
     #[inline]
     pub fn pop_until(&mut self, limit: Instant) -> Option<(Instant, E)> {
-        let key =
-            if let Order::Wheel(wheel) = &mut self.order { wheel.pop_until(limit)? } else { self.next_key(limit)? };
-        let event = self.entries[key.slot as usize].event.take().expect("a live key has an event");
-        self.free.push(key.slot);
-        Some((key.at, event))
+        let (at, slot) = match &mut self.order {
+            Order::Wheel(wheel) => wheel.pop_until(limit)?,
+            _ => self.next_key(limit).map(|key| (key.at, key.slot))?,
+        };
+        Some((at, self.release(slot)))
     }
 
     #[inline(never)]
@@ -233,7 +267,10 @@ impl<E> Queue<E> {
         let entries = &self.entries;
         let is_live = |key: Key| is_live(entries, key);
         match &mut self.order {
-            Order::Wheel(wheel) => wheel.pop_until(limit),
+            Order::Wheel(wheel) => {
+                let (at, slot) = wheel.pop_until(limit)?;
+                Some(Key { at, sequence: entries[slot as usize].sequence().expect("a live key has an event"), slot })
+            }
             Order::BinaryHeap(heap) => heap.pop_until(limit, is_live),
             Order::QuaternaryHeap(heap) => heap.pop_until(limit, is_live),
             Order::RadixHeap(heap) => heap.pop_until(limit, is_live),
@@ -253,6 +290,5 @@ impl<E> Queue<E> {
 }
 
 fn is_live<E>(entries: &[Entry<E>], key: Key) -> bool {
-    let entry = &entries[key.slot as usize];
-    entry.sequence == key.sequence && entry.event.is_some()
+    entries[key.slot as usize].sequence() == Some(key.sequence)
 }

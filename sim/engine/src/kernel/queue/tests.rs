@@ -1,3 +1,5 @@
+use std::collections::BTreeMap;
+
 use faultline_types::random::{Purpose, Random};
 use faultline_types::time::{Instant, Span};
 
@@ -56,6 +58,49 @@ fn the_end_of_time_is_a_moment_too() {
         assert_eq!(queue.pop_until(Instant::MAX), Some((at(u64::MAX - 1), 1)));
         assert_eq!(queue.pop_until(Instant::MAX), Some((Instant::MAX, 2)), "{kind:?}");
         assert_eq!(queue.pop_until(Instant::MAX), None);
+    }
+}
+
+#[test]
+fn a_burst_within_microseconds_leaves_in_order() {
+    for kind in QueueKind::ALL {
+        // The burst is near, or far enough to move down through the wheel's levels.
+        for start in [0, 1 << 30, 1 << 40] {
+            let mut random = Random::new(start, Purpose::Process, 0);
+            let mut queue = Queue::new(kind);
+            let mut expected = BTreeMap::new();
+            let mut now = at(start);
+            for n in 0..4_000 {
+                let due = now + Span::from_us(random.below(200));
+                expected.insert((due, n), queue.push(due, n));
+                if n % 7 == 0 {
+                    let key = *expected.keys().nth(random.below(expected.len() as u64) as usize).unwrap();
+                    assert!(queue.cancel(expected.remove(&key).unwrap()));
+                }
+                if n > 1_000 && n % 3 == 0 {
+                    let (first, _) = expected.pop_first().unwrap();
+                    assert_eq!(queue.next_at(), Some(first.0), "{kind:?}");
+                    assert_eq!(queue.pop_until(Instant::MAX), Some(first), "{kind:?}");
+                    now = first.0;
+                }
+            }
+            assert!(std::iter::from_fn(|| queue.pop_until(Instant::MAX)).eq(expected.into_keys()), "{kind:?}");
+        }
+    }
+}
+
+#[test]
+fn an_event_may_precede_the_limit_of_a_pop_that_found_nothing() {
+    for kind in QueueKind::ALL {
+        let mut queue = Queue::new(kind);
+        let late = (1 << 36) + 10;
+        queue.push(at(late), 4);
+        assert_eq!(queue.pop_until(at(late - 1)), None);
+        for (ns, event) in [(1 << 35, 3), (7, 1), (7, 2)] {
+            queue.push(at(ns), event);
+        }
+        let order: Vec<_> = std::iter::from_fn(|| queue.pop_until(Instant::MAX).map(|(_, e)| e)).collect();
+        assert_eq!(order, [1, 2, 3, 4], "{kind:?}");
     }
 }
 
