@@ -193,6 +193,8 @@ impl Default for DiskState {
 
 /// A request from a process to its driver.
 #[derive(Clone, Debug)]
+// With a plain tag instead of a niche in `Observation`, the driver reads an effect's fields in place.
+#[repr(u8)]
 pub enum Effect<M, T> {
     /// Accept connections on a port from now on.
     Listen(Port),

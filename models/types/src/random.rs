@@ -74,6 +74,7 @@ impl Random {
     }
 
     /// Returns the next 64 bits.
+    #[inline]
     pub fn word(&mut self) -> u64 {
         self.0.next_u64()
     }

@@ -315,6 +315,7 @@ impl<P: Process> Simulation<P> {
         self.record(process, what);
     }
 
+    #[cold]
     pub(super) fn exit(&mut self, id: ProcessId, reason: &'static str) {
         self.take_down(id, DownCause::Exited(reason.into()), Loss::Memory);
         self.follow(id, reason);

@@ -1,8 +1,8 @@
 //! Execution of the effects that processes request.
 
-use faultline_types::id::{DiskToken, HostId, Port, ProcessId};
+use faultline_types::id::{DiskToken, HostId, Port, ProcessId, TimerId};
 use faultline_types::process::{Effect, Input, Payload, Process};
-use faultline_types::time::Instant;
+use faultline_types::time::{Instant, Span};
 
 use super::Simulation;
 use super::event::Event;
@@ -11,23 +11,27 @@ use crate::disk::{Request, Work};
 use crate::net::rule::Header;
 
 impl<P: Process> Simulation<P> {
-    /// Executes an effect. Returns whether the process is still running.
-    #[inline]
-    pub(super) fn execute(&mut self, me: ProcessId, effect: Effect<P::Message, P::Timer>) -> bool {
-        let slot = &mut self.slots[usize::from(me.0)];
+    /// Executes the effects of the last input in order.
+    pub(super) fn execute_all(&mut self, me: ProcessId) {
+        if self.trace.is_some() {
+            self.trace_effects(me);
+        }
+        // Popping leaves the buffer in place, which is cheaper than moving it out to drain it.
+        self.effects.reverse();
+        while let Some(effect) = self.effects.pop() {
+            self.execute(me, effect);
+        }
+    }
+
+    /// Executes an effect. The larger handlers are not inlined, because the loop would set up the registers and the
+    /// stack of all of them on every input.
+    #[inline(always)]
+    pub(super) fn execute(&mut self, me: ProcessId, effect: Effect<P::Message, P::Timer>) {
         match effect {
             Effect::Send { conn, message } => self.send(me, conn, message),
             Effect::SendDatagram { to, message } => self.send_datagram(me, to, message),
-            Effect::SetTimer { id, after, timer } => {
-                let after = self.hosts[usize::from(slot.host.0)].clock.true_span(after);
-                let ticket = self.queue.push(self.now + after, Event::Timer { process: me, id, timer });
-                slot.add_timer(id, ticket);
-            }
-            Effect::CancelTimer(id) => {
-                if let Some(Some(ticket)) = slot.take_timer(id) {
-                    self.queue.cancel(ticket);
-                }
-            }
+            Effect::SetTimer { id, after, timer } => self.set_timer(me, id, after, timer),
+            Effect::CancelTimer(id) => self.cancel_timer(me, id),
             Effect::Observe(what) => self.record(me, what),
             Effect::Fsync(token) => self.request(me, token, Work::Fsync),
             Effect::Read { token, bytes } => self.request(me, token, Work::Read { bytes }),
@@ -36,13 +40,29 @@ impl<P: Process> Simulation<P> {
             Effect::Listen(port) => self.listen(me, port, true),
             Effect::Unlisten(port) => self.listen(me, port, false),
             Effect::Exit { reason } => {
+                // Drop the later effects first, because an exit can pass an input to another process.
+                self.effects.clear();
                 self.exit(me, reason);
-                return false;
             }
         }
-        true
     }
 
+    #[inline(never)]
+    fn set_timer(&mut self, me: ProcessId, id: TimerId, after: Span, timer: P::Timer) {
+        let slot = &mut self.slots[usize::from(me.0)];
+        let after = self.hosts[usize::from(slot.host.0)].clock.true_span(after);
+        let ticket = self.queue.push(self.now + after, Event::Timer { process: me, id, timer });
+        slot.add_timer(id, ticket);
+    }
+
+    #[inline(never)]
+    fn cancel_timer(&mut self, me: ProcessId, id: TimerId) {
+        if let Some(Some(ticket)) = self.slots[usize::from(me.0)].take_timer(id) {
+            self.queue.cancel(ticket);
+        }
+    }
+
+    #[inline(never)]
     fn listen(&mut self, me: ProcessId, port: Port, on: bool) {
         let listening = &mut self.slots[usize::from(me.0)].listening;
         listening.retain(|other| *other != port);
@@ -55,10 +75,10 @@ impl<P: Process> Simulation<P> {
         let (from_host, to_host) = (self.slot(me).host, self.slot(to).host);
         let bytes = message.wire_size().saturating_add(IP_UDP_HEADERS);
         let flow = u64::from(me.0) << 16 | u64::from(to.0);
-        let header = Header { bytes, src: None, dst: None, flow, opens: false };
-        let fate = self.network.transit(self.now, (from_host, to_host), bytes, || header);
+        let header = || Header { bytes, src: None, dst: None, flow, opens: false };
+        let fate = self.network.transit(self.now, (from_host, to_host), bytes, header);
         if let Some(at) = fate.copy {
-            self.schedule_datagram(at, me, to, message.clone());
+            self.schedule_copy(at, me, to, &message);
         }
         match fate.at {
             Some(at) => self.schedule_datagram(at, me, to, message),
@@ -66,17 +86,22 @@ impl<P: Process> Simulation<P> {
         }
     }
 
+    #[cold]
+    fn schedule_copy(&mut self, at: Instant, from: ProcessId, to: ProcessId, message: &P::Message) {
+        self.schedule_datagram(at, from, to, message.clone());
+    }
+
+    #[inline(always)]
     fn schedule_datagram(&mut self, at: Instant, from: ProcessId, to: ProcessId, message: P::Message) {
-        let payload = if let Some(payload) = self.free_datagram_slots.pop() {
-            self.datagram_slots[payload as usize] = Some(message);
-            payload
-        } else {
-            self.datagram_slots.push(Some(message));
-            (self.datagram_slots.len() - 1) as u32
-        };
+        let payload = self.queue.vacant_slot();
+        if payload as usize >= self.datagrams.len() {
+            self.datagrams.resize_with(payload as usize + 1, || None);
+        }
+        self.datagrams[payload as usize] = Some(message);
         self.queue.push(at, Event::Datagram { from, to, payload });
     }
 
+    #[inline(never)]
     fn request(&mut self, me: ProcessId, token: DiskToken, work: Work) {
         let slot = &self.slots[usize::from(me.0)];
         let host = slot.host;

@@ -12,6 +12,7 @@ use crate::net::resolver::Answer;
 
 impl<P: Process> Simulation<P> {
     /// Starts an outgoing connection.
+    #[inline(never)]
     pub(super) fn dial(&mut self, me: ProcessId, id: ConnId, to: Address) {
         let end = |process, incarnation, id, state| {
             let host = self.slot(process).host;

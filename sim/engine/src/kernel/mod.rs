@@ -54,9 +54,8 @@ pub struct Simulation<P: Process> {
     network: Network,
     conns: Vec<Connection<P::Message>>,
     free_conns: Vec<u32>,
-    /// Payloads of datagrams in flight, followed by the list of free slots.
-    datagram_slots: Vec<Option<P::Message>>,
-    free_datagram_slots: Vec<u32>,
+    /// Payloads of datagrams in flight, indexed by the queue's slot for their event.
+    datagrams: Vec<Option<P::Message>>,
     fingerprint: Fingerprint,
     counts: EventCounts,
     /// Observations not yet passed to the observer.
@@ -107,8 +106,7 @@ impl<P: Process> Simulation<P> {
             network,
             conns: Vec::new(),
             free_conns: Vec::new(),
-            datagram_slots: Vec::new(),
-            free_datagram_slots: Vec::new(),
+            datagrams: Vec::new(),
             fingerprint: Fingerprint::default(),
             counts: EventCounts::default(),
             observed: Vec::new(),
@@ -264,9 +262,11 @@ impl<P: Process> Simulation<P> {
     }
 
     fn on_datagram(&mut self, from: ProcessId, to: ProcessId, payload: u32) {
-        let message = self.datagram_slots[payload as usize].take().expect("a datagram is delivered only once");
-        self.free_datagram_slots.push(payload);
+        let message = self.datagrams[payload as usize].take().expect("a datagram is delivered only once");
         let slot = &mut self.slots[usize::from(to.0)];
+        if slot.is_ready() {
+            return self.handle_inline(to, Input::Datagram { from, message });
+        }
         let host = &self.hosts[usize::from(slot.host.0)];
         if !host.up || slot.run == RunState::Down {
             self.counts.lost += 1;
@@ -296,9 +296,14 @@ impl<P: Process> Simulation<P> {
 
     /// Passes an input to a process and executes the resulting effects.
     fn handle(&mut self, me: ProcessId, input: Input<P::Message, P::Timer>) {
+        self.handle_inline(me, input);
+    }
+
+    /// [`Self::handle`] for messages. Inlined, it knows the kind of input and does not branch on it.
+    #[inline(always)]
+    fn handle_inline(&mut self, me: ProcessId, input: Input<P::Message, P::Timer>) {
         self.note(me, &input);
         self.trace(me, || What::Input(input.clone()));
-        let mut effects = std::mem::take(&mut self.effects);
         let slot = &mut self.slots[usize::from(me.0)];
         if let Input::Closed { conn, .. } = &input {
             slot.forget(*conn);
@@ -316,22 +321,19 @@ impl<P: Process> Simulation<P> {
             random: &mut slot.random,
             disk: &mut host.disk.state,
             numbers: &mut slot.numbers,
-            effects: &mut effects,
+            effects: &mut self.effects,
         };
         slot.process.on_input(input, &mut ctx);
         if host.disk.state.used != used {
             slot.on_disk = (slot.on_disk + host.disk.state.used).saturating_sub(used);
         }
-        self.trace_effects(me, &effects);
-        for effect in effects.drain(..) {
-            if !self.execute(me, effect) {
-                break;
-            }
+        if !self.effects.is_empty() {
+            self.execute_all(me);
         }
-        self.effects = effects;
     }
 
     /// Counts an input and folds it into the fingerprint.
+    #[inline(always)]
     fn note(&mut self, me: ProcessId, input: &Input<P::Message, P::Timer>) {
         let fold = &mut self.fingerprint;
         fold.fold(self.now.as_ns());

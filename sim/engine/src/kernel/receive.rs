@@ -5,9 +5,8 @@ use faultline_types::time::Span;
 
 use super::Simulation;
 use super::event::{AckInfo, Event, Packet};
-use super::slot::RunState;
 use super::stream::IP_TCP_HEADERS;
-use crate::net::connection::{Ack, Body, ConnRef, EndState, Receipt, Side};
+use crate::net::connection::{Ack, Body, ConnRef, Connection, EndState, Receipt, Side};
 use crate::net::rule::{Effect, Rule};
 use crate::net::tcp::Stamp;
 
@@ -24,7 +23,14 @@ impl<P: Process> Simulation<P> {
             return self.arm_retransmit_timer(conn, side);
         }
         match packet {
-            Packet::Data { sequence, more, ack, stamp } => self.on_data(conn, side, (sequence, more), ack, stamp),
+            Packet::Data { sequence, more, ack, stamp } => {
+                if state == EndState::Established {
+                    self.on_piggybacked_ack(conn, 1 - side, ack);
+                } else if !self.admit_data(conn, 1 - side, ack) {
+                    return;
+                }
+                self.on_data(conn, side, (sequence, more), stamp);
+            }
             Packet::Ack { ack, info } => match state {
                 EndState::Established | EndState::Orphaned => self.on_ack(conn, 1 - side, ack, info),
                 _ => {}
@@ -52,22 +58,28 @@ impl<P: Process> Simulation<P> {
         }
     }
 
-    /// Handles data that arrives from the end `side`.
-    fn on_data(&mut self, conn: ConnRef, side: Side, (sequence, more): (u32, u16), ack: Receipt, stamp: Stamp) {
-        let (now, receiver) = (self.now, 1 - side);
-        if self.conns[conn.index as usize].ends[usize::from(receiver)].state == EndState::SynReceived
-            && !self.on_established(conn)
-        {
-            return;
+    /// Handles the header of a data packet at an end that is not established. Returns whether the end takes data.
+    #[inline(never)]
+    fn admit_data(&mut self, conn: ConnRef, receiver: Side, ack: Receipt) -> bool {
+        if self.end_state(conn, receiver) == Some(EndState::SynReceived) && !self.on_established(conn) {
+            return false;
         }
         if matches!(self.end_state(conn, receiver), Some(EndState::Established | EndState::Orphaned)) {
             self.on_ack(conn, receiver, ack, AckInfo::Nothing);
         }
         match self.end_state(conn, receiver) {
-            None | Some(EndState::Unborn | EndState::SynSent | EndState::SynReceived) => return,
-            Some(EndState::Gone) => return self.send_reset(conn, receiver),
-            Some(EndState::Established | EndState::Orphaned) => {}
+            None | Some(EndState::Unborn | EndState::SynSent | EndState::SynReceived) => false,
+            Some(EndState::Gone) => {
+                self.send_reset(conn, receiver);
+                false
+            }
+            Some(EndState::Established | EndState::Orphaned) => true,
         }
+    }
+
+    /// Handles data that arrives from the end `side`.
+    fn on_data(&mut self, conn: ConnRef, side: Side, (sequence, more): (u32, u16), stamp: Stamp) {
+        let now = self.now;
         let half = &mut self.conns[conn.index as usize].halves[usize::from(side)];
         half.update_echo(now, sequence, stamp);
         assert!(sequence + u32::from(more) < half.next, "a segment arrived that was never sent");
@@ -75,9 +87,15 @@ impl<P: Process> Simulation<P> {
             half.una <= half.received && half.received <= half.next,
             "sequence numbers must satisfy acknowledged <= received <= sent"
         );
-        if more == 0 && self.is_fast_path(conn, side, sequence) {
-            return self.take_segment(conn, side);
+        if more > 0 || !self.take_in_order(conn, side, sequence) {
+            self.reassemble(conn, side, sequence, more);
         }
+    }
+
+    /// Accepts the segments of a packet from the end `side`, whatever their order and the state of the receiver.
+    #[inline(never)]
+    fn reassemble(&mut self, conn: ConnRef, side: Side, sequence: u32, more: u16) {
+        let receiver = 1 - side;
         let paused = self.is_paused_end(conn, receiver);
         let known = &mut self.conns[conn.index as usize];
         let room = self.hosts[usize::from(known.ends[usize::from(receiver)].host.0)].tcp.receive_buffer;
@@ -132,29 +150,35 @@ impl<P: Process> Simulation<P> {
         self.arrivals = arrivals;
     }
 
-    /// Returns whether the fast path applies: the segment from the end `side` is the next one, no later one has
-    /// arrived, and the receiver is not paused.
-    fn is_fast_path(&self, conn: ConnRef, side: Side, sequence: u32) -> bool {
-        let known = &self.conns[conn.index as usize];
-        let half = &known.halves[usize::from(side)];
-        let end = &known.ends[usize::from(1 - side)];
-        sequence == half.received
+    /// Takes a segment from the end `side` on the fast path, and returns whether that applies: the segment is the next
+    /// one, the one after it has not arrived, and the receiving process is ready for it.
+    #[inline(always)]
+    fn take_in_order(&mut self, conn: ConnRef, side: Side, sequence: u32) -> bool {
+        let Connection { ends, halves, .. } = &mut self.conns[conn.index as usize];
+        let (end, half) = (&ends[usize::from(1 - side)], &mut halves[usize::from(side)]);
+        let (process, id) = (end.process, end.id);
+        let slot = &self.slots[usize::from(process.0)];
+        let applies = sequence == half.received
             && !half.refused
             && end.state == EndState::Established
-            && self.slot(end.process).run != RunState::Paused
-            && (half.segments.get((sequence + 1 - half.una) as usize)).is_none_or(|next| !next.arrived)
-    }
-
-    /// Takes the next segment from the end `side`.
-    fn take_segment(&mut self, conn: ConnRef, side: Side) {
-        let half = &mut self.conns[conn.index as usize].halves[usize::from(side)];
-        let received = half.received;
-        half.received += 1;
-        let segment = half.segment(received);
+            && slot.is_ready()
+            && slot.incarnation == end.incarnation
+            && (sequence + 1 == half.next || !half.segment(sequence + 1).arrived);
+        if !applies {
+            return false;
+        }
+        let segment = half.segment(sequence);
+        if !matches!(segment.body, Body::Message(_)) {
+            return false;
+        }
+        let Body::Message(message) = std::mem::replace(&mut segment.body, Body::Taken) else {
+            unreachable!("it was just checked")
+        };
         segment.arrived = true;
-        let body = std::mem::replace(&mut segment.body, Body::Taken);
-        self.send_ack(conn, side, AckInfo::Nothing, matches!(body, Body::Fin));
-        self.deliver_to_process(conn, 1 - side, body);
+        half.received += 1;
+        self.send_ack_inline(conn, side, AckInfo::Nothing, false);
+        self.handle_inline(process, Input::Message { conn: id, message });
+        true
     }
 
     /// Delivers in-order data to the process at the end `side`.
@@ -183,6 +207,12 @@ impl<P: Process> Simulation<P> {
     /// Acknowledges data from the end `side`. Unless the sender is waiting for it, the ACK is not queued as an event:
     /// its delivery is decided here and its arrival time recorded.
     pub(super) fn send_ack(&mut self, conn: ConnRef, side: Side, info: AckInfo, at_once: bool) {
+        self.send_ack_inline(conn, side, info, at_once);
+    }
+
+    /// [`Self::send_ack`] for the fast path, where `info` and `at_once` are constants.
+    #[inline(always)]
+    fn send_ack_inline(&mut self, conn: ConnRef, side: Side, info: AckInfo, at_once: bool) {
         let Some(known) = self.conns.get_mut(conn.index as usize).filter(|c| c.generation == conn.generation) else {
             return;
         };

@@ -114,6 +114,11 @@ impl<P: Process> Slot<P> {
         if high == Span::ZERO { high } else { self.random.span(low, high) }
     }
 
+    /// Returns whether the process handles an input at once: it runs, and is neither paused nor CPU-starved.
+    pub(crate) fn is_ready(&self) -> bool {
+        self.run == RunState::Up && self.input_takes == Span::ZERO
+    }
+
     pub(crate) fn conn(&self, id: ConnId) -> Option<OpenConn> {
         self.conns.get(id).copied()
     }

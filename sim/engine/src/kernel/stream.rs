@@ -45,6 +45,7 @@ impl<P: Process> Simulation<P> {
     }
 
     /// Handles a process's write to a connection.
+    #[inline(never)]
     pub(super) fn send(&mut self, me: ProcessId, id: ConnId, message: P::Message) {
         let slot = self.slot(me);
         let (host, Some(open)) = (slot.host, slot.conn(id)) else { return };
@@ -64,14 +65,23 @@ impl<P: Process> Simulation<P> {
         if ahead > 0 {
             half.append(Body::Ahead, ahead);
         }
+        let is_next = half.next == half.end() && !half.is_held();
         half.append(Body::Message(message), bytes - ahead);
-        self.flush(open.conn, open.side, Unsent::JustWritten);
+        if !is_next {
+            return self.flush(open.conn, open.side, Unsent::JustWritten);
+        }
+        // Almost every write takes this path, which is `flush` for a single segment.
+        let sequence = half.next;
+        half.on_new_data_sent(now, tcp);
+        half.next += 1;
+        let leaves = self.transmit_inline(open.conn, open.side, sequence, 0);
+        self.conns[open.conn.index as usize].halves[side].probe_from = leaves;
     }
 
     /// Sends as much unsent data as is currently allowed.
     fn flush(&mut self, conn: ConnRef, side: Side, unsent: Unsent) {
         let half = &mut self.conns[conn.index as usize].halves[usize::from(side)];
-        if half.backoff > 0 || half.blocked {
+        if half.is_held() {
             return;
         }
         let now = self.now;
@@ -94,6 +104,12 @@ impl<P: Process> Simulation<P> {
     /// Sends a segment in one packet with the segments that follow it; `more` is their number. Returns the time at
     /// which the last byte leaves.
     fn transmit(&mut self, conn: ConnRef, side: Side, sequence: u32, more: u16) -> Instant {
+        self.transmit_inline(conn, side, sequence, more)
+    }
+
+    /// [`Self::transmit`] for a call site where `more` is a constant.
+    #[inline(always)]
+    fn transmit_inline(&mut self, conn: ConnRef, side: Side, sequence: u32, more: u16) -> Instant {
         let (now, known) = (self.now, &mut self.conns[conn.index as usize]);
         let [from, to] = [known.ends[usize::from(side)].host, known.ends[usize::from(1 - side)].host];
         let tcp = &self.hosts[usize::from(from.0)].tcp;
@@ -101,7 +117,7 @@ impl<P: Process> Simulation<P> {
         back.answered(now, tcp);
         let ack = back.receipt();
         let half = &mut known.halves[usize::from(side)];
-        let together = sequence..sequence + u32::from(more) + 1;
+        let together = (0..u32::from(more) + 1).map(|behind| sequence + behind);
         let data = together.clone().fold(0, |bytes: u32, next| bytes.saturating_add(half.segment(next).bytes));
         let (bytes, leaves) = (data.saturating_add(IP_TCP_HEADERS), half.departure(now, data));
         // Large data takes several packets, and the ACK of each restarts the timer. So the timeout counts from the last
@@ -177,6 +193,7 @@ impl<P: Process> Simulation<P> {
     }
 
     /// Handles the retransmission timer.
+    #[inline(never)]
     pub(super) fn on_retransmit(&mut self, conn: ConnRef, side: Side) {
         let now = self.now;
         let Some(known) = self.connection(conn) else { return };
@@ -229,6 +246,21 @@ impl<P: Process> Simulation<P> {
         self.fingerprint.fold(u64::from(conn.index) << 32 | u64::from(side) << 24 | 10);
         self.retransmit(conn, side, last);
         self.arm_retransmit_timer(conn, side);
+    }
+
+    /// Handles the ACK in a data packet that arrives at the established end `side`, which stays established.
+    #[inline(always)]
+    pub(super) fn on_piggybacked_ack(&mut self, conn: ConnRef, side: Side, ack: Receipt) {
+        let known = &mut self.conns[conn.index as usize];
+        let tcp = &self.hosts[usize::from(known.ends[usize::from(side)].host.0)].tcp;
+        let half = &mut known.halves[usize::from(side)];
+        half.absorb(self.now, tcp);
+        let was_lost = half.backoff > 0;
+        let progress = half.acknowledge(self.now, ack, tcp);
+        // Usually there is nothing to resend, nothing queued and no timer to move.
+        if progress && (was_lost || half.next < half.end() || half.timer.is_some()) {
+            self.after_ack(conn, side, was_lost);
+        }
     }
 
     /// Handles an ACK that arrives at the end `side`.
@@ -289,6 +321,7 @@ impl<P: Process> Simulation<P> {
     }
 
     /// Handles a process's request to close a connection.
+    #[inline(never)]
     pub(super) fn close(&mut self, me: ProcessId, id: ConnId) {
         let slot = &mut self.slots[usize::from(me.0)];
         if let Some(open) = slot.conn(id) {

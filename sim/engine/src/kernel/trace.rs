@@ -85,18 +85,27 @@ impl<P: Process> Simulation<P> {
         self.trace.take().unwrap_or_default()
     }
 
+    #[inline]
     pub(super) fn trace(&mut self, process: ProcessId, what: impl FnOnce() -> What<P::Message, P::Timer>) {
+        if self.trace.is_some() {
+            self.add_to_trace(process, what());
+        }
+    }
+
+    #[cold]
+    fn add_to_trace(&mut self, process: ProcessId, what: What<P::Message, P::Timer>) {
+        let incarnation = self.slots.get(usize::from(process.0)).map_or(0, |slot| slot.incarnation);
         if let Some(trace) = &mut self.trace {
-            let incarnation = self.slots.get(usize::from(process.0)).map_or(0, |slot| slot.incarnation);
-            trace.push(TraceEntry { at: self.now, process, incarnation, what: what() });
+            trace.push(TraceEntry { at: self.now, process, incarnation, what });
         }
     }
 
     /// Traces the effects of the last input. Observations are skipped here, and traced when they are executed.
-    pub(super) fn trace_effects(&mut self, process: ProcessId, effects: &[Effect<P::Message, P::Timer>]) {
-        if self.trace.is_some() {
-            for effect in effects.iter().filter(|effect| !matches!(effect, Effect::Observe(_))) {
-                self.trace(process, || What::Effect(effect.clone()));
+    #[cold]
+    pub(super) fn trace_effects(&mut self, process: ProcessId) {
+        for index in 0..self.effects.len() {
+            if !matches!(self.effects[index], Effect::Observe(_)) {
+                self.add_to_trace(process, What::Effect(self.effects[index].clone()));
             }
         }
     }

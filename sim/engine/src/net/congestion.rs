@@ -69,9 +69,13 @@ impl Window {
     /// Shrinks the window for a write after an idle period. `timeout` is the retransmission timeout.
     pub(crate) fn restart(&mut self, now: Instant, timeout: Span) {
         self.on_all_acknowledged();
+        // Avoid the division if the window cannot shrink.
+        if self.size <= INITIAL {
+            return;
+        }
         let halvings = now.since(self.round).as_ns() / timeout.as_ns().max(1);
         let halved = self.size >> halvings.min(31);
-        self.size = halved.max(self.size.min(INITIAL));
+        self.size = halved.max(INITIAL);
     }
 
     /// Resets the window to one packet after a retransmission timeout, which restarts slow start.

@@ -215,6 +215,7 @@ impl<M> Half<M> {
     }
 
     /// Records an ACK that is not queued as an event. It supersedes recorded ACKs that would arrive later.
+    #[inline(always)]
     pub(crate) fn expect(&mut self, ack: Ack) {
         while self.acks.pop_back_if(|later| later.arrives >= ack.arrives).is_some() {}
         push_back(&mut self.acks, ack);
@@ -232,6 +233,11 @@ impl<M> Half<M> {
     /// Returns whether any sent data is unacknowledged.
     pub(crate) fn is_outstanding(&self) -> bool {
         self.una < self.next
+    }
+
+    /// Returns whether new data must wait, because of a timeout or a closed receive window.
+    pub(crate) fn is_held(&self) -> bool {
+        self.backoff > 0 || self.blocked
     }
 
     /// Returns whether the next timer is a tail loss probe. At most one probe is sent until there is progress, and only
@@ -304,7 +310,7 @@ impl<M> Half<M> {
 
     /// Whether ACKs must arrive as events, because the sender waits for one before it continues.
     pub(crate) fn needs_acks(&self) -> bool {
-        self.backoff > 0 || self.next < self.end() || self.blocked
+        self.is_held() || self.next < self.end()
     }
 
     /// Returns the receiver's current acknowledgement fields.
@@ -318,19 +324,23 @@ impl<M> Half<M> {
             && at <= now
         {
             self.acks.pop_front();
-            // Skip ACKs that were already piggybacked on earlier data, as about half are.
-            if ack.next > self.una {
-                self.acknowledge(at, ack, tcp);
-            }
+            self.acknowledge(at, ack, tcp);
         }
     }
 
     /// Processes an ACK that arrives at `at`. Returns whether it acknowledges new data.
+    #[inline]
     pub(crate) fn acknowledge(&mut self, at: Instant, receipt: Receipt, tcp: &TcpConfig) -> bool {
-        let Receipt { next: ack, echo } = receipt;
-        if ack <= self.una {
-            return false;
+        // About half of all ACKs repeat one that was piggybacked on earlier data.
+        let is_new = receipt.next > self.una;
+        if is_new {
+            self.advance(at, receipt, tcp);
         }
+        is_new
+    }
+
+    /// Drops the segments that an ACK newly covers, and updates the round-trip estimate and the timers.
+    fn advance(&mut self, at: Instant, Receipt { next: ack, echo }: Receipt, tcp: &TcpConfig) {
         assert!(ack <= self.next, "an ACK covers data that was never sent");
         let (mut oldest, mut copied) = (None, false);
         for segment in (self.una..ack).map_while(|_| self.segments.pop_front()) {
@@ -354,7 +364,6 @@ impl<M> Half<M> {
         // The timeout does not start before the segment has left.
         let head = self.segments.front().filter(|_| self.una < self.next).map(|head| head.sent_at);
         self.deadline = head.map_or(Instant::MAX, |left| left.max(at) + self.rtt.timeout(tcp));
-        true
     }
 
     /// Doubles the retransmission timeout after it has expired.

@@ -22,7 +22,7 @@ use faultline_types::time::{Instant, Span};
 
 use self::netem::{Departures, Netem, NetemState};
 use self::rule::{Effect, FULL_PACKET, Header, Rule, RuleId};
-use self::topology::{CERTAIN, Line, Route, Routing, Shaper, SiteGraph, ways};
+use self::topology::{CERTAIN, Latency, Line, Route, Routing, Shaper, SiteGraph, ways};
 
 /// The outcome of sending a packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,8 +52,12 @@ pub(crate) const LOST: Fate = Fate { at: None, copy: None, ordered: true, feedba
 /// A directed pair of hosts.
 #[derive(Clone, Debug)]
 struct Pair {
-    /// The route between the hosts; `None` if both are the same host.
-    route: Option<u32>,
+    /// Index of the route between the hosts.
+    route: u32,
+    /// Whether packets meet no rule, netem or bandwidth limit, so that `latency` alone decides.
+    is_plain: bool,
+    /// A copy of the route's latency, which saves most packets the lookup of the route.
+    latency: Latency,
     /// Whether the hosts are at different sites.
     crosses_sites: bool,
     /// Number of active rules that drop every packet, plus one if there is no route.
@@ -66,6 +70,15 @@ struct Pair {
     /// values. Created on first use.
     base: Option<Box<Random>>,
     disturbed: Option<Box<Random>>,
+}
+
+impl Pair {
+    /// Recomputes `is_plain`.
+    fn refresh(&mut self, routes: &[Option<Route>]) {
+        let has_rules = self.cuts > 0 || !self.filters.is_empty() || !self.netems.is_empty();
+        let route = routes[self.route as usize].as_ref();
+        self.is_plain = !has_rules && route.is_some_and(|route| route.shapers.is_empty() && route.lines.is_empty());
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -82,7 +95,7 @@ pub(crate) struct Network {
     hosts: usize,
     /// Key of the RNG streams of each host's links.
     streams: Arc<[u64]>,
-    loopback: Span,
+    /// The routes between sites, followed by the route from a host to itself.
     routes: Arc<[Option<Route>]>,
     lines: Vec<Line>,
     shapers: Vec<Shaper>,
@@ -95,23 +108,27 @@ pub(crate) struct Network {
 
 impl Network {
     pub(crate) fn new(seed: u64, graph: &SiteGraph, sites: &[u16], streams: Arc<[u64]>, loopback: Span) -> Self {
-        let Routing { routes, lines, shapers } = ways(graph, sites.len());
+        let Routing { mut routes, lines, shapers } = ways(graph, sites.len());
+        routes.push(Some(Route::fixed(loopback)));
         let width = graph.node_count();
         let mut pairs = Vec::with_capacity(sites.len() * sites.len());
         for (from, from_site) in sites.iter().enumerate() {
             for (to, to_site) in sites.iter().enumerate() {
-                let index = usize::from(*from_site) * width + usize::from(*to_site);
-                let reachable = from == to || routes[index].is_some();
-                let route = (from != to && reachable).then_some(index as u32);
-                pairs.push(Pair {
-                    route,
+                let between = usize::from(*from_site) * width + usize::from(*to_site);
+                let route = if from == to { routes.len() - 1 } else { between };
+                let mut pair = Pair {
+                    route: route as u32,
+                    is_plain: false,
+                    latency: routes[route].as_ref().map_or(Latency::fixed(Span::MAX), |route| route.latency),
                     crosses_sites: from_site != to_site,
-                    cuts: u32::from(!reachable),
+                    cuts: u32::from(routes[route].is_none()),
                     filters: Vec::new(),
                     netems: Vec::new(),
                     base: None,
                     disturbed: None,
-                });
+                };
+                pair.refresh(&routes);
+                pairs.push(pair);
             }
         }
         let (routes, hosts) = (routes.into(), sites.len());
@@ -119,7 +136,6 @@ impl Network {
             seed,
             hosts,
             streams,
-            loopback,
             routes,
             lines,
             shapers,
@@ -148,6 +164,7 @@ impl Network {
                 _ if rule.is_plain_cut() => pair.cuts += 1,
                 _ => pair.filters.push(id),
             }
+            pair.refresh(&self.routes);
         }
         let states = if let Effect::Netem(_) = rule.effect { self.hosts } else { 0 };
         self.rules.insert(id, ActiveRule { rule, states: vec![NetemState::default(); states] });
@@ -164,6 +181,7 @@ impl Network {
                 _ if rule.is_plain_cut() => pair.cuts -= 1,
                 _ => pair.filters.retain(|other| *other != id),
             }
+            pair.refresh(&self.routes);
         }
         true
     }
@@ -180,13 +198,15 @@ impl Network {
 
     /// Returns the time between the first and the last packet of a message on a bandwidth-limited route. The links of a
     /// route work in parallel, so the slowest one decides.
-    pub(crate) fn spread(&self, (from, to): (HostId, HostId), bytes: u32) -> Span {
-        let behind = u64::from(bytes.saturating_sub(FULL_PACKET));
-        if behind == 0 {
-            return Span::ZERO;
-        }
+    #[inline]
+    pub(crate) fn spread(&self, hosts: (HostId, HostId), bytes: u32) -> Span {
+        if bytes <= FULL_PACKET { Span::ZERO } else { self.transmission_time(hosts, u64::from(bytes - FULL_PACKET)) }
+    }
+
+    /// Returns the time that `bytes` take on the slowest link between two hosts.
+    fn transmission_time(&self, (from, to): (HostId, HostId), bytes: u64) -> Span {
         let pair = &self.pairs[usize::from(from.0) * self.hosts + usize::from(to.0)];
-        let route = pair.route.and_then(|route| self.routes[route as usize].as_ref());
+        let route = self.routes[pair.route as usize].as_ref();
         let rules = pair.netems.iter().filter_map(|id| match self.rules[id].rule.effect {
             Effect::Netem(netem) => Some(netem.rate),
             _ => None,
@@ -194,10 +214,11 @@ impl Network {
         let lines = route.iter().flat_map(|route| &route.lines).map(|line| self.lines[*line as usize].rate);
         let shapers = route.iter().flat_map(|route| &route.shapers).map(|at| self.shapers[*at as usize].netem.rate);
         let slowest = rules.chain(lines).chain(shapers).filter(|rate| *rate > 0).min();
-        slowest.map_or(Span::ZERO, |rate| Span::from_secs(1).scaled(behind, rate))
+        slowest.map_or(Span::ZERO, |rate| Span::from_secs(1).scaled(bytes, rate))
     }
 
     /// Decides whether and when a packet that leaves at `now` arrives.
+    #[inline(always)]
     pub(crate) fn transit(
         &mut self,
         now: Instant,
@@ -207,24 +228,17 @@ impl Network {
     ) -> Fate {
         let index = usize::from(from.0) * self.hosts + usize::from(to.0);
         let pair = &mut self.pairs[index];
-        if pair.crosses_sites {
-            self.between_sites += u64::from(bytes);
-        }
-        if pair.cuts > 0 || !pair.filters.is_empty() || !pair.netems.is_empty() {
+        self.between_sites += if pair.crosses_sites { u64::from(bytes) } else { 0 };
+        if !pair.is_plain {
             return self.transit_under_rules(now, from, to, &header());
         }
-        let mut way = Some(self.loopback);
-        if let Some(route) = pair.route {
-            let route = self.routes[route as usize].as_ref().expect("a pair refers to a route that exists");
-            if !route.shapers.is_empty() {
-                return self.transit_under_rules(now, from, to, &header());
-            }
-            let draws = || Box::new(stream(self.seed, &self.streams, from, to, 0));
-            way = on_links(route, &mut self.lines, (&mut pair.base, draws), now, bytes);
-        }
+        let draws = || Box::new(stream(self.seed, &self.streams, from, to, 0));
+        let way = sample(&pair.latency, (&mut pair.base, draws));
         Fate { at: way.map(|way| now + way), ..LOST }
     }
 
+    /// [`Self::transit`] between hosts with a rule, a netem or a bandwidth limit.
+    #[inline(never)]
     fn transit_under_rules(&mut self, now: Instant, from: HostId, to: HostId, packet: &Header) -> Fate {
         let index = usize::from(from.0) * self.hosts + usize::from(to.0);
         let bytes = packet.bytes;
@@ -238,25 +252,21 @@ impl Network {
             return LOST;
         }
         let is_disturbed = !pair.netems.is_empty();
-        let (mut ways, mut ordered) = ([Some(self.loopback), None], true);
-        if let Some(route) = pair.route {
-            let route = self.routes[route as usize].as_ref().expect("a pair refers to a route that exists");
-            let draws = || Box::new(stream(self.seed, &self.streams, from, to, 0));
-            if route.shapers.is_empty() {
-                ways[0] = on_links(route, &mut self.lines, (&mut pair.base, draws), now, bytes);
-                if ways[0].is_none() {
-                    return LOST;
-                }
-            } else {
-                let random = pair.base.get_or_insert_with(draws);
-                let leave = shape(route, &mut self.shapers, random, from, now, bytes);
-                let mut arrive = leave.into_iter().flatten().filter_map(|leaves| {
-                    let way = on_links(route, &mut self.lines, (&mut pair.base, draws), now, bytes)?;
-                    Some(way + (leaves - now))
-                });
-                (ways, ordered) = ([arrive.next(), arrive.next()], false);
-            }
-        }
+        let route = self.routes[pair.route as usize].as_ref().expect("a pair without a route counts as cut");
+        let draws = || Box::new(stream(self.seed, &self.streams, from, to, 0));
+        let ordered = route.shapers.is_empty();
+        let ways = if ordered {
+            let Some(way) = on_links(route, &mut self.lines, (&mut pair.base, draws), now, bytes) else { return LOST };
+            [Some(way), None]
+        } else {
+            let random = pair.base.get_or_insert_with(draws);
+            let leave = shape(route, &mut self.shapers, random, from, now, bytes);
+            let mut arrive = leave.into_iter().flatten().filter_map(|leaves| {
+                let way = on_links(route, &mut self.lines, (&mut pair.base, draws), now, bytes)?;
+                Some(way + (leaves - now))
+            });
+            [arrive.next(), arrive.next()]
+        };
         if is_disturbed {
             return self.disturb(index, from, to, (now, ways), packet);
         }
@@ -322,26 +332,33 @@ impl Network {
     }
 }
 
+/// Returns the latency of one packet; `None` if it is lost.
+#[inline(always)]
+fn sample(latency: &Latency, (base, draws): (&mut Option<Box<Random>>, impl FnOnce() -> Box<Random>)) -> Option<Span> {
+    let Latency { delay, jitter, survival } = *latency;
+    if jitter == Span::ZERO && survival >= CERTAIN {
+        return Some(delay);
+    }
+    // One random word decides both loss and jitter, so that enabling one does not shift the other's random values.
+    let word = base.get_or_insert_with(draws).word();
+    if word & u64::from(u32::MAX) >= survival {
+        return None;
+    }
+    let width = jitter.as_ns().saturating_mul(2).saturating_add(1);
+    let off = Span::from_ns(((u128::from(width) * u128::from(word >> 32)) >> 32) as u64);
+    Some((delay + off).saturating_sub(jitter))
+}
+
 /// Returns a packet's latency on the links of a route, excluding netem; `None` if it is lost.
 #[inline]
 fn on_links(
     route: &Route,
     lines: &mut [Line],
-    (base, draws): (&mut Option<Box<Random>>, impl FnOnce() -> Box<Random>),
+    random: (&mut Option<Box<Random>>, impl FnOnce() -> Box<Random>),
     now: Instant,
     bytes: u32,
 ) -> Option<Span> {
-    let mut way = route.delay;
-    if route.jitter > Span::ZERO || route.survival < CERTAIN {
-        // One random word decides both loss and jitter, so that enabling one does not shift the other's random values.
-        let word = base.get_or_insert_with(draws).word();
-        if word & u64::from(u32::MAX) >= route.survival {
-            return None;
-        }
-        let width = route.jitter.as_ns().saturating_mul(2).saturating_add(1);
-        let off = Span::from_ns(((u128::from(width) * u128::from(word >> 32)) >> 32) as u64);
-        way = (way + off).saturating_sub(route.jitter);
-    }
+    let mut way = sample(&route.latency, random)?;
     for line in &route.lines {
         let line = &mut lines[*line as usize];
         let start = line.free_at.max(now);
@@ -389,6 +406,7 @@ fn flow_hash(flow: u64, seed: u64) -> u64 {
     (word ^ word >> 31) >> 32
 }
 
+#[cold]
 fn stream(seed: u64, streams: &[u64], from: HostId, to: HostId, layer: u64) -> Random {
     let [from, to] = [from, to].map(|host| streams[usize::from(host.0)]);
     Random::new(seed, Purpose::Link, together(&[layer, from, to]))

@@ -49,17 +49,37 @@ pub struct Site {
 /// The sites, in the order of their indices, and the directed links between them.
 pub type SiteGraph = StableDiGraph<Site, LinkProfile>;
 
-/// The route from one site to another, with the combined properties of its links.
-#[derive(Clone, Debug)]
-pub(crate) struct Route {
+/// The combined delay, jitter and loss of a route's links.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Latency {
     pub(crate) delay: Span,
     pub(crate) jitter: Span,
     /// Chance of arriving, in parts per 2^32.
     pub(crate) survival: u64,
+}
+
+impl Latency {
+    /// Returns a latency without jitter or loss.
+    pub(crate) fn fixed(delay: Span) -> Self {
+        Self { delay, jitter: Span::ZERO, survival: CERTAIN }
+    }
+}
+
+/// The route from one site to another, with the combined properties of its links.
+#[derive(Clone, Debug)]
+pub(crate) struct Route {
+    pub(crate) latency: Latency,
     /// Bandwidth-limited links on the route, as indices into the network's list of [`Line`]s.
     pub(crate) lines: Vec<u32>,
     /// Links with a netem, as indices into the network's shapers, in route order.
     pub(crate) shapers: Vec<u32>,
+}
+
+impl Route {
+    /// Returns a route that only delays packets, by `delay`.
+    pub(crate) fn fixed(delay: Span) -> Self {
+        Self { latency: Latency::fixed(delay), lines: Vec::new(), shapers: Vec::new() }
+    }
 }
 
 /// A link with a bounded rate.
@@ -140,23 +160,21 @@ pub(crate) fn ways(graph: &SiteGraph, hosts: usize) -> Routing {
 
 fn inside(profile: &LinkProfile, shaper: Option<u32>) -> Route {
     Route {
-        delay: profile.delay,
-        jitter: profile.jitter,
-        survival: survival(profile.loss),
+        latency: Latency { delay: profile.delay, jitter: profile.jitter, survival: survival(profile.loss) },
         lines: Vec::new(),
         shapers: shaper.into_iter().collect(),
     }
 }
 
 fn along(graph: &SiteGraph, path: &[NodeIndex], of_edge: &[EdgeResources]) -> Route {
-    let (lines, shapers) = (Vec::new(), Vec::new());
-    let mut route = Route { delay: Span::ZERO, jitter: Span::ZERO, survival: CERTAIN, lines, shapers };
+    let mut route = Route::fixed(Span::ZERO);
     for hop in path.windows(2) {
         let edges = graph.edges_connecting(hop[0], hop[1]);
         let edge = edges.min_by_key(|edge| edge.weight().length()).expect("the path follows edges");
-        route.delay += edge.weight().delay;
-        route.jitter += edge.weight().jitter;
-        route.survival = ((u128::from(route.survival) * u128::from(survival(edge.weight().loss))) >> 32) as u64;
+        let latency = &mut route.latency;
+        latency.delay += edge.weight().delay;
+        latency.jitter += edge.weight().jitter;
+        latency.survival = ((u128::from(latency.survival) * u128::from(survival(edge.weight().loss))) >> 32) as u64;
         let own = of_edge[edge.id().index()];
         route.lines.extend(own.line);
         route.shapers.extend(own.shaper);
@@ -168,5 +186,5 @@ fn survival(loss: Ppm) -> u64 {
     CERTAIN - (u64::from(loss.0.min(1_000_000)) << 32) / 1_000_000
 }
 
-/// A [`Route::survival`] without loss.
+/// A [`Latency::survival`] without loss.
 pub(crate) const CERTAIN: u64 = 1 << 32;

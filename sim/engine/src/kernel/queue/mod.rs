@@ -220,6 +220,11 @@ impl<E> Queue<E> {
         Ticket { slot, sequence }
     }
 
+    /// Returns the slab slot of the next event that is pushed. No other event has it until that one leaves the queue.
+    pub(crate) fn vacant_slot(&self) -> u32 {
+        self.free
+    }
+
     #[cold]
     fn grow(&mut self) {
         self.entries.push(Entry::Free { next: self.free + 1 });

@@ -78,7 +78,12 @@ impl Process for Node {
             }
             Input::Closed { reason, .. } => Note::Closed(reason),
             Input::Datagram { message, .. } => Note::Datagram(message.0),
-            Input::Timer { timer: 99, .. } => return ctx.exit("asked to"),
+            Input::Timer { timer: 99, .. } => {
+                ctx.exit("asked to");
+                // Effects after an exit are dropped. This one would fire in a process that is down.
+                ctx.set_timer(Span::ZERO, 98);
+                return;
+            }
             Input::Timer { timer: 97, .. } => return ctx.exit(TERMINATED),
             Input::Timer { timer: 98, .. } => {
                 return ctx.observe(Observation::ZkIllegalMessage { what: "seen".into() });
