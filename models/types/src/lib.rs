@@ -11,6 +11,8 @@ pub mod id;
 pub mod kafka;
 pub mod observation;
 pub mod options;
+pub mod packed;
+pub mod packed_log;
 pub mod ports;
 pub mod process;
 pub mod random;

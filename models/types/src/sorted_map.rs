@@ -64,6 +64,11 @@ impl<K: Copy + Ord, V> SortedMap<K, V> {
     }
 
     /// Iterates over the entries in key order.
+    pub fn iter(&self) -> impl Iterator<Item = (K, &V)> {
+        self.0.iter().map(|(key, value)| (*key, value))
+    }
+
+    /// Iterates mutably over the entries in key order.
     pub fn iter_mut(&mut self) -> impl Iterator<Item = (K, &mut V)> {
         self.0.iter_mut().map(|(key, value)| (*key, value))
     }
@@ -103,6 +108,6 @@ fn it_behaves_like_a_btree_map() {
         }
         assert_eq!(map.get(key), tree.get(&key));
         assert_eq!(map.get_mut(key), tree.get_mut(&key));
-        assert!(map.0.iter().copied().eq(tree.clone()));
+        assert!(map.iter().eq(tree.iter().map(|(key, value)| (*key, value))));
     }
 }

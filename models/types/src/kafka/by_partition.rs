@@ -76,6 +76,16 @@ impl<V> ByPartition<V> {
         before
     }
 
+    /// Returns the partition's value mutably, inserting the default if there is none.
+    #[inline]
+    pub fn get_or_default(&mut self, id: TopicPartition) -> &mut V
+    where
+        V: Default,
+    {
+        self.len += usize::from(!self.contains_key(id));
+        self.slot(id).get_or_insert_default()
+    }
+
     /// Removes and returns a value.
     pub fn remove(&mut self, id: TopicPartition) -> Option<V> {
         let value = self.topic_mut(id.topic)?.get_mut(usize::from(id.partition))?.take()?;
@@ -84,7 +94,7 @@ impl<V> ByPartition<V> {
     }
 
     /// Iterates over the entries, in order.
-    pub(crate) fn iter(&self) -> impl Iterator<Item = (TopicPartition, &V)> {
+    pub fn iter(&self) -> impl Iterator<Item = (TopicPartition, &V)> {
         let topics = self.blocks.iter().enumerate().flat_map(|(block, topics)| (first_of(block)..).zip(topics));
         topics.flat_map(|(topic, partitions)| {
             partitions.iter().enumerate().filter_map(move |(partition, value)| {
@@ -159,10 +169,12 @@ fn partitions_come_in_the_order_of_their_names_numbers() {
     for id in ids {
         assert_eq!(all.insert(id, id.topic.0), None);
         assert_eq!(all.insert(id, id.topic.0), Some(id.topic.0));
+        assert_eq!(*all.get_or_default(id), id.topic.0);
     }
     let mut sorted = ids;
     sorted.sort_unstable();
     assert_eq!(all.keys().collect::<Vec<_>>(), sorted);
     assert!(all.len() == ids.len() && all.values().eq(sorted.iter().map(|id| &id.topic.0)), "{all:?}");
     assert!(ids.iter().all(|id| all.remove(*id) == Some(id.topic.0)) && all.is_empty());
+    assert_eq!((*all.get_or_default(ids[0]), all.len()), (0, 1));
 }
