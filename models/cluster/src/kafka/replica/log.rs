@@ -4,35 +4,15 @@
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use faultline_types::fingerprint::Fingerprint;
 use faultline_types::time::Instant;
 use triomphe::Arc as Shared;
 
+use super::batches::{Batches, Header};
 use super::epoch_cache::EpochCache;
 use super::producer_state::ProducerStates;
 use super::segments::{Retention, SegmentLimits, Segments};
 use super::small_files::SmallFiles;
 use crate::kafka::protocol::RecordBatch;
-
-/// Number of batches in a sealed chunk. Clones share sealed chunks, so appending after a snapshot copies less than one
-/// chunk of pointers.
-const CHUNK: usize = 16;
-/// Number of trailing batches that an offset lookup checks first.
-const TAIL: usize = 4;
-
-#[derive(Clone, Debug)]
-struct Chunk {
-    batches: Vec<Arc<RecordBatch>>,
-    /// Digest of the log up to the chunk's end.
-    digest: Fingerprint,
-}
-
-/// Digest and producer state of the batches that were deleted from the front of the log.
-#[derive(Clone, Debug, Default)]
-struct Base {
-    digest: Fingerprint,
-    producers: ProducerStates,
-}
 
 /// The unflushed records that a power loss removed from a log.
 #[derive(Clone, Copy, Debug, Hash)]
@@ -48,9 +28,7 @@ pub(super) struct LostTail {
 /// State that changes only when records are added or removed. Clones of a log share it (copy on write).
 #[derive(Clone, Debug, Default)]
 struct Content {
-    base: Shared<Base>,
-    sealed: Shared<Vec<Shared<Chunk>>>,
-    open: Vec<Arc<RecordBatch>>,
+    batches: Batches,
     segments: Segments,
     epochs: EpochCache,
     producers: ProducerStates,
@@ -62,7 +40,6 @@ pub(super) struct Log {
     log_start: u64,
     log_end: u64,
     high_watermark: u64,
-    digest: Fingerprint,
     content: Shared<Content>,
     /// Offset below which all records are flushed.
     synced: u64,
@@ -83,7 +60,6 @@ impl Log {
             log_start: 0,
             log_end: 0,
             high_watermark: 0,
-            digest: Fingerprint::default(),
             content: Shared::default(),
             synced: 0,
             generation: 0,
@@ -148,14 +124,9 @@ impl Log {
         let content = Shared::make_mut(&mut self.content);
         let rolled = content.segments.append(&batch, limits).then_some(self.log_end);
         content.epochs.assign(batch.leader_epoch, batch.base_offset);
-        content.producers.update(&batch);
+        content.producers.update(Header::of(&batch));
         self.log_end = batch.next_offset();
-        self.digest = extend(self.digest, &batch);
-        content.open.push(batch);
-        if content.open.len() == CHUNK {
-            let batches = std::mem::replace(&mut content.open, Vec::with_capacity(CHUNK));
-            Shared::make_mut(&mut content.sealed).push(Shared::new(Chunk { batches, digest: self.digest }));
-        }
+        content.batches.push(batch);
         rolled
     }
 
@@ -173,17 +144,15 @@ impl Log {
             return Some(self.restart_at(to));
         }
         let keep = self.index_of(to);
-        let cut_at = self.get(keep).base_offset;
-        let bytes = (keep..self.len()).map(|index| u64::from(self.get(index).size)).sum();
-        self.cut(keep);
-        self.log_end = cut_at.max(self.log_start);
         let content = Shared::make_mut(&mut self.content);
+        self.log_end = content.batches.header(keep).base_offset.max(self.log_start);
+        let bytes = content.batches.truncate(keep);
+        content.producers = content.batches.producers();
         content.epochs.truncate_from_end(self.log_end);
         content.segments.cut(bytes);
         self.synced = self.synced.min(self.log_end);
         self.high_watermark = self.high_watermark.min(self.log_end);
         self.generation += 1;
-        self.rebuild_producers();
         Some(bytes)
     }
 
@@ -208,7 +177,7 @@ impl Log {
         if moves {
             self.log_start = to;
             self.epochs_mut().truncate_from_start(to);
-            self.drop_batches_below(to);
+            Shared::make_mut(&mut self.content).batches.delete_below(to);
         }
         moves
     }
@@ -223,29 +192,14 @@ impl Log {
         Some(bytes)
     }
 
-    /// Frees the batches below `offset`, in whole chunks only, which is cheap. Older batches in the chunk that contains
-    /// `offset` remain but are never read.
-    fn drop_batches_below(&mut self, offset: u64) {
-        let gone = self.content.sealed.partition_point(|chunk| chunk.batches[CHUNK - 1].next_offset() <= offset);
-        if gone == 0 {
-            return;
-        }
-        let Content { base, sealed, .. } = Shared::make_mut(&mut self.content);
-        let base = Shared::make_mut(base);
-        for chunk in Shared::make_mut(sealed).drain(..gone) {
-            chunk.batches.iter().for_each(|batch| base.producers.update(batch));
-            base.digest = chunk.digest;
-        }
-    }
-
     /// Returns up to `max_bytes` of batches, starting with the one that contains `from` and ending at or before `end`.
     /// With `min_one`, the first batch is returned even if it is too large.
     pub(super) fn read(&self, from: u64, end: u64, max_bytes: u64, min_one: bool) -> Vec<Arc<RecordBatch>> {
         let (mut found, mut left) = (Vec::new(), max_bytes);
-        for batch in (self.index_of(from)..self.len()).map(|index| self.get(index)) {
+        self.content.batches.visit_from(self.index_of(from), |batch| {
             let size = u64::from(batch.size);
             if batch.next_offset() > end || size > left && !(min_one && found.is_empty()) {
-                break;
+                return false;
             }
             left = left.saturating_sub(size);
             if found.is_empty() {
@@ -253,7 +207,8 @@ impl Log {
                 found = Vec::with_capacity(1);
             }
             found.push(Arc::clone(batch));
-        }
+            true
+        });
         found
     }
 
@@ -263,8 +218,8 @@ impl Log {
         if from >= end {
             return false;
         }
-        let index = self.index_of(from);
-        index < self.len() && self.get(index).next_offset() <= end
+        let (batches, index) = (&self.content.batches, self.index_of(from));
+        index < batches.end() && batches.header(index).next_offset() <= end
     }
 
     /// Records a completed flush up to `offset`, unless the log was truncated since `generation`.
@@ -299,11 +254,11 @@ impl Log {
     pub(super) fn lose_page_cache(&mut self, survivors: impl FnOnce(u64) -> u64) -> bool {
         let before = (self.log_end, self.high_watermark);
         let first_unsynced = self.index_of(self.synced);
-        let unsynced = self.len() - first_unsynced;
+        let unsynced = self.content.batches.end() - first_unsynced;
         if unsynced > 0 {
             let survivors = survivors(unsynced as u64) as usize;
             if survivors < unsynced {
-                let cut_at = self.get(first_unsynced + survivors).base_offset;
+                let cut_at = self.content.batches.header(first_unsynced + survivors).base_offset;
                 let bytes = self.truncate(cut_at).unwrap_or(0);
                 let already = self.lost.map_or(0, |lost| lost.bytes);
                 let (log_end, high_watermark) = self.lost.map_or(before, |lost| (lost.log_end, lost.high_watermark));
@@ -314,58 +269,10 @@ impl Log {
         self.log_end < before.0
     }
 
-    fn len(&self) -> usize {
-        self.content.sealed.len() * CHUNK + self.content.open.len()
-    }
-
-    fn get(&self, index: usize) -> &Arc<RecordBatch> {
-        let Content { sealed, open, .. } = &*self.content;
-        match sealed.get(index / CHUNK) {
-            Some(chunk) => &chunk.batches[index % CHUNK],
-            None => &open[index - sealed.len() * CHUNK],
-        }
-    }
-
-    /// Returns the index of the batch that contains `offset`, or [`Log::len`] if `offset` is at or past the LEO.
+    /// Returns the index of the batch that contains `offset`, or the end of the batches if it is at or past the LEO.
     fn index_of(&self, offset: u64) -> usize {
-        if offset >= self.log_end {
-            return self.len();
-        }
-        let Content { sealed: chunks, open, .. } = &*self.content;
-        let sealed = chunks.len() * CHUNK;
-        // Readers are almost always at the tail, which is still in the CPU cache, so check it before the binary search.
-        let tail = open.len().saturating_sub(TAIL);
-        if let Some(behind) = open[tail..].iter().rposition(|batch| batch.base_offset <= offset) {
-            return sealed + tail + behind;
-        }
-        if open.first().is_some_and(|first| first.base_offset <= offset) {
-            return sealed + open[..tail].partition_point(|batch| batch.next_offset() <= offset);
-        }
-        let chunk = chunks.partition_point(|c| c.batches[CHUNK - 1].next_offset() <= offset);
-        let within = |c: &Shared<Chunk>| c.batches.partition_point(|batch| batch.next_offset() <= offset);
-        chunk * CHUNK + chunks.get(chunk).map_or(0, within)
-    }
-
-    /// Keeps the first `keep` batches.
-    fn cut(&mut self, keep: usize) {
-        let Content { base, sealed, open, .. } = Shared::make_mut(&mut self.content);
-        let chunks = keep / CHUNK;
-        if chunks < sealed.len() {
-            *open = sealed[chunks].batches[..keep % CHUNK].to_vec();
-            Shared::make_mut(sealed).truncate(chunks);
-        } else {
-            open.truncate(keep - sealed.len() * CHUNK);
-        }
-        let sealed_digest = sealed.last().map_or(base.digest, |chunk| chunk.digest);
-        self.digest = open.iter().fold(sealed_digest, |digest, batch| extend(digest, batch));
-    }
-
-    fn rebuild_producers(&mut self) {
-        let Content { base, sealed, open, producers, .. } = Shared::make_mut(&mut self.content);
-        producers.clone_from(&base.producers);
-        for batch in sealed.iter().flat_map(|chunk| &chunk.batches).chain(open.iter()) {
-            producers.update(batch);
-        }
+        let batches = &self.content.batches;
+        if offset >= self.log_end { batches.end() } else { batches.index_of(offset) }
     }
 }
 
@@ -373,7 +280,7 @@ impl Hash for Log {
     /// Hashes the digest instead of the batches, so the cost does not grow with the log.
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.log_start, self.log_end, self.high_watermark, self.synced, self.generation).hash(state);
-        self.digest.value().hash(state);
+        self.content.batches.digest().value().hash(state);
         self.content.segments.hash(state);
         self.content.epochs.hash(state);
         self.content.producers.hash(state);
@@ -383,20 +290,10 @@ impl Hash for Log {
     }
 }
 
-fn extend(mut digest: Fingerprint, batch: &RecordBatch) -> Fingerprint {
-    digest.fold(batch.base_offset);
-    digest.fold((batch.leader_epoch as u32 as u64) << 32 | u64::from(batch.size));
-    if let Some(mark) = batch.producer {
-        digest.fold(mark.id.0);
-        digest.fold(u64::from(mark.epoch) << 32 | u64::from(mark.base_sequence));
-    }
-    batch.values.iter().for_each(|value| digest.fold(value.0));
-    digest
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use faultline_types::fingerprint::Fingerprint;
     use faultline_types::id::ValueId;
     use faultline_types::random::{Purpose, Random};
 
@@ -456,14 +353,18 @@ mod tests {
         let mut log = log_of(300); // Thirty segments of twenty offsets each. Ten segments are retained.
         log.set_high_watermark(600);
         assert_eq!(log.delete_old_segments(retention, Instant::ZERO), Some(20_000));
-        assert_eq!((log.log_start(), log.len()), (400, 300 - 12 * CHUNK), "whole chunks are gone");
+        assert_eq!((log.log_start(), log.index_of(0)), (400, 192), "whole groups of batches are gone");
         assert_eq!(log.delete_old_segments(retention, Instant::ZERO), None);
         let found: Vec<_> = log.read(401, 600, 200, false).iter().map(|b| b.base_offset).collect();
         assert_eq!(found, [400, 402]);
         let mut whole = log_of(300);
         whole.truncate(500);
         log.truncate(500);
-        assert_eq!(log.digest.value(), whole.digest.value(), "the digest also covers deleted batches");
+        assert_eq!(
+            log.content.batches.digest(),
+            whole.content.batches.digest(),
+            "the digest also covers deleted batches"
+        );
         append(&mut log, 9, 2);
         assert_eq!(log.read(500, 502, 100, true).len(), 1);
         log.truncate(100);

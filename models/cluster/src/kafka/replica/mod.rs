@@ -22,6 +22,7 @@
 //!
 //! Not modelled: moving logs between directories, compaction, DeleteRecords, transactions, quotas.
 
+mod batches;
 mod coordinator;
 mod epoch_cache;
 mod fetch;

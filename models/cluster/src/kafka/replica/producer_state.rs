@@ -6,6 +6,7 @@ use faultline_types::id::ProducerId;
 use faultline_types::sorted_map::SortedMap;
 use faultline_types::time::{Instant, Span};
 
+use super::batches::Header;
 use crate::kafka::protocol::{ErrorCode, RecordBatch};
 
 /// Batches per producer that are kept to recognise duplicates (`ProducerStateEntry.NUM_BATCHES_TO_RETAIN`): as many as
@@ -88,7 +89,7 @@ impl ProducerStates {
     }
 
     /// Records an appended batch. Followers do not validate what the leader accepted (KAFKA-6003).
-    pub(super) fn update(&mut self, batch: &RecordBatch) {
+    pub(super) fn update(&mut self, batch: Header) {
         let Some(mark) = batch.producer else { return };
         let entry = self.producers.get_or_insert_with(mark.id, || ProducerEntry {
             epoch: mark.epoch,
@@ -105,7 +106,7 @@ impl ProducerStates {
         entry.last_timestamp = batch.timestamp;
         entry.batches.push_back(BatchMetadata {
             first_sequence: mark.base_sequence,
-            last_sequence: last_sequence(mark.base_sequence, batch.values.len()),
+            last_sequence: last_sequence(mark.base_sequence, batch.records),
             base_offset: batch.base_offset,
         });
     }
@@ -141,7 +142,7 @@ mod tests {
         let mut states = ProducerStates::default();
         let mut offset = 100;
         for first in (40..54).step_by(2) {
-            states.update(&batch(3, first, 2, offset)); // Sequences 40..=53; the last five batches begin at 44.
+            states.update(Header::of(&batch(3, first, 2, offset))); // Sequences 40..=53; the last five batches begin at 44.
             offset += 2;
         }
         let check = |epoch, first, records, wall, expected: Result<SequenceCheck, ErrorCode>| {
@@ -175,7 +176,7 @@ mod tests {
     #[test]
     fn sequences_wrap() {
         let mut states = ProducerStates::default();
-        states.update(&batch(0, LAST_SEQUENCE, 1, 0));
+        states.update(Header::of(&batch(0, LAST_SEQUENCE, 1, 0)));
         let check = states.check(&batch(0, 0, 1, 0), false, Instant::ZERO, Span::MAX);
         assert_eq!(check, Ok(SequenceCheck::Append));
         assert_eq!(last_sequence(LAST_SEQUENCE, 3), 1);
