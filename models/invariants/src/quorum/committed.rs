@@ -36,7 +36,10 @@ impl Committed {
     /// Records a voter's log end offset, which may have decreased.
     pub(super) fn on_end(&mut self, voter: ProcessId, end: u64) {
         let log = self.logs.entry(voter).or_default();
-        log.digests.split_off(&(end + 1));
+        // `split_off` allocates even if there is nothing to remove, which is the usual case.
+        if log.digests.last_key_value().is_some_and(|(last, _)| *last > end) {
+            log.digests.split_off(&(end + 1));
+        }
         log.compared = log.compared.min(end);
     }
 

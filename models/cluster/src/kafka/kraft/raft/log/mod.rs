@@ -239,6 +239,10 @@ impl Log {
         if offset >= self.end || self.len == 0 {
             return self.len;
         }
+        // Nearly every read is of the last batch.
+        if self.entry(self.len - 1).batch.base_offset <= offset {
+            return self.len - 1;
+        }
         let chunk = self.chunks.partition_point(|chunk| chunk[0].batch.base_offset <= offset).saturating_sub(1);
         chunk * CHUNK + self.chunks[chunk].partition_point(|entry| entry.batch.next_offset() <= offset)
     }
