@@ -16,7 +16,7 @@ pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, chec
     for (id, value) in records.sent() {
         let (acked, read) = (value.ack.and_then(|ack| ack.offset), value.seen.filter(|_| value.read));
         let Some(offset) = acked.or(read).filter(|offset| records.is_at(id, *offset)) else { continue };
-        let before = last.replace((id, offset, *value));
+        let before = last.replace((id, offset, value));
         let Some((other, behind, earlier)) = before.filter(|(.., earlier)| earlier.sender == value.sender) else {
             continue;
         };

@@ -3,7 +3,8 @@
 
 use faultline_types::id::ValueId;
 use faultline_types::kafka::protocol::ProducerMark;
-use faultline_types::shared_log::SharedLog;
+use faultline_types::packed::Row;
+use faultline_types::packed_log::PackedLog;
 use faultline_types::shared_vec::SharedVec;
 use faultline_types::time::Instant;
 use triomphe::Arc;
@@ -20,13 +21,27 @@ pub(crate) struct Batch {
     pub(crate) at: Instant,
 }
 
+impl Row for Batch {
+    type Columns = [u64; 6];
+
+    fn to_columns(self) -> Self::Columns {
+        let [id, epoch, sequence] = self.producer.to_columns();
+        [self.base_offset, self.records.into(), id, epoch, sequence, self.at.as_ns()]
+    }
+
+    fn from_columns([base_offset, records, id, epoch, sequence, at]: Self::Columns) -> Self {
+        let producer = Row::from_columns([id, epoch, sequence]);
+        Self { base_offset, records: records as u32, producer, at: Instant::from_ns(at) }
+    }
+}
+
 /// The records that one leader appended in its epoch.
 #[derive(Clone, Debug, Default)]
 struct EpochLog {
     epoch: i32,
     start: u64,
-    values: SharedLog<ValueId>,
-    batches: SharedLog<Batch>,
+    values: PackedLog<ValueId>,
+    batches: PackedLog<Batch>,
 }
 
 /// The result of comparing records with the leader's.
@@ -118,18 +133,17 @@ impl EpochLog {
         self.batches.truncate(self.batches.partition_point(|_, batch| batch.base_offset < to));
     }
 
-    /// Returns the index of the first batch at or after `offset`, which is usually near the end.
+    /// Returns the index of the first batch at or after `offset`.
     fn first_batch(&self, offset: u64) -> usize {
-        let mut index = self.batches.len();
-        for _ in 0..TAIL {
-            match index.checked_sub(1).and_then(|before| self.batches.get(before)) {
-                Some(batch) if batch.base_offset >= offset => index -= 1,
-                _ => return index,
-            }
-        }
-        self.batches.partition_point(|_, batch| batch.base_offset < offset)
+        // Every batch has a record, so no more batches than records follow `offset`. Usually the numbers are equal.
+        let likely = self.batches.len().saturating_sub(self.end().saturating_sub(offset) as usize);
+        let begins_before = |index: usize| self.batches.get(index).is_some_and(|batch| batch.base_offset < offset);
+        let nearby = (likely..likely + NEARBY).find(|index| !begins_before(*index));
+        nearby
+            .filter(|index| *index > likely || *index == 0 || begins_before(index - 1))
+            .unwrap_or_else(|| self.batches.partition_point(|_, batch| batch.base_offset < offset))
     }
 }
 
-/// Number of trailing batches scanned before falling back to binary search.
-const TAIL: usize = 16;
+/// Number of batches scanned before falling back to binary search.
+const NEARBY: usize = 4;

@@ -3,7 +3,8 @@
 
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::ValueId;
-use faultline_types::shared_log::SharedLog;
+use faultline_types::packed::Row;
+use faultline_types::packed_log::{ChunkPool, PackedLog};
 use faultline_types::shared_vec::SharedVec;
 use triomphe::Arc;
 
@@ -15,10 +16,23 @@ struct Entry {
     value: ValueId,
 }
 
+impl Row for Entry {
+    type Columns = [u64; 3];
+
+    fn to_columns(self) -> Self::Columns {
+        let [producer, counter] = self.value.to_columns();
+        [self.digest, producer, counter]
+    }
+
+    fn from_columns([digest, producer, counter]: Self::Columns) -> Self {
+        Self { digest, value: ValueId::from_columns([producer, counter]) }
+    }
+}
+
 /// A replica's log.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Replica {
-    entries: SharedLog<Entry>,
+    entries: PackedLog<Entry>,
     /// Offset of the first entry.
     start: u64,
     /// Digest of the records below `start`.
@@ -72,7 +86,7 @@ impl Replica {
         }
     }
 
-    fn append(&mut self, base_offset: u64, leader_epoch: i32, values: &[ValueId], committed: &Committed) {
+    fn append(&mut self, base_offset: u64, leader_epoch: i32, values: &[ValueId], committed: &mut Committed) {
         if base_offset > self.leo() {
             self.restart(base_offset, committed);
         }
@@ -84,7 +98,7 @@ impl Replica {
         for value in values {
             digest.fold(value.0);
             digest.fold(leader_epoch as u64);
-            self.entries.push(Entry { digest: digest.value(), value: *value });
+            self.entries.push_pooled(Entry { digest: digest.value(), value: *value }, &mut committed.pool);
         }
     }
 
@@ -110,7 +124,9 @@ impl Replica {
 /// The committed log: the records below the highest high watermark that any leader has reported.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Committed {
-    entries: SharedLog<Entry>,
+    entries: PackedLog<Entry>,
+    /// Storage that the committed log shares with the replicas.
+    pool: ChunkPool<Entry>,
     /// The oldest epoch whose high watermarks count. Older ones are ignored, because an allowed loss replaced the
     /// committed log.
     floor_epoch: i32,
@@ -141,7 +157,7 @@ impl Committed {
     pub(crate) fn is_deleted(&self, value: ValueId, offset: Option<u64>) -> bool {
         match offset {
             Some(offset) => offset < self.log_start && self.value(offset) == Some(value),
-            None => (0..self.log_start).any(|offset| self.value(offset) == Some(value)),
+            None => self.entries.iter().take(self.log_start as usize).any(|entry| entry.value == value),
         }
     }
 
@@ -182,7 +198,7 @@ impl LogView {
         values: &[ValueId],
     ) {
         let replica = &mut self.replicas[broker * self.partitions + partition];
-        replica.append(base_offset, leader_epoch, values, &self.committed[partition]);
+        replica.append(base_offset, leader_epoch, values, &mut self.committed[partition]);
     }
 
     pub(crate) fn truncate(&mut self, broker: usize, partition: usize, to: u64) {
@@ -243,7 +259,7 @@ impl LogView {
         }
         for offset in from..to {
             if let Some(entry) = replica.entries.get((offset - replica.start) as usize) {
-                committed.entries.push(entry);
+                committed.entries.push_pooled(entry, &mut committed.pool);
             }
         }
         true

@@ -2,15 +2,15 @@
 
 use faultline_types::id::{ProcessId, ValueId};
 use faultline_types::kafka::config::Acks;
+use faultline_types::packed::Row;
 use faultline_types::shared_vec::SharedVec;
 use faultline_types::time::Instant;
 
 use crate::config::Roster;
-use crate::views::pages::Pages;
 use crate::views::sparse::Sparse;
 
 /// The history of one value.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Value {
     /// Whether an application passed it to a producer.
     pub(crate) sent: bool,
@@ -22,7 +22,7 @@ pub(crate) struct Value {
     pub(crate) failed: bool,
     /// The time at which the send completed, with any outcome.
     pub(crate) resolved: Option<Instant>,
-    /// Time of the send.
+    /// Time of the send. It may be forgotten once the send is resolved.
     pub(crate) sent_at: Instant,
     /// End offset of the records acknowledged with `acks=all` at the time of the send.
     pub(crate) floor: u64,
@@ -38,6 +38,82 @@ pub(crate) struct Value {
     pub(crate) seen: Option<u64>,
 }
 
+/// Times and offsets are stored relative to each other, because they are usually equal or close.
+impl Row for Value {
+    type Columns = [u64; 11];
+
+    fn to_columns(self) -> Self::Columns {
+        let Self {
+            sent,
+            idempotent,
+            one_in_flight,
+            failed,
+            resolved,
+            sent_at,
+            floor,
+            sender,
+            ack,
+            acked_in,
+            read,
+            seen,
+        } = self;
+        let ack_offset = ack.and_then(|ack| ack.offset);
+        let flags = [
+            sent,
+            idempotent,
+            one_in_flight,
+            failed,
+            read,
+            resolved.is_some(),
+            sender.is_some(),
+            ack_offset.is_some(),
+            acked_in.is_some(),
+            seen.is_some(),
+        ];
+        let (time, offset) = (resolved.unwrap_or(sent_at).as_ns(), ack_offset.or(seen).unwrap_or(floor));
+        let (process, incarnation) = sender.unwrap_or_default();
+        [
+            flags.iter().rfold(0, |bits, flag| bits << 1 | u64::from(*flag)),
+            time,
+            offset,
+            offset.wrapping_sub(floor),
+            seen.map_or(0, |seen| seen.wrapping_sub(offset)),
+            process.0.into(),
+            incarnation.into(),
+            acked_in.map_or(0, |epoch| epoch.cast_unsigned().into()),
+            ack.map_or(0, |ack| ack.acks.to_columns()[0] + 1),
+            ack.map_or(0, |ack| ack.at.as_ns().wrapping_sub(time)),
+            ack.map_or(0, |ack| (ack.by.0 ^ process.0).into()),
+        ]
+    }
+
+    fn from_columns(columns: Self::Columns) -> Self {
+        let [flags, time, offset, above_floor, seen, process, incarnation, acked_in, acks, ack_delay, by] = columns;
+        let [sent, idempotent, one_in_flight, failed, read, is_resolved, has_sender, has_offset, has_epoch, is_seen] =
+            std::array::from_fn(|bit| flags >> bit & 1 == 1);
+        let ack = acks.checked_sub(1).map(|acks| Ack {
+            at: Instant::from_ns(time.wrapping_add(ack_delay)),
+            by: ProcessId((by ^ process) as u16),
+            offset: has_offset.then_some(offset),
+            acks: Acks::from_columns([acks]),
+        });
+        Self {
+            sent,
+            idempotent,
+            one_in_flight,
+            failed,
+            resolved: is_resolved.then_some(Instant::from_ns(time)),
+            sent_at: Instant::from_ns(time),
+            floor: offset.wrapping_sub(above_floor),
+            sender: has_sender.then_some((ProcessId(process as u16), incarnation as u32)),
+            ack,
+            acked_in: has_epoch.then_some(acked_in as i32),
+            read,
+            seen: is_seen.then_some(offset.wrapping_add(seen)),
+        }
+    }
+}
+
 /// Details of a send.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Sent {
@@ -49,7 +125,7 @@ pub(crate) struct Sent {
 }
 
 /// An acknowledgement.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Ack {
     pub(crate) at: Instant,
     pub(crate) by: ProcessId,
@@ -62,6 +138,25 @@ pub(crate) struct Ack {
 pub(crate) struct ObservedValue {
     pub(crate) value: ValueId,
     pub(crate) by: Evidence,
+}
+
+/// The value last seen at an offset, if any.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Slot(Option<ObservedValue>);
+
+impl Row for Slot {
+    type Columns = [u64; 3];
+
+    fn to_columns(self) -> Self::Columns {
+        let Some(ObservedValue { value, by }) = self.0 else { return [0; 3] };
+        let [producer, counter] = value.to_columns();
+        [producer, counter, by as u64 + 1]
+    }
+
+    fn from_columns([producer, counter, by]: Self::Columns) -> Self {
+        let by = [None, Some(Evidence::Leader), Some(Evidence::Isr), Some(Evidence::Poll)][by as usize];
+        Self(by.map(|by| ObservedValue { value: ValueId::from_columns([producer, counter]), by }))
+    }
 }
 
 /// The evidence that a value is at an offset.
@@ -102,7 +197,7 @@ pub(crate) struct Placement {
 pub(crate) struct Records {
     /// Sparse, because a partition gets only some of a producer's value ids.
     values: Sparse<Value>,
-    by_offset: Pages<Option<ObservedValue>>,
+    by_offset: Sparse<Slot>,
     /// End offset of the furthest poll.
     pub(crate) read_to: u64,
     /// End offset of the records acknowledged with `acks=all`.
@@ -167,7 +262,7 @@ impl Records {
 
     /// Records that `value` was seen at `offset`.
     pub(crate) fn place(&mut self, value: ValueId, offset: u64, by: Evidence) -> Placement {
-        let by_offset = self.by_offset.entry(offset);
+        let Slot(by_offset) = self.by_offset.entry(offset);
         let before = *by_offset;
         if before.is_none_or(|before| before.value != value || before.by == Evidence::Leader) {
             *by_offset = Some(ObservedValue { value, by });
@@ -176,9 +271,7 @@ impl Records {
         let seen = entry.seen.replace(offset);
         entry.read |= by == Evidence::Poll;
         let record = *entry;
-        let elsewhere = seen
-            .filter(|seen| *seen != offset)
-            .filter(|seen| self.by_offset.get(*seen).is_some_and(|by_offset| by_offset.value == value));
+        let elsewhere = seen.filter(|seen| *seen != offset && self.is_at(value, *seen));
         Placement { before, elsewhere, value: record }
     }
 
@@ -231,16 +324,16 @@ impl Records {
 
     /// Returns whether `value` is the one last seen at `offset`.
     pub(crate) fn is_at(&self, value: ValueId, offset: u64) -> bool {
-        self.by_offset.get(offset).is_some_and(|by_offset| by_offset.value == value)
+        self.by_offset.get(offset).0.is_some_and(|by_offset| by_offset.value == value)
     }
 
     /// Values that were sent, in order of their ids.
-    pub(crate) fn sent(&self) -> impl Iterator<Item = (ValueId, &Value)> {
+    pub(crate) fn sent(&self) -> impl Iterator<Item = (ValueId, Value)> {
         self.values.iter().filter(|(_, value)| value.sent).map(|(id, value)| (ValueId(id), value))
     }
 
     /// Acknowledged values, in order of their ids.
-    pub(crate) fn acknowledged(&self) -> impl Iterator<Item = (ValueId, &Value, Ack)> {
+    pub(crate) fn acknowledged(&self) -> impl Iterator<Item = (ValueId, Value, Ack)> {
         self.values.iter().filter_map(|(id, value)| Some((ValueId(id), value, value.ack?)))
     }
 }
@@ -254,4 +347,46 @@ impl Reader {
 /// The records of all partitions.
 pub(crate) fn of_all(roster: &Roster) -> SharedVec<Records> {
     SharedVec::new(roster.facts.partitions.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use faultline_types::random::{Purpose, Random};
+
+    use super::*;
+
+    #[test]
+    fn packing_a_value_loses_only_the_send_time_of_a_resolved_send() {
+        let mut random = Random::new(1, Purpose::Process, 0);
+        for _ in 0..1_000 {
+            let [sent, idempotent, one_in_flight, failed, read] = std::array::from_fn(|_| random.chance(1, 2));
+            let [resolved, sender, ack, offset, acked_in, seen] =
+                std::array::from_fn(|_| random.chance(1, 2).then(|| random.word()));
+            let (by, acks) = (ProcessId(random.word() as u16), *random.pick(&[Acks::None, Acks::Leader, Acks::All]));
+            let value = Value {
+                sent,
+                idempotent,
+                one_in_flight,
+                failed,
+                resolved: resolved.map(Instant::from_ns),
+                sent_at: Instant::from_ns(random.word()),
+                floor: random.word(),
+                sender: sender.map(|word| (ProcessId(word as u16), (word >> 32) as u32)),
+                ack: ack.map(|at| Ack { at: Instant::from_ns(at), by, offset, acks }),
+                acked_in: acked_in.map(|epoch| epoch as i32),
+                read,
+                seen,
+            };
+            let sent_at = value.resolved.unwrap_or(value.sent_at);
+            assert_eq!(Value::from_columns(value.to_columns()), Value { sent_at, ..value });
+        }
+    }
+
+    #[test]
+    fn packing_a_slot_loses_nothing() {
+        for by in [None, Some(Evidence::Leader), Some(Evidence::Isr), Some(Evidence::Poll)] {
+            let slot = Slot(by.map(|by| ObservedValue { value: ValueId(3 << 40 | 7), by }));
+            assert_eq!(Slot::from_columns(slot.to_columns()), slot);
+        }
+    }
 }
