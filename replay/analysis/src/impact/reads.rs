@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition, ValueId};
 use faultline_types::observation::{Observation, Observed};
+use faultline_types::packed_log::{ChunkPool, PackedLog};
 use faultline_types::time::Instant;
 
 use super::cause::{Cause, CauseId, Symptom};
@@ -13,6 +14,9 @@ use super::stall::{self, Samples};
 use super::state::State;
 use super::{ReadStall, Reader, STALL, Skip};
 use crate::verdict::losses::Losses;
+
+/// Number of acknowledgements after which those that every reader has passed are dropped.
+const PRUNE_INTERVAL: usize = 16;
 
 /// Follows every reader's position in every partition.
 #[derive(Clone, Debug)]
@@ -27,8 +31,11 @@ pub(super) struct Reads {
 
 #[derive(Clone, Debug, Default)]
 struct Log {
-    /// Record and moment of the latest acknowledgement at each offset.
+    /// Record and moment of the latest acknowledgement at each offset. Offsets that every reader has passed
+    /// may be missing.
     acknowledged: BTreeMap<u64, (ValueId, Instant)>,
+    /// Storage that the readers' lists of delivered records share.
+    delivered: ChunkPool<ValueId>,
     /// Highest log start offset of any replica.
     start: u64,
 }
@@ -43,7 +50,7 @@ struct Cursor {
     consumer: ProcessId,
     /// The broker that served the last poll.
     source: Option<ProcessId>,
-    delivered: Vec<ValueId>,
+    delivered: PackedLog<ValueId>,
     jumps: Vec<Jump>,
     /// The last time that a new leader's log ended below the reader's position.
     truncated: Option<Instant>,
@@ -76,11 +83,14 @@ impl Reads {
     pub(super) fn observe(&mut self, seen: &Observed, state: &State) {
         match &seen.what {
             Observation::SendOk { partition, value, offset: Some(offset), .. } if !self.readers.is_empty() => {
-                self.logs
-                    .entry(*partition)
-                    .or_default()
-                    .acknowledged
-                    .insert(*offset, (*value, seen.at.max(state.start)));
+                let log = self.logs.entry(*partition).or_default();
+                log.acknowledged.insert(*offset, (*value, seen.at.max(state.start)));
+                if log.acknowledged.len().is_multiple_of(PRUNE_INTERVAL) {
+                    // A reader without a cursor may still start at any offset.
+                    let unread = |reader| self.cursors.get(&(reader, *partition)).map_or(0, |cursor| cursor.unread);
+                    let passed = (0..self.readers.len()).map(unread).min().unwrap_or(0);
+                    log.acknowledged = log.acknowledged.split_off(&passed);
+                }
             }
             Observation::LogStart { partition, log_start } => {
                 let start = &mut self.logs.entry(*partition).or_default().start;
@@ -133,7 +143,7 @@ impl Reads {
         {
             cursor.add_delay(self.cluster, &self.readers[index], partition, *since, seen.at);
         }
-        cursor.delivered.extend(values);
+        values.iter().for_each(|value| cursor.delivered.push_pooled(*value, &mut log.delivered));
         (cursor.position, cursor.unread) = (end, from.max(end));
         Some(cursor)
     }
@@ -200,11 +210,12 @@ impl Cursor {
     }
 
     /// Returns the records of `log` that the reader skipped, one entry per jump, as (first offset, count, time, cause).
-    fn skipped(&mut self, log: &[(u64, ValueId)], now: Instant) -> Vec<(u64, u64, Instant, CauseId)> {
-        self.delivered.sort_unstable();
+    fn skipped(&self, log: &[(u64, ValueId)], now: Instant) -> Vec<(u64, u64, Instant, CauseId)> {
+        let mut delivered: Vec<_> = self.delivered.iter().collect();
+        delivered.sort_unstable();
         let passed = log.iter().filter(|(offset, _)| (self.first..self.position).contains(offset));
         let mut skipped: Vec<(u64, u64, Instant, CauseId)> = Vec::new();
-        for (offset, _) in passed.filter(|(_, value)| self.delivered.binary_search(value).is_err()) {
+        for (offset, _) in passed.filter(|(_, value)| delivered.binary_search(value).is_err()) {
             let jump = self.jumps.iter().rev().find(|jump| (jump.from..jump.to).contains(offset));
             // If no jump covers the offset, the reader read it before a truncation put another record there.
             let (at, cause) = jump.map_or((self.truncated.unwrap_or(now), CauseId::Truncation), |it| (it.at, it.cause));

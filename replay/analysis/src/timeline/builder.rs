@@ -141,7 +141,7 @@ impl Timeline {
             metadata_end: 0,
             voters: None,
             writes: Writes::new(start),
-            losses: Losses::default(),
+            losses: Losses::without_times(),
             sessions: SessionFigures::new(Instant::ZERO),
         }
     }

@@ -1,7 +1,5 @@
 //! Feeds observations to the invariants and the scenario's expectations, and returns their results.
 
-use std::collections::BTreeMap;
-
 use faultline_invariants::{
     CheckerConfig, Coverage, Damage, GroupInfo, InvariantChecker, InvariantReport, Outcome, PartitionInfo, ProcessInfo,
     ProcessKind as Kind, ServiceLevels, StoreSummary, Unmet, Violation, Visibility,
@@ -14,6 +12,7 @@ use faultline_scenario::mirror::Mirror;
 use faultline_scenario::schedule::Schedule;
 use faultline_types::defect::Defects;
 use faultline_types::id::{BrokerId, Group, ProcessId, Topic, TopicPartition};
+use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::kafka::config::{Acks, ConsumerConfig, ProducerConfig};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -35,7 +34,7 @@ pub struct RunChecker {
     /// The time since which every liveness invariant has held.
     held_since: Option<Instant>,
     /// Offset after the last acknowledged record.
-    acknowledged: BTreeMap<TopicPartition, u64>,
+    acknowledged: ByPartition<u64>,
     permanent: PermanentFaults,
     /// Each broker with the ZooKeeper servers that it can connect to.
     connect_strings: Vec<(ProcessId, Vec<ProcessId>)>,
@@ -116,7 +115,7 @@ impl RunChecker {
             limit: scenario.phases.quiet_limit,
             quiet: None,
             held_since: None,
-            acknowledged: BTreeMap::new(),
+            acknowledged: ByPartition::default(),
             permanent: PermanentFaults::new(deployment, |process| process.cluster == deployment.cluster),
             connect_strings: permanent::connect_strings(scenario, deployment),
         }
@@ -183,7 +182,7 @@ impl RunChecker {
         if let Observation::SendOk { partition, offset: Some(offset), .. } = seen.what
             && !self.is_lost(seen.process)
         {
-            let end = self.acknowledged.entry(partition).or_default();
+            let end = self.acknowledged.get_or_default(partition);
             *end = (*end).max(offset + 1);
         }
     }
@@ -258,7 +257,7 @@ impl RunChecker {
 
     /// The offset after a partition's last acknowledged record.
     pub fn acknowledged_end(&self, partition: TopicPartition) -> u64 {
-        self.acknowledged.get(&partition).copied().unwrap_or(0)
+        self.acknowledged.get(partition).copied().unwrap_or(0)
     }
 
     /// Returns the results. If `ended_early`, the run was aborted and eventual properties are not checked.

@@ -98,7 +98,7 @@ impl Meter {
     pub fn new(scenario: &Scenario, start: Instant) -> Self {
         let expect = scenario.expect.clone();
         let extremes = vec![[(u64::MAX, start), (0, start)]; expect.throughout.len()];
-        let losses = expect.permitted_losses.map(|_| Losses::default());
+        let losses = expect.permitted_losses.map(|_| Losses::without_times());
         let metrics = expect.gauges().any(|gauge| matches!(gauge, Gauge::Metric(_)));
         Self {
             checks: Checks::new(&expect.checks, start),

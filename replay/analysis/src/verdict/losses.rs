@@ -11,9 +11,12 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_types::id::{ProcessId, TopicPartition, ValueId};
+use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::kafka::config::Acks;
 use faultline_types::observation::{Observation, Observed, TruncateReason};
-use faultline_types::shared_log::SharedLog;
+use faultline_types::packed::Row;
+use faultline_types::packed_log::{ChunkPool, PackedLog};
+use faultline_types::sorted_map::SortedMap;
 use faultline_types::time::Instant;
 use serde::Serialize;
 
@@ -22,8 +25,9 @@ use crate::timeline::faults::ActiveFaults;
 /// The replicas' logs and the acknowledged records.
 #[derive(Clone, Debug, Default)]
 pub struct Losses {
-    logs: BTreeMap<(TopicPartition, ProcessId), SharedLog<ValueId>>,
-    partitions: BTreeMap<TopicPartition, Partition>,
+    partitions: ByPartition<Partition>,
+    /// Whether [`Acknowledged::at`] is left at zero.
+    omits_times: bool,
     /// Start of each active fault.
     faults: ActiveFaults<Instant>,
     /// The processes that are down, each with the time at which it went down.
@@ -47,13 +51,37 @@ pub struct Acknowledged {
     pub at: Instant,
 }
 
+impl Row for Acknowledged {
+    type Columns = [u64; 7];
+
+    fn to_columns(self) -> Self::Columns {
+        let ([client, counter], [acks]) = (self.value.to_columns(), self.acks.to_columns());
+        let (has_offset, offset) = (self.offset.is_some().into(), self.offset.unwrap_or(0));
+        [client, counter, has_offset, offset, self.producer.0.into(), acks, self.at.as_ns()]
+    }
+
+    fn from_columns([client, counter, has_offset, offset, producer, acks, at]: Self::Columns) -> Self {
+        Self {
+            value: ValueId::from_columns([client, counter]),
+            offset: (has_offset == 1).then_some(offset),
+            producer: ProcessId(producer as u16),
+            acks: Acks::from_columns([acks]),
+            at: Instant::from_ns(at),
+        }
+    }
+}
+
 #[derive(Clone, Debug, Default)]
 struct Partition {
+    /// The log of each replica.
+    logs: SortedMap<ProcessId, PackedLog<ValueId>>,
+    /// Storage that those logs share.
+    pool: ChunkPool<ValueId>,
     /// The newest leader and its epoch.
     leader: Option<(i32, ProcessId)>,
     /// The brokers that act as leader, including deposed ones.
     acting: Vec<ProcessId>,
-    acknowledged: SharedLog<Acknowledged>,
+    acknowledged: PackedLog<Acknowledged>,
     /// The record that consumers last read at each offset. Tracked only if replica logs are not observed.
     read: BTreeMap<u64, ValueId>,
     /// Number of acknowledged records already reported as missing.
@@ -94,42 +122,53 @@ pub struct Lost {
 }
 
 impl Losses {
+    /// Creates a tracker for callers that only count losses. It omits the time of each acknowledgement, which takes the
+    /// most memory.
+    pub(crate) fn without_times() -> Self {
+        Self { omits_times: true, ..Self::default() }
+    }
+
     /// Handles an observation and returns any new loss that it reveals.
     pub fn observe(&mut self, seen: &Observed) -> Option<Loss> {
         match &seen.what {
             Observation::Append { partition, base_offset, values, .. } => {
-                let log = self.log(*partition, seen.process);
+                let Partition { logs, pool, .. } = self.partitions.get_or_default(*partition);
+                let log = logs.get_or_insert_with(seen.process, PackedLog::default);
                 log.truncate(*base_offset as usize);
-                log.extend(values.iter().copied());
+                values.iter().for_each(|value| log.push_pooled(*value, pool));
             }
             Observation::Truncate { partition, to, reason: TruncateReason::Full, .. } => {
                 // The replica restarts at the leader's log start offset. Records below that offset were deleted by
                 // retention and still count as kept.
-                let leader = self.partitions.get(partition).and_then(|partition| partition.leader);
-                let log = leader.and_then(|(_, leader)| self.logs.get(&(*partition, leader)));
-                let mut below = log.cloned().unwrap_or_default();
+                let known = self.partitions.get_or_default(*partition);
+                let mut below = known.leader_log().cloned().unwrap_or_default();
                 below.truncate(*to as usize);
-                *self.log(*partition, seen.process) = below;
+                known.logs.insert(seen.process, below);
             }
             Observation::Truncate { partition, to: end, .. } | Observation::LogLoaded { partition, leo: end, .. } => {
-                self.log(*partition, seen.process).truncate(*end as usize);
+                let logs = &mut self.partitions.get_or_default(*partition).logs;
+                logs.get_or_insert_with(seen.process, PackedLog::default).truncate(*end as usize);
             }
             Observation::LeaderBegin { partition, leader_epoch, .. } => {
-                return self.on_leader(*partition, *leader_epoch, seen.process);
+                let records = self.partitions.get_or_default(*partition).on_leader(*leader_epoch, seen.process);
+                return (records > 0).then_some(Loss {
+                    partition: *partition,
+                    records,
+                    how: LossKind::NewLeader(seen.process),
+                });
             }
             Observation::LeaderEnd { partition, .. } => {
-                self.partitions.entry(*partition).or_default().acting.retain(|leader| *leader != seen.process);
+                self.partitions.get_or_default(*partition).acting.retain(|leader| *leader != seen.process);
             }
             Observation::Down { .. } => {
                 self.partitions.values_mut().for_each(|known| known.acting.retain(|leader| *leader != seen.process));
                 self.down.insert(seen.process, seen.at);
             }
-            Observation::Poll { partition, base_offset, values, .. } if !self.has_log(*partition) => {
-                self.partitions
-                    .entry(*partition)
-                    .or_default()
-                    .read
-                    .extend((*base_offset..).zip(values.iter().copied()));
+            Observation::Poll { partition, base_offset, values, .. } => {
+                let known = self.partitions.get_or_default(*partition);
+                if !known.has_log() {
+                    known.read.extend((*base_offset..).zip(values.iter().copied()));
+                }
             }
             Observation::Up => _ = self.down.remove(&seen.process),
             Observation::FaultBegin { fault, .. } => self.faults.begin(*fault, seen.at),
@@ -139,55 +178,14 @@ impl Losses {
                 self.gone = held_down.map(|(process, _)| *process).collect();
             }
             Observation::SendOk { partition, value, offset, acks, .. } => {
-                let record =
-                    Acknowledged { value: *value, offset: *offset, producer: seen.process, acks: *acks, at: seen.at };
-                self.partitions.entry(*partition).or_default().acknowledged.push(record);
-                return self.on_acknowledged(*partition, *value, (*offset)?);
+                let at = if self.omits_times { Instant::ZERO } else { seen.at };
+                let record = Acknowledged { value: *value, offset: *offset, producer: seen.process, acks: *acks, at };
+                let how = self.partitions.get_or_default(*partition).on_acknowledged(record)?;
+                return Some(Loss { partition: *partition, records: 1, how });
             }
             _ => {}
         }
         None
-    }
-
-    fn replicas(&self, partition: TopicPartition) -> impl Iterator<Item = (ProcessId, &SharedLog<ValueId>)> {
-        let logs = self.logs.range((partition, ProcessId(0))..=(partition, ProcessId(u16::MAX)));
-        logs.map(|((_, process), log)| (*process, log))
-    }
-
-    /// Whether the partition's replica logs are observed. On real hosts they are not.
-    fn has_log(&self, partition: TopicPartition) -> bool {
-        self.replicas(partition).next().is_some()
-    }
-
-    fn on_leader(&mut self, partition: TopicPartition, epoch: i32, process: ProcessId) -> Option<Loss> {
-        let has_log = self.has_log(partition);
-        let known = self.partitions.entry(partition).or_default();
-        if !known.acting.contains(&process) {
-            known.acting.push(process);
-        }
-        if known.leader.is_some_and(|(newest, _)| epoch < newest) {
-            return None;
-        }
-        known.leader = Some((epoch, process));
-        let log = self.logs.get(&(partition, process));
-        let holds = |offset: u64, value| log.and_then(|log| log.get(offset as usize)) == Some(value);
-        let missing = known.acknowledged.iter().filter(|it| it.offset.is_some_and(|at| !holds(at, it.value)));
-        let missing = if has_log { missing.count() as u64 } else { 0 };
-        let records = missing.saturating_sub(known.reported);
-        known.reported = missing;
-        (records > 0).then_some(Loss { partition, records, how: LossKind::NewLeader(process) })
-    }
-
-    fn on_acknowledged(&mut self, partition: TopicPartition, value: ValueId, offset: u64) -> Option<Loss> {
-        let holds = |log: &SharedLog<ValueId>| log.get(offset as usize) == Some(value);
-        let (_, leader) = self.partitions.get(&partition)?.leader?;
-        if self.logs.get(&(partition, leader)).is_some_and(holds) || !self.has_log(partition) {
-            return None;
-        }
-        let known = self.partitions.get_mut(&partition)?;
-        known.reported += 1;
-        let by = known.acting.iter().find(|old| self.logs.get(&(partition, **old)).is_some_and(holds));
-        Some(Loss { partition, records: 1, how: by.map_or(LossKind::Late, |old| LossKind::OldLeader(*old)) })
     }
 
     /// Returns the number of acknowledged records that the last leaders lack.
@@ -214,20 +212,20 @@ impl Losses {
     /// The lost records, by partition and time of acknowledgement.
     pub fn missing(&self) -> impl Iterator<Item = (TopicPartition, Acknowledged)> {
         self.partitions.iter().flat_map(|(partition, known)| {
-            let (kept, has_log) = (self.sorted_values(*partition), self.has_log(*partition));
+            let (kept, has_log) = (self.sorted_values(partition), known.has_log());
             // If logs are not observed, a record is known to be missing only if another record was seen at its offset.
             let is_known = move |record: &Acknowledged| has_log || record.offset.is_some();
             let missing =
                 known.acknowledged.iter().filter(move |it| is_known(it) && kept.binary_search(&it.value).is_err());
-            missing.map(|record| (*partition, record))
+            missing.map(move |record| (partition, record))
         })
     }
 
     /// Extra copies of records in the final logs of the partitions that producers wrote to.
     pub fn duplicates(&self) -> u64 {
         let written = self.partitions.iter().filter(|(_, known)| !known.acknowledged.is_empty());
-        let extra = |(partition, _): (&TopicPartition, _)| {
-            self.sorted_values(*partition).windows(2).filter(|pair| pair[0] == pair[1]).count() as u64
+        let extra = |(partition, _): (TopicPartition, _)| {
+            self.sorted_values(partition).windows(2).filter(|pair| pair[0] == pair[1]).count() as u64
         };
         written.map(extra).sum()
     }
@@ -235,10 +233,10 @@ impl Losses {
     /// Offsets and records of a partition's final log. If logs are not observed, it is rebuilt from reads and
     /// acknowledgements.
     pub fn final_log(&self, partition: TopicPartition) -> Vec<(u64, ValueId)> {
-        if self.has_log(partition) {
-            return (0..).zip(self.surviving_log(partition).into_iter().flat_map(SharedLog::iter)).collect();
+        let Some(known) = self.partitions.get(partition) else { return Vec::new() };
+        if known.has_log() {
+            return (0..).zip(self.surviving_log(known).into_iter().flat_map(PackedLog::iter)).collect();
         }
-        let Some(known) = self.partitions.get(&partition) else { return Vec::new() };
         let mut by_offset: BTreeMap<_, _> =
             known.acknowledged.iter().filter_map(|it| Some((it.offset?, it.value))).collect();
         by_offset.extend(&known.read);
@@ -247,16 +245,15 @@ impl Losses {
 
     /// Whether the last leader of a partition has failed permanently.
     pub fn is_leader_gone(&self, partition: TopicPartition) -> bool {
-        self.partitions.get(&partition).and_then(|known| known.leader).is_some_and(|(_, it)| self.gone.contains(&it))
+        self.partitions.get(partition).and_then(|known| known.leader).is_some_and(|(_, it)| self.gone.contains(&it))
     }
 
-    fn surviving_log(&self, partition: TopicPartition) -> Option<&SharedLog<ValueId>> {
-        if self.is_leader_gone(partition) {
-            let survivors = self.replicas(partition).filter(|(process, _)| !self.gone.contains(process));
+    fn surviving_log<'a>(&self, known: &'a Partition) -> Option<&'a PackedLog<ValueId>> {
+        if known.leader.is_some_and(|(_, leader)| self.gone.contains(&leader)) {
+            let survivors = known.logs.iter().filter(|(process, _)| !self.gone.contains(process));
             return survivors.map(|(_, log)| log).max_by_key(|log| log.len());
         }
-        let (_, leader) = self.partitions.get(&partition)?.leader?;
-        self.logs.get(&(partition, leader))
+        known.leader_log()
     }
 
     fn sorted_values(&self, partition: TopicPartition) -> Vec<ValueId> {
@@ -264,9 +261,43 @@ impl Losses {
         values.sort_unstable();
         values
     }
+}
 
-    fn log(&mut self, partition: TopicPartition, process: ProcessId) -> &mut SharedLog<ValueId> {
-        self.logs.entry((partition, process)).or_default()
+impl Partition {
+    /// Whether the replica logs are observed. On real hosts they are not.
+    fn has_log(&self) -> bool {
+        self.logs.values().next().is_some()
+    }
+
+    fn leader_log(&self) -> Option<&PackedLog<ValueId>> {
+        self.logs.get(self.leader?.1)
+    }
+
+    /// Handles a new leader, and returns the number of newly missing records.
+    fn on_leader(&mut self, epoch: i32, process: ProcessId) -> u64 {
+        if !self.acting.contains(&process) {
+            self.acting.push(process);
+        }
+        if self.leader.is_some_and(|(newest, _)| epoch < newest) {
+            return 0;
+        }
+        self.leader = Some((epoch, process));
+        let log: Vec<_> = self.leader_log().into_iter().flat_map(PackedLog::iter).collect();
+        let is_missing = |it: &Acknowledged| it.offset.is_some_and(|at| log.get(at as usize) != Some(&it.value));
+        let missing = if self.has_log() { self.acknowledged.iter().filter(is_missing).count() as u64 } else { 0 };
+        missing.saturating_sub(std::mem::replace(&mut self.reported, missing))
+    }
+
+    /// Handles an acknowledgement. If the newest leader lacks the record, returns how it was lost.
+    fn on_acknowledged(&mut self, record: Acknowledged) -> Option<LossKind> {
+        self.acknowledged.push(record);
+        let (offset, (_, leader)) = (record.offset?, self.leader?);
+        let holds = |broker| self.logs.get(broker).and_then(|log| log.get(offset as usize)) == Some(record.value);
+        if holds(leader) || !self.has_log() {
+            return None;
+        }
+        self.reported += 1;
+        Some(self.acting.iter().copied().find(|old| holds(*old)).map_or(LossKind::Late, LossKind::OldLeader))
     }
 }
 
@@ -295,6 +326,15 @@ mod tests {
         let append =
             Observation::Append { partition: PARTITION, base_offset, leader_epoch: 0, values, producer: None, role };
         see(losses, process, append);
+    }
+
+    #[test]
+    fn packing_an_acknowledgement_loses_nothing() {
+        for (offset, acks) in [(None, Acks::None), (Some(0), Acks::Leader), (Some(u64::MAX), Acks::All)] {
+            let (value, producer, at) = (ValueId(3 << 40 | 7), ProcessId(9), Instant::from_ns(11));
+            let record = Acknowledged { value, offset, producer, acks, at };
+            assert_eq!(Acknowledged::from_columns(record.to_columns()), record);
+        }
     }
 
     #[test]
