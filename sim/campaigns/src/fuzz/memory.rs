@@ -2,10 +2,14 @@
 
 use faultline_scenario::Scenario;
 use faultline_scenario::workload::Workload;
+use faultline_types::packed::PACKING_THRESHOLD;
 use faultline_types::time::Span;
 
-/// Memory per record across brokers, clients and checkers, measured with `stretch-cluster` at 200 records/s.
-const RECORD_BYTES: u64 = 500;
+/// Memory per packed record across brokers, clients, checkers and the report, measured with `stretch-cluster` and
+/// `kraft-stretch-cluster` at 200 records/s.
+const RECORD_BYTES: u64 = 100;
+/// The same for the first [`PACKING_THRESHOLD`] records of a partition, until they are packed.
+const UNPACKED_RECORD_BYTES: u64 = 750;
 /// Memory per empty replica across brokers, clients and checkers, measured with `stretch-cluster` at 1,000 and 5,000
 /// partitions.
 const REPLICA_BYTES: u64 = 4_000;
@@ -23,7 +27,10 @@ fn of_cluster(workload: &Workload, seconds: u64) -> u64 {
     let records = seconds.saturating_mul(workload.records_per_second.into());
     let partitions = u64::from(workload.topics) * u64::from(workload.partitions);
     let replicas = partitions.saturating_mul(workload.replication_factor.into());
-    records.saturating_mul(RECORD_BYTES).saturating_add(replicas.saturating_mul(REPLICA_BYTES))
+    let unpacked = records.min(partitions * PACKING_THRESHOLD as u64);
+    // Packed records reuse the memory that packing frees.
+    let history = records.saturating_mul(RECORD_BYTES).max(unpacked * UNPACKED_RECORD_BYTES);
+    history.saturating_add(replicas.saturating_mul(REPLICA_BYTES))
 }
 
 /// Returns the bytes available without swapping; `None` if the system does not report it.
@@ -47,10 +54,10 @@ fn kilobytes(file: &str, name: &str) -> Option<u64> {
 #[test]
 fn the_estimate_grows_with_duration_and_partitions() {
     let mut scenario = faultline_scenario::library::find("stretch-cluster").unwrap().scenario().unwrap();
-    assert_eq!(estimate(&scenario), 360 * 200 * 500 + 100 * 4 * 4_000);
+    assert_eq!(estimate(&scenario), 100 * 512 * 750 + 100 * 4 * 4_000);
     let mut wide = scenario.clone();
     (wide.workload.topics, wide.workload.partitions) = (2_000, 10_000);
     assert!(estimate(&wide) > 200_000_000_000);
     scenario.phases.faults = Span::from_secs(744 * 3600);
-    assert!(estimate(&scenario) > 200_000_000_000);
+    assert_eq!(estimate(&scenario), (744 * 3600 + 60) * 200 * 100 + 100 * 4 * 4_000);
 }
