@@ -20,6 +20,9 @@ pub struct Workload {
     pub replication_factor: u16,
     /// Total records per second of all producers.
     pub records_per_second: u32,
+    /// Extra records around faults.
+    #[serde(default)]
+    pub bursts: Option<Bursts>,
     /// Bytes of a record's value.
     pub record_size: u32,
     /// Interval at which every consumer fetches log end offsets, like a lag monitor; `None` disables this.
@@ -42,6 +45,18 @@ pub struct Workload {
     pub consumers: Vec<ClientGroup<ConsumerConfig>>,
     /// ZooKeeper client applications. Each has a session, holds an ephemeral znode and keeps creating more znodes.
     pub sessions: Vec<ClientGroup<SessionConfig>>,
+}
+
+/// Extra records that the producers send around the start and the end of each fault. With them, a light workload still
+/// has writes in flight when a fault begins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Bursts {
+    /// Total records per second of all producers during a burst, in addition to the regular ones.
+    pub records_per_second: u32,
+    /// Time by which a burst precedes the start or end of a fault.
+    pub before: Span,
+    /// Time for which it continues afterwards.
+    pub after: Span,
 }
 
 /// Configuration of a ZooKeeper client application.

@@ -52,6 +52,7 @@ impl ImportedCluster {
             partitions: first.map_or(1, |config| config.num_partitions.min(MAX_PARTITIONS) as u16),
             replication_factor: self.replication_factor(),
             records_per_second: 200,
+            bursts: None,
             end_offsets_every: None,
             auto_create_topics: false,
             stands_by: false,

@@ -1,6 +1,7 @@
 //! One simulated run: deploys a scenario on the engine, injects its faults and checks its invariants. Start with
 //! [`run`].
 
+mod bursts;
 mod deploy;
 pub mod guard;
 mod inject;

@@ -17,11 +17,13 @@ use faultline_record::record::{Checkpoint, Outcome, RecordedViolation};
 use faultline_record::subject::Subject;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::schedule::Schedule;
+use faultline_scenario::swarm::Case;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
+use crate::bursts::BurstSender;
 use crate::deploy;
 use crate::inject::Injector;
 use crate::member::{Members, Verdicts};
@@ -45,6 +47,7 @@ pub struct Run {
     deployment: Arc<Deployment>,
     sim: Simulation<Node>,
     injector: Injector,
+    bursts: Vec<BurstSender>,
     monitors: Vec<Monitors>,
     clusters: Members,
     start_up_seed: u64,
@@ -112,6 +115,11 @@ fn outcome(end: Checkpoint, judgement: &CheckResults) -> Outcome {
     Outcome { ended, events, fingerprint, violation }
 }
 
+/// Plans the bursts of all clusters. See [`BurstSender::new`].
+fn bursts(clusters: &Members, schedule: &Schedule, start: Instant, earliest: Instant) -> Vec<BurstSender> {
+    clusters.all().iter().filter_map(|cluster| BurstSender::new(cluster, schedule, start, earliest)).collect()
+}
+
 /// Passes observations to the checkers and to the caller's observer.
 struct CheckingObserver<'a> {
     clusters: &'a mut Members,
@@ -146,6 +154,7 @@ impl Run {
         deployment.combined().for_each(|(broker, controller)| sim.join(broker, controller));
         Self {
             sim,
+            bursts: bursts(&clusters, schedule, start, start),
             clusters,
             scenario,
             deployment,
@@ -179,11 +188,18 @@ impl Run {
     pub fn fork(&self, faults_seed: u64, schedule: &Schedule) -> Self {
         let seeds = Seeds { start_up: self.start_up_seed, faults: faults_seed };
         assert_eq!(self.phase, Phase::StartUp, "a run can be forked only during its warm-up");
-        let injector = Injector::new(schedule, self.start());
-        let faults_end = injector.end().max(self.start() + self.scenario.phases.faults);
-        let mut fork = Self { injector, faults_end, rekey: seeds.rekeyed(), ..self.clone() };
-        fork.clusters.set_schedule(schedule);
-        fork
+        Self { rekey: seeds.rekeyed(), ..self.with_schedule(schedule) }
+    }
+
+    /// Like [`Run::fork`], for a case of a campaign. Its scenario may differ from this run's only in what the warm-up
+    /// does not depend on: the faults and the length of the fault phase.
+    ///
+    /// # Panics
+    /// If the warm-up is over.
+    #[must_use]
+    pub fn fork_for(&self, case: &Case) -> Self {
+        let faults_end = self.start() + case.schedule.end().max(case.scenario.phases.faults);
+        Self { scenario: case.scenario.clone(), faults_end, ..self.fork(case.seeds.faults, &case.schedule) }
     }
 
     /// Clones the run and reseeds its RNG streams from `seed`. State and schedule stay the same.
@@ -221,7 +237,8 @@ impl Run {
         assert!(injector.next().is_none_or(|next| next >= self.now()), "the schedule must not start in the past");
         let faults_end = injector.end().max(self.start() + self.scenario.phases.faults);
         let next_phase_check = if self.phase == Phase::Faults { faults_end } else { self.next_phase_check };
-        let mut run = Self { injector, faults_end, next_phase_check, ..self.clone() };
+        let bursts = bursts(&self.clusters, schedule, self.start(), self.start().max(self.now()));
+        let mut run = Self { injector, bursts, faults_end, next_phase_check, ..self.clone() };
         run.clusters.set_schedule(schedule);
         run
     }
@@ -373,6 +390,7 @@ impl Run {
         [Some(self.next_phase_check), fault]
             .into_iter()
             .chain(scrapes)
+            .chain(self.bursts.iter().map(BurstSender::next))
             .flatten()
             .fold(self.next_checkpoint, Instant::min)
     }
@@ -380,6 +398,7 @@ impl Run {
     /// Executes the actions that are due now.
     fn act(&mut self, watcher: &mut dyn Observer, on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>) {
         self.inject();
+        self.bursts.iter_mut().for_each(|bursts| bursts.act(&mut self.sim));
         self.monitors.iter_mut().for_each(|monitors| monitors.act(&mut self.sim));
         if self.now() >= self.next_checkpoint {
             self.next_checkpoint = self.now() + CHECKPOINT_INTERVAL;

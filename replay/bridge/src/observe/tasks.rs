@@ -62,6 +62,9 @@ pub fn missing(scenario: &Scenario, deployment: &Deployment) -> Vec<String> {
         let name = deployment.name(controller);
         missing.push(format!("{name}: observers read the metadata from ZooKeeper and do not support KRaft mode"));
     }
+    if scenario.workload.bursts.is_some() {
+        missing.push("observers send at a constant rate; remove `bursts` and raise `records_per_second`".to_owned());
+    }
     for Process { name, kind, .. } in &deployment.processes {
         let is_unsupported = match kind {
             ProcessKind::Session { .. } | ProcessKind::Mirror { .. } => true,

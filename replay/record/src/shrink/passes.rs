@@ -131,6 +131,11 @@ fn traffic(scenario: &Scenario) -> Vec<Scenario> {
         let round = round_values(lower.into()).first().and_then(|round| u32::try_from(*round).ok());
         with(topics, partitions, round.filter(|round| *round < rate).unwrap_or(lower))
     }));
+    if workload.bursts.is_some() {
+        let mut steady = scenario.clone();
+        steady.workload.bursts = None;
+        forms.insert(0, steady);
+    }
     if workload.record_size > 1_000 {
         let mut small = scenario.clone();
         small.workload.record_size = 1_000;

@@ -218,7 +218,7 @@ impl Renumbering {
         retain_clients(&mut workload.consumers, &mut stays(|kind| matches!(kind, ProcessKind::Consumer { .. })));
         retain_clients(&mut workload.sessions, &mut stays(|kind| matches!(kind, ProcessKind::Session { .. })));
         if workload.producers.is_empty() {
-            workload.records_per_second = 0;
+            (workload.records_per_second, workload.bursts) = (0, None);
         }
     }
 

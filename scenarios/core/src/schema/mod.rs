@@ -191,6 +191,7 @@ fn workload() -> Json {
         ("partitions", whole()),
         ("replication_factor", whole()),
         ("records_per_second", whole()),
+        ("bursts", object([("records_per_second", whole()), ("before", span()), ("after", span())])),
         ("record_size", Value::Size.schema()),
         ("end_offsets_every", span()),
         ("skew", Value::Share.schema()),

@@ -9,7 +9,7 @@ use super::node::Value;
 use crate::cluster::Cluster;
 use crate::topology::Topology;
 use crate::units;
-use crate::workload::{ClientGroup, SessionConfig, Workload};
+use crate::workload::{Bursts, ClientGroup, SessionConfig, Workload};
 
 /// Values of `topic_creation`, each with whether topics are created automatically.
 const TOPIC_CREATION: &[(&str, bool)] = &[("admin", false), ("auto", true)];
@@ -24,6 +24,7 @@ pub(super) fn no_workload() -> Workload {
         partitions: 0,
         replication_factor: 0,
         records_per_second: 0,
+        bursts: None,
         record_size: 1,
         end_offsets_every: None,
         skew: units::Share::NONE,
@@ -58,6 +59,7 @@ fn read_kafka(item: &Item<'_>, fields: &mut Fields<'_>, topology: &Topology, clu
             .required("records_per_second")
             .and_then(|rate| rate.integer(0..=1_000_000))
             .unwrap_or(0),
+        bursts: fields.optional("bursts").map(|item| read_bursts(&item)),
         record_size: read_size(fields, cluster),
         end_offsets_every: fields.optional("end_offsets_every").and_then(|item| item.interval()),
         skew: fields.share("skew"),
@@ -95,8 +97,23 @@ fn read_kafka(item: &Item<'_>, fields: &mut Fields<'_>, topology: &Topology, clu
     if workload.producers.is_empty() && workload.records_per_second > 0 && item.report.is_clean() {
         item.error(format!("{} records per second need at least one producer", workload.records_per_second));
     }
+    if workload.bursts.is_some() && workload.records_per_second == 0 && item.report.is_clean() {
+        item.error("`bursts` add to the regular records, so `records_per_second` must be at least 1");
+    }
     check_auto_creation(item, &workload, cluster);
     workload
+}
+
+fn read_bursts(item: &Item<'_>) -> Bursts {
+    let mut fields = item.fields();
+    let records_per_second = fields.required("records_per_second").and_then(|rate| rate.integer(1..=1_000_000));
+    let bursts = Bursts {
+        records_per_second: records_per_second.unwrap_or(1),
+        before: fields.required_span("before"),
+        after: fields.required_span("after"),
+    };
+    fields.finish();
+    bursts
 }
 
 /// Checks that automatically created topics would get the workload's partition count and replication factor.

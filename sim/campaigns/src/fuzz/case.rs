@@ -132,7 +132,7 @@ impl Runner for Forks {
         };
         // The warm-up has already run, so a request to stop is ignored.
         let _ = checkpoints.iter().try_for_each(|checkpoint| on_checkpoint(*checkpoint));
-        run.fork(case.seeds.faults, &case.schedule).finish(watcher, on_checkpoint)
+        run.fork_for(case).finish(watcher, on_checkpoint)
     }
 }
 

@@ -155,6 +155,15 @@ fn workload(scenario: &Scenario) -> String {
             workload.record_size,
         );
     }
+    if let Some(bursts) = workload.bursts {
+        let _ = writeln!(
+            out,
+            "workload   {} more per second from {} before to {} after the start and end of each fault",
+            many(bursts.records_per_second.into(), "record"),
+            about(bursts.before),
+            about(bursts.after),
+        );
+    }
     for group in &workload.sessions {
         let config = &group.config;
         let _ = writeln!(

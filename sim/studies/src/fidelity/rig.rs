@@ -216,6 +216,7 @@ fn workload(run: &LabRun) -> Workload {
         partitions: 0,
         replication_factor: 0,
         records_per_second: 0,
+        bursts: None,
         record_size: 1,
         end_offsets_every: None,
         skew: Share::NONE,

@@ -206,6 +206,7 @@ impl Process for AdminClient {
                     | ClientTimer::Wake(_, Wake::Delivery)
                     | ClientTimer::Wake(_, Wake::MaxBlock)
                     | ClientTimer::EndOffsets
+                    | ClientTimer::Burst
                     | ClientTimer::Wake(_, Wake::Group | Wake::Worker) => {}
                 }
                 NetworkEvent::Nothing

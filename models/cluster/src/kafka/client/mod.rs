@@ -82,6 +82,8 @@ pub enum ClientTimer {
     EndOffsets,
     /// A client's internal timer.
     Wake(ClientId, Wake),
+    /// The application sends one record of a burst, in addition to its regular ones.
+    Burst,
 }
 
 impl Hash for ClientTimer {
@@ -92,6 +94,7 @@ impl Hash for ClientTimer {
             Self::Application => state.write_u8(0),
             Self::DeleteController => state.write_u8(1),
             Self::EndOffsets => state.write_u8(6),
+            Self::Burst => state.write_u8(10),
             Self::Wake(client, wake) => (wake, client).hash(state),
         }
     }

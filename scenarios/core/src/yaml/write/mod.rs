@@ -323,6 +323,13 @@ fn workload(out: &mut Text, workload: &Workload, kafka: &Kafka, topology: &Topol
     out.field("partitions", workload.partitions);
     out.field("replication_factor", workload.replication_factor);
     out.field("records_per_second", workload.records_per_second);
+    if let Some(bursts) = workload.bursts {
+        out.map("bursts", |out| {
+            out.field("records_per_second", bursts.records_per_second);
+            out.field("before", show_span(bursts.before));
+            out.field("after", show_span(bursts.after));
+        });
+    }
     out.field("record_size", show_size(workload.record_size.into()));
     if let Some(interval) = workload.end_offsets_every {
         out.field("end_offsets_every", show_span(interval));

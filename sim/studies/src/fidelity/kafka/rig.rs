@@ -264,6 +264,7 @@ fn workload(run: &KafkaRun) -> Result<Workload, String> {
         partitions: number("partitions")? as u16,
         replication_factor: number("rf")? as u16,
         records_per_second: number("records_per_s")?,
+        bursts: None,
         record_size: number("record_bytes")?,
         end_offsets_every: None,
         skew: Share::NONE,

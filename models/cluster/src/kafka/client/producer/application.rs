@@ -101,7 +101,7 @@ impl Producer {
         self.client.is_drained()
     }
 
-    /// Sends the next record. Sends that become due while `send()` is blocked are skipped.
+    /// Sends the next regular record, and schedules the one after it.
     fn on_application(&mut self, ctx: &mut Ctx<'_>) {
         if self.stopped || self.spec.partitions.is_empty() {
             return;
@@ -112,7 +112,12 @@ impl Producer {
             _ => ctx.random.span(self.spec.interval - jitter, self.spec.interval + jitter),
         };
         ctx.set_timer(pause.max(MIN_SEND_INTERVAL), Timer::Kafka(KafkaTimer::Client(ClientTimer::Application)));
-        if self.client.is_blocked() {
+        self.send(ctx);
+    }
+
+    /// Sends one record. Sends that become due while `send()` is blocked are skipped.
+    fn send(&mut self, ctx: &mut Ctx<'_>) {
+        if self.stopped || self.spec.partitions.is_empty() || self.client.is_blocked() {
             return;
         }
         let partition = self.choose_partition(ctx);
@@ -151,6 +156,7 @@ impl Process for Producer {
             In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Application)), .. } => {
                 self.on_application(ctx);
             }
+            In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Burst)), .. } => self.send(ctx),
             input => self.client.on_input(ctx, input),
         }
         self.client.run(ctx);
