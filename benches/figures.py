@@ -29,17 +29,13 @@ VERDICTS = ("pass", "degraded", "fail")
 # Exit status 1 reports a violation, which is a result like any other.
 RESULT_STATUSES = (0, 1)
 
-# The known bugs of ZooKeeper mode that `sim defects list` marks E or M, without those of MirrorMaker.
-HUNTED = """
-    hw-truncation epoch-query-too-coarse isr-join-at-lagging-hw skip-truncation-same-leader fetch-without-epoch
-    diverging-fetch-counts-as-progress truncate-after-role-change hw-before-truncation list-offsets-not-monotonic
-    reset-to-start-on-out-of-range unclean-election-default no-min-isr cached-zk-version isr-write-reply-lost
-    soft-failure-late-isr-write unfenced-controller-writes zombie-adopts-new-epoch resigned-controller-still-listens
-    resign-then-see-own-node resign-on-auth-event session-callback-blocks-session wait-for-own-ephemeral
-    registration-gives-up lost-registration no-broker-generation new-leader-ack-before-sync
-    last-zxid-from-diff-header retained-database sync-thread-survives-shutdown reorder-with-one-in-flight
-    unordered-coordinator-load consumer-blind-to-truncation
-"""
+# Options of `sim fuzz`, and the number of seeds to time.
+CAMPAIGNS = (
+    ("", 1000),
+    ("--scenario kraft-stretch-cluster", 1000),
+    ("--scenario mirror-wan-cut", 200),
+    ("--steady", 200),
+)
 # Name, data file and number of seeds. The seeds are those of `.ci/run`.
 VALIDATED = (
     ("ZooKeeper 3.8.0", "zookeeper-3.8.0", 50),
@@ -275,35 +271,31 @@ def validation(session: Session) -> None:
 
 
 def bug_search(session: Session) -> None:
-    """Fuzz with one known bug enabled at a time, and shrink its first failure."""
-    defects = ["no-min-isr", "fetch-without-epoch"] if session.quick else HUNTED.split()
-    within = 8 if session.quick else session.within
-    options = f"--within {within} --rate 20"
-    rows, missed = [], []
-    for defect in defects:
-        # `sim defects hunt` prints no JSON, so the results come from the replay file of its first failure.
-        session.sim(f"defects hunt {defect} {options} --at-least 1 --shrink 0s --out hunts")
-        record = session.scratch / "hunts" / f"{defect}.flt"
-        if not record.exists():
-            missed.append(f"`{defect}`")
-            continue
-        shrunk = session.sim("shrink --runs 150 --format json", record).line("shrunk")
-        faults, hosts = ("→".join(shrunk["figures"][size]) for size in ("faults", "hosts"))
-        rows.append([f"`{defect}`", shrunk["law"], str(seed_of(session, record) + 1), faults, hosts])
-    result = f"The search found {len(rows)} of {len(defects)} bugs within {within:,} schedules each."
-    if missed:
-        result += f" It did not find {', '.join(missed)}."
-    head = ["known bug", "violated invariant", "first failing schedule", "faults", "hosts"]
-    method = f"From `sim defects hunt {options}` and `sim shrink --runs 150`."
-    session.publish("docs/findings/bug-search.md", "hunts", f"{table(head, rows)}\n\n{paragraph(result)}", method)
+    """Measure the CPU time that fuzzing needs to find each known bug."""
+    defects = "no-min-isr fetch-without-epoch" if session.quick else ""
+    within, campaigns = (8, 2) if session.quick else (session.within, 3)
+    options = f"--campaigns {campaigns} --within {within} --at-least 1"
+    output = session.sim(f"defects hunt {defects} {options} --format json")
+    rows = []
+    for line in output.lines("defect"):
+        runs = line["campaigns"]
+        invariants = ", ".join(sorted({run["law"] for run in runs if run["law"]}))
+        firsts = " / ".join(f"{run['first_at']:,}" if run["first_at"] else "–" for run in runs)
+        rows.append([f"`{line['defect']}`", cpu_cost(line), firsts, invariants])
+    summary = output.line("summary")
+    result = (
+        f"The search found {summary['found']} of {summary['defects']} bugs. The geometric mean of the CPU seconds is "
+        f"{cpu_cost(summary)}."
+    )
+    head = ["known bug", "CPU seconds", "first failing schedule, by campaign", "violated invariants"]
+    body = f"{table(head, rows)}\n\n{paragraph(result)}"
+    session.publish("docs/findings/bug-search.md", "hunts", body, f"From `sim defects hunt {options}`.")
 
 
-def seed_of(session: Session, record: Path) -> int:
-    """Return the seed of a replay file, which `sim report` puts into the name of its output file."""
-    session.sim("report --as csv", record)
-    (report,) = session.scratch.glob("*.csv")
-    report.unlink()
-    return int(report.stem.rpartition("-")[2])
+def cpu_cost(line: Json) -> str:
+    """Format the CPU seconds to the first failure."""
+    seconds = line["cpu_seconds"]
+    return ("over " if line["lower_bound"] else "") + (f"{seconds:.2f}" if seconds < 10 else f"{seconds:.0f}")
 
 
 def sized_cluster(brokers: int, partitions: int, seconds: int) -> Json:
@@ -344,15 +336,16 @@ def performance(session: Session) -> None:
     method = "One `sim run` each, with ZooKeeper, 100 records/s, replication factor 3 and one cut of 10 s."
     session.publish(page, "runs", table(head, rows), method)
 
-    options = f"--seeds 0..{2 if session.quick else 96} --duration 120s --topics 1 --partitions 10 --rate 100 --jobs 1"
     rows = []
-    for scenario in ("stretch-cluster", "kraft-stretch-cluster"):
-        cpu_seconds = session.sim(f"fuzz --scenario {scenario} {options} --json fuzz.json").cpu_seconds
+    for options, full_count in CAMPAIGNS:
+        count = 2 if session.quick else full_count
+        command = f"fuzz --seeds 0..{count} {options}".strip()
+        cpu_seconds = session.sim(f"{command} --jobs 1 --json fuzz.json").cpu_seconds
         result = json.loads((session.scratch / "fuzz.json").read_text(encoding="utf-8"))
-        speeds = [f"{result['schedules'] / cpu_seconds:.1f}", f"{result['virtual_ns'] / 1e9 / cpu_seconds:,.0f}"]
-        rows.append([f"`{scenario}`", *speeds])
-    head = ["`--scenario`", "schedules per CPU second", "virtual seconds per CPU second"]
-    session.publish(page, "campaigns", table(head, rows), f"From `sim fuzz {options}`.")
+        each = cpu_seconds / result["schedules"]
+        rows.append([f"`sim {command}`", f"{cpu_seconds:.0f}", f"{1 / each:.1f}", f"{each * 1e6 / 3600:.0f}"])
+    head = ["campaign", "CPU seconds", "schedules per CPU second", "core-hours per million schedules"]
+    session.publish(page, "campaigns", table(head, rows), "One run each, with `--jobs 1`.")
 
 
 def screenshot(session: Session) -> None:
@@ -406,7 +399,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("sim", type=Path, help="the program to measure, such as target/release/sim")
     parser.add_argument("--only", nargs="+", choices=PARTS, default=list(PARTS), help="run only these parts")
-    parser.add_argument("--within", type=int, default=512, metavar="N", help="schedules per bug (default: 512)")
+    parser.add_argument("--within", type=int, default=2048, metavar="N", help="schedules per search (default: 2048)")
     parser.add_argument("--quick", action="store_true", help="test this script: tiny sizes, written to target/figures")
     arguments = parser.parse_args()
     root = REPOSITORY / "target/figures" if arguments.quick else REPOSITORY

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use models::observation::{Observation, Observed};
 use models::time::{Instant, Span};
 use scenarios::schedule::Schedule;
+use scenarios::swarm::{Configuration, Profile, SEEDS_PER_WORLD, Swarm};
 use scenarios::{Scenario, Seeds};
 use sim::run::{Finished, Phase, Run};
 
@@ -49,6 +50,41 @@ fn a_fork_is_the_run_from_the_start() {
         fingerprints.dedup();
         assert_eq!(fingerprints.len(), 5, "each fault seed gives a different run");
     }
+}
+
+/// A varied case has its own fault phase and bursts, which the shared warm-up must not depend on.
+#[test]
+fn a_fork_for_a_varied_case_is_the_run_from_the_start() {
+    let swarm = Swarm { base: (*small()).clone(), profile: Profile::Everything, configuration: Configuration::Varied };
+    let worlds = (0..).map(|number| (number, Arc::new(swarm.world(number))));
+    for (number, world) in worlds.filter(|(_, world)| world.workload.bursts.is_some()).take(2) {
+        let prefix = Run::start_up(world.clone(), number);
+        for seed in (number * SEEDS_PER_WORLD..).take(3) {
+            let case = swarm.case_in(world.clone(), seed);
+            let whole = finish(Run::new(case.scenario.clone(), case.seeds, &case.schedule));
+            assert_eq!(debug_text(&whole), debug_text(&finish(prefix.fork_for(&case))), "seed {seed}");
+            assert!(whole.quiet_since - whole.start <= case.schedule.end() + Span::from_secs(1), "seed {seed}");
+        }
+    }
+}
+
+#[test]
+fn bursts_add_records_around_both_ends_of_a_fault_and_nowhere_else() {
+    let text = "base: stretch-cluster
+workload: {topics: 1, partitions: 2, records_per_second: 4, bursts: {records_per_second: 100, before: 500ms, after: 1s}}
+phases: {faults: 20s}
+schedule: {chaos: , faults: [{at: 5s, for: 10s, fault: pause, process: zk1}]}";
+    let scenario = Scenario::parse("bursts.yaml", text).unwrap_or_else(|errors| panic!("{errors:?}"));
+    let run = Run::new(scenario.clone(), 1, &Schedule::draw(&scenario, 1));
+    let (start, mut sent) = (run.start(), [0u32; 20]);
+    let mut count = |seen: &Observed| {
+        let second = (seen.at >= start).then(|| ((seen.at - start).as_ms() / 1_000) as usize);
+        if let (Observation::Send { .. }, Some(sent)) = (&seen.what, second.and_then(|second| sent.get_mut(second))) {
+            *sent += 1;
+        }
+    };
+    assert_eq!(run.finish(&mut count, &mut |_| ControlFlow::Continue(())).outcome.violation, None);
+    assert_eq!(sent, [4, 4, 4, 4, 54, 104, 5, 4, 4, 4, 4, 4, 4, 4, 54, 104, 5, 4, 4, 4]);
 }
 
 /// A fork does not affect its parent or its siblings, although they share state.

@@ -362,3 +362,73 @@ fn a_hunt_counts_only_the_failures_that_its_bug_causes() {
     });
     assert!(incidental <= 2, "{}", text(&implied));
 }
+
+/// Runs `sim` with exactly these words.
+fn typed(folder: &Path, words: &str) -> Output {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+    command.current_dir(folder).args(words.split(' ')).output().expect("the binary runs")
+}
+
+#[test]
+fn the_load_is_varied_unless_the_user_sets_it() {
+    let folder = folder();
+    let shown = |options: &str| text(&typed(folder.path(), &format!("fuzz --seeds 9..10 --show{options}")));
+    let varied = shown("");
+    assert!(varied.contains("bursts:") && !varied.contains("\n  records_per_second: 100\n"), "{varied}");
+    for (options, rate) in [(" --steady", 100), (" --rate 70", 70), (" --partitions 4", 100)] {
+        let steady = shown(options);
+        assert!(steady.contains(&format!("\n  records_per_second: {rate}\n")), "{steady}");
+        assert!(!steady.contains("bursts:") && steady.contains("faults: 2m"), "{steady}");
+    }
+}
+
+#[test]
+fn a_varied_failure_repeats_from_its_scenario_and_its_replay_file() {
+    let folder = folder();
+    let found = typed(folder.path(), "fuzz --seeds 8..16 --defect no-min-isr --out out --json out.json");
+    assert_eq!(found.status.code(), Some(1), "{}", text(&found));
+    let json: serde_json::Value = serde_json::from_slice(&fs::read(folder.path().join("out.json")).unwrap()).unwrap();
+    assert_eq!((json["configuration"].as_str(), json["load"].as_str()), (Some("drawn"), Some("varied")));
+    let (seed, what) = (&json["groups"][0]["smallest_seed"], json["groups"][0]["what"].as_str().unwrap());
+    let seed = seed.as_u64().unwrap();
+    let replayed = text(&typed(folder.path(), &format!("replay out/failures/{seed}.flt --format json")));
+    assert!(replayed.contains(r#""same":true"#), "{replayed}");
+    let shown = typed(folder.path(), &format!("fuzz --seeds {seed}..{} --defect no-min-isr --show", seed + 1));
+    fs::write(folder.path().join("case.yaml"), &shown.stdout).unwrap();
+    let run = format!("run case.yaml --seed {seed} --start-up-seed 1 --format json --no-observations");
+    let run = text(&typed(folder.path(), &run));
+    assert!(run.contains(what), "{what}\n{run}");
+}
+
+#[test]
+fn a_campaign_that_was_stored_with_a_steady_load_resumes_with_it() {
+    let folder = folder();
+    let command = "fuzz --seeds 0..2 --duration 20s --defect no-min-isr --out out";
+    let steady = text(&typed(folder.path(), &format!("{command} --steady")));
+    let results = folder.path().join("out/results.jsonl");
+    let first = fs::read_to_string(&results).unwrap().lines().next().unwrap().to_owned();
+    fs::write(&results, first + "\n").unwrap();
+    let resumed = text(&typed(folder.path(), command));
+    let last = |text: &str| text.lines().find(|line| line.starts_with("campaign fingerprint")).map(str::to_owned);
+    assert_eq!(last(&resumed).expect("it has a fingerprint"), last(&steady).unwrap());
+    assert!(resumed.contains("1 run now") && resumed.contains(" --steady --seeds "), "{resumed}");
+}
+
+#[test]
+fn a_hunt_reports_the_cpu_time_of_bugs_in_every_mode() {
+    let folder = folder();
+    let bugs = "no-min-isr leader-resumes-same-epoch commit-before-flush";
+    let output = typed(folder.path(), &format!("defects hunt {bugs} --campaigns 2 --at-least 1 --format json"));
+    assert_eq!(output.status.code(), Some(0), "{}", text(&output));
+    let lines = String::from_utf8(output.stdout).unwrap();
+    let lines: Vec<serde_json::Value> = lines.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let (summary, defects) = lines.split_last().unwrap();
+    let seconds = |line: &serde_json::Value| line["cpu_seconds"].as_f64().unwrap();
+    for defect in defects {
+        let each: Vec<f64> = defect["campaigns"].as_array().unwrap().iter().map(seconds).collect();
+        assert!(each.len() == 2 && each.iter().all(|seconds| *seconds > 0.0), "{defect}");
+        assert!((seconds(defect) * 2.0 - each[0] - each[1]).abs() < 1e-6, "{defect}");
+    }
+    assert_eq!(summary["found"], 3);
+    assert!((seconds(summary).powi(3) / defects.iter().map(seconds).product::<f64>() - 1.0).abs() < 1e-6);
+}

@@ -355,7 +355,7 @@ defects! {
     /// KAFKA-12635: without an offset sync, a group's offset is written to the target untranslated, past the end of the
     /// remote topic.
     UntranslatedCheckpoint = "M04", "untranslated-checkpoint", Kafka {
-        mark: Easy, ticket: "KAFKA-12635", invariants: ["M-CHECKPOINT-IN-LOG"], fixed_in: "3.3.0",
+        ticket: "KAFKA-12635", invariants: ["M-CHECKPOINT-IN-LOG"], fixed_in: "3.3.0",
     }
     /// KAFKA-13659: a newly started checkpoint task translates with the offset syncs it has read so far, oldest first,
     /// and ignores earlier checkpoints, so group offsets move backwards.
@@ -365,17 +365,17 @@ defects! {
     /// KAFKA-10048: a group whose translated offset is the first record of a remote topic gets no checkpoint, and falls
     /// back to `auto.offset.reset`.
     ZeroOffsetNotCheckpointed = "M05", "zero-offset-not-checkpointed", Kafka {
-        mark: Easy, ticket: "KAFKA-10048", invariants: ["M-CHECKPOINT-SAFE"], fixed_in: "2.7.0",
+        ticket: "KAFKA-10048", invariants: ["M-CHECKPOINT-SAFE"], fixed_in: "2.7.0",
     }
     /// KAFKA-15905: a restarted checkpoint task keeps only the newest of the earlier offset syncs, so a lagging group's
     /// offset is not translated again until it passes that sync.
     RestartForgetsTranslation = "M06", "restart-forgets-translation", Kafka {
-        mark: Medium, ticket: "KAFKA-15905", invariants: ["M-REREAD-BOUND"], fixed_in: "3.7.1, 3.8.0", since: "3.4.1, 3.5.0",
+        ticket: "KAFKA-15905", invariants: ["M-REREAD-BOUND"], fixed_in: "3.7.1, 3.8.0", since: "3.4.1, 3.5.0",
     }
     /// KAFKA-14610, KAFKA-12558: at most ten offset syncs can be in flight. Further syncs are dropped, and the next
     /// sync is scheduled as if they had been written.
     OffsetSyncDropped = "M07", "offset-sync-dropped", Kafka {
-        mark: Medium, ticket: "KAFKA-14610, KAFKA-12558", invariants: ["M-REREAD-BOUND"], fixed_in: "3.4.1, 3.5.0",
+        ticket: "KAFKA-14610, KAFKA-12558", invariants: ["M-REREAD-BOUND"], fixed_in: "3.4.1, 3.5.0",
     }
     /// KAFKA-15693: with `scheduled.rebalance.max.delay.ms` set to 0, a departed worker's tasks are withheld with a
     /// delay of zero. Workers read that as no scheduled rebalance, so the tasks stay unassigned until the group
@@ -403,16 +403,16 @@ defects! {
     /// were still active. The change that removes the last of them from an ISR therefore puts the earlier ones back. A
     /// new controller starts a fresh session for every broker, so all brokers that were already down expire together.
     ConcurrentExpirations = "K08", "concurrent-expirations", Kafka {
-        ticket: "KAFKA-13173", invariants: ["C-EPOCH-MONOTONIC", "C-ISR-CHANGE-CAS", "C-ATOMIC-BATCH"], fixed_in: "3.0.0", since: "2.8.0",
+        mark: Easy, ticket: "KAFKA-13173", invariants: ["C-EPOCH-MONOTONIC", "C-ISR-CHANGE-CAS", "C-ATOMIC-BATCH"], fixed_in: "3.0.0", since: "2.8.0",
     }
     /// KAFKA-10527, KRaft mode: a voter that was leader when it crashed resumes leading in the same epoch. It has lost
     /// unflushed records that other voters hold, so two different records get the same offset and epoch.
     LeaderResumesSameEpoch = "K03", "leader-resumes-same-epoch", Kafka {
-        ticket: "KAFKA-10527", invariants: ["C-ONE-PER-EPOCH", "K-COMMITTED-STABLE", "K-LEADER-COMPLETE"], fixed_in: "2.7.0",
+        mark: Easy, ticket: "KAFKA-10527", invariants: ["C-ONE-PER-EPOCH", "K-COMMITTED-STABLE", "K-LEADER-COMPLETE"], fixed_in: "2.7.0",
     }
     /// KAFKA-10533, KRaft mode: voters acknowledge metadata records before flushing them.
     VouchedBeforeFlush = "K04", "vouched-before-flush", Kafka {
-        ticket: "KAFKA-10533", invariants: ["K-LEADER-COMPLETE", "K-HW-MONOTONIC", "K-COMMITTED-STABLE"], fixed_in: "2.8.0",
+        mark: Easy, ticket: "KAFKA-10533", invariants: ["K-LEADER-COMPLETE", "K-HW-MONOTONIC", "K-COMMITTED-STABLE"], fixed_in: "2.8.0",
     }
     /// KAFKA-12619, KRaft mode: a new leader commits records held by a majority before that majority has a record of
     /// the leader's own epoch. A voter that lacks the committed records can then still be elected.

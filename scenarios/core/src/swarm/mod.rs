@@ -13,6 +13,7 @@
 mod configuration;
 mod faults;
 mod layout;
+mod load;
 mod mirrors;
 pub mod mutate;
 mod quorum;
@@ -95,19 +96,27 @@ pub struct Swarm {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Configuration {
-    /// Each world generates its own.
+    /// Each world generates its own, and runs it under the base scenario's load for the whole fault phase.
     Drawn,
     /// Every world keeps the base scenario's cluster and settings.
     Kept,
     /// Every seed runs the base scenario unchanged, with its own faults and expectations, like `sim run`.
     AsWritten,
+    /// Like [`Self::Drawn`], but most worlds have a light load with bursts around the faults, and a run's fault phase
+    /// lasts only from its first fault to its last.
+    Varied,
 }
 
 impl Configuration {
+    /// Returns whether each world generates its own cluster and settings.
+    pub const fn is_generated(self) -> bool {
+        matches!(self, Self::Drawn | Self::Varied)
+    }
+
     /// Returns the number of consecutive seeds that share a world.
     pub const fn seeds_per_world(self) -> u64 {
         match self {
-            Self::Drawn | Self::Kept => SEEDS_PER_WORLD,
+            Self::Drawn | Self::Varied | Self::Kept => SEEDS_PER_WORLD,
             Self::AsWritten => 1,
         }
     }
@@ -116,7 +125,7 @@ impl Configuration {
 /// A fully determined run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Case {
-    /// The scenario, shared by all seeds of a world.
+    /// The scenario. Those of one world have the same warm-up.
     pub scenario: Arc<Scenario>,
     /// The seeds. The start-up seed is the world's number.
     pub seeds: Seeds,
@@ -150,10 +159,13 @@ impl Swarm {
             scenario.expect.totals.clear();
             scenario.expect.checks.clear();
         });
-        match self.configuration {
-            Configuration::Drawn if scenario.others.is_empty() => configuration::draw(&mut scenario, world),
-            Configuration::Drawn => scenario = generate_clusters(&scenario, world),
-            Configuration::Kept | Configuration::AsWritten => {}
+        if self.configuration == Configuration::Varied {
+            scenario = load::draw(&scenario, world);
+        }
+        match self.configuration.is_generated() {
+            true if scenario.others.is_empty() => configuration::draw(&mut scenario, world),
+            true => scenario = generate_clusters(&scenario, world),
+            false => {}
         }
         scenario.description =
             format!("Generated configuration {world} of the profile `{}` on {}.", self.profile.word(), self.base.name);
@@ -173,9 +185,18 @@ impl Swarm {
 
     /// Like [`Swarm::case`], for a world that is already generated.
     pub fn case_in(&self, world: Arc<Scenario>, seed: u64) -> Case {
-        let schedule = Schedule::draw(&world, seed);
+        let mut schedule = Schedule::draw(&world, seed);
+        if self.configuration == Configuration::Varied {
+            load::skip_lead_in(&mut schedule);
+        }
         let seeds = if self.configuration == Configuration::AsWritten { seed.into() } else { seeds_of(seed) };
-        Case { scenario: world, seeds, schedule }
+        self.case_with(world, seeds, schedule)
+    }
+
+    /// Returns the case that runs a given schedule in a world.
+    pub fn case_with(&self, world: Arc<Scenario>, seeds: Seeds, schedule: Schedule) -> Case {
+        let is_fitted = self.configuration == Configuration::Varied;
+        Case { scenario: if is_fitted { Arc::new(load::fitted(&world, &schedule)) } else { world }, seeds, schedule }
     }
 }
 

@@ -147,6 +147,31 @@ fn a_kept_configuration_leaves_the_cluster_unchanged() {
 }
 
 #[test]
+fn a_varied_case_is_the_steady_one_with_less_load_and_no_idle_time() {
+    for base in ["stretch-cluster", "kraft-stretch-cluster", "mirror-wan-cut", "zookeeper-2-2-cut"] {
+        let steady = swarm(base, Profile::Everything);
+        let varied = Swarm { configuration: Configuration::Varied, ..steady.clone() };
+        let (mut full, mut bursts) = (0, 0);
+        for seed in (0..1_000).step_by(7) {
+            let (long, short) = (steady.case(seed), varied.case(seed));
+            assert!(short.scenario.round_trips(), "{base}, seed {seed}");
+            assert_eq!(crate::schedule::Schedule::draw(&short.scenario, seed), short.schedule, "{base}, seed {seed}");
+            assert_eq!(short.scenario.topology, long.scenario.topology);
+            assert!(short.schedule.faults.first().is_none_or(|first| first.at < Span::from_secs(3)));
+            assert!(short.scenario.phases.faults - short.schedule.end() <= Span::from_secs(1));
+            let (most, load) = (&long.scenario.workload, &short.scenario.workload);
+            let peak = load.records_per_second + load.bursts.map_or(0, |bursts| bursts.records_per_second);
+            assert!(peak <= most.records_per_second && load.partitions <= most.partitions, "{base}, seed {seed}");
+            full += usize::from(load == most);
+            bursts += usize::from(load.bursts.is_some());
+        }
+        if steady.base.cluster.has_kafka() {
+            assert!((1..15).contains(&full) && bursts > 70, "{base}: {full} at full load, {bursts} with bursts");
+        }
+    }
+}
+
+#[test]
 fn an_unknown_profile_gets_a_suggestion() {
     assert_eq!(Profile::parse("disk"), Ok(Profile::Disk));
     let error = Profile::parse("disc").unwrap_err();

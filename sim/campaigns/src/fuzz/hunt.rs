@@ -1,4 +1,4 @@
-//! Measures how many schedules a search needs to reach its first failure.
+//! Measures how many schedules, and how much CPU time, a search needs to reach its first failure.
 //!
 //! The point at which a search stops does not depend on the number of threads: a random search evaluates its results
 //! after each block of schedules, and a guided search after each generation. The result is the number of the first
@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use faultline_record::record::{Checkpoint, Record};
 use faultline_record::subject::Subject;
@@ -19,8 +20,9 @@ use super::campaign::{self, CampaignEvent};
 use super::case::{CaseResult, Guarded, Runner};
 use super::guided::{self, corpus::Corpus};
 use super::spec::{Spec, Strategy};
+use super::timed::Timed;
 
-/// Schedules per block: enough configurations to occupy every thread.
+/// Maximum number of schedules per block: enough configurations to occupy every thread.
 const BLOCK: u64 = 8 * SEEDS_PER_WORLD;
 
 /// Limits on the length of a search.
@@ -49,6 +51,8 @@ pub struct Hunt {
     pub first: Option<FirstFailure>,
     /// Whether the search was interrupted, in which case schedules before the first failure may not have run.
     pub is_interrupted: bool,
+    /// CPU time of each schedule, by its number.
+    cpu_times: BTreeMap<u64, Duration>,
 }
 
 /// The first failure.
@@ -62,9 +66,20 @@ pub struct FirstFailure {
     pub record: Box<Record>,
 }
 
+/// A finished case, its recording if it failed, and its CPU time.
+type Ran = (CaseResult, Option<Box<Record>>, Duration);
+
 impl Hunt {
-    fn add(&mut self, from: u64, (result, record): (CaseResult, Option<Box<Record>>), target: &dyn SearchTarget) {
+    /// Returns the CPU time of the schedules up to the first failure, or of all schedules if none failed. It includes
+    /// the warm-ups, but not the repeated runs that attribute a failure to the target.
+    pub fn cpu_time(&self) -> Duration {
+        let last = self.first.as_ref().map_or(u64::MAX, |first| first.result.seed);
+        self.cpu_times.range(..=last).map(|(_, time)| *time).sum()
+    }
+
+    fn add(&mut self, from: u64, (result, record, cpu_time): Ran, target: &dyn SearchTarget) {
         self.schedules += 1;
+        self.cpu_times.insert(result.seed, cpu_time);
         let Some(failure) = &result.failure else { return };
         if failure.law == PANIC {
             self.panics += 1;
@@ -115,6 +130,7 @@ pub fn hunt<R: Runner>(
     (jobs, stop): (usize, &AtomicBool),
     on_run: &mut dyn FnMut(u64),
 ) -> Hunt {
+    let runner = &Timed::new(runner);
     let mut hunt = match spec.strategy {
         Strategy::Random => random((spec, swarm), (runner, target), limits, (jobs, stop), on_run),
         Strategy::Guided => guided((spec, swarm), (runner, target), limits, (jobs, stop), on_run),
@@ -127,7 +143,7 @@ type Never = std::convert::Infallible;
 
 fn random<R: Runner>(
     (spec, swarm): (&Spec, &Swarm),
-    (runner, target): (&R, &dyn SearchTarget),
+    (runner, target): (&Timed<'_, R>, &dyn SearchTarget),
     limits: Limits,
     (jobs, stop): (usize, &AtomicBool),
     on_run: &mut dyn FnMut(u64),
@@ -135,13 +151,17 @@ fn random<R: Runner>(
     let mut hunt = Hunt::default();
     while !hunt.is_over(limits) && !stop.load(Ordering::Relaxed) {
         let from = spec.from + hunt.schedules;
-        let block = BLOCK.min(limits.within - hunt.schedules);
+        // Start with small blocks, since common bugs fail within the first few schedules.
+        let wanted = hunt.schedules.max(limits.at_least.saturating_sub(hunt.schedules));
+        let block = wanted.clamp(1, BLOCK).next_multiple_of(SEEDS_PER_WORLD);
+        let block = block.min(limits.within - hunt.schedules);
         let part = Spec { from, to: Some(from + block), ..spec.clone() };
         let mut ran = BTreeMap::new();
         let before = hunt.schedules;
         let Ok(()) = campaign::run(&part, swarm, runner, jobs, &|_| false, stop, &mut |event| {
             if let CampaignEvent::Finished(result, record) = event {
-                ran.insert(result.seed, (result, record));
+                let cpu_time = runner.take(&result);
+                ran.insert(result.seed, (result, record, cpu_time));
                 on_run(before + ran.len() as u64);
             }
             Ok::<(), Never>(())
@@ -153,7 +173,7 @@ fn random<R: Runner>(
 
 fn guided<R: Runner>(
     (spec, swarm): (&Spec, &Swarm),
-    (runner, target): (&R, &dyn SearchTarget),
+    (runner, target): (&Timed<'_, R>, &dyn SearchTarget),
     limits: Limits,
     (jobs, stop): (usize, &AtomicBool),
     on_run: &mut dyn FnMut(u64),
@@ -172,7 +192,8 @@ fn guided<R: Runner>(
         &mut |event| {
             if let CampaignEvent::Finished(result, record) = event {
                 let mut hunt = hunt.borrow_mut();
-                hunt.add(spec.from, (result, record), target);
+                let cpu_time = runner.take(&result);
+                hunt.add(spec.from, (result, record, cpu_time), target);
                 on_run(hunt.schedules);
             }
             Ok(())

@@ -24,3 +24,4 @@ pub mod shards;
 pub mod spec;
 pub mod store;
 pub mod summary;
+mod timed;

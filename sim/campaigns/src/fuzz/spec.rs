@@ -75,7 +75,7 @@ impl Spec {
         };
         compare("scenario", self.name.clone(), other.name.clone());
         compare("profile", self.profile.word().to_owned(), other.profile.word().to_owned());
-        compare("configuration", format!("{:?}", self.configuration), format!("{:?}", other.configuration));
+        compare("configuration", describe(self.configuration), describe(other.configuration));
         compare("strategy", format!("{:?}", self.strategy), format!("{:?}", other.strategy));
         compare("seeds", self.seeds(), other.seeds());
         compare("shard", format!("{}/{}", self.shard.0, self.shard.1), format!("{}/{}", other.shard.0, other.shard.1));
@@ -98,4 +98,15 @@ impl Spec {
     pub fn seeds(&self) -> String {
         self.to.map_or_else(|| format!("{}..", self.from), |to| format!("{}..{to}", self.from))
     }
+}
+
+/// Names a source of configurations in the terms of the command line.
+fn describe(configuration: Configuration) -> String {
+    let text = match configuration {
+        Configuration::Varied => "generated with varied load",
+        Configuration::Drawn => "generated with steady load",
+        Configuration::Kept => "kept",
+        Configuration::AsWritten => "a survey's",
+    };
+    text.to_owned()
 }

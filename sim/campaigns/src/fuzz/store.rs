@@ -263,7 +263,10 @@ fn parse_results(path: &Path, text: &[u8]) -> Result<BTreeMap<u64, CaseResult>, 
 }
 
 /// Reads the specification of the campaign in `folder`; `None` if there is none.
-pub(super) fn read_spec(folder: &Path) -> Result<Option<Spec>, StoreError> {
+///
+/// # Errors
+/// The file is unreadable or damaged.
+pub fn read_spec(folder: &Path) -> Result<Option<Spec>, StoreError> {
     let path = folder.join(CAMPAIGN);
     let Some(text) = read_if_present(&path)? else { return Ok(None) };
     let damaged = |line, why: String| StoreError::Damaged {

@@ -14,7 +14,7 @@ use super::super::kubernetes::args::KubernetesArgs;
 #[derive(Debug, Args)]
 pub struct FuzzArgs {
     /// Built-in scenario or scenario file from which cluster configurations are generated. Default: `stretch-cluster`
-    /// with 120 s of faults, 1 topic with 10 partitions, and 100 records/s.
+    /// with up to 120 s of faults, 10 partitions and 100 records/s.
     #[arg(long, value_name = "NAME|FILE")]
     pub scenario: Option<String>,
     /// Configuration files of the user's own cluster.
@@ -30,12 +30,16 @@ pub struct FuzzArgs {
     /// Kinds of fault to generate: `wan`, `disk`, `clock`, `flap` or `everything`.
     #[arg(long, default_value = "everything", value_name = "WORD")]
     pub profile: String,
-    /// Search strategy.
+    /// Search strategy. `guided` has shown no advantage, and remains for existing scripts and campaigns.
     #[arg(long, value_enum, default_value_t = StrategyArg::Random)]
     pub strategy: StrategyArg,
     /// Keep the scenario's own cluster, settings and clients instead of generating them at random.
     #[arg(long)]
     pub keep_configuration: bool,
+    /// Give every generated cluster the scenario's full load, and run the whole fault phase. This takes several times
+    /// longer per schedule. Implied by `--rate`, `--topics` and `--partitions`.
+    #[arg(long)]
+    pub steady: bool,
     /// Enable a known bug. Repeatable; `sim defects list` shows the names.
     #[arg(long, value_name = "WORD")]
     pub defect: Vec<String>,

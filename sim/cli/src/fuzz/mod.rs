@@ -10,6 +10,7 @@ pub(super) mod session;
 
 use std::cell::RefCell;
 use std::io::Write;
+use std::path::Path;
 use std::time::Duration;
 
 use faultline_campaigns::fuzz::campaign::{self, CampaignEvent};
@@ -18,6 +19,7 @@ use faultline_campaigns::fuzz::guided;
 use faultline_campaigns::fuzz::measured::Measured;
 use faultline_campaigns::fuzz::shards;
 use faultline_campaigns::fuzz::spec::{Spec, Strategy};
+use faultline_campaigns::fuzz::store::read_spec;
 use faultline_scenario::Scenario;
 use faultline_scenario::swarm::{Configuration, Profile, Swarm};
 use faultline_types::defect::{Defect, System};
@@ -29,7 +31,7 @@ use super::changes::{Changes, length};
 use super::kubernetes::{self, plan::JobPlan};
 use super::{Exit, Failure, campaign as threads, input, output, plan};
 
-const DEFAULT_SCENARIO: &str = "stretch-cluster";
+pub(super) const DEFAULT_SCENARIO: &str = "stretch-cluster";
 /// Seed range used if neither `--seeds` nor `--for` is given.
 const DEFAULT_SEEDS: (u64, u64) = (0, 100);
 
@@ -38,7 +40,11 @@ const DEFAULT_SEEDS: (u64, u64) = (0, 100);
 /// # Errors
 /// The input is bad, or the output cannot be written.
 pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
-    let spec = spec(args)?;
+    let mut spec = spec(args)?;
+    let is_steady_resumed = resumes_steady(&spec, args.outputs.out.as_deref())?;
+    if is_steady_resumed {
+        spec.configuration = Configuration::Drawn;
+    }
     let swarm = spec.swarm().map_err(Failure::Input)?;
     if args.show {
         return show(&spec, &swarm);
@@ -50,7 +56,8 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     if let Some(job) = job.as_ref().filter(|_| args.kubernetes.print_job) {
         return kubernetes::print_job(job);
     }
-    let session = RefCell::new(Session::new(&args.outputs, &spec, &swarm.base, time, limits, Repeat::new(&spec))?);
+    let repeat = Repeat::new(&spec, is_steady_resumed);
+    let session = RefCell::new(Session::new(&args.outputs, &spec, &swarm.base, time, limits, repeat)?);
     let stop = threads::interruptible()?;
     let done: Vec<u64> = session.borrow().done();
     let is_done = |seed: u64| done.binary_search(&seed).is_ok();
@@ -88,7 +95,7 @@ pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> St
     kept.drop_schedule_expectations();
     let count = |id| {
         let expect = scenario.seen_from(id).expect;
-        let losses = expect.permitted_losses.is_some() && configuration == Configuration::Drawn;
+        let losses = expect.permitted_losses.is_some() && configuration.is_generated();
         let at_end = expect.at_end.len() - kept.seen_from(id).expect.at_end.len();
         expect.throughout.len() + expect.totals.len() + expect.checks.len() + at_end + usize::from(losses)
     };
@@ -133,7 +140,10 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
         scenario: scenario.to_yaml(),
         profile,
         // Do not generate configurations if the user passed a cluster or settings, which they would replace.
-        configuration: if args.keep_configuration || own_files { Configuration::Kept } else { Configuration::Drawn },
+        configuration: match args.keep_configuration || own_files {
+            true => Configuration::Kept,
+            false => generated(args.steady, &args.changes),
+        },
         strategy: args.strategy.into(),
         from,
         to,
@@ -141,6 +151,21 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
     };
     check_shard(&spec)?;
     Ok(spec)
+}
+
+/// Returns how configurations are generated. A load that the user has specified is used as it is.
+pub(super) fn generated(steady: bool, changes: &Changes) -> Configuration {
+    let is_specified = changes.rate.is_some() || changes.topics.is_some() || changes.partitions.is_some();
+    if steady || is_specified { Configuration::Drawn } else { Configuration::Varied }
+}
+
+/// Returns whether `folder` holds this campaign with a steady load. That used to be the default, so the command that
+/// started such a campaign has no `--steady`.
+fn resumes_steady(spec: &Spec, folder: Option<&Path>) -> Result<bool, Failure> {
+    let Some(folder) = folder.filter(|folder| folder.is_dir() && spec.configuration == Configuration::Varied) else {
+        return Ok(false);
+    };
+    Ok(read_spec(folder)?.is_some_and(|stored| stored.configuration == Configuration::Drawn))
 }
 
 /// Checks that the shard contains a seed.
@@ -172,17 +197,24 @@ pub(super) fn seeds_needed(spec: &Spec, shards: u64) -> String {
 /// # Errors
 /// There is no such scenario or known bug, or a change is invalid.
 pub(super) fn base(name: Option<&str>, defects: &[String], changes: &Changes) -> Result<Scenario, Failure> {
-    let scenario = input::scenario(name.unwrap_or(DEFAULT_SCENARIO))?;
-    let mut changes = changes.clone();
-    if name.is_none() {
-        changes = Changes {
-            duration: changes.duration.or_else(|| Some("120s".to_owned())),
-            topics: changes.topics.or(Some(1)),
-            partitions: changes.partitions.or(Some(10)),
-            rate: changes.rate.or(Some(100)),
-            known_breaches: changes.known_breaches,
-        };
+    match name {
+        Some(name) => changed(input::scenario(name)?, defects, changes),
+        None => small(input::scenario(DEFAULT_SCENARIO)?, defects, changes),
     }
+}
+
+/// Applies the known bugs and changes to a built-in scenario. By default, it gets the small size that suits fuzzing.
+///
+/// # Errors
+/// There is no such known bug, or a change is invalid.
+pub(super) fn small(scenario: Scenario, defects: &[String], changes: &Changes) -> Result<Scenario, Failure> {
+    let changes = Changes {
+        duration: changes.duration.clone().or_else(|| Some("120s".to_owned())),
+        topics: changes.topics.or(Some(1)),
+        partitions: changes.partitions.or(Some(10)),
+        rate: changes.rate.or(Some(100)),
+        known_breaches: changes.known_breaches.clone(),
+    };
     changed(scenario, defects, &changes)
 }
 

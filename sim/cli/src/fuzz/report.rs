@@ -54,7 +54,8 @@ pub(super) fn text(
     let cases = cases(spec);
     let of = match spec.configuration {
         Configuration::AsWritten => String::new(),
-        _ => format!(" of profile `{}`", spec.profile.word()),
+        Configuration::Varied => format!(" of profile `{}` with varied load", spec.profile.word()),
+        Configuration::Drawn | Configuration::Kept => format!(" of profile `{}`", spec.profile.word()),
     };
     let one = cases.trim_end_matches('s');
     let _ = writeln!(
@@ -142,12 +143,14 @@ pub(super) fn json(
         })
         .collect();
     let as_written = spec.configuration == Configuration::AsWritten;
+    let is_varied = spec.configuration == Configuration::Varied;
     let value = json!({
         "type": if as_written { "survey" } else { "fuzz" },
         "build": spec.build,
         "scenario": spec.name,
         "profile": spec.profile,
-        "configuration": spec.configuration,
+        "configuration": if is_varied { Configuration::Drawn } else { spec.configuration },
+        "load": if is_varied { "varied" } else { "steady" },
         "strategy": spec.strategy,
         "seeds": spec.seeds(),
         "shard": format!("{}/{}", spec.shard.0, spec.shard.1),

@@ -128,7 +128,7 @@ fn plan(swarm: &Swarm, corpus: &Corpus, number: u64) -> Planned {
     // Occasionally use a new seed. Mutating only the schedule cannot find failures that depend on the run's other
     // randomness.
     let faults = if random.chance(3, 4) { parent.seeds.faults } else { number };
-    let case = Case { scenario, seeds: Seeds { start_up: world, faults }, schedule };
+    let case = swarm.case_with(scenario, Seeds { start_up: world, faults }, schedule);
     Planned { number, case, parent: Some(parent.number) }
 }
 

@@ -1,0 +1,77 @@
+//! Keeps the runs of [`Configuration::Varied`](super::Configuration::Varied) cheap.
+//!
+//! Most events of a run are steady traffic, which finds nothing: a bug needs a few records in flight at the right
+//! moment. So most worlds get a light load with bursts around the faults, and each run skips the idle time before its
+//! first fault and after its last.
+
+use faultline_types::random::{Purpose, Random};
+use faultline_types::time::Span;
+
+use crate::scenario::Scenario;
+use crate::schedule::Schedule;
+use crate::workload::Bursts;
+
+/// RNG stream for a world's load. It is separate, so that a world has the same cluster and faults under any load.
+const STREAM: u64 = 9;
+/// One world in this many keeps the scenario's full load, for the bugs that need volume.
+const FULL_LOAD: u64 = 32;
+/// Partitions under a light load. Several are needed for every broker to lead one.
+const PARTITIONS: [u16; 4] = [2, 3, 5, 10];
+/// Records per second under a light load.
+const RATES: [u32; 4] = [4, 8, 8, 20];
+/// Records per second in a burst.
+const BURST_RATES: [u32; 2] = [100, 200];
+/// Time that a burst lasts on either side of a fault's start or end: a few round trips over a WAN.
+const BURST_REACH: Span = Span::from_ms(100);
+/// Values of a mirror's `offset.lag.max`. Under a light load, the default of 100 would cause hardly any offset syncs.
+const OFFSET_LAGS: [u64; 4] = [0, 2, 10, 100];
+/// A `max.partition.fetch.bytes` at which a mirror needs several fetches even for the backlog of a light load.
+const SMALL_FETCH: u32 = 2_000;
+/// The first fault starts within this time after the warm-up. It is longer than a heartbeat interval, so the seeds of a
+/// world interrupt the heartbeats at different points.
+const LEAD_IN: Span = Span::from_secs(3);
+
+/// Lightens the load of most worlds. The number of partitions and the rates never exceed the scenario's.
+pub(super) fn draw(scenario: &Scenario, world: u64) -> Scenario {
+    let mut random = Random::new(world, Purpose::World, STREAM);
+    if random.chance(1, FULL_LOAD) {
+        return scenario.clone();
+    }
+    let (partitions, rate) = (*random.pick(&PARTITIONS), *random.pick(&RATES));
+    let burst_rate = random.chance(3, 4).then(|| *random.pick(&BURST_RATES));
+    let mut light = scenario.in_each_cluster(|scenario| {
+        let workload = &mut scenario.workload;
+        let spare = workload.records_per_second.saturating_sub(rate);
+        workload.topics = workload.topics.min(1);
+        workload.partitions = workload.partitions.min(partitions);
+        workload.records_per_second -= spare;
+        let bursts = burst_rate.filter(|_| spare > 0).map(|burst_rate| Bursts {
+            records_per_second: burst_rate.min(spare),
+            before: BURST_REACH,
+            after: BURST_REACH,
+        });
+        workload.bursts = workload.bursts.or(bursts);
+    });
+    for mirror in &mut light.mirrors {
+        let config = &mut mirror.config;
+        config.connect.offset_lag_max = config.connect.offset_lag_max.min(*random.pick(&OFFSET_LAGS));
+        if random.chance(1, 4) {
+            config.consumer.max_partition_fetch_bytes = config.consumer.max_partition_fetch_bytes.min(SMALL_FETCH);
+        }
+    }
+    light
+}
+
+/// Moves all faults forward, so that the first starts within [`LEAD_IN`].
+pub(super) fn skip_lead_in(schedule: &mut Schedule) {
+    let Some(first) = schedule.faults.first().map(|fault| fault.at) else { return };
+    let idle = LEAD_IN * (first.as_ns() / LEAD_IN.as_ns());
+    schedule.faults.iter_mut().for_each(|fault| fault.at = fault.at - idle);
+}
+
+/// Returns the world with exactly these faults, and a fault phase that ends with the last of them.
+pub(super) fn fitted(world: &Scenario, schedule: &Schedule) -> Scenario {
+    let mut scenario = schedule.written_into(world);
+    scenario.phases.faults = Span::from_secs(schedule.end().as_ms() / 1_000 + 1).min(world.phases.faults);
+    scenario
+}

@@ -1,0 +1,134 @@
+//! `sim defects hunt`: measures how many schedules and CPU seconds a search needs to find each known bug.
+
+mod cost;
+mod report;
+mod search;
+
+use std::path::PathBuf;
+
+use clap::Args;
+use faultline_campaigns::fuzz::spec::Strategy;
+use faultline_types::defect::{Defect, Mark};
+
+use self::report::{Report, Searched};
+use self::search::BugSearch;
+use super::args::Format;
+use super::changes::{Changes, at_least_one};
+use super::fuzz::args::StrategyArg;
+use super::{Exit, Failure, fuzz, output};
+
+/// Arguments of `sim defects hunt`.
+#[derive(Debug, Args)]
+pub struct HuntArgs {
+    /// Known bugs to search for, by name or id. Default: all bugs that a random search is expected to find within 1,000
+    /// schedules (difficulty marks E and M, for easy and medium).
+    #[arg(value_name = "SWITCH")]
+    pub defects: Vec<String>,
+    /// Give up on a bug after this many schedules.
+    #[arg(long, default_value_t = 10_000, value_parser = at_least_one)]
+    pub within: u64,
+    /// Run at least this many schedules per campaign, to narrow the confidence interval of the failure rate.
+    #[arg(long, default_value_t = 64)]
+    pub at_least: u64,
+    /// Search strategy. Repeat the flag to compare both strategies.
+    #[arg(long, value_enum, default_values_t = [StrategyArg::Random])]
+    pub strategy: Vec<StrategyArg>,
+    /// Number of independent searches (campaigns) per bug and strategy, each with its own seeds.
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=1_000))]
+    pub campaigns: u64,
+    /// Kinds of fault to generate: `wan`, `disk`, `clock`, `flap` or `everything`.
+    #[arg(long, default_value = "everything", value_name = "WORD")]
+    pub profile: String,
+    /// Time limit for shrinking the first failure of each bug; `0s` disables shrinking.
+    #[arg(long, default_value = "30s", value_name = "SPAN")]
+    pub shrink: String,
+    /// Store the replay files of the first failures, original and shrunk, in this directory.
+    #[arg(long, short, visible_alias = "output", value_name = "DIR")]
+    pub out: Option<PathBuf>,
+    /// Number of parallel runs; 0 means one per core. Results do not depend on it.
+    #[arg(long, default_value_t = 0)]
+    pub jobs: usize,
+    /// Built-in scenario or scenario file from which cluster configurations are generated. Default: a small cluster
+    /// in the mode that has the bug, or two clusters for a bug in MirrorMaker.
+    #[arg(long, value_name = "NAME|FILE")]
+    pub scenario: Option<String>,
+    /// Give every generated cluster the scenario's full load, and run the whole fault phase, as `sim fuzz --steady`
+    /// does.
+    #[arg(long)]
+    pub steady: bool,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub format: Format,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub changes: Changes,
+    /// Settings to override.
+    #[command(flatten)]
+    pub set: super::set::SetArgs,
+}
+
+/// Searches for each bug and prints the table. Ctrl-C stops it with the results so far.
+///
+/// # Errors
+/// The input is invalid, or an output cannot be written.
+pub(super) fn hunt(args: &HuntArgs) -> Result<Exit, Failure> {
+    let hunter = BugSearch::new(args)?;
+    let strategies = strategies(args);
+    let is_single = strategies.len() == 1 && args.campaigns == 1;
+    let defects = defects(args)?;
+    let mut report = Report::begin(args.format, is_single)?;
+    let mut all_found = true;
+    let searches = defects.iter().flat_map(|defect| strategies.iter().map(move |strategy| (*defect, *strategy)));
+    let total = defects.len() * strategies.len();
+    for (done, (defect, strategy)) in searches.enumerate() {
+        let mut hunts = Vec::new();
+        for campaign in 0..args.campaigns {
+            hunts.push(hunter.hunt(defect, strategy, campaign)?);
+            if hunter.is_interrupted() {
+                break;
+            }
+        }
+        all_found &= hunts.iter().all(|hunt| hunt.first.is_some());
+        let is_whole = hunts.len() as u64 == args.campaigns && hunts.iter().all(|hunt| !hunt.is_interrupted);
+        let mut shrunk = None;
+        if !is_single {
+            // Drop interrupted searches, which do not show how many schedules are needed.
+            hunts.retain(|hunt| !hunt.is_interrupted);
+        } else if let Some(first) = &hunts[0].first {
+            shrunk = hunter.keep(defect, first)?;
+        }
+        if !hunts.is_empty() {
+            report.add(&Searched { defect, strategy, hunts, shrunk })?;
+        }
+        if hunter.is_interrupted() {
+            let last = if is_whole { String::new() } else { format!("; the search for {defect} is incomplete") };
+            output::print_stderr(format_args!(
+                "interrupted after {} of {total} searches{last}",
+                done + usize::from(is_whole)
+            ));
+            return Ok(Exit::Interrupted);
+        }
+    }
+    report.end()?;
+    Ok(if all_found { Exit::Clean } else { Exit::Broken })
+}
+
+/// Returns the requested strategies without duplicates.
+fn strategies(args: &HuntArgs) -> Vec<Strategy> {
+    let mut strategies: Vec<Strategy> = Vec::new();
+    for strategy in args.strategy.iter().map(|strategy| (*strategy).into()) {
+        if !strategies.contains(&strategy) {
+            strategies.push(strategy);
+        }
+    }
+    strategies
+}
+
+/// Returns the requested bugs.
+fn defects(args: &HuntArgs) -> Result<Vec<Defect>, Failure> {
+    if args.defects.is_empty() {
+        let expected = |defect: &Defect| matches!(defect.facts().mark, Some(Mark::Easy | Mark::Medium));
+        return Ok(Defect::ALL.iter().copied().filter(expected).collect());
+    }
+    args.defects.iter().map(|word| fuzz::defect(word)).collect()
+}
