@@ -70,10 +70,10 @@ fn a_fork_for_a_varied_case_is_the_run_from_the_start() {
 
 #[test]
 fn bursts_add_records_around_both_ends_of_a_fault_and_nowhere_else() {
-    let text = "base: stretch-cluster
+    let text = "base: wan-cut-one-controller
 workload: {topics: 1, partitions: 2, records_per_second: 4, bursts: {records_per_second: 100, before: 500ms, after: 1s}}
 phases: {faults: 20s}
-schedule: {chaos: , faults: [{at: 5s, for: 10s, fault: pause, process: zk1}]}";
+schedule: {faults: [{at: 5s, for: 10s, fault: pause, process: zk1}]}";
     let scenario = Scenario::parse("bursts.yaml", text).unwrap_or_else(|errors| panic!("{errors:?}"));
     let run = Run::new(scenario.clone(), 1, &Schedule::draw(&scenario, 1));
     let (start, mut sent) = (run.start(), [0u32; 20]);
@@ -83,7 +83,7 @@ schedule: {chaos: , faults: [{at: 5s, for: 10s, fault: pause, process: zk1}]}";
             *sent += 1;
         }
     };
-    assert_eq!(run.finish(&mut count, &mut |_| ControlFlow::Continue(())).outcome.violation, None);
+    assert_eq!(run.finish(&mut count, &mut |_| ControlFlow::Continue(())).judgement.broken().count(), 0);
     assert_eq!(sent, [4, 4, 4, 4, 54, 104, 5, 4, 4, 4, 4, 4, 4, 4, 54, 104, 5, 4, 4, 4]);
 }
 

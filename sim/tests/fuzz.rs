@@ -385,7 +385,7 @@ fn the_load_is_varied_unless_the_user_sets_it() {
 #[test]
 fn a_varied_failure_repeats_from_its_scenario_and_its_replay_file() {
     let folder = folder();
-    let found = typed(folder.path(), "fuzz --seeds 8..16 --defect no-min-isr --out out --json out.json");
+    let found = typed(folder.path(), "fuzz --seeds 24..32 --defect no-min-isr --out out --json out.json");
     assert_eq!(found.status.code(), Some(1), "{}", text(&found));
     let json: serde_json::Value = serde_json::from_slice(&fs::read(folder.path().join("out.json")).unwrap()).unwrap();
     assert_eq!((json["configuration"].as_str(), json["load"].as_str()), (Some("drawn"), Some("varied")));
@@ -395,7 +395,7 @@ fn a_varied_failure_repeats_from_its_scenario_and_its_replay_file() {
     assert!(replayed.contains(r#""same":true"#), "{replayed}");
     let shown = typed(folder.path(), &format!("fuzz --seeds {seed}..{} --defect no-min-isr --show", seed + 1));
     fs::write(folder.path().join("case.yaml"), &shown.stdout).unwrap();
-    let run = format!("run case.yaml --seed {seed} --start-up-seed 1 --format json --no-observations");
+    let run = format!("run case.yaml --seed {seed} --start-up-seed 3 --format json --no-observations");
     let run = text(&typed(folder.path(), &run));
     assert!(run.contains(what), "{what}\n{run}");
 }

@@ -110,7 +110,13 @@ impl ChaosProfile {
         let (kinds, weights): (Vec<ChaosKind>, Vec<u64>) =
             self.weights.iter().map(|(kind, weight)| (kind, u64::from(weight))).unzip();
         let kind = kinds[random.weighted(&weights)];
-        self.generate_kind(kind, scenario, &targeting, (at, duration), &mut random)
+        let mut faults = self.generate_kind(kind, scenario, &targeting, (at, duration), &mut random);
+        // A single broker has no peer, and a scenario file cannot express a route from a host to itself.
+        if scenario.cluster.kafka.brokers.len() == 1 {
+            let deployment = scenario.deployment();
+            faults.retain(|it| !it.fault.route().is_some_and(|route| route.is_self_route(scenario, &deployment)));
+        }
+        faults
     }
 
     /// Picks a start time during or shortly after the anchor. If the profile has a window, the time is close to the
