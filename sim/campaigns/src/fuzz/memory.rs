@@ -20,11 +20,16 @@ pub fn estimate(scenario: &Scenario) -> u64 {
     let seconds = (phases.warm_up + phases.faults + phases.quiet_hold).as_ns() / Span::from_secs(1).as_ns();
     let all = scenario.others.iter().map(|other| (&other.cluster, &other.workload));
     let all = all.chain([(&scenario.cluster, &scenario.workload)]).filter(|(cluster, _)| cluster.has_kafka());
-    all.map(|(_, workload)| of_cluster(workload, seconds)).fold(0, u64::saturating_add)
+    let faults = scenario.faults.len() as u64 + scenario.chaos.as_ref().map_or(0, |chaos| chaos.faults.1.into());
+    all.map(|(_, workload)| of_cluster(workload, seconds, faults)).fold(0, u64::saturating_add)
 }
 
-fn of_cluster(workload: &Workload, seconds: u64) -> u64 {
-    let records = seconds.saturating_mul(workload.records_per_second.into());
+fn of_cluster(workload: &Workload, seconds: u64, faults: u64) -> u64 {
+    let in_bursts = workload.bursts.map_or(0, |bursts| {
+        let ms = (bursts.before + bursts.after).as_ms().saturating_mul(2 * faults).min(seconds * 1_000);
+        ms.saturating_mul(bursts.records_per_second.into()) / 1_000
+    });
+    let records = seconds.saturating_mul(workload.records_per_second.into()).saturating_add(in_bursts);
     let partitions = u64::from(workload.topics) * u64::from(workload.partitions);
     let replicas = partitions.saturating_mul(workload.replication_factor.into());
     let unpacked = records.min(partitions * PACKING_THRESHOLD as u64);
@@ -55,6 +60,10 @@ fn kilobytes(file: &str, name: &str) -> Option<u64> {
 fn the_estimate_grows_with_duration_and_partitions() {
     let mut scenario = faultline_scenario::library::find("stretch-cluster").unwrap().scenario().unwrap();
     assert_eq!(estimate(&scenario), 100 * 512 * 750 + 100 * 4 * 4_000);
+    let mut bursty = scenario.clone();
+    let (before, after) = (Span::from_secs(4), Span::from_secs(6));
+    bursty.workload.bursts = Some(faultline_scenario::workload::Bursts { records_per_second: 50_000, before, after });
+    assert_eq!(estimate(&bursty), (360 * 200 + 6 * 2 * 10 * 50_000) * 100 + 100 * 4 * 4_000);
     let mut wide = scenario.clone();
     (wide.workload.topics, wide.workload.partitions) = (2_000, 10_000);
     assert!(estimate(&wide) > 200_000_000_000);

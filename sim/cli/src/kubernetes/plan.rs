@@ -23,7 +23,8 @@ const MAX_CONFIG_MAP_BYTES: usize = 1 << 20;
 /// Memory of a pod in addition to that of its runs.
 const BASE_MEBIBYTES: u64 = 256;
 /// Memory of a run in addition to its estimate, which covers only the records and partitions of the base scenario.
-const RUN_MEBIBYTES: u64 = 256;
+/// The largest of 30,000 generated runs of `kraft-stretch-cluster` took 480 MiB.
+const RUN_MEBIBYTES: u64 = 640;
 
 /// A campaign as a Job.
 #[derive(Debug)]
