@@ -117,6 +117,8 @@ pub const DEFECTS: &[(&str, &str)] = library![in "defects/":
     "leader-without-address",
     "removed-candidate",
     "stale-fetch-answer",
+    "late-registration",
+    "duplicate-after-epoch-bump",
 ];
 
 /// The stretch cluster as an operator's own files: path and text of each `server.properties`.

@@ -221,6 +221,8 @@ fn a_release_has_the_defects_of_its_time() {
             "expired-under-way",
             "leader-found-in-vain",
             "stale-fetch-answer",
+            "late-registration",
+            "duplicate-after-epoch-bump",
         ]
     );
     for (defect, with, without) in [

@@ -457,4 +457,20 @@ defects! {
     StaleFetchAnswer = "X17", "stale-fetch-answer", Kafka {
         ticket: "KAFKA-18991", invariants: ["R-CANDIDATE-COMPLETE", "R-TRUNC-BELOW-HW"], fixed_in: "3.9.1, 4.0.1, 4.1.0",
     }
+    /// No ticket, KRaft mode: the kernel retransmits a registration request of a broker's previous process, and it
+    /// replaces the registration of the new process, which has no session yet. The controller cannot tell which
+    /// incarnation is newer. All heartbeats then fail with STALE_BROKER_EPOCH, and the broker neither registers again
+    /// nor exits. In `ClusterControlManager.registerBroker` and `BrokerLifecycleManager`; found by fuzzing. Faultline's
+    /// fix: a broker that gets this error before it is first unfenced registers again.
+    LateRegistration = "X18", "late-registration", Kafka {
+        ticket: "ClusterControlManager.registerBroker, no ticket", invariants: ["L-ALL-REGISTERED"], fixed_in: "never", since: "2.8.0",
+    }
+    /// No ticket: after a batch has expired, an idempotent producer takes OUT_OF_ORDER_SEQUENCE_NUMBER for the next one
+    /// as proof that it was not written, bumps its epoch and sends it again. The first attempt can still arrive on an
+    /// abandoned connection, so the leader appends the batch under both epochs. In `TransactionManager.canRetry`, all
+    /// versions since KIP-360; found by fuzzing. Faultline's fix: a leader that has rejected a sequence number also
+    /// rejects it on older connections.
+    DuplicateAfterEpochBump = "X19", "duplicate-after-epoch-bump", Kafka {
+        ticket: "TransactionManager.canRetry, no ticket", invariants: ["J-DUPLICATE"], fixed_in: "never", since: "2.5.0",
+    }
 }

@@ -114,6 +114,10 @@ pub fn known_defect(invariant: &str, at: Instant, defects: Defects) -> Option<Ca
 pub fn fix(defect: Defect) -> String {
     match defect.facts().fixed_in {
         "never" => format!("No release fixes {} yet.", defect.word()),
+        // Only some of the affected components have a fix.
+        releases if releases.ends_with("never") => {
+            format!("No release fixes {} completely: {releases}.", defect.word())
+        }
         releases => format!("Upgrade: {} is fixed in {releases}.", defect.word()),
     }
 }

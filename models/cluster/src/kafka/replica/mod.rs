@@ -42,6 +42,7 @@ mod partition;
 mod produce;
 mod producer_state;
 mod purgatory;
+mod rejections;
 mod remote;
 mod retention;
 mod segments;
@@ -62,6 +63,7 @@ use self::isr::IsrChanges;
 use self::metrics::ReplicaMetrics;
 use self::partition::{Partition, Shared};
 use self::purgatory::ProducePurgatory;
+use self::rejections::Rejections;
 use self::session::FetchSessions;
 use self::storage::Storage;
 use super::answers::Answers;
@@ -117,6 +119,7 @@ pub struct ReplicaManager {
     /// Partitions whose logs were lost with the disk since the last start.
     vanished: Vec<TopicPartition>,
     fetchers: Fetchers,
+    rejections: Rejections,
     shared: Shared,
     addresses: Addresses,
     controller_epoch: i32,
@@ -144,6 +147,7 @@ impl ReplicaManager {
             offline: Partitions::default(),
             vanished: Vec::new(),
             fetchers: Fetchers::default(),
+            rejections: Rejections::default(),
             shared: Shared {
                 broker,
                 defects,

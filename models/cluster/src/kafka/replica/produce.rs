@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use faultline_types::defect::Defect;
 use faultline_types::id::TopicPartition;
 use faultline_types::time::Instant;
 
@@ -81,10 +82,24 @@ impl ReplicaManager {
             return (refused(id, batch, self.missing(id, ErrorCode::NotLeaderOrFollower)), None);
         };
         let shared = &mut self.shared;
+        let attempt = match (requester, batch.producer) {
+            (Requester::Client(origin), Some(mark)) if !shared.defects.has(Defect::DuplicateAfterEpochBump) => {
+                Some((origin.conn, mark))
+            }
+            _ => None,
+        };
+        if attempt.is_some_and(|(conn, mark)| self.rejections.is_superseded(id, conn, mark)) {
+            return (refused(id, batch, ErrorCode::OutOfOrderSequenceNumber), None);
+        }
         let admitted_as = if matches!(requester, Requester::CoordinatorRuntime(_)) { Acks::Leader } else { acks };
         let appended = match partition.append_as_leader(ctx, cache, shared, batch, admitted_as) {
             Ok(appended) => appended,
-            Err(error) => return (refused(id, batch, error), None),
+            Err(error) => {
+                if let Some((conn, mark)) = attempt.filter(|_| error == ErrorCode::OutOfOrderSequenceNumber) {
+                    self.rejections.record(id, conn, mark);
+                }
+                return (refused(id, batch, error), None);
+            }
         };
         let Appended { base_offset, required, flush } = appended;
         let waiting = acks == Acks::All && partition.log.high_watermark() < required;

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, TimerId, TopicPartition};
 use faultline_types::time::Span;
 
@@ -10,7 +11,7 @@ use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::kraft::KraftTimer;
 use crate::kafka::kraft::config::{QuorumConfig, ms};
 use crate::kafka::kraft::messages::{BrokerHeartbeat, BrokerRegistration, HeartbeatAnswer};
-use crate::kafka::protocol::{Request, Response};
+use crate::kafka::protocol::{ErrorCode, Request, Response};
 use crate::kafka::timer_phase::TimerPhase;
 use crate::world::{Ctx, Timer};
 
@@ -51,6 +52,8 @@ pub(super) struct Lifecycle {
     clean_since: Option<i64>,
     /// -1 before the first registration.
     broker_epoch: i64,
+    /// Set if another registration has replaced this one; never with [`Defect::LateRegistration`].
+    is_replaced: bool,
     /// Whether the broker's replicas are loaded.
     ready: bool,
     failures: u32,
@@ -70,6 +73,7 @@ impl Lifecycle {
             incarnation: 0,
             clean_since: None,
             broker_epoch: NO_EPOCH,
+            is_replaced: false,
             ready: false,
             failures: 0,
             in_flight: false,
@@ -143,7 +147,7 @@ impl Lifecycle {
         }
         self.in_flight = true;
         let Self { me: broker, incarnation, clean_since, broker_epoch, .. } = *self;
-        Some(if self.is_registered() {
+        Some(if self.is_registered() && !self.is_replaced {
             Request::BrokerHeartbeat(BrokerHeartbeat {
                 broker,
                 broker_epoch,
@@ -158,11 +162,19 @@ impl Lifecycle {
     }
 
     /// Handles a response; `None` means that the request timed out.
-    pub(super) fn on_answer(&mut self, ctx: &mut Ctx<'_>, response: Option<Response>) -> Option<Milestone> {
+    pub(super) fn on_answer(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        response: Option<Response>,
+        defects: Defects,
+    ) -> Option<Milestone> {
         self.in_flight = false;
+        self.is_replaced |= matches!(response, Some(Response::BrokerHeartbeat(Err(ErrorCode::StaleBrokerEpoch))))
+            && matches!(self.state, State::Starting | State::Recovery)
+            && !defects.has(Defect::LateRegistration);
         match response {
             Some(Response::BrokerRegistration(Ok(broker_epoch))) => {
-                (self.broker_epoch, self.failures) = (broker_epoch, 0);
+                (self.broker_epoch, self.is_replaced, self.failures) = (broker_epoch, false, 0);
                 self.schedule(ctx, Span::ZERO);
                 None
             }

@@ -115,7 +115,7 @@ impl KraftMode {
             self.failed_dirs.on_acknowledged();
         }
         let before = self.lifecycle.broker_epoch();
-        let milestone = self.lifecycle.on_answer(ctx, response);
+        let milestone = self.lifecycle.on_answer(ctx, response, parts.spec.defects);
         let broker_epoch = self.lifecycle.broker_epoch();
         if broker_epoch != before {
             parts.replicas.set_broker_epoch(broker_epoch);
