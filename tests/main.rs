@@ -34,8 +34,8 @@ mod visibility;
 use std::ops::ControlFlow;
 
 use models::observation::Observed;
-use scenarios::Scenario;
 use scenarios::schedule::Schedule;
+use scenarios::{Scenario, Seeds};
 use sim::run::{Finished, Run};
 
 /// Returns a built-in scenario.
@@ -50,9 +50,14 @@ fn run(scenario: &Scenario, seed: u64) -> Finished {
 }
 
 /// Runs a scenario and passes every observation to `watcher`.
-fn watch(scenario: &Scenario, seed: u64, mut watcher: impl FnMut(&Observed)) -> Finished {
-    let schedule = Schedule::draw(scenario, seed);
-    Run::new(scenario.clone(), seed, &schedule).finish(&mut watcher, &mut |_| ControlFlow::Continue(()))
+fn watch(scenario: &Scenario, seed: u64, watcher: impl FnMut(&Observed)) -> Finished {
+    watch_seeds(scenario, seed.into(), watcher)
+}
+
+/// Like [`watch`], for a run from a campaign, whose warm-up has its own seed.
+fn watch_seeds(scenario: &Scenario, seeds: Seeds, mut watcher: impl FnMut(&Observed)) -> Finished {
+    let schedule = Schedule::draw(scenario, seeds.faults);
+    Run::new(scenario.clone(), seeds, &schedule).finish(&mut watcher, &mut |_| ControlFlow::Continue(()))
 }
 
 /// Returns the violations and unmet expectations of a run.

@@ -2,13 +2,13 @@
 
 use models::invariants::{Invariant, MirrorFigures, Outcome};
 use models::kafka::connect::ReplicationPolicy;
-use models::observation::Observation;
+use models::observation::{Observation, Observed};
 use models::time::{Instant, Span};
-use scenarios::Scenario;
 use scenarios::mirror::Mirror;
+use scenarios::{Scenario, Seeds};
 use sim::run::Finished;
 
-use crate::{failures, run, scenario, watch};
+use crate::{failures, run, scenario, watch, watch_seeds};
 
 /// The cut of `mirror-wan-cut`, as it appears in YAML.
 const CUT: &str = "fault: cut, from: london, to: frankfurt, direction: both";
@@ -183,4 +183,20 @@ fn two_mirrors_with_identity_policy_form_a_loop() {
     scenario.mirrors.push(Mirror { from: there.to, to: there.from, workers, ..there });
     let round = failures(&run(&scenario, 0));
     assert!(round.iter().any(|broken| broken.contains("M-NO-LOOP") && broken.contains("mirrored back")), "{round:?}");
+}
+
+#[test]
+fn checkpoints_may_fall_behind_while_the_offset_syncs_are_unavailable() {
+    let text = include_str!("data/stale-offset-syncs.yaml");
+    let scenario = Scenario::parse("stale-offset-syncs.yaml", text).unwrap_or_else(|errors| panic!("{errors:?}"));
+    let (mut last_read, mut longest_gap) = (Instant::ZERO + scenario.phases.warm_up, Span::ZERO);
+    let follow = |seen: &Observed| {
+        if matches!(&seen.what, Observation::Poll { partition, .. } if partition.topic.is_offset_syncs()) {
+            longest_gap = longest_gap.max(seen.at.since(last_read));
+            last_read = last_read.max(seen.at);
+        }
+    };
+    let finished = watch_seeds(&scenario, Seeds { start_up: 161, faults: 1295 }, follow);
+    assert!(longest_gap > Span::from_secs(50), "{longest_gap}");
+    assert_eq!(finished.outcome.violation, None);
 }

@@ -165,6 +165,12 @@ impl Topic {
         Self(Self::FIRST_MIRROR_INTERNAL + u16::from(Self::MIRRORED_CLUSTERS) * purpose as u16 + u16::from(other.0))
     }
 
+    /// Returns whether this is a mirror's topic of offset syncs.
+    pub fn is_offset_syncs(self) -> bool {
+        let first = |purpose| Self::of_mirror(purpose, ClusterId(0));
+        (first(MirrorTopic::OffsetSyncs)..first(MirrorTopic::Checkpoints)).contains(&self)
+    }
+
     /// Returns whether this is a remote topic of [`Topic::HEARTBEATS`].
     pub fn is_copy_of_heartbeats(self) -> bool {
         let first = Self::of_mirror(MirrorTopic::Heartbeats, ClusterId(0));

@@ -22,7 +22,7 @@ use faultline_types::time::{Instant, Span};
 
 use self::checkpoint_safe::Checkpoint;
 use self::copies::MirroredPartition;
-use self::reread_bound::{GroupPartition, Positions};
+use self::reread_bound::{GroupPartition, Positions, UnreadSyncs};
 use super::check_log::{CheckLog, Invariant, InvariantReport, Outcome};
 use super::format;
 use super::visibility::Visibility;
@@ -119,7 +119,8 @@ pub struct MirrorChecker {
     readers: BTreeMap<ProcessId, Group>,
     /// The remote partitions that each group has started to read.
     failed_over: BTreeSet<GroupPartition>,
-    /// The last time that the lag exceeded one second.
+    unread_syncs: UnreadSyncs,
+    /// The last time that the lag of records or offset syncs exceeded one second.
     behind: Instant,
     /// Number of records mirrored in total at the last sample, and in the last sampling interval.
     looked: (u64, u64),
@@ -150,6 +151,7 @@ impl MirrorChecker {
             moved: BTreeSet::new(),
             readers: BTreeMap::new(),
             failed_over: BTreeSet::new(),
+            unread_syncs: UnreadSyncs::default(),
             behind: facts.start,
             looked: (0, 0),
             quiet: None,
@@ -247,6 +249,12 @@ impl MirrorChecker {
                     self.copies[at].begins(worker, *to);
                 }
             }
+            Observation::Send { partition, value, .. } if partition.topic.is_offset_syncs() => {
+                self.unread_syncs.sent(*value, seen.at);
+            }
+            Observation::Poll { partition, values, .. } if partition.topic.is_offset_syncs() => {
+                values.iter().for_each(|value| self.unread_syncs.read(*value));
+            }
             Observation::Poll { partition, base_offset, values, .. } => {
                 let Some(at) = number(&self.facts.partitions, *partition) else { return };
                 self.progress.read = Some(seen.at);
@@ -310,7 +318,7 @@ impl MirrorChecker {
         let lag = self.lag(now);
         self.figures.lag.push((now, lag));
         self.looked = (self.figures.copied, self.figures.copied - self.looked.0);
-        if lag.age > Span::from_secs(1) {
+        if lag.age.max(self.unread_syncs.age(now)) > Span::from_secs(1) {
             self.behind = now;
             self.positions.drop_pending_checks();
         } else if now.since(self.behind) > reread_bound::STEADY {

@@ -2,13 +2,13 @@
 //!
 //! Offset syncs are `offset.lag.max` records apart, and the offset sync store may round an offset down by about its
 //! distance from the latest sync. A committed offset must be translated within two checkpoint intervals. The bound is
-//! checked only in steady state: the mirror has not lagged, the target has no duplicates, and a coordinator has served
-//! the offset. The last condition is needed because a deposed coordinator may serve an offset that the group has
-//! already passed.
+//! checked only in steady state: neither the records nor the offset syncs have lagged, the target has no duplicates,
+//! and a coordinator has served the offset. The last condition is needed because a deposed coordinator may serve an
+//! offset that the group has already passed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
-use faultline_types::id::{Group, ProcessId, TopicPartition};
+use faultline_types::id::{Group, ProcessId, TopicPartition, ValueId};
 use faultline_types::time::{Instant, Span};
 
 use super::MirrorInfo;
@@ -24,6 +24,29 @@ pub(super) const STEADY: Span = Span::from_secs(20);
 
 /// A group and the index of a mirrored partition.
 pub(super) type GroupPartition = (Group, usize);
+
+/// Offset syncs that the mirror has sent and not yet read back, oldest first. Their topic has its own leader, so it can
+/// be unavailable while records are mirrored without lag.
+#[derive(Clone, Debug, Default)]
+pub(super) struct UnreadSyncs(VecDeque<(ValueId, Instant)>);
+
+impl UnreadSyncs {
+    pub(super) fn sent(&mut self, sync: ValueId, now: Instant) {
+        self.0.push_back((sync, now));
+    }
+
+    /// Removes a sync and all older ones, which have been read or lost.
+    pub(super) fn read(&mut self, sync: ValueId) {
+        if let Some(index) = self.0.iter().position(|(sent, _)| *sent == sync) {
+            self.0.drain(..=index);
+        }
+    }
+
+    /// Returns the age of the oldest sync.
+    pub(super) fn age(&self, now: Instant) -> Span {
+        self.0.front().map_or(Span::ZERO, |(_, sent)| now.since(*sent))
+    }
+}
 
 /// The groups' committed offsets at the source.
 #[derive(Clone, Debug, Default)]
