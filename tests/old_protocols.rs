@@ -6,9 +6,9 @@ use models::kafka::znode;
 use models::observation::{Observation, TruncateReason};
 use models::options::OptionValue;
 use models::zk::protocol::{Txn, TxnBody};
-use scenarios::Scenario;
+use scenarios::{Scenario, Seeds};
 
-use crate::{failures, run, scenario, watch};
+use crate::{failures, run, scenario, watch, watch_seeds};
 
 /// Counts of the mechanisms that distinguish the protocols.
 #[derive(Default)]
@@ -159,4 +159,14 @@ fn a_leader_that_waits_for_zookeeper_accepts_no_writes_up_to_3_0() {
     // Since 3.1 the leader does not hold the lock while it waits, so it acknowledges writes for the whole minute.
     let lost = lost("3.1.0");
     assert!(lost > 2_000, "3.1.0 lost {lost}");
+}
+
+#[test]
+fn a_leader_may_keep_a_dead_member_that_a_slow_controller_has_not_removed_yet() {
+    let text = include_str!("data/slow-controller.yaml");
+    let scenario = Scenario::parse("slow-controller.yaml", text).unwrap_or_else(|errors| panic!("{errors:?}"));
+    let finished = watch_seeds(&scenario, Seeds { start_up: 536_870_939, faults: 4_294_967_514 }, |_| {});
+    assert_eq!(finished.outcome.violation, None);
+    let report = finished.judgement.reports.iter().find(|report| report.name == "R-NO-FENCED-IN-ISR");
+    assert!(report.is_some_and(|report| report.permitted > 0), "{report:?}");
 }

@@ -14,6 +14,8 @@
 //! - Such a leader violates the invariant only if the controller has already notified it that the broker is dead.
 //! - A dead broker that was added before the notification may stay until it leaves the ISR or registers, because the
 //!   controller has already handled its failure.
+//! - Such a leader keeps a dead member that the controller has not removed yet. The controller handles one partition
+//!   after another, which can take longer than a session timeout over a lossy link.
 //! - The leader itself is in every ISR that it writes. If no controller has handled its session expiry, it may write an
 //!   ISR in its next session before it has registered again.
 
@@ -138,9 +140,12 @@ impl IsrMembers {
         });
         // Prefer a violation that is not allowed.
         let long_gone = now.isr.iter().copied().filter(long_gone);
-        let worst = long_gone.min_by_key(|id| added_while_dead.contains(id));
+        let by_leader = before.filter(|before| writing_leader(before, now, views).is_some());
+        let is_allowed =
+            |id: &BrokerId| added_while_dead.contains(id) || by_leader.is_some_and(|before| before.isr.contains(id));
+        let worst = long_gone.min_by_key(is_allowed);
         if let Some(id) = worst.filter(|_| now.isr.len() > 1 && !only_removes) {
-            let permit = added_while_dead.contains(&id).then_some(Permit::LeaderWritesIsr);
+            let permit = is_allowed(&id).then_some(Permit::LeaderWritesIsr);
             check_log.record_violation(Invariant::NoFencedInIsr, permit, views.at, views.process, || {
                 let what = format!(
                     "broker {id} is in a new ISR of {} although it has been unregistered for longer than a \
@@ -166,8 +171,7 @@ impl IsrMembers {
         views: Views<'_>,
     ) -> bool {
         let Some(before) = before else { return false };
-        let same_reign = (before.leader, before.leader_epoch) == (now.leader, now.leader_epoch);
-        let writer = now.leader.filter(|leader| same_reign && views.roster.facts.isr_writers.contains(leader));
+        let writer = writing_leader(before, now, views);
         if before.isr.contains(&id) && writer != Some(id) {
             return self.added_while_dead[partition].contains(&id);
         }
@@ -178,4 +182,10 @@ impl IsrMembers {
             notified_since.is_none_or(|notified_since| began.is_none_or(|began| began < notified_since))
         })
     }
+}
+
+/// Returns the leader if it has written the new state itself, as leaders do before KIP-497.
+fn writing_leader(before: &LeaderAndIsr, now: &LeaderAndIsr, views: Views<'_>) -> Option<BrokerId> {
+    let same_reign = (before.leader, before.leader_epoch) == (now.leader, now.leader_epoch);
+    now.leader.filter(|leader| same_reign && views.roster.facts.isr_writers.contains(leader))
 }
