@@ -2,7 +2,7 @@
 """Measure the manual's tables and retake its screenshot.
 
 Each table replaces the text between `<!-- NAME -->` and `<!-- end of NAME -->` in its page, and names the build and
-the hardware that produced it. Pass a release build. All parts take up to 20 minutes on 2 cores.
+the hardware that produced it. Pass a release build. All parts take about 30 minutes on 2 cores.
 """
 
 import argparse
@@ -280,7 +280,7 @@ def bug_search(session: Session) -> None:
     for line in output.lines("defect"):
         runs = line["campaigns"]
         invariants = ", ".join(sorted({run["law"] for run in runs if run["law"]}))
-        firsts = " / ".join(f"{run['first_at']:,}" if run["first_at"] else "–" for run in runs)
+        firsts = " / ".join(f"{run['first_at']:,}" if run["first_at"] else "none" for run in runs)
         rows.append([f"`{line['defect']}`", cpu_cost(line), firsts, invariants])
     summary = output.line("summary")
     result = (
@@ -399,7 +399,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("sim", type=Path, help="the program to measure, such as target/release/sim")
     parser.add_argument("--only", nargs="+", choices=PARTS, default=list(PARTS), help="run only these parts")
-    parser.add_argument("--within", type=int, default=2048, metavar="N", help="schedules per search (default: 2048)")
+    parser.add_argument("--within", type=int, default=4096, metavar="N", help="schedules per search (default: 4096)")
     parser.add_argument("--quick", action="store_true", help="test this script: tiny sizes, written to target/figures")
     arguments = parser.parse_args()
     root = REPOSITORY / "target/figures" if arguments.quick else REPOSITORY

@@ -53,7 +53,7 @@ impl BurstSender {
         while let Some((next, end)) = self.windows.front_mut().filter(|(next, _)| *next <= sim.now()) {
             sim.signal(self.producers[0], Timer::Kafka(kafka::Timer::Client(ClientTimer::Burst)));
             self.producers.rotate_left(1);
-            *next = *next + self.interval;
+            *next += self.interval;
             if next > end {
                 self.windows.pop_front();
             }
