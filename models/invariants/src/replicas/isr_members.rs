@@ -14,7 +14,7 @@
 //! - Such a leader violates the invariant only if the controller has already notified it that the broker is dead.
 //! - A dead broker that was added before the notification may stay until it leaves the ISR or registers, because the
 //!   controller has already handled its failure.
-//! - Such a leader keeps a dead member that the controller has not removed yet. The controller handles one partition
+//! - Such a leader keeps a dead follower that the controller has not removed yet. The controller handles one partition
 //!   after another, which can take longer than a session timeout over a lossy link.
 //! - The leader itself is in every ISR that it writes. If no controller has handled its session expiry, it may write an
 //!   ISR in its next session before it has registered again.
@@ -140,9 +140,12 @@ impl IsrMembers {
         });
         // Prefer a violation that is not allowed.
         let long_gone = now.isr.iter().copied().filter(long_gone);
-        let by_leader = before.filter(|before| writing_leader(before, now, views).is_some());
-        let is_allowed =
-            |id: &BrokerId| added_while_dead.contains(id) || by_leader.is_some_and(|before| before.isr.contains(id));
+        let is_kept_by_leader = |id: &BrokerId| {
+            before.is_some_and(|before| {
+                before.isr.contains(id) && writing_leader(before, now, views).is_some_and(|leader| leader != *id)
+            })
+        };
+        let is_allowed = |id: &BrokerId| added_while_dead.contains(id) || is_kept_by_leader(id);
         let worst = long_gone.min_by_key(is_allowed);
         if let Some(id) = worst.filter(|_| now.isr.len() > 1 && !only_removes) {
             let permit = is_allowed(&id).then_some(Permit::LeaderWritesIsr);
