@@ -12,19 +12,20 @@ const RELEASES: &[&str] = &[
 ];
 
 /// Known bugs of these versions that do not depend on ZooKeeper.
-const MODE_INDEPENDENT_DEFECTS: [Defect; 8] = [
+const MODE_INDEPENDENT_DEFECTS: [Defect; 9] = [
     Defect::MisroutedConnection,
     Defect::ValidationByEndAlone,
     Defect::ForgottenFetchedEpoch,
     Defect::FirstBatchOvertaken,
     Defect::ExpiredUnderWay,
     Defect::StaleFetchAnswer,
+    Defect::DuplicateAfterEpochBump,
     Defect::RestartForgetsTranslation,
     Defect::LostTasksForgotten,
 ];
 
 /// Known bugs that exist only in KRaft mode.
-pub const OF_KRAFT: [Defect; 8] = [
+pub const OF_KRAFT: [Defect; 9] = [
     Defect::ConcurrentExpirations,
     Defect::LeaderResumesSameEpoch,
     Defect::VouchedBeforeFlush,
@@ -33,6 +34,7 @@ pub const OF_KRAFT: [Defect; 8] = [
     Defect::LeaderFoundInVain,
     Defect::LeaderWithoutAddress,
     Defect::RemovedCandidate,
+    Defect::LateRegistration,
 ];
 
 /// A release of Kafka in KRaft mode.
@@ -232,4 +234,5 @@ fn followers_and_mirrors_have_the_defects_of_their_release_in_this_mode_too() {
     ] {
         assert!(has(with, defect) && !has(without, defect), "{defect}");
     }
+    assert!(has("4.4.0", Defect::LateRegistration) && has("4.4.0", Defect::DuplicateAfterEpochBump));
 }
