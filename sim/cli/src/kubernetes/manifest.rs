@@ -20,7 +20,7 @@ const MOUNT: &str = "/campaign";
 const FILE: &str = "task.json";
 /// Retries of a shard whose pod crashed or was deleted. Evictions are not counted.
 const RETRIES: u32 = 3;
-/// Time for which a finished Job that nobody has collected keeps its results: one week.
+/// Time for which Kubernetes keeps a finished Job whose results were not collected: one week.
 const KEEP_SECONDS: u32 = 7 * 24 * 3600;
 /// User and group of the image.
 const USER: u32 = 65532;

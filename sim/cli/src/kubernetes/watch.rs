@@ -116,7 +116,7 @@ impl<'a, 'b> Watch<'a, 'b> {
         Ok(Some((job, pods.map(|list| list.items).unwrap_or_default())))
     }
 
-    /// Acts on one poll. Returns `Ok` to go on watching.
+    /// Acts on one poll. Returns `Ok` to continue watching.
     fn step(&mut self, job: &Job, pods: &[Pod]) -> Result<(), End> {
         self.current.clear();
         self.show(pods);
