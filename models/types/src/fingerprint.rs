@@ -41,6 +41,15 @@ macro_rules! numbered {
     (@pattern $only:ident, $variant:ident ($type:ty)) => { Self::$variant($only) };
 }
 
+/// A message field that fingerprints leave out, so that replays recorded before the field existed still match. Its
+/// effects on later events are covered as usual.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Unhashed<T>(pub T);
+
+impl<T> Hash for Unhashed<T> {
+    fn hash<H: Hasher>(&self, _state: &mut H) {}
+}
+
 /// A rolling fingerprint. It is a [`Hasher`], so whatever derives `Hash` can be folded in; `usize` goes in as 64 bits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fingerprint(u64);

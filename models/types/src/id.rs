@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 use std::fmt;
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -224,6 +225,35 @@ impl fmt::Display for Topic {
                 write!(f, "{before}{}{behind}", letter(other))
             }
             None => write!(f, "topic-{}", self.0),
+        }
+    }
+}
+
+/// Distinguishes the incarnations of a topic that is deleted and created again (KIP-516). A topic's first incarnation
+/// has id 0, which does not affect fingerprints.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct TopicId(pub u32);
+
+impl TopicId {
+    /// The id of a topic's first incarnation.
+    pub const FIRST: Self = Self(0);
+
+    /// Returns an id that differs from those that an operator's steps assign, which count up from 1.
+    pub fn random(random: &mut crate::random::Random) -> Self {
+        Self(random.word() as u32 | 1 << 31)
+    }
+
+    /// Returns whether this is [`TopicId::FIRST`].
+    pub fn is_first(&self) -> bool {
+        *self == Self::FIRST
+    }
+}
+
+impl Hash for TopicId {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        if !self.is_first() {
+            state.write_u32(self.0);
         }
     }
 }

@@ -53,6 +53,11 @@ impl Release {
         has
     }
 
+    /// Returns the major and minor version.
+    pub(crate) const fn major_minor(self) -> (u8, u8) {
+        (self.line[0], self.line[1])
+    }
+
     /// Returns the name of the release line, such as `2.8`.
     fn line_name(self) -> String {
         match self.line {

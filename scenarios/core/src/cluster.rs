@@ -4,6 +4,7 @@
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, HostId, Sid};
 use faultline_types::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
+use faultline_types::kafka::dynamic_config::Properties;
 use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
 use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::kafka::kraft::rules::KraftRelease;
@@ -135,9 +136,67 @@ pub struct Broker {
     pub zookeeper_connect: Vec<Sid>,
     /// Its settings.
     pub config: BrokerConfig,
+    /// Whether it stays down until an `add-broker` step starts it.
+    #[serde(default)]
+    pub stands_by: bool,
+    /// The host on which a `replace-broker` step starts its id again.
+    #[serde(default)]
+    pub replacement: Option<HostId>,
 }
 
 impl Kafka {
+    /// Returns the broker with this id.
+    pub fn broker(&self, id: BrokerId) -> Option<&Broker> {
+        self.brokers.iter().find(|broker| broker.id == id)
+    }
+
+    /// Iterates over the brokers that run from the start.
+    pub fn initial_brokers(&self) -> impl Iterator<Item = &Broker> {
+        self.brokers.iter().filter(|broker| !broker.stands_by)
+    }
+
+    /// Returns whether a KRaft controller has this id.
+    pub fn is_controller(&self, id: BrokerId) -> bool {
+        self.quorum.iter().flat_map(|quorum| &quorum.controllers).any(|controller| controller.id == id)
+    }
+
+    /// Returns the cluster as a node sees it after an operator has installed `version` and changed `properties` on it.
+    ///
+    /// Known bugs and defaults follow the version, except for bugs and properties that the scenario overrides. In
+    /// ZooKeeper mode the inter-broker protocol stays, as the upgrade procedure demands. The idealised version has no
+    /// other binaries, so that a run with all bugs fixed stays without bugs. Invalid properties are ignored; scenario
+    /// files reject them.
+    #[must_use]
+    pub fn reinstalled(&self, version: Option<&str>, properties: &Properties) -> Self {
+        let mut new = self.clone();
+        if let Some(version) = version.filter(|_| self.version != FIXED) {
+            version.clone_into(&mut new.version);
+            let known = self.known_defects();
+            let enabled = self.defects.iter().filter(|defect| !known.has(*defect));
+            let inherent = new.known_defects().iter().filter(|defect| self.defects.has(*defect) || !known.has(*defect));
+            new.defects = enabled.chain(inherent).collect();
+            let (before, after) = (self.broker_defaults().values(), new.broker_defaults().values());
+            for broker in &mut new.brokers {
+                let protocol =
+                    broker.config.inter_broker_protocol_version.or(self.release().map(KafkaRelease::protocol));
+                for ((own, old), (name, value)) in broker.config.values().iter().zip(&before).zip(&after) {
+                    if own == old && own.1 != *value {
+                        broker.config.set(name, value).expect("a default is valid");
+                    }
+                }
+                if self.quorum.is_none() {
+                    // Older binaries cannot speak a newer protocol, so a rollback also lowers it.
+                    let newest = KafkaRelease::parse(version).ok().map(KafkaRelease::protocol);
+                    broker.config.inter_broker_protocol_version = protocol.min(newest);
+                }
+            }
+        }
+        for (broker, (name, value)) in (0..new.brokers.len()).flat_map(|at| properties.iter().map(move |it| (at, it))) {
+            let _ = new.brokers[broker].config.set(name, value);
+        }
+        new
+    }
+
     /// Returns the release, or `None` for the idealised version.
     pub fn release(&self) -> Option<KafkaRelease> {
         KafkaRelease::parse(&self.version).ok()
@@ -285,6 +344,8 @@ fn one_defect_is_repaired_and_no_other() {
             host: HostId(0),
             zookeeper_connect: Vec::new(),
             config: BrokerConfig { inter_broker_protocol_version: protocol, ..BrokerConfig::default() },
+            stands_by: false,
+            replacement: None,
         }],
         quorum: None,
     };

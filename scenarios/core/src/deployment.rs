@@ -1,5 +1,5 @@
 //! A scenario's processes in deployment order. For each cluster: ZooKeeper servers or controllers, brokers, the admin
-//! client, producers, consumers and ZooKeeper clients. MirrorMaker workers come last. A [`ProcessId`] is an index into
+//! client, producers, consumers and ZooKeeper clients. MirrorMaker workers and replacement brokers come last. A [`ProcessId`] is an index into
 //! this order.
 
 use std::collections::BTreeMap;
@@ -91,6 +91,11 @@ pub enum ProcessKind {
         /// The source cluster.
         from: ClusterId,
     },
+    /// The process that a `replace-broker` step starts under a broker's id, on the broker's replacement host.
+    Replacement {
+        /// `broker.id`.
+        broker: BrokerId,
+    },
 }
 
 impl Process {
@@ -124,6 +129,7 @@ impl Deployment {
             scenario.cluster_ids().for_each(|id| deployment.add_cluster(&scenario.seen_from(id)));
         }
         deployment.add_mirrors(scenario);
+        deployment.add_replacements(scenario);
         deployment
     }
 
@@ -161,6 +167,18 @@ impl Deployment {
                     worker.cluster = mirror.to;
                 }
             }
+        }
+    }
+
+    fn add_replacements(&mut self, scenario: &Scenario) {
+        let spare = |process: &Process| {
+            let ProcessKind::Broker { broker } = process.kind else { return None };
+            let host = scenario.cluster_with_id(process.cluster).kafka.broker(broker)?.replacement?;
+            let (name, kind) = (format!("{}-replacement", process.name), ProcessKind::Replacement { broker });
+            Some(Process { name, host, kind, ..*process })
+        };
+        for process in self.processes.iter().filter_map(spare).collect::<Vec<_>>() {
+            self.processes.push(Process { id: ProcessId(self.processes.len() as u16), ..process });
         }
     }
 
@@ -275,6 +293,11 @@ impl Deployment {
     /// The process of a broker.
     pub fn broker(&self, broker: BrokerId) -> Option<ProcessId> {
         self.brokers().find(|(id, _)| *id == broker).map(|(_, process)| process)
+    }
+
+    /// The process that replaces a broker, if the broker has a replacement host.
+    pub fn replacement(&self, broker: BrokerId) -> Option<ProcessId> {
+        self.own().find(|process| process.kind == ProcessKind::Replacement { broker }).map(|process| process.id)
     }
 
     /// The process of a ZooKeeper server.

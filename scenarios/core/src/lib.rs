@@ -27,6 +27,7 @@ pub mod nearest;
 pub mod netem;
 pub mod node_options;
 pub mod not_simulated;
+pub mod operation;
 pub mod reduce;
 pub mod scenario;
 pub mod schedule;

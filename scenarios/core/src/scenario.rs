@@ -264,6 +264,11 @@ impl Scenario {
         self.others.iter().find(|other| other.id == id).map(|other| other.name.as_str())
     }
 
+    /// Returns a cluster's definition; that of the current cluster if `id` is unknown.
+    pub(crate) fn cluster_with_id(&self, id: ClusterId) -> &Cluster {
+        self.others.iter().find(|other| other.id == id).map_or(&self.cluster, |other| &other.cluster)
+    }
+
     /// Returns a copy with `id` as the current cluster. The fields `cluster`, `workload` and `expect` then describe
     /// that cluster, and fault targets given by `broker.id`, `myid` or role refer to it. The choice of current cluster
     /// has no effect on a run. An unknown `id` changes nothing.

@@ -2,21 +2,28 @@
 
 use std::collections::BTreeSet;
 
-use faultline_types::id::{Group, HostId, Sid, Topic, TopicPartition};
+use faultline_types::id::{BrokerId, Group, HostId, Sid, Topic, TopicId, TopicPartition};
+use faultline_types::kafka::admin::TopicDefinition;
 use faultline_types::kafka::config::{ConsumerConfig, ProducerConfig};
+use faultline_types::kafka::dynamic_config::{Properties, overlay};
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
+use crate::cluster::Kafka;
 use crate::units::Share;
 
 /// The workload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Workload {
-    /// Topics, created by the admin client: `topic-0` and so on.
+    /// Number of topics, which the admin client creates. They are `topic-0` and so on, unless they are named.
     pub topics: u16,
-    /// Partitions per topic.
+    /// The name and settings of each topic, indexed by [`Topic`]; empty if all topics are alike. Change it with
+    /// [`Workload::set_topics`].
+    #[serde(default)]
+    pub named_topics: Vec<TopicSpec>,
+    /// Partitions per topic; the largest number if topics differ. See [`Workload::partitions_of`].
     pub partitions: u16,
-    /// Replicas of each partition.
+    /// Replicas of each partition; the largest number if topics differ. See [`Workload::replication_factor_of`].
     pub replication_factor: u16,
     /// Total records per second of all producers.
     pub records_per_second: u32,
@@ -45,6 +52,52 @@ pub struct Workload {
     pub consumers: Vec<ClientGroup<ConsumerConfig>>,
     /// ZooKeeper client applications. Each has a session, holds an ephemeral znode and keeps creating more znodes.
     pub sessions: Vec<ClientGroup<SessionConfig>>,
+}
+
+/// A topic with a name and settings of its own.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TopicSpec {
+    /// Its name.
+    pub name: String,
+    /// Number of partitions.
+    pub partitions: u16,
+    /// Replicas of each partition.
+    pub replication_factor: u16,
+    /// Replicas per partition, preferred leader first. If empty, the cluster places them.
+    pub assignment: Vec<Vec<BrokerId>>,
+    /// Topic properties, such as `min.insync.replicas` and `retention.ms`.
+    pub properties: Properties,
+}
+
+impl TopicSpec {
+    /// Checks that the cluster can create the topic and accept `acks=all` writes to it.
+    ///
+    /// # Errors
+    /// A message that names the problem and what would be valid.
+    pub fn check(&self, kafka: &Kafka) -> Result<(), String> {
+        let (partitions, factor) = (usize::from(self.partitions), usize::from(self.replication_factor));
+        let brokers = kafka.initial_brokers().count();
+        if factor > brokers {
+            return Err(format!("{factor} replicas need {factor} brokers, but there are {brokers}"));
+        }
+        if !self.assignment.is_empty() && self.assignment.len() != partitions {
+            return Err(format!("`assignment` must list {partitions} partitions, not {}", self.assignment.len()));
+        }
+        if self.assignment.iter().any(|replicas| replicas.len() != factor) {
+            return Err(format!("`assignment` must list {factor} replicas for every partition"));
+        }
+        let is_initial = |id: &&BrokerId| kafka.initial_brokers().any(|broker| broker.id == **id);
+        if let Some(id) = self.assignment.iter().flatten().find(|id| !is_initial(id)) {
+            return Err(format!("broker {id} does not run from the start; move replicas to it with a `reassign` step"));
+        }
+        let minimums = kafka.brokers.iter().map(|broker| overlay(&broker.config, &self.properties).min_insync_replicas);
+        match minimums.max().filter(|minimum| *minimum as usize > factor && !kafka.has_strict_min_isr()) {
+            Some(minimum) => Err(format!(
+                "`min.insync.replicas` is {minimum}: with {factor} replicas no acks=all write could succeed before Kafka 3.7"
+            )),
+            None => Ok(()),
+        }
+    }
 }
 
 /// Extra records that the producers send around the start and the end of each fault. With them, a light workload still
@@ -89,6 +142,72 @@ pub struct ClientGroup<C> {
 impl Workload {
     /// Maximum number of partitions in a cluster. That many take gigabytes of memory.
     const MAX_PARTITIONS: u32 = 100_000;
+    /// Maximum number of partitions of a topic.
+    pub const MAX_PARTITIONS_PER_TOPIC: u16 = 10_000;
+
+    /// Replaces the topics with named ones.
+    pub fn set_topics(&mut self, topics: Vec<TopicSpec>) {
+        self.topics = topics.len() as u16;
+        self.partitions = topics.iter().map(|topic| topic.partitions).max().unwrap_or(0);
+        self.replication_factor = topics.iter().map(|topic| topic.replication_factor).max().unwrap_or(0);
+        self.named_topics = topics;
+    }
+
+    /// Iterates over the workload's topics.
+    pub fn all_topics(&self) -> impl Iterator<Item = Topic> + use<> {
+        (0..self.topics).map(Topic)
+    }
+
+    /// Returns a topic's name and settings, if topics are named.
+    pub fn spec(&self, topic: Topic) -> Option<&TopicSpec> {
+        self.named_topics.get(usize::from(topic.0))
+    }
+
+    /// Returns the name under which users know a topic. [`Topic`]'s own `Display` gives the model's name for it.
+    pub fn topic_name(&self, topic: Topic) -> String {
+        self.spec(topic).map_or_else(|| topic.name(), |spec| spec.name.clone())
+    }
+
+    /// Returns the name under which users know a partition: `orders-3`.
+    pub fn partition_name(&self, partition: TopicPartition) -> String {
+        format!("{}-{}", self.topic_name(partition.topic), partition.partition)
+    }
+
+    /// Returns the workload's topic with this name.
+    pub fn topic_named(&self, name: &str) -> Option<Topic> {
+        if self.named_topics.is_empty() {
+            return Topic::parse(name).filter(|topic| topic.0 < self.topics);
+        }
+        self.all_topics().zip(&self.named_topics).find(|(_, spec)| spec.name == name).map(|(topic, _)| topic)
+    }
+
+    /// Returns the number of partitions that a topic is created with.
+    pub fn partitions_of(&self, topic: Topic) -> u16 {
+        self.spec(topic).map_or(self.partitions, |spec| spec.partitions)
+    }
+
+    /// Returns the replication factor that a topic is created with.
+    pub fn replication_factor_of(&self, topic: Topic) -> u16 {
+        self.spec(topic).map_or(self.replication_factor, |spec| spec.replication_factor)
+    }
+
+    /// Returns the total number of partitions that the topics are created with.
+    pub fn partition_count(&self) -> u32 {
+        self.all_topics().map(|topic| u32::from(self.partitions_of(topic))).sum()
+    }
+
+    /// Returns the request that creates a topic with the given id.
+    pub fn definition(&self, topic: Topic, id: TopicId) -> TopicDefinition {
+        let spec = self.spec(topic);
+        TopicDefinition {
+            topic,
+            id,
+            partitions: self.partitions_of(topic),
+            replication_factor: self.replication_factor_of(topic),
+            assignment: spec.iter().flat_map(|spec| &spec.assignment).map(|it| it.as_slice().into()).collect(),
+            properties: spec.map(|spec| spec.properties.clone()).unwrap_or_default(),
+        }
+    }
 
     /// Checks the number of partitions. Call it before anything that lists them, such as [`crate::Scenario::to_yaml`].
     ///
@@ -96,8 +215,11 @@ impl Workload {
     /// A message that names the limit, if there are too many.
     pub fn check_size(&self) -> Result<(), String> {
         let Self { topics, partitions, .. } = self;
-        if u32::from(*topics) * u32::from(*partitions) <= Self::MAX_PARTITIONS {
+        if self.partition_count() <= Self::MAX_PARTITIONS {
             return Ok(());
+        }
+        if !self.named_topics.is_empty() {
+            return Err(format!("the topics have more than {} partitions in total", Self::MAX_PARTITIONS));
         }
         Err(format!("{topics} topics of {partitions} partitions are more than {} partitions", Self::MAX_PARTITIONS))
     }
@@ -109,10 +231,10 @@ impl Workload {
 
     /// All partitions, by topic and number.
     pub fn all_partitions(&self) -> impl Iterator<Item = TopicPartition> + use<> {
-        let (topics, partitions) = (self.topics, self.partitions);
-        (0..topics).flat_map(move |topic| {
-            (0..partitions).map(move |partition| TopicPartition { topic: Topic(topic), partition })
-        })
+        let sizes: Vec<_> = self.all_topics().map(|topic| (topic, self.partitions_of(topic))).collect();
+        sizes
+            .into_iter()
+            .flat_map(|(topic, count)| (0..count).map(move |partition| TopicPartition { topic, partition }))
     }
 
     /// The consumer groups, by name.

@@ -136,7 +136,14 @@ pub(super) fn import(
             inter_broker_protocol_version: None::<ProtocolVersion>,
             ..file.config.clone()
         };
-        Broker { id: BrokerId(config.broker_id), host: *host, zookeeper_connect: Vec::new(), config }
+        Broker {
+            id: BrokerId(config.broker_id),
+            host: *host,
+            zookeeper_connect: Vec::new(),
+            config,
+            replacement: None,
+            stands_by: false,
+        }
     };
     let mut kafka = Kafka {
         version: release.map_or_else(|| FIXED.to_owned(), |release| release.to_string()),

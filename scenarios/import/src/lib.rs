@@ -544,6 +544,8 @@ fn assemble(
             host: *host,
             zookeeper_connect: connect.into_iter().map(|server| sids[server]).collect(),
             config: file.config.clone(),
+            replacement: None,
+            stands_by: false,
         }
     };
     let brokers = files.iter().zip(&placed.brokers).map(broker).collect();

@@ -62,6 +62,7 @@ impl ImportedCluster {
             producers: hosts.iter().map(|host| group(*host, self.cluster.kafka.producer_defaults())).collect(),
             consumers: hosts.iter().map(|host| group(*host, earliest.clone())).collect(),
             sessions: Vec::new(),
+            named_topics: Vec::new(),
         };
         let mut healthy =
             vec![(Gauge::Controllers, Bound::exactly(1)), (Gauge::Brokers, Bound::exactly(brokers.len() as u64))];

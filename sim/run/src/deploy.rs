@@ -21,14 +21,14 @@ use faultline_engine::net::netem::{Loss, Netem, Ppm};
 use faultline_engine::net::tcp::TcpConfig;
 use faultline_engine::net::topology::{LinkProfile, Site, SiteGraph};
 use faultline_scenario::Scenario;
-use faultline_scenario::cluster::Quorum;
+use faultline_scenario::cluster::{Kafka, Quorum};
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::mirror::Mirror;
 use faultline_scenario::scenario::Restart;
 use faultline_scenario::workload::Workload;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{
-    Address, BrokerId, ClusterId, Group, HostId, ProcessId, Sid, Topic, TopicPartition, ValueId,
+    Address, BrokerId, ClusterId, Group, HostId, ProcessId, Sid, Topic, TopicId, TopicPartition, ValueId,
 };
 use faultline_types::kafka::config::BrokerConfig;
 use faultline_types::kafka::connect::MirrorConfig;
@@ -72,7 +72,9 @@ pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64
         restart,
         start_at: start_at(&views[usize::from(process.cluster.0)].scenario, process, parts.contains(&process.id), seed),
         // A combined node starts with its controller, so the controller gets the broker's start-up time.
-        start_up: if matches!(process.kind, ProcessKind::Broker { .. }) || wholes.contains(&process.id) {
+        start_up: if matches!(process.kind, ProcessKind::Broker { .. } | ProcessKind::Replacement { .. })
+            || wholes.contains(&process.id)
+        {
             scenario.broker_restart_time()
         } else {
             scenario.start_up
@@ -113,7 +115,7 @@ fn start_at(scenario: &Scenario, process: &Process, is_part: bool, seed: u64) ->
     let is_client = matches!(process.kind, ProcessKind::Producer { .. } | ProcessKind::Consumer { .. });
     let waits = matches!(process.kind, ProcessKind::Mirror { mirror, .. } if scenario.mirrors[mirror].stands_by);
     // The broker of a combined node starts with its controller.
-    if scenario.workload.stands_by && is_client || waits || is_part {
+    if scenario.workload.stands_by && is_client || waits || is_part || awaits_operator(scenario, process) {
         return Instant::MAX;
     }
     let mut random = Random::new(seed, Purpose::Startup, named(&process.name));
@@ -123,7 +125,7 @@ fn start_at(scenario: &Scenario, process: &Process, is_part: bool, seed: u64) ->
             server.map_or(Span::ZERO, |server| server.start)
         }
         ProcessKind::Controller { .. } => Span::ZERO,
-        ProcessKind::Broker { .. } => BROKERS_AFTER,
+        ProcessKind::Broker { .. } | ProcessKind::Replacement { .. } => BROKERS_AFTER,
         ProcessKind::Admin
         | ProcessKind::Producer { .. }
         | ProcessKind::Consumer { .. }
@@ -135,18 +137,32 @@ fn start_at(scenario: &Scenario, process: &Process, is_part: bool, seed: u64) ->
     if high > Span::ZERO { at + random.span(low, high) } else { at }
 }
 
+/// Returns whether a process stays down until an operator's step starts it.
+pub(crate) fn awaits_operator(scenario: &Scenario, process: &Process) -> bool {
+    match process.kind {
+        ProcessKind::Broker { broker } => scenario.cluster.kafka.broker(broker).is_some_and(|it| it.stands_by),
+        ProcessKind::Replacement { .. } => true,
+        _ => false,
+    }
+}
+
 fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, process: &Process) -> Node {
     match &process.kind {
         ProcessKind::ZooKeeper { sid } => Node::ZooKeeper(server(scenario, deployment, process.host, *sid)),
-        ProcessKind::Controller { node } => Node::Controller(Box::new(controller(scenario, deployment, *node))),
-        ProcessKind::Broker { broker } => Node::Broker(self::broker(scenario, deployment, brokers, *broker)),
-        ProcessKind::Admin => Node::Admin(AdminClient::new(admin_spec(scenario, deployment, brokers))),
+        ProcessKind::Controller { node } => {
+            let spec = controller_spec(scenario, &scenario.cluster.kafka, deployment, *node);
+            Node::Controller(Box::new(Controller::new(spec)))
+        }
+        ProcessKind::Broker { broker } | ProcessKind::Replacement { broker } => {
+            Node::Broker(self::broker(scenario, deployment, *broker))
+        }
+        ProcessKind::Admin => Node::Admin(admin(scenario, deployment, brokers)),
         ProcessKind::Producer { ordinal, of, config } => {
             let workload = &scenario.workload;
             let interval = workload.interval(*of);
             // Each producer writes to the partitions in round-robin order. Stagger the producers, so that each
             // partition receives evenly spaced writes.
-            let round = interval * u64::from(workload.topics) * u64::from(workload.partitions);
+            let round = interval * u64::from(workload.partition_count());
             let lag = round.scaled(u64::from(*ordinal), u64::from(*of));
             Node::Producer(Producer::new(ProducerSpec {
                 config: Arc::new(config.clone()),
@@ -239,49 +255,63 @@ fn server(scenario: &Scenario, deployment: &Deployment, host: HostId, sid: Sid) 
     })
 }
 
-fn broker(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, id: BrokerId) -> Broker {
-    let kafka = &scenario.cluster.kafka;
-    let broker = kafka.brokers.iter().find(|b| b.id == id).expect("the deployment lists the scenario's own brokers");
-    let process = Broker::new(BrokerSpec {
-        config: Arc::new(broker.config.clone()),
-        zookeeper: deployment.zookeeper_connect(&broker.zookeeper_connect).into(),
-        addresses: brokers.clone(),
-        racks: racks(scenario),
-        defects: defects(scenario),
-        release: kafka.release(),
-        quorum: raft(scenario, deployment, observer(scenario, id), &broker.config, Quorum::of_brokers).map(Arc::new),
-    });
-    if scenario.phases.random_timers { process.with_random_timer_phase() } else { process }
+fn broker(scenario: &Scenario, deployment: &Deployment, id: BrokerId) -> Broker {
+    let mut broker = Broker::new(broker_spec(scenario, &scenario.cluster.kafka, deployment, id));
+    if scenario.workload.named_topics.iter().any(|topic| !topic.properties.is_empty()) {
+        broker.expect_operations();
+    }
+    if scenario.phases.random_timers { broker.with_random_timer_phase() } else { broker }
 }
 
-fn controller(scenario: &Scenario, deployment: &Deployment, node: BrokerId) -> Controller {
+/// Returns the configuration of a broker that has the version and properties of `kafka`. That is the scenario's own
+/// cluster unless an operator has changed the broker.
+pub(crate) fn broker_spec(scenario: &Scenario, kafka: &Kafka, deployment: &Deployment, id: BrokerId) -> BrokerSpec {
+    let broker = kafka.broker(id).expect("the deployment lists the scenario's own brokers");
+    BrokerSpec {
+        config: Arc::new(broker.config.clone()),
+        zookeeper: deployment.zookeeper_connect(&broker.zookeeper_connect).into(),
+        addresses: Arc::new(deployment.broker_addresses()),
+        racks: racks(scenario),
+        defects: kafka.defects,
+        release: kafka.release(),
+        quorum: raft(scenario, kafka, deployment, observer(scenario, id), &broker.config, Quorum::of_brokers)
+            .map(Arc::new),
+    }
+}
+
+/// Like [`broker_spec`], for a KRaft controller.
+pub(crate) fn controller_spec(
+    scenario: &Scenario,
+    kafka: &Kafka,
+    deployment: &Deployment,
+    node: BrokerId,
+) -> ControllerSpec {
     // A scenario stores the controllers' options with every broker (`node_options`).
-    let config = scenario.cluster.kafka.brokers.first().map(|broker| broker.config.clone()).unwrap_or_default();
-    Controller::new(ControllerSpec {
-        raft: raft(scenario, deployment, node, &config, |quorum| &quorum.config)
+    let config = kafka.brokers.first().map(|broker| broker.config.clone()).unwrap_or_default();
+    ControllerSpec {
+        raft: raft(scenario, kafka, deployment, node, &config, |quorum| &quorum.config)
             .expect("controllers exist only in KRaft mode"),
         config: Arc::new(config),
         racks: racks(scenario),
-        defects: defects(scenario),
-    })
+        defects: kafka.defects,
+    }
 }
 
 /// Returns the replica id for a broker's metadata fetches. On a combined node, it must differ from the controller's id,
 /// which is a voter's id.
 fn observer(scenario: &Scenario, broker: BrokerId) -> BrokerId {
-    let mut controllers = scenario.cluster.kafka.quorum.iter().flat_map(|quorum| &quorum.controllers);
-    if controllers.any(|controller| controller.id == broker) { BrokerId(-1 - broker.0) } else { broker }
+    if scenario.cluster.kafka.is_controller(broker) { BrokerId(-1 - broker.0) } else { broker }
 }
 
 /// Returns the Raft settings of a voter or observer of the metadata quorum; `None` in ZooKeeper mode.
 fn raft(
     scenario: &Scenario,
+    kafka: &Kafka,
     deployment: &Deployment,
     me: BrokerId,
     config: &BrokerConfig,
     options: fn(&Quorum) -> &QuorumConfig,
 ) -> Option<RaftSpec> {
-    let kafka = &scenario.cluster.kafka;
     let quorum = kafka.quorum.as_ref()?;
     let ms = |ms: u32| Span::from_ms(ms.into());
     Some(RaftSpec {
@@ -293,8 +323,8 @@ fn raft(
         },
         initial: quorum.initial.as_ref().map(|initial| Voters::new(initial.iter().copied(), Directory::FIRST)),
         config: Arc::new(options(quorum).clone()),
-        rules: kafka.kraft_release().rules(),
-        defects: defects(scenario),
+        rules: kafka.kraft_release().rules().in_cluster_of(scenario.cluster.kafka.kraft_release().rules()),
+        defects: kafka.defects,
         setup_timeouts: (
             ms(config.socket_connection_setup_timeout_ms),
             ms(config.socket_connection_setup_timeout_max_ms),
@@ -311,17 +341,21 @@ fn defects(scenario: &Scenario) -> Defects {
     scenario.cluster.kafka.defects
 }
 
-fn admin_spec(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses) -> AdminSpec {
+fn admin(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses) -> AdminClient {
     let workload = &scenario.workload;
-    let topics = if workload.auto_create_topics { 0 } else { workload.topics };
-    let own = (0..topics).map(|topic| (Topic(topic), workload.partitions, workload.replication_factor));
-    AdminSpec {
+    let topics = workload.all_topics().filter(|_| !workload.auto_create_topics);
+    let (plain, defined): (Vec<_>, Vec<_>) = topics
+        .map(|topic| workload.definition(topic, TopicId::FIRST))
+        .partition(|topic| topic.assignment.is_empty() && topic.properties.is_empty());
+    let plain = plain.iter().map(|topic| (topic.topic, topic.partitions, topic.replication_factor));
+    let spec = AdminSpec {
         bootstrap: brokers.clone(),
         zookeeper: deployment.zookeepers().map(|(_, process)| Address { process, port: ZK_CLIENT_PORT }).collect(),
-        brokers_expected: scenario.cluster.kafka.brokers.len(),
-        topics: own.chain(scenario.topics_of_mirrors()).collect(),
+        brokers_expected: scenario.cluster.kafka.initial_brokers().count(),
+        topics: plain.chain(scenario.topics_of_mirrors()).collect(),
         start_after: Span::ZERO,
-    }
+    };
+    AdminClient::new(spec).with_topics(defined)
 }
 
 fn sites(scenario: &Scenario) -> SiteGraph {

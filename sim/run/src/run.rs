@@ -1,6 +1,7 @@
 //! One run: warm-up, fault phase, recovery phase, and a final read of everything that was written.
 //!
-//! During the fault phase, no operator intervenes. In the recovery phase all faults are off. Every liveness invariant
+//! The fault phase lasts until the operator's last step has finished. In the recovery phase all faults are off.
+//! Every liveness invariant
 //! must then hold for a while, before a deadline that is derived from the settings. Finally, producers and ZooKeeper
 //! clients stop writing and consumers catch up, so that acknowledged records can be compared with readable ones.
 //!
@@ -71,7 +72,7 @@ pub struct Run {
 pub enum Phase {
     /// The warm-up, before any fault.
     StartUp,
-    /// The fault phase, in which no operator intervenes.
+    /// The fault phase, which includes the operator's steps.
     Faults,
     /// The recovery phase, in which all temporary faults are off.
     Quiet,
@@ -144,8 +145,8 @@ impl Run {
     fn deploy(scenario: Arc<Scenario>, seeds: Seeds, schedule: &Schedule) -> Self {
         let deployment = Arc::new(scenario.deployment());
         let start = Instant::ZERO + scenario.phases.warm_up;
-        let injector = Injector::new(schedule, start);
         let mut clusters = Members::new(&scenario, &deployment, start);
+        let injector = Injector::new(schedule, start, &clusters);
         clusters.set_schedule(schedule);
         let monitors =
             clusters.all().iter().map(|one| Monitors::new(&one.scenario, &one.deployment, seeds.start_up)).collect();
@@ -233,7 +234,7 @@ impl Run {
     /// If a fault of the schedule starts in the past.
     #[must_use]
     pub fn with_schedule(&self, schedule: &Schedule) -> Self {
-        let injector = Injector::new(schedule, self.start());
+        let injector = Injector::new(schedule, self.start(), &self.clusters);
         assert!(injector.next().is_none_or(|next| next >= self.now()), "the schedule must not start in the past");
         let faults_end = injector.end().max(self.start() + self.scenario.phases.faults);
         let next_phase_check = if self.phase == Phase::Faults { faults_end } else { self.next_phase_check };
@@ -263,7 +264,7 @@ impl Run {
         Instant::ZERO + self.scenario.phases.warm_up
     }
 
-    /// Returns the end of the fault phase, at which the recovery phase begins.
+    /// Returns the end of the fault phase, at which the recovery phase begins. It moves while an operator's steps run late.
     pub fn faults_end(&self) -> Instant {
         self.faults_end
     }
@@ -273,8 +274,7 @@ impl Run {
     pub fn weight(&self) -> u64 {
         let replicas = self.clusters.all().iter().map(|cluster| {
             let workload = &cluster.scenario.workload;
-            let partitions = u64::from(workload.topics) * u64::from(workload.partitions);
-            partitions * u64::from(workload.replication_factor)
+            u64::from(workload.partition_count()) * u64::from(workload.replication_factor)
         });
         REPLICA_BYTES * replicas.sum::<u64>() + PROCESS_BYTES * self.deployment.processes.len() as u64
     }
@@ -436,6 +436,10 @@ impl Run {
         while !self.is_over() && self.now() >= self.next_phase_check {
             match self.phase {
                 Phase::StartUp => self.begin_faults(),
+                Phase::Faults if self.injector.is_operating() => {
+                    self.faults_end = self.now() + CHECKPOINT_INTERVAL;
+                    self.next_phase_check = self.faults_end;
+                }
                 Phase::Faults => self.begin_recovery_phase(),
                 Phase::Quiet if self.clusters.is_settled(self.now()) => self.begin_final_read(watcher),
                 // Wait for recent changes to reach every process.

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use faultline_types::id::{BrokerId, Topic, TopicPartition};
+use faultline_types::fingerprint::Unhashed;
+use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
+use faultline_types::kafka::admin::AdminResponse;
 
 use super::by_partition::ByPartition;
 use super::protocol::{ErrorCode, MetadataResponse, PartitionLeadership, PartitionMetadata, UpdateMetadataRequest};
@@ -18,6 +20,8 @@ pub struct MetadataCache {
     leaving: Leaving,
     /// Epochs of the unfenced brokers. ZooKeeper mode has none.
     broker_epochs: BTreeMap<BrokerId, i64>,
+    /// The incarnations of topics that are known to be deleted.
+    deleted: BTreeSet<(Topic, TopicId)>,
 }
 
 /// Live brokers in controlled shutdown. Always empty in ZooKeeper mode.
@@ -37,10 +41,42 @@ impl MetadataCache {
     pub fn update(&mut self, request: &UpdateMetadataRequest) -> bool {
         self.controller = Some(request.controller);
         let before = std::mem::replace(&mut self.live, request.live_brokers.iter().copied().collect());
+        request.deleted.0.iter().for_each(|(topic, id)| self.delete(*topic, *id));
         for partition in &request.partitions {
+            let topic = partition.partition.topic;
+            if self.deleted.contains(&(topic, partition.topic_id)) {
+                continue;
+            }
+            if let Some(old) = self.topic_id(topic).filter(|known| *known != partition.topic_id) {
+                self.delete(topic, old);
+            }
             self.partitions.insert(partition.partition, partition.clone());
         }
         self.live != before
+    }
+
+    fn delete(&mut self, topic: Topic, id: TopicId) {
+        if self.deleted.insert((topic, id)) && self.topic_id(topic) == Some(id) {
+            for partition in self.partitions.of_topic(topic).map(|known| known.partition).collect::<Vec<_>>() {
+                self.partitions.remove(partition);
+            }
+        }
+    }
+
+    /// Returns the id of a known topic.
+    pub fn topic_id(&self, topic: Topic) -> Option<TopicId> {
+        self.partitions.of_topic(topic).next().map(|known| known.topic_id)
+    }
+
+    /// Returns the incarnations of topics that are known to be deleted.
+    pub fn deleted_topics(&self) -> &BTreeSet<(Topic, TopicId)> {
+        &self.deleted
+    }
+
+    /// Returns the live brokers and all partitions, for an admin client.
+    pub(crate) fn describe(&self) -> AdminResponse {
+        let partitions = self.partitions.values().cloned().collect();
+        AdminResponse::Description { brokers: self.live_brokers().collect(), partitions }
     }
 
     /// Returns whether the request has an older state of some partition than the cache. That happens when the kernel
@@ -51,7 +87,7 @@ impl MetadataCache {
                 let version = |leadership: &PartitionLeadership| {
                     (leadership.state.leader_epoch, leadership.state.partition_epoch)
                 };
-                version(incoming) < version(known)
+                incoming.topic_id == known.topic_id && version(incoming) < version(known)
             })
         })
     }
@@ -117,6 +153,8 @@ impl MetadataCache {
                 error: if leader.is_some() { ErrorCode::None } else { ErrorCode::LeaderNotAvailable },
                 leader,
                 leader_epoch: leadership.state.leader_epoch,
+                topic_id: leadership.topic_id,
+                replicas: Unhashed(Arc::clone(&leadership.replicas)),
             }
         };
         let mut partitions = Vec::new();

@@ -38,7 +38,11 @@ fn lose_a_tail(h: &mut History, before: impl FnOnce(&mut History)) {
 
 /// The partition has the replicas 1 and 2.
 fn assign(h: &mut History) {
-    let topic = TopicZnode { version: 3, partitions: [(P.partition, vec![1, 2])].into() };
+    let topic = TopicZnode {
+        version: 3,
+        partitions: [(P.partition, vec![1, 2])].into(),
+        ..TopicZnode::new(Default::default(), [])
+    };
     h.transact(101, create(&znode::topic_path(P.topic), &znode::encode(&topic), false));
 }
 

@@ -473,4 +473,72 @@ defects! {
     DuplicateAfterEpochBump = "X19", "duplicate-after-epoch-bump", Kafka {
         ticket: "TransactionManager.canRetry, no ticket", invariants: ["J-DUPLICATE"], fixed_in: "never", since: "2.5.0",
     }
+    /// KAFKA-15665, KRaft mode: a reassignment completes as soon as the added replicas are in the ISR. If it also lowers
+    /// the replication factor, the ISR can fall below `min.insync.replicas`.
+    CompleteOnAddingOnly = "O01", "complete-on-adding-only", Kafka {
+        ticket: "KAFKA-15665", invariants: ["O-MOVE-KEEPS-ISR"], fixed_in: "3.8.0", since: "2.8.0",
+    }
+    /// KAFKA-19975, KRaft mode: a reassignment waits until every target replica is in the ISR, so it never completes
+    /// while a broker that keeps its replica is down. ZooKeeper mode has this rule by design.
+    CompletionWaitsForAll = "O02", "completion-waits-for-all", Kafka {
+        ticket: "KAFKA-19975", invariants: ["L-REASSIGNMENT-DONE"], fixed_in: "4.3.0", since: "3.8.0",
+    }
+    /// KAFKA-13972, ZooKeeper mode: a broker ignores a StopReplica request whose leader epoch equals its own. After a
+    /// cancelled reassignment, a replica that had not joined the ISR keeps its log.
+    CancelLeavesStray = "O03", "cancel-leaves-stray", Kafka {
+        ticket: "KAFKA-13972", invariants: ["O-NO-STRAY"], fixed_in: "3.4.1, 3.5.0", since: "2.6.0",
+    }
+    /// KAFKA-14616, KRaft mode: a topic is deleted and created again while a broker is down. On start-up the broker
+    /// deletes the old log but does not create the new one.
+    StrayHidesNewReplica = "O04", "stray-hides-new-replica", Kafka {
+        ticket: "KAFKA-14616", invariants: ["L-ISR-FULL", "O-NO-STRAY"], fixed_in: "3.7.0", since: "2.8.0",
+    }
+    /// KAFKA-12257 and KAFKA-13488: a client keeps the leader epochs of a deleted topic. It rejects the metadata of a
+    /// new topic with the same name, whose epochs are lower.
+    EpochSurvivesTopic = "O05", "epoch-survives-topic", Kafka {
+        ticket: "KAFKA-12257", invariants: ["L-PRODUCE", "L-CONSUME"], fixed_in: "2.8.2, 3.0.1, 3.1.0", since: "2.4.0",
+    }
+    /// KAFKA-12835, ZooKeeper mode: a controller with an inter-broker protocol below 2.8 drops the topic id when it
+    /// stores a reassignment. The next controller with a newer protocol generates another id, which the brokers reject.
+    TopicIdLost = "O06", "topic-id-lost", Kafka {
+        ticket: "KAFKA-12835", invariants: ["L-ISR-FULL", "O-INCARNATION"], fixed_in: "2.8.1, 3.0.0", since: "2.8.0",
+        implies: [StrayBlocksNewTopic],
+    }
+    /// KAFKA-19383, KRaft mode: a broker that reads the deletion of a topic and a change of the default
+    /// `min.insync.replicas` in one metadata delta keeps the deleted topic.
+    ClearElrRevivesTopic = "O07", "clear-elr-revives-topic", Kafka {
+        ticket: "KAFKA-19383", invariants: ["O-NO-STRAY"], fixed_in: "4.0.1, 4.1.0", since: "4.0.0",
+        implies: [MinIsrChangeClearsElr],
+    }
+    /// KAFKA-14372: a leader offers a follower outside the ISR as the preferred read replica, so consumers return to a
+    /// follower that has stopped replicating.
+    ReadReplicaOutsideIsr = "O08", "read-replica-outside-isr", Kafka {
+        ticket: "KAFKA-14372", invariants: ["O-READ-REPLICA"], fixed_in: "3.3.2, 3.4.0", since: "2.4.0",
+    }
+    /// KAFKA-14379: a consumer keeps its preferred read replica after most errors. If the replica has moved away, the
+    /// consumer stalls until the preference expires.
+    ReadReplicaKept = "O09", "read-replica-kept", Kafka {
+        ticket: "KAFKA-14379", invariants: ["L-CONSUME"], fixed_in: "3.3.2, 3.4.0", since: "2.4.0",
+    }
+    /// KAFKA-15390, KRaft mode: a leader offers a fenced broker as the preferred read replica.
+    FencedReadReplica = "O10", "fenced-read-replica", Kafka {
+        ticket: "KAFKA-15390", invariants: ["O-READ-REPLICA"], fixed_in: "3.7.0", since: "2.8.0",
+    }
+    /// KAFKA-14424, ZooKeeper mode: cancelling a reassignment deletes the added replicas even if they are the only ones
+    /// in the ISR. In `KafkaController.maybeBuildReassignment`. Faultline's fix: refuse, as KRaft mode does.
+    CancelDeletesInSync = "O12", "cancel-deletes-in-sync", Kafka {
+        ticket: "KAFKA-14424", invariants: ["O-MOVE-KEEPS-DATA"], fixed_in: "never", since: "2.4.0",
+    }
+    /// No ticket, KRaft mode: any change of `min.insync.replicas` clears the eligible leader replicas, also of
+    /// partitions without a leader. Those then need an unclean election. In `ConfigurationControlManager`. Faultline's
+    /// fix: a leaderless partition keeps them, since its high watermark cannot advance.
+    MinIsrChangeClearsElr = "O13", "min-isr-change-clears-elr", Kafka {
+        ticket: "ConfigurationControlManager.createClearElrRecordsAsNeeded, no ticket", invariants: ["L-NO-OFFLINE"], fixed_in: "never", since: "4.0.0",
+    }
+    /// No ticket, ZooKeeper mode: a broker that was unreachable when its replica was reassigned keeps the log. If the
+    /// topic is deleted and created again, the broker rejects its new replica with INCONSISTENT_TOPIC_ID. In
+    /// `ReplicaManager.becomeLeaderOrFollower`. Faultline's fix: delete the stray log, as KRaft mode does.
+    StrayBlocksNewTopic = "X20", "stray-blocks-new-topic", Kafka {
+        ticket: "ReplicaManager.becomeLeaderOrFollower, no ticket", invariants: ["L-ISR-FULL", "O-NO-STRAY"], fixed_in: "never", since: "2.8.0",
+    }
 }

@@ -86,6 +86,12 @@ impl ProtocolVersion {
     const KIP_320: Self = Self { release: release("2.1"), change: 2 };
     const KIP_595: Self = Self { release: release("2.7"), change: 1 };
     const KIP_497: Self = Self { release: release("2.7"), change: 2 };
+    const KIP_516: Self = Self { release: release("2.8"), change: 0 };
+
+    /// Returns whether topics have ids (`isTopicIdsSupported`).
+    pub fn has_topic_ids(self) -> bool {
+        self >= Self::KIP_516
+    }
 
     /// Returns whether followers fetch from their log end immediately, and truncate when a response reports divergence
     /// (`isTruncationOnFetchSupported`).

@@ -1,8 +1,11 @@
 //! Kafka's protocol messages, configuration properties, versions and metrics.
 
+pub mod admin;
+pub mod assignment;
 pub mod by_partition;
 pub mod config;
 pub mod connect;
+pub mod dynamic_config;
 pub mod group;
 pub mod inter_broker_protocol;
 pub mod kraft;

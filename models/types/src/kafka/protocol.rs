@@ -4,10 +4,12 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::admin::{AdminRequest, AdminResponse};
 use super::config::{Acks, Text};
 use super::group::messages::{CoordinatorRecord, GroupRequest, GroupResponse};
 use super::kraft::messages::{BrokerHeartbeat, BrokerRegistration, HeartbeatAnswer, RaftRequest, RaftResponse};
-use crate::id::{BrokerId, ConnId, ProducerId, Topic, TopicPartition, ValueId};
+use crate::fingerprint::Unhashed;
+use crate::id::{BrokerId, ConnId, ProducerId, Topic, TopicId, TopicPartition, ValueId};
 use crate::observation::ServedState;
 use crate::time::{Instant, Span};
 
@@ -103,6 +105,8 @@ crate::numbered! {
         /// Get the supported API versions. It is the first request on a client's connection, and on a connection to a
         /// controller.
         ApiVersions = 17,
+        /// A request of an operator's tool.
+        Admin(Arc<AdminRequest>) = 18,
     }
 }
 
@@ -159,6 +163,8 @@ crate::numbered! {
         BrokerHeartbeat(Result<HeartbeatAnswer, ErrorCode>) = 16,
         /// To [`Request::ApiVersions`]. All modelled processes are compatible, so only its arrival matters.
         ApiVersions = 17,
+        /// To [`Request::Admin`].
+        Admin(Box<AdminResponse>) = 18,
     }
 }
 
@@ -209,6 +215,31 @@ pub enum ErrorCode {
     DuplicateBrokerRegistration,
     InvalidVoterKey,
     InvalidTimestamp,
+    InvalidPartitions,
+    InvalidReplicaAssignment,
+    InvalidConfig,
+    ReassignmentInProgress,
+    NoReassignmentInProgress,
+    ElectionNotNeeded,
+    PreferredLeaderNotAvailable,
+    EligibleLeadersNotAvailable,
+    NewLeaderElected,
+    UnknownTopicId,
+    InconsistentTopicId,
+    BrokerIdNotRegistered,
+    UnsupportedVersion,
+}
+
+impl ErrorCode {
+    /// Returns the protocol's name of the error, such as `NOT_CONTROLLER`.
+    pub fn name(self) -> String {
+        let mut name = String::new();
+        for letter in format!("{self:?}").chars() {
+            name.extend((letter.is_ascii_uppercase() && !name.is_empty()).then_some('_'));
+            name.push(letter.to_ascii_uppercase());
+        }
+        name
+    }
 }
 
 /// Records that are appended together. The leader assigns `base_offset` and `leader_epoch`.
@@ -321,6 +352,8 @@ pub struct FetchPartition {
     pub partition: TopicPartition,
     /// The fetcher's current leader epoch (KIP-320).
     pub current_leader_epoch: Option<i32>,
+    /// The incarnation of the topic that the fetcher means. Brokers before 3.1 ignore it.
+    pub topic_id: TopicId,
     /// The first offset wanted.
     pub fetch_offset: u64,
     /// Epoch of the last record that the follower holds (KIP-595 rules in 2.7).
@@ -457,6 +490,10 @@ pub struct PartitionMetadata {
     pub leader: Option<BrokerId>,
     /// Its epoch.
     pub leader_epoch: i32,
+    /// The incarnation of the topic.
+    pub topic_id: TopicId,
+    /// The assignment.
+    pub replicas: Unhashed<Arc<[BrokerId]>>,
 }
 
 /// A partition's leader and ISR, as stored in its state znode.
@@ -510,6 +547,8 @@ pub struct PartitionLeadership {
     pub replicas: Arc<[BrokerId]>,
     /// LeaderAndIsr: the replica is to be created. Unused in UpdateMetadata.
     pub is_new: bool,
+    /// The incarnation of the topic.
+    pub topic_id: TopicId,
 }
 
 /// See [`Request::UpdateMetadata`].
@@ -525,6 +564,8 @@ pub struct UpdateMetadataRequest {
     pub live_brokers: Vec<BrokerId>,
     /// Partitions whose state changed, or all.
     pub partitions: Vec<PartitionLeadership>,
+    /// Topics that were deleted. Kafka lists their partitions with leader -2.
+    pub deleted: Unhashed<Vec<(Topic, TopicId)>>,
 }
 
 /// See [`Request::StopReplica`].
@@ -558,6 +599,8 @@ pub struct AlterPartitionItem {
     pub partition: TopicPartition,
     /// The leader's epoch.
     pub leader_epoch: i32,
+    /// The incarnation of the topic.
+    pub topic_id: TopicId,
     /// The proposed ISR.
     pub new_isr: Arc<[BrokerId]>,
     /// The broker epoch with which each follower in `new_isr` last fetched, in KRaft mode (KIP-903).
@@ -607,6 +650,7 @@ impl Frame {
                 Request::AlterPartition(r) => 20 + 40 * r.partitions.len() as u32,
                 Request::AllocateProducerIds { .. } | Request::ControlledShutdown { .. } => 12,
                 Request::Raft(r) => r.wire_size(),
+                Request::Admin(r) => r.wire_size(),
                 Request::BrokerRegistration(_) => 200,
                 Request::BrokerHeartbeat(_) | Request::ApiVersions => 30,
             },
@@ -626,6 +670,7 @@ impl Frame {
                 Response::ControlledShutdown(remaining) => 8 + 12 * remaining.unwrap_or(0),
                 Response::AlterPartition(r) => 8 + 40 * r.partitions.len() as u32,
                 Response::Raft(r) => r.wire_size(),
+                Response::Admin(r) => r.wire_size(),
                 Response::BrokerRegistration(_) | Response::BrokerHeartbeat(_) => 16,
                 Response::ApiVersions => 450,
             },

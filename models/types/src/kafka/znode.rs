@@ -1,11 +1,14 @@
 //! The znodes of Kafka: paths, and contents as the JSON that Kafka writes (`kafka.zk.ZkData`).
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::assignment::Assignment;
+use super::dynamic_config::{Properties, Resource};
 use super::protocol::LeaderAndIsr;
-use crate::id::{BrokerId, Topic, TopicPartition};
+use crate::id::{BrokerId, Topic, TopicId, TopicPartition};
 use crate::zk::protocol::{Data, Path};
 
 /// `/controller`.
@@ -32,6 +35,12 @@ pub const PREFERRED_REPLICA_ELECTION: &str = "/admin/preferred_replica_election"
 pub const REASSIGN_PARTITIONS: &str = "/admin/reassign_partitions";
 /// `/admin/delete_topics`.
 pub const DELETE_TOPICS: &str = "/admin/delete_topics";
+/// `/config/changes`.
+pub const CONFIG_CHANGES: &str = "/config/changes";
+/// `/config/topics`.
+pub const TOPIC_CONFIGS: &str = "/config/topics";
+/// `/config/brokers`.
+pub const BROKER_CONFIGS: &str = "/config/brokers";
 /// `/cluster/id`.
 pub const CLUSTER_ID: &str = "/cluster/id";
 
@@ -42,9 +51,9 @@ pub const PERSISTENT_PATHS: &[&str] = &[
     BROKER_IDS,
     TOPICS,
     "/config",
-    "/config/changes",
-    "/config/topics",
-    "/config/brokers",
+    CONFIG_CHANGES,
+    TOPIC_CONFIGS,
+    BROKER_CONFIGS,
     "/admin",
     DELETE_TOPICS,
     ISR_CHANGE_NOTIFICATION,
@@ -67,6 +76,34 @@ pub fn topic_path(topic: Topic) -> Path {
 pub fn partition_state_path(partition: TopicPartition) -> Path {
     format!("{TOPICS}/{}/partitions/{}/state", partition.topic, partition.partition).into()
 }
+
+/// `/admin/delete_topics/T`.
+pub fn deletion_path(topic: Topic) -> Path {
+    format!("{DELETE_TOPICS}/{topic}").into()
+}
+
+/// Returns the path of a resource's dynamic properties.
+pub fn config_path(resource: Resource) -> Path {
+    match resource {
+        Resource::Cluster => format!("{BROKER_CONFIGS}/{DEFAULT_ENTITY}"),
+        Resource::Broker(broker) => format!("{BROKER_CONFIGS}/{broker}"),
+        Resource::Topic(topic) => format!("{TOPIC_CONFIGS}/{topic}"),
+    }
+    .into()
+}
+
+/// Returns the resource of a path made by [`config_path`].
+pub fn parse_config_path(path: &str) -> Option<Resource> {
+    match path.rsplit_once('/')? {
+        (TOPIC_CONFIGS, topic) => Topic::parse(topic).map(Resource::Topic),
+        (BROKER_CONFIGS, DEFAULT_ENTITY) => Some(Resource::Cluster),
+        (BROKER_CONFIGS, broker) => broker.parse().ok().map(BrokerId).map(Resource::Broker),
+        _ => None,
+    }
+}
+
+/// `ConfigEntityName.Default`.
+const DEFAULT_ENTITY: &str = "<default>";
 
 /// Returns the partition of a state znode path.
 pub fn parse_partition_state_path(path: &str) -> Option<TopicPartition> {
@@ -116,10 +153,66 @@ pub struct BrokerZnode {
 /// Content of `/brokers/topics/T`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TopicZnode {
-    /// Format version, 3.
+    /// Format version: 3, or 2 if the writer dropped the topic id.
     pub version: u32,
     /// Replicas per partition, preferred leader first.
-    pub partitions: std::collections::BTreeMap<u16, Vec<i32>>,
+    pub partitions: BTreeMap<u16, Vec<i32>>,
+    /// The topic's id.
+    #[serde(skip_serializing_if = "TopicId::is_first", default, deserialize_with = "model_topic_id")]
+    pub topic_id: TopicId,
+    /// Replicas that reassignments are adding, per partition.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub adding_replicas: BTreeMap<u16, Vec<i32>>,
+    /// Replicas that reassignments are removing, per partition.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub removing_replicas: BTreeMap<u16, Vec<i32>>,
+}
+
+/// Reads a topic id. The UUID of a real cluster counts as the topic's first incarnation.
+fn model_topic_id<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<TopicId, D::Error> {
+    let number = serde_json::Value::deserialize(deserializer)?.as_u64();
+    Ok(number.and_then(|number| number.try_into().ok()).map(TopicId).unwrap_or_default())
+}
+
+impl TopicZnode {
+    /// The format version that has no topic id.
+    pub const WITHOUT_ID: u32 = 2;
+
+    /// Creates the znode of a topic with these assignments, in partition order.
+    pub fn new(topic_id: TopicId, assignments: impl IntoIterator<Item = Assignment>) -> Self {
+        let assignments: Vec<Assignment> = assignments.into_iter().collect();
+        let lists = |list: fn(&Assignment) -> &[BrokerId]| {
+            let ids = assignments.iter().map(|it| list(it).iter().map(|broker| broker.0).collect::<Vec<_>>());
+            (0..).zip(ids).filter(|(_, ids)| !ids.is_empty()).collect()
+        };
+        Self {
+            version: 3,
+            partitions: lists(|it| &it.replicas),
+            topic_id,
+            adding_replicas: lists(|it| &it.adding),
+            removing_replicas: lists(|it| &it.removing),
+        }
+    }
+
+    /// Iterates over the partition numbers and their assignments.
+    pub fn assignments(&self) -> impl Iterator<Item = (u16, Assignment)> {
+        self.partitions.iter().map(|(number, replicas)| {
+            let list = |lists: &BTreeMap<u16, Vec<i32>>| lists.get(number).map(|ids| brokers(ids)).unwrap_or_default();
+            let (adding, removing) = (list(&self.adding_replicas), list(&self.removing_replicas));
+            (*number, Assignment { replicas: brokers(replicas), adding, removing })
+        })
+    }
+}
+
+/// Content of the znode at [`config_path`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ConfigZnode {
+    /// Format version, 1.
+    #[serde(default)]
+    pub version: u32,
+    /// The properties.
+    #[serde(default)]
+    pub config: Properties,
 }
 
 /// Content of `/brokers/topics/T/partitions/P/state`.

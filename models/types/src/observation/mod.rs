@@ -11,8 +11,12 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{BrokerId, FaultId, Group, MemberId, ProcessId, SessionId, Topic, TopicPartition, ValueId, Zxid};
-use crate::kafka::config::Acks;
+use crate::id::{
+    BrokerId, FaultId, Group, MemberId, ProcessId, SessionId, Topic, TopicId, TopicPartition, ValueId, Zxid,
+};
+use crate::kafka::admin::AdminRequest;
+use crate::kafka::config::{Acks, BrokerConfig};
+use crate::kafka::dynamic_config::DynamicConfigs;
 use crate::kafka::kraft::records::Record;
 use crate::kafka::kraft::voters::{VoterChange, VoterChangeEnd};
 use crate::kafka::metrics::Metric;
@@ -24,7 +28,7 @@ use families::observations;
 
 pub use parts::{
     ControlRequestKind, DownCause, FaultScope, GroupState, QuorumRole, RemovalReason, ReplicaRole, ServedState,
-    TruncateReason, ZkClientState, ZkRole,
+    StepOutcome, TruncateReason, ZkClientState, ZkRole,
 };
 
 /// Version of the observation format.
@@ -881,6 +885,63 @@ observations! {
             /// The new position.
             to: u64,
         } = 79,
+    }
+
+    /// An operator's steps, and their effects on brokers and controllers.
+    Operations {
+        /// An operator's step finished or was skipped. Attributed to process 0. A step that runs is also reported as a
+        /// fault that begins and ends.
+        StepEnd {
+            /// The step.
+            fault: FaultId,
+            /// The outcome.
+            outcome: StepOutcome,
+            /// The result or the error, as a phrase.
+            detail: Arc<str>,
+        } = 120,
+        /// An admin client began to send a request that changes the cluster. The request can take effect at any later
+        /// time, even after the client has timed out.
+        AdminCall {
+            /// The request.
+            request: Arc<AdminRequest>,
+        } = 121,
+        /// A broker applied the dynamic configuration. Each incarnation starts without any.
+        ConfigsApplied {
+            /// The whole dynamic configuration, as the broker now knows it.
+            configs: Arc<DynamicConfigs>,
+        } = 122,
+        /// A broker or controller started with other binaries or another `server.properties`.
+        Reconfigured {
+            /// Its Kafka version.
+            version: Arc<str>,
+            /// Its `server.properties`.
+            config: Arc<BrokerConfig>,
+        } = 123,
+        /// A broker created a replica's log. Reported from an operator's first step on; logs created earlier have
+        /// [`TopicId::FIRST`].
+        LogCreated {
+            /// The partition.
+            partition: TopicPartition,
+            /// The incarnation of the topic.
+            topic_id: TopicId,
+        } = 124,
+        /// A broker deleted a replica's log.
+        LogDeleted {
+            /// The partition.
+            partition: TopicPartition,
+            /// The incarnation of the topic.
+            topic_id: TopicId,
+        } = 125,
+        /// An operator started this standby broker, which belongs to the cluster from now on.
+        BrokerAdded = 126,
+        /// An operator is shutting this broker down permanently.
+        BrokerRemoved = 127,
+        /// An operator started this spare process under a broker's id, and moved the broker's address to it. The
+        /// broker's previous process may still be running.
+        BrokerReplaced {
+            /// The broker.
+            broker: BrokerId,
+        } = 128,
     }
 
     /// MirrorMaker 2 workers, apart from the events of their embedded clients.

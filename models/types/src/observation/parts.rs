@@ -163,3 +163,17 @@ pub enum TruncateReason {
     /// The log ended early at start-up: an unflushed tail was lost.
     Recovery = 5,
 }
+
+/// The outcome of an operator's step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StepOutcome {
+    /// The step succeeded.
+    Done,
+    /// The cluster rejected a request.
+    Failed,
+    /// A request got no response, or a condition did not become true. An unanswered request may still take effect.
+    TimedOut,
+    /// The step did not run, because an earlier one did not succeed.
+    Skipped,
+}

@@ -37,14 +37,7 @@ impl Errors {
 
 /// An error's name in Kafka's protocol guide, such as `NOT_ENOUGH_REPLICAS`.
 pub fn error_name(error: ErrorCode) -> String {
-    let mut name = String::new();
-    for letter in format!("{error:?}").chars() {
-        if letter.is_ascii_uppercase() && !name.is_empty() {
-            name.push('_');
-        }
-        name.push(letter.to_ascii_uppercase());
-    }
-    name
+    error.name()
 }
 
 impl fmt::Display for Errors {

@@ -321,10 +321,11 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
             ProcessKind::Consumer { .. } => Kind::Consumer,
             ProcessKind::Session { .. } => Kind::Session,
             // Mirror workers have their own checker.
-            ProcessKind::Mirror { .. } => Kind::Elsewhere,
+            ProcessKind::Mirror { .. } | ProcessKind::Replacement { .. } => Kind::Elsewhere,
         },
         host: process.host,
-        wanted: process.cluster == deployment.cluster && !matches!(process.kind, ProcessKind::Mirror { .. }),
+        wanted: process.cluster == deployment.cluster
+            && !matches!(process.kind, ProcessKind::Mirror { .. } | ProcessKind::Replacement { .. }),
     });
     let replication_factor = u32::from(workload.replication_factor);
     // Do not check partitions that a mirror also writes to: they contain records that no local producer sent.

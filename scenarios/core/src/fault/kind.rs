@@ -88,6 +88,8 @@ pub enum Value {
     YesNo,
     /// A name or a path.
     Text,
+    /// Configuration properties by their real names.
+    Properties,
     /// A host or a keyword.
     Host,
     /// One of these keywords.
@@ -233,7 +235,7 @@ macro_rules! faults {
                 $(
                     $word:literal $(or $alias:literal)* ($($param:literal: $value:expr),*) $length:ident
                     $does:literal => $read:expr;
-                )+
+                )*
             }
         )+
     ) => {
@@ -254,14 +256,17 @@ macro_rules! faults {
             params: &[$(Param { name: $param, value: $value }),*],
             does: $does,
             read: |$given| Some($read),
-        },)+)+];
+        },)*)+];
 
         // A row may use any of the fields of its fault.
         #[allow(unused_variables)]
         impl Fault {
             /// Returns the name under which the fault is written to scenario files.
             pub fn word(&self) -> &'static str {
-                match self { $(Self::$kind { .. } => [$($word),+][0],)+ }
+                if let Self::Step(step) = self {
+                    return step.operation.word();
+                }
+                match self { $(Self::$kind { .. } => [$($word,)* ""][0],)+ }
             }
 
             /// Returns the fault's target.

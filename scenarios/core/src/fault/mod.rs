@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::deployment::Deployment;
 use crate::netem::{Loss, Netem};
+use crate::operation::{Operation, Step};
 use crate::scenario::Scenario;
 use crate::topology::SiteId;
 use crate::units::Share;
@@ -182,6 +183,16 @@ impl Fault {
     /// Creates a network partition that silently drops packets.
     pub fn cut(route: Route) -> Self {
         Self::Cut { route, mode: Mode::Silent }
+    }
+
+    /// Creates an operator's step. Later steps are skipped if it fails.
+    pub fn step(operation: Operation) -> Self {
+        Self::Step(Box::new(Step { operation, continue_on_error: false }))
+    }
+
+    /// Returns the operation, if this is an operator's step.
+    pub fn operation(&self) -> Option<&Operation> {
+        if let Self::Step(step) = self { Some(&step.operation) } else { None }
     }
 
     /// Returns a copy with another target process; unchanged if the fault targets no process.

@@ -31,6 +31,7 @@ use super::{
 };
 use crate::chaos::ChaosKind;
 use crate::netem::Netem;
+use crate::operation::Step;
 use crate::reduce::only_process;
 use crate::scenario::Scenario;
 use crate::units::{Share, display_signed_span, say_span, show_size};
@@ -725,5 +726,14 @@ faults! {
             "Upgrades to a dynamic quorum, whose voters can be changed (`kafka-features.sh upgrade --feature \
              kraft.version=1`)"
             => { given.quorum(); Fault::UpgradeKraftVersion };
+    }
+
+    /// An operator's step. Its kinds are in [`crate::operation::table`].
+    Step(step: Box<Step>) hits Cluster {
+        says: format!("{}{}", step.operation.text(&names.scenario.workload), names.of_cluster()),
+        writes: crate::yaml::written_step(step, &names.scenario.workload),
+        simpler: vec![],
+        rounds: [],
+        drawn: [],
     }
 }

@@ -162,7 +162,14 @@ fn place_brokers(scenario: &mut Scenario, layout: &Layout, config: &BrokerConfig
         let id = index as i32 + 1;
         let rack = scenario.topology.site_name_of(*host).to_owned();
         let config = BrokerConfig { broker_id: id, rack: Some(Text(rack)), ..config.clone() };
-        Broker { id: BrokerId(id), host: *host, zookeeper_connect: sids.clone(), config }
+        Broker {
+            id: BrokerId(id),
+            host: *host,
+            zookeeper_connect: sids.clone(),
+            config,
+            replacement: None,
+            stands_by: false,
+        }
     };
     scenario.cluster.kafka.brokers = layout.brokers.iter().enumerate().map(broker).collect();
 }

@@ -149,7 +149,11 @@ fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Ka
         let id = number(key, &item, 0..=32_767);
         let mut config = common.clone();
         let mut connect = zookeeper.servers.iter().map(|server| server.sid).collect();
+        let (mut stands_by, mut replacement) = (false, None);
         let host = host_entry(&item, topology, |fields| {
+            let begins = fields.optional("begins");
+            stands_by = begins.and_then(|it| it.choice(&[("at-once", false), ("by-hand", true)])).unwrap_or(false);
+            replacement = fields.optional("replacement").and_then(|host| host_of(&host, topology));
             if let Some(options) = fields.optional("options") {
                 apply_broker(&options, &mut config, None);
                 if common.validate().is_ok() {
@@ -172,11 +176,20 @@ fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Ka
                     "node {id} is a controller on `{place}`; a combined node's broker must run on the same host"
                 ));
             }
-            kafka.brokers.push(Broker { id: BrokerId(id), host, zookeeper_connect: connect, config });
+            let id = BrokerId(id);
+            if (stands_by || replacement.is_some()) && kafka.is_controller(id) {
+                item.error(format!(
+                    "node {id} is also a controller; `begins` and `replacement` need a dedicated broker"
+                ));
+            }
+            if replacement == Some(host) {
+                item.error("the `replacement` host must differ from the broker's own");
+            }
+            kafka.brokers.push(Broker { id, host, zookeeper_connect: connect, config, stands_by, replacement });
         }
     }
-    if let Some(brokers) = brokers.filter(|_| kafka.brokers.is_empty()) {
-        brokers.error("a cluster needs at least one broker");
+    if let Some(brokers) = brokers.filter(|_| kafka.initial_brokers().next().is_none()) {
+        brokers.error("a cluster needs at least one broker that runs from the start");
     }
     kafka.brokers.sort_by_key(|broker| broker.id);
     if is_kraft {

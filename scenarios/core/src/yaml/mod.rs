@@ -13,6 +13,7 @@ mod mirrors;
 pub mod name;
 pub mod node;
 mod root;
+mod topics;
 mod topology;
 mod unsupported;
 mod workload;
@@ -23,8 +24,9 @@ use std::fmt;
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
 
+pub(crate) use self::write::steps::step as written_step;
 pub(crate) use expect::invariant_text;
-pub(crate) use faults::Given;
+pub(crate) use faults::{Given, StepFields};
 pub use fields::{Fields, Item, unknown};
 pub use node::{Key, Node, Position, Value};
 pub(crate) use root::parse;

@@ -6,6 +6,7 @@ use faultline_types::kafka::config::{Acks, BrokerConfig, ConsumerConfig, Produce
 use super::cluster::{apply, host_of, read_connect};
 use super::fields::{Fields, Item};
 use super::node::Value;
+use super::topics;
 use crate::cluster::Cluster;
 use crate::topology::Topology;
 use crate::units;
@@ -21,6 +22,7 @@ const DEFAULT_RECORD_SIZE: u32 = 1_000;
 pub(super) fn no_workload() -> Workload {
     Workload {
         topics: 0,
+        named_topics: Vec::new(),
         partitions: 0,
         replication_factor: 0,
         records_per_second: 0,
@@ -51,10 +53,8 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology, cluster: &Cluster) -> W
 
 /// Reads the topics and Kafka clients.
 fn read_kafka(item: &Item<'_>, fields: &mut Fields<'_>, topology: &Topology, cluster: &Cluster) -> Workload {
+    let topics = read_topics(fields, cluster);
     let mut workload = Workload {
-        topics: count(fields, "topics", Topic::MOST),
-        partitions: count(fields, "partitions", 10_000),
-        replication_factor: read_replication(fields, cluster),
         records_per_second: fields
             .required("records_per_second")
             .and_then(|rate| rate.integer(0..=1_000_000))
@@ -68,12 +68,13 @@ fn read_kafka(item: &Item<'_>, fields: &mut Fields<'_>, topology: &Topology, clu
             .and_then(|word| word.choice(TOPIC_CREATION))
             .unwrap_or(false),
         stands_by: fields.optional("begins").and_then(|word| word.choice(START_MODES)).unwrap_or(false),
-        ..no_workload()
+        ..topics
     };
     if let Err(message) = workload.check_size() {
         item.error(message);
         // Continue with a single topic. Parsing the rest of the file builds a deployment, which lists every partition.
         workload.topics = 1;
+        workload.named_topics.truncate(1);
     }
     for group in fields.required("producers").iter().flat_map(Item::list) {
         workload.producers.extend(read_group(
@@ -101,6 +102,24 @@ fn read_kafka(item: &Item<'_>, fields: &mut Fields<'_>, topology: &Topology, clu
         item.error("`bursts` add to the regular records, so `records_per_second` must be at least 1");
     }
     check_auto_creation(item, &workload, cluster);
+    workload
+}
+
+/// Reads `topics`, as a number or as a list, into an otherwise empty workload.
+fn read_topics(fields: &mut Fields<'_>, cluster: &Cluster) -> Workload {
+    let Some(list) = fields.optional("topics").filter(|item| item.node.scalar().is_none()) else {
+        return Workload {
+            topics: count(fields, "topics", Topic::MOST),
+            partitions: count(fields, "partitions", Workload::MAX_PARTITIONS_PER_TOPIC),
+            replication_factor: read_replication(fields, cluster),
+            ..no_workload()
+        };
+    };
+    let mut default =
+        |name| fields.optional(name).and_then(|item| item.integer(1..=Workload::MAX_PARTITIONS_PER_TOPIC));
+    let named = topics::read(&list, &cluster.kafka, default("partitions"), default("replication_factor"));
+    let mut workload = no_workload();
+    workload.set_topics(named);
     workload
 }
 
@@ -138,7 +157,7 @@ fn count(fields: &mut Fields<'_>, name: &'static str, limit: u16) -> u16 {
 fn read_replication(fields: &mut Fields<'_>, cluster: &Cluster) -> u16 {
     let Some(item) = fields.required("replication_factor") else { return 1 };
     let Some(factor) = item.integer(1..=10_000u16) else { return 1 };
-    let brokers = cluster.kafka.brokers.len();
+    let brokers = cluster.kafka.initial_brokers().count();
     if usize::from(factor) > brokers && brokers > 0 {
         item.error(format!("{factor} replicas need {factor} brokers, but there are {brokers}"));
     }

@@ -50,6 +50,12 @@ impl<P: Process> Simulation<P> {
         }
     }
 
+    /// Moves a process's address to another process, as a change of its DNS record does. Only new connections are
+    /// affected.
+    pub fn reroute(&mut self, from: ProcessId, to: ProcessId) {
+        self.rerouted.insert(from, to);
+    }
+
     /// Disables automatic restarts of the process until [`Simulation::start`].
     pub fn hold_down(&mut self, id: ProcessId) {
         self.slots[usize::from(id.0)].held_down = true;

@@ -1,6 +1,6 @@
 //! Execution of the effects that processes request.
 
-use faultline_types::id::{DiskToken, HostId, Port, ProcessId, TimerId};
+use faultline_types::id::{Address, DiskToken, HostId, Port, ProcessId, TimerId};
 use faultline_types::process::{Effect, Input, Payload, Process};
 use faultline_types::time::{Instant, Span};
 
@@ -35,7 +35,10 @@ impl<P: Process> Simulation<P> {
             Effect::Observe(what) => self.record(me, what),
             Effect::Fsync(token) => self.request(me, token, Work::Fsync),
             Effect::Read { token, bytes } => self.request(me, token, Work::Read { bytes }),
-            Effect::Connect { conn, to } => self.dial(me, conn, to),
+            Effect::Connect { conn, to } => {
+                let process = self.rerouted.get(&to.process).copied().unwrap_or(to.process);
+                self.dial(me, conn, Address { process, ..to });
+            }
             Effect::Close(conn) => self.close(me, conn),
             Effect::Listen(port) => self.listen(me, port, true),
             Effect::Unlisten(port) => self.listen(me, port, false),

@@ -52,6 +52,8 @@ pub struct Simulation<P: Process> {
     slots: Vec<Slot<P>>,
     hosts: Vec<Host>,
     network: Network,
+    /// Processes whose address now leads to another process; see [`Simulation::reroute`].
+    rerouted: std::collections::BTreeMap<ProcessId, ProcessId>,
     conns: Vec<Connection<P::Message>>,
     free_conns: Vec<u32>,
     /// Payloads of datagrams in flight, indexed by the queue's slot for their event.
@@ -105,6 +107,7 @@ impl<P: Process> Simulation<P> {
             hosts,
             network,
             conns: Vec::new(),
+            rerouted: std::collections::BTreeMap::new(),
             free_conns: Vec::new(),
             datagrams: Vec::new(),
             fingerprint: Fingerprint::default(),

@@ -118,7 +118,7 @@ impl Processes {
         let member = |process: &faultline_scenario::deployment::Process| {
             let host = &scenario.topology.hosts[usize::from(process.host.0)];
             let kind = match process.kind {
-                ProcessKind::Broker { .. } => "broker",
+                ProcessKind::Broker { .. } | ProcessKind::Replacement { .. } => "broker",
                 ProcessKind::Controller { .. } => "controller",
                 ProcessKind::ZooKeeper { .. } => "zookeeper",
                 ProcessKind::Producer { .. } => "producer",

@@ -77,6 +77,7 @@ impl Injector {
                 }
                 Vec::new()
             }
+            Fault::Step(_) => unreachable!("the operator executes steps"),
             Fault::HostCrash { unsynced, .. } => {
                 for host in &scope.hosts {
                     self.hold(Hold::Dark(*host));

@@ -1,11 +1,13 @@
 //! Applies a fault schedule to the simulation and undoes each fault when it ends.
 //!
 //! [`scope`] resolves a fault's targets, [`faultline_analysis::timeline::roles`] tracks the current holder of each
-//! role, `apply` applies the fault, and `convert` converts scenario types to engine types.
+//! role, `apply` applies the fault, and `convert` converts scenario types to engine types. `operator` executes an
+//! operator's steps.
 
 mod apply;
 mod convert;
 mod names;
+mod operator;
 mod quorum;
 
 use std::collections::BTreeMap;
@@ -18,12 +20,14 @@ use faultline_engine::net::resolver::Answer;
 use faultline_engine::net::rule::{Effect, PortFilter, RuleId};
 use faultline_scenario::fault::Fault;
 use faultline_scenario::schedule::{Schedule, Timed};
-use faultline_types::id::{HostId, ProcessId};
-use faultline_types::observation::Observation;
+use faultline_types::id::{ClusterId, HostId, ProcessId};
+use faultline_types::observation::{FaultScope, Observation};
 use faultline_types::time::{Instant, Span};
 
 use self::apply::{add_rules, remove_rules};
 pub(crate) use self::convert::netem;
+use self::operator::Operator;
+use crate::deploy::awaits_operator;
 use crate::member::{Member, Members};
 use faultline_analysis::timeline::scope;
 
@@ -58,6 +62,8 @@ enum Step {
     LooksForCopies(usize),
     /// Polls the progress of a change of the metadata quorum's voters.
     LooksAtQuorum(usize),
+    /// A cluster's operator proceeds. Sorts last, so that a step meets the faults that begin at the same time.
+    Operate(ClusterId),
 }
 
 /// An action that undoes a fault.
@@ -119,6 +125,7 @@ pub(crate) struct Injector {
     drift: BTreeMap<HostId, Stacked<i32>>,
     /// Pending changes of the metadata quorum's voters.
     voter_requests: BTreeMap<usize, quorum::VoterRequest>,
+    operators: BTreeMap<ClusterId, Operator>,
 }
 
 /// A host's base value, with the contributions of the active faults.
@@ -157,9 +164,21 @@ enum Hold {
 
 impl Injector {
     /// Creates an injector for a schedule whose times count from `start`, the end of the warm-up.
-    pub(crate) fn new(schedule: &Schedule, start: Instant) -> Self {
+    pub(crate) fn new(schedule: &Schedule, start: Instant, clusters: &Members) -> Self {
         let mut steps = BTreeMap::new();
+        let mut operators: BTreeMap<ClusterId, Operator> = BTreeMap::new();
+        // A fault that ends must not start a process that waits for the operator.
+        let waiting =
+            clusters.all().iter().flat_map(|it| it.deployment.own().filter(|p| awaits_operator(&it.scenario, p)));
         for (index, fault) in schedule.faults.iter().enumerate() {
+            if fault.fault.operation().is_some() {
+                let queue = &mut operators.entry(fault.cluster).or_default().queue;
+                if queue.is_empty() {
+                    steps.insert((start + fault.at, Step::Operate(fault.cluster)), ());
+                }
+                queue.push_back(index);
+                continue;
+            }
             steps.insert((start + fault.at, Step::Begin(index)), ());
             if !fault.is_permanent() {
                 steps.insert((start + fault.end(), Step::End(index)), ());
@@ -171,7 +190,8 @@ impl Injector {
             steps,
             undo: BTreeMap::new(),
             cycles: BTreeMap::new(),
-            holds: BTreeMap::new(),
+            holds: waiting.map(|process| (Hold::Down(process.id), 1)).collect(),
+            operators,
             away: BTreeMap::new(),
             busy: BTreeMap::new(),
             room: BTreeMap::new(),
@@ -188,6 +208,11 @@ impl Injector {
     /// Returns the time of the last fault event; the start if there is none.
     pub(crate) fn end(&self) -> Instant {
         self.start + self.faults.iter().map(Timed::last_event).max().unwrap_or(Span::ZERO)
+    }
+
+    /// Returns whether an operator has steps left.
+    pub(crate) fn is_operating(&self) -> bool {
+        self.operators.values().any(Operator::is_busy)
     }
 
     /// Executes the steps that are due.
@@ -215,6 +240,13 @@ impl Injector {
                     let deployment = &clusters.of(self.faults[index].cluster).deployment;
                     self.poll_voter_change(index, deployment, sim);
                 }
+                Step::Operate(cluster) => {
+                    let Some(mut operator) = self.operators.remove(&cluster) else { continue };
+                    if let Some(next) = self.operate(&mut operator, clusters.of(cluster), sim) {
+                        self.steps.insert((next, step), ());
+                    }
+                    self.operators.insert(cluster, operator);
+                }
                 Step::LooksForCopies(index) => {
                     if let Fault::FailBack { first, last } = self.faults[index].fault {
                         self.poll_mirrors(index, (first, last), clusters, sim);
@@ -224,7 +256,15 @@ impl Injector {
         }
     }
 
-    fn begin(&mut self, index: usize, sim: &mut Simulation<Node>, Member { scenario, deployment, roles, .. }: &Member) {
+    fn begin(&mut self, index: usize, sim: &mut Simulation<Node>, cluster: &Member) {
+        let (fault, scope) = self.announce(index, sim, cluster);
+        let undo = self.apply(index, &fault, &scope, (&cluster.scenario, &cluster.deployment), sim);
+        self.undo.insert(index, undo);
+    }
+
+    /// Reports that a fault begins, and returns it with its targets.
+    fn announce(&self, index: usize, sim: &mut Simulation<Node>, cluster: &Member) -> (Fault, FaultScope) {
+        let Member { scenario, deployment, roles, .. } = cluster;
         let Timed { id, name, fault, .. } = self.faults[index].clone();
         let (scope, text) = scope::of(&fault, scenario, deployment, roles);
         let text = name.map_or(text.clone(), |name| format!("{name}: {text}"));
@@ -235,8 +275,7 @@ impl Injector {
             scope: Box::new(scope.clone()),
         };
         sim.observe(ProcessId(0), begin);
-        let undo = self.apply(index, &fault, &scope, (scenario, deployment), sim);
-        self.undo.insert(index, undo);
+        (fault, scope)
     }
 
     fn end_fault(&mut self, index: usize, sim: &mut Simulation<Node>) {

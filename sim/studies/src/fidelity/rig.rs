@@ -226,6 +226,7 @@ fn workload(run: &LabRun) -> Workload {
         producers: Vec::new(),
         consumers: Vec::new(),
         sessions,
+        named_topics: Vec::new(),
     }
 }
 

@@ -23,6 +23,7 @@ use std::sync::Arc;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::{Address, BrokerId, ConnId};
+use faultline_types::observation::Observation;
 use faultline_types::process::{Input, Loss, Process};
 use faultline_types::random::Random;
 use faultline_types::time::Span;
@@ -70,6 +71,8 @@ faultline_types::numbered! {
         CreateTopicsTimeout(u32) = 9,
         /// A single extra ZooKeeper ping, which shifts all later pings to a random point of the ping interval.
         ZkPing = 10,
+        /// Follows [`Broker::expect_operations`], so that the broker acts on it at once.
+        OperationsBegin = 11,
     }
 }
 
@@ -115,6 +118,8 @@ pub struct Broker {
     state: u64,
     /// Whether error responses name the current leader (KIP-951).
     leader_hints: bool,
+    /// The configuration and version name that the next start uses.
+    installed: Option<(Box<BrokerSpec>, Arc<str>)>,
 }
 
 impl Broker {
@@ -148,6 +153,7 @@ impl Broker {
             producer_ids: ProducerIdManager::default(),
             metrics: Metrics::default(),
             state: 0,
+            installed: None,
             parts: Parts::new(spec),
         }
     }
@@ -159,6 +165,31 @@ impl Broker {
         self.parts.timer_phase = TimerPhase::Random;
         self.parts.replicas.set_timer_phase(TimerPhase::Random);
         self
+    }
+
+    /// Makes the broker watch for dynamic configuration in ZooKeeper mode, and report the logs that it creates. Real
+    /// brokers always watch. The model saves that traffic until a topic has properties or an operator acts, which also
+    /// keeps a run identical up to the operator's first step.
+    pub fn expect_operations(&mut self) {
+        self.parts.is_operated = true;
+        self.parts.replicas.report_logs();
+    }
+
+    /// Installs other binaries or another `server.properties`, which take effect at the next start. `version` names the
+    /// binaries.
+    pub fn install(&mut self, spec: BrokerSpec, version: Arc<str>) {
+        self.installed = Some((Box::new(spec), version));
+    }
+
+    fn start(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some((spec, version)) = self.installed.take() {
+            ctx.observe(Observation::Reconfigured { version, config: Arc::clone(&spec.config) });
+            self.parts.replicas.install(Arc::clone(&spec.config), spec.defects, spec.release);
+            self.parts.spec = *spec;
+            self.crash(Loss::Memory, ctx.random);
+        }
+        self.parts.phase = Phase::Starting;
+        self.mode.start(ctx, &mut self.parts);
     }
 
     fn dispatch(&mut self, input: In, ctx: &mut Ctx<'_>) {
@@ -177,10 +208,7 @@ impl Broker {
             Input::Opened { conn } => self.on_conn(ctx, ConnInput::Opened(conn)),
             Input::Closed { conn, .. } if parts.connections.remove(conn) => parts.replicas.on_client_closed(ctx, conn),
             Input::Closed { conn, reason } => self.on_conn(ctx, ConnInput::Closed(conn, reason)),
-            Input::Start => {
-                parts.phase = Phase::Starting;
-                mode.start(ctx, parts);
-            }
+            Input::Start => self.start(ctx),
             Input::Terminate => self.terminate(ctx),
             // Brokers do not use datagrams.
             Input::Datagram { .. } => {}
@@ -311,7 +339,7 @@ impl Broker {
     /// Registers the broker once all logs are loaded.
     fn after_recovery(&mut self, ctx: &mut Ctx<'_>) {
         let Self { parts, mode, .. } = self;
-        if parts.phase == Phase::Recovering && parts.replicas.is_loaded() {
+        if parts.phase == Phase::Recovering && parts.replicas.is_loaded() && mode.has_configs(parts) {
             parts.phase = Phase::Registering;
             mode.register(ctx, parts);
         }
@@ -393,13 +421,18 @@ impl Process for Broker {
 
     fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
         let fresh = Self::new(self.parts.spec.clone());
-        let Self { parts: old, mode, .. } = std::mem::replace(self, fresh);
+        let Self { parts: old, mode, installed, .. } = std::mem::replace(self, fresh);
+        self.installed = installed;
         if loss != Loss::Disk {
             self.parts.meta = old.meta;
         }
         self.parts.replicas = old.replicas;
-        let lost = self.mode.inherit(mode, loss, random);
-        self.parts.replicas.crash(loss, random) || lost
+        let lost = self.mode.inherit(mode, &self.parts.spec, loss, random);
+        let lost = self.parts.replicas.crash(loss, random) || lost;
+        if old.is_operated {
+            self.expect_operations();
+        }
+        lost
     }
 
     fn fold_state(&self, into: &mut Fingerprint) {

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use faultline_types::kafka::dynamic_config::DynamicConfigs;
 use faultline_types::observation::Observation;
 use faultline_types::process::TERMINATED;
 
@@ -73,6 +74,8 @@ pub(crate) struct Parts {
     pub(crate) replicas: ReplicaManager,
     pub(crate) cache: MetadataCache,
     pub(crate) timer_phase: TimerPhase,
+    /// See [`Broker::expect_operations`](super::Broker::expect_operations).
+    pub(crate) is_operated: bool,
     pub(super) connections: Connections,
     pub(super) meta: Meta,
     /// The cluster id that the mode found at this start.
@@ -88,6 +91,7 @@ impl Parts {
             replicas: ReplicaManager::new(spec.id(), config, defects, release, addresses, racks),
             cache: MetadataCache::default(),
             timer_phase: TimerPhase::FromStart,
+            is_operated: false,
             connections: Connections::default(),
             meta: Meta::default(),
             cluster_id: None,
@@ -166,6 +170,16 @@ impl Parts {
         if others {
             ctx.observe(Observation::AliveServed { brokers: self.cache.live_brokers().collect() });
         }
+    }
+
+    /// Applies the dynamic configuration. Returns whether it differs from the last one.
+    pub(crate) fn apply_configs(&mut self, ctx: &mut Ctx<'_>, configs: &Arc<DynamicConfigs>) -> bool {
+        let is_new = self.replicas.dynamic_configs() != configs;
+        if is_new {
+            ctx.observe(Observation::ConfigsApplied { configs: Arc::clone(configs) });
+            self.replicas.apply_configs(Arc::clone(configs));
+        }
+        is_new
     }
 
     /// Makes this broker leader or follower of the given partitions. Partitions whose leader epoch is already known are

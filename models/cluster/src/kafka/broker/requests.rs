@@ -1,6 +1,7 @@
 //! `KafkaApis`: routes each request to the component that handles it.
 
 use faultline_types::id::{Group, Topic};
+use faultline_types::kafka::admin::AdminRequest;
 use faultline_types::observation::Observation;
 use faultline_types::time::Span;
 
@@ -59,7 +60,11 @@ impl Broker {
             Request::CreateTopics { topics, timeout } => {
                 self.mode.create_topics(ctx, &mut self.parts, Some(origin), &topics, timeout);
             }
-            Request::LeaderAndIsr(_)
+            Request::Admin(request) if *request == AdminRequest::Describe => {
+                self.respond(ctx, origin, Response::Admin(Box::new(self.parts.cache.describe())));
+            }
+            Request::Admin(_)
+            | Request::LeaderAndIsr(_)
             | Request::UpdateMetadata(_)
             | Request::StopReplica(_)
             | Request::AlterPartition(_)

@@ -195,6 +195,7 @@ fn update(controller: i32, controller_epoch: i32, broker_epoch: i64, live: &[i32
         broker_epoch,
         live_brokers: live.iter().map(|id| BrokerId(*id)).collect(),
         partitions: Vec::new(),
+        deleted: Default::default(),
     }
 }
 

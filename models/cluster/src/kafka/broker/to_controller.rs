@@ -2,6 +2,7 @@
 //! answered.
 
 use faultline_types::id::{Address, BrokerId, ConnId};
+use faultline_types::kafka::admin::AdminResponse;
 use faultline_types::time::{Instant, Span};
 
 use super::BrokerTimer;
@@ -174,6 +175,7 @@ fn is_refused(response: &Response) -> bool {
         Response::BrokerRegistration(answer) => *answer == Err(ErrorCode::NotController),
         Response::BrokerHeartbeat(answer) => matches!(answer, Err(ErrorCode::NotController)),
         Response::CreateTopics(topics) => topics.iter().any(|(_, error)| *error == ErrorCode::NotController),
+        Response::Admin(response) => **response == AdminResponse::Failed(ErrorCode::NotController),
         _ => false,
     }
 }

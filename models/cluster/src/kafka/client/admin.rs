@@ -1,14 +1,17 @@
-//! The subset of `KafkaAdminClient` that sets up a workload: waits for the brokers, creates topics, waits for leaders.
+//! The admin client. It sets up a workload (waits for the brokers, creates topics, waits for leaders) and then sends an
+//! operator's requests.
 
 use std::hash::Hash;
 use std::sync::Arc;
 
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::{Address, Topic, TopicPartition};
+use faultline_types::kafka::admin::{AdminRequest, AdminResponse, TopicDefinition};
 use faultline_types::process::{Loss, Process};
 use faultline_types::random::Random;
 use faultline_types::time::Span;
 
+use super::admin_call::AdminCall;
 use super::alarm::Alarm;
 use super::backoff::Backoff;
 use super::metadata::Metadata;
@@ -21,7 +24,7 @@ use crate::kafka::{Addresses, Timer as KafkaTimer};
 use crate::world::{Ctx, In, Message, Timer};
 
 /// The admin client's `retry.backoff.ms`, also its metadata polling interval.
-const RETRY_BACKOFF: Span = Span::from_ms(100);
+pub(super) const RETRY_BACKOFF: Span = Span::from_ms(100);
 /// `request.timeout.ms`.
 const REQUEST_TIMEOUT: Span = Span::from_secs(30);
 /// `metadata.max.age.ms`.
@@ -35,6 +38,12 @@ const LIMITS: ChannelLimits = ChannelLimits {
     max_in_flight: 1,
     blocking: None,
 };
+
+/// Creates the connections of an admin client.
+pub(super) fn network(client: ClientId, bootstrap: &Addresses) -> Network {
+    let metadata = Metadata::new(Arc::from([]), true, Backoff::constant(RETRY_BACKOFF), METADATA_MAX_AGE);
+    Network::new(client, Arc::clone(bootstrap), LIMITS, REQUEST_TIMEOUT, metadata)
+}
 
 /// Configuration of an admin client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -70,14 +79,27 @@ pub struct AdminClient {
     retry: Alarm,
     backing_off: bool,
     shell: ZooKeeperShell,
+    /// Topics with an assignment or properties that are not yet created.
+    definitions: Vec<TopicDefinition>,
+    /// Whether an operator has sent a request.
+    is_operated: bool,
+    call: Option<AdminCall>,
+    /// The operator's request, until its call starts.
+    submitted: Option<Arc<AdminRequest>>,
+    /// The result of the operator's last request.
+    result: Option<AdminResponse>,
 }
 
 impl AdminClient {
     /// Creates an admin client that has not started.
     pub fn new(spec: AdminSpec) -> Self {
-        let metadata = Metadata::new(Arc::from([]), true, Backoff::constant(RETRY_BACKOFF), METADATA_MAX_AGE);
         Self {
-            network: Network::new(ClientId(0), Arc::clone(&spec.bootstrap), LIMITS, REQUEST_TIMEOUT, metadata),
+            network: network(ClientId(0), &spec.bootstrap),
+            definitions: Vec::new(),
+            is_operated: false,
+            call: None,
+            submitted: None,
+            result: None,
             phase: Phase::WaitForBrokers,
             missing: spec.topics.clone(),
             retry: Alarm::new(ClientId(0), Wake::Retry),
@@ -85,6 +107,53 @@ impl AdminClient {
             shell: ZooKeeperShell::new(Arc::clone(&spec.zookeeper)),
             spec,
         }
+    }
+
+    /// Also creates these topics, which have an assignment or properties.
+    #[must_use]
+    pub fn with_topics(self, definitions: Vec<TopicDefinition>) -> Self {
+        Self { definitions, ..self }
+    }
+
+    /// Submits an operator's request. [`ClientTimer::Operator`] starts it, in place of any call in progress.
+    pub fn submit(&mut self, request: AdminRequest) {
+        (self.submitted, self.result) = (Some(Arc::new(request)), None);
+    }
+
+    /// Returns whether a submitted request has not been started yet.
+    pub fn has_submitted(&self) -> bool {
+        self.submitted.is_some()
+    }
+
+    /// Returns the result of the submitted request, once there is one. A call that gets no response within
+    /// [`API_TIMEOUT`](super::API_TIMEOUT) fails with `RequestTimedOut`.
+    pub fn result(&self) -> Option<&AdminResponse> {
+        self.result.as_ref()
+    }
+
+    fn start_call(&mut self, ctx: &mut Ctx<'_>, request: Arc<AdminRequest>) {
+        if let Some(mut abandoned) = self.call.take() {
+            abandoned.close(ctx);
+        }
+        self.call = Some(AdminCall::start(ctx, &self.spec.bootstrap, request));
+    }
+
+    fn create_defined(&mut self, ctx: &mut Ctx<'_>) {
+        if !self.definitions.is_empty() {
+            self.start_call(ctx, Arc::new(AdminRequest::CreateTopics(self.definitions.clone())));
+        }
+    }
+
+    fn on_result(&mut self, ctx: &mut Ctx<'_>, response: AdminResponse) {
+        self.call = None;
+        if self.definitions.is_empty() {
+            self.result = self.submitted.is_none().then_some(response);
+            return;
+        }
+        if let AdminResponse::Topics(results) = response {
+            self.definitions.retain(|definition| !is_created(&results, definition.topic));
+        }
+        self.create_defined(ctx);
     }
 
     /// Returns whether all topics exist and all their partitions had a leader.
@@ -120,6 +189,7 @@ impl AdminClient {
         match self.phase {
             Phase::WaitForBrokers if response.brokers.len() >= self.spec.brokers_expected => {
                 self.phase = if self.missing.is_empty() { Phase::Done } else { Phase::Create { asked: None } };
+                self.create_defined(ctx);
             }
             Phase::WaitForLeaders if self.all_led(response) => self.phase = Phase::Done,
             Phase::WaitForBrokers | Phase::WaitForLeaders => self.network.request_update(),
@@ -159,12 +229,7 @@ impl AdminClient {
     /// client gives up if there are too few brokers for the replication factor, but that can be transient while the
     /// cluster starts.
     fn on_created(&mut self, ctx: &mut Ctx<'_>, results: &[(Topic, ErrorCode)]) {
-        let created = |topic: Topic| {
-            results.iter().any(|&(answered, error)| {
-                answered == topic && matches!(error, ErrorCode::None | ErrorCode::TopicAlreadyExists)
-            })
-        };
-        self.missing.retain(|(topic, ..)| !created(*topic));
+        self.missing.retain(|(topic, ..)| !is_created(results, *topic));
         if self.missing.is_empty() {
             self.phase = Phase::WaitForLeaders;
             self.network.request_update();
@@ -181,12 +246,22 @@ impl AdminClient {
     }
 }
 
+fn is_created(results: &[(Topic, ErrorCode)], topic: Topic) -> bool {
+    results.contains(&(topic, ErrorCode::None)) || results.contains(&(topic, ErrorCode::TopicAlreadyExists))
+}
+
 impl Process for AdminClient {
     type Message = Message;
     type Timer = Timer;
 
     fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
         let Some(input) = self.shell.on_input(ctx, input) else { return };
+        if let Some(call) = self.call.as_mut().filter(|call| call.takes(&input)) {
+            if let Some(response) = call.on_input(ctx, input) {
+                self.on_result(ctx, response);
+            }
+            return;
+        }
         let event = match input {
             In::Start => {
                 let application = Timer::Kafka(KafkaTimer::Client(ClientTimer::Application));
@@ -196,7 +271,16 @@ impl Process for AdminClient {
             In::Timer { timer: Timer::Kafka(KafkaTimer::Client(timer)), .. } => {
                 match timer {
                     ClientTimer::DeleteController => self.shell.delete_controller(ctx),
+                    ClientTimer::Application if self.phase == Phase::Done => return,
                     ClientTimer::Application => self.network.start(ctx),
+                    ClientTimer::Operator => {
+                        if let Some(request) = self.submitted.take() {
+                            self.definitions.clear();
+                            self.is_operated = true;
+                            self.start_call(ctx, request);
+                        }
+                        return;
+                    }
                     ClientTimer::Wake(_, Wake::Metadata) => self.network.on_metadata_timer(),
                     ClientTimer::Wake(_, Wake::Retry) => {
                         self.retry.fired();
@@ -220,7 +304,10 @@ impl Process for AdminClient {
     }
 
     fn crash(&mut self, _loss: Loss, _random: &mut Random) -> bool {
-        *self = Self::new(self.spec.clone());
+        // Once an operator has acted, a missing topic may have been deleted on purpose.
+        let phase = if self.is_operated { Phase::Done } else { Phase::WaitForBrokers };
+        let (definitions, is_operated) = (std::mem::take(&mut self.definitions), self.is_operated);
+        *self = Self { phase, definitions, is_operated, ..Self::new(self.spec.clone()) };
         false
     }
 

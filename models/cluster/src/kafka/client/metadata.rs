@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use faultline_types::id::{BrokerId, Topic, TopicPartition};
+use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
 use faultline_types::random::Random;
 use faultline_types::time::{Instant, Span};
 
@@ -16,6 +16,8 @@ pub(in crate::kafka) struct Leadership {
     pub(in crate::kafka) leader: Option<BrokerId>,
     /// Its epoch; -1 before any metadata has named the partition.
     pub(in crate::kafka) epoch: i32,
+    /// The incarnation of the topic that the epoch belongs to.
+    pub(in crate::kafka) topic_id: TopicId,
 }
 
 /// The client's view of the cluster. Partitions are addressed by their position in the client's sorted list.
@@ -56,7 +58,7 @@ impl Metadata {
         let mut topics: Vec<Topic> = partitions.iter().map(|p| p.topic).collect();
         topics.dedup();
         Self {
-            leaders: vec![Leadership { leader: None, epoch: -1 }; partitions.len()],
+            leaders: vec![Leadership { leader: None, epoch: -1, topic_id: TopicId::FIRST }; partitions.len()],
             listed: vec![false; partitions.len()],
             follows_hints: true,
             topics: (!all_topics).then(|| topics.into()),
@@ -163,7 +165,7 @@ impl Metadata {
         let leadership = &mut self.leaders[index as usize];
         let newer = epoch > leadership.epoch;
         if newer {
-            *leadership = Leadership { leader: None, epoch };
+            *leadership = Leadership { leader: None, epoch, ..*leadership };
             self.requested = true;
         }
         newer
@@ -177,7 +179,8 @@ impl Metadata {
         else {
             return false;
         };
-        self.leaders[index as usize] = Leadership { leader: Some(leader), epoch: leader_epoch };
+        let leadership = &mut self.leaders[index as usize];
+        *leadership = Leadership { leader: Some(leader), epoch: leader_epoch, ..*leadership };
         if !self.nodes.contains(&leader) {
             self.nodes.push(leader);
         }
@@ -211,11 +214,13 @@ impl Metadata {
             self.requested |= entry.error != ErrorCode::None;
             self.listed[index as usize] = true;
             let leadership = &mut self.leaders[index as usize];
-            let new = Leadership { leader: entry.leader, epoch: entry.leader_epoch };
+            let new = Leadership { leader: entry.leader, epoch: entry.leader_epoch, topic_id: entry.topic_id };
             if new.epoch > leadership.epoch || new.epoch < 0 {
                 self.repeats = 0;
             }
-            if new.epoch >= leadership.epoch && (new != *leadership || listed_changed) {
+            if (new.epoch >= leadership.epoch || new.topic_id != leadership.topic_id)
+                && (new != *leadership || listed_changed)
+            {
                 *leadership = new;
                 changed.push(index);
             }

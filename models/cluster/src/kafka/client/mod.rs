@@ -1,5 +1,5 @@
-//! The Java clients: a producer, a consumer (manually assigned or in a group), and the part of the admin client that
-//! sets up a workload. They share the network client and the metadata, so read `metadata` and `network` first.
+//! The Java clients: a producer, a consumer (manually assigned or in a group), and the admin client. They
+//! share the network client and the metadata, so read `metadata` and `network` first.
 //!
 //! [`KafkaProducer`] and [`KafkaConsumer`] are components; a process may own several, distinguished by [`ClientId`].
 //! [`Producer`] and [`Consumer`] are processes, each an application around one such component.
@@ -15,6 +15,7 @@ use faultline_types::id::TopicPartition;
 use crate::kafka::Addresses;
 
 mod admin;
+mod admin_call;
 pub(super) mod alarm;
 pub(super) mod backoff;
 mod consumer;
@@ -28,6 +29,7 @@ mod tests;
 mod zookeeper_shell;
 
 pub use admin::{AdminClient, AdminSpec};
+pub use admin_call::API_TIMEOUT;
 pub use consumer::{Consumer, ConsumerSpec, Fetched, KafkaConsumer, Subscribed};
 pub use producer::{KafkaProducer, Producer, ProducerSpec, SendResult};
 
@@ -84,6 +86,8 @@ pub enum ClientTimer {
     Wake(ClientId, Wake),
     /// The application sends one record of a burst, in addition to its regular ones.
     Burst,
+    /// The admin client starts the request that an operator has submitted.
+    Operator,
 }
 
 impl Hash for ClientTimer {
@@ -95,6 +99,7 @@ impl Hash for ClientTimer {
             Self::DeleteController => state.write_u8(1),
             Self::EndOffsets => state.write_u8(6),
             Self::Burst => state.write_u8(10),
+            Self::Operator => state.write_u8(11),
             Self::Wake(client, wake) => (wake, client).hash(state),
         }
     }

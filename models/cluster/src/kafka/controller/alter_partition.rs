@@ -68,6 +68,9 @@ impl KafkaController {
         let Some(leadership) = self.context.leadership(item.partition) else {
             return refuse(ErrorCode::UnknownTopicOrPartition);
         };
+        if self.context.topic_id(item.partition.topic) != item.topic_id {
+            return refuse(ErrorCode::UnknownTopicId);
+        }
         let current = &leadership.state;
         let requested = LeaderAndIsr {
             leader: Some(leader),
@@ -147,6 +150,7 @@ impl KafkaController {
         }
         let all_brokers = self.context.live_brokers.keys().copied().collect();
         self.send_update_metadata(io, all_brokers, alteration.answers.keys().copied().collect());
+        self.advance_reassignments(false, |partition| alteration.written.contains(&partition));
         let response =
             AlterPartitionResponse { error: ErrorCode::None, partitions: alteration.answers.into_iter().collect() };
         self.answer(io, alteration.origin, Response::AlterPartition(response));

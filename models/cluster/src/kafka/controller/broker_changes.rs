@@ -125,6 +125,8 @@ impl KafkaController {
             self.context.partitions().iter().filter(|(_, info)| info.leadership.is_some()).map(|(p, _)| *p).collect();
         self.send_update_metadata(io, started.iter().copied().collect(), led);
         let groups = self.context.replicas_on(&started);
+        self.thread.call(Call::ResumeDeletions);
+        self.advance_reassignments(false, |_| true);
         self.thread.push([
             Frame::Call(Call::Replicas { groups, target: ReplicaState::Online }),
             Frame::Call(Call::TriggerOnlinePartitions),
@@ -200,6 +202,12 @@ impl KafkaController {
         }
     }
 
+    /// Lists the topics and re-arms the watch.
+    pub(super) fn read_topics(&mut self, io: &mut Io<'_, '_>) {
+        let list = Op::GetChildren { path: znode::TOPICS.into(), watch: true };
+        self.ask(io, vec![list], Continuation::Topics);
+    }
+
     /// `processTopicChange`.
     pub(super) fn on_topics(&mut self, io: &mut Io<'_, '_>, results: &Results) -> Result<(), Failure> {
         let topics = topics_of(&child_names(results)?);
@@ -214,9 +222,14 @@ impl KafkaController {
         Ok(())
     }
 
-    /// `onNewPartitionCreation`.
     pub(super) fn on_new_topics(&mut self, topics: &[Topic], results: &Results) -> Result<(), Failure> {
         let partitions = self.load_assignments(topics, results)?;
+        self.start_partitions(partitions);
+        Ok(())
+    }
+
+    /// `onNewPartitionCreation`.
+    pub(super) fn start_partitions(&mut self, partitions: Vec<TopicPartition>) {
         let added: BTreeSet<TopicPartition> = partitions.iter().copied().collect();
         let groups = self.context.group_replicas(|_, partition| added.contains(&partition));
         self.thread.push([
@@ -224,6 +237,5 @@ impl KafkaController {
             Frame::Call(Call::PartitionsOnline { partitions, strategy: Strategy::Offline }),
             Frame::Call(Call::Replicas { groups, target: ReplicaState::Online }),
         ]);
-        Ok(())
     }
 }

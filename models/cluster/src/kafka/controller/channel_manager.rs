@@ -90,8 +90,8 @@ impl ControllerChannelManager {
         self.threads.get(&broker).into_iter().flat_map(|thread| &thread.queue)
     }
 
-    /// Handles a connection event. Returns the broker's response, if the event carried one.
-    pub(super) fn on_conn(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) -> Option<(BrokerId, Response)> {
+    /// Handles a connection event. Returns the broker, the request and its response, if the event carried one.
+    pub(super) fn on_conn(&mut self, ctx: &mut Ctx<'_>, input: ConnInput) -> Option<(BrokerId, Request, Response)> {
         let conn = input.conn();
         let broker = *self.threads.iter().find(|(_, thread)| thread.channel.conn() == Some(conn))?.0;
         let event = self.threads.get_mut(&broker)?.channel.on_input(ctx, input);
@@ -107,14 +107,18 @@ impl ControllerChannelManager {
         assert!(answer.is_none(), "a timer cannot produce a response");
     }
 
-    fn on_event(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId, event: ChannelEvent) -> Option<(BrokerId, Response)> {
+    fn on_event(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        broker: BrokerId,
+        event: ChannelEvent,
+    ) -> Option<(BrokerId, Request, Response)> {
         let thread = self.threads.get_mut(&broker)?;
         let answer = match event {
             ChannelEvent::Response { response, .. } => {
                 assert!(thread.sent, "response without a request in flight");
                 thread.sent = false;
-                thread.queue.pop_front();
-                Some((broker, response))
+                thread.queue.pop_front().map(|request| (broker, request, response))
             }
             ChannelEvent::Disconnected { .. } => {
                 thread.sent = false;

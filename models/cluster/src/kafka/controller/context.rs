@@ -3,8 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use faultline_types::id::{BrokerId, Topic, TopicPartition};
+use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
+use faultline_types::kafka::assignment::Assignment;
 
+use super::deletion::Deletion;
 use crate::kafka::protocol::{LeaderAndIsr, PartitionLeadership};
 
 /// `PartitionState`. `NonExistentPartition` is represented by the absence of an entry.
@@ -18,8 +20,8 @@ pub(super) enum PartitionState {
     Offline,
 }
 
-/// `ReplicaState`. The model never deletes topics, so it omits the deletion states except `DeletionIneligible`, which
-/// controller start-up uses.
+/// `ReplicaState`. [`Deletion`] replaces the deletion states, except for `DeletionIneligible`, which controller
+/// start-up uses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum ReplicaState {
     /// Before the first transition.
@@ -76,6 +78,16 @@ pub(super) struct ControllerContext {
     partitions: Arc<BTreeMap<TopicPartition, PartitionInfo>>,
     /// Replicas whose brokers answered KAFKA_STORAGE_ERROR.
     pub(super) offline_dirs: BTreeMap<BrokerId, BTreeSet<TopicPartition>>,
+    /// Assignments of the partitions that are being reassigned.
+    pub(super) reassignments: BTreeMap<TopicPartition, Assignment>,
+    /// Ids other than [`TopicId::FIRST`].
+    pub(super) topic_ids: BTreeMap<Topic, TopicId>,
+    /// Topics whose znodes have no id.
+    pub(super) without_id: BTreeSet<Topic>,
+    /// Topics that are marked for deletion.
+    pub(super) deletions: BTreeMap<Topic, Deletion>,
+    /// The topics whose deletion this controller has started. Every UpdateMetadata request lists them.
+    pub(super) deleted: BTreeMap<Topic, TopicId>,
 }
 
 impl ControllerContext {
@@ -101,21 +113,48 @@ impl ControllerContext {
         Arc::make_mut(&mut self.partitions).iter_mut().map(|(partition, info)| (*partition, info))
     }
 
-    /// Adds an assignment (`updatePartitionFullReplicaAssignment`). An existing partition keeps its state.
-    pub(super) fn assign(&mut self, partition: TopicPartition, replicas: Arc<[BrokerId]>) {
+    /// Sets an assignment (`updatePartitionFullReplicaAssignment`). An existing partition and its remaining replicas
+    /// keep their states. A replica that is added to it counts as online, since [`super::reassignment`] notifies it.
+    pub(super) fn assign(&mut self, partition: TopicPartition, assignment: Assignment) {
         self.changed = true;
-        Arc::make_mut(&mut self.partitions).entry(partition).or_insert_with(|| PartitionInfo {
+        let replicas = Arc::clone(&assignment.replicas);
+        let info = Arc::make_mut(&mut self.partitions).entry(partition).or_insert_with(|| PartitionInfo {
             replica_states: vec![ReplicaState::NonExistent; replicas.len()],
-            replicas,
+            replicas: Arc::clone(&replicas),
             state: PartitionState::New,
             leadership: None,
         });
+        let state = |broker| info.replicas.iter().position(|known| known == broker).map(|at| info.replica_states[at]);
+        info.replica_states = replicas.iter().map(|broker| state(broker).unwrap_or(ReplicaState::Online)).collect();
+        info.replicas = replicas;
+        if assignment.is_moving() {
+            self.reassignments.insert(partition, assignment);
+        } else {
+            self.reassignments.remove(&partition);
+        }
+    }
+
+    /// `partitionFullReplicaAssignment`.
+    pub(super) fn assignment(&self, partition: TopicPartition) -> Option<Assignment> {
+        let settled = || Some(Assignment::settled(Arc::clone(&self.partitions.get(&partition)?.replicas)));
+        self.reassignments.get(&partition).cloned().or_else(settled)
+    }
+
+    /// Returns the assignments of a topic's partitions, in order; empty if the topic is unknown.
+    pub(super) fn assignments(&self, topic: Topic) -> Vec<Assignment> {
+        (0..=u16::MAX).map_while(|partition| self.assignment(TopicPartition { topic, partition })).collect()
+    }
+
+    /// Returns a topic's id.
+    pub(super) fn topic_id(&self, topic: Topic) -> TopicId {
+        self.topic_ids.get(&topic).copied().unwrap_or_default()
     }
 
     /// Forgets a topic.
     pub(super) fn remove_topic(&mut self, topic: Topic) {
         self.changed = true;
         Arc::make_mut(&mut self.partitions).retain(|partition, _| partition.topic != topic);
+        self.reassignments.retain(|partition, _| partition.topic != topic);
     }
 
     /// `putPartitionLeadershipInfo`.
@@ -134,7 +173,8 @@ impl ControllerContext {
     pub(super) fn describe(&self, partition: TopicPartition, is_new: bool) -> Option<PartitionLeadership> {
         let info = self.partitions.get(&partition)?;
         let Leadership { state, controller_epoch } = info.leadership.clone()?;
-        Some(PartitionLeadership { partition, controller_epoch, state, replicas: Arc::clone(&info.replicas), is_new })
+        let (replicas, topic_id) = (Arc::clone(&info.replicas), self.topic_id(partition.topic));
+        Some(PartitionLeadership { partition, controller_epoch, state, replicas, is_new, topic_id })
     }
 
     /// `isReplicaOnline`.

@@ -36,13 +36,13 @@ impl KafkaController {
             Event::ControlledShutdown { origin, broker, broker_epoch } => {
                 self.controlled_shutdown(io, origin, broker, broker_epoch);
             }
+            Event::Admin { origin, request, placement } => self.admin(io, origin, &request, &placement),
             // Everything below is for the active controller only.
             _ if !self.passes_active_check() => {}
             Event::BrokerChange => self.read_brokers(io, BrokersFor::Change),
-            Event::TopicChange => {
-                let list = Op::GetChildren { path: znode::TOPICS.into(), watch: true };
-                self.ask(io, vec![list], Continuation::Topics);
-            }
+            Event::TopicChange => self.read_topics(io),
+            Event::ReplicasDeleted { broker, partitions } => self.on_replicas_deleted(io, broker, &partitions),
+            Event::UncleanElectionEnabled => self.trigger_online_partitions(),
             Event::IsrChangeNotification => self.read_isr_changes(io),
             Event::LogDirEventNotification => self.read_log_dir_events(io),
             Event::LeaderAndIsrResponse { broker, error, partitions } => {
@@ -88,6 +88,12 @@ impl KafkaController {
                 self.respond_to_controlled_shutdown(io, origin, broker);
             }
             Call::DeleteLogDirEvents(paths) => self.delete_log_dir_events(io, paths),
+            Call::AnswerAdmin { origin, response } => self.answer_admin(io, origin, response),
+            Call::AnswerElection { origin, election, results } => self.answer_election(io, origin, election, results),
+            Call::Reassignment { partition, step } => self.reassignment_step(io, partition, step),
+            Call::ResumeReassignments => self.resume_reassignments(),
+            Call::ResumeDeletions => self.resume_deletions(io),
+            Call::AssignTopicIds => self.assign_topic_ids(io),
         }
         Ok(())
     }
@@ -151,6 +157,18 @@ impl KafkaController {
             Continuation::RemovalWrites(removal) => self.on_removal_writes(removal, outcome),
             Continuation::AlterWrites(alteration) => self.on_alter_writes(io, alteration, outcome),
             Continuation::AlterRefresh(alteration) => self.on_alter_refresh(io, alteration, &outcome?),
+            Continuation::PartitionsCreated { origin, topic, assignments } => {
+                self.on_partitions_created(origin, topic, assignments, &outcome?)
+            }
+            Continuation::AssignmentStored { partition, assignment } => {
+                self.on_assignment_stored(partition, assignment, &outcome?)
+            }
+            Continuation::EpochBumpRead(partition) => self.on_epoch_bump_read(io, partition, &outcome?),
+            Continuation::EpochBumpWritten { partition, state } => {
+                self.on_epoch_bump_written(io, partition, state, &outcome?)
+            }
+            Continuation::DeletionMarked { origin, topic } => self.on_deletion_marked(origin, topic, &outcome?),
+            Continuation::TopicsDeleted(topics) => outcome.map(|_| self.on_topics_deleted(io, &topics)),
             Continuation::ProducerIdBlockRead { origin, broker } => {
                 self.on_producer_id_block_read(io, origin, broker, &outcome?)
             }

@@ -14,6 +14,10 @@ pub(super) enum Strategy {
     Preferred,
     /// Moves leadership away from brokers that are about to stop.
     ControlledShutdown,
+    /// Like `Offline`, and unclean whatever the topic's configuration says, because an operator asked for it.
+    Unclean,
+    /// Moves leadership to a target replica of a reassignment.
+    Reassign,
 }
 
 /// Result of an election: the state to write and the recipients of LeaderAndIsr.
@@ -41,13 +45,16 @@ pub(super) fn elect(
     let live: Vec<BrokerId> = replicas.iter().copied().filter(online).collect();
     let epoch = state.leader_epoch + 1;
     match strategy {
-        Strategy::Offline => {
+        Strategy::Offline | Strategy::Unclean => {
             if let Some(leader) = live.iter().copied().find(|broker| state.isr.contains(broker)) {
                 let isr = state.isr.iter().copied().filter(online).collect();
                 let state = LeaderAndIsr { leader: Some(leader), leader_epoch: epoch, isr, ..state.clone() };
                 return Some(Elected { state, recipients: live });
             }
-            let leader = *live.first().filter(|_| unclean)?;
+            // A live ISR member rules out an unclean election, even if it is no longer a replica
+            // (`collectUncleanLeaderElectionState`).
+            let is_allowed = (unclean || strategy == Strategy::Unclean) && !has_live_isr(context, partition, state);
+            let leader = *live.first().filter(|_| is_allowed)?;
             // KIP-704: the leader recovers alone before any follower joins the ISR.
             let state = LeaderAndIsr {
                 leader: Some(leader),
@@ -66,6 +73,12 @@ pub(super) fn elect(
             let isr = state.isr.iter().copied().filter(stays).collect();
             let state = LeaderAndIsr { leader: Some(leader), leader_epoch: epoch, isr, ..state.clone() };
             Some(Elected { state, recipients })
+        }
+        Strategy::Reassign => {
+            let target = context.assignment(partition)?.target();
+            let leader = target.iter().copied().find(|broker| online(broker) && state.isr.contains(broker))?;
+            let state = LeaderAndIsr { leader: Some(leader), leader_epoch: epoch, ..state.clone() };
+            Some(Elected { state, recipients: replicas.to_vec() })
         }
         Strategy::Preferred => {
             let preferred = *replicas.first()?;

@@ -1,7 +1,7 @@
 //! `onControllerFailover`: initialisation of a newly elected controller, one ZooKeeper round trip at a time.
 //!
 //! Omitted because nothing in the model uses them: the watches on deletions, reassignments and legacy elections (their
-//! znodes are still read or purged), topic ids, and the wait for the local feature cache.
+//! znodes are still read or purged), and the wait for the local feature cache.
 
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, Topic, TopicPartition};
@@ -10,6 +10,7 @@ use faultline_types::time::Span;
 
 use super::KafkaController;
 use super::broker_changes::BrokersFor;
+use super::deletion::Deletion;
 use super::life_cycle::unexpected;
 use super::thread::{Call, Continuation, Failure, Io, Results};
 use crate::kafka::znode::{self, PartitionStateZnode, TopicZnode};
@@ -122,18 +123,23 @@ impl KafkaController {
                 FailoverStep::Deletions
             }
             FailoverStep::Deletions => {
-                child_names(&results)?;
+                let marked = topics_of(&child_names(&results)?);
+                self.context.deletions = marked.into_iter().map(|topic| (topic, Deletion::Queued)).collect();
+                self.start_deletions();
                 self.observe_loaded(io);
                 // Brokers must know the live brokers before LeaderAndIsr makes them connect to one.
                 let all_brokers: Vec<_> = self.context.live_brokers.keys().copied().collect();
                 self.send_update_metadata(io, all_brokers, Vec::new());
                 self.thread.call(Call::Failover(FailoverStep::Reassignments));
+                self.thread.call(Call::ResumeDeletions);
+                self.thread.call(Call::ResumeReassignments);
                 let unnoticed = std::mem::take(&mut self.context.unnoticed_restarts);
                 if !unnoticed.is_empty() {
                     self.thread.call(Call::BrokerStartup(unnoticed));
                 }
                 self.thread.call(Call::PartitionStateMachineStartup);
                 self.thread.call(Call::ReplicaStateMachineStartup);
+                self.thread.call(Call::AssignTopicIds);
                 return Ok(());
             }
             FailoverStep::Reassignments => {
@@ -198,9 +204,15 @@ impl KafkaController {
             match result {
                 Ok(OpResult::Data { data, .. }) => {
                     let content: TopicZnode = znode::decode(data).ok_or(Failure::Other)?;
-                    for (partition, replicas) in content.partitions {
+                    if !content.topic_id.is_first() {
+                        self.context.topic_ids.insert(*topic, content.topic_id);
+                    }
+                    if content.version == TopicZnode::WITHOUT_ID {
+                        self.context.without_id.insert(*topic);
+                    }
+                    for (partition, assignment) in content.assignments() {
                         let partition = TopicPartition { topic: *topic, partition };
-                        self.context.assign(partition, znode::brokers(&replicas));
+                        self.context.assign(partition, assignment);
                         added.push(partition);
                     }
                 }

@@ -54,6 +54,7 @@ impl KafkaController {
         results: &Results,
     ) -> Result<(), Failure> {
         self.load_states(&partitions, results)?;
+        self.advance_reassignments(false, |partition| partitions.contains(&partition));
         let all_brokers = self.context.live_brokers.keys().copied().collect();
         self.send_update_metadata(io, all_brokers, partitions);
         Ok(())

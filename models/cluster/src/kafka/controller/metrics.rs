@@ -1,5 +1,6 @@
 //! The controller's own metrics: `KafkaController.updateMetrics`, `ControllerEventManager`, `ControllerStats`.
 
+use faultline_types::kafka::admin::AdminRequest;
 use faultline_types::time::Instant;
 
 use super::KafkaController;
@@ -24,6 +25,15 @@ impl Event {
             Self::ControlledShutdown { .. } => 8,
             Self::LeaderAndIsrResponse { .. } => 10,
             Self::LogDirEventNotification => 11,
+            Self::ReplicasDeleted { .. } => 4,
+            Self::UncleanElectionEnabled => 12,
+            Self::Admin { request, .. } => match **request {
+                AdminRequest::DeleteTopic(_) => 4,
+                AdminRequest::Reassign(_) => 5,
+                AdminRequest::ElectLeaders { .. } => 7,
+                AdminRequest::ListReassignments => 15,
+                _ => 3,
+            },
             Self::AllocateProducerIds { .. } => IDLE,
         }
     }

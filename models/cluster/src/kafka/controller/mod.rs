@@ -2,17 +2,19 @@
 //!
 //! Suggested reading order: `thread` (the event queue, and a blocking thread modelled as a stack of values),
 //! `dispatch`, `life_cycle` (elections and resignations), `failover`, `broker_changes`, the two state machines and
-//! `election`, `alter_partition`, `producer_ids`, `rebalance`, `controlled_shutdown`, `log_dir_events`. They build on
-//! `context`, `request_batch`, `channel_manager` and `metrics`.
+//! `election`, `alter_partition`, `producer_ids`, `rebalance`, `controlled_shutdown`, `log_dir_events`, `admin`,
+//! `reassignment`, `deletion`. They build on `context`, `request_batch`, `channel_manager` and `metrics`.
 //!
-//! Not modelled: reassignment, topic deletion, client-requested elections, and responses to UpdateMetadata and
-//! StopReplica, which Kafka only logs.
+//! Not modelled: the legacy znodes for reassignments and elections, and responses to UpdateMetadata, which Kafka only
+//! logs.
 
+mod admin;
 mod alter_partition;
 mod broker_changes;
 mod channel_manager;
 mod context;
 mod controlled_shutdown;
+mod deletion;
 mod dispatch;
 mod election;
 mod failover;
@@ -22,6 +24,7 @@ mod log_dir_events;
 mod metrics;
 mod partition_state_machine;
 mod producer_ids;
+mod reassignment;
 mod rebalance;
 mod replica_state_machine;
 mod request_batch;
@@ -42,12 +45,12 @@ use super::Addresses;
 use super::channel::{ChannelTimer, ConnInput};
 use super::config::BrokerConfig;
 use super::metrics::Metrics;
-use super::protocol::{AlterPartitionRequest, ErrorCode, Origin, Response};
+use super::protocol::{AlterPartitionRequest, ErrorCode, Origin, Request, Response};
 use super::zk_client::ZkAnswer;
 use super::znode;
 use crate::zk::protocol::WatchKind;
 use faultline_types::defect::{Defect, Defects};
-use faultline_types::id::{BrokerId, ConnId, TimerId};
+use faultline_types::id::{BrokerId, ConnId, TimerId, Topic};
 
 /// The controller's timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -228,12 +231,22 @@ impl KafkaController {
 
     /// Handles an event on one of the controller's connections.
     pub fn on_conn(&mut self, io: &mut Io<'_, '_>, input: ConnInput) {
-        // Responses to UpdateMetadata and StopReplica are ignored, because Kafka only logs them.
-        let answer = self.channels.on_conn(io.ctx, input);
-        if let Some((broker, Response::LeaderAndIsr { error, partitions })) = answer {
-            self.put(io, Event::LeaderAndIsrResponse { broker, error, partitions });
-        } else {
-            self.report_queue_metrics(io);
+        match self.channels.on_conn(io.ctx, input) {
+            Some((broker, _, Response::LeaderAndIsr { error, partitions })) => {
+                self.put(io, Event::LeaderAndIsrResponse { broker, error, partitions });
+            }
+            Some((broker, Request::StopReplica(request), Response::StopReplica { partitions, .. }))
+                if self.is_deleting() =>
+            {
+                let is_deleted = |id| partitions.contains(&(id, ErrorCode::None));
+                let asked = request.partitions.iter().filter(|(.., delete)| *delete).map(|(id, ..)| *id);
+                self.put(
+                    io,
+                    Event::ReplicasDeleted { broker, partitions: asked.filter(|id| is_deleted(*id)).collect() },
+                );
+            }
+            // Kafka only logs the other responses.
+            _ => self.report_queue_metrics(io),
         }
     }
 
@@ -261,6 +274,11 @@ impl KafkaController {
     /// Returns whether this broker considers itself the active controller (ActiveControllerCount).
     pub fn is_active(&self) -> bool {
         self.active_controller == Some(self.broker)
+    }
+
+    /// Returns whether a partition of the topic is being reassigned.
+    pub(crate) fn is_reassigning(&self, topic: Topic) -> bool {
+        self.context.reassignments.keys().any(|partition| partition.topic == topic)
     }
 
     /// Returns whether it has won an election and not resigned since. Differs from [`Self::is_active`] with

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, Topic, TopicPartition};
-use serde::Deserialize;
+use faultline_types::kafka::dynamic_config::{Resource, UNCLEAN_ELECTION};
+use faultline_types::options::OptionValue;
 
 use super::KafkaController;
 use super::context::PartitionState;
@@ -13,7 +14,7 @@ use super::failover::{read_state, state_data};
 use super::thread::{Call, Continuation, Failure, Frame, Guard, Io, Results, absorb};
 use crate::kafka::metrics::Metric;
 use crate::kafka::protocol::LeaderAndIsr;
-use crate::kafka::znode::{self, PartitionStateZnode};
+use crate::kafka::znode::{self, ConfigZnode, PartitionStateZnode};
 use crate::zk::protocol::{CreateMode, Op, OpResult, ZkError};
 
 /// Initial partition states to write.
@@ -217,10 +218,12 @@ impl KafkaController {
         };
         let topics: BTreeSet<Topic> = match strategy {
             Strategy::Offline => valid.iter().filter_map(undecided).collect(),
-            Strategy::Preferred | Strategy::ControlledShutdown => BTreeSet::new(),
+            Strategy::Preferred | Strategy::ControlledShutdown | Strategy::Unclean | Strategy::Reassign => {
+                BTreeSet::new()
+            }
         };
         // `getLogConfigs`: whether a topic allows unclean elections is read at this moment.
-        let reads = topics.iter().map(|t| Op::GetData { path: format!("/config/topics/{t}").into(), watch: false });
+        let reads = topics.iter().map(|t| Op::GetData { path: znode::config_path(Resource::Topic(*t)), watch: false });
         let valid = Election { strategy, partitions: valid };
         self.ask(io, reads.collect(), Continuation::ElectionConfigs { valid, topics: topics.into_iter().collect() });
         Ok(())
@@ -319,19 +322,12 @@ fn should_continue(outcome: Result<Results, Failure>) -> Result<bool, Failure> {
     }
 }
 
-/// The relevant part of `/config/topics/T`.
-#[derive(Deserialize)]
-struct ConfigZnode {
-    #[serde(default)]
-    config: BTreeMap<String, String>,
-}
-
 fn allows_unclean(result: &Result<OpResult, ZkError>, default: bool) -> Option<bool> {
     match result {
         Ok(OpResult::Data { data, .. }) => {
             let content: ConfigZnode = znode::decode(data)?;
-            match content.config.get("unclean.leader.election.enable") {
-                Some(value) => value.parse().ok(),
+            match content.config.get(UNCLEAN_ELECTION) {
+                Some(value) => bool::parse(value).ok(),
                 None => Some(default),
             }
         }

@@ -100,6 +100,19 @@ impl KafkaController {
         self.thread.call(Call::RemovalRound(removal));
     }
 
+    /// Takes brokers that are no longer replicas of a partition out of its ISR.
+    pub(super) fn remove_former_replicas(&mut self, partition: TopicPartition, former: &[BrokerId]) {
+        if self.context.leadership(partition).is_none() {
+            return;
+        }
+        self.thread.push([Frame::Call(Call::FlushReplicaBatch), Frame::Guard(Guard::StateMachine)]);
+        for broker in former.iter().rev().copied() {
+            let (writes, removed, never_led) = Default::default();
+            let removal = Removal { broker, remaining: vec![partition], writes, removed, never_led };
+            self.thread.call(Call::RemovalRound(removal));
+        }
+    }
+
     /// Runs one round of `doRemoveReplicasFromIsr`. Rounds repeat until no write has a version conflict.
     pub(super) fn removal_round(&mut self, io: &mut Io<'_, '_>, mut removal: Removal) {
         if removal.remaining.is_empty() {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::fingerprint::Unhashed;
 use faultline_types::id::{BrokerId, TopicPartition};
 
 use super::channel_manager::ControllerChannelManager;
@@ -62,6 +63,13 @@ impl RequestBatch {
         self.stop_replica.entry(broker).or_default().insert(partition, (leader_epoch, false));
     }
 
+    /// Adds StopReplica with deletion of the log. Without `leader_epoch`, the broker does not check the epoch.
+    pub(super) fn add_deletion(&mut self, broker: BrokerId, partition: TopicPartition, leader_epoch: Option<i32>) {
+        const EPOCH_DURING_DELETE: i32 = -2;
+        let leader_epoch = leader_epoch.unwrap_or(EPOCH_DURING_DELETE);
+        self.stop_replica.entry(broker).or_default().insert(partition, (leader_epoch, true));
+    }
+
     /// `addUpdateMetadataRequestForBrokers`.
     pub(super) fn add_update_metadata(
         &mut self,
@@ -107,6 +115,7 @@ impl RequestBatch {
                 broker_epoch,
                 live_brokers: context.live_brokers.keys().copied().collect(),
                 partitions: batch.metadata_partitions.values().cloned().collect(),
+                deleted: Unhashed(context.deleted.iter().map(|(topic, id)| (*topic, *id)).collect()),
             };
             channels.send(ctx, broker, Request::UpdateMetadata(Arc::new(request)));
         }

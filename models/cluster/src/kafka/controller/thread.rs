@@ -7,6 +7,8 @@ use std::sync::Arc;
 
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, Topic, TopicPartition, Zxid};
+use faultline_types::kafka::admin::{AdminRequest, AdminResponse, ElectionType};
+use faultline_types::kafka::assignment::Assignment;
 use faultline_types::observation::Observation;
 use faultline_types::time::Instant;
 
@@ -17,9 +19,10 @@ use super::context::{ReplicaGroups, ReplicaState};
 use super::election::Strategy;
 use super::failover::FailoverStep;
 use super::partition_state_machine::{Election, Initialization};
+use super::reassignment;
 use super::replica_state_machine::Removal;
 use crate::kafka::answers::Answers;
-use crate::kafka::protocol::{AlterPartitionRequest, ErrorCode, Origin, Response};
+use crate::kafka::protocol::{AlterPartitionRequest, ErrorCode, LeaderAndIsr, Origin, Response};
 use crate::kafka::zk_client::{ZkBatch, ZkReply, ZkRequests, ZkUser};
 use crate::kafka::znode;
 use crate::world::Ctx;
@@ -69,6 +72,17 @@ pub(super) enum Event {
     },
     LogDirEventNotification,
     AutoPreferredReplicaLeaderElection,
+    Admin {
+        origin: Origin,
+        request: Arc<AdminRequest>,
+        placement: Vec<Arc<[BrokerId]>>,
+    },
+    /// `TopicDeletionStopReplicaResponseReceived`.
+    ReplicasDeleted {
+        broker: BrokerId,
+        partitions: Vec<TopicPartition>,
+    },
+    UncleanElectionEnabled,
 }
 
 /// An exception thrown by an event handler.
@@ -127,6 +141,12 @@ pub(super) enum Call {
     StopFollowing { broker: BrokerId, partitions: Vec<TopicPartition> },
     AnswerControlledShutdown { origin: Origin, broker: BrokerId },
     DeleteLogDirEvents(Vec<Path>),
+    AnswerAdmin { origin: Origin, response: AdminResponse },
+    AnswerElection { origin: Origin, election: ElectionType, results: Vec<(TopicPartition, ErrorCode)> },
+    Reassignment { partition: TopicPartition, step: reassignment::Step },
+    ResumeReassignments,
+    ResumeDeletions,
+    AssignTopicIds,
 }
 
 /// The continuation that receives a ZooKeeper response.
@@ -198,6 +218,25 @@ pub(super) enum Continuation {
         broker: BrokerId,
         start: u64,
     },
+    PartitionsCreated {
+        origin: Origin,
+        topic: Topic,
+        assignments: Vec<Assignment>,
+    },
+    AssignmentStored {
+        partition: TopicPartition,
+        assignment: Assignment,
+    },
+    EpochBumpRead(TopicPartition),
+    EpochBumpWritten {
+        partition: TopicPartition,
+        state: LeaderAndIsr,
+    },
+    DeletionMarked {
+        origin: Origin,
+        topic: Topic,
+    },
+    TopicsDeleted(Vec<Topic>),
 }
 
 /// An exception handler.
@@ -218,6 +257,8 @@ pub(super) enum Guard {
     AllocateProducerIds(Origin),
     /// `processControlledShutdown`: the exception becomes the response's error.
     ControlledShutdown(Origin),
+    /// An admin request: likewise.
+    Admin(Origin),
     /// The `finally` of `processAutoPreferredReplicaLeaderElection`.
     Rebalance,
     /// The `finally` of `processIsrChangeNotification`: the following call always runs.
@@ -499,6 +540,10 @@ impl KafkaController {
                 Guard::ControlledShutdown(origin) => {
                     let error = if moved { ErrorCode::StaleControllerEpoch } else { ErrorCode::UnknownServerError };
                     return self.answer(io, origin, Response::ControlledShutdown(Err(error)));
+                }
+                Guard::Admin(origin) => {
+                    let error = if moved { ErrorCode::NotController } else { ErrorCode::UnknownServerError };
+                    self.answer_admin(io, origin, AdminResponse::Failed(error));
                 }
                 Guard::Rebalance => self.schedule_rebalance(io, self.rebalance_interval()),
             }

@@ -219,6 +219,7 @@ impl Cluster {
             state: state.clone(),
             replicas: Arc::clone(&all),
             is_new: false,
+            topic_id: Default::default(),
         };
         let partitions: Vec<_> = ids.iter().map(leadership).collect();
         let (controller, controller_epoch, broker_epoch) = (BrokerId(0), 1, 0);
@@ -231,6 +232,7 @@ impl Cluster {
                     broker_epoch,
                     live_brokers: all.to_vec(),
                     partitions: partitions.clone(),
+                    deleted: Default::default(),
                 })),
             );
             self.ask(

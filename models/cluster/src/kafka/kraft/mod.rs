@@ -44,5 +44,7 @@ faultline_types::numbered! {
         UpgradeVersion = 9,
         /// `log.dir.failure.timeout.ms` has passed since the log directory with this number failed.
         LogDirDeadline(u8) = 10,
+        /// `maybeElectUncleanLeaders`.
+        UncleanElection = 11,
     }
 }

@@ -6,6 +6,8 @@ use std::sync::Arc;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::ConnId;
+use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
+use faultline_types::observation::Observation;
 use faultline_types::process::{Input, Loss, Process, TERMINATED};
 use faultline_types::random::Random;
 
@@ -36,18 +38,35 @@ pub struct Controller {
     spec: Arc<ControllerSpec>,
     raft: Raft,
     controller: QuorumController,
+    /// The configuration and version name that the next start uses.
+    installed: Option<(Arc<ControllerSpec>, Arc<str>)>,
 }
 
 impl Controller {
     /// Creates a controller with a freshly formatted disk.
     pub fn new(spec: ControllerSpec) -> Self {
         let raft = Raft::new(spec.raft.clone());
-        Self { controller: new_controller(&spec), spec: Arc::new(spec), raft }
+        Self { controller: new_controller(&spec), spec: Arc::new(spec), raft, installed: None }
+    }
+
+    /// Installs other binaries or properties, which take effect at the next start. `version` names the binaries.
+    pub fn install(&mut self, spec: ControllerSpec, version: Arc<str>) {
+        self.installed = Some((Arc::new(spec), version));
+    }
+
+    /// Sets the highest `metadata.version` that all controllers support.
+    pub fn set_quorum_version(&mut self, supported: MetadataVersion) {
+        self.controller.quorum_supports = Some(supported);
     }
 
     /// Returns whether it considers itself the active controller: the live value of its ActiveControllerCount gauge.
     pub fn is_active_controller(&self) -> bool {
         self.controller.is_active()
+    }
+
+    /// Returns whether it knows a quorum leader and has learned the high watermark from it.
+    pub fn has_caught_up(&self) -> bool {
+        self.raft.leadership().leader.is_some() && self.raft.high_watermark() > 0
     }
 
     /// Returns its quorum node.
@@ -63,6 +82,12 @@ impl Controller {
     fn dispatch(&mut self, input: In, ctx: &mut Ctx<'_>) {
         match input {
             Input::Start => {
+                if let Some((spec, version)) = self.installed.take() {
+                    ctx.observe(Observation::Reconfigured { version, config: Arc::clone(&spec.config) });
+                    self.raft.install(spec.raft.clone());
+                    self.spec = spec;
+                    self.crash(Loss::Memory, ctx.random);
+                }
                 ctx.listen(CONTROLLER_PORT);
                 self.raft.start(ctx);
             }
@@ -135,11 +160,14 @@ impl Process for Controller {
         }
         if self.raft.has_stopped(ctx.now) {
             ctx.exit(TERMINATED);
+        } else if self.controller.metadata_version() > self.spec.raft.rules.supported_version {
+            ctx.exit("the finalised metadata.version is not supported");
         }
     }
 
     fn crash(&mut self, loss: Loss, random: &mut Random) -> bool {
-        self.controller = new_controller(&self.spec);
+        let old = std::mem::replace(&mut self.controller, new_controller(&self.spec));
+        self.controller.quorum_supports = old.quorum_supports;
         self.raft.crash(loss, random)
     }
 

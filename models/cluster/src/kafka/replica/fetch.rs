@@ -2,7 +2,7 @@
 
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, TopicPartition};
-use faultline_types::time::Span;
+use faultline_types::time::{Instant, Span};
 
 use super::ReplicaManager;
 use super::partition::Read;
@@ -118,7 +118,7 @@ impl ReplicaManager {
             let Some(known) = session.partitions.get(tp).copied() else { continue };
             let read = match is_stale {
                 true => Read::failed(ErrorCode::NotLeaderOrFollower),
-                false => self.read_one(cache, id, replica, &known, &mut collected, max_bytes),
+                false => self.read_one(ctx.now, cache, (id, replica), &known, &mut collected, max_bytes),
             };
             if read.error.is_none()
                 && let Some(partition) = self.partitions.get_mut(tp)
@@ -148,7 +148,7 @@ impl ReplicaManager {
     }
 
     /// Repeats the read for a delayed fetch.
-    fn read_again(&mut self, cache: &MetadataCache, id: u32) -> Collected {
+    fn read_again(&mut self, ctx: &Ctx<'_>, cache: &MetadataCache, id: u32) -> Collected {
         let mut collected = Collected::default();
         let Some(session) = self.shared.sessions.get(id) else { return collected };
         let (replica, max_bytes) = (session.replica, session.max_bytes);
@@ -157,7 +157,7 @@ impl ReplicaManager {
             let Some(session) = self.shared.sessions.get(id) else { break };
             next = session.next_dirty(tp, &mut near);
             let Some(known) = session.partitions.get(tp).copied() else { continue };
-            let read = self.read_one(cache, id, replica, &known, &mut collected, max_bytes);
+            let read = self.read_one(ctx.now, cache, (id, replica), &known, &mut collected, max_bytes);
             if read.has_update_for(&known) {
                 collected.add(tp, read);
             }
@@ -167,9 +167,9 @@ impl ReplicaManager {
 
     fn read_one(
         &mut self,
+        now: Instant,
         cache: &MetadataCache,
-        id: u32,
-        replica: Option<BrokerId>,
+        (id, replica): (u32, Option<BrokerId>),
         known: &SessionPartition,
         collected: &mut Collected,
         max_bytes: u64,
@@ -182,13 +182,19 @@ impl ReplicaManager {
             return Read::failed(self.missing(tp, ErrorCode::NotLeaderOrFollower));
         };
         partition.watch(id, replica);
+        if partition.topic_id != known.fetch.topic_id && self.shared.fetches_by_id() {
+            return Read::failed(ErrorCode::UnknownTopicId);
+        }
         if let Some(rack) = self.shared.sessions.get(id).and_then(|session| session.rack.as_ref())
-            && let Some(preferred) = partition.preferred_replica(&self.shared, rack, known.fetch.fetch_offset)
+            && let Some(preferred) = partition.preferred_replica(&self.shared, cache, rack, known.fetch.fetch_offset)
         {
             return partition.redirect(&known.fetch, preferred);
         }
         let left = max_bytes.saturating_sub(collected.bytes);
-        let read = partition.read(&known.fetch, replica, left, collected.bytes == 0);
+        let mut read = partition.read(&known.fetch, replica, left, collected.bytes == 0);
+        if replica.is_some_and(|follower| partition.throttles(&self.shared, follower, now)) {
+            read.records.clear();
+        }
         if !read.records.is_empty() {
             collected.stopped_after = Some(tp);
         }
@@ -205,6 +211,12 @@ impl ReplicaManager {
                     known.last_sent = taken.then_some((fetched.high_watermark, fetched.log_start_offset));
                 }
             }
+            if session.replica.is_some() && self.shared.quotas.leader.limit.is_some() {
+                let is_listed = |id| self.partitions.get(id).is_some_and(|partition| partition.throttled.as_leader);
+                let listed = collected.partitions.iter().filter(|fetched| is_listed(fetched.partition));
+                let bytes = listed.flat_map(|fetched| &fetched.records).map(|batch| u64::from(batch.size)).sum();
+                self.shared.quotas.leader.record(ctx.now, bytes);
+            }
             session.cursor = collected.stopped_after.filter(|_| collected.bytes >= session.max_bytes);
         }
         let response = FetchResponse { error: ErrorCode::None, session: id, partitions: collected.partitions };
@@ -216,7 +228,7 @@ impl ReplicaManager {
     pub(super) fn complete_woken_fetches(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache) {
         while let Some(id) = self.shared.sessions.pop_woken() {
             let Some(waiting) = self.shared.sessions.get(id).and_then(|session| session.waiting) else { continue };
-            let collected = self.read_again(cache, id);
+            let collected = self.read_again(ctx, cache, id);
             if collected.urgent || collected.bytes >= waiting.min_bytes {
                 self.shared.sessions.take_waiting(id);
                 self.answer(ctx, id, waiting.origin, collected);
@@ -228,7 +240,7 @@ impl ReplicaManager {
     pub(super) fn expire_fetches(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache) {
         for id in self.shared.sessions.expired(ctx) {
             if let Some(waiting) = self.shared.sessions.take_waiting(id) {
-                let collected = self.read_again(cache, id);
+                let collected = self.read_again(ctx, cache, id);
                 self.answer(ctx, id, waiting.origin, collected);
             }
         }

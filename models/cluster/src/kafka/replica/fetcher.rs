@@ -4,7 +4,7 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use faultline_types::defect::Defect;
-use faultline_types::id::{Address, BrokerId, TimerId, TopicPartition};
+use faultline_types::id::{Address, BrokerId, TimerId, TopicId, TopicPartition};
 use faultline_types::sorted_set::SortedSet;
 use faultline_types::time::{Instant, Span};
 
@@ -21,6 +21,7 @@ pub(super) type FetcherId = (BrokerId, u16);
 /// Fetch state of one partition (`PartitionFetchState`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct FetchState {
+    pub(super) topic_id: TopicId,
     pub(super) offset: u64,
     /// Epoch of the last record held; the leader compares it with its own log.
     pub(super) last_fetched_epoch: Option<i32>,
@@ -146,6 +147,7 @@ impl Fetcher {
         let truncating = !self.rules.truncates_on_fetch;
         let log = &partition.log;
         let state = FetchState {
+            topic_id: partition.topic_id,
             offset: if truncating { log.high_watermark() } else { log.log_end() },
             last_fetched_epoch: log.epochs().latest(),
             leader_epoch: partition.leader_epoch,
@@ -204,6 +206,7 @@ impl Fetcher {
         let epoch = requested.current_leader_epoch.filter(|_| self.rules.compares_leader_epochs);
         self.state(id).filter(|state| {
             state.is_ready()
+                && requested.topic_id == state.topic_id
                 && requested.fetch_offset == state.offset
                 && epoch.is_none_or(|epoch| epoch == state.leader_epoch)
         })
@@ -349,12 +352,14 @@ impl Fetcher {
 
     fn wanted(&self, id: TopicPartition, config: &BrokerConfig, logs: &Partitions) -> Option<FetchPartition> {
         let state = self.partitions.get(id).filter(|state| state.is_ready())?;
+        let replica = logs.get(id)?;
         Some(FetchPartition {
             partition: id,
+            topic_id: replica.topic_id,
             current_leader_epoch: self.rules.request_epoch(state.leader_epoch),
             fetch_offset: state.offset,
             last_fetched_epoch: state.last_fetched_epoch.filter(|_| self.rules.truncates_on_fetch),
-            log_start_offset: logs.get(id)?.log.log_start(),
+            log_start_offset: replica.log.log_start(),
             max_bytes: config.replica_fetch_max_bytes,
         })
     }

@@ -61,6 +61,7 @@ impl ReplicaManager {
             return;
         }
         let epochs = if fetcher.rules.truncates_on_fetch { Vec::new() } else { self.maybe_truncate(ctx, key) };
+        self.throttle_fetcher(ctx, key);
         let Some(fetcher) = self.fetchers.get_mut(key) else { return };
         if !fetcher.has_work() || !fetcher.channel.ready(ctx) {
             return;
@@ -180,6 +181,9 @@ impl ReplicaManager {
         let Some(partition) = self.partitions.get_mut(id) else { return };
         let last_epoch = fetched.records.last().map(|batch| batch.leader_epoch);
         let leader_high_watermark = fetched.high_watermark;
+        if partition.throttled.as_follower {
+            self.shared.quotas.follower.record(ctx.now, fetched.records.iter().map(|it| u64::from(it.size)).sum());
+        }
         let appended = partition.append_as_follower(
             ctx,
             &mut self.shared,
@@ -193,7 +197,9 @@ impl ReplicaManager {
             // The real thread marks the partition as failed.
             Err(AppendFailure::Disk) => return self.remove_fetcher(id),
         };
-        self.shared.metrics.lag(id, leader_high_watermark.saturating_sub(partition.log.log_end()));
+        let lag = leader_high_watermark.saturating_sub(partition.log.log_end());
+        partition.throttled.is_caught_up = lag == 0;
+        self.shared.metrics.lag(id, lag);
         let Some(fetcher) = self.fetchers.get_mut(key) else { return };
         if flush {
             let waiter = FlushWaiter::Fetcher(key.0, key.1);
@@ -266,7 +272,7 @@ impl ReplicaManager {
         }
     }
 
-    fn arm_backoff(&mut self, ctx: &mut Ctx<'_>, key: FetcherId) {
+    pub(super) fn arm_backoff(&mut self, ctx: &mut Ctx<'_>, key: FetcherId) {
         let Some(fetcher) = self.fetchers.get_mut(key) else { return };
         let Some(first) = fetcher.first_delay() else { return };
         if fetcher.backoff_armed.is_none_or(|(armed, _)| first < armed) {

@@ -12,6 +12,7 @@ use super::isr::IsrState;
 use super::partition::{Partition, ProduceWaiter, Shared, Wake};
 use super::producer_state::SequenceCheck;
 use super::remote::RemoteReplica;
+use super::segments::SegmentLimits;
 use super::storage::FlushWaiter;
 use crate::kafka::config::{Acks, BrokerConfig, TimestampType};
 use crate::kafka::metadata_cache::MetadataCache;
@@ -73,7 +74,7 @@ impl Partition {
         true
     }
 
-    fn assign_remotes(&mut self, replicas: &[BrokerId], me: BrokerId) {
+    pub(super) fn assign_remotes(&mut self, replicas: &[BrokerId], me: BrokerId) {
         let known = std::mem::take(&mut self.remotes);
         let find = |id| known.iter().find(|remote| remote.id == id).copied();
         let others = replicas.iter().copied().filter(|id| *id != me);
@@ -93,7 +94,7 @@ impl Partition {
         if !self.is_leader() {
             return Err(ErrorCode::NotLeaderOrFollower);
         }
-        let config = Arc::clone(&shared.config);
+        let config = self.config(shared);
         if acks == Acks::All && self.isr.isr().len() < self.min_isr(shared) {
             return Err(ErrorCode::NotEnoughReplicas);
         }
@@ -103,7 +104,7 @@ impl Partition {
         if batch.values.is_empty() {
             return Err(ErrorCode::InvalidRequest);
         }
-        let timestamp = timestamp_in_log(&config, batch.timestamp, ctx.wall)?;
+        let timestamp = timestamp_in_log(config, batch.timestamp, ctx.wall)?;
         let expiration = Span::from_ms(config.producer_id_expiration_ms.into());
         let untouched = self.log.log_end() == 0 && !shared.defects.has(Defect::FirstBatchOvertaken);
         let check = self.log.producers().check(batch, untouched, ctx.wall, expiration)?;
@@ -162,10 +163,10 @@ impl Partition {
             producer: batch.producer,
             role,
         });
-        if let Some(rolled_at) = self.log.append(batch, shared.segment_limits()) {
+        if let Some(rolled_at) = self.log.append(batch, SegmentLimits::of(self.config(shared))) {
             shared.storage.flush_log(ctx, self, rolled_at, FlushWaiter::None);
         }
-        Ok(self.log.log_end() - self.log.synced() >= shared.config.log_flush_interval_messages)
+        Ok(self.log.log_end() - self.log.synced() >= self.config(shared).log_flush_interval_messages)
     }
 
     /// Advances the high watermark to the minimum LEO of the maximal ISR and the replicas about to join it
@@ -324,6 +325,7 @@ impl Partition {
         AlterPartitionItem {
             broker_epochs: members.filter_map(|remote| Some((remote.id, remote.broker_epoch?))).collect(),
             partition: self.id,
+            topic_id: self.topic_id,
             leader_epoch: self.leader_epoch,
             new_isr: Arc::clone(proposed),
             partition_epoch: self.partition_epoch,
@@ -343,6 +345,7 @@ impl Partition {
     ) {
         // A LeaderAndIsr has replaced the state meanwhile.
         if self.isr.proposed() != Some(&item.new_isr)
+            || self.topic_id != item.topic_id
             || (self.leader_epoch, self.partition_epoch) != (item.leader_epoch, item.partition_epoch)
         {
             shared.metrics.metrics.mark(ctx, Metric::FailedIsrUpdatesPerSec);
@@ -385,6 +388,8 @@ impl Partition {
             // The change stays pending until the controller sends a higher leader epoch.
             Err(
                 ErrorCode::UnknownTopicOrPartition
+                | ErrorCode::UnknownTopicId
+                | ErrorCode::NewLeaderElected
                 | ErrorCode::FencedLeaderEpoch
                 | ErrorCode::InvalidUpdateVersion
                 | ErrorCode::InvalidRequest,

@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 
 use faultline_types::defect::Defect;
-use faultline_types::id::{BrokerId, Topic, TopicPartition};
+use faultline_types::id::{BrokerId, TopicPartition};
 use faultline_types::time::Span;
 
 use super::fetcher::{Fetcher, FetcherId};
-use super::small_files::new_log_bytes;
-use super::{CoordinatorEvent, ReplicaManager, ReplicaTimer};
+use super::{ReplicaManager, ReplicaTimer};
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{ErrorCode, LeaderAndIsrRequest, PartitionLeadership, Response, StopReplicaRequest};
 use crate::world::Ctx;
@@ -30,14 +29,21 @@ impl ReplicaManager {
         let mut results = Vec::with_capacity(request.partitions.len());
         let (mut leaders, mut followers) = (Vec::new(), Vec::new());
         for assigned in &request.partitions {
+            let is_stray = self.partitions.get(assigned.partition).is_some_and(|it| it.topic_id != assigned.topic_id);
+            let keeps_stray = is_stray && self.shared.defects.has(Defect::StrayBlocksNewTopic);
+            if is_stray && !keeps_stray {
+                self.delete_replica(ctx, assigned.partition, None);
+            }
             let known = self.partitions.get(assigned.partition).map_or(-1, |partition| partition.leader_epoch);
             let error = if self.offline.contains_key(assigned.partition) {
                 ErrorCode::KafkaStorageError
+            } else if keeps_stray {
+                ErrorCode::InconsistentTopicId
             } else if assigned.state.leader_epoch <= known {
                 ErrorCode::StaleControllerEpoch
             } else if !assigned.replicas.contains(&me) {
                 ErrorCode::UnknownTopicOrPartition
-            } else if self.create_log(ctx, assigned.partition).is_err() {
+            } else if self.create_log(ctx, assigned.partition, assigned.topic_id).is_err() {
                 ErrorCode::KafkaStorageError
             } else {
                 if assigned.state.leader == Some(me) {
@@ -107,14 +113,16 @@ impl ReplicaManager {
                 continue;
             }
             let known = self.partitions.get(*id).map_or(-1, |partition| partition.leader_epoch);
-            if *leader_epoch < known && !UNFENCED_EPOCHS.contains(leader_epoch) {
+            // KAFKA-13972: with the bug, a deletion in the current leader epoch is ignored too.
+            let is_ignored = *delete && *leader_epoch == known && self.shared.defects.has(Defect::CancelLeavesStray);
+            if (*leader_epoch < known || is_ignored) && !UNFENCED_EPOCHS.contains(leader_epoch) {
                 results.push((*id, ErrorCode::FencedLeaderEpoch));
                 continue;
             }
-            self.stop_one(ctx, *id, *delete);
-            if *delete && id.topic == Topic::CONSUMER_OFFSETS {
-                let leader_epoch = (*leader_epoch >= 0).then_some(*leader_epoch);
-                self.coordinator_events.push(CoordinatorEvent::Resigned { partition: id.partition, leader_epoch });
+            if *delete {
+                self.delete_replica(ctx, *id, (*leader_epoch >= 0).then_some(*leader_epoch));
+            } else {
+                self.remove_fetcher(*id);
             }
             results.push((*id, ErrorCode::None));
         }
@@ -122,19 +130,6 @@ impl ReplicaManager {
         self.pump_all(ctx);
         self.complete_woken_fetches(ctx, cache);
         Response::StopReplica { error: ErrorCode::None, partitions: results }
-    }
-
-    fn stop_one(&mut self, ctx: &mut Ctx<'_>, id: TopicPartition, delete: bool) {
-        self.remove_fetcher(id);
-        if !delete {
-            return;
-        }
-        if let Some(mut partition) = self.partitions.remove(id) {
-            partition.step_down(ctx, &mut self.shared);
-            let bytes = partition.log.restart_at(0);
-            ctx.free(bytes + new_log_bytes(ctx.disk.block) - partition.log.files.index_room());
-            self.shared.storage.dirs.forget(partition.dir);
-        }
     }
 
     /// `AbstractFetcherManager.getFetcherId`.
@@ -159,6 +154,7 @@ impl ReplicaManager {
             "{id}: only a follower may fetch, and not from itself"
         );
         partition.following = Some(leader);
+        partition.throttled.is_caught_up = false;
         self.shared.metrics.fetcher_removed(id);
         let shared = &self.shared;
         let fetcher = self.fetchers.get_or_insert_with(key, || Fetcher::new(key, address, shared));

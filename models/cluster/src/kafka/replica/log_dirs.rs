@@ -1,7 +1,7 @@
 //! Log directories (`LogManager`, `LogDirFailureChannel`): log placement, directory failure, recovery and clean
 //! shutdown.
 
-use faultline_types::id::TopicPartition;
+use faultline_types::id::{TopicId, TopicPartition};
 use faultline_types::observation::{Observation, ReplicaRole, TruncateReason};
 use faultline_types::process::DiskError;
 use faultline_types::time::Span;
@@ -208,7 +208,12 @@ impl ReplicaManager {
     }
 
     /// `LogManager.getOrCreateLog`.
-    pub(super) fn create_log(&mut self, ctx: &mut Ctx<'_>, id: TopicPartition) -> Result<(), DiskError> {
+    pub(super) fn create_log(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        id: TopicPartition,
+        topic_id: TopicId,
+    ) -> Result<(), DiskError> {
         if self.partitions.contains_key(id) {
             return Ok(());
         }
@@ -219,7 +224,12 @@ impl ReplicaManager {
             return Err(error);
         }
         dirs.dirs[usize::from(dir)].logs += 1;
-        self.partitions.insert(id, Partition::new(id, dir, Log::new()));
+        let mut partition = Partition::new(id, topic_id, dir, Log::new());
+        self.shared.log_configs.configure(&mut partition, self.shared.broker);
+        self.partitions.insert(id, partition);
+        if self.shared.reports_logs {
+            ctx.observe(Observation::LogCreated { partition: id, topic_id });
+        }
         Ok(())
     }
 
@@ -256,7 +266,7 @@ impl ReplicaManager {
             partition.notify_sessions(&mut self.shared.sessions, Wake::Nobody);
             partition.observe_leader_end(ctx);
             // The partition's delayed produce requests are never checked again, so they time out.
-            self.offline.insert(id, Partition::new(id, dir, partition.log));
+            self.offline.insert(id, Partition::new(id, partition.topic_id, dir, partition.log));
         }
         self.shut_idle_fetchers(ctx);
         if self.shared.storage.dirs.least_loaded().is_none() {

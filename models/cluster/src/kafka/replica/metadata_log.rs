@@ -10,7 +10,7 @@ use super::partition::{Partition, Shared, Wake};
 use super::{CoordinatorEvent, ReplicaManager};
 use crate::kafka::kraft::rules::Rules;
 use crate::kafka::metadata_cache::MetadataCache;
-use crate::kafka::protocol::{LeaderAndIsr, PartitionLeadership};
+use crate::kafka::protocol::PartitionLeadership;
 use crate::world::Ctx;
 
 impl ReplicaManager {
@@ -47,7 +47,7 @@ impl ReplicaManager {
                 continue;
             }
             if state.leader_epoch == partition.leader_epoch {
-                partition.take_isr(ctx, cache, &mut self.shared, state);
+                partition.take_isr(ctx, cache, &mut self.shared, assigned);
             } else if state.leader.is_none() {
                 self.lose_leader(ctx, id, assigned);
             }
@@ -71,12 +71,20 @@ impl ReplicaManager {
 
 impl Partition {
     /// Applies a new state within the same leader epoch. A leader adopts the ISR whether or not it requested the
-    /// change.
-    fn take_isr(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, shared: &mut Shared, state: &LeaderAndIsr) {
+    /// change, and the replicas that a reassignment adds.
+    fn take_isr(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        cache: &MetadataCache,
+        shared: &mut Shared,
+        assigned: &PartitionLeadership,
+    ) {
+        let state = &assigned.state;
         self.partition_epoch = state.partition_epoch;
         if !self.is_leader() {
             return;
         }
+        self.assign_remotes(&assigned.replicas, shared.broker);
         let was_pending = self.isr.proposed().is_some();
         self.isr = IsrState::Committed(Arc::clone(&state.isr));
         if was_pending {

@@ -46,22 +46,21 @@ impl ReplicaMetrics {
 impl ReplicaManager {
     /// Reports the metrics that have changed. Call it after every input.
     pub fn report_metrics(&mut self, ctx: &mut Ctx<'_>) {
-        let ReplicaMetrics { metrics, changed, lags, failed } = &mut self.shared.metrics;
-        if !std::mem::take(changed) {
+        if !std::mem::take(&mut self.shared.metrics.changed) {
             return;
         }
-        let min_isr = self.shared.config.min_insync_replicas as usize;
         let [mut led, mut under_replicated, mut under_min, mut at_min] = [0; 4];
         for partition in self.partitions.values().filter(|partition| partition.is_leader()) {
             let replicas = partition.remotes.len() + 1;
             let in_sync = partition.isr.isr().len();
             // `effectiveMinIsr`.
-            let effective_min_isr = min_isr.min(replicas);
+            let effective_min_isr = replicas.min(partition.config(&self.shared).min_insync_replicas as usize);
             led += 1;
             under_replicated += u64::from(in_sync < replicas);
             under_min += u64::from(in_sync < effective_min_isr);
             at_min += u64::from(in_sync == effective_min_isr);
         }
+        let ReplicaMetrics { metrics, lags, failed, .. } = &mut self.shared.metrics;
         // A replica without an assigned role is not in `allPartitions`.
         let has_role = |partition: &&Partition| partition.leader_epoch >= 0;
         let known = self.partitions.values().filter(has_role).count() as u64;

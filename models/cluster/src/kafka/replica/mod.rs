@@ -15,15 +15,18 @@
 //! | `coordinator` | group coordinator appends and reads | `appendRecords`, `GroupMetadataManager` |
 //! | `fetch`, `session` | serving fetches | `fetchMessages`, `DelayedFetch`, `FetchSession` |
 //! | `selector` | preferred read replicas | `ReplicaSelector` |
+//! | `log_config`, `throttle` | dynamic configuration, replication quotas | `DynamicLogConfig`, `ReplicationQuotaManager` |
+//! | `deletion` | deletion of replicas | `LogManager.asyncDelete` |
 //! | `invariants` | internal assertions | |
 //! | `metrics` | gauges and meters | `ReplicaManager`, `ReplicaFetcherManager` |
 //! | `fetcher`, `following` | fetching from leaders | `AbstractFetcherThread`, `ReplicaFetcherThread` |
 //! | `truncation` | truncation before fetching, before 2.7 | `AbstractFetcherThread.maybeTruncate` |
 //!
-//! Not modelled: moving logs between directories, compaction, DeleteRecords, transactions, quotas.
+//! Not modelled: moving logs between directories, compaction, DeleteRecords, transactions, client quotas.
 
 mod batches;
 mod coordinator;
+mod deletion;
 mod epoch_cache;
 mod fetch;
 mod fetcher;
@@ -35,6 +38,7 @@ mod isr;
 mod leader;
 mod leadership;
 mod log;
+mod log_config;
 mod log_dirs;
 mod metadata_log;
 mod metrics;
@@ -52,6 +56,7 @@ mod small_files;
 mod storage;
 #[cfg(test)]
 mod tests;
+mod throttle;
 mod truncation;
 
 use std::collections::BTreeMap;
@@ -60,12 +65,14 @@ use std::sync::Arc;
 pub use self::coordinator::CoordinatorEvent;
 use self::fetchers::Fetchers;
 use self::isr::IsrChanges;
+use self::log_config::LogConfigs;
 use self::metrics::ReplicaMetrics;
 use self::partition::{Partition, Shared};
 use self::purgatory::ProducePurgatory;
 use self::rejections::Rejections;
 use self::session::FetchSessions;
 use self::storage::Storage;
+use self::throttle::Quotas;
 use super::answers::Answers;
 use super::by_partition::ByPartition;
 use super::config::BrokerConfig;
@@ -160,6 +167,9 @@ impl ReplicaManager {
                 isr_changes: IsrChanges::default(),
                 metrics: ReplicaMetrics::default(),
                 storage: Storage::new(config.log_dirs.paths().len()),
+                log_configs: LogConfigs::new(Arc::clone(&config)),
+                quotas: Quotas::default(),
+                reports_logs: false,
                 config,
                 has_strict_min_isr: release.is_some_and(KafkaRelease::has_strict_min_isr),
                 rejects_stale_fetches: false,
@@ -185,6 +195,16 @@ impl ReplicaManager {
     /// periods. Applies until the process exits.
     pub(crate) fn set_timer_phase(&mut self, phase: TimerPhase) {
         self.shared.timer_phase = phase;
+    }
+
+    /// Makes the replica manager report the logs that it creates from now on. Applies until the process exits.
+    pub(crate) fn report_logs(&mut self) {
+        self.shared.reports_logs = true;
+    }
+
+    /// Replaces `server.properties` and the binaries. They take effect at the next [`ReplicaManager::crash`].
+    pub(crate) fn install(&mut self, config: Arc<BrokerConfig>, defects: Defects, release: Option<KafkaRelease>) {
+        (self.shared.log_configs.file, self.shared.defects, self.shared.release) = (config, defects, release);
     }
 
     /// Returns the highest controller epoch seen.

@@ -4,18 +4,19 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use faultline_types::defect::{Defect, Defects};
-use faultline_types::id::{BrokerId, TopicPartition};
+use faultline_types::id::{BrokerId, TopicId, TopicPartition};
 use faultline_types::observation::{Observation, ReplicaRole};
 use faultline_types::time::Span;
 
 use super::isr::{IsrChanges, IsrState};
 use super::log::Log;
+use super::log_config::LogConfigs;
 use super::metrics::ReplicaMetrics;
 use super::purgatory::ProducePurgatory;
 use super::remote::RemoteReplica;
-use super::segments::SegmentLimits;
 use super::session::{FetchSessions, SessionPartition};
 use super::storage::Storage;
+use super::throttle::{Quotas, Throttled};
 use crate::kafka::Racks;
 use crate::kafka::answers::Answers;
 use crate::kafka::config::BrokerConfig;
@@ -29,7 +30,12 @@ use crate::world::Ctx;
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Shared {
     pub(super) broker: BrokerId,
+    /// The effective configuration, with the dynamic properties of the broker and the cluster.
     pub(super) config: Arc<BrokerConfig>,
+    pub(super) log_configs: LogConfigs,
+    pub(super) quotas: Quotas,
+    /// Whether new logs are reported as observations.
+    pub(super) reports_logs: bool,
     pub(super) defects: Defects,
     pub(super) protocol: ProtocolVersion,
     pub(super) release: Option<KafkaRelease>,
@@ -61,9 +67,9 @@ impl Shared {
         Span::from_ms(self.config.replica_lag_time_max_ms.into())
     }
 
-    /// Returns the limits at which a segment rolls.
-    pub(super) fn segment_limits(&self) -> SegmentLimits {
-        SegmentLimits::of(&self.config)
+    /// Returns whether fetches identify topics by id (KIP-516).
+    pub(super) fn fetches_by_id(&self) -> bool {
+        self.release.is_none_or(|release| release.has("3.1.0"))
     }
 }
 
@@ -128,6 +134,11 @@ impl Read {
 #[derive(Clone, Debug, Hash)]
 pub(super) struct Partition {
     pub(super) id: TopicPartition,
+    /// The incarnation of the topic that the log belongs to (`partition.metadata`).
+    pub(super) topic_id: TopicId,
+    /// The effective configuration, if the topic has properties of its own.
+    pub(super) overrides: Option<Arc<BrokerConfig>>,
+    pub(super) throttled: Throttled,
     /// Number of the directory that holds its log.
     pub(super) dir: u8,
     pub(super) leader: Option<BrokerId>,
@@ -148,9 +159,12 @@ pub(super) struct Partition {
 
 impl Partition {
     /// Creates a replica without a role.
-    pub(super) fn new(id: TopicPartition, dir: u8, log: Log) -> Self {
+    pub(super) fn new(id: TopicPartition, topic_id: TopicId, dir: u8, log: Log) -> Self {
         Self {
             id,
+            topic_id,
+            overrides: None,
+            throttled: Throttled::default(),
             dir,
             leader: None,
             following: None,
@@ -173,7 +187,7 @@ impl Partition {
 
     /// Returns the leader's `min.insync.replicas`, capped at the replication factor since 3.7 (`effectiveMinIsr`).
     pub(super) fn configured_min_isr(&self, shared: &Shared) -> usize {
-        let configured = shared.config.min_insync_replicas as usize;
+        let configured = self.config(shared).min_insync_replicas as usize;
         if shared.has_strict_min_isr { configured.min(self.remotes.len() + 1) } else { configured }
     }
 

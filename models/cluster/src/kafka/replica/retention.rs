@@ -12,9 +12,9 @@ use crate::world::Ctx;
 impl ReplicaManager {
     /// `kafka-log-retention`. Files are deleted immediately, not after `file.delete.delay.ms`.
     pub(super) fn delete_old_segments(&mut self, ctx: &mut Ctx<'_>) {
-        let retention = Retention::of(&self.shared.config);
         // Internal topics are compacted.
         for partition in self.partitions.values_mut().filter(|partition| !partition.id.topic.is_internal()) {
+            let retention = Retention::of(partition.config(&self.shared));
             if partition.delete_old_segments(ctx, &mut self.shared, retention) {
                 self.fetchers.iter_mut().for_each(|(_, fetcher)| fetcher.touch(partition.id));
             }

@@ -1,17 +1,25 @@
 //! Selection of a consumer's preferred read replica (`ReplicaSelector`, `ReplicaManager.findPreferredReadReplica`,
 //! KIP-392).
 
+use faultline_types::defect::Defect;
 use faultline_types::id::BrokerId;
 
 use super::partition::{Partition, Read, Shared};
 use crate::kafka::config::{ReplicaSelector, Text};
+use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::FetchPartition;
 
 impl Partition {
-    /// Returns an ISR member in the consumer's rack that has the offset, or `None` for the leader
+    /// Returns a live ISR member in the consumer's rack that has the offset, or `None` for the leader
     /// (`RackAwareReplicaSelector.select`). Prefers the highest LEO, then the latest caught-up time, then the highest
     /// id.
-    pub(super) fn preferred_replica(&self, shared: &Shared, rack: &Text, offset: u64) -> Option<BrokerId> {
+    pub(super) fn preferred_replica(
+        &self,
+        shared: &Shared,
+        cache: &MetadataCache,
+        rack: &Text,
+        offset: u64,
+    ) -> Option<BrokerId> {
         if !self.is_leader() || shared.config.replica_selector_class != Some(ReplicaSelector::RackAware) {
             return None;
         }
@@ -22,7 +30,8 @@ impl Partition {
         let holds = |end: u64, start: u64| (start..=end).contains(&offset);
         let candidates = self.remotes.iter().filter(|remote| {
             is_in_rack(remote.id)
-                && self.isr.isr().contains(&remote.id)
+                && (self.isr.isr().contains(&remote.id) || shared.defects.has(Defect::ReadReplicaOutsideIsr))
+                && (cache.is_alive(remote.id) || shared.defects.has(Defect::FencedReadReplica))
                 && remote.log_end.is_some_and(|end| holds(end, remote.log_start))
         });
         let best = candidates.max_by_key(|remote| (remote.log_end, remote.caught_up_at(&shared.sessions), remote.id));

@@ -93,6 +93,23 @@ impl Storage {
         ctx.read(token, bytes);
     }
 
+    /// Forgets a deleted log, so that its flushes and checkpoints do not apply to a new log of the same partition.
+    pub(super) fn forget_log(&mut self, id: TopicPartition, dir: u8) {
+        let forget = |checkpoint: &mut Checkpoint| {
+            *checkpoint = checkpoint.iter().copied().filter(|(partition, _)| *partition != id).collect();
+        };
+        forget(&mut self.high_watermarks);
+        forget(&mut self.recovery_points);
+        for (_, flush) in self.in_flight.iter_mut() {
+            match flush {
+                Flush::HighWatermarks(checkpoint) | Flush::RecoveryPoints(checkpoint) => forget(checkpoint),
+                Flush::Log { partition, offset, .. } if *partition == id => *offset = 0,
+                _ => {}
+            }
+        }
+        self.dirs.forget(dir);
+    }
+
     /// Drops the requests in flight and keeps the file contents.
     fn crash(&mut self) {
         self.in_flight.clear();
@@ -200,13 +217,20 @@ impl ReplicaManager {
                 Loss::Unsynced => log.lose_page_cache(|_| 0),
                 Loss::Disk => log.log_end() > 0,
             };
-            survivors.insert(partition.id, Partition::new(partition.id, partition.dir, log));
+            survivors.insert(partition.id, Partition::new(partition.id, partition.topic_id, partition.dir, log));
         }
         let storage = std::mem::replace(&mut self.shared.storage, Storage::new(0));
         let vanished = std::mem::take(&mut self.vanished);
         let (shared, addresses) = (&self.shared, Arc::clone(&self.addresses));
         let racks = Arc::clone(&shared.racks);
-        *self = Self::new(shared.broker, Arc::clone(&shared.config), shared.defects, shared.release, addresses, racks);
+        *self = Self::new(
+            shared.broker,
+            Arc::clone(&shared.log_configs.file),
+            shared.defects,
+            shared.release,
+            addresses,
+            racks,
+        );
         self.vanished = vanished;
         if loss == Loss::Disk {
             self.vanished.extend(survivors.keys());

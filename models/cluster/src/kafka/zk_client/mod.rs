@@ -39,6 +39,13 @@ pub struct ZkReply {
     pub result: Result<OpResult, ZkError>,
 }
 
+impl ZkReply {
+    /// Returns whether the request failed because the session expired.
+    pub(crate) fn has_lost_session(&self) -> bool {
+        self.result == Err(ZkError::SessionExpired)
+    }
+}
+
 /// A response or watch event from ZooKeeper.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ZkAnswer {
@@ -51,6 +58,16 @@ pub enum ZkAnswer {
     Registered(ZkBatch, Result<i64, Arc<str>>),
     /// A watch fired.
     Watch(Path, WatchKind),
+}
+
+impl ZkAnswer {
+    /// Returns the batch that this answers; `None` for a watch.
+    pub(crate) fn batch(&self) -> Option<ZkBatch> {
+        match self {
+            Self::Replies(batch, _) | Self::SessionExpired(batch) | Self::Registered(batch, _) => Some(*batch),
+            Self::Watch(..) => None,
+        }
+    }
 }
 
 /// The ZooKeeper operations available to the controller.

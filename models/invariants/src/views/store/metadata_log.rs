@@ -69,13 +69,24 @@ impl StoreView {
                 let (partition, state, reserve) = (*partition, state.as_ref().clone(), EligibleLeaders::default());
                 self.take(at, StoreChange::Partition { partition, state, reserve }, roster, out);
             }
-            Record::PartitionChange { partition, state, eligible, last_known_leader } => {
+            Record::PartitionChange { partition, state, eligible, last_known_leader }
+            | Record::Reassignment { partition, state, eligible, last_known_leader, .. } => {
                 let reserve = EligibleLeaders { eligible: eligible.to_vec(), last_known_leader: *last_known_leader };
                 let (partition, state) = (*partition, state.as_ref().clone());
                 self.take(at, StoreChange::Partition { partition, state, reserve }, roster, out);
             }
             Record::ProducerIds { .. } => self.take(at, StoreChange::ProducerIds, roster, out),
-            Record::NoOp | Record::Topic(_) | Record::Voters(_) | Record::OfflineReplicas { .. } => {}
+            Record::NoOp
+            | Record::Topic(_)
+            | Record::Voters(_)
+            | Record::OfflineReplicas { .. }
+            | Record::Config { .. }
+            | Record::ClearEligible { .. }
+            | Record::TopicId { .. }
+            | Record::RemoveTopic(_)
+            | Record::UnregisterBroker(_)
+            | Record::SupportedVersion { .. }
+            | Record::MetadataVersion(_) => {}
         }
     }
 

@@ -3,9 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use super::metadata_version::MetadataVersion;
 use super::records::Record;
-use crate::id::{BrokerId, Topic, TopicPartition};
+use crate::id::{BrokerId, Topic, TopicId, TopicPartition};
+use crate::kafka::assignment::Assignment;
 use crate::kafka::by_partition::ByPartition;
+use crate::kafka::dynamic_config::{DynamicConfigs, Properties, Resource};
 use crate::kafka::protocol::LeaderAndIsr;
 
 /// A broker's registration.
@@ -52,6 +55,15 @@ pub struct Image {
     /// Replicas in failed log directories.
     offline: BTreeSet<(BrokerId, TopicPartition)>,
     next_producer_id: u64,
+    /// Assignments of the partitions that are being reassigned.
+    reassignments: BTreeMap<TopicPartition, Arc<Assignment>>,
+    configs: Arc<DynamicConfigs>,
+    /// Ids other than [`TopicId::FIRST`].
+    topic_ids: BTreeMap<Topic, TopicId>,
+    has_deleted_topics: bool,
+    /// See [`Record::SupportedVersion`].
+    supported: BTreeMap<BrokerId, MetadataVersion>,
+    metadata_version: Option<MetadataVersion>,
 }
 
 impl Image {
@@ -63,6 +75,7 @@ impl Image {
                 let (broker_epoch, incarnation) = (*broker_epoch, *incarnation);
                 let (fenced, shutting_down) = (*fenced, *shutting_down);
                 let registration = Registration { broker_epoch, incarnation, fenced, shutting_down, offset };
+                self.supported.remove(broker);
                 if self.brokers.insert(*broker, registration).is_some_and(|old| old.incarnation != incarnation) {
                     self.offline.retain(|(owner, _)| owner != broker);
                 }
@@ -85,15 +98,101 @@ impl Image {
                 };
                 self.partitions.insert(*partition, image);
             }
-            Record::PartitionChange { partition, state, eligible, last_known_leader } => {
+            Record::PartitionChange { partition, state, eligible, last_known_leader }
+            | Record::Reassignment { partition, state, eligible, last_known_leader, .. } => {
                 if let Some(image) = self.partitions.get_mut(*partition) {
                     image.state = Arc::clone(state);
                     image.eligible = Arc::clone(eligible);
                     image.last_known_leader = *last_known_leader;
                 }
+                if let Record::Reassignment { assignment, .. } = record {
+                    self.reassign(*partition, assignment);
+                }
             }
             Record::ProducerIds { next, .. } => self.next_producer_id = *next,
+            Record::Config { resource, changes } => Arc::make_mut(&mut self.configs).alter(*resource, changes),
+            Record::ClearEligible { topic } => {
+                for id in self.partitions_of(*topic) {
+                    if let Some(image) = self.partitions.get_mut(id) {
+                        (image.eligible, image.last_known_leader) = (Arc::new([]), None);
+                    }
+                }
+            }
+            Record::TopicId { topic, id } => {
+                self.topic_ids.insert(*topic, *id);
+            }
+            Record::RemoveTopic(topic) => self.remove_topic(*topic),
+            Record::UnregisterBroker(broker) => {
+                self.brokers.remove(broker);
+                self.offline.retain(|(owner, _)| owner != broker);
+            }
+            Record::SupportedVersion { broker, supported } => {
+                self.supported.insert(*broker, *supported);
+            }
+            Record::MetadataVersion(level) => self.metadata_version = Some(*level),
         }
+    }
+
+    fn reassign(&mut self, partition: TopicPartition, assignment: &Arc<Assignment>) {
+        let Some(image) = self.partitions.get_mut(partition) else { return };
+        image.replicas = Arc::clone(&assignment.replicas);
+        if assignment.is_moving() {
+            self.reassignments.insert(partition, Arc::clone(assignment));
+        } else {
+            self.reassignments.remove(&partition);
+        }
+    }
+
+    fn remove_topic(&mut self, topic: Topic) {
+        for id in self.partitions_of(Some(topic)) {
+            self.partitions.remove(id);
+            self.reassignments.remove(&id);
+        }
+        self.offline.retain(|(_, partition)| partition.topic != topic);
+        Arc::make_mut(&mut self.configs).replace(Resource::Topic(topic), Properties::new());
+        self.topic_ids.remove(&topic);
+        self.has_deleted_topics = true;
+    }
+
+    /// Returns the partitions of a topic, or of all topics.
+    pub fn partitions_of(&self, topic: Option<Topic>) -> Vec<TopicPartition> {
+        self.partitions.keys().filter(|id| topic.is_none_or(|topic| id.topic == topic)).collect()
+    }
+
+    /// Returns the assignment of a partition that is being reassigned.
+    pub fn reassignment(&self, partition: TopicPartition) -> Option<&Arc<Assignment>> {
+        self.reassignments.get(&partition)
+    }
+
+    /// Iterates over the partitions that are being reassigned.
+    pub fn reassignments(&self) -> impl Iterator<Item = (TopicPartition, &Assignment)> {
+        self.reassignments.iter().map(|(partition, assignment)| (*partition, &**assignment))
+    }
+
+    /// Returns the dynamic configuration.
+    pub fn configs(&self) -> &Arc<DynamicConfigs> {
+        &self.configs
+    }
+
+    /// Returns the id of an existing topic.
+    pub fn topic_id(&self, topic: Topic) -> TopicId {
+        self.topic_ids.get(&topic).copied().unwrap_or_default()
+    }
+
+    /// Returns whether any topic was ever deleted.
+    pub fn has_deleted_topics(&self) -> bool {
+        self.has_deleted_topics
+    }
+
+    /// Returns the highest `metadata.version` that a registered broker supports; `None` means the level that the
+    /// cluster was formatted with.
+    pub fn supported_version(&self, broker: BrokerId) -> Option<MetadataVersion> {
+        self.supported.get(&broker).copied()
+    }
+
+    /// Returns the finalised `metadata.version`; `None` means the level that the cluster was formatted with.
+    pub fn metadata_version(&self) -> Option<MetadataVersion> {
+        self.metadata_version
     }
 
     /// Returns a broker's registration.

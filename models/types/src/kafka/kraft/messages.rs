@@ -2,9 +2,11 @@
 
 use std::sync::Arc;
 
+use super::metadata_version::MetadataVersion;
 use super::records::Batch;
 use super::snapshot::Snapshot;
 use super::voters::{Directory, Replica, VoterChange};
+use crate::fingerprint::Unhashed;
 use crate::id::{BrokerId, TopicPartition};
 use crate::kafka::protocol::{EpochEnd, ErrorCode};
 use crate::time::Span;
@@ -153,6 +155,8 @@ pub struct BrokerRegistration {
     pub incarnation: u64,
     /// Its previous broker epoch, if it shut down cleanly and still knows the epoch.
     pub clean_since: Option<i64>,
+    /// The highest `metadata.version` that it supports, unless that is the level that the cluster was formatted with.
+    pub supported: Unhashed<Option<MetadataVersion>>,
 }
 
 /// Keeps a broker's session alive (`BrokerHeartbeatRequest`).

@@ -3,6 +3,7 @@
 pub mod config;
 pub mod image;
 pub mod messages;
+pub mod metadata_version;
 pub mod readers;
 pub mod records;
 pub mod rules;

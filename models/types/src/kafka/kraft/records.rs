@@ -5,9 +5,12 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::metadata_version::MetadataVersion;
 use super::voters::Voters;
 use crate::fingerprint::Fingerprint;
-use crate::id::{BrokerId, Topic, TopicPartition};
+use crate::id::{BrokerId, Topic, TopicId, TopicPartition};
+use crate::kafka::assignment::Assignment;
+use crate::kafka::dynamic_config::{PropertyChanges, Resource};
 use crate::kafka::protocol::LeaderAndIsr;
 
 crate::numbered! {
@@ -88,6 +91,53 @@ crate::numbered! {
             /// The partitions that have a replica in the directory.
             partitions: Arc<[TopicPartition]>,
         } = 9,
+        /// A partition change that also changes the assignment: a reassignment starts, completes or is cancelled.
+        Reassignment {
+            /// The partition.
+            partition: TopicPartition,
+            /// Its new assignment.
+            assignment: Arc<Assignment>,
+            /// Its new state.
+            state: Arc<LeaderAndIsr>,
+            /// See [`Record::PartitionChange`].
+            eligible: Arc<[BrokerId]>,
+            /// See [`Record::PartitionChange`].
+            last_known_leader: Option<BrokerId>,
+        } = 10,
+        /// Dynamic properties changed (one `ConfigRecord` each).
+        Config {
+            /// Their owner.
+            resource: Resource,
+            /// The changes.
+            changes: PropertyChanges,
+        } = 11,
+        /// The eligible leader replicas and the last known leaders are forgotten, because `min.insync.replicas`
+        /// changed (`ClearElrRecord`).
+        ClearEligible {
+            /// The topic; `None` means all topics.
+            topic: Option<Topic>,
+        } = 12,
+        /// Follows [`Record::Topic`] unless the id is [`TopicId::FIRST`].
+        TopicId {
+            /// The topic.
+            topic: Topic,
+            /// Its id.
+            id: TopicId,
+        } = 13,
+        /// A topic was deleted, with its partitions and properties.
+        RemoveTopic(Topic) = 14,
+        /// An operator removed a broker's registration. Assignments keep its id.
+        UnregisterBroker(BrokerId) = 15,
+        /// Follows [`Record::RegisterBroker`] unless the broker supports exactly the level that the cluster was
+        /// formatted with.
+        SupportedVersion {
+            /// The broker.
+            broker: BrokerId,
+            /// The highest `metadata.version` that it supports.
+            supported: MetadataVersion,
+        } = 16,
+        /// An operator finalised a level of `metadata.version` (`FeatureLevelRecord`).
+        MetadataVersion(MetadataVersion) = 17,
     }
 }
 
@@ -102,6 +152,16 @@ impl Record {
         if let Self::Voters(voters) = self { Some(voters) } else { None }
     }
 
+    /// Returns the partition and its new state, if the record sets one.
+    pub fn partition_state(&self) -> Option<(TopicPartition, &Arc<LeaderAndIsr>)> {
+        match self {
+            Self::Partition { partition, state, .. }
+            | Self::PartitionChange { partition, state, .. }
+            | Self::Reassignment { partition, state, .. } => Some((*partition, state)),
+            _ => None,
+        }
+    }
+
     /// Returns the approximate size in the log, in bytes.
     fn size(&self) -> u32 {
         let ids = |ids: &[BrokerId]| 4 * ids.len() as u32;
@@ -113,7 +173,15 @@ impl Record {
             Self::Topic(_) => 40,
             Self::Partition { replicas, state, .. } => 60 + ids(replicas) + ids(&state.isr),
             Self::PartitionChange { state, eligible, .. } => 40 + ids(&state.isr) + ids(eligible),
-            Self::ProducerIds { .. } => 26,
+            Self::Reassignment { assignment, state, .. } => 60 + 2 * ids(&assignment.replicas) + ids(&state.isr),
+            Self::Config { changes, .. } => 60 * changes.len() as u32,
+            Self::ProducerIds { .. }
+            | Self::ClearEligible { .. }
+            | Self::TopicId { .. }
+            | Self::RemoveTopic(_)
+            | Self::UnregisterBroker(_)
+            | Self::SupportedVersion { .. }
+            | Self::MetadataVersion(_) => 26,
             Self::Voters(voters) => 20 + 60 * voters.len() as u32,
         }
     }

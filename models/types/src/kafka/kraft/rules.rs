@@ -1,5 +1,6 @@
 //! Version-dependent behaviour of KRaft mode.
 
+use super::metadata_version::MetadataVersion;
 use crate::defect::{Defect, Defects, System};
 use crate::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
 use crate::kafka::release::{GAPS, GROUP_GAPS, STRICT_MIN_ISR, apply_newer_client_defaults};
@@ -25,7 +26,7 @@ const MODE_INDEPENDENT_DEFECTS: [Defect; 9] = [
 ];
 
 /// Known bugs that exist only in KRaft mode.
-pub const OF_KRAFT: [Defect; 9] = [
+pub const OF_KRAFT: [Defect; 15] = [
     Defect::ConcurrentExpirations,
     Defect::LeaderResumesSameEpoch,
     Defect::VouchedBeforeFlush,
@@ -35,6 +36,12 @@ pub const OF_KRAFT: [Defect; 9] = [
     Defect::LeaderWithoutAddress,
     Defect::RemovedCandidate,
     Defect::LateRegistration,
+    Defect::CompleteOnAddingOnly,
+    Defect::CompletionWaitsForAll,
+    Defect::StrayHidesNewReplica,
+    Defect::ClearElrRevivesTopic,
+    Defect::FencedReadReplica,
+    Defect::MinIsrChangeClearsElr,
 ];
 
 /// A release of Kafka in KRaft mode.
@@ -180,12 +187,19 @@ pub struct Rules {
     /// A new controller also starts sessions for fenced brokers. A broker that restarts just then has to wait for that
     /// session to expire (KAFKA-19130).
     pub fenced_have_sessions: bool,
+    /// The highest `metadata.version` that this version supports.
+    pub supported_version: MetadataVersion,
+    /// The `metadata.version` that the cluster was formatted with.
+    pub formatted_version: MetadataVersion,
 }
 
 impl Rules {
     /// Returns the rules of a version.
     pub fn of(release: Release) -> Self {
+        let (major, minor) = release.major_minor();
         Self {
+            supported_version: MetadataVersion { major, minor },
+            formatted_version: MetadataVersion { major, minor },
             check_quorum: release.has("3.7.0"),
             repeated_begin: release.has("3.9.0"),
             pre_vote: release.has("4.0.0"),
@@ -209,6 +223,13 @@ impl Rules {
             steady_heartbeats: release.has("3.9.2, 4.0.1"),
             fenced_have_sessions: release.has("4.0.0") && !release.has("4.1.0"),
         }
+    }
+
+    /// Returns the rules of this version in a cluster that was formatted by the version with the rules `formatted`. An
+    /// upgrade does not enable the features that are on by default in new clusters.
+    #[must_use]
+    pub fn in_cluster_of(self, formatted: Self) -> Self {
+        Self { formatted_version: formatted.formatted_version, eligible_replicas: formatted.eligible_replicas, ..self }
     }
 }
 

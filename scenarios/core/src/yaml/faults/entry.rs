@@ -1,4 +1,4 @@
-//! Parser for one entry of `schedule.faults`: its timing, kind and targets.
+//! Parser for one entry of `schedule.faults` or `schedule.steps`: its timing, kind and targets.
 
 use faultline_types::id::ClusterId;
 use faultline_types::time::Span;
@@ -7,10 +7,12 @@ use super::super::fields::{Fields, Item};
 use super::super::unsupported;
 use super::Targets;
 use super::given::Given;
+use super::step;
 use super::targets::{self, any_of};
 use crate::choice::Choice;
 use crate::fault::{Fault, Hits, HostSelector, Kind, Length, ProcessSelector};
 use crate::nearest::hint;
+use crate::operation::table::StepKind;
 use crate::schedule::{FOREVER, Planned};
 use crate::units::{self, PERMANENT, show_span};
 
@@ -96,6 +98,9 @@ impl Targets<'_> {
 
     fn read_fields(&self, item: &Item<'_>, mut fields: Fields<'_>, entries: &mut Entries) {
         let name = fields.optional("id").and_then(|id| read_id(&id, entries));
+        if item.node.get("step").is_some() {
+            return self.read_step(name, fields, entries);
+        }
         let at = read_beginning(&mut fields, entries);
         // Without a kind, the other fields cannot be validated.
         let Some(kind) = fields.required("fault").and_then(|kind| read_kind(&kind)) else { return };
@@ -147,6 +152,30 @@ impl Targets<'_> {
         }
     }
 
+    /// Reads an operator's step. Without a time, it follows the previous step at once.
+    fn read_step(&self, name: Option<String>, mut fields: Fields<'_>, entries: &mut Entries) {
+        let item = fields.item().clone();
+        let cluster = self.scenario.cluster_id;
+        let own = || entries.planned.iter().filter(|it| it.fault.operation().is_some() && it.cluster == cluster);
+        let previous = own().next_back().map_or(Span::ZERO, |planned| planned.at);
+        let is_timed = ["at", "after"].map(|name| fields.optional(name).is_some()).contains(&true);
+        let at = if is_timed { read_beginning(&mut fields, entries) } else { previous };
+        let earlier: Vec<_> = own().filter_map(|planned| planned.fault.operation()).collect();
+        let Some(kind) = fields.required("step") else { return };
+        let Some(step) = step::read(&kind, &mut fields, self.scenario, &earlier) else { return };
+        fields.finish();
+        if at < previous {
+            let (at, previous) = (show_span(at), show_span(previous));
+            item.error(format!(
+                "begins at {at}, before the previous step at {previous}; steps run in the listed order"
+            ));
+        } else if at > self.scenario.phases.faults {
+            let (at, phase) = (show_span(at), show_span(self.scenario.phases.faults));
+            item.error(format!("begins at {at}, after the fault phase of {phase} (`phases.faults`)"));
+        }
+        entries.planned.push(Planned { name, cluster, ..Planned::new(at, Span::ZERO, Fault::Step(Box::new(step))) });
+    }
+
     fn of_processes(&self, kind: &Kind, length: Option<Span>, fields: &mut Fields<'_>) -> Option<Read> {
         let item = fields.required("process");
         let every = fields.span("every", Span::ZERO);
@@ -191,7 +220,9 @@ fn read(kind: &Kind, mut given: Given<'_, '_>) -> Option<Read> {
 fn read_kind(item: &Item<'_>) -> Option<&'static Kind> {
     let text = item.text("a kind of fault")?;
     let found = Kind::named(text);
-    if found.is_none() {
+    if found.is_none() && StepKind::named(text).is_some() {
+        item.error(format!("`{text}` is an operator's step; write `step: {text}`, under `schedule.steps`"));
+    } else if found.is_none() {
         // List all kinds, however many there are, since the user is looking for one.
         let words: Vec<&str> = Kind::ALL.iter().map(|kind| kind.word).collect();
         let hint = hint(text, words.iter().chain(Kind::ALL.iter().flat_map(|kind| kind.aliases)).copied());
@@ -235,6 +266,10 @@ fn read_beginning(fields: &mut Fields<'_>, entries: &Entries) -> Span {
         return Span::ZERO;
     };
     let Some((_, end)) = entries.ends.iter().find(|(name, _)| *name == id) else {
+        if entries.planned.iter().any(|it| it.name.as_ref() == Some(&id) && it.fault.operation().is_some()) {
+            item.error(format!("`{id}` is a step, whose end is not known in advance; use `at`"));
+            return Span::ZERO;
+        }
         let hint = hint(&id, entries.ends.iter().map(|(name, _)| name.as_str()));
         item.error(format!("no earlier fault has the id `{id}`{hint}"));
         return Span::ZERO;

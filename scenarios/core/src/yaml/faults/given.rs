@@ -12,10 +12,9 @@ use crate::choice::Choice;
 use crate::deployment::Process;
 use crate::fault::{DiskOps, DnsAnswer, Errno, Fault, HostSelector, Mode, Place, ProcessSelector, Route};
 use crate::netem::{Correlated, Loss, Netem, Slot};
+use crate::operation::DEFAULT_GRACE;
 use crate::units::{self, Share, show_span};
 
-/// `DefaultTimeoutStopSec` of systemd.
-const DEFAULT_GRACE: Span = Span::from_secs(90);
 /// Ethernet MTU. Anything larger is sent as several packets.
 const FULL_PACKET: u32 = 1_500;
 

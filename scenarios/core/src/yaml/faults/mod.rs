@@ -1,14 +1,16 @@
 //! Parser for `schedule:` and `rollback:`. [`entry`] reads one fault, [`given`] its parameters, and [`targets`] its
-//! processes and hosts.
+//! processes and hosts. [`step`] reads the parameters of an operator's step.
 
 mod entry;
 mod given;
+mod step;
 mod targets;
 
 use faultline_types::time::Span;
 
 use self::entry::Entries;
 pub(crate) use self::given::Given;
+pub(crate) use self::step::StepFields;
 use super::fields::Item;
 use super::node::Value;
 use crate::chaos::{ChaosKind, ChaosProfile, Needs, Weights};
@@ -36,9 +38,9 @@ impl<'a> Targets<'a> {
 
     pub(super) fn schedule(&self, item: &Item<'_>) -> (Vec<Planned>, Option<ChaosProfile>) {
         let mut fields = item.fields();
-        let list = fields.optional("faults");
+        let lists = [fields.optional("faults"), fields.optional("steps")];
         let mut entries = Entries::default();
-        for fault in list.iter().flat_map(Item::list) {
+        for fault in lists.iter().flatten().flat_map(Item::list) {
             self.read_entry(&fault, &mut entries);
         }
         let faults = entries.planned;

@@ -1,6 +1,6 @@
 //! Parser for fault targets: routes, groups, hosts and processes.
 
-use faultline_types::id::{HostId, Port, Sid, Topic, TopicPartition};
+use faultline_types::id::{HostId, Port, Sid, TopicPartition};
 use faultline_types::ports::{CONTROLLER_PORT, KAFKA_PORT, ZK_CLIENT_PORT, ZK_ELECTION_PORT, ZK_QUORUM_PORT};
 
 use super::super::cluster;
@@ -304,9 +304,10 @@ impl Targets<'_> {
 
     fn partition(&self, text: &str) -> Option<TopicPartition> {
         let (topic, partition) = text.rsplit_once('-')?;
-        let partition = TopicPartition { topic: Topic::parse(topic)?, partition: partition.parse().ok()? };
+        let partition =
+            TopicPartition { topic: self.scenario.workload.topic_named(topic)?, partition: partition.parse().ok()? };
         let workload = &self.scenario.workload;
-        (partition.topic.0 < workload.topics && partition.partition < workload.partitions).then_some(partition)
+        (partition.partition < workload.partitions_of(partition.topic)).then_some(partition)
     }
 
     fn process_words(&self) -> Vec<&str> {

@@ -17,7 +17,8 @@ pub(crate) type Written = Vec<(&'static str, String)>;
 /// An entry of the schedule.
 pub(in crate::yaml) fn planned(planned: &Planned, names: &Names<'_>) -> Written {
     let mut fields: Written = planned.name.iter().map(|name| ("id", scalar(name))).collect();
-    fields.extend([("at", show_span(planned.at)), ("for", show_duration(planned.duration))]);
+    fields.push(("at", show_span(planned.at)));
+    fields.extend(planned.fault.operation().is_none().then(|| ("for", show_duration(planned.duration))));
     if !names.scenario.cluster_name.is_empty() && planned.names_by_cluster() {
         fields.push(("cluster", names.scenario.cluster_name.clone()));
     }
@@ -67,7 +68,8 @@ impl Fault {
 }
 
 fn fields(fault: &Fault, names: &Names<'_>) -> Written {
-    let mut fields: Written = vec![("fault", fault.word().to_owned())];
+    let mut fields: Written =
+        vec![(if fault.operation().is_some() { "step" } else { "fault" }, fault.word().to_owned())];
     match fault.victim() {
         Victim::Process(process) => fields.push(("process", scalar(&names.process(*process)))),
         Victim::Host(host) => fields.push(("host", scalar(&names.host(*host)))),

@@ -2,6 +2,7 @@
 
 pub(crate) mod faults;
 mod mirrors;
+pub(crate) mod steps;
 
 use std::fmt::Write as _;
 
@@ -270,6 +271,12 @@ fn cluster(out: &mut Text, cluster: &Cluster, topology: &Topology) {
             for broker in &kafka.brokers {
                 out.map(broker.id, |out| {
                     out.field("host", host(broker.host));
+                    if broker.stands_by {
+                        out.field("begins", "by-hand");
+                    }
+                    if let Some(spare) = broker.replacement {
+                        out.field("replacement", host(spare));
+                    }
                     if broker.zookeeper_connect != all {
                         let sids: Vec<String> = broker.zookeeper_connect.iter().map(ToString::to_string).collect();
                         out.field("zookeeper.connect", format!("[{}]", sids.join(", ")));
@@ -319,9 +326,12 @@ fn options(out: &mut Text, values: Vec<(&'static str, String)>) {
 }
 
 fn workload(out: &mut Text, workload: &Workload, kafka: &Kafka, topology: &Topology) {
-    out.field("topics", workload.topics);
-    out.field("partitions", workload.partitions);
-    out.field("replication_factor", workload.replication_factor);
+    if workload.named_topics.is_empty() {
+        out.field("topics", workload.topics);
+        out.field("partitions", workload.partitions);
+        out.field("replication_factor", workload.replication_factor);
+    }
+    out.map("topics", |out| workload.named_topics.iter().for_each(|it| out.line(format!("- {}", steps::topic(it)))));
     out.field("records_per_second", workload.records_per_second);
     if let Some(bursts) = workload.bursts {
         out.map("bursts", |out| {
@@ -450,13 +460,18 @@ fn phases(out: &mut Text, phases: &Phases) {
 fn schedule(out: &mut Text, scenario: &Scenario) {
     let deployment = scenario.deployment();
     let views: Vec<Scenario> = scenario.cluster_ids().map(|id| scenario.seen_from(id)).collect();
-    out.map("faults", |out| {
-        for planned in &scenario.faults {
-            let scenario = views.get(usize::from(planned.cluster.0)).unwrap_or(scenario);
-            let names = Names { scenario, deployment: &deployment };
-            out.line(format_args!("- {}", inline(&faults::planned(planned, &names))));
-        }
-    });
+    // The reader appends `steps` to `faults`. A step that precedes a fault stays in `faults`, to keep the order.
+    let last_fault = scenario.faults.iter().rposition(|planned| planned.fault.operation().is_none());
+    let (faults, steps) = scenario.faults.split_at(last_fault.map_or(0, |at| at + 1));
+    for (name, list) in [("faults", faults), ("steps", steps)] {
+        out.map(name, |out| {
+            for planned in list {
+                let scenario = views.get(usize::from(planned.cluster.0)).unwrap_or(scenario);
+                let names = Names { scenario, deployment: &deployment };
+                out.line(format_args!("- {}", inline(&faults::planned(planned, &names))));
+            }
+        });
+    }
     if let Some(profile) = &scenario.chaos {
         out.map("chaos", |out| chaos(out, profile));
     }

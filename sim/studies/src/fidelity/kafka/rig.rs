@@ -207,7 +207,14 @@ fn cluster(run: &KafkaRun) -> Result<Cluster, String> {
         let mut config = BrokerConfig { broker_id: i32::from(*id), ..config.clone() };
         config.set("broker.rack", &site.name().to_lowercase()).map_err(|error| error.to_string())?;
         let zookeeper_connect = servers.iter().map(|server| server.sid).collect();
-        Ok(Broker { id: BrokerId(i32::from(*id)), host: HostId(host), zookeeper_connect, config })
+        Ok(Broker {
+            id: BrokerId(i32::from(*id)),
+            host: HostId(host),
+            zookeeper_connect,
+            config,
+            replacement: None,
+            stands_by: false,
+        })
     };
     let brokers = (0..).zip(&run.topology.brokers).map(placed).collect::<Result<_, String>>()?;
     Ok(Cluster {
@@ -274,6 +281,7 @@ fn workload(run: &KafkaRun) -> Result<Workload, String> {
         producers: Site::ALL.iter().flat_map(producers).collect(),
         consumers: Site::ALL.iter().map(consumer).collect(),
         sessions: Vec::new(),
+        named_topics: Vec::new(),
     })
 }
 

@@ -86,6 +86,11 @@ pub(crate) trait Coordination {
     /// Connects to ZooKeeper or the quorum when the process starts.
     fn start(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts);
 
+    /// Returns whether the dynamic configuration is loaded, which must precede the registration.
+    fn has_configs(&self, _parts: &Parts) -> bool {
+        true
+    }
+
     /// Registers the broker once its logs are loaded.
     fn register(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts);
 
@@ -105,7 +110,7 @@ pub(crate) trait Coordination {
     /// Handles a timer that the broker itself did not set.
     fn on_timer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, timer: Timer);
 
-    /// Handles a request between brokers and controllers.
+    /// Handles an admin request, or a request between brokers and controllers.
     fn on_request(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, origin: Origin, request: Request);
 
     /// Handles a completed disk request. Returns whether the mode had issued it.
@@ -179,9 +184,9 @@ impl Mode {
     }
 
     /// Takes over the durable state of the previous incarnation. Returns whether any of it was lost.
-    pub(super) fn inherit(&mut self, old: Self, loss: Loss, random: &mut Random) -> bool {
+    pub(super) fn inherit(&mut self, old: Self, spec: &BrokerSpec, loss: Loss, random: &mut Random) -> bool {
         match (self, old) {
-            (Self::Kraft(mode), Self::Kraft(old)) => mode.inherit(*old, loss, random),
+            (Self::Kraft(mode), Self::Kraft(old)) => mode.inherit(*old, spec, loss, random),
             _ => false,
         }
     }

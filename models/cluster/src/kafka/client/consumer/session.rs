@@ -174,6 +174,7 @@ impl Broker {
         self.last_built = RequestKind::Fetch;
         let fetch = |index: &u32| FetchPartition {
             partition: metadata.partition(*index),
+            topic_id: metadata.leadership(*index).topic_id,
             current_leader_epoch: epoch_of(*index),
             fetch_offset: partitions[*index as usize].offset.unwrap_or(0),
             last_fetched_epoch: None,

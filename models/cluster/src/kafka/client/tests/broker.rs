@@ -131,7 +131,14 @@ impl FakeBroker {
     fn metadata(&self) -> MetadataResponse {
         let partitions = self.leaders.iter().map(|(&partition, &(leader, leader_epoch))| {
             let error = if leader.is_some() { ErrorCode::None } else { ErrorCode::LeaderNotAvailable };
-            PartitionMetadata { partition, error, leader, leader_epoch }
+            PartitionMetadata {
+                partition,
+                error,
+                leader,
+                leader_epoch,
+                replicas: Default::default(),
+                topic_id: Default::default(),
+            }
         });
         MetadataResponse {
             controller: self.brokers.last().copied(),

@@ -8,8 +8,14 @@ use crate::kafka::client::metadata::Metadata;
 use crate::kafka::protocol::{ErrorCode, MetadataResponse, PartitionMetadata};
 
 fn response_with(leader: i32, leader_epoch: i32) -> MetadataResponse {
-    let partition =
-        PartitionMetadata { partition: P0, error: ErrorCode::None, leader: Some(BrokerId(leader)), leader_epoch };
+    let partition = PartitionMetadata {
+        partition: P0,
+        error: ErrorCode::None,
+        leader: Some(BrokerId(leader)),
+        leader_epoch,
+        replicas: Default::default(),
+        topic_id: Default::default(),
+    };
     MetadataResponse {
         controller: None,
         brokers: vec![BrokerId(1), BrokerId(2), BrokerId(3)],

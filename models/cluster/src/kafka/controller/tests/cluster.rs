@@ -141,7 +141,13 @@ impl Cluster {
 
     pub(super) fn add_topic(&mut self, topic: u16, assignments: &[&[i32]]) {
         let partitions = assignments.iter().enumerate().map(|(p, ids)| (p as u16, ids.to_vec())).collect();
-        let content = znode::encode(&znode::TopicZnode { version: 3, partitions });
+        let content = znode::encode(&znode::TopicZnode {
+            version: 3,
+            partitions,
+            adding_replicas: Default::default(),
+            removing_replicas: Default::default(),
+            topic_id: Default::default(),
+        });
         self.store.put(&znode::topic_path(Topic(topic)), &content);
         self.deliver_watches();
     }
@@ -371,6 +377,7 @@ impl Cluster {
             new_isr: znode::brokers(isr),
             partition_epoch: state.partition_epoch,
             recovering: state.recovering,
+            topic_id: Default::default(),
         };
         AlterPartitionRequest { broker, broker_epoch: self.broker_epoch(broker.0), partitions: vec![item] }
     }

@@ -13,7 +13,11 @@ impl QuorumController {
     /// `ClusterControlManager.registerBroker`. Rejects a new incarnation while the previous one has a live session.
     pub(super) fn register(&mut self, io: &mut Io<'_, '_>, origin: Origin, request: BrokerRegistration) {
         let Some(active) = &mut self.active else { return };
-        let BrokerRegistration { broker, incarnation, clean_since } = request;
+        let BrokerRegistration { broker, incarnation, clean_since, supported } = request;
+        // `processRegistrationFeature`: a binary that lacks the finalised level cannot register.
+        if active.image.metadata_version() > Some(supported.0.unwrap_or(self.rules.formatted_version)) {
+            return answer(io.ctx, origin, Response::BrokerRegistration(Err(ErrorCode::UnsupportedVersion)));
+        }
         let known = active.image.broker(broker).copied();
         let is_new = known.is_none_or(|known| known.incarnation != incarnation);
         if is_new && known.is_some() && active.heartbeats.has_session(broker, io.ctx.now) {
@@ -35,6 +39,7 @@ impl QuorumController {
             records.extend(self.without(broker));
         }
         records.push(Record::RegisterBroker { broker, broker_epoch, incarnation, fenced, shutting_down });
+        records.extend(supported.0.map(|supported| Record::SupportedVersion { broker, supported }));
         self.write(io, records, Some((origin, Response::BrokerRegistration(Ok(broker_epoch)))));
         self.schedule_fencing(io.ctx);
     }

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use faultline_types::id::{BrokerId, TopicPartition};
+use faultline_types::kafka::assignment::{Assignment, except};
 
-use crate::kafka::kraft::image::PartitionImage;
+use crate::kafka::kraft::image::{Image, PartitionImage};
 use crate::kafka::kraft::records::Record;
 use crate::kafka::protocol::LeaderAndIsr;
 
@@ -25,6 +26,27 @@ pub(super) struct ElectionRules {
     pub(super) election: Election,
     /// `min.insync.replicas`, if replicas that leave an ISR below that size stay eligible to lead (KIP-966).
     pub(super) eligible_below: Option<usize>,
+    pub(super) completion: Completion,
+}
+
+/// The replicas that must be in the ISR for a reassignment to complete (`maybeCompleteReassignment`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Completion {
+    /// The added replicas; up to 3.7.
+    Added,
+    /// All target replicas; from 3.8 to 4.2.
+    Targets,
+    /// The added replicas, and all target replicas if the replication factor falls; since 4.3.
+    TargetsIfShrinking,
+}
+
+impl Completion {
+    fn is_reached(self, moving: &Assignment, isr: &[BrokerId]) -> bool {
+        let shrinks = moving.removing.len() > moving.adding.len();
+        let needs_all = self == Self::Targets || self == Self::TargetsIfShrinking && shrinks;
+        let needed = if needs_all { moving.target() } else { Arc::clone(&moving.adding) };
+        needed.iter().all(|broker| isr.contains(broker)) && !except(isr, &moving.removing).is_empty()
+    }
 }
 
 /// A proposed partition change.
@@ -35,19 +57,41 @@ pub(super) struct ProposedChange<'a> {
     pub(super) recovering: bool,
     /// A broker that may have lost records in an unclean shutdown.
     pub(super) unclean: Option<BrokerId>,
+    /// The reassignment in progress.
+    pub(super) moving: Option<&'a Assignment>,
+    /// The assignment that an operator requests.
+    pub(super) assignment: Option<Assignment>,
 }
 
-impl ProposedChange<'_> {
+impl<'a> ProposedChange<'a> {
+    /// Creates a proposal that changes nothing.
+    pub(super) fn of(image: &'a Image, partition: TopicPartition, before: &'a PartitionImage) -> Self {
+        let (isr, recovering) = (before.state.isr.to_vec(), before.state.recovering);
+        let moving = image.reassignment(partition).map(|assignment| &**assignment);
+        Self { partition, before, isr, recovering, unclean: None, moving, assignment: None }
+    }
+
     /// Returns the record for the change, or `None` if nothing changes. `acceptable` selects the brokers that can lead.
     pub(super) fn record(self, terms: ElectionRules, acceptable: impl Fn(BrokerId) -> bool) -> Option<Record> {
-        let Self { partition, before, mut isr, mut recovering, unclean } = self;
+        let Self { partition, before, mut isr, mut recovering, unclean, moving, mut assignment } = self;
         let known = &*before.state;
+        // The change that adds the last needed replica to the ISR also drops the removed replicas.
+        if let Some(done) = assignment.as_ref().or(moving).filter(|it| terms.completion.is_reached(it, &isr)) {
+            isr.retain(|broker| !done.removing.contains(broker));
+            assignment = Some(Assignment::settled(done.target()));
+        }
+        let is_current =
+            |it: &Assignment| moving.map_or(!it.is_moving() && it.replicas == before.replicas, |m| it == m);
+        let assignment = assignment.filter(|assignment| !is_current(assignment));
+        let replicas = assignment.as_ref().map_or(&before.replicas, |assignment| &assignment.replicas);
+        let terms = ElectionRules { eligible_below: terms.eligible_below.map(|min| min.min(replicas.len())), ..terms };
         let mut eligible: Vec<BrokerId> = match terms.eligible_below {
             Some(min_isr) if isr.len() < min_isr => {
                 let mut candidates: Vec<_> = before.eligible.iter().chain(known.isr.iter()).copied().collect();
                 candidates.sort_unstable();
                 candidates.dedup();
-                candidates.retain(|broker| !isr.contains(broker) && Some(*broker) != unclean);
+                candidates
+                    .retain(|broker| !isr.contains(broker) && Some(*broker) != unclean && replicas.contains(broker));
                 candidates
             }
             _ => Vec::new(),
@@ -55,14 +99,18 @@ impl ProposedChange<'_> {
         let is_valid = |broker: &BrokerId| {
             (isr.contains(broker) || isr.is_empty() && eligible.contains(broker)) && acceptable(*broker)
         };
-        let preferred = before.replicas.first().filter(|_| terms.election == Election::Preferred);
-        let clean = preferred.into_iter().chain(&known.leader).chain(before.replicas.iter()).copied().find(is_valid);
+        let preferred = replicas.first().filter(|_| terms.election == Election::Preferred);
+        let clean = preferred.into_iter().chain(&known.leader).chain(replicas.iter()).copied().find(is_valid);
         let last_known = before.last_known_leader.filter(|leader| {
-            terms.eligible_below.is_some() && isr.is_empty() && eligible.is_empty() && acceptable(*leader)
+            terms.eligible_below.is_some()
+                && isr.is_empty()
+                && eligible.is_empty()
+                && acceptable(*leader)
+                && replicas.contains(leader)
         });
         let anybody = || {
             let enabled = terms.election == Election::Unclean;
-            before.replicas.iter().copied().find(|broker| enabled && acceptable(*broker))
+            replicas.iter().copied().find(|broker| enabled && acceptable(*broker))
         };
         let leader = clean.or(last_known).or_else(anybody);
         if leader != known.leader
@@ -72,7 +120,7 @@ impl ProposedChange<'_> {
                 (isr, eligible, recovering) = (vec![leader], Vec::new(), true);
             } else if eligible.contains(&leader) {
                 isr = vec![leader];
-                eligible.retain(|broker| *broker != leader);
+                eligible.retain(|broker| *broker != leader && terms.eligible_below > Some(1));
             }
         }
         // Without KIP-966, the last member stays in the ISR of a leaderless partition.
@@ -88,22 +136,24 @@ impl ProposedChange<'_> {
             && isr == *known.isr
             && eligible == *before.eligible
             && last_known_leader == before.last_known_leader
-            && recovering == known.recovering;
+            && recovering == known.recovering
+            && assignment.is_none();
         if unchanged {
             return None;
         }
+        // `triggerLeaderEpochBumpForReplicaReassignmentIfNeeded`.
+        let drops_replica = before.replicas.iter().any(|broker| !replicas.contains(broker));
         let state = LeaderAndIsr {
             leader,
-            leader_epoch: known.leader_epoch + i32::from(leader != known.leader),
+            leader_epoch: known.leader_epoch + i32::from(leader != known.leader || drops_replica),
             isr: isr.into(),
             partition_epoch: known.partition_epoch + 1,
             recovering,
         };
-        Some(Record::PartitionChange {
-            partition,
-            state: Arc::new(state),
-            eligible: eligible.into(),
-            last_known_leader,
+        let (state, eligible) = (Arc::new(state), eligible.into());
+        Some(match assignment.map(Arc::new) {
+            Some(assignment) => Record::Reassignment { partition, assignment, state, eligible, last_known_leader },
+            None => Record::PartitionChange { partition, state, eligible, last_known_leader },
         })
     }
 }
@@ -145,6 +195,8 @@ mod tests {
             isr: ids(isr),
             recovering: before.state.recovering,
             unclean: None,
+            moving: None,
+            assignment: None,
         };
         match proposal.record(terms, |broker| alive.contains(&broker.0)) {
             Some(Record::PartitionChange { state, eligible, .. }) => {
@@ -159,7 +211,7 @@ mod tests {
 
     #[test]
     fn the_last_member_of_an_isr_stays_in_it_unless_replicas_can_be_eligible() {
-        let old = ElectionRules { election: Election::Online, eligible_below: None };
+        let old = ElectionRules { election: Election::Online, eligible_below: None, completion: Completion::Targets };
         let kip_966 = ElectionRules { eligible_below: Some(2), ..old };
         let three = partition(1, &[1, 2, 3], &[]);
         assert_eq!(outcome(&three, old, &[2, 3], &[2, 3]), Some((2, ids(&[2, 3]), vec![])), "another member leads");
@@ -189,10 +241,19 @@ mod tests {
 
     #[test]
     fn the_last_leader_is_recorded_as_soon_as_the_partition_is_leaderless() {
-        let terms = ElectionRules { election: Election::Online, eligible_below: Some(2) };
+        let terms =
+            ElectionRules { election: Election::Online, eligible_below: Some(2), completion: Completion::Targets };
         let next = |before: &PartitionImage, isr: &[i32], unclean: Option<i32>| {
             let (partition, unclean) = (TopicPartition::default(), unclean.map(BrokerId));
-            let proposal = ProposedChange { partition, before, isr: ids(isr), recovering: false, unclean };
+            let proposal = ProposedChange {
+                partition,
+                before,
+                isr: ids(isr),
+                recovering: false,
+                unclean,
+                moving: None,
+                assignment: None,
+            };
             match proposal.record(terms, |_| false) {
                 Some(Record::PartitionChange { state, eligible, last_known_leader, .. }) => {
                     PartitionImage { replicas: before.replicas.clone(), state, eligible, last_known_leader }
@@ -210,9 +271,11 @@ mod tests {
 
     #[test]
     fn an_unclean_leader_is_alone_and_has_to_recover() {
-        let unclean = ElectionRules { election: Election::Unclean, eligible_below: None };
+        let unclean =
+            ElectionRules { election: Election::Unclean, eligible_below: None, completion: Completion::Targets };
         assert_eq!(outcome(&partition(1, &[1], &[]), unclean, &[], &[2, 3]), Some((2, ids(&[2]), vec![])));
-        let preferred = ElectionRules { election: Election::Preferred, eligible_below: None };
+        let preferred =
+            ElectionRules { election: Election::Preferred, eligible_below: None, completion: Completion::Targets };
         let moved = partition(3, &[3, 1, 2], &[]);
         assert_eq!(outcome(&moved, preferred, &[3, 1, 2], &[1, 2, 3]), Some((1, ids(&[3, 1, 2]), vec![])));
         assert_eq!(
@@ -220,5 +283,16 @@ mod tests {
             None,
             "the current leader stays if the preferred one is unavailable"
         );
+    }
+
+    #[test]
+    fn versions_differ_in_the_replicas_that_a_reassignment_waits_for() {
+        let rules = [Completion::Added, Completion::Targets, Completion::TargetsIfShrinking];
+        let reached = |target: &[i32], isr: &[i32]| {
+            rules.map(|rule| rule.is_reached(&Assignment::moving(&ids(&[1, 2, 3]), &ids(target)), &ids(isr)))
+        };
+        assert_eq!(reached(&[3, 4], &[1, 2, 4]), [true, false, false], "the ISR would fall to one replica");
+        assert_eq!(reached(&[2, 3, 4], &[1, 2, 4]), [true, false, true], "broker 3 is down");
+        assert_eq!(reached(&[2, 3], &[1]), [false; 3], "the ISR would be empty");
     }
 }

@@ -73,6 +73,11 @@ impl Heartbeats {
         }
     }
 
+    /// Forgets an unregistered broker.
+    pub(super) fn remove(&mut self, broker: BrokerId) {
+        self.brokers.remove(&broker);
+    }
+
     pub(super) fn fence(&mut self, broker: BrokerId) {
         if let Some(beat) = self.brokers.get_mut(&broker) {
             (beat.fenced, beat.shutdown_offset) = (true, None);

@@ -9,8 +9,10 @@
 //! | `heartbeats` | broker liveness | `BrokerHeartbeatManager` |
 //! | `brokers` | registration, fencing, shutdown | `ClusterControlManager`, `processBrokerHeartbeat` |
 //! | `partitions`, `change` | leaders and ISRs | `ReplicationControlManager`, `PartitionChangeBuilder` |
-//! | `topics`, `placement` | new topics | `createTopics`, `StripedReplicaPlacer` |
+//! | `topics`, `placement` | new and deleted topics | `createTopics`, `StripedReplicaPlacer` |
+//! | `admin` | operators' requests | `ConfigurationControlManager`, `FeatureControlManager` |
 
+mod admin;
 mod brokers;
 mod change;
 mod heartbeats;
@@ -23,6 +25,8 @@ use std::sync::Arc;
 
 use faultline_types::defect::Defects;
 use faultline_types::id::{BrokerId, TimerId};
+use faultline_types::kafka::admin::AdminResponse;
+use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
@@ -49,6 +53,9 @@ pub struct QuorumController {
     rules: Rules,
     racks: Racks,
     defects: Defects,
+    /// The highest `metadata.version` that all controllers support; `None` means the level that the cluster was
+    /// formatted with. Kafka's controllers learn this from each other's registrations.
+    pub(super) quorum_supports: Option<MetadataVersion>,
     /// The committed metadata.
     committed: Image,
     /// The offset after the last committed record.
@@ -72,6 +79,9 @@ struct Active {
     fencing: Option<(TimerId, Instant)>,
     no_op: Option<TimerId>,
     balance: Option<TimerId>,
+    /// Time of activation, from which periodic tasks count.
+    since: Instant,
+    unclean_election: Option<TimerId>,
 }
 
 /// The parts of the process that a controller works with.
@@ -85,7 +95,19 @@ impl QuorumController {
     pub fn new(me: BrokerId, config: Arc<BrokerConfig>, quorum: Arc<QuorumConfig>, rules: Rules, racks: Racks) -> Self {
         let (defects, committed) = (Defects::NONE, Image::default());
         let snapshots = SnapshotGenerator::new(Arc::clone(&quorum));
-        Self { me, config, quorum, rules, racks, defects, committed, committed_to: 0, snapshots, active: None }
+        Self {
+            me,
+            config,
+            quorum,
+            rules,
+            racks,
+            defects,
+            quorum_supports: None,
+            committed,
+            committed_to: 0,
+            snapshots,
+            active: None,
+        }
     }
 
     /// Enables the given known bugs.
@@ -164,6 +186,8 @@ impl QuorumController {
             fencing: None,
             no_op: None,
             balance: None,
+            since: ctx.now,
+            unclean_election: None,
         });
         ctx.observe(Observation::ActiveController { active: true });
         ctx.observe(Observation::ControllerBegin { epoch });
@@ -171,6 +195,7 @@ impl QuorumController {
         self.schedule_no_op(ctx);
         self.schedule_fencing(ctx);
         self.schedule_balance(ctx);
+        self.schedule_unclean_election(ctx);
     }
 
     /// Steps down and discards uncommitted state, because another node leads or the log cannot be written.
@@ -180,7 +205,7 @@ impl QuorumController {
             answer(io.ctx, origin, not_controller(&response));
         }
         let fencing = active.fencing.map(|(timer, _)| timer);
-        for timer in [fencing, active.no_op, active.balance].into_iter().flatten() {
+        for timer in [fencing, active.no_op, active.balance, active.unclean_election].into_iter().flatten() {
             io.ctx.cancel(timer);
         }
         io.ctx.observe(Observation::ActiveController { active: false });
@@ -208,6 +233,7 @@ impl QuorumController {
             Request::CreateTopics { topics, .. } => {
                 Response::CreateTopics(topics.iter().map(|(topic, ..)| (*topic, ErrorCode::NotController)).collect())
             }
+            Request::Admin(_) => Response::Admin(Box::new(AdminResponse::Failed(ErrorCode::NotController))),
             _ => return Some(request),
         };
         if self.active.is_none() {
@@ -230,6 +256,7 @@ impl QuorumController {
                 }
             }
             Request::CreateTopics { topics, .. } => self.create_topics(io, origin, &topics),
+            Request::Admin(request) => self.admin(io, origin, &request),
             _ => {}
         }
         None
@@ -291,6 +318,12 @@ impl QuorumController {
                 self.write(io, records, None);
                 self.schedule_balance(io.ctx);
             }
+            KraftTimer::UncleanElection => {
+                active.unclean_election = None;
+                let records = self.elect_for_leaderless();
+                self.write(io, records, None);
+                self.schedule_unclean_election(io.ctx);
+            }
             // Raft and broker timers.
             KraftTimer::Raft
             | KraftTimer::Heartbeat
@@ -340,6 +373,17 @@ impl QuorumController {
         }
     }
 
+    /// Schedules the periodic task through which a dynamic `unclean.leader.election.enable` reaches partitions that are
+    /// already leaderless (KAFKA-12670). Without such a property the task would find nothing to do.
+    fn schedule_unclean_election(&mut self, ctx: &mut Ctx<'_>) {
+        let Some(active) = self.active.as_mut().filter(|active| active.unclean_election.is_none()) else { return };
+        if self.rules.unclean_elections && active.image.configs().enables_unclean_elections() {
+            let elapsed = (ctx.now - active.since).as_ms() % UNCLEAN_ELECTION_INTERVAL.as_ms();
+            let after = UNCLEAN_ELECTION_INTERVAL.saturating_sub(Span::from_ms(elapsed));
+            active.unclean_election = Some(set_timer(ctx, after, KraftTimer::UncleanElection));
+        }
+    }
+
     /// Schedules the next election of preferred leaders; see [`Rules::periodic_leader_balance`].
     fn schedule_balance(&mut self, ctx: &mut Ctx<'_>) {
         let Some(active) = &mut self.active else { return };
@@ -363,6 +407,7 @@ fn not_controller(response: &Response) -> Response {
         Response::CreateTopics(topics) => {
             Response::CreateTopics(topics.iter().map(|(topic, _)| (*topic, error)).collect())
         }
+        Response::Admin(_) => Response::Admin(Box::new(AdminResponse::Failed(error))),
         _ => Response::AlterPartition(AlterPartitionResponse { error, partitions: Vec::new() }),
     }
 }
@@ -377,5 +422,7 @@ fn set_timer(ctx: &mut Ctx<'_>, after: Span, timer: KraftTimer) -> TimerId {
 
 /// Delay before a periodic task with unfinished work runs again (`PeriodicTaskControlManager.nextDelayTimeNs`).
 const IMMEDIATE_RESCHEDULE_DELAY: Span = Span::from_ms(10);
+/// `unclean.leader.election.interval.ms`.
+const UNCLEAN_ELECTION_INTERVAL: Span = Span::from_secs(300);
 /// `ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE`.
 const PRODUCER_IDS: u32 = 1_000;

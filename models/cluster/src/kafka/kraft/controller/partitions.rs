@@ -2,9 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, TopicPartition};
+use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
 
-use super::change::{Election, ElectionRules, ProposedChange};
+use super::change::{Completion, Election, ElectionRules, ProposedChange};
 use super::{Io, QuorumController, answer};
 use crate::kafka::kraft::image::{Image, PartitionImage};
 use crate::kafka::kraft::records::Record;
@@ -22,12 +24,26 @@ fn is_led_by_preferred(partition: &PartitionImage) -> bool {
 }
 
 impl QuorumController {
-    fn terms(&self, partition: &PartitionImage) -> ElectionRules {
-        let is_unclean = self.config.unclean_leader_election_enable && self.rules.unclean_elections;
-        let election = if is_unclean { Election::Unclean } else { Election::Online };
+    pub(super) fn terms(&self, partition: TopicPartition) -> ElectionRules {
+        let configs = self.image().configs();
+        let is_unclean = self.rules.unclean_elections
+            && configs
+                .of_topic(partition.topic, UNCLEAN_ELECTION)
+                .unwrap_or(self.config.unclean_leader_election_enable);
         // `getTopicEffectiveMinIsr`.
-        let min_isr = partition.replicas.len().min(self.config.min_insync_replicas as usize);
-        ElectionRules { election, eligible_below: self.rules.eligible_replicas.then_some(min_isr) }
+        let min_isr: u32 = configs.of_topic(partition.topic, MIN_ISR).unwrap_or(self.config.min_insync_replicas);
+        let completion = if self.defects.has(Defect::CompleteOnAddingOnly) {
+            Completion::Added
+        } else if self.defects.has(Defect::CompletionWaitsForAll) {
+            Completion::Targets
+        } else {
+            Completion::TargetsIfShrinking
+        };
+        ElectionRules {
+            election: if is_unclean { Election::Unclean } else { Election::Online },
+            eligible_below: self.rules.eligible_replicas.then_some(min_isr as usize),
+            completion,
+        }
     }
 
     /// `generateLeaderAndIsrUpdates`: returns the change records for the partitions that the `concerned` predicate
@@ -44,8 +60,9 @@ impl QuorumController {
         let is_available = |broker| !leaves(broker) && (Some(broker) == back || image.is_active(broker));
         let change = |(partition, before): (TopicPartition, &PartitionImage)| {
             let isr = before.state.isr.iter().copied().filter(|broker| !leaves(*broker)).collect();
-            let proposal = ProposedChange { partition, before, isr, recovering: before.state.recovering, unclean };
-            proposal.record(self.terms(before), |broker| is_available(broker) && !image.is_offline(broker, partition))
+            let proposal = ProposedChange { isr, unclean, ..ProposedChange::of(image, partition, before) };
+            proposal
+                .record(self.terms(partition), |broker| is_available(broker) && !image.is_offline(broker, partition))
         };
         image.partitions().filter(|(id, partition)| concerned(*id, partition)).filter_map(change).collect()
     }
@@ -58,6 +75,11 @@ impl QuorumController {
     /// `handleBrokerUnfenced`: lets a returning broker lead leaderless partitions.
     pub(super) fn handle_broker_unfenced(&self, broker: BrokerId) -> Vec<Record> {
         self.updates(|_, partition| partition.state.leader.is_none(), None, Some(broker), None)
+    }
+
+    /// `maybeElectUncleanLeaders`.
+    pub(super) fn elect_for_leaderless(&self) -> Vec<Record> {
+        self.updates(|_, partition| partition.state.leader.is_none(), None, None, None)
     }
 
     /// `handleBrokerUncleanShutdown`.
@@ -83,11 +105,8 @@ impl QuorumController {
     pub(super) fn balance_leaders(&self) -> Vec<Record> {
         let image = self.image();
         let change = |(partition, before): (TopicPartition, &PartitionImage)| {
-            let terms = ElectionRules { election: Election::Preferred, ..self.terms(before) };
-            let isr = before.state.isr.to_vec();
-            let proposal =
-                ProposedChange { partition, before, isr, recovering: before.state.recovering, unclean: None };
-            proposal.record(terms, |broker| image.may_lead(broker, partition))
+            let terms = ElectionRules { election: Election::Preferred, ..self.terms(partition) };
+            ProposedChange::of(image, partition, before).record(terms, |broker| image.may_lead(broker, partition))
         };
         image.partitions().filter(|(_, partition)| !is_led_by_preferred(partition)).filter_map(change).collect()
     }
@@ -101,9 +120,10 @@ impl QuorumController {
         }
         let (mut records, mut partitions) = (Vec::new(), Vec::with_capacity(request.partitions.len()));
         for item in &request.partitions {
-            let result = self.alter_one(request.broker, item).map(|(record, state)| {
+            let result = self.alter_one(request.broker, item).and_then(|(record, state)| {
                 records.extend(record);
-                state
+                // The change may have completed a reassignment that removes the leader.
+                if state.leader == Some(request.broker) { Ok(state) } else { Err(ErrorCode::NewLeaderElected) }
             });
             partitions.push((item.partition, result));
         }
@@ -118,14 +138,16 @@ impl QuorumController {
         item: &AlterPartitionItem,
     ) -> Result<(Option<Record>, LeaderAndIsr), ErrorCode> {
         let before = self.image().partition(item.partition).ok_or(ErrorCode::UnknownTopicOrPartition)?;
+        if self.image().topic_id(item.partition.topic) != item.topic_id {
+            return Err(ErrorCode::UnknownTopicId);
+        }
         self.check(requester, item, before)?;
         let (isr, recovering) = (item.new_isr.to_vec(), item.recovering);
-        let proposal = ProposedChange { partition: item.partition, before, isr, recovering, unclean: None };
-        let record = proposal.record(self.terms(before), |broker| self.image().may_lead(broker, item.partition));
-        let state = match &record {
-            Some(Record::PartitionChange { state, .. }) => LeaderAndIsr::clone(state),
-            _ => LeaderAndIsr::clone(&before.state),
-        };
+        let proposal = ProposedChange { isr, recovering, ..ProposedChange::of(self.image(), item.partition, before) };
+        let record =
+            proposal.record(self.terms(item.partition), |broker| self.image().may_lead(broker, item.partition));
+        let state = record.as_ref().and_then(Record::partition_state).map_or(&before.state, |(_, state)| state);
+        let state = LeaderAndIsr::clone(state);
         Ok((record, state))
     }
 

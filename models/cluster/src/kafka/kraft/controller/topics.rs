@@ -1,11 +1,15 @@
-//! Topic creation: replica placement and initial leaders (`createTopics`).
+//! Creation and deletion of topics and partitions (`createTopics`, `createPartitions`, `deleteTopic`).
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
 
-use faultline_types::id::{BrokerId, Topic, TopicPartition};
+use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
+use faultline_types::kafka::admin::TopicDefinition;
+use faultline_types::kafka::dynamic_config::{Properties, Resource};
 use faultline_types::random::Random;
 
+use super::admin::Decision;
 use super::placement::Placer;
 use super::{Io, QuorumController};
 use crate::kafka::kraft::records::Record;
@@ -19,14 +23,18 @@ impl QuorumController {
         let mut results = Vec::with_capacity(topics.len());
         for (topic, partitions, factor) in topics {
             let or = |value: u16, default: u32| if value == 0 { default as u16 } else { value };
-            let partitions = or(*partitions, self.config.num_partitions);
-            let factor = or(*factor, self.config.default_replication_factor);
-            let created = if !seen.insert(*topic) {
-                Err(ErrorCode::InvalidRequest)
-            } else if self.image().has_topic(*topic) {
-                Err(ErrorCode::TopicAlreadyExists)
+            let definition = TopicDefinition {
+                topic: *topic,
+                id: if self.image().has_deleted_topics() { TopicId::random(io.ctx.random) } else { TopicId::FIRST },
+                partitions: or(*partitions, self.config.num_partitions),
+                replication_factor: or(*factor, self.config.default_replication_factor),
+                assignment: Vec::new(),
+                properties: Properties::new(),
+            };
+            let created = if seen.insert(*topic) {
+                self.create(io.ctx.random, &definition)
             } else {
-                self.create(io.ctx.random, *topic, partitions, factor)
+                Err(ErrorCode::InvalidRequest)
             };
             results.push((*topic, created.as_ref().err().copied().unwrap_or(ErrorCode::None)));
             records.extend(created.unwrap_or_default());
@@ -34,13 +42,46 @@ impl QuorumController {
         self.write(io, records, Some((origin, Response::CreateTopics(results))));
     }
 
-    fn create(
-        &self,
-        random: &mut Random,
-        topic: Topic,
-        partitions: u16,
-        factor: u16,
-    ) -> Result<Vec<Record>, ErrorCode> {
+    pub(super) fn create(&self, random: &mut Random, definition: &TopicDefinition) -> Decision {
+        let &TopicDefinition { topic, id, partitions, replication_factor, ref assignment, ref properties } = definition;
+        if self.image().has_topic(topic) {
+            return Err(ErrorCode::TopicAlreadyExists);
+        }
+        let mut records = vec![Record::Topic(topic)];
+        records.extend((!id.is_first()).then_some(Record::TopicId { topic, id }));
+        if !properties.is_empty() {
+            let changes = properties.iter().map(|(name, value)| (name.clone(), Some(value.clone()))).collect();
+            records.push(Record::Config { resource: Resource::Topic(topic), changes });
+        }
+        if assignment.is_empty() {
+            records.extend(self.place(random, topic, 0..partitions, replication_factor)?);
+        }
+        for (partition, replicas) in (0..).zip(assignment) {
+            records.push(self.new_partition(TopicPartition { topic, partition }, Arc::clone(replicas))?);
+        }
+        Ok(records)
+    }
+
+    /// Adds partitions with the replication factor of the topic's first partition.
+    pub(super) fn create_partitions(&self, random: &mut Random, topic: Topic, count: u16) -> Decision {
+        let image = self.image();
+        let first = TopicPartition { topic, partition: 0 };
+        let replicas = &image.partition(first).ok_or(ErrorCode::UnknownTopicOrPartition)?.replicas;
+        let factor = image.reassignment(first).map_or(replicas.len(), |moving| moving.target().len());
+        let existing = image.partitions_of(Some(topic)).len() as u16;
+        if count <= existing {
+            return Err(ErrorCode::InvalidPartitions);
+        }
+        self.place(random, topic, existing..count, factor as u16)
+    }
+
+    /// Deletes a topic with one record, so that its name is free at once.
+    pub(super) fn delete_topic(&self, topic: Topic) -> Decision {
+        let exists = self.image().has_topic(topic);
+        exists.then(|| vec![Record::RemoveTopic(topic)]).ok_or(ErrorCode::UnknownTopicOrPartition)
+    }
+
+    fn place(&self, random: &mut Random, topic: Topic, partitions: Range<u16>, factor: u16) -> Decision {
         // Fenced brokers also get replicas, but no leaderships.
         let usable = self.image().brokers().filter(|(_, known)| !known.shutting_down);
         let usable: Vec<_> = usable.map(|(id, known)| (id, known.is_active())).collect();
@@ -52,20 +93,21 @@ impl QuorumController {
             racks.entry(self.racks.get(&broker).map(|rack| rack.0.as_str())).or_default().push((broker, active));
         }
         let mut placer = Placer::new(racks.into_values(), random);
-        let mut records = vec![Record::Topic(topic)];
-        for partition in 0..partitions {
-            let replicas = placer.place(usize::from(factor), random);
-            let isr: Arc<[BrokerId]> = replicas.iter().copied().filter(|id| self.image().is_active(*id)).collect();
-            let state = LeaderAndIsr {
-                leader: isr.first().copied(),
-                leader_epoch: 0,
-                isr,
-                partition_epoch: 0,
-                recovering: false,
-            };
-            let partition = TopicPartition { topic, partition };
-            records.push(Record::Partition { partition, replicas: replicas.into(), state: Arc::new(state) });
+        let place = |partition| {
+            self.new_partition(TopicPartition { topic, partition }, placer.place(usize::from(factor), random).into())
+        };
+        partitions.map(place).collect()
+    }
+
+    /// Returns the record of a new partition, whose ISR consists of its active replicas.
+    fn new_partition(&self, partition: TopicPartition, replicas: Arc<[BrokerId]>) -> Result<Record, ErrorCode> {
+        let image = self.image();
+        let isr: Arc<[BrokerId]> = replicas.iter().copied().filter(|id| image.is_active(*id)).collect();
+        if isr.is_empty() || replicas.iter().any(|id| image.broker(*id).is_none()) {
+            return Err(ErrorCode::InvalidReplicaAssignment);
         }
-        Ok(records)
+        let state =
+            LeaderAndIsr { leader: isr.first().copied(), leader_epoch: 0, isr, partition_epoch: 0, recovering: false };
+        Ok(Record::Partition { partition, replicas, state: Arc::new(state) })
     }
 }

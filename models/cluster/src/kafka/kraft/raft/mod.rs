@@ -146,6 +146,11 @@ impl Raft {
         Self::with_disk(Arc::new(spec), disk)
     }
 
+    /// Replaces the configuration. It takes effect at the next [`Raft::crash`].
+    pub(crate) fn install(&mut self, spec: RaftSpec) {
+        self.spec = Arc::new(spec);
+    }
+
     fn with_disk(spec: Arc<RaftSpec>, disk: Disk) -> Self {
         let network = Network::new(Arc::clone(&spec.controllers), &spec.config, spec.setup_timeouts);
         Self {

@@ -84,6 +84,7 @@ fn an_isr_change_needs_the_newest_epochs_and_active_members() {
             new_isr: isr.into(),
             partition_epoch,
             recovering: false,
+            topic_id: Default::default(),
         };
         let request = AlterPartitionRequest { broker: leader, broker_epoch, partitions: vec![item] };
         cluster.ask(Request::AlterPartition(Arc::new(request)));

@@ -158,7 +158,12 @@ impl Cluster {
     /// Registers a broker and starts its heartbeats; the first one unfences it.
     pub(super) fn join(&mut self, broker: i32, incarnation: u64) {
         let id = BrokerId(broker);
-        self.ask(Request::BrokerRegistration(BrokerRegistration { broker: id, incarnation, clean_since: None }));
+        self.ask(Request::BrokerRegistration(BrokerRegistration {
+            broker: id,
+            incarnation,
+            clean_since: None,
+            supported: Default::default(),
+        }));
         let known = self.metadata().broker(id).filter(|known| known.incarnation == incarnation);
         let broker_epoch = known.map_or(-1, |known| known.broker_epoch);
         let (want_fence, want_shut_down) = (false, false);

@@ -80,7 +80,7 @@ fn a_follower_joins_only_beyond_the_epoch_start() {
         cluster.elect(&[1], 0, 1, &ALL); // Broker 1 has all records, but its high watermark is stale.
         let batches: Vec<_> = (0..100).map(|_| cluster.batch(1, None)).collect();
         let manager = &mut cluster.harness.process_mut(1).manager;
-        let limits = manager.shared.segment_limits();
+        let limits = super::super::segments::SegmentLimits::of(&manager.shared.config);
         let partition = manager.partitions.get_mut(P0).unwrap();
         for (offset, batch) in batches.iter().enumerate() {
             let batch = RecordBatch { base_offset: offset as u64, leader_epoch: 1, ..(**batch).clone() };
@@ -95,6 +95,7 @@ fn a_follower_joins_only_beyond_the_epoch_start() {
             last_fetched_epoch: Some(1),
             log_start_offset: 0,
             max_bytes: 1,
+            topic_id: Default::default(),
         };
         cluster.ask(1, sessions::full_fetch(Some(BrokerId(2)), vec![fetch]));
         assert_eq!(!cluster.asked(1).is_empty(), joins, "from {position}");

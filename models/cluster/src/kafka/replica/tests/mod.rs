@@ -196,6 +196,7 @@ impl Cluster {
             broker_epoch: 0,
             live_brokers,
             partitions,
+            deleted: Default::default(),
         };
         self.ask(to, Request::UpdateMetadata(Arc::new(request)));
     }
@@ -209,7 +210,14 @@ impl Cluster {
             partition_epoch: self.partition_epochs.get(&id).copied().unwrap_or(0),
             recovering: false,
         };
-        PartitionLeadership { partition: id, controller_epoch: 1, state, replicas: brokers(&ALL), is_new: false }
+        PartitionLeadership {
+            partition: id,
+            controller_epoch: 1,
+            state,
+            replicas: brokers(&ALL),
+            is_new: false,
+            topic_id: Default::default(),
+        }
     }
 
     /// Elects a leader of `P0` and notifies the brokers in `told`.

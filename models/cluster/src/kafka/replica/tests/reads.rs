@@ -80,6 +80,7 @@ fn a_reader_is_sent_to_the_follower_in_its_rack() {
             last_fetched_epoch: None,
             log_start_offset: 0,
             max_bytes: 1_000,
+            topic_id: Default::default(),
         };
         let Request::Fetch(request) = sessions::full_fetch(None, vec![fetch]) else { panic!("a fetch") };
         let request = FetchRequest { rack: Some(Text(rack.to_owned())), max_wait: Span::ZERO, ..*request };

@@ -137,6 +137,7 @@ fn a_diverging_fetch_does_not_move_the_high_watermark() {
         last_fetched_epoch: Some(1),
         log_start_offset: 0,
         max_bytes: 1_000,
+        topic_id: Default::default(),
     };
     cluster.ask(1, sessions::full_fetch(Some(BrokerId(0)), vec![fetch]));
     let Some(Response::Fetch(answer)) = cluster.harness.process(1).answers.last().cloned() else { panic!("no answer") };

@@ -64,6 +64,7 @@ fn consumers_read_below_the_high_watermark() {
         last_fetched_epoch: None,
         log_start_offset: 0,
         max_bytes: 1_000,
+        topic_id: Default::default(),
     };
     cluster.ask(0, full_fetch(None, vec![fetch]));
     let answered = |cluster: &Cluster| match cluster.harness.process(0).answers.last() {

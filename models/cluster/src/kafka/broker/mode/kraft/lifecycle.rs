@@ -4,7 +4,10 @@
 use std::sync::Arc;
 
 use faultline_types::defect::{Defect, Defects};
+use faultline_types::fingerprint::Unhashed;
 use faultline_types::id::{BrokerId, TimerId, TopicPartition};
+use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
+use faultline_types::kafka::kraft::rules::Rules;
 use faultline_types::time::Span;
 
 use crate::kafka::Timer as KafkaTimer;
@@ -47,6 +50,8 @@ pub(super) struct Lifecycle {
     config: Arc<QuorumConfig>,
     /// `Rules::steady_heartbeats`.
     is_steady: bool,
+    /// See [`BrokerRegistration::supported`].
+    supported: Option<MetadataVersion>,
     state: State,
     incarnation: u64,
     clean_since: Option<i64>,
@@ -64,11 +69,12 @@ pub(super) struct Lifecycle {
 }
 
 impl Lifecycle {
-    pub(super) fn new(me: BrokerId, config: Arc<QuorumConfig>, is_steady: bool) -> Self {
+    pub(super) fn new(me: BrokerId, config: Arc<QuorumConfig>, rules: Rules) -> Self {
         Self {
             me,
             config,
-            is_steady,
+            is_steady: rules.steady_heartbeats,
+            supported: Some(rules.supported_version).filter(|version| *version != rules.formatted_version),
             state: State::Starting,
             incarnation: 0,
             clean_since: None,
@@ -157,7 +163,12 @@ impl Lifecycle {
                 want_shut_down: matches!(self.state, State::Leaving { .. }),
             })
         } else {
-            Request::BrokerRegistration(BrokerRegistration { broker, incarnation, clean_since })
+            Request::BrokerRegistration(BrokerRegistration {
+                broker,
+                incarnation,
+                clean_since,
+                supported: Unhashed(self.supported),
+            })
         })
     }
 

@@ -7,6 +7,8 @@
 use std::collections::BTreeSet;
 
 use faultline_types::id::TopicPartition;
+use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
+use faultline_types::kafka::kraft::rules::Rules;
 use faultline_types::time::Span;
 
 use super::lifecycle::set_timer;
@@ -48,6 +50,12 @@ impl FailedDirs {
             sent: BTreeSet::new(),
             acknowledged: BTreeSet::new(),
         }
+    }
+
+    /// Adopts the finalised `metadata.version`. Reporting needs both the binary and the level.
+    pub(super) fn set_version(&mut self, rules: Rules, finalised: Option<MetadataVersion>) {
+        let level = finalised.unwrap_or(rules.formatted_version);
+        self.is_reporting = rules.fails_over_log_dirs && level >= MetadataVersion::LOG_DIRS;
     }
 
     /// Starts a timeout for each failed directory that the controller has not acknowledged. Returns whether a heartbeat

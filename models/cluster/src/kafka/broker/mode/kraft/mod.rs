@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use faultline_types::id::{Address, BrokerId, ConnId, DiskToken, Topic};
+use faultline_types::kafka::admin::AdminResponse;
 use faultline_types::observation::Observation;
 use faultline_types::process::{DiskError, Loss};
 use faultline_types::random::Random;
@@ -31,13 +32,25 @@ use crate::kafka::kraft::snapshot::SnapshotGenerator;
 use crate::kafka::protocol::{ErrorCode, Origin, Request, Response};
 use crate::world::{Ctx, Message, Timer};
 
-/// A CreateTopics request to forward to the controller.
+/// A request to forward to the controller.
 #[derive(Clone, Debug, Hash)]
-struct Creation {
-    /// The requesting client; `None` if this broker auto-creates the topics.
+struct Forwarded {
+    /// The requesting client; `None` if this broker auto-creates topics.
     origin: Option<Origin>,
-    topics: Vec<NewTopic>,
-    timeout: Span,
+    request: Request,
+}
+
+impl Forwarded {
+    /// Returns the response in case the controller does not answer in time.
+    fn timed_out(&self) -> Response {
+        let error = ErrorCode::RequestTimedOut;
+        match &self.request {
+            Request::CreateTopics { topics, .. } => {
+                Response::CreateTopics(topics.iter().map(|(topic, ..)| (*topic, error)).collect())
+            }
+            _ => Response::Admin(Box::new(AdminResponse::Failed(error))),
+        }
+    }
 }
 
 /// Broker state specific to KRaft mode.
@@ -54,7 +67,7 @@ pub(in crate::kafka::broker) struct KraftMode {
     heartbeats: ToController,
     heartbeat_timeout: Span,
     forwarding: ToController,
-    creations: VecDeque<Creation>,
+    forwarded: VecDeque<Forwarded>,
     /// The previous incarnation's broker epoch, from the clean shutdown file, if it shut down cleanly.
     clean_since: Option<i64>,
 }
@@ -66,7 +79,7 @@ impl KraftMode {
         let heartbeat_timeout =
             if is_steady { ms(raft.config.heartbeat_interval_ms) } else { raft.config.session_timeout() / 2 };
         Self {
-            lifecycle: Lifecycle::new(BrokerId(spec.config.broker_id), Arc::clone(&raft.config), is_steady),
+            lifecycle: Lifecycle::new(BrokerId(spec.config.broker_id), Arc::clone(&raft.config), raft.rules),
             raft: Raft::new(raft.clone()),
             metadata: Metadata::new(),
             snapshots: SnapshotGenerator::new(Arc::clone(&raft.config)),
@@ -76,14 +89,17 @@ impl KraftMode {
             heartbeat_timeout,
             heartbeats: ToController::new(HEARTBEATS, &spec.config, Some(heartbeat_timeout)),
             forwarding: ToController::new(FORWARDING, &spec.config, Some(FORWARDING_TIMEOUT)),
-            creations: VecDeque::new(),
+            forwarded: VecDeque::new(),
             clean_since: None,
         }
     }
 
     /// Takes over the durable state of the previous incarnation. Returns whether any of the metadata log was lost.
-    pub(super) fn inherit(&mut self, old: Self, loss: Loss, random: &mut Random) -> bool {
+    pub(super) fn inherit(&mut self, old: Self, spec: &BrokerSpec, loss: Loss, random: &mut Random) -> bool {
         self.raft = old.raft;
+        if let Some(quorum) = &spec.quorum {
+            self.raft.install(RaftSpec::clone(quorum));
+        }
         self.clean_since = old.clean_since.filter(|_| loss != Loss::Disk);
         self.raft.crash(loss, random)
     }
@@ -100,12 +116,12 @@ impl KraftMode {
             self.on_heartbeat(ctx, parts, None);
         }
         if !self.forwarding.is_busy()
-            && let Some(Creation { topics, timeout, .. }) = self.creations.front()
+            && let Some(Forwarded { request, .. }) = self.forwarded.front()
         {
-            self.forwarding.ask(ctx, Request::CreateTopics { topics: topics.clone(), timeout: *timeout });
+            self.forwarding.ask(ctx, request.clone());
         }
         self.forwarding.pump(ctx, || controller);
-        if !self.creations.is_empty() && !self.forwarding.is_busy() {
+        if !self.forwarded.is_empty() && !self.forwarding.is_busy() {
             self.on_forwarded(ctx, parts, None);
         }
     }
@@ -138,13 +154,11 @@ impl KraftMode {
         parts.stop_serving(ctx, None);
     }
 
-    /// Handles the response to the oldest CreateTopics request; `None` means that it timed out.
+    /// Handles the response to the oldest forwarded request; `None` means that it timed out.
     fn on_forwarded(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, response: Option<Response>) {
-        let Some(Creation { origin, topics, .. }) = self.creations.pop_front() else { return };
-        if let Some(origin) = origin {
-            let late = || topics.iter().map(|(topic, ..)| (*topic, ErrorCode::RequestTimedOut)).collect();
-            let response = response.unwrap_or_else(|| Response::CreateTopics(late()));
-            parts.replicas.answers().send(ctx, origin, response);
+        let Some(forwarded) = self.forwarded.pop_front() else { return };
+        if let Some(origin) = forwarded.origin {
+            parts.replicas.answers().send(ctx, origin, response.unwrap_or_else(|| forwarded.timed_out()));
         }
     }
 
@@ -245,9 +259,13 @@ impl Coordination for KraftMode {
         }
     }
 
-    /// KRaft controllers never send requests to brokers, so the connection is closed.
-    fn on_request(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, origin: Origin, _request: Request) {
-        parts.replicas.answers().hang_up(ctx, origin.conn);
+    /// Forwards an admin request. KRaft controllers never send requests to brokers, so any other closes the connection.
+    fn on_request(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, origin: Origin, request: Request) {
+        if !matches!(request, Request::Admin(_)) {
+            return parts.replicas.answers().hang_up(ctx, origin.conn);
+        }
+        self.forwarded.push_back(Forwarded { origin: Some(origin), request });
+        self.pump(ctx, parts);
     }
 
     fn on_disk(&mut self, ctx: &mut Ctx<'_>, token: DiskToken, result: Result<(), DiskError>) -> bool {
@@ -259,7 +277,7 @@ impl Coordination for KraftMode {
             // The broker has just appended these records to its metadata log, so it halts if that directory has failed.
             Some(RaftEvent::Commit(_)) if halt_without_metadata_dir(ctx, parts) => return None,
             Some(RaftEvent::Commit(batch)) => {
-                self.metadata.apply(&batch);
+                self.metadata.apply(&batch, parts.spec.defects);
                 if self.snapshots.on_commit(&batch, self.raft.high_watermark(), ctx.now) {
                     let (end, image) = self.metadata.state();
                     self.raft.write_snapshot(ctx, end, image);
@@ -274,6 +292,7 @@ impl Coordination for KraftMode {
                 let controller_epoch = self.raft.leadership().epoch;
                 let stamp = Epochs { controller_epoch, broker_epoch: self.lifecycle.broker_epoch() };
                 self.metadata.publish(ctx, parts, stamp);
+                self.failed_dirs.set_version(self.rules, self.metadata.state().1.metadata_version());
             }
             None => return None,
         }
@@ -304,12 +323,16 @@ impl Coordination for KraftMode {
         topics: &[NewTopic],
         timeout: Span,
     ) {
-        self.creations.push_back(Creation { origin, topics: topics.to_vec(), timeout });
+        self.forwarded
+            .push_back(Forwarded { origin, request: Request::CreateTopics { topics: topics.to_vec(), timeout } });
         self.pump(ctx, parts);
     }
 
     fn is_creating(&self, topic: Topic) -> bool {
-        self.creations.iter().any(|creation| creation.topics.iter().any(|(requested, ..)| *requested == topic))
+        self.forwarded.iter().any(|forwarded| match &forwarded.request {
+            Request::CreateTopics { topics, .. } => topics.iter().any(|(requested, ..)| *requested == topic),
+            _ => false,
+        })
     }
 
     fn is_active_controller(&self) -> bool {

@@ -2,9 +2,11 @@
 //! to ZooKeeper.
 //!
 //! [`startup`] and [`controlled_shutdown`] join and leave the cluster; [`control`] handles the controller's requests;
-//! [`topics`] and [`isr_writes`] write znodes.
+//! [`topics`], [`admin`] and [`isr_writes`] write znodes; [`config_listener`] reads the dynamic configuration.
 
+mod admin;
 mod assignment;
+mod config_listener;
 mod control;
 mod controlled_shutdown;
 mod isr_writes;
@@ -13,10 +15,14 @@ mod startup;
 mod tests;
 mod topics;
 
+use std::sync::Arc;
+
 use faultline_types::defect::Defect;
 use faultline_types::id::{Address, BrokerId, ConnId, Topic, TopicPartition};
 use faultline_types::time::Span;
 
+use self::admin::AdminWrites;
+use self::config_listener::ConfigListener;
 use self::controlled_shutdown::ControlledShutdown;
 use self::isr_writes::{IsrWrites, Outcome, PROPAGATION_CHECK};
 use self::startup::StartupStep;
@@ -29,6 +35,7 @@ use crate::kafka::controller::{Io, KafkaController, log_dir_event};
 use crate::kafka::metrics::{Metric, Metrics};
 use crate::kafka::protocol::{AlterPartitionItem, Origin, Request};
 use crate::kafka::zk_client::{KafkaZkClient, KafkaZkSpec, ZkAnswer, ZkNotice, ZkRequests, ZkUser};
+use crate::kafka::znode;
 use crate::world::{Ctx, Message, Timer};
 
 /// Broker state specific to ZooKeeper mode.
@@ -40,6 +47,8 @@ pub(in crate::kafka::broker) struct ZooKeeperMode {
     expiring: bool,
     controller: KafkaController,
     topics: TopicCreations,
+    admin_writes: AdminWrites,
+    configs: ConfigListener,
     /// Replaces AlterPartition before protocol 2.7.
     isr_writes: Option<IsrWrites>,
     metrics: Metrics,
@@ -71,6 +80,8 @@ impl ZooKeeperMode {
             expiring: false,
             controller: KafkaController::new(broker, config, defects, addresses),
             topics: TopicCreations::default(),
+            admin_writes: AdminWrites::new(),
+            configs: ConfigListener::default(),
             isr_writes: (!protocol.has_alter_partition()).then(|| IsrWrites::new(release)),
             metrics: Metrics::default(),
             session_state: 0,
@@ -93,11 +104,16 @@ impl ZooKeeperMode {
         if parts.phase.is_stopping() {
             return ModeEvent::Handled;
         }
+        if self.configs.waits_for(&answer) {
+            self.on_config_answer(ctx, parts, answer);
+            return ModeEvent::Handled;
+        }
         if !parts.phase.is_running() {
             self.on_startup_zk_response(ctx, parts, answer);
             return ModeEvent::Handled;
         }
         let Some(answer) = self.on_shutdown_zk_response(ctx, parts, answer) else { return ModeEvent::Handled };
+        let Some(answer) = self.on_admin_answer(ctx, parts, answer) else { return ModeEvent::Handled };
         if let Some(writes) = &mut self.isr_writes
             && let Some(Outcome { item, answer }) = writes.on_answer(ctx, &mut self.zk, parts.spec.defects, &answer)
         {
@@ -107,6 +123,14 @@ impl ZooKeeperMode {
         let io = &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() };
         self.topics.on_answer(io, &parts.cache, answer);
         ModeEvent::Handled
+    }
+
+    fn on_config_answer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, answer: ZkAnswer) {
+        let Some(configs) = self.configs.on_answer(ctx, &mut self.zk, answer).map(Arc::new) else { return };
+        if parts.apply_configs(ctx, &configs) {
+            let (config, enables_unclean) = (Arc::clone(parts.replicas.config()), configs.enables_unclean_elections());
+            self.with_controller(ctx, parts, |controller, io| controller.on_configs(io, config, enables_unclean));
+        }
     }
 
     /// `stateToMeterMap`.
@@ -164,6 +188,8 @@ impl ZooKeeperMode {
                 let io = &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() };
                 self.topics.on_timeout(io, &parts.cache, request);
             }
+            // Any input is followed by `resume`, which starts the listener.
+            BrokerTimer::OperationsBegin => {}
             // The broker handles these itself.
             BrokerTimer::ControllerLookup(_) | BrokerTimer::IsrRetry | BrokerTimer::GroupExpiry => {}
         }
@@ -173,6 +199,10 @@ impl ZooKeeperMode {
 impl Coordination for ZooKeeperMode {
     fn start(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
         self.connect(ctx, parts);
+    }
+
+    fn has_configs(&self, parts: &Parts) -> bool {
+        !parts.is_operated || self.configs.has_loaded
     }
 
     fn register(&mut self, ctx: &mut Ctx<'_>, _parts: &mut Parts) {
@@ -260,6 +290,7 @@ impl Coordination for ZooKeeperMode {
                     controller.on_allocate_producer_ids(io, origin, broker, broker_epoch);
                 });
             }
+            Request::Admin(request) => self.on_admin(ctx, parts, origin, request),
             // The remaining requests are for KRaft controllers.
             _ => parts.replicas.answers().hang_up(ctx, origin.conn),
         }
@@ -269,7 +300,13 @@ impl Coordination for ZooKeeperMode {
         let notice = self.zk.next_notice()?;
         self.meter(ctx, &notice);
         match notice {
-            ZkNotice::Connected => self.on_connected(ctx),
+            ZkNotice::Connected => {
+                self.configs.invalidate();
+                self.on_connected(ctx);
+            }
+            ZkNotice::Answer(_, ZkAnswer::Watch(path, _)) if &*path == znode::CONFIG_CHANGES => {
+                self.configs.invalidate()
+            }
             ZkNotice::Disconnected => {}
             ZkNotice::Expired => self.on_expired(ctx, parts),
             ZkNotice::Answer(ZkUser::Controller, answer) => {
@@ -281,8 +318,12 @@ impl Coordination for ZooKeeperMode {
     }
 
     /// Second half of `ZooKeeperClient.reinitialize`: creates a new ZooKeeper handle once the controller's event thread
-    /// has started to process the session expiry. A blocked event thread may never do so.
+    /// has started to process the session expiry. A blocked event thread may never do so. Also keeps the dynamic
+    /// configuration up to date.
     fn resume(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
+        if parts.is_operated && matches!(self.startup_step, StartupStep::Made) && !parts.phase.is_stopping() {
+            self.configs.poll(ctx, &mut self.zk);
+        }
         if !self.expiring {
             return;
         }

@@ -89,7 +89,14 @@ fn inject(stage: &mut Harness<TestNode<Creator>>, request: Request) {
 
 fn metadata(partitions: Vec<PartitionLeadership>) -> UpdateMetadataRequest {
     let live_brokers = [5, 6].map(BrokerId).to_vec();
-    UpdateMetadataRequest { controller: BrokerId(5), controller_epoch: 1, broker_epoch: 1, live_brokers, partitions }
+    UpdateMetadataRequest {
+        controller: BrokerId(5),
+        controller_epoch: 1,
+        broker_epoch: 1,
+        live_brokers,
+        partitions,
+        deleted: Default::default(),
+    }
 }
 
 #[test]
@@ -152,7 +159,14 @@ fn create_topics_completes_when_partitions_have_leaders_or_the_request_times_out
     };
     let partition = TopicPartition { topic: Topic(3), partition: 0 };
     let replicas = [BrokerId(5)].into();
-    let led = PartitionLeadership { partition, controller_epoch: 1, state, replicas, is_new: false };
+    let led = PartitionLeadership {
+        partition,
+        controller_epoch: 1,
+        state,
+        replicas,
+        is_new: false,
+        topic_id: Default::default(),
+    };
     inject(&mut stage, Request::UpdateMetadata(metadata(vec![led]).into()));
     assert_eq!(answers(&mut stage), [(5_300, vec![ErrorCode::TopicAlreadyExists, ErrorCode::None])]);
     create(&mut stage, &[(3, 1, 1)]);

@@ -3,7 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_types::id::{BrokerId, TimerId, Topic, TopicPartition};
+use faultline_types::id::{BrokerId, TimerId, Topic, TopicId, TopicPartition};
+use faultline_types::kafka::assignment::Assignment;
 use faultline_types::time::Span;
 
 use super::assignment::assign;
@@ -126,7 +127,7 @@ impl TopicCreations {
             }
             (Some(replies), Stage::Racks(_, alive)) => {
                 let brokers = racks(alive, &replies);
-                creation.write(io, &brokers);
+                creation.write(io, &brokers, !cache.deleted_topics().is_empty());
                 if matches!(creation.stage, Stage::Writing(_)) {
                     self.creations.insert(number, creation);
                 } else {
@@ -190,17 +191,16 @@ impl Creation {
     }
 
     /// Assigns replicas and creates the topic znodes. The writes are not fenced by the controller epoch, so they
-    /// succeed even on a deposed controller.
-    fn write(&mut self, io: &mut Io<'_, '_>, brokers: &[(BrokerId, Option<String>)]) {
+    /// succeed even on a deposed controller. `needs_id` is set if a topic may have had an earlier incarnation.
+    fn write(&mut self, io: &mut Io<'_, '_>, brokers: &[(BrokerId, Option<String>)], needs_id: bool) {
         let mut ops = Vec::new();
         for new_topic in self.new_topics.iter_mut().filter(|new_topic| new_topic.error == ErrorCode::None) {
             let Some(assignment) = assign(brokers, new_topic.partitions, new_topic.factor, io.ctx.random) else {
                 new_topic.error = ErrorCode::UnknownServerError;
                 continue;
             };
-            let replicas = |ids: Vec<BrokerId>| ids.into_iter().map(|id| id.0).collect();
-            let partitions = (0..).zip(assignment.into_iter().map(replicas)).collect();
-            let data = znode::encode(&TopicZnode { version: 3, partitions });
+            let id = if needs_id { TopicId::random(io.ctx.random) } else { TopicId::FIRST };
+            let data = znode::encode(&TopicZnode::new(id, assignment.into_iter().map(Assignment::settled)));
             ops.push(Op::Create { path: znode::topic_path(new_topic.topic), data, mode: CreateMode::Persistent });
         }
         if !ops.is_empty() {

@@ -1,0 +1,39 @@
+//! Deletion of replicas that were reassigned or whose topic was deleted (`LogManager.asyncDelete`).
+
+use faultline_types::id::{Topic, TopicId, TopicPartition};
+use faultline_types::observation::Observation;
+
+use super::small_files::new_log_bytes;
+use super::{CoordinatorEvent, ReplicaManager};
+use crate::kafka::metadata_cache::MetadataCache;
+use crate::world::Ctx;
+
+impl ReplicaManager {
+    /// Iterates over the logs in online directories, with their topic ids.
+    pub(crate) fn logs(&self) -> impl Iterator<Item = (TopicPartition, TopicId)> {
+        self.partitions.iter().map(|(id, partition)| (id, partition.topic_id))
+    }
+
+    /// Deletes replicas because the metadata log no longer assigns them to this broker (`ReplicaManager.applyDelta`).
+    pub(crate) fn delete_replicas(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, replicas: &[TopicPartition]) {
+        replicas.iter().for_each(|id| self.delete_replica(ctx, *id, None));
+        self.shut_idle_fetchers(ctx);
+        self.pump_all(ctx);
+        self.complete_woken_fetches(ctx, cache);
+    }
+
+    /// Stops a replica and deletes its log. `leader_epoch` is the epoch of the controller's request, if it has one.
+    pub(super) fn delete_replica(&mut self, ctx: &mut Ctx<'_>, id: TopicPartition, leader_epoch: Option<i32>) {
+        self.remove_fetcher(id);
+        if let Some(mut partition) = self.partitions.remove(id) {
+            partition.step_down(ctx, &mut self.shared);
+            let bytes = partition.log.restart_at(0);
+            ctx.free(bytes + new_log_bytes(ctx.disk.block) - partition.log.files.index_room());
+            self.shared.storage.forget_log(id, partition.dir);
+            ctx.observe(Observation::LogDeleted { partition: id, topic_id: partition.topic_id });
+        }
+        if id.topic == Topic::CONSUMER_OFFSETS {
+            self.coordinator_events.push(CoordinatorEvent::Resigned { partition: id.partition, leader_epoch });
+        }
+    }
+}

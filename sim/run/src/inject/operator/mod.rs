@@ -1,0 +1,241 @@
+//! The operator of a cluster, who works through the schedule's steps in order.
+//!
+//! [`procedure`] expands a step into primitive [`Action`]s. Requests go through the cluster's admin client, so they
+//! meet the faults of the network. Processes are stopped and started directly, as by a supervisor on their host.
+
+mod nodes;
+mod plan;
+mod procedure;
+
+use std::collections::VecDeque;
+
+use faultline_cluster::kafka::client::{API_TIMEOUT, ClientTimer};
+use faultline_cluster::kafka::{self, broker::BrokerTimer};
+use faultline_cluster::node::Node;
+use faultline_cluster::world::Timer;
+use faultline_engine::kernel::Simulation;
+use faultline_scenario::deployment::ProcessKind;
+use faultline_scenario::fault::Fault;
+use faultline_scenario::operation::Condition;
+use faultline_scenario::units::say_span;
+use faultline_types::id::{BrokerId, ProcessId};
+use faultline_types::kafka::admin::{AdminRequest, AdminResponse};
+use faultline_types::kafka::protocol::ErrorCode;
+use faultline_types::observation::{Observation, StepOutcome};
+use faultline_types::time::{Instant, Span};
+
+use self::nodes::{NodeAction, Nodes};
+use self::procedure::{Memory, Then};
+use super::Injector;
+use crate::member::Member;
+
+/// Interval at which the operator looks for the result of a request.
+const RESULT_POLL: Span = Span::from_ms(20);
+/// Interval between the checks of a condition.
+const CONDITION_POLL: Span = Span::from_secs(1);
+/// Time beyond the API timeout after which the operator gives up on an admin client that is paused or was killed.
+const HUNG_TOOL: Span = Span::from_secs(5);
+
+/// A primitive action of a step.
+#[derive(Clone, Debug)]
+enum Action {
+    /// Sends a request and continues according to its response.
+    Call(AdminRequest, Then),
+    /// Polls until a condition is true and, if given, a broker is live.
+    Await { until: Condition, live: Option<BrokerId>, timeout: Span },
+    /// Acts on a node's processes.
+    Node(BrokerId, NodeAction),
+}
+
+/// The reason why a step ends early.
+#[derive(Clone, Debug)]
+struct Abort(StepOutcome, String);
+
+/// The progress of the first action of a step.
+#[derive(Clone, Copy, Debug)]
+struct Progress {
+    /// Start of the action.
+    since: Instant,
+    /// Time at which the request in flight was submitted.
+    asked: Option<Instant>,
+}
+
+/// A step in progress.
+#[derive(Clone, Debug)]
+struct Running {
+    /// Position in the schedule.
+    index: usize,
+    actions: VecDeque<Action>,
+    progress: Option<Progress>,
+    /// The result, as far as it is known.
+    detail: String,
+}
+
+/// The operator of one cluster.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Operator {
+    /// Positions in the schedule of the steps that have not begun, in order.
+    pub(super) queue: VecDeque<usize>,
+    running: Option<Running>,
+    /// Whether a step has failed, so that the others are skipped.
+    has_stopped: bool,
+    has_begun: bool,
+    nodes: Nodes,
+    memory: Memory,
+}
+
+impl Operator {
+    /// Returns whether a step is running or waiting to run.
+    pub(super) fn is_busy(&self) -> bool {
+        self.running.is_some() || !self.queue.is_empty()
+    }
+}
+
+impl Injector {
+    /// Lets an operator proceed as far as possible. Returns the time of the operator's next action.
+    pub(super) fn operate(
+        &mut self,
+        operator: &mut Operator,
+        cluster: &Member,
+        sim: &mut Simulation<Node>,
+    ) -> Option<Instant> {
+        loop {
+            let Some(mut running) = operator.running.take() else {
+                let index = *operator.queue.front()?;
+                let due = self.start + self.faults[index].at;
+                if due > sim.now() {
+                    return Some(due);
+                }
+                operator.queue.pop_front();
+                self.begin_step(index, operator, cluster, sim);
+                continue;
+            };
+            match self.proceed(&mut running, operator, cluster, sim) {
+                Ok(Some(wait)) => {
+                    operator.running = Some(running);
+                    return Some(sim.now() + wait);
+                }
+                Ok(None) => self.end_step(running.index, StepOutcome::Done, &running.detail, operator, sim),
+                Err(Abort(outcome, detail)) => self.end_step(running.index, outcome, &detail, operator, sim),
+            }
+        }
+    }
+
+    fn begin_step(&mut self, index: usize, operator: &mut Operator, cluster: &Member, sim: &mut Simulation<Node>) {
+        let timed = &self.faults[index];
+        let Fault::Step(step) = timed.fault.clone() else { unreachable!("the queue holds only steps") };
+        if operator.has_stopped {
+            let (fault, detail) = (timed.id, "an earlier step did not succeed".into());
+            return sim.observe(ProcessId(0), Observation::StepEnd { fault, outcome: StepOutcome::Skipped, detail });
+        }
+        self.announce(index, sim, cluster);
+        if !std::mem::replace(&mut operator.has_begun, true) {
+            let is_broker =
+                |kind: &ProcessKind| matches!(kind, ProcessKind::Broker { .. } | ProcessKind::Replacement { .. });
+            for process in cluster.deployment.own().filter(|process| is_broker(&process.kind)) {
+                if let Node::Broker(broker) = sim.process_mut(process.id) {
+                    broker.expect_operations();
+                }
+                sim.signal(process.id, Timer::Kafka(kafka::Timer::Broker(BrokerTimer::OperationsBegin)));
+            }
+        }
+        match procedure::expand(&step.operation, &cluster.scenario, &operator.nodes, &mut operator.memory) {
+            Ok(actions) => {
+                operator.running =
+                    Some(Running { index, actions: actions.into(), progress: None, detail: String::new() });
+            }
+            Err(Abort(outcome, detail)) => self.end_step(index, outcome, &detail, operator, sim),
+        }
+    }
+
+    fn end_step(
+        &self,
+        index: usize,
+        outcome: StepOutcome,
+        detail: &str,
+        operator: &mut Operator,
+        sim: &mut Simulation<Node>,
+    ) {
+        let timed = &self.faults[index];
+        let continues = matches!(&timed.fault, Fault::Step(step) if step.continue_on_error);
+        operator.has_stopped |= outcome != StepOutcome::Done && !continues;
+        sim.observe(ProcessId(0), Observation::StepEnd { fault: timed.id, outcome, detail: detail.into() });
+        sim.observe(ProcessId(0), Observation::FaultEnd { fault: timed.id });
+    }
+
+    /// Runs a step's actions until one has to wait. Returns the time to wait, or `None` once all are done.
+    fn proceed(
+        &mut self,
+        running: &mut Running,
+        operator: &mut Operator,
+        cluster: &Member,
+        sim: &mut Simulation<Node>,
+    ) -> Result<Option<Span>, Abort> {
+        while let Some(action) = running.actions.front() {
+            let is_new = running.progress.is_none();
+            let progress = running.progress.get_or_insert(Progress { since: sim.now(), asked: None });
+            let mut next = Vec::new();
+            match action {
+                Action::Call(request, then) => {
+                    let Some(response) = call(request, progress, cluster, sim) else { return Ok(Some(RESULT_POLL)) };
+                    next = then.resume(response, &cluster.scenario, &mut operator.memory, &mut running.detail)?;
+                }
+                &Action::Await { until, live, timeout } => {
+                    let request = if until == Condition::NoReassignments && live.is_none() {
+                        AdminRequest::ListReassignments
+                    } else {
+                        AdminRequest::Describe
+                    };
+                    let response = call(&request, progress, cluster, sim);
+                    let unmet = response.as_ref().map(|it| plan::unmet(until, live, it, &cluster.scenario.workload));
+                    match unmet {
+                        Some(None) => {}
+                        Some(Some(why)) if sim.now() >= progress.since + timeout => {
+                            return Err(Abort(StepOutcome::TimedOut, format!("after {}, {why}", say_span(timeout))));
+                        }
+                        Some(Some(_)) => return Ok(Some(CONDITION_POLL)),
+                        None => return Ok(Some(RESULT_POLL)),
+                    }
+                }
+                Action::Node(node, action) => {
+                    let elapsed = (!is_new).then(|| sim.now() - progress.since);
+                    if !self.act_on_node(&mut operator.nodes, *node, action, elapsed, cluster, sim) {
+                        return Ok(Some(super::POLL_INTERVAL));
+                    }
+                }
+            }
+            running.actions.pop_front();
+            running.progress = None;
+            next.into_iter().rev().for_each(|action| running.actions.push_front(action));
+        }
+        Ok(None)
+    }
+}
+
+/// Submits a request to the admin client, or looks for its result.
+fn call(
+    request: &AdminRequest,
+    progress: &mut Progress,
+    cluster: &Member,
+    sim: &mut Simulation<Node>,
+) -> Option<AdminResponse> {
+    let (now, process) = (sim.now(), cluster.deployment.admin().expect("a cluster with brokers has an admin client"));
+    let Node::Admin(admin) = sim.process_mut(process) else { unreachable!("the deployment lists the admin client") };
+    let Some(asked) = progress.asked else {
+        admin.submit(request.clone());
+        sim.signal(process, Timer::Kafka(kafka::Timer::Client(ClientTimer::Operator)));
+        progress.asked = Some(now);
+        return None;
+    };
+    let is_hung = now >= asked + API_TIMEOUT + HUNG_TOOL;
+    let result = admin.result().cloned().or(is_hung.then_some(AdminResponse::Failed(ErrorCode::RequestTimedOut)));
+    if result.is_some() {
+        progress.asked = None;
+    } else {
+        // The signal is lost while the client is paused, and harmless once the call has started.
+        if admin.has_submitted() {
+            sim.signal(process, Timer::Kafka(kafka::Timer::Client(ClientTimer::Operator)));
+        }
+    }
+    result
+}

@@ -1,0 +1,177 @@
+//! The operator's actions on brokers and controllers: stopping, starting, and installing binaries and properties.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_cluster::node::Node;
+use faultline_engine::kernel::Simulation;
+use faultline_scenario::Scenario;
+use faultline_scenario::cluster::Kafka;
+use faultline_types::id::{BrokerId, ProcessId};
+use faultline_types::kafka::dynamic_config::Properties;
+use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
+use faultline_types::observation::Observation;
+use faultline_types::time::Span;
+
+use crate::deploy;
+use crate::inject::{Hold, Injector, Undo};
+use crate::member::Member;
+
+/// `inter.broker.protocol.version`.
+pub(super) const PROTOCOL: &str = "inter.broker.protocol.version";
+
+/// An action on the processes of one node.
+#[derive(Clone, Debug)]
+pub(super) enum NodeAction {
+    /// Sends SIGTERM, and SIGKILL after `grace`. Done once the node is down.
+    Stop { grace: Span },
+    /// Installs a version and properties for the next start.
+    Install { version: Option<String>, properties: Properties },
+    /// Starts a node that was stopped.
+    Start,
+    /// Waits until a restarted controller has caught up with a quorum leader, or `timeout` has passed.
+    AwaitQuorum { timeout: Span },
+    /// Starts a standby broker.
+    Add,
+    /// Like `Stop`, permanently.
+    Remove { grace: Span },
+    /// Starts the broker's id with an empty disk.
+    Replace { keep_old: bool },
+}
+
+/// The changes that the operator has made to the nodes.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Nodes {
+    /// The cluster's definition as each changed node now has it.
+    installed: BTreeMap<BrokerId, Kafka>,
+    added: BTreeSet<BrokerId>,
+    removed: BTreeSet<BrokerId>,
+    /// Brokers that now run on their replacement hosts.
+    replaced: BTreeSet<BrokerId>,
+}
+
+impl Nodes {
+    /// Returns whether a node is meant to run: it is neither on standby nor removed.
+    pub(super) fn is_running(&self, node: BrokerId, scenario: &Scenario) -> bool {
+        let stands_by = scenario.cluster.kafka.broker(node).is_some_and(|broker| broker.stands_by);
+        (!stands_by || self.added.contains(&node)) && !self.removed.contains(&node)
+    }
+
+    /// Returns a running broker whose binaries are too old for `protocol`.
+    pub(super) fn lacking(&self, protocol: ProtocolVersion, scenario: &Scenario) -> Option<BrokerId> {
+        let ids = scenario.cluster.kafka.brokers.iter().map(|broker| broker.id);
+        let is_too_old = |id: &BrokerId| self.kafka(*id, scenario).release().is_some_and(|it| it.protocol() < protocol);
+        ids.filter(|id| self.is_running(*id, scenario)).find(is_too_old)
+    }
+
+    fn kafka<'a>(&'a self, node: BrokerId, scenario: &'a Scenario) -> &'a Kafka {
+        self.installed.get(&node).unwrap_or(&scenario.cluster.kafka)
+    }
+
+    /// Returns a node's current processes: its controller, its broker, or both.
+    fn processes(&self, node: BrokerId, cluster: &Member) -> Vec<ProcessId> {
+        let deployment = &cluster.deployment;
+        let controller = deployment.controllers().find(|(id, _)| *id == node).map(|(_, process)| process);
+        let broker = if self.replaced.contains(&node) { deployment.replacement(node) } else { deployment.broker(node) };
+        controller.into_iter().chain(broker).collect()
+    }
+
+    fn install(&mut self, node: BrokerId, kafka: Kafka, cluster: &Member, sim: &mut Simulation<Node>) {
+        let Member { scenario, deployment, .. } = cluster;
+        // A replacement that starts later gets the same binaries.
+        let spare = deployment.replacement(node).filter(|_| !self.replaced.contains(&node));
+        for process in self.processes(node, cluster).into_iter().chain(spare) {
+            let version = kafka.version.as_str().into();
+            match sim.process_mut(process) {
+                Node::Broker(broker) => {
+                    broker.install(deploy::broker_spec(scenario, &kafka, deployment, node), version)
+                }
+                Node::Controller(it) => {
+                    it.install(deploy::controller_spec(scenario, &kafka, deployment, node), version)
+                }
+                _ => unreachable!("a node is a broker or a controller"),
+            }
+        }
+        self.installed.insert(node, kafka);
+        let supported = |(id, _)| self.kafka(id, scenario).kraft_release().rules().supported_version;
+        let Some(lowest) = deployment.controllers().map(supported).min() else { return };
+        for (_, process) in deployment.controllers() {
+            if let Node::Controller(controller) = sim.process_mut(process) {
+                controller.set_quorum_version(lowest);
+            }
+        }
+    }
+}
+
+impl Injector {
+    /// Performs or continues an action. `elapsed` is `None` in the first call. Returns whether the action is done.
+    pub(super) fn act_on_node(
+        &mut self,
+        nodes: &mut Nodes,
+        node: BrokerId,
+        action: &NodeAction,
+        elapsed: Option<Span>,
+        cluster: &Member,
+        sim: &mut Simulation<Node>,
+    ) -> bool {
+        let processes = nodes.processes(node, cluster);
+        match action {
+            NodeAction::Stop { grace } | NodeAction::Remove { grace } => {
+                if elapsed.is_none() {
+                    if matches!(action, NodeAction::Remove { .. }) && nodes.removed.insert(node) {
+                        sim.observe(processes[0], Observation::BrokerRemoved);
+                    }
+                    for process in &processes {
+                        self.hold(Hold::Down(*process));
+                        sim.hold_down(*process);
+                        sim.terminate(*process);
+                    }
+                }
+                if elapsed >= Some(*grace) {
+                    processes.iter().for_each(|process| sim.kill(*process));
+                }
+                return !processes.iter().any(|process| sim.is_up(*process));
+            }
+            NodeAction::Install { version: None, properties } if properties.is_empty() => {}
+            NodeAction::Install { version, properties } => {
+                let kafka = nodes.kafka(node, &cluster.scenario).reinstalled(version.as_deref(), properties);
+                nodes.install(node, kafka, cluster, sim);
+            }
+            NodeAction::Start => processes.iter().for_each(|process| self.undo(Undo::Start(*process), sim)),
+            NodeAction::AwaitQuorum { timeout } => {
+                let has_joined = matches!(sim.process(processes[0]), Node::Controller(it) if it.has_caught_up());
+                return sim.is_up(processes[0]) && has_joined || elapsed >= Some(*timeout);
+            }
+            NodeAction::Add => {
+                if !nodes.removed.contains(&node) && nodes.added.insert(node) {
+                    sim.observe(processes[0], Observation::BrokerAdded);
+                    self.undo(Undo::Start(processes[0]), sim);
+                }
+            }
+            NodeAction::Replace { keep_old } => self.replace(nodes, node, *keep_old, cluster, sim),
+        }
+        true
+    }
+
+    fn replace(
+        &mut self,
+        nodes: &mut Nodes,
+        node: BrokerId,
+        keep_old: bool,
+        cluster: &Member,
+        sim: &mut Simulation<Node>,
+    ) {
+        let old = nodes.processes(node, cluster)[0];
+        let spare = cluster.deployment.replacement(node).filter(|spare| *spare != old);
+        if spare.is_none() || !keep_old {
+            self.hold(Hold::Down(old));
+            sim.lose_disk(old);
+            sim.hold_down(old);
+        }
+        if let Some(spare) = spare {
+            nodes.replaced.insert(node);
+            sim.reroute(old, spare);
+            sim.observe(spare, Observation::BrokerReplaced { broker: node });
+        }
+        self.undo(Undo::Start(spare.unwrap_or(old)), sim);
+    }
+}
