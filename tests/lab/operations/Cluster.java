@@ -1,0 +1,317 @@
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.*;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.*;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/**
+ * Brokers 1 to 4 as child processes on loopback: in ZooKeeper mode before Kafka 4.0, and in KRaft mode from then on.
+ * Broker 4 is the controller and is never faulted. Every topic has one partition.
+ */
+final class Cluster {
+    static final int CONTROLLER = 4;
+    static final int NO_LEADER = -1;
+    private static final String VERSION = System.getProperty("kafka.version");
+    private static final int ZOOKEEPER = 0;
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    interface Experiment {
+        void run(Cluster cluster) throws Exception;
+    }
+
+    final boolean kraft = Integer.parseInt(VERSION.split("\\.")[0]) >= 4;
+    Admin admin;
+    private final Path work;
+    /** Ports by broker id. Index 0 is ZooKeeper's port, or that of the KRaft controller's listener. */
+    private final int[] ports = new int[CONTROLLER + 1];
+    private final Map<Integer, Process> servers = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> acknowledged = new HashMap<>();
+    private int failedChecks;
+
+    private Cluster(Path work) {
+        this.work = work;
+    }
+
+    /** Starts a cluster in the directory, runs the experiment, and exits with status 1 unless all checks passed. */
+    static void run(String directory, Experiment experiment) {
+        org.apache.log4j.Logger.getRootLogger().setLevel(org.apache.log4j.Level.OFF);
+        var cluster = new Cluster(Path.of(directory));
+        // SIGKILL also ends a paused server.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> cluster.servers.values().forEach(Process::destroyForcibly)));
+        try {
+            cluster.startAll();
+            experiment.run(cluster);
+        } catch (Throwable error) {
+            error.printStackTrace();
+            System.exit(1);
+        }
+        System.out.println(cluster.failedChecks == 0 ? "\nAll checks passed." : "\nFailed checks: " + cluster.failedChecks);
+        System.exit(cluster.failedChecks == 0 ? 0 : 1);
+    }
+
+    private void startAll() throws Exception {
+        var sockets = new ArrayList<ServerSocket>();
+        for (int id = 0; id < ports.length; id++) {
+            sockets.add(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
+            ports[id] = sockets.get(id).getLocalPort();
+        }
+        for (var socket : sockets) {
+            socket.close();
+        }
+        String clusterId = Uuid.randomUuid().toString();
+        for (int id = 1; id <= CONTROLLER; id++) {
+            Files.writeString(Path.of(properties(id)), configuration(id));
+            if (kraft) {
+                var format = java("format", "kafka.tools.StorageTool", "format", "--cluster-id=" + clusterId, "-c", properties(id));
+                if (format.waitFor() != 0) {
+                    throw new IOException("cannot format broker " + id + "; see " + work.resolve("format.log"));
+                }
+            }
+        }
+        if (!kraft) {
+            var file = Files.writeString(work.resolve("zookeeper.properties"), """
+                dataDir=%s
+                clientPortAddress=127.0.0.1
+                clientPort=%d
+                tickTime=500
+                admin.enableServer=false
+                """.formatted(work.resolve("zookeeper"), ports[ZOOKEEPER]));
+            servers.put(ZOOKEEPER, java("zookeeper", "org.apache.zookeeper.server.ZooKeeperServerMain", file.toString()));
+        }
+        // In ZooKeeper mode, the first broker to start becomes the controller.
+        start(CONTROLLER);
+        admin = Admin.create(client("request.timeout.ms", "2000", "default.api.timeout.ms", "20000"));
+        await("the controller", () -> admin.describeCluster().controller().get() != null);
+        for (int id = 1; id < CONTROLLER; id++) {
+            start(id);
+        }
+        await("all brokers", () -> liveBrokers().size() == CONTROLLER);
+        print("Kafka %s is running in %s mode", VERSION, kraft ? "KRaft" : "ZooKeeper");
+    }
+
+    /** Short sessions save time. Small fetches keep a throttled follower from catching up in its first fetch. */
+    private String configuration(int id) {
+        String common = """
+            broker.id=%d
+            log.dirs=%s
+            unclean.leader.election.enable=false
+            auto.leader.rebalance.enable=false
+            auto.create.topics.enable=false
+            replica.fetch.max.bytes=32768
+            log.cleaner.dedupe.buffer.size=2097152
+            advertised.listeners=PLAINTEXT://%s
+            """.formatted(id, logDirectory(id), address(id));
+        if (!kraft) {
+            return common + """
+                listeners=PLAINTEXT://%s
+                zookeeper.connect=%s
+                zookeeper.session.timeout.ms=6000
+                zookeeper.connection.timeout.ms=60000
+                """.formatted(address(id), address(ZOOKEEPER));
+        }
+        boolean combined = id == CONTROLLER;
+        return common + """
+            process.roles=%s
+            listeners=PLAINTEXT://%s%s
+            controller.listener.names=CONTROLLER
+            controller.quorum.voters=%d@%s
+            broker.session.timeout.ms=6000
+            broker.heartbeat.interval.ms=1000
+            """.formatted(
+                combined ? "broker,controller" : "broker", address(id), combined ? ",CONTROLLER://" + address(0) : "",
+                CONTROLLER, address(0));
+    }
+
+    private String address(int id) { return "127.0.0.1:" + ports[id]; }
+    private String properties(int id) { return work.resolve("broker" + id + ".properties").toString(); }
+    private Path logDirectory(int id) { return work.resolve("broker" + id); }
+
+    private Process java(String name, String... arguments) throws IOException {
+        var command = new ArrayList<>(List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+        command.addAll(List.of(arguments));
+        var log = ProcessBuilder.Redirect.appendTo(work.resolve(name + ".log").toFile());
+        return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log).start();
+    }
+
+    private Map<String, Object> client(String... keysAndValues) {
+        var config = new HashMap<String, Object>(Map.of("bootstrap.servers", address(CONTROLLER)));
+        for (int i = 0; i < keysAndValues.length; i += 2) {
+            config.put(keysAndValues[i], keysAndValues[i + 1]);
+        }
+        return config;
+    }
+
+    void start(int id) throws IOException {
+        servers.put(id, java("broker" + id, "kafka.Kafka", properties(id)));
+    }
+
+    /** Shuts the broker down cleanly, and waits until it has exited. */
+    void stop(int id) throws Exception {
+        servers.get(id).destroy();
+        await("broker " + id + " to exit", () -> !servers.get(id).isAlive());
+        awaitLive(id, false);
+    }
+
+    /** Pauses the broker, and waits until its session has expired. */
+    void pause(int id) throws Exception {
+        signal("STOP", id);
+        awaitLive(id, false);
+    }
+
+    void resume(int id) throws Exception {
+        signal("CONT", id);
+    }
+
+    private void signal(String name, int id) throws Exception {
+        if (new ProcessBuilder("sh", "-c", "kill -" + name + " " + servers.get(id).pid()).inheritIO().start().waitFor() != 0) {
+            throw new IOException("cannot send SIG" + name + " to broker " + id);
+        }
+    }
+
+    void awaitLive(int id, boolean live) throws Exception {
+        await("broker " + id + (live ? " to join" : " to leave"), () -> liveBrokers().contains(id) == live);
+    }
+
+    private List<Integer> liveBrokers() throws Exception {
+        return ids(admin.describeCluster().nodes().get());
+    }
+
+    void createTopic(String topic, List<Integer> replicas, int minIsr) throws Exception {
+        var request = new NewTopic(topic, Map.of(0, replicas)).configs(Map.of("min.insync.replicas", "" + minIsr));
+        admin.createTopics(List.of(request)).all().get();
+        await("topic " + topic, () -> describe(topic).isr().size() == replicas.size());
+    }
+
+    void setConfig(ConfigResource.Type type, String name, String key, Object value) throws Exception {
+        var operation = new AlterConfigOp(new ConfigEntry(key, value.toString()), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(operation))).all().get();
+    }
+
+    /** Describes the partition as an arbitrary live broker sees it, which can lag behind the controller. */
+    TopicPartitionInfo describe(String topic) throws Exception {
+        return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().get(0);
+    }
+
+    int leader(String topic) throws Exception {
+        return leader(describe(topic));
+    }
+
+    static int leader(TopicPartitionInfo partition) {
+        return partition.leader() == null ? NO_LEADER : partition.leader().id();
+    }
+
+    static List<Integer> ids(Collection<Node> nodes) {
+        return nodes.stream().map(Node::id).toList();
+    }
+
+    /** Returns whether the partition gets a leader within 15 s. */
+    boolean getsLeader(String topic) throws Exception {
+        return poll(Duration.ofSeconds(15), () -> leader(topic) != NO_LEADER);
+    }
+
+    Errors elect(ElectionType type, String topic) throws Exception {
+        var partition = new TopicPartition(topic, 0);
+        var error = admin.electLeaders(type, Set.of(partition)).partitions().get().get(partition);
+        var result = error.map(Errors::forException).orElse(Errors.NONE);
+        print("%s election: %s", type, result);
+        return result;
+    }
+
+    /** Writes records of 1 kB with acks=all, and fails unless all are acknowledged. */
+    void produce(String topic, int count) throws Exception {
+        var keys = acknowledged.computeIfAbsent(topic, name -> new HashSet<>());
+        var config = client("acks", "all", "request.timeout.ms", "5000", "delivery.timeout.ms", "30000");
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            var sent = new HashMap<String, Future<?>>();
+            for (int i = 0; i < count; i++) {
+                String key = "" + (keys.size() + i);
+                sent.put(key, producer.send(new ProducerRecord<>(topic, 0, key, "x".repeat(1000))));
+            }
+            for (var record : sent.entrySet()) {
+                record.getValue().get();
+                keys.add(record.getKey());
+            }
+        }
+        print("%d records acknowledged with acks=all", count);
+    }
+
+    /** Waits for a full ISR, reads the whole partition, and counts the acknowledged records that it lacks. */
+    int countMissing(String topic) throws Exception {
+        await("a full ISR", () -> {
+            var partition = describe(topic);
+            return partition.isr().size() == partition.replicas().size();
+        });
+        var missing = new HashSet<>(acknowledged.get(topic));
+        var partition = new TopicPartition(topic, 0);
+        try (var consumer = new KafkaConsumer<>(client(), new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            long end = consumer.endOffsets(List.of(partition)).get(partition);
+            await("the end of the log", () -> {
+                consumer.poll(Duration.ofMillis(200)).forEach(record -> missing.remove(record.key()));
+                return consumer.position(partition) >= end;
+            });
+            print("%d of %d acknowledged records are missing (end offset %d)", missing.size(), acknowledged.get(topic).size(), end);
+        }
+        return missing.size();
+    }
+
+    /** Lists the broker's directories for the partition, including those that are renamed for deletion. */
+    List<String> directories(int id, String topic) throws IOException {
+        try (var files = Files.list(logDirectory(id))) {
+            return files.map(file -> file.getFileName().toString()).filter(name -> name.startsWith(topic + "-0")).toList();
+        }
+    }
+
+    /** Counts a failed check, but continues, so that the output shows what happens instead. */
+    void check(String expectation, boolean passed) {
+        print("%s: %s", passed ? "ok" : "FAILED", expectation);
+        failedChecks += passed ? 0 : 1;
+    }
+
+    static void await(String subject, Callable<Boolean> condition) throws Exception {
+        if (!poll(TIMEOUT, condition)) {
+            throw new IllegalStateException("timed out after " + TIMEOUT.toSeconds() + " s waiting for " + subject);
+        }
+    }
+
+    static boolean poll(Duration timeout, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (System.nanoTime() - deadline < 0) {
+            try {
+                if (condition.call()) {
+                    return true;
+                }
+            } catch (ExecutionException error) {
+                if (!(error.getCause() instanceof RetriableException)) {
+                    throw error;
+                }
+            }
+            Thread.sleep(200);
+        }
+        return false;
+    }
+
+    static void print(String format, Object... arguments) {
+        System.out.printf("%1$tT.%1$tL  %2$s%n", LocalTime.now(), format.formatted(arguments));
+    }
+}
