@@ -131,11 +131,18 @@ impl Timed {
 impl Schedule {
     /// Builds the schedule for `seed` from the scenario's explicit faults and its chaos profile.
     pub fn draw(scenario: &Scenario, seed: u64) -> Self {
+        Self::draw_and_adjust(scenario, seed, |_| {})
+    }
+
+    /// Like [`Schedule::draw`]; `adjust` may change the faults of the chaos profile.
+    pub(crate) fn draw_and_adjust(scenario: &Scenario, seed: u64, adjust: impl FnOnce(&mut [Planned])) -> Self {
         let own = (0..).zip(&scenario.faults);
         let mut planned: Vec<Planned> =
             own.flat_map(|(number, planned)| planned.draw(scenario, seed, number)).collect();
         if let Some(profile) = &scenario.chaos {
-            planned.extend(profile.draw(scenario, seed));
+            let mut generated = profile.draw(scenario, seed);
+            adjust(&mut generated);
+            planned.extend(generated);
         }
         Self::new(planned)
     }

@@ -110,8 +110,8 @@ fn traffic(scenario: &Scenario) -> Vec<Scenario> {
     let workload = &scenario.workload;
     let with = |topics: u16, partitions: u16, rate: u32| {
         let mut scenario = scenario.clone();
-        let workload = &mut scenario.workload;
-        (workload.topics, workload.partitions, workload.records_per_second) = (topics, partitions, rate);
+        scenario.limit_topics(topics, partitions);
+        scenario.workload.records_per_second = rate;
         for broker in scenario.cluster.kafka.brokers.iter_mut().filter(|_| scenario.workload.auto_create_topics) {
             broker.config.num_partitions = partitions.into();
         }
@@ -119,7 +119,7 @@ fn traffic(scenario: &Scenario) -> Vec<Scenario> {
         scenario
     };
     let (topics, partitions, rate) = (workload.topics, workload.partitions, workload.records_per_second);
-    let all = u32::from(topics) * u32::from(partitions);
+    let all = workload.partition_count();
     let mut forms = vec![with(1, 1, (rate / all.max(1)).clamp(rate.min(10), rate)), with(1, 1, rate)];
     forms.extend(
         [(1, partitions), (topics.div_ceil(2), partitions), (topics.saturating_sub(1).max(1), partitions)]

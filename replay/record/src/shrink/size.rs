@@ -62,7 +62,7 @@ impl Size {
             zookeepers: scenario.cluster.zookeeper.servers.len(),
             controllers: scenario.cluster.kafka.quorum.as_ref().map_or(0, |quorum| quorum.controllers.len()),
             clients: workload.producer_count() as usize + consumers + sessions,
-            partitions: u32::from(workload.topics) * u32::from(workload.partitions),
+            partitions: workload.partition_count(),
             replicas: workload.replication_factor,
             records_per_second: workload.records_per_second,
             phase: scenario.phases.faults,

@@ -10,6 +10,7 @@
 mod compound;
 mod draw;
 mod kind;
+mod operations;
 mod targeting;
 
 use faultline_types::random::{Purpose, Random};
@@ -45,6 +46,9 @@ pub struct ChaosProfile {
     pub victims: Option<(u32, u32)>,
     /// Relative frequency of each fault kind.
     pub weights: Weights,
+    /// Number of operations: procedures of an operator, such as a reassignment or a rolling restart.
+    #[serde(default)]
+    pub operations: (u32, u32),
 }
 
 impl Default for ChaosProfile {
@@ -57,6 +61,7 @@ impl Default for ChaosProfile {
             disk_latency: (Span::from_ms(5), Span::from_secs(1)),
             stretch: None,
             victims: None,
+            operations: (0, 0),
             weights: [20, 9, 7, 9, 6, 7, 13, 9, 14, 6]
                 .into_iter()
                 .zip(ChaosKind::ALL)
@@ -78,11 +83,13 @@ const AFTERMATH: Span = Span::from_secs(20);
 const CLOSE: (Span, Span) = (Span::from_ms(5), Span::from_secs(30));
 
 impl ChaosProfile {
-    /// Generates the faults for `seed`. Fault `n` depends only on `seed`, `n` and the timing of fault 1.
+    /// Generates the faults and steps for `seed`. Fault `n` depends only on `seed`, `n` and the timing of fault 1.
     pub fn draw(&self, scenario: &Scenario, seed: u64) -> Vec<Planned> {
         let count =
             Random::new(seed, Purpose::Schedule, COUNT_STREAM).within(self.faults.0.into(), self.faults.1.into());
-        (1..=count).flat_map(|number| self.fault(scenario, seed, number)).collect()
+        let mut planned: Vec<Planned> = (1..=count).flat_map(|number| self.fault(scenario, seed, number)).collect();
+        planned.extend(operations::draw(scenario, seed, self.operations, &planned));
+        planned
     }
 
     /// Generates fault `number` (from 1) for `seed`. A failure of several machines yields one fault per machine. With

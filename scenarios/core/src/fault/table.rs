@@ -732,7 +732,7 @@ faults! {
     Step(step: Box<Step>) hits Cluster {
         says: format!("{}{}", step.operation.text(&names.scenario.workload), names.of_cluster()),
         writes: crate::yaml::written_step(step, &names.scenario.workload),
-        simpler: vec![],
+        simpler: step.simpler(scenario),
         rounds: [],
         drawn: [],
     }

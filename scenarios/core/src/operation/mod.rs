@@ -88,6 +88,8 @@ pub enum Operation {
         broker: BrokerId,
         /// Whether the previous process keeps running. This needs a replacement host.
         keep_old: bool,
+        /// Time limit of the wait until the new process serves requests.
+        timeout: Span,
     },
     /// Raises a topic's number of partitions (`kafka-topics --alter`).
     AddPartitions {

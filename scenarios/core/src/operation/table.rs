@@ -105,8 +105,9 @@ impl StepKind {
         },
         Self {
             word: "replace-broker",
-            params: &[BROKER, param("keep_old", Value::YesNo)],
-            does: "Kills the broker and starts its id with an empty disk, on its `replacement` host if it has one. \
+            params: &[BROKER, param("keep_old", Value::YesNo), TIMEOUT],
+            does: "Kills the broker and starts its id with an empty disk, on its `replacement` host if it has one, \
+                   and waits until it serves. \
                    `keep_old: true` leaves the old process running",
             read: |step| step.replace_broker(),
         },

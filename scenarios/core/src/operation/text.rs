@@ -47,8 +47,8 @@ impl Operation {
                 format!("decommission broker {broker}{}", throttled(throttle))
             }
             Self::RemoveBroker { broker } => format!("remove broker {broker}"),
-            Self::ReplaceBroker { broker, keep_old: false } => format!("replace broker {broker}"),
-            Self::ReplaceBroker { broker, keep_old: true } => format!("start a second process as broker {broker}"),
+            Self::ReplaceBroker { broker, keep_old: false, .. } => format!("replace broker {broker}"),
+            Self::ReplaceBroker { broker, keep_old: true, .. } => format!("start a second process as broker {broker}"),
             Self::AddPartitions { topic, count } => {
                 format!("grow {} to {count} partitions", workload.topic_name(*topic))
             }

@@ -1,13 +1,15 @@
 //! Operations that shrinking uses to simplify a scenario while keeping it valid.
 //!
 //! [`removal`] removes hosts, processes and sites and renumbers the rest. [`named`] lists the processes that a fault
-//! names, [`simpler`] its simpler forms, and [`settings`] the non-default settings. [`Scenario::round_trips`] checks
+//! names, [`simpler`] its simpler forms, [`steps`] those of an operator's steps, and [`settings`] the non-default
+//! settings. [`Scenario::round_trips`] checks
 //! that the result can be written as a file.
 
 mod named;
 mod removal;
 mod settings;
 mod simpler;
+mod steps;
 
 pub use removal::Removal;
 pub use settings::Setting;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_types::id::{BrokerId, ClusterId, HostId, ProcessId, Sid};
 use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::kafka::dynamic_config::MIN_ISR;
 
 use crate::cluster::Cluster;
 use crate::deployment::{Deployment, Process, ProcessKind};
@@ -114,16 +115,31 @@ impl Scenario {
 
     /// Caps replication factors at the number of brokers.
     fn limit_replication(&mut self) {
-        let brokers = u16::try_from(self.cluster.kafka.brokers.len()).unwrap_or(u16::MAX);
+        let brokers = u16::try_from(self.cluster.kafka.initial_brokers().count()).unwrap_or(u16::MAX);
         let factor = self.workload.replication_factor.min(brokers);
         let fallen = self.workload.replication_factor - factor;
         self.set_replication(factor, fallen.into());
     }
 
     fn set_replication(&mut self, factor: u16, lower_min_isr: u32) {
-        let brokers = u32::try_from(self.cluster.kafka.brokers.len()).unwrap_or(u32::MAX);
+        let brokers = u32::try_from(self.cluster.kafka.initial_brokers().count()).unwrap_or(u32::MAX);
         let before = u32::from(self.workload.replication_factor);
         self.workload.replication_factor = factor;
+        for topic in &mut self.workload.named_topics {
+            topic.replication_factor = topic.replication_factor.min(factor);
+            let size = usize::from(topic.replication_factor);
+            for replicas in &mut topic.assignment {
+                replicas.retain(|id| self.cluster.kafka.broker(*id).is_some());
+                replicas.truncate(size);
+            }
+            if topic.assignment.iter().any(|replicas| replicas.len() < size) {
+                topic.assignment.clear();
+            }
+            if let Some(value) = topic.properties.get_mut(MIN_ISR) {
+                let lowered = value.parse().unwrap_or(1u32).saturating_sub(lower_min_isr);
+                *value = lowered.clamp(1, topic.replication_factor.max(1).into()).to_string();
+            }
+        }
         let default = BrokerConfig::default();
         for config in self.cluster.kafka.brokers.iter_mut().map(|broker| &mut broker.config) {
             config.min_insync_replicas =
@@ -146,7 +162,12 @@ impl Renumbering {
         let is_gone = |process: &Process| {
             let admin = matches!(process.kind, ProcessKind::Admin);
             let reads = matches!(process.kind, ProcessKind::Mirror { from, .. } if removal.clusters.contains(&from));
+            let is_orphan = matches!(process.kind, ProcessKind::Replacement { broker } if deployment.processes.iter().any(|it| {
+                (it.cluster, &it.kind) == (process.cluster, &ProcessKind::Broker { broker })
+                    && (removal.processes.contains(&it.id) || removal.hosts.contains(&it.host))
+            }));
             reads
+                || is_orphan
                 || removal.clusters.contains(&process.cluster)
                 || !admin && (removal.processes.contains(&process.id) || removal.hosts.contains(&process.host))
         };
@@ -205,6 +226,7 @@ impl Renumbering {
         self.forget_servers(scenario);
         self.lower_expectations(&before, scenario);
         scenario.limit_replication();
+        scenario.fit_steps();
         Some(())
     }
 
@@ -273,6 +295,9 @@ impl Renumbering {
         let controllers = controllers.map(|controller| &mut controller.host);
         for host in cluster.kafka.brokers.iter_mut().map(|broker| &mut broker.host).chain(controllers) {
             *host = self.host(*host)?;
+        }
+        for broker in &mut cluster.kafka.brokers {
+            broker.replacement = broker.replacement.and_then(|host| self.host(host));
         }
         let workload = &mut scenario.workload;
         let producers = workload.producers.iter_mut().map(|group| &mut group.host);

@@ -66,6 +66,12 @@ pub enum Setting {
     EndOffsets,
     /// Automatic topic creation.
     AutoCreation,
+    /// A property of the named topic with this index.
+    Topic(usize, String),
+    /// The assignment of the named topic with this index.
+    Assignment(usize),
+    /// The replacement host of the broker with this index.
+    Replacement(usize),
 }
 
 impl Scenario {
@@ -86,6 +92,12 @@ impl Scenario {
         all.extend((0..self.topology.hosts.len()).map(Setting::Host));
         all.extend((0..self.topology.links.len()).map(Setting::Link));
         all.extend([Setting::Skew, Setting::EndOffsets, Setting::AutoCreation]);
+        for (index, topic) in self.workload.named_topics.iter().enumerate() {
+            all.extend(topic.properties.keys().map(|name| Setting::Topic(index, name.clone())));
+            all.extend((!topic.assignment.is_empty()).then_some(Setting::Assignment(index)));
+        }
+        let brokers = self.cluster.kafka.brokers.iter().enumerate();
+        all.extend(brokers.filter_map(|(index, broker)| broker.replacement.map(|_| Setting::Replacement(index))));
         let names = |table: Vec<OptionInfo>| table.into_iter().map(|option| option.name);
         let broker = names(BrokerConfig::table()).filter(|name| *name != "broker.id");
         all.extend(broker.map(Setting::Broker));
@@ -179,6 +191,15 @@ impl Setting {
             Self::Skew => workload.skew = Share::NONE,
             Self::EndOffsets => workload.end_offsets_every = None::<Span>,
             Self::AutoCreation => workload.auto_create_topics = false,
+            Self::Topic(index, name) => {
+                workload.named_topics.get_mut(*index).and_then(|topic| topic.properties.remove(name));
+            }
+            Self::Assignment(index) => {
+                workload.named_topics.get_mut(*index).into_iter().for_each(|it| it.assignment.clear())
+            }
+            Self::Replacement(index) => {
+                cluster.kafka.brokers.get_mut(*index).into_iter().for_each(|it| it.replacement = None)
+            }
         }
     }
 }

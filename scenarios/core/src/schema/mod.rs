@@ -252,6 +252,7 @@ fn chaos() -> Json {
         ("disk_latency", range(Value::Span)),
         ("stretch", range(Value::Span)),
         ("victims", range(Value::Whole)),
+        ("operations", range(Value::Whole)),
         ("weights", object(weights)),
     ]);
     json!({"anyOf": [choice(["default"]), profile]})

@@ -5,6 +5,7 @@
 
 use faultline_types::id::{BrokerId, Group, HostId, Sid};
 use faultline_types::kafka::config::{Acks, BrokerConfig, ConsumerConfig, OffsetReset, ProducerConfig, Text};
+use faultline_types::kafka::dynamic_config::MIN_ISR;
 use faultline_types::kafka::inter_broker_protocol::ProtocolVersion;
 use faultline_types::options::OptionValue;
 use faultline_types::random::{Purpose, Random};
@@ -62,6 +63,11 @@ pub(super) fn draw(scenario: &mut Scenario, world: u64) {
         }
         config.unclean_leader_election_enable = stream(UNCLEAN).chance(1, 10);
         scenario.workload.replication_factor = config.default_replication_factor as u16;
+        for topic in &mut scenario.workload.named_topics {
+            // These fit only the scenario's own brokers.
+            (topic.replication_factor, topic.assignment) = (scenario.workload.replication_factor, Vec::new());
+            topic.properties.remove(MIN_ISR);
+        }
         place_brokers(scenario, &layout, &config);
         clients(scenario, &layout, &mut stream(CLIENTS));
     }

@@ -15,6 +15,11 @@ const STREAM: u64 = 0;
 /// Maximum number of compound faults in a world that has no other kinds.
 const MAX_COMPOUND_FAULTS: u32 = 3;
 
+/// Maximum number of faults in a schedule with operations.
+const MAX_FAULTS_WITH_OPERATIONS: u32 = 6;
+/// Number of operations in a schedule of [`Profile::Operations`].
+const OPERATIONS: (u32, u32) = (1, 3);
+
 /// Returns all kinds in the profile that the scenario supports.
 pub(super) fn every_kind(profile: Profile, scenario: &Scenario) -> Weights {
     let all = match profile {
@@ -22,7 +27,7 @@ pub(super) fn every_kind(profile: Profile, scenario: &Scenario) -> Weights {
         Profile::Disk => Group::Disk.kinds(),
         Profile::Clock => Group::Clock.kinds(),
         Profile::Flap => Group::Flap.kinds(),
-        Profile::Everything => {
+        Profile::Everything | Profile::Operations => {
             of([Group::Wan, Group::Machines, Group::Disk, Group::Clock, Group::Stories, Group::Mirrors])
         }
     };
@@ -42,7 +47,7 @@ fn kinds(profile: Profile, random: &mut Random) -> Vec<(ChaosKind, u32)> {
         Profile::Disk => Group::Disk.kinds(),
         Profile::Clock => Group::Clock.kinds(),
         Profile::Flap => Group::Flap.kinds(),
-        Profile::Everything => match random.weighted(&[32, 18, 8, 12, 30]) {
+        Profile::Everything | Profile::Operations => match random.weighted(&[32, 18, 8, 12, 30]) {
             0 => of([Group::Wan, Group::Machines, Group::Disk, Group::Clock, Group::Stories]),
             1 => Group::Control.kinds(),
             2 => Group::Wan.kinds(),
@@ -60,7 +65,7 @@ pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosPr
     let mut random = Random::new(world, Purpose::World, STREAM);
     let random = &mut random;
     let mut kinds = kinds(profile, random);
-    if profile == Profile::Everything {
+    if matches!(profile, Profile::Everything | Profile::Operations) {
         kinds.extend(Group::Mirrors.kinds());
     }
     kinds.retain(|(kind, _)| kind.is_possible(scenario));
@@ -80,7 +85,11 @@ pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosPr
     let max_faults = random.log_uniform(if short { 4 } else { 3 }, if short { 30 } else { 24 }) as u32;
     // A compound fault already has several parts, and is easiest to understand on its own.
     let only_compound = on.iter().all(|(kind, _)| kind.groups().iter().any(|(group, _)| *group == Group::Stories));
+    let has_operations = profile == Profile::Operations && scenario.cluster.has_kafka();
+    // Under many faults, most steps would simply time out.
+    let max_faults = if has_operations { max_faults.min(MAX_FAULTS_WITH_OPERATIONS) } else { max_faults };
     ChaosProfile {
+        operations: if has_operations { OPERATIONS } else { (0, 0) },
         faults: (1, if only_compound { max_faults.min(MAX_COMPOUND_FAULTS) } else { max_faults }),
         lengths: lengths(short, scenario.phases.faults, random),
         loss: loss(random),

@@ -40,10 +40,9 @@ pub(super) fn draw(scenario: &Scenario, world: u64) -> Scenario {
     let (partitions, rate) = (*random.pick(&PARTITIONS), *random.pick(&RATES));
     let burst_rate = random.chance(3, 4).then(|| *random.pick(&BURST_RATES));
     let mut light = scenario.in_each_cluster(|scenario| {
+        scenario.limit_topics(1, partitions);
         let workload = &mut scenario.workload;
         let spare = workload.records_per_second.saturating_sub(rate);
-        workload.topics = workload.topics.min(1);
-        workload.partitions = workload.partitions.min(partitions);
         workload.records_per_second -= spare;
         let bursts = burst_rate.filter(|_| spare > 0).map(|burst_rate| Bursts {
             records_per_second: burst_rate.min(spare),

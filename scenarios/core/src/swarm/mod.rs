@@ -16,6 +16,7 @@ mod layout;
 mod load;
 mod mirrors;
 pub mod mutate;
+mod operations;
 mod quorum;
 
 use std::sync::Arc;
@@ -51,11 +52,13 @@ pub enum Profile {
     Flap,
     /// All kinds.
     Everything,
+    /// All kinds, with an operator's steps in between.
+    Operations,
 }
 
 impl Profile {
     /// All profiles.
-    pub const ALL: [Self; 5] = [Self::Wan, Self::Disk, Self::Clock, Self::Flap, Self::Everything];
+    pub const ALL: [Self; 6] = [Self::Wan, Self::Disk, Self::Clock, Self::Flap, Self::Everything, Self::Operations];
 
     /// Returns the profile's name on the command line.
     pub fn word(self) -> &'static str {
@@ -65,6 +68,7 @@ impl Profile {
             Self::Clock => "clock",
             Self::Flap => "flap",
             Self::Everything => "everything",
+            Self::Operations => "operations",
         }
     }
 
@@ -105,6 +109,9 @@ pub enum Configuration {
     /// Like [`Self::Drawn`], but most worlds have a light load with bursts around the faults, and a run's fault phase
     /// lasts only from its first fault to its last.
     Varied,
+    /// Like [`Self::Kept`], and every seed also keeps the scenario's steps and explicit faults. The generated faults
+    /// fall around the steps.
+    KeptSchedule,
 }
 
 impl Configuration {
@@ -116,7 +123,7 @@ impl Configuration {
     /// Returns the number of consecutive seeds that share a world.
     pub const fn seeds_per_world(self) -> u64 {
         match self {
-            Self::Drawn | Self::Varied | Self::Kept => SEEDS_PER_WORLD,
+            Self::Drawn | Self::Varied | Self::Kept | Self::KeptSchedule => SEEDS_PER_WORLD,
             Self::AsWritten => 1,
         }
     }
@@ -151,7 +158,9 @@ impl Swarm {
             return scenario;
         }
         scenario.drop_schedule_expectations();
-        scenario.faults.clear();
+        if self.configuration != Configuration::KeptSchedule {
+            scenario.faults.clear();
+        }
         scenario.demonstrates = None;
         scenario.rollback = Default::default();
         scenario = scenario.in_each_cluster(|scenario| {
@@ -166,6 +175,13 @@ impl Swarm {
             true if scenario.others.is_empty() => configuration::draw(&mut scenario, world),
             true => scenario = generate_clusters(&scenario, world),
             false => {}
+        }
+        if self.profile == Profile::Operations {
+            // Operations change the numbers of brokers and partitions. The recovery invariants follow them.
+            scenario.expect.at_end.clear();
+            if self.configuration.is_generated() {
+                operations::add_spares(&mut scenario, world);
+            }
         }
         scenario.description =
             format!("Generated configuration {world} of the profile `{}` on {}.", self.profile.word(), self.base.name);
@@ -185,7 +201,11 @@ impl Swarm {
 
     /// Like [`Swarm::case`], for a world that is already generated.
     pub fn case_in(&self, world: Arc<Scenario>, seed: u64) -> Case {
-        let mut schedule = Schedule::draw(&world, seed);
+        let mut schedule = Schedule::draw_and_adjust(&world, seed, |generated| {
+            if self.configuration == Configuration::KeptSchedule {
+                operations::place_around_steps(generated, &world, seed);
+            }
+        });
         if self.configuration == Configuration::Varied {
             load::skip_lead_in(&mut schedule);
         }

@@ -175,5 +175,26 @@ fn a_varied_case_is_the_steady_one_with_less_load_and_no_idle_time() {
 fn an_unknown_profile_gets_a_suggestion() {
     assert_eq!(Profile::parse("disk"), Ok(Profile::Disk));
     let error = Profile::parse("disc").unwrap_err();
-    assert_eq!(error, "there is no profile `disc`; did you mean `disk`?; valid: wan, disk, clock, flap, everything");
+    assert_eq!(
+        error,
+        "there is no profile `disc`; did you mean `disk`?; valid: wan, disk, clock, flap, everything, operations"
+    );
+}
+
+#[test]
+fn schedules_with_operations_can_be_written_as_files_and_use_every_kind_of_step() {
+    let mut words = std::collections::BTreeSet::new();
+    for name in ["stretch-cluster", "kraft-stretch-cluster"] {
+        let base = crate::library::find(name).unwrap().scenario().unwrap();
+        let swarm = Swarm { base, profile: Profile::Operations, configuration: Configuration::Varied };
+        for case in (0..200).map(|seed| swarm.case(seed * 5)) {
+            let text = case.scenario.to_yaml();
+            let read = Scenario::parse("case", &text).unwrap_or_else(|errors| panic!("{}\n{text}", errors[0]));
+            assert_eq!(crate::schedule::Schedule::draw(&read, 0), case.schedule, "{text}");
+            words.extend(case.schedule.faults.iter().filter_map(|it| Some(it.fault.operation()?.word())));
+        }
+    }
+    let all = crate::operation::table::StepKind::ALL.iter().map(|kind| kind.word);
+    let unused: Vec<_> = all.filter(|word| !words.contains(word)).collect();
+    assert_eq!(unused, ["remove-broker", "wait"], "these are parts of other steps");
 }

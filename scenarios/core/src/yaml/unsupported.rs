@@ -5,13 +5,19 @@ use crate::{NotSimulated, librdkafka};
 
 /// Prefixes of fault names that users may try, each with the unsimulated feature that such a fault would need.
 const FAULTS: &[(&[&str], &str)] = &[
-    (&["reassign", "move-partition", "move-replica"], "partition reassignment"),
-    (&["upgrade", "rolling-upgrade", "downgrade"], "changing the Kafka version during a run"),
+    (&["downgrade"], "downgrading Kafka"),
     (&["migrat"], "migration from ZooKeeper to KRaft"),
-    (&["add-broker", "remove-broker", "decommission", "scale"], "adding or removing brokers"),
-    (&["delete-topic", "delete-records"], "deleting topics or records"),
-    (&["add-partition", "create-partition"], "adding partitions"),
+    (&["delete-records"], "deleting records"),
     (&["abort-transaction", "fence-producer"], "the transaction protocol"),
+];
+
+/// Prefixes of fault names that users may try, each with the operator's step that does the job.
+const STEPS: &[(&[&str], &str)] = &[
+    (&["reassign", "move-partition", "move-replica"], "reassign"),
+    (&["upgrade"], "rolling-upgrade"),
+    (&["scale"], "add-broker"),
+    (&["decommission"], "decommission-broker"),
+    (&["add-partition", "create-partition"], "add-partitions"),
 ];
 
 /// Returns the error message for an option that is not among `valid`.
@@ -35,10 +41,16 @@ pub(super) fn option(name: &str, valid: &[&str]) -> String {
     }
 }
 
-/// Returns the error message for an unknown fault that names an unsimulated feature.
+/// Returns the error message for an unknown fault that names an operator's step or an unsimulated feature.
 pub(super) fn fault(name: &str) -> Option<String> {
     let names_it = |prefixes: &[&str]| prefixes.iter().any(|prefix| name.starts_with(prefix));
     // `upgrade-kraft-version` exists, so a name that starts like it is a typing error.
-    let (_, feature) = FAULTS.iter().find(|(prefixes, _)| names_it(prefixes) && !name.starts_with("upgrade-kr"))?;
+    if name.starts_with("upgrade-kr") {
+        return None;
+    }
+    if let Some((_, step)) = STEPS.iter().find(|(prefixes, _)| names_it(prefixes)) {
+        return Some(format!("`{name}` is not a fault; write `step: {step}`, under `schedule.steps`"));
+    }
+    let (_, feature) = FAULTS.iter().find(|(prefixes, _)| names_it(prefixes))?;
     Some(format!("`{name}` is not available: {feature} is not modelled"))
 }

@@ -24,7 +24,9 @@ fn unsupported_features_are_not_reported_as_typing_errors() {
         (client("producers", "batch.num.messages: 1"), "only the Java client is modelled; remove it"),
         (client("producers", "akcs: 1"), "did you mean `acks`?"),
         ("cluster: {kafka: {options: {log.cleanup.policy: compact}}}".to_owned(), "not modelled (log compaction)"),
-        ("schedule: {faults: [{at: 1s, fault: reassign}]}".to_owned(), "partition reassignment is not modelled"),
+        ("schedule: {faults: [{at: 1s, fault: reassign}]}".to_owned(), "write `step: reassign`"),
+        ("schedule: {faults: [{at: 1s, fault: move-replica}]}".to_owned(), "write `step: reassign`"),
+        ("schedule: {faults: [{at: 1s, fault: delete-records}]}".to_owned(), "deleting records is not modelled"),
         ("schedule: {faults: [{at: 1s, fault: upgrade-kraft}]}".to_owned(), "did you mean `upgrade-kraft-version`?"),
     ] {
         let errors = errors(&text);

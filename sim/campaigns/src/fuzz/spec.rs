@@ -106,6 +106,7 @@ fn describe(configuration: Configuration) -> String {
         Configuration::Varied => "generated with varied load",
         Configuration::Drawn => "generated with steady load",
         Configuration::Kept => "kept",
+        Configuration::KeptSchedule => "kept, with the schedule",
         Configuration::AsWritten => "a survey's",
     };
     text.to_owned()

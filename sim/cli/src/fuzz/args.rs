@@ -27,7 +27,8 @@ pub struct FuzzArgs {
     /// Stop after this time, such as `10m`. Runs in progress are completed.
     #[arg(long = "for", value_name = "SPAN")]
     pub time: Option<String>,
-    /// Kinds of fault to generate: `wan`, `disk`, `clock`, `flap` or `everything`.
+    /// Kinds of fault to generate: `wan`, `disk`, `clock`, `flap` or `everything`. `operations` adds an operator's steps to
+    /// `everything`: reassignments, configuration changes, elections, rolling upgrades, and changes of brokers and topics.
     #[arg(long, default_value = "everything", value_name = "WORD")]
     pub profile: String,
     /// Search strategy. `guided` has shown no advantage, and remains for existing scripts and campaigns.
@@ -36,6 +37,10 @@ pub struct FuzzArgs {
     /// Keep the scenario's own cluster, settings and clients instead of generating them at random.
     #[arg(long)]
     pub keep_configuration: bool,
+    /// Keep the scenario's steps and explicit faults, and generate more faults around the steps. Implies
+    /// `--keep-configuration`.
+    #[arg(long)]
+    pub keep_schedule: bool,
     /// Give every generated cluster the scenario's full load, and run the whole fault phase. This takes several times
     /// longer per schedule. Implied by `--rate`, `--topics` and `--partitions`.
     #[arg(long)]

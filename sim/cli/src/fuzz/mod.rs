@@ -86,7 +86,7 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     session.into_inner().finish(ran, &args.outputs, &spec, &unchecked(&swarm.base, spec.configuration))
 }
 
-/// Returns a note on the scenario's expectations that a campaign does not check; empty if there are none.
+/// Returns a note on the scenario's steps and expectations that a campaign leaves out; empty if there are none.
 pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> String {
     if configuration == Configuration::AsWritten {
         return String::new();
@@ -99,10 +99,17 @@ pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> St
         let at_end = expect.at_end.len() - kept.seen_from(id).expect.at_end.len();
         expect.throughout.len() + expect.totals.len() + expect.checks.len() + at_end + usize::from(losses)
     };
+    let steps = match scenario.faults.iter().filter(|planned| planned.fault.operation().is_some()).count() {
+        count @ 1.. if configuration != Configuration::KeptSchedule => format!(
+            "\nNot run: {} of the scenario. Pass --keep-schedule to generate faults around its steps.\n",
+            faultline_analysis::timeline::many(count as u64, "step")
+        ),
+        _ => String::new(),
+    };
     match scenario.cluster_ids().map(count).sum::<usize>() {
-        0 => String::new(),
+        0 => steps,
         count => format!(
-            "\nNot checked: {} of the scenario, written for its own faults. `sim survey` checks them; here use --max-outage, \
+            "{steps}\nNot checked: {} of the scenario, written for its own faults. `sim survey` checks them; here use --max-outage, \
              --max-lost or --min-availability.\n",
             faultline_analysis::timeline::many(count as u64, "expectation")
         ),
@@ -126,6 +133,13 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
         return Err(Failure::Input(format!("--shard {}/{}: {why}", args.shard.0, args.shard.1)));
     }
     let profile = Profile::parse(&args.profile).map_err(|error| Failure::Input(format!("--profile: {error}")))?;
+    if args.strategy == StrategyArg::Guided && (args.keep_schedule || profile == Profile::Operations) {
+        return Err(Failure::Input("--strategy guided cannot mutate an operator's steps; use `random`".to_owned()));
+    }
+    if args.keep_schedule && scenario.faults.is_empty() {
+        let why = "has no `schedule.steps` or `schedule.faults` to keep; pass a runbook with --scenario";
+        return Err(Failure::Input(format!("--keep-schedule: {} {why}", scenario.name)));
+    }
     let (from, to) = match (args.seeds, &args.time) {
         (Some((from, to)), _) => (from, Some(to)),
         (None, Some(_)) => (0, None),
@@ -141,6 +155,7 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
         profile,
         // Do not generate configurations if the user passed a cluster or settings, which they would replace.
         configuration: match args.keep_configuration || own_files {
+            _ if args.keep_schedule => Configuration::KeptSchedule,
             true => Configuration::Kept,
             false => generated(args.steady, &args.changes),
         },

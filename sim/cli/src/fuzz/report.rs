@@ -55,6 +55,7 @@ pub(super) fn text(
     let of = match spec.configuration {
         Configuration::AsWritten => String::new(),
         Configuration::Varied => format!(" of profile `{}` with varied load", spec.profile.word()),
+        Configuration::KeptSchedule => format!(" of profile `{}` around its schedule", spec.profile.word()),
         Configuration::Drawn | Configuration::Kept => format!(" of profile `{}`", spec.profile.word()),
     };
     let one = cases.trim_end_matches('s');

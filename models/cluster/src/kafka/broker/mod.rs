@@ -133,6 +133,11 @@ impl Broker {
         self.parts.replicas.offline_dirs().next().is_some()
     }
 
+    /// Returns whether the broker has started up and serves requests.
+    pub fn is_serving(&self) -> bool {
+        self.parts.phase.is_running()
+    }
+
     /// Creates a broker that has never run.
     pub fn new(spec: BrokerSpec) -> Self {
         let (_, defects) = spec.config.rules(spec.defects);

@@ -21,6 +21,8 @@ use crate::units;
 
 /// Maximum number of faults in a schedule.
 const MAX_FAULTS: u32 = 10_000;
+/// Maximum number of generated operations.
+const MAX_OPERATIONS: u32 = 100;
 
 /// Resolves the names that selectors can use.
 pub(super) struct Targets<'a> {
@@ -91,6 +93,14 @@ impl<'a> Targets<'a> {
                     text.parse().ok().filter(|n| (1..=MAX_FAULTS).contains(n))
                 })
             }),
+            operations: fields
+                .optional("operations")
+                .and_then(|item| {
+                    item.range(&format!("numbers from 0 to {MAX_OPERATIONS}"), |text| {
+                        text.parse().ok().filter(|n| *n <= MAX_OPERATIONS)
+                    })
+                })
+                .unwrap_or(default.operations),
             weights: fields.optional("weights").map_or(default.weights, |item| read_weights(&item)),
         };
         fields.finish();
@@ -99,6 +109,9 @@ impl<'a> Targets<'a> {
     }
 
     fn check_weights(&self, item: &Item<'_>, profile: &ChaosProfile) {
+        if profile.operations.1 > 0 && !self.scenario.cluster.has_kafka() {
+            item.error("`operations` need Kafka brokers");
+        }
         if profile.weights.is_empty() {
             item.error("all weights are 0; at least one kind must be possible");
         }

@@ -143,7 +143,7 @@ impl StepFields<'_, '_> {
                 format!("a second process needs its own host; give broker {broker} a `replacement` host"),
             );
         }
-        Some(Operation::ReplaceBroker { broker, keep_old })
+        Some(Operation::ReplaceBroker { broker, keep_old, timeout: self.timeout() })
     }
 
     pub(crate) fn add_partitions(&mut self) -> Option<Operation> {

@@ -490,6 +490,9 @@ fn chaos(out: &mut Text, profile: &ChaosProfile) {
     if let Some((fewest, most)) = profile.victims {
         out.field("victims", format!("{fewest}..{most}"));
     }
+    if let (fewest, most @ 1..) = profile.operations {
+        out.field("operations", format!("{fewest}..{most}"));
+    }
     let weights: Vec<(&str, String)> =
         profile.weights.iter().map(|(kind, weight)| (kind.word(), weight.to_string())).collect();
     out.field("weights", inline(&weights));

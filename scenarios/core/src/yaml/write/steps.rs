@@ -62,7 +62,9 @@ pub(crate) fn step(step: &Step, workload: &Workload) -> Written {
             vec![Some(broker(id)), throttle(rate), timeout(limit)]
         }
         Operation::RemoveBroker { broker: id } => vec![Some(broker(id))],
-        Operation::ReplaceBroker { broker: id, keep_old } => vec![Some(broker(id)), flag("keep_old", *keep_old)],
+        Operation::ReplaceBroker { broker: id, keep_old, timeout: limit } => {
+            vec![Some(broker(id)), flag("keep_old", *keep_old), timeout(limit)]
+        }
         Operation::AddPartitions { topic: name, count } => vec![Some(topic(*name)), Some(("count", count.to_string()))],
         Operation::DeleteTopic { topic: name } | Operation::CreateTopic { topic: name } => vec![Some(topic(*name))],
         Operation::Roll(Roll { nodes, version, properties, until, timeout: limit, grace }) => vec![

@@ -43,6 +43,8 @@ enum Action {
     Call(AdminRequest, Then),
     /// Polls until a condition is true and, if given, a broker is live.
     Await { until: Condition, live: Option<BrokerId>, timeout: Span },
+    /// Waits until a node's processes are ready.
+    AwaitProcess { node: BrokerId, timeout: Span },
     /// Acts on a node's processes.
     Node(BrokerId, NodeAction),
 }
@@ -195,6 +197,15 @@ impl Injector {
                         }
                         Some(Some(_)) => return Ok(Some(CONDITION_POLL)),
                         None => return Ok(Some(RESULT_POLL)),
+                    }
+                }
+                &Action::AwaitProcess { node, timeout } => {
+                    if !operator.nodes.is_ready(node, cluster, sim) {
+                        if sim.now() < progress.since + timeout {
+                            return Ok(Some(super::POLL_INTERVAL));
+                        }
+                        let detail = format!("after {}, node {node} is not ready", say_span(timeout));
+                        return Err(Abort(StepOutcome::TimedOut, detail));
                     }
                 }
                 Action::Node(node, action) => {

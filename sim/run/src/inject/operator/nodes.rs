@@ -28,8 +28,6 @@ pub(super) enum NodeAction {
     Install { version: Option<String>, properties: Properties },
     /// Starts a node that was stopped.
     Start,
-    /// Waits until a restarted controller has caught up with a quorum leader, or `timeout` has passed.
-    AwaitQuorum { timeout: Span },
     /// Starts a standby broker.
     Add,
     /// Like `Stop`, permanently.
@@ -61,6 +59,16 @@ impl Nodes {
         let ids = scenario.cluster.kafka.brokers.iter().map(|broker| broker.id);
         let is_too_old = |id: &BrokerId| self.kafka(*id, scenario).release().is_some_and(|it| it.protocol() < protocol);
         ids.filter(|id| self.is_running(*id, scenario)).find(is_too_old)
+    }
+
+    /// Returns whether a node passes a readiness check on its own host: a broker serves requests, and a controller has
+    /// joined the quorum.
+    pub(super) fn is_ready(&self, node: BrokerId, cluster: &Member, sim: &Simulation<Node>) -> bool {
+        self.processes(node, cluster).into_iter().all(|process| match sim.process(process) {
+            Node::Broker(broker) => broker.is_serving(),
+            Node::Controller(controller) => sim.is_up(process) && controller.has_caught_up(),
+            _ => unreachable!("a node is a broker or a controller"),
+        })
     }
 
     fn kafka<'a>(&'a self, node: BrokerId, scenario: &'a Scenario) -> &'a Kafka {
@@ -137,10 +145,6 @@ impl Injector {
                 nodes.install(node, kafka, cluster, sim);
             }
             NodeAction::Start => processes.iter().for_each(|process| self.undo(Undo::Start(*process), sim)),
-            NodeAction::AwaitQuorum { timeout } => {
-                let has_joined = matches!(sim.process(processes[0]), Node::Controller(it) if it.has_caught_up());
-                return sim.is_up(processes[0]) && has_joined || elapsed >= Some(*timeout);
-            }
             NodeAction::Add => {
                 if !nodes.removed.contains(&node) && nodes.added.insert(node) {
                     sim.observe(processes[0], Observation::BrokerAdded);

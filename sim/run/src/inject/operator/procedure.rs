@@ -86,7 +86,9 @@ pub(super) fn expand(
         Operation::ReplaceBroker { broker, .. } if !nodes.is_running(broker, scenario) => {
             return Err(Abort(StepOutcome::Failed, format!("broker {broker} is not part of the cluster")));
         }
-        Operation::ReplaceBroker { broker, keep_old } => vec![Action::Node(broker, NodeAction::Replace { keep_old })],
+        Operation::ReplaceBroker { broker, keep_old, timeout } => {
+            vec![Action::Node(broker, NodeAction::Replace { keep_old }), Action::AwaitProcess { node: broker, timeout }]
+        }
         Operation::AddPartitions { topic, count } => call(AdminRequest::CreatePartitions { topic, count }),
         Operation::DeleteTopic { topic } => call(AdminRequest::DeleteTopic(topic)),
         Operation::CreateTopic { topic } => {
@@ -126,13 +128,12 @@ fn rolling(roll: &Roll, scenario: &Scenario, nodes: &Nodes) -> Vec<Action> {
         let install = NodeAction::Install { version: roll.version.clone(), properties: roll.properties.clone() };
         let actions = [NodeAction::Stop { grace }, install, NodeAction::Start];
         let mut actions: Vec<Action> = actions.into_iter().map(|action| Action::Node(node, action)).collect();
+        actions.push(Action::AwaitProcess { node, timeout });
         if kafka.broker(node).is_some() {
             actions.push(Action::Await { until, live: Some(node), timeout });
             if until == Condition::NoReassignments {
                 actions.push(Action::Await { until, live: None, timeout });
             }
-        } else {
-            actions.push(Action::Node(node, NodeAction::AwaitQuorum { timeout }));
         }
         actions
     };
