@@ -46,7 +46,7 @@ fn with_bystander(scenario: &Scenario) -> Scenario {
     let (session_timeout, pause) = (Span::from_secs(20), Span::from_secs(7_200));
     let config = SessionConfig { servers, shuffle: true, session_timeout, pause };
     let host = scenario.workload.admin;
-    scenario.workload.sessions.push(ClientGroup { host, count: 1, group: None, config });
+    scenario.workload.sessions.push(ClientGroup::new(host, 1, config));
     scenario
 }
 

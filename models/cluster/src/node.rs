@@ -45,9 +45,9 @@ impl Process for Node {
     type Timer = Timer;
 
     fn on_input(&mut self, input: Input<Message, Timer>, ctx: &mut Context<'_, Message, Timer>) {
-        // Only brokers, controllers and Connect workers shut down gracefully. `QuorumPeerMain` has no shutdown hook,
-        // and an application does not flush its records on SIGTERM: the kernel closes their sockets.
-        let has_work = matches!(self, Self::Broker(_) | Self::Controller(_) | Self::MirrorMaker(_));
+        // Only brokers, controllers, consumers and Connect workers shut down gracefully. `QuorumPeerMain` has no
+        // shutdown hook, and a producer does not flush its records on SIGTERM: the kernel closes their sockets.
+        let has_work = matches!(self, Self::Broker(_) | Self::Controller(_) | Self::Consumer(_) | Self::MirrorMaker(_));
         if matches!(input, Input::Terminate) && !has_work {
             return ctx.exit(TERMINATED);
         }

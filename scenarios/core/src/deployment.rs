@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_types::id::{Address, BrokerId, ClusterId, Group, HostId, ProcessId, Sid, TopicPartition};
+use faultline_types::id::{Address, BrokerId, ClusterId, Group, HostId, ProcessId, Sid, Topic, TopicPartition};
 use faultline_types::kafka::config::{ConsumerConfig, ProducerConfig};
 use faultline_types::ports::{CONTROLLER_PORT, KAFKA_PORT, ZK_CLIENT_PORT};
 
@@ -67,6 +67,10 @@ pub enum ProcessKind {
         of: u32,
         /// Its settings.
         config: ProducerConfig,
+        /// The topics that it writes to, sorted.
+        topics: Vec<Topic>,
+        /// Whether its records have no keys.
+        keyless: bool,
     },
     /// A consumer.
     Consumer {
@@ -74,10 +78,12 @@ pub enum ProcessKind {
         ordinal: u32,
         /// Its consumer group, if any.
         group: Option<Group>,
-        /// Assigned partitions; for a group member, all partitions that the group subscribes to.
+        /// Assigned partitions; for a group member, all partitions that its topics are created with.
         partitions: Vec<TopicPartition>,
         /// Its settings.
         config: ConsumerConfig,
+        /// Whether it commits and leaves its group on SIGTERM.
+        closes: bool,
     },
     /// An application with a ZooKeeper session.
     Session {
@@ -193,7 +199,8 @@ impl Deployment {
         let members = scenario.workload.producers.iter().flat_map(|group| (0..group.count).map(move |_| group));
         for (ordinal, group) in (0..).zip(members) {
             let name = names.next("producer", scenario.topology.site_name_of(group.host));
-            self.add(name, group.host, ProcessKind::Producer { ordinal, of, config: group.config.clone() });
+            let (config, topics) = (group.config.clone(), scenario.workload.topics_of(group));
+            self.add(name, group.host, ProcessKind::Producer { ordinal, of, config, topics, keyless: group.keyless });
         }
     }
 
@@ -202,9 +209,11 @@ impl Deployment {
         let mut ordinal = 0;
         for group in &scenario.workload.consumers {
             let count = usize::from(group.count);
+            let topics = scenario.workload.topics_of(group);
+            let mut copies = scenario.copies_to_read();
+            copies.retain(|copy| group.topics.is_empty() || topics.contains(&copy.topic.original()));
             for member in 0..count {
-                let copies = scenario.copies_to_read();
-                let all = scenario.workload.all_partitions().chain(copies);
+                let all = scenario.workload.partitions_in(&topics).chain(copies.iter().copied());
                 let partitions =
                     if group.group.is_some() { all.collect() } else { all.skip(member).step_by(count).collect() };
                 let name = names.next("consumer", scenario.topology.site_name_of(group.host));
@@ -212,7 +221,13 @@ impl Deployment {
                 self.add(
                     name,
                     group.host,
-                    ProcessKind::Consumer { ordinal, group: group.group.clone(), partitions, config },
+                    ProcessKind::Consumer {
+                        ordinal,
+                        group: group.group.clone(),
+                        partitions,
+                        config,
+                        closes: group.closes,
+                    },
                 );
                 ordinal += 1;
             }

@@ -34,7 +34,8 @@ pub struct Workload {
     pub record_size: u32,
     /// Interval at which every consumer fetches log end offsets, like a lag monitor; `None` disables this.
     pub end_offsets_every: Option<Span>,
-    /// Share of records sent to `topic-0-0`, the hottest partition. The rest is spread evenly over all partitions.
+    /// Share of each producer's records that go to its first partition, by default `topic-0-0`. The rest is spread
+    /// evenly over all its partitions.
     pub skew: Share,
     /// Whether topics are created on first use (`auto.create.topics.enable`) rather than by the admin client.
     pub auto_create_topics: bool,
@@ -44,11 +45,11 @@ pub struct Workload {
     pub stands_by: bool,
     /// Host of the admin client.
     pub admin: HostId,
-    /// Producers. Each writes an equal share of `records_per_second`, to all partitions.
+    /// Producers. Each writes an equal share of `records_per_second`, to all partitions of its topics.
     pub producers: Vec<ClientGroup<ProducerConfig>>,
-    /// Consumers. Every entry without a consumer group reads all partitions, and divides them statically among its
-    /// consumers. Every consumer group also reads all partitions, and divides them by rebalancing. A group may span
-    /// several entries.
+    /// Consumers. Every entry without a consumer group reads all partitions of its topics, and divides them statically
+    /// among its consumers. A consumer group divides its members' topics by rebalancing. A group may span several
+    /// entries.
     pub consumers: Vec<ClientGroup<ConsumerConfig>>,
     /// ZooKeeper client applications. Each has a session, holds an ephemeral znode and keeps creating more znodes.
     pub sessions: Vec<ClientGroup<SessionConfig>>,
@@ -137,6 +138,22 @@ pub struct ClientGroup<C> {
     pub group: Option<Group>,
     /// Their settings.
     pub config: C,
+    /// The topics that they write or read, sorted; empty for all. See [`Workload::topics_of`].
+    #[serde(default)]
+    pub topics: Vec<Topic>,
+    /// Whether producers send records without keys, so that the partitioner chooses the partitions.
+    #[serde(default)]
+    pub keyless: bool,
+    /// Whether members of a consumer group commit and leave on SIGTERM. Off in replay files that predate it.
+    #[serde(default)]
+    pub closes: bool,
+}
+
+impl<C> ClientGroup<C> {
+    /// Creates an entry with the defaults of a scenario file: no consumer group, all topics, and records with keys.
+    pub const fn new(host: HostId, count: u16, config: C) -> Self {
+        Self { host, count, group: None, config, topics: Vec::new(), keyless: false, closes: true }
+    }
 }
 
 impl Workload {
@@ -235,6 +252,40 @@ impl Workload {
         sizes
             .into_iter()
             .flat_map(|(topic, count)| (0..count).map(move |partition| TopicPartition { topic, partition }))
+    }
+
+    /// Returns the topics that an entry's clients write or read, sorted. If the number of topics has been reduced so
+    /// that none of the entry's own remains, they use all topics.
+    pub fn topics_of<C>(&self, entry: &ClientGroup<C>) -> Vec<Topic> {
+        let chosen: Vec<Topic> = entry.topics.iter().copied().filter(|topic| topic.0 < self.topics).collect();
+        if chosen.is_empty() { self.all_topics().collect() } else { chosen }
+    }
+
+    /// Iterates over the partitions that `topics` are created with.
+    pub fn partitions_in(&self, topics: &[Topic]) -> impl Iterator<Item = TopicPartition> {
+        let of = |&topic| (0..self.partitions_of(topic)).map(move |partition| TopicPartition { topic, partition });
+        topics.iter().flat_map(of)
+    }
+
+    /// Returns the topics that any producer writes to.
+    pub fn written_topics(&self) -> BTreeSet<Topic> {
+        self.producers.iter().flat_map(|entry| self.topics_of(entry)).collect()
+    }
+
+    /// Returns the topics that a producer with keys writes to. Only their partitions get records at regular intervals.
+    pub fn keyed_topics(&self) -> BTreeSet<Topic> {
+        self.producers.iter().filter(|entry| !entry.keyless).flat_map(|entry| self.topics_of(entry)).collect()
+    }
+
+    /// Returns the topics that any consumer reads.
+    pub fn read_topics(&self) -> BTreeSet<Topic> {
+        self.consumers.iter().flat_map(|entry| self.topics_of(entry)).collect()
+    }
+
+    /// Returns the topics that any member of a consumer group subscribes to.
+    pub fn topics_of_group(&self, group: &Group) -> BTreeSet<Topic> {
+        let entries = self.consumers.iter().filter(|entry| entry.group.as_ref() == Some(group));
+        entries.flat_map(|entry| self.topics_of(entry)).collect()
     }
 
     /// The consumer groups, by name.

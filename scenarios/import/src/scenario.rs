@@ -118,5 +118,5 @@ impl ImportedCluster {
 }
 
 fn group<C>(host: HostId, config: C) -> ClientGroup<C> {
-    ClientGroup { host, count: 1, group: None, config }
+    ClientGroup::new(host, 1, config)
 }

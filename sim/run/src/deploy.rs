@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use faultline_cluster::kafka::broker::{Broker, BrokerSpec};
 use faultline_cluster::kafka::client::{
-    AdminClient, AdminSpec, Consumer, ConsumerSpec, Producer, ProducerSpec, Subscribed,
+    AdminClient, AdminSpec, Consumer, ConsumerSpec, Partitioner, Producer, ProducerSpec, Subscribed,
 };
 use faultline_cluster::kafka::connect::{MirrorMaker, MirrorSpec};
 use faultline_cluster::kafka::kraft::raft::RaftSpec;
@@ -157,17 +157,18 @@ fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, proce
             Node::Broker(self::broker(scenario, deployment, *broker))
         }
         ProcessKind::Admin => Node::Admin(admin(scenario, deployment, brokers)),
-        ProcessKind::Producer { ordinal, of, config } => {
+        ProcessKind::Producer { ordinal, of, config, topics, keyless } => {
             let workload = &scenario.workload;
             let interval = workload.interval(*of);
             // Each producer writes to the partitions in round-robin order. Stagger the producers, so that each
             // partition receives evenly spaced writes.
-            let round = interval * u64::from(workload.partition_count());
+            let partitions: Arc<[_]> = workload.partitions_in(topics).collect();
+            let round = interval * partitions.len() as u64;
             let lag = round.scaled(u64::from(*ordinal), u64::from(*of));
-            Node::Producer(Producer::new(ProducerSpec {
+            let producer = Producer::new(ProducerSpec {
                 config: Arc::new(config.clone()),
                 bootstrap: brokers.clone(),
-                partitions: workload.all_partitions().collect(),
+                partitions,
                 creates_topics: workload.auto_create_topics,
                 skew_ppm: workload.skew.ppm(),
                 interval,
@@ -176,17 +177,22 @@ fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, proce
                 start_after: until_traffic(workload) + lag,
                 client: u64::from(*ordinal) | origin_bits(scenario),
                 defects: defects(scenario),
-            }))
+            });
+            let partitioner = || Partitioner::of(scenario.cluster.kafka.release());
+            Node::Producer(if *keyless { producer.without_keys(partitioner()) } else { producer })
         }
-        ProcessKind::Consumer { partitions, config, group, .. } => Node::Consumer(Consumer::new(ConsumerSpec {
-            config: Arc::new(config.clone()),
-            bootstrap: brokers.clone(),
-            partitions: partitions.iter().copied().collect(),
-            subscribed: group.clone().map_or(Subscribed::Manually, Subscribed::In),
-            start_after: until_traffic(&scenario.workload),
-            end_offsets_every: scenario.workload.end_offsets_every,
-            defects: defects(scenario),
-        })),
+        ProcessKind::Consumer { partitions, config, group, closes, .. } => {
+            let consumer = Consumer::new(ConsumerSpec {
+                config: Arc::new(config.clone()),
+                bootstrap: brokers.clone(),
+                partitions: partitions.iter().copied().collect(),
+                subscribed: group.clone().map_or(Subscribed::Manually, Subscribed::In),
+                start_after: until_traffic(&scenario.workload),
+                end_offsets_every: scenario.workload.end_offsets_every,
+                defects: defects(scenario),
+            });
+            Node::Consumer(if *closes { consumer.closing_on_sigterm() } else { consumer })
+        }
         ProcessKind::Mirror { .. } => unreachable!("a MirrorMaker worker is built from both of its clusters"),
         ProcessKind::Session { config } => Node::Session(SessionClient::new(SessionSpec {
             name: process.name.as_str().into(),

@@ -16,11 +16,11 @@ use faultline_cluster::node::Node;
 use faultline_engine::kernel::{Observer, Simulation};
 use faultline_record::record::{Checkpoint, Outcome, RecordedViolation};
 use faultline_record::subject::Subject;
-use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
+use faultline_scenario::deployment::{Deployment, Process};
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::swarm::Case;
 use faultline_scenario::{Scenario, Seeds};
-use faultline_types::id::{ProcessId, TopicPartition};
+use faultline_types::id::ProcessId;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
@@ -62,6 +62,8 @@ pub struct Run {
     /// Whether every event due by now has run. False between two events of the same instant.
     is_complete: bool,
     faults_end: Instant,
+    /// Time of the operator's first step, until it has come.
+    first_step: Option<Instant>,
     beyond_violations: bool,
     /// The outcome at the first violation, if the run continued past it.
     first_end: Option<Outcome>,
@@ -121,6 +123,11 @@ fn bursts(clusters: &Members, schedule: &Schedule, start: Instant, earliest: Ins
     clusters.all().iter().filter_map(|cluster| BurstSender::new(cluster, schedule, start, earliest)).collect()
 }
 
+/// Returns the time of the operator's first step in a schedule whose times count from `start`.
+fn first_step(schedule: &Schedule, start: Instant) -> Option<Instant> {
+    schedule.faults.iter().filter(|planned| planned.fault.operation().is_some()).map(|step| start + step.at).min()
+}
+
 /// Passes observations to the checkers and to the caller's observer.
 struct CheckingObserver<'a> {
     clusters: &'a mut Members,
@@ -168,6 +175,7 @@ impl Run {
             next_checkpoint: Instant::ZERO + CHECKPOINT_INTERVAL,
             is_complete: true,
             faults_end,
+            first_step: first_step(schedule, start),
             beyond_violations: false,
             first_end: None,
         }
@@ -239,7 +247,8 @@ impl Run {
         let faults_end = injector.end().max(self.start() + self.scenario.phases.faults);
         let next_phase_check = if self.phase == Phase::Faults { faults_end } else { self.next_phase_check };
         let bursts = bursts(&self.clusters, schedule, self.start(), self.start().max(self.now()));
-        let mut run = Self { injector, bursts, faults_end, next_phase_check, ..self.clone() };
+        let first_step = first_step(schedule, self.start());
+        let mut run = Self { injector, bursts, faults_end, first_step, next_phase_check, ..self.clone() };
         run.clusters.set_schedule(schedule);
         run
     }
@@ -424,7 +433,22 @@ impl Run {
         sim.show(&mut CheckingObserver { clusters, watcher });
     }
 
+    /// Lets clients follow changes of their topics. Until an operator acts there are none, so a run is identical up to
+    /// that moment whatever its steps are.
+    fn begin_operations(&mut self) {
+        for process in &self.deployment.processes {
+            match self.sim.process_mut(process.id) {
+                Node::Producer(producer) => producer.expect_operations(),
+                Node::Consumer(consumer) => consumer.expect_operations(),
+                _ => {}
+            }
+        }
+    }
+
     fn inject(&mut self) {
+        if self.phase != Phase::StartUp && self.first_step.take_if(|at| *at <= self.sim.now()).is_some() {
+            self.begin_operations();
+        }
         let Self { sim, injector, clusters, phase, .. } = self;
         if *phase != Phase::StartUp && injector.next().is_some_and(|due| due <= sim.now()) {
             injector.act(sim, clusters);
@@ -526,15 +550,11 @@ impl Run {
 
     /// Returns whether every consumer has read past the last acknowledged record of each partition assigned to it.
     fn consumers_caught_up(&self) -> bool {
-        let behind = |process: &Process, partition: &TopicPartition| {
-            let Node::Consumer(consumer) = self.sim.process(process.id) else { return false };
-            let position = consumer.position(*partition).unwrap_or(0);
-            consumer.reads(*partition)
-                && self.clusters.of(process.cluster).run_checker.acknowledged_end(*partition) > position
-        };
-        self.survivors().all(|process| match &process.kind {
-            ProcessKind::Consumer { partitions, .. } => !partitions.iter().any(|p| behind(process, p)),
-            _ => true,
+        self.survivors().all(|process| {
+            let Node::Consumer(consumer) = self.sim.process(process.id) else { return true };
+            let checker = &self.clusters.of(process.cluster).run_checker;
+            let has_read = |partition| consumer.position(partition).unwrap_or(0) >= checker.acknowledged_end(partition);
+            consumer.readable_partitions().all(has_read)
         })
     }
 }

@@ -157,7 +157,7 @@ impl TaskWriter<'_> {
         }
         for Process { name, kind, .. } in deployment.on_host(host) {
             match kind {
-                ProcessKind::Producer { ordinal, of, config } => {
+                ProcessKind::Producer { ordinal, of, config, .. } => {
                     let partitions: Vec<_> = workload.all_partitions().map(|partition| partition.to_string()).collect();
                     let (interval, bytes) = (workload.interval(*of).as_ns() / 1_000, workload.record_size);
                     write!(out, "producer\tname={name}\tordinal={ordinal}\tinterval_us={interval}\tbytes={bytes}")?;

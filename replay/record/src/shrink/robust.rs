@@ -33,7 +33,7 @@ pub fn disturbed(scenario: &Scenario) -> Vec<Scenario> {
         SessionConfig { servers, shuffle: true, session_timeout: Span::from_secs(30), pause: Span::from_secs(3_600) };
     let with = |count| {
         let mut scenario = scenario.clone();
-        scenario.workload.sessions.push(ClientGroup { host, count, group: None, config: config.clone() });
+        scenario.workload.sessions.push(ClientGroup::new(host, count, config.clone()));
         scenario
     };
     vec![with(1), with(2)]
@@ -44,7 +44,7 @@ fn with_readers(scenario: &Scenario, host: HostId) -> Vec<Scenario> {
     let with = |count| {
         let mut scenario = scenario.clone();
         let config = scenario.cluster.kafka.consumer_defaults();
-        scenario.workload.consumers.push(ClientGroup { host, count, group: None, config });
+        scenario.workload.consumers.push(ClientGroup::new(host, count, config));
         scenario
     };
     vec![with(1), with(2)]

@@ -198,11 +198,20 @@ fn workload() -> Json {
         ("topic_creation", choice(["admin", "auto"])),
         ("begins", choice(["at-once", "fail-over"])),
         ("admin", text("A host")),
-        ("producers", list(client(vec![("options", options(ProducerConfig::table()))]))),
+        (
+            "producers",
+            list(client(vec![
+                ("topics", list(text("A topic to write to; by default all"))),
+                ("keys", yes_or_no()),
+                ("options", options(ProducerConfig::table())),
+            ])),
+        ),
         (
             "consumers",
             list(client(vec![
+                ("topics", list(text("A topic to read; by default all"))),
                 ("group", text("The name of a consumer group")),
+                ("on_sigterm", choice(["close", "exit"])),
                 ("options", options(ConsumerConfig::table())),
             ])),
         ),

@@ -191,24 +191,21 @@ fn clients(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
     let template = workload.producers.first().map(|group| group.config.clone()).unwrap_or_default();
     let producers = random.within(2, 4);
     let host = |random: &mut Random| *random.pick(&layout.clients);
-    workload.producers = (0..producers)
-        .map(|_| ClientGroup { host: host(random), count: 1, group: None, config: producer(&template, random) })
-        .collect();
+    workload.producers =
+        (0..producers).map(|_| ClientGroup::new(host(random), 1, producer(&template, random))).collect();
     let template = workload.consumers.first().map(|group| group.config.clone()).unwrap_or_default();
     let earliest = ConsumerConfig { auto_offset_reset: OffsetReset::Earliest, ..template };
     // One standalone consumer reads everything, whatever happens to the group.
-    let alone = ClientGroup { host: host(random), count: 1, group: None, config: earliest.clone() };
+    let alone = ClientGroup::new(host(random), 1, earliest.clone());
     workload.consumers = vec![alone];
     if random.chance(1, 2) {
         let config = member(earliest, random);
         let group = Some(Group("readers".into()));
         let members = random.within(2, 3);
-        workload.consumers.extend((0..members).map(|_| ClientGroup {
-            host: host(random),
-            count: 1,
-            group: group.clone(),
-            config: config.clone(),
-        }));
+        workload.consumers.extend(
+            (0..members)
+                .map(|_| ClientGroup { group: group.clone(), ..ClientGroup::new(host(random), 1, config.clone()) }),
+        );
     }
 }
 
@@ -251,7 +248,7 @@ fn sessions(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
         let pause = Span::from_ms(random.log_uniform(SESSION_PAUSE.0.as_ms(), SESSION_PAUSE.1.as_ms()));
         let session_timeout = Span::from_ms(*random.pick(&[18_000, 6_000]));
         let config = SessionConfig { servers: Vec::new(), shuffle: true, session_timeout, pause };
-        let group = ClientGroup { host: layout.clients[0], count: 1, group: None, config };
+        let group = ClientGroup::new(layout.clients[0], 1, config);
         sessions.extend(vec![group; random.within(1, 2) as usize]);
     }
     for (number, group) in sessions.iter_mut().enumerate() {

@@ -327,7 +327,7 @@ fn with_light_load(base: &Scenario) -> Scenario {
     // Without a writing client, an ensemble whose writes hang (ZOOKEEPER-4685) would look healthy.
     let servers = scenario.cluster.zookeeper.servers.iter().map(|server| server.sid).collect();
     let config = SessionConfig { servers, shuffle: true, session_timeout: PROBE_SESSION, pause: PROBE_EVERY };
-    scenario.workload.sessions.push(ClientGroup { host: scenario.workload.admin, count: 1, group: None, config });
+    scenario.workload.sessions.push(ClientGroup::new(scenario.workload.admin, 1, config));
     scenario
 }
 

@@ -1,10 +1,12 @@
 //! Parser for the `workload:` section.
 
+use std::collections::BTreeSet;
+
 use faultline_types::id::{Group, HostId, Sid, Topic};
 use faultline_types::kafka::config::{Acks, BrokerConfig, ConsumerConfig, ProducerConfig};
 
 use super::cluster::{apply, host_of, read_connect};
-use super::fields::{Fields, Item};
+use super::fields::{Fields, Item, unknown};
 use super::node::Value;
 use super::topics;
 use crate::cluster::Cluster;
@@ -16,6 +18,9 @@ use crate::workload::{Bursts, ClientGroup, SessionConfig, Workload};
 const TOPIC_CREATION: &[(&str, bool)] = &[("admin", false), ("auto", true)];
 /// Values of the key `begins`, each with whether it puts the clients on standby.
 const START_MODES: &[(&str, bool)] = &[("at-once", false), ("fail-over", true)];
+/// Values of `on_sigterm`, each with whether the consumer calls `close()`.
+const SIGTERM_MODES: &[(&str, bool)] = &[("close", true), ("exit", false)];
+const BOOLEANS: &[(&str, bool)] = &[("true", true), ("false", false)];
 /// Bytes of a record if `record_size` is missing.
 const DEFAULT_RECORD_SIZE: u32 = 1_000;
 
@@ -76,17 +81,11 @@ fn read_kafka(item: &Item<'_>, fields: &mut Fields<'_>, topology: &Topology, clu
         workload.topics = 1;
         workload.named_topics.truncate(1);
     }
-    for group in fields.required("producers").iter().flat_map(Item::list) {
-        workload.producers.extend(read_group(
-            &group,
-            topology,
-            false,
-            cluster.kafka.producer_defaults(),
-            read_producer,
-        ));
+    for entry in fields.required("producers").iter().flat_map(Item::list) {
+        workload.producers.extend(read_producers(&entry, topology, &workload, cluster.kafka.producer_defaults()));
     }
-    for group in fields.required("consumers").iter().flat_map(Item::list) {
-        workload.consumers.extend(read_group(&group, topology, true, cluster.kafka.consumer_defaults(), read_consumer));
+    for entry in fields.required("consumers").iter().flat_map(Item::list) {
+        workload.consumers.extend(read_consumers(&entry, topology, &workload, cluster.kafka.consumer_defaults()));
     }
     check_groups(item, &workload, cluster);
     let first =
@@ -180,24 +179,74 @@ fn read_size(fields: &mut Fields<'_>, cluster: &Cluster) -> u32 {
     size
 }
 
-fn read_group<C>(
+fn read_producers(
     item: &Item<'_>,
     topology: &Topology,
-    consumes: bool,
+    workload: &Workload,
+    defaults: ProducerConfig,
+) -> Option<ClientGroup<ProducerConfig>> {
+    let mut fields = item.fields();
+    let entry = read_clients(&mut fields, topology, workload, defaults, read_producer);
+    let has_keys = fields.optional("keys").and_then(|keys| keys.choice(BOOLEANS)).unwrap_or(true);
+    fields.finish();
+    Some(ClientGroup { keyless: !has_keys, ..entry? })
+}
+
+fn read_consumers(
+    item: &Item<'_>,
+    topology: &Topology,
+    workload: &Workload,
+    defaults: ConsumerConfig,
+) -> Option<ClientGroup<ConsumerConfig>> {
+    let mut fields = item.fields();
+    let entry = read_clients(&mut fields, topology, workload, defaults, read_consumer);
+    let (group, on_sigterm) = (fields.optional("group"), fields.optional("on_sigterm"));
+    if let (None, Some(on_sigterm)) = (&group, &on_sigterm) {
+        on_sigterm.error("`on_sigterm` needs `group`: a consumer without a group has nothing to commit or leave");
+    }
+    let group = group.and_then(|group| group.text("the name of a consumer group").map(|name| Group(name.into())));
+    let closes = on_sigterm.and_then(|word| word.choice(SIGTERM_MODES)).unwrap_or(true);
+    fields.finish();
+    Some(ClientGroup { group, closes, ..entry? })
+}
+
+/// Reads the fields that producers and consumers share.
+fn read_clients<C>(
+    fields: &mut Fields<'_>,
+    topology: &Topology,
+    workload: &Workload,
     defaults: C,
     read_options: impl Fn(&Item<'_>, C) -> C,
 ) -> Option<ClientGroup<C>> {
-    let mut fields = item.fields();
     let host = fields.required("host").and_then(|host| host_of(&host, topology));
     let count = fields.optional("count").map_or(Some(1), |count| count.integer(1..=1_000));
-    let group = if consumes { fields.optional("group") } else { None };
-    let group = group.and_then(|group| group.text("the name of a consumer group").map(|name| Group(name.into())));
+    let topics = fields.optional("topics").map(|list| read_chosen_topics(&list, workload)).unwrap_or_default();
     let config = match fields.optional("options") {
         Some(options) => read_options(&options, defaults),
         None => defaults,
     };
-    fields.finish();
-    Some(ClientGroup { host: host?, count: count?, group, config })
+    Some(ClientGroup { topics, ..ClientGroup::new(host?, count?, config) })
+}
+
+/// Reads the names of a client's topics.
+fn read_chosen_topics(list: &Item<'_>, workload: &Workload) -> Vec<Topic> {
+    let items = list.list();
+    if items.is_empty() && list.report.is_clean() {
+        list.error("`topics` needs at least one topic; omit it to use all topics");
+    }
+    let mut topics = BTreeSet::new();
+    for item in items {
+        let Some(name) = item.text("the name of a topic") else { continue };
+        match workload.topic_named(name) {
+            Some(topic) if topics.insert(topic) => {}
+            Some(_) => item.error(format!("topic `{name}` is listed twice")),
+            None => {
+                let names: Vec<String> = workload.all_topics().map(|topic| workload.topic_name(topic)).collect();
+                item.error(unknown("topic", name, &names.iter().map(String::as_str).collect::<Vec<_>>()));
+            }
+        }
+    }
+    topics.into_iter().collect()
 }
 
 /// Rejects consumer groups whose offsets topic could never be created or written.
@@ -247,17 +296,11 @@ fn read_sessions(item: &Item<'_>, topology: &Topology, cluster: &Cluster) -> Opt
             _ => read_connect(&list, &cluster.zookeeper),
         },
     };
-    let words = [("true", true), ("false", false)];
-    let shuffle = fields.optional("shuffle").and_then(|shuffle| shuffle.choice(&words)).unwrap_or(true);
+    let shuffle = fields.optional("shuffle").and_then(|shuffle| shuffle.choice(BOOLEANS)).unwrap_or(true);
     let timeout = fields.required("session_timeout").and_then(|timeout| timeout.positive_span());
     let pause = fields.required("pause").and_then(|pause| pause.positive_span());
     fields.finish();
-    Some(ClientGroup {
-        host: host?,
-        count: count?,
-        group: None,
-        config: SessionConfig { servers, shuffle, session_timeout: timeout?, pause: pause? },
-    })
+    Some(ClientGroup::new(host?, count?, SessionConfig { servers, shuffle, session_timeout: timeout?, pause: pause? }))
 }
 
 fn read_consumer(item: &Item<'_>, mut config: ConsumerConfig) -> ConsumerConfig {

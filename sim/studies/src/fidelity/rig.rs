@@ -208,7 +208,7 @@ fn workload(run: &LabRun) -> Workload {
                 session_timeout: Span::from_ms(run.conf.session_ms),
                 pause: Span::from_ms(run.conf.pause_ms),
             };
-            sessions.push(ClientGroup { host, count: 1, group: None, config });
+            sessions.push(ClientGroup::new(host, 1, config));
         }
     }
     Workload {

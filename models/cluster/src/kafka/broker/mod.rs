@@ -353,6 +353,7 @@ impl Broker {
     /// Passes partition changes and append results to the group coordinator.
     fn run_coordinator(&mut self, ctx: &mut Ctx<'_>) {
         let Self { groups, parts, .. } = self;
+        groups.delete_offsets_of_deleted_topics(&mut Host { ctx, replicas: &mut parts.replicas, cache: &parts.cache });
         while parts.replicas.has_coordinator_events() {
             for event in parts.replicas.take_coordinator_events() {
                 groups.on_event(&mut Host { ctx, replicas: &mut parts.replicas, cache: &parts.cache }, event);

@@ -25,6 +25,8 @@ pub(super) const fn is_invalid_metadata(error: ErrorCode) -> bool {
         ErrorCode::NotLeaderOrFollower
             | ErrorCode::LeaderNotAvailable
             | ErrorCode::UnknownTopicOrPartition
+            | ErrorCode::UnknownTopicId
+            | ErrorCode::InconsistentTopicId
             | ErrorCode::ReplicaNotAvailable
             | ErrorCode::FencedLeaderEpoch
             | ErrorCode::KafkaStorageError

@@ -1,13 +1,18 @@
 //! `Metadata`: the client's view of the cluster, and its refresh schedule.
+//!
+//! A client starts with the partitions that the workload's topics are created with. Only an operator changes them, so
+//! the list stays fixed until [`Metadata::follow_topics`]. From then on, each response replaces it, as in Kafka.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
 use faultline_types::random::Random;
 use faultline_types::time::{Instant, Span};
 
 use super::backoff::Backoff;
-use crate::kafka::protocol::{CurrentLeader, ErrorCode, MetadataResponse};
+use crate::kafka::protocol::{CurrentLeader, ErrorCode, MetadataResponse, PartitionMetadata};
 
 /// A partition's leader as known to the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -20,15 +25,65 @@ pub(in crate::kafka) struct Leadership {
     pub(in crate::kafka) topic_id: TopicId,
 }
 
-/// The client's view of the cluster. Partitions are addressed by their position in the client's sorted list.
+/// Presence of a partition in the current metadata snapshot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Listing {
+    /// No response has named it since the client started or rebootstrapped.
+    Unknown,
+    /// The snapshot has it.
+    Listed,
+    /// The snapshot has it, and its leader comes from a hint.
+    Hinted,
+    /// The last response omitted it: its topic is deleted, or the broker that answered lags.
+    Missing,
+}
+
+/// The client's knowledge of one partition. The last seen leader epoch outlives the listing.
+#[derive(Clone, Debug, Hash)]
+struct Entry {
+    partition: TopicPartition,
+    leadership: Leadership,
+    listing: Listing,
+    replicas: Arc<[BrokerId]>,
+}
+
+impl Entry {
+    fn new(partition: TopicPartition) -> Self {
+        let leadership = Leadership { leader: None, epoch: -1, topic_id: TopicId::FIRST };
+        Self { partition, leadership, listing: Listing::Unknown, replicas: Arc::default() }
+    }
+
+    fn is_listed(&self) -> bool {
+        matches!(self.listing, Listing::Listed | Listing::Hinted)
+    }
+
+    /// Returns whether a response may lower the leader epoch, because the topic may have been re-created
+    /// (`Metadata.updateLatestMetadata`).
+    fn may_be_recreated(&self, new: &PartitionMetadata) -> bool {
+        match self.listing {
+            // The client has lost the topic's id together with the topic.
+            Listing::Missing => true,
+            // A hint carries no topic id, so it may concern an earlier incarnation. The Java client keeps its epoch
+            // even so; the model does not reproduce that stall.
+            Listing::Hinted if !new.topic_id.is_first() => true,
+            Listing::Unknown | Listing::Listed | Listing::Hinted => new.topic_id != self.leadership.topic_id,
+        }
+    }
+}
+
+/// The client's view of the cluster. Partitions are addressed by an index that never changes: first the initial
+/// partitions in ascending order, then the others in the order of their discovery.
 #[derive(Clone, Debug, Hash)]
 pub(in crate::kafka) struct Metadata {
-    partitions: Arc<[TopicPartition]>,
+    initial: Arc<[TopicPartition]>,
+    /// Indexes of the partitions that were discovered later.
+    discovered: BTreeMap<TopicPartition, u32>,
+    entries: Vec<Entry>,
     topics: Option<Arc<[Topic]>>,
-    leaders: Vec<Leadership>,
-    /// Whether each partition is in the current metadata snapshot. A rebootstrap clears these flags, but keeps the last
-    /// seen leader epochs.
-    listed: Vec<bool>,
+    /// Whether responses add and remove partitions.
+    follows_topics: bool,
+    /// Whether [`Defect::EpochSurvivesTopic`] is enabled.
+    keeps_old_epochs: bool,
     /// Whether the client follows the leader hints of KIP-951.
     pub(in crate::kafka) follows_hints: bool,
     nodes: Vec<BrokerId>,
@@ -58,11 +113,13 @@ impl Metadata {
         let mut topics: Vec<Topic> = partitions.iter().map(|p| p.topic).collect();
         topics.dedup();
         Self {
-            leaders: vec![Leadership { leader: None, epoch: -1, topic_id: TopicId::FIRST }; partitions.len()],
-            listed: vec![false; partitions.len()],
+            entries: partitions.iter().copied().map(Entry::new).collect(),
+            discovered: BTreeMap::new(),
+            follows_topics: false,
+            keeps_old_epochs: false,
             follows_hints: true,
             topics: (!all_topics).then(|| topics.into()),
-            partitions,
+            initial: partitions,
             nodes: Vec::new(),
             controller: None,
             backoff,
@@ -76,34 +133,99 @@ impl Metadata {
         }
     }
 
+    /// Enables the known bugs that concern metadata.
+    pub(in crate::kafka) fn with_defects(self, defects: Defects) -> Self {
+        Self { keeps_old_epochs: defects.has(Defect::EpochSurvivesTopic), ..self }
+    }
+
+    /// Lets later responses add and remove partitions.
+    pub(in crate::kafka) const fn follow_topics(&mut self) {
+        self.follows_topics = true;
+    }
+
+    /// Returns whether responses add and remove partitions.
+    pub(in crate::kafka) const fn follows_topics(&self) -> bool {
+        self.follows_topics
+    }
+
+    /// Replaces the sorted list of topics to request. If any is new, asks for a refresh to discover its partitions
+    /// (`SubscriptionState.groupSubscribe`).
+    pub(in crate::kafka) fn set_topics(&mut self, topics: Arc<[Topic]>) {
+        if !topics.iter().all(|topic| self.requests(*topic)) {
+            (self.follows_topics, self.requested) = (true, true);
+        }
+        self.topics = Some(topics);
+    }
+
+    fn requests(&self, topic: Topic) -> bool {
+        self.topics.as_ref().is_none_or(|topics| topics.binary_search(&topic).is_ok())
+    }
+
+    /// Returns the number of partitions that have an index, including those that no longer exist.
+    pub(in crate::kafka) fn partition_count(&self) -> u32 {
+        self.entries.len() as u32
+    }
+
     /// Returns the partition at an index.
     pub(in crate::kafka) fn partition(&self, index: u32) -> TopicPartition {
-        self.partitions[index as usize]
+        self.entries[index as usize].partition
     }
 
     /// Returns the index of a partition, if the client uses it.
     pub(in crate::kafka) fn index(&self, partition: TopicPartition) -> Option<u32> {
-        self.partitions.binary_search(&partition).ok().map(|at| at as u32)
+        match self.initial.binary_search(&partition) {
+            Ok(at) => Some(at as u32),
+            Err(_) => self.discovered.get(&partition).copied(),
+        }
+    }
+
+    /// Returns the index of a partition, and allocates one if the partition is new to the client.
+    pub(in crate::kafka) fn index_or_add(&mut self, partition: TopicPartition) -> u32 {
+        self.index(partition).unwrap_or_else(|| {
+            let index = self.partition_count();
+            self.discovered.insert(partition, index);
+            self.entries.push(Entry::new(partition));
+            index
+        })
+    }
+
+    /// Iterates over the indexes of a topic's partitions in the current snapshot (`Cluster.partitionsForTopic`).
+    pub(in crate::kafka) fn partitions_of(&self, topic: Topic) -> impl Iterator<Item = u32> {
+        let start = self.initial.partition_point(|partition| partition.topic < topic) as u32;
+        let end = self.initial.partition_point(|partition| partition.topic <= topic) as u32;
+        let [first, last] = [0, u16::MAX].map(|partition| TopicPartition { topic, partition });
+        let discovered = self.discovered.range(first..=last).map(|(_, index)| *index);
+        (start..end).chain(discovered).filter(|index| self.lists(*index))
     }
 
     /// Returns a partition's leader and epoch.
     pub(in crate::kafka) fn leadership(&self, index: u32) -> Leadership {
-        self.leaders[index as usize]
+        self.entries[index as usize].leadership
     }
 
     /// Returns the leader, if the last response listed that broker (`Cluster.leaderFor`).
     pub(in crate::kafka) fn leader(&self, index: u32) -> Option<BrokerId> {
-        self.leaders[index as usize].leader.filter(|leader| self.nodes.contains(leader))
+        self.leadership(index).leader.filter(|leader| self.nodes.contains(leader))
+    }
+
+    /// Returns whether a broker is among a partition's replicas.
+    pub(in crate::kafka) fn is_replica(&self, index: u32, broker: BrokerId) -> bool {
+        self.entries[index as usize].replicas.contains(&broker)
     }
 
     /// Returns whether any response has included the partition.
     pub(in crate::kafka) fn knows(&self, index: u32) -> bool {
-        self.leaders[index as usize].epoch >= 0
+        self.leadership(index).epoch >= 0
     }
 
     /// Whether the current snapshot lists the partition (`Cluster.partitionCountForTopic`).
     pub(in crate::kafka) fn lists(&self, index: u32) -> bool {
-        self.listed[index as usize]
+        self.entries[index as usize].is_listed()
+    }
+
+    /// Returns whether the last response omitted the partition.
+    pub(in crate::kafka) fn is_missing(&self, index: u32) -> bool {
+        self.entries[index as usize].listing == Listing::Missing
     }
 
     /// Returns the brokers of the last response; empty before the first.
@@ -126,12 +248,18 @@ impl Metadata {
         self.requested = true;
     }
 
+    /// Returns whether a refresh has been asked for and not sent yet.
+    pub(in crate::kafka) const fn is_update_requested(&self) -> bool {
+        self.requested
+    }
+
     /// Replaces the snapshot with the bootstrap servers: brokers, leaders and topics are gone (`Metadata.rebootstrap`).
     pub(in crate::kafka) fn rebootstrap(&mut self) {
-        self.listed.fill(false);
         self.nodes.clear();
         self.controller = None;
-        self.leaders.iter_mut().for_each(|leadership| leadership.leader = None);
+        for entry in &mut self.entries {
+            (entry.listing, entry.leadership.leader) = (Listing::Unknown, None);
+        }
         self.requested = true;
     }
 
@@ -162,7 +290,7 @@ impl Metadata {
     /// Records a leader epoch seen in another kind of response (`updateLastSeenEpochIfNewer`). If it is newer, the
     /// leader is unknown until the next refresh. Returns whether it was newer.
     pub(in crate::kafka) fn saw_epoch(&mut self, index: u32, epoch: i32) -> bool {
-        let leadership = &mut self.leaders[index as usize];
+        let leadership = &mut self.entries[index as usize].leadership;
         let newer = epoch > leadership.epoch;
         if newer {
             *leadership = Leadership { leader: None, epoch, ..*leadership };
@@ -179,15 +307,17 @@ impl Metadata {
         else {
             return false;
         };
-        let leadership = &mut self.leaders[index as usize];
-        *leadership = Leadership { leader: Some(leader), epoch: leader_epoch, ..*leadership };
+        let entry = &mut self.entries[index as usize];
+        entry.leadership = Leadership { leader: Some(leader), epoch: leader_epoch, ..entry.leadership };
+        entry.listing = Listing::Hinted;
         if !self.nodes.contains(&leader) {
             self.nodes.push(leader);
         }
         true
     }
 
-    /// Applies a metadata response; leader epochs never decrease. Returns the partitions whose leader or epoch changed.
+    /// Applies a metadata response. Leader epochs never decrease within one incarnation of a topic. Returns the
+    /// partitions whose leader, epoch, topic id or replicas changed.
     pub(in crate::kafka) fn update(
         &mut self,
         now: Instant,
@@ -208,25 +338,59 @@ impl Metadata {
         self.nodes.clone_from(&response.brokers);
         self.controller = response.controller;
         let mut changed = Vec::new();
-        for entry in &response.partitions {
-            let Some(index) = self.index(entry.partition) else { continue };
-            // `Metadata.update`: as long as a partition has no leader, ask again.
-            self.requested |= entry.error != ErrorCode::None;
-            self.listed[index as usize] = true;
-            let leadership = &mut self.leaders[index as usize];
-            let new = Leadership { leader: entry.leader, epoch: entry.leader_epoch, topic_id: entry.topic_id };
-            if new.epoch > leadership.epoch || new.epoch < 0 {
-                self.repeats = 0;
-            }
-            if (new.epoch >= leadership.epoch || new.topic_id != leadership.topic_id)
-                && (new != *leadership || listed_changed)
-            {
-                *leadership = new;
-                changed.push(index);
-            }
+        for new in &response.partitions {
+            let is_wanted = self.follows_topics && self.requests(new.partition.topic);
+            let index = if is_wanted { Some(self.index_or_add(new.partition)) } else { self.index(new.partition) };
+            changed.extend(index.filter(|index| self.update_partition(*index, new, listed_changed)));
+        }
+        if self.follows_topics {
+            changed.extend(self.remove_omitted(response));
         }
         self.requested |= !response.unknown_topics.is_empty();
         self.pause = self.backoff.after(self.repeats, random);
         changed
+    }
+
+    /// Applies one partition of a response (`Metadata.updateLatestMetadata`). Returns whether it has changed, which a
+    /// change of the brokers implies unless the response is stale.
+    fn update_partition(&mut self, index: u32, new: &PartitionMetadata, brokers_changed: bool) -> bool {
+        // `Metadata.update`: as long as a partition has no leader, ask again.
+        self.requested |= new.error != ErrorCode::None;
+        let entry = &mut self.entries[index as usize];
+        let old = entry.leadership;
+        if new.leader_epoch > old.epoch || new.leader_epoch < 0 {
+            self.repeats = 0;
+        }
+        // KAFKA-12257 (O05): with the bug, the epochs of a re-created topic look stale until they pass the old ones.
+        if new.leader_epoch < old.epoch && (self.keeps_old_epochs || !entry.may_be_recreated(new)) {
+            match entry.listing {
+                Listing::Unknown => entry.listing = Listing::Listed,
+                Listing::Missing => self.requested = true,
+                Listing::Listed | Listing::Hinted => {}
+            }
+            entry.leadership.topic_id = new.topic_id;
+            return new.topic_id != old.topic_id;
+        }
+        entry.listing = Listing::Listed;
+        entry.leadership = Leadership { leader: new.leader, epoch: new.leader_epoch, topic_id: new.topic_id };
+        let has_moved = entry.replicas != new.replicas.0;
+        if has_moved {
+            entry.replicas = Arc::clone(&new.replicas.0);
+        }
+        entry.leadership != old || brokers_changed || has_moved
+    }
+
+    /// Removes the partitions that a response omits from the snapshot. Returns those that were in it.
+    fn remove_omitted(&mut self, response: &MetadataResponse) -> Vec<u32> {
+        let mut is_omitted = vec![true; self.entries.len()];
+        for index in response.partitions.iter().filter_map(|new| self.index(new.partition)) {
+            is_omitted[index as usize] = false;
+        }
+        let mut removed = Vec::new();
+        for (index, entry) in (0..).zip(&mut self.entries).filter(|(index, _)| is_omitted[*index as usize]) {
+            removed.extend(entry.is_listed().then_some(index));
+            (entry.listing, entry.leadership.leader) = (Listing::Missing, None);
+        }
+        removed
     }
 }

@@ -31,7 +31,7 @@ mod zookeeper_shell;
 pub use admin::{AdminClient, AdminSpec};
 pub use admin_call::API_TIMEOUT;
 pub use consumer::{Consumer, ConsumerSpec, Fetched, KafkaConsumer, Subscribed};
-pub use producer::{KafkaProducer, Producer, ProducerSpec, SendResult};
+pub use producer::{KafkaProducer, Partitioner, Producer, ProducerSpec, SendResult};
 
 /// Identifies a client within its process. Id 0 is not hashed, so it does not affect the fingerprint of a process with
 /// a single client.
@@ -55,7 +55,7 @@ pub struct ClientSpec<C> {
     pub config: Arc<C>,
     /// Broker addresses, for bootstrapping and for resolving the brokers named in metadata.
     pub bootstrap: Addresses,
-    /// The partitions to write or read. Order and duplicates do not matter.
+    /// The partitions to write or read, as their topics are created. Order and duplicates do not matter.
     pub partitions: Arc<[TopicPartition]>,
     /// Known bugs that are enabled.
     pub defects: Defects,

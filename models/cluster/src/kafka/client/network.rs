@@ -76,7 +76,7 @@ pub(in crate::kafka) enum NetworkEvent {
     },
     /// The metadata was refreshed.
     Metadata {
-        /// Partitions whose leader or epoch changed.
+        /// Partitions whose leader, epoch, topic id or replicas changed.
         changed: Vec<u32>,
         /// The full response.
         response: Arc<MetadataResponse>,

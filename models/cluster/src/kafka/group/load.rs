@@ -148,6 +148,11 @@ fn read(batches: &[Arc<RecordBatch>]) -> BTreeMap<Group, Found> {
                     let stored = Stored { position: *position, at: batch.base_offset };
                     groups.entry(group.clone()).or_default().offsets.insert(*partition, stored);
                 }
+                CoordinatorRecord::OffsetTombstone { group, partition } => {
+                    if let Some(found) = groups.get_mut(group) {
+                        found.offsets.remove(partition);
+                    }
+                }
                 CoordinatorRecord::Generation(stored) => {
                     groups.entry(stored.group.clone()).or_default().group = Some(Arc::clone(stored));
                 }

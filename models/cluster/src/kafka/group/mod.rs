@@ -20,11 +20,11 @@ mod tests;
 
 pub use faultline_types::kafka::group::{messages, offsets_partition};
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_types::defect::Defects;
-use faultline_types::id::{Group, TopicPartition};
+use faultline_types::id::{Group, Topic, TopicId, TopicPartition};
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
@@ -60,11 +60,12 @@ impl Host<'_, '_> {
 /// The action to take when an append completes or fails.
 #[derive(Clone, Debug, Hash)]
 enum Pending {
-    /// Respond to an offset commit, unless the request has already timed out.
-    Commit { origin: Option<Origin>, commit: OffsetCommit },
+    /// Respond to an offset commit, unless the request has already timed out. `is_partial` is set if it also named
+    /// partitions that do not exist.
+    Commit { origin: Option<Origin>, commit: OffsetCommit, is_partial: bool },
     /// Send each member its part of the leader's assignment.
     Assignment { group: Group, generation: i32, assignments: messages::Assignment },
-    /// No action: the group is empty.
+    /// No action: no request waits for the records.
     Nothing,
 }
 
@@ -116,6 +117,8 @@ pub struct GroupCoordinator {
     last_load: u64,
     groups: BTreeMap<Group, GroupMetadata>,
     appends: Appends,
+    /// The deleted topics whose offsets have been removed.
+    deleted_topics: BTreeSet<(Topic, TopicId)>,
     /// The time for which the timer is set.
     armed: Option<Instant>,
 }
@@ -132,6 +135,7 @@ impl GroupCoordinator {
             last_load: 0,
             groups: BTreeMap::new(),
             appends: Appends::default(),
+            deleted_topics: BTreeSet::new(),
             armed: None,
         }
     }
@@ -221,7 +225,15 @@ impl GroupCoordinator {
 
     fn appended(&mut self, host: &mut Host<'_, '_>, append: u64, error: ErrorCode, base_offset: Option<u64>) {
         match self.appends.pending.remove(&append) {
-            Some(Pending::Commit { origin, commit }) => self.committed(host, origin, &commit, error, base_offset),
+            Some(Pending::Commit { origin, commit, is_partial }) => {
+                let error = match self.committed(host, &commit, error, base_offset) {
+                    ErrorCode::None if is_partial => ErrorCode::UnknownTopicOrPartition,
+                    error => error,
+                };
+                if let Some(origin) = origin {
+                    host.respond(origin, GroupResponse::Commit(error));
+                }
+            }
             Some(Pending::Assignment { group, generation, assignments }) => {
                 self.assignment_stored(host, &group, generation, &assignments, error);
             }

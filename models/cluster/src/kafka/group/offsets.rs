@@ -1,8 +1,9 @@
-//! OffsetCommit and OffsetFetch (`doCommitOffsets`, `storeOffsets`, `getOffsets`).
+//! OffsetCommit and OffsetFetch (`doCommitOffsets`, `storeOffsets`, `getOffsets`), and the offsets of deleted topics.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use faultline_types::id::{Group, TopicPartition};
+use faultline_types::id::{Group, Topic, TopicPartition};
 use faultline_types::observation::Observation;
 
 use super::messages::{CommittedOffsets, CoordinatorRecord, GroupResponse, OffsetCommit, Position};
@@ -11,7 +12,16 @@ use super::{GroupCoordinator, Host, Pending, observe_session_renewed, offsets_of
 use crate::kafka::protocol::{ErrorCode, Origin};
 
 impl GroupCoordinator {
-    pub(super) fn commit(&mut self, host: &mut Host<'_, '_>, origin: Origin, commit: OffsetCommit) {
+    pub(super) fn commit(&mut self, host: &mut Host<'_, '_>, origin: Origin, mut commit: OffsetCommit) {
+        // Kafka stores the offsets of the partitions that exist, and fails the others. Unless a topic has been deleted,
+        // the cache only lags, and the model fails the whole commit.
+        let exists = |(partition, _): &(TopicPartition, Position)| host.cache.contains(*partition);
+        let is_partial = !host.cache.deleted_topics().is_empty()
+            && commit.offsets.iter().any(exists)
+            && !commit.offsets.iter().all(exists);
+        if is_partial {
+            commit.offsets = commit.offsets.iter().copied().filter(exists).collect();
+        }
         if let Err(error) = self.may_commit(host, &commit) {
             host.respond(origin, GroupResponse::Commit(error));
             return;
@@ -24,7 +34,45 @@ impl GroupCoordinator {
         };
         let records = commit.offsets.iter().map(record).collect();
         let partition = self.partition_of(group);
-        self.appends.append(host, &self.config, partition, records, Pending::Commit { origin: Some(origin), commit });
+        let pending = Pending::Commit { origin: Some(origin), commit, is_partial };
+        self.appends.append(host, &self.config, partition, records, pending);
+    }
+
+    /// Removes the offsets of topics that the cache has newly learned to be deleted, and writes tombstones for them
+    /// (`handleDeletedPartitions`). As in Kafka, groups that are not loaded now keep their offsets.
+    pub(in crate::kafka) fn delete_offsets_of_deleted_topics(&mut self, host: &mut Host<'_, '_>) {
+        let deleted = host.cache.deleted_topics();
+        if deleted.len() == self.deleted_topics.len() {
+            return;
+        }
+        let topics: BTreeSet<Topic> = deleted.difference(&self.deleted_topics).map(|(topic, _)| *topic).collect();
+        self.deleted_topics.clone_from(deleted);
+        let mut removed: BTreeMap<Group, BTreeSet<TopicPartition>> = BTreeMap::new();
+        let mut keeps = |group: &Group, partition: TopicPartition| {
+            let is_deleted = topics.contains(&partition.topic);
+            if is_deleted {
+                removed.entry(group.clone()).or_default().insert(partition);
+            }
+            !is_deleted
+        };
+        for (name, group) in &mut self.groups {
+            group.offsets.retain(|partition, _| keeps(name, *partition));
+        }
+        // A commit that is still being replicated must not bring an offset back (`GroupMetadata.removeOffsets`).
+        for pending in self.appends.pending.values_mut() {
+            if let Pending::Commit { commit: OffsetCommit { membership, offsets }, .. } = pending {
+                *offsets = offsets.iter().copied().filter(|(id, _)| keeps(&membership.group, *id)).collect();
+            }
+        }
+        for (group, partitions) in removed {
+            if self.check(&group).is_ok() {
+                let tombstone = |partition| CoordinatorRecord::OffsetTombstone { group: group.clone(), partition };
+                let records = partitions.into_iter().map(tombstone).collect();
+                let partition = self.partition_of(&group);
+                self.appends.append(host, &self.config, partition, records, Pending::Nothing);
+            }
+        }
+        self.arm(host.ctx);
     }
 
     fn may_commit(&mut self, host: &mut Host<'_, '_>, commit: &OffsetCommit) -> Result<(), ErrorCode> {
@@ -55,15 +103,15 @@ impl GroupCoordinator {
         }
     }
 
-    /// Completes a commit after its append succeeded or failed. The in-memory offsets are updated only now.
+    /// Completes a commit after its append succeeded or failed. The in-memory offsets are updated only now. Returns
+    /// the error code for the response.
     pub(super) fn committed(
         &mut self,
         host: &mut Host<'_, '_>,
-        origin: Option<Origin>,
         commit: &OffsetCommit,
         error: ErrorCode,
         base_offset: Option<u64>,
-    ) {
+    ) -> ErrorCode {
         let membership = &commit.membership;
         if let (ErrorCode::None, Some(at)) = (error, base_offset)
             && let Some(group) = self.groups.get_mut(&membership.group)
@@ -84,7 +132,7 @@ impl GroupCoordinator {
                 offsets: offsets_of(&commit.offsets),
             });
         }
-        let error = match error {
+        match error {
             ErrorCode::UnknownTopicOrPartition
             | ErrorCode::NotEnoughReplicas
             | ErrorCode::NotEnoughReplicasAfterAppend => ErrorCode::CoordinatorNotAvailable,
@@ -92,9 +140,6 @@ impl GroupCoordinator {
             // INVALID_COMMIT_OFFSET_SIZE in the real protocol; commits in this model are never that large.
             ErrorCode::MessageTooLarge => ErrorCode::InvalidRequest,
             error => error,
-        };
-        if let Some(origin) = origin {
-            host.respond(origin, GroupResponse::Commit(error));
         }
     }
 

@@ -177,6 +177,13 @@ crate::numbered! {
         } = 0,
         /// A group generation, with its members and their assignments.
         Generation(Arc<StoredGroup>) = 1,
+        /// The deletion of a committed offset.
+        OffsetTombstone {
+            /// The group.
+            group: Group,
+            /// The partition.
+            partition: TopicPartition,
+        } = 2,
     }
 }
 
@@ -215,6 +222,7 @@ impl CoordinatorRecord {
     pub fn size(&self) -> u32 {
         match self {
             Self::Offset { group, .. } => 70 + group.0.len() as u32,
+            Self::OffsetTombstone { group, .. } => 46 + group.0.len() as u32,
             Self::Generation(stored) => {
                 let member = |member: &StoredMember| 120 + 8 * (member.assignment.len() + 2) as u32;
                 60 + stored.group.0.len() as u32 + stored.members.iter().map(member).sum::<u32>()

@@ -355,7 +355,7 @@ fn workload(out: &mut Text, workload: &Workload, kafka: &Kafka, topology: &Topol
     }
     out.field("admin", scalar(topology.host_name(workload.admin)));
     let defaults = kafka.producer_defaults();
-    clients(out, "producers", &workload.producers, topology, |config| {
+    clients(out, "producers", &workload.producers, workload, topology, |config| {
         let mut values = changed(&config.values(), &defaults.values());
         // Write `enable.idempotence` whenever it differs from the default. If it were omitted, it would be derived from
         // `acks`.
@@ -365,7 +365,7 @@ fn workload(out: &mut Text, workload: &Workload, kafka: &Kafka, topology: &Topol
         values
     });
     let defaults = kafka.consumer_defaults().values();
-    clients(out, "consumers", &workload.consumers, topology, |config| changed(&config.values(), &defaults));
+    clients(out, "consumers", &workload.consumers, workload, topology, |config| changed(&config.values(), &defaults));
 }
 
 fn sessions(out: &mut Text, groups: &[ClientGroup<SessionConfig>], topology: &Topology) {
@@ -389,6 +389,7 @@ fn clients<C>(
     out: &mut Text,
     name: &str,
     groups: &[ClientGroup<C>],
+    workload: &Workload,
     topology: &Topology,
     values: impl Fn(&C) -> Vec<(&'static str, String)>,
 ) {
@@ -400,8 +401,19 @@ fn clients<C>(
             out.field("- host", scalar(topology.host_name(group.host)));
             out.depth += 1;
             out.field("count", group.count);
-            if let Some(group) = &group.group {
-                out.field("group", scalar(&group.0));
+            if !group.topics.is_empty() {
+                let names: Vec<_> =
+                    workload.topics_of(group).iter().map(|it| scalar(&workload.topic_name(*it))).collect();
+                out.field("topics", format!("[{}]", names.join(", ")));
+            }
+            if group.keyless {
+                out.field("keys", false);
+            }
+            if let Some(name) = &group.group {
+                out.field("group", scalar(&name.0));
+                if !group.closes {
+                    out.field("on_sigterm", "exit");
+                }
             }
             options(out, values(&group.config));
             out.depth -= 1;

@@ -253,19 +253,13 @@ fn workload(run: &KafkaRun) -> Result<Workload, String> {
     };
     let patient =
         ProducerConfig { max_in_flight_requests_per_connection: 1, buffer_memory: BUFFER, ..ProducerConfig::default() };
-    let producer =
-        |site: Site, config: ProducerConfig| ClientGroup { host: clients(run, site), count: 1, group: None, config };
+    let producer = |site: Site, config: ProducerConfig| ClientGroup::new(clients(run, site), 1, config);
     let producers = |site: &Site| {
         let (request_timeout_ms, delivery_timeout_ms) = SHORT_TIMEOUTS;
         let impatient = ProducerConfig { request_timeout_ms, delivery_timeout_ms, ..patient.clone() };
         [producer(*site, patient.clone()), producer(*site, impatient)]
     };
-    let consumer = |site: &Site| ClientGroup {
-        host: clients(run, *site),
-        count: 1,
-        group: None,
-        config: ConsumerConfig::default(),
-    };
+    let consumer = |site: &Site| ClientGroup::new(clients(run, *site), 1, ConsumerConfig::default());
     Ok(Workload {
         topics: number("topics")? as u16,
         partitions: number("partitions")? as u16,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use faultline_types::defect::Defects;
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::TopicPartition;
-use faultline_types::process::{Loss, Process};
+use faultline_types::process::{Loss, Process, TERMINATED};
 use faultline_types::random::Random;
 use faultline_types::time::Span;
 
@@ -40,6 +40,8 @@ pub struct ConsumerSpec {
 pub struct Consumer {
     spec: ConsumerSpec,
     client: KafkaConsumer,
+    /// Whether a shutdown hook calls `close()`.
+    closes: bool,
 }
 
 impl Consumer {
@@ -52,7 +54,26 @@ impl Consumer {
             partitions: Arc::clone(&spec.partitions),
             defects: spec.defects,
         };
-        Self { client: KafkaConsumer::new(client, &spec.subscribed), spec }
+        Self { client: KafkaConsumer::new(client, &spec.subscribed), closes: false, spec }
+    }
+
+    /// Makes a member of a group commit and leave on SIGTERM. Otherwise it exits at once, and its session expires.
+    #[must_use]
+    pub fn closing_on_sigterm(self) -> Self {
+        Self { closes: true, ..self }
+    }
+
+    /// Makes the consumer follow added partitions and deleted topics from its next metadata refresh on, also after a
+    /// restart.
+    pub const fn expect_operations(&mut self) {
+        self.client.network.metadata.follow_topics();
+    }
+
+    /// Iterates over the partitions that are assigned to this consumer, except those that it knows to be deleted.
+    pub fn readable_partitions(&self) -> impl Iterator<Item = TopicPartition> {
+        let metadata = &self.client.network.metadata;
+        let exists = |id: &TopicPartition| metadata.index(*id).is_some_and(|index| !metadata.is_missing(index));
+        self.client.assignment().iter().copied().filter(exists)
     }
 
     /// Sets whether the bootstrap DNS name now resolves to another cluster. Takes effect at the next lookup.
@@ -102,13 +123,25 @@ impl Process for Consumer {
                 self.schedule_end_offsets_query(ctx);
                 self.client.ask_end_offsets(ctx);
             }
+            In::Terminate if self.closes && self.client.started && self.client.member.is_some() => {
+                self.client.begin_close(ctx.now);
+            }
+            In::Terminate => return ctx.exit(TERMINATED),
             input => self.client.on_input(ctx, input),
         }
         self.client.run(ctx);
+        if self.client.is_closed() {
+            ctx.exit(TERMINATED);
+        }
     }
 
     fn crash(&mut self, _loss: Loss, _random: &mut Random) -> bool {
-        *self = Self::new(ConsumerSpec { start_after: Span::ZERO, ..self.spec.clone() });
+        let is_operated = self.client.network.metadata.follows_topics();
+        let spec = ConsumerSpec { start_after: Span::ZERO, ..self.spec.clone() };
+        *self = Self { closes: self.closes, ..Self::new(spec) };
+        if is_operated {
+            self.expect_operations();
+        }
         false
     }
 

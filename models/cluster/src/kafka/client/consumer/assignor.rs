@@ -1,5 +1,4 @@
-//! `ConsumerPartitionAssignor`: partition assignment by the group leader. In the model all members subscribe to the
-//! same topics, as instances of one application do.
+//! `ConsumerPartitionAssignor`: partition assignment by the group leader.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -36,7 +35,10 @@ pub(super) fn assign(
                 }
             }
         }
-        Strategy::Sticky => sticky(members, partitions, &mut shares),
+        Strategy::Sticky if members.windows(2).all(|pair| pair[0].1.topics == pair[1].1.topics) => {
+            sticky(members, partitions, &mut shares);
+        }
+        Strategy::Sticky => sticky_for_unequal_subscriptions(members, partitions, &mut shares),
     }
     shares.into_iter().map(|(id, share)| (id, Arc::from(share))).collect()
 }
@@ -96,6 +98,60 @@ fn sticky(
             share.extend(free.next());
         }
     }
+}
+
+/// `AbstractStickyAssignor.GeneralAssignmentBuilder`: members keep their partitions, and the others go to the
+/// subscriber with the fewest. Partitions then move for as long as a move narrows the gap between two members.
+fn sticky_for_unequal_subscriptions(
+    members: &[(MemberId, Subscription)],
+    partitions: &[TopicPartition],
+    shares: &mut BTreeMap<MemberId, Vec<TopicPartition>>,
+) {
+    let readers = |topic: Topic| (0..members.len()).filter(move |at| members[*at].1.topics.contains(&topic));
+    let mut partitions = partitions.to_vec();
+    // Partitions with the fewest possible owners come first.
+    partitions.sort_by_cached_key(|partition| readers(partition.topic).count());
+    let previous = |id: &TopicPartition| readers(id.topic).find(|at| members[*at].1.owned.contains(id));
+    let mut owners: Vec<Option<usize>> = partitions.iter().map(previous).collect();
+    let mut loads = vec![0usize; members.len()];
+    owners.iter().flatten().for_each(|at| loads[*at] += 1);
+    let mut has_moved = true;
+    while std::mem::take(&mut has_moved) {
+        // An owned partition moves only once all partitions have an owner.
+        let is_complete = partitions.iter().zip(&owners).all(|(id, it)| it.is_some() || readers(id.topic).count() == 0);
+        for (partition, owner) in partitions.iter().zip(&mut owners) {
+            let Some(lightest) = readers(partition.topic).min_by_key(|at| loads[*at]) else { continue };
+            if owner.is_none_or(|owner| is_complete && loads[owner] > loads[lightest] + 1) {
+                owner.replace(lightest).into_iter().for_each(|old| loads[old] -= 1);
+                loads[lightest] += 1;
+                has_moved = true;
+            }
+        }
+    }
+    for (partition, owner) in partitions.into_iter().zip(owners) {
+        if let Some(owner) = owner {
+            shares.entry(members[owner].0).or_default().push(partition);
+        }
+    }
+}
+
+#[test]
+fn members_get_only_partitions_of_their_own_topics() {
+    let id = |(topic, partition): &(u16, u16)| TopicPartition { topic: Topic(*topic), partition: *partition };
+    let partitions: Vec<_> = [(0, 0), (0, 1), (0, 2), (0, 3), (1, 0), (1, 1)].iter().map(id).collect();
+    let check = |strategy, owned: &[(u16, u16)], expected: [&[(u16, u16)]; 2]| {
+        let both = Subscription { topics: [Topic(0), Topic(1)].into(), owned: owned.iter().map(id).collect() };
+        let first = Subscription { topics: [Topic(0)].into(), owned: Arc::default() };
+        let assignment = assign(strategy, &[(MemberId(1), both), (MemberId(2), first)], &partitions);
+        let shares: Vec<BTreeSet<_>> = assignment.iter().map(|(_, share)| share.iter().copied().collect()).collect();
+        assert_eq!(shares, expected.map(|share| share.iter().map(id).collect::<BTreeSet<_>>()), "{strategy:?}");
+    };
+    check(Strategy::Range, &[], [&[(0, 0), (0, 1), (1, 0), (1, 1)], &[(0, 2), (0, 3)]]);
+    check(Strategy::RoundRobin, &[], [&[(0, 0), (0, 2), (1, 0), (1, 1)], &[(0, 1), (0, 3)]]);
+    check(Strategy::Sticky, &[], [&[(0, 2), (1, 0), (1, 1)], &[(0, 0), (0, 1), (0, 3)]]);
+    check(Strategy::Sticky, &[(0, 0)], [&[(0, 0), (1, 0), (1, 1)], &[(0, 1), (0, 2), (0, 3)]]);
+    let all = [(0, 0), (0, 1), (0, 2), (0, 3), (1, 0), (1, 1)];
+    check(Strategy::Sticky, &all, [&[(0, 3), (1, 0), (1, 1)], &[(0, 0), (0, 1), (0, 2)]]);
 }
 
 #[test]

@@ -125,6 +125,9 @@ impl KafkaConsumer {
     }
 
     /// Handles a commit that failed from the member's point of view, and schedules a retry if the error is retriable.
+    ///
+    /// UNKNOWN_TOPIC_OR_PARTITION is retriable. After a topic is deleted, a member with auto-commit therefore retries
+    /// its last commit for `max.poll.interval.ms` before it rejoins, and reads nothing meanwhile (`onJoinPrepare`).
     pub(super) fn commit_failed(
         &mut self,
         ctx: &mut Ctx<'_>,

@@ -14,7 +14,7 @@ impl KafkaConsumer {
     /// Requests end offsets from every leader with a ready connection. Other leaders are skipped until the next call.
     pub fn ask_end_offsets(&mut self, ctx: &mut Ctx<'_>) {
         let mut queries: BTreeMap<BrokerId, Vec<OffsetQuery>> = BTreeMap::new();
-        for index in 0..self.partitions.len() as u32 {
+        for index in 0..self.spec.partitions.len() as u32 {
             let Some(leader) = self.network.metadata.leader(index) else { continue };
             queries.entry(leader).or_default().push(OffsetQuery {
                 partition: self.network.metadata.partition(index),

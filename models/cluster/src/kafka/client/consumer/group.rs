@@ -1,5 +1,5 @@
-//! Group membership (`AbstractCoordinator`): finding the coordinator, joining, assigning partitions as group leader,
-//! and heartbeats. Rebalancing is eager: all partitions are revoked before a join.
+//! Group membership (`AbstractCoordinator`): finding the coordinator, joining, and heartbeats. Rebalancing is
+//! eager: all partitions are revoked before a join.
 
 use std::sync::Arc;
 
@@ -7,11 +7,11 @@ use faultline_types::id::{BrokerId, TopicPartition};
 use faultline_types::observation::Observation;
 use faultline_types::time::Span;
 
-use super::assignor::assign;
+use super::close::CloseStep;
 use super::member::{Member, Stage};
 use super::{KafkaConsumer, Phase, Position};
 use crate::kafka::client::network::Node;
-use crate::kafka::group::messages::{GroupRequest, GroupResponse, JoinRefused, Joined, SyncGroup};
+use crate::kafka::group::messages::{Assignment, GroupRequest, GroupResponse, JoinRefused, Joined, SyncGroup};
 use crate::kafka::protocol::{ErrorCode, Request};
 use crate::world::Ctx;
 
@@ -42,6 +42,9 @@ impl KafkaConsumer {
         if member.coordinator.is_some() && member.sends_heartbeats() && ctx.now >= member.session_until {
             self.lose_coordinator(ctx, member, true);
         }
+        if let Some(closing) = member.closing.filter(|it| !self.commits_before_leaving(ctx.now, member, *it)) {
+            return self.leave(ctx, member, closing);
+        }
         let Some(coordinator) = member.coordinator else { return self.find_coordinator(ctx, member) };
         let channel = Node::Coordinator(coordinator);
         if !self.network.ready_on(ctx, channel) {
@@ -57,8 +60,12 @@ impl KafkaConsumer {
         if ctx.now < member.not_before {
             return;
         }
+        if let Some(closing) = member.closing {
+            return self.commit_last(ctx, member, channel, closing);
+        }
         match member.stage {
             Stage::Unjoined => self.prepare_join(ctx, member, channel),
+            Stage::Assigning => self.assign_partitions(ctx, member, channel),
             Stage::Stable => {
                 self.fetch_committed(ctx, member, channel);
                 self.maybe_commit(ctx, member, channel);
@@ -109,8 +116,9 @@ impl KafkaConsumer {
         if member.commit.is_some() {
             return;
         }
-        // The first assignment needs the topics' partitions, so refresh the metadata until it lists them.
-        if (0..self.partitions.len() as u32).any(|index| !self.network.metadata.knows(index)) {
+        // A fixed list of partitions is assigned as it is, so refresh the metadata until all of them exist.
+        let metadata = &self.network.metadata;
+        if !metadata.follows_topics() && (0..self.spec.partitions.len() as u32).any(|index| !metadata.knows(index)) {
             self.network.request_update();
             self.pause(ctx, member);
             return;
@@ -119,13 +127,17 @@ impl KafkaConsumer {
             let commits = self.spec.config.enable_auto_commit && member.generation.is_some();
             if commits && self.commit(ctx, member, channel) {
                 member.stage = Stage::Revoking(ctx.now + Span::from_ms(self.spec.config.max_poll_interval_ms.into()));
-                self.revoking = true;
-                (0..self.partitions.len() as u32).for_each(|index| self.withdraw(index));
-                return;
+                return self.stop_fetching();
             }
             self.revoke(ctx, member);
         }
         self.join(ctx, member, channel);
+    }
+
+    /// Stops fetching until the partitions are revoked.
+    pub(super) fn stop_fetching(&mut self) {
+        self.revoking = true;
+        (0..self.partitions.len() as u32).for_each(|index| self.withdraw(index));
     }
 
     /// Revokes the partitions once the generation's last commit has succeeded or been abandoned.
@@ -183,6 +195,7 @@ impl KafkaConsumer {
                 member.heartbeat = None;
                 self.on_heartbeat(ctx, &mut member, error);
             }
+            GroupResponse::Leave(_) => member.closing.iter_mut().for_each(|closing| closing.step = CloseStep::Closed),
             GroupResponse::Commit(error) => self.on_committed(ctx, &mut member, correlation, error),
             GroupResponse::Fetch(answer) if member.fetch == Some(correlation) => {
                 member.fetch = None;
@@ -224,21 +237,29 @@ impl KafkaConsumer {
         match answer {
             Ok(joined) => {
                 member.generation = Some(joined.generation);
-                let assignment = if Some(joined.leader) == member.id {
-                    assign(joined.strategy, &joined.members, &self.spec.partitions)
-                } else {
-                    Arc::default()
-                };
-                let Some(membership) = member.membership() else { return };
+                member.led = None;
                 self.start_session(ctx, member);
-                if self.network.ready_on(ctx, from) {
-                    let request = Request::Group(Box::new(GroupRequest::Sync(SyncGroup { membership, assignment })));
-                    member.stage = Stage::Syncing(self.network.send(ctx, from, request));
+                if Some(joined.leader) == member.id {
+                    self.lead(ctx, member, from, joined);
+                } else {
+                    self.network.metadata.set_topics(Arc::clone(&member.topics));
+                    self.sync(ctx, member, from, Arc::default());
                 }
             }
             // Keep the assigned id and rejoin immediately.
             Err(JoinRefused { error: ErrorCode::MemberIdRequired, member: id }) => member.id = id,
             Err(JoinRefused { error, .. }) => self.on_group_error(ctx, member, error),
+        }
+    }
+
+    /// Sends SyncGroup. If the connection is not ready, the member joins again.
+    pub(super) fn sync(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, channel: Node, assignment: Assignment) {
+        member.stage = Stage::Unjoined;
+        if let Some(membership) = member.membership()
+            && self.network.ready_on(ctx, channel)
+        {
+            let request = Request::Group(Box::new(GroupRequest::Sync(SyncGroup { membership, assignment })));
+            member.stage = Stage::Syncing(self.network.send(ctx, channel, request));
         }
     }
 
@@ -252,11 +273,15 @@ impl KafkaConsumer {
         member.stage = Stage::Stable;
         member.assigned = Arc::clone(&partitions);
         member.commit_due = ctx.now + Span::from_ms(self.spec.config.auto_commit_interval_ms.into());
-        for index in partitions.iter().filter_map(|id| self.network.metadata.index(*id)).collect::<Vec<_>>() {
+        for partition in partitions.iter() {
+            // The leader may have assigned a partition that this member's metadata does not have yet.
+            let index = self.network.metadata.index_or_add(*partition);
+            self.grow();
             self.partitions[index as usize].phase = Phase::Committed;
         }
         member.lacks_positions = true;
         ctx.observe(Observation::Assigned { group: member.group.clone(), member: id, generation, partitions });
+        member.rejoin_if_partitions_changed(&self.network.metadata);
     }
 
     fn start_session(&self, ctx: &Ctx<'_>, member: &mut Member) {

@@ -6,11 +6,13 @@ use std::sync::Arc;
 use faultline_types::id::{BrokerId, Group, MemberId, Topic, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
+use super::close::Closing;
+use super::leader::Assigned;
 use crate::kafka::client::alarm::Alarm;
 use crate::kafka::client::network::Node;
 use crate::kafka::client::{ClientId, Wake};
 use crate::kafka::config::ConsumerConfig;
-use crate::kafka::group::messages::{JoinGroup, Membership, Position, Subscription};
+use crate::kafka::group::messages::{JoinGroup, Joined, Membership, Position, Subscription};
 
 /// Membership state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -22,6 +24,8 @@ pub(super) enum Stage {
     Revoking(Instant),
     /// JoinGroup is in flight, with this correlation id.
     Joining(u32),
+    /// It leads the group, and waits for metadata to compute the assignment.
+    Assigning,
     /// SyncGroup is in flight, with this correlation id.
     Syncing(u32),
     /// It has an assignment and consumes.
@@ -52,6 +56,14 @@ pub(super) struct Member {
     pub(super) assigned: Arc<[TopicPartition]>,
     /// The previous assignment, for the sticky assignor.
     pub(super) owned: Arc<[TopicPartition]>,
+    /// The JoinGroup response, in [`Stage::Assigning`].
+    pub(super) joined: Option<Joined>,
+    /// Whether the assignment waits for the next metadata response.
+    pub(super) awaits_metadata: bool,
+    /// The input of the current generation's assignment, if this member computed it.
+    pub(super) led: Option<Assigned>,
+    /// Set once `close()` has been called.
+    pub(super) closing: Option<Closing>,
     pub(super) heartbeat: Option<u32>,
     pub(super) commit: Option<InFlightCommit>,
     pub(super) fetch: Option<u32>,
@@ -80,6 +92,10 @@ impl Member {
             stage: Stage::Unjoined,
             assigned: Arc::default(),
             owned: Arc::default(),
+            joined: None,
+            awaits_metadata: false,
+            led: None,
+            closing: None,
             heartbeat: None,
             commit: None,
             fetch: None,
@@ -112,7 +128,7 @@ impl Member {
 
     /// Returns whether heartbeats are sent. The heartbeat thread is paused while the member joins.
     pub(super) fn sends_heartbeats(&self) -> bool {
-        matches!(self.stage, Stage::Syncing(_) | Stage::Stable | Stage::Revoking(_)) && self.generation.is_some()
+        !matches!(self.stage, Stage::Unjoined | Stage::Joining(_)) && self.generation.is_some()
     }
 
     /// Resets the generation after the coordinator has rejected it (`resetStateAndRejoin`).
@@ -129,10 +145,15 @@ impl Member {
         self.coordinator = None;
         self.heartbeat = None;
         self.fetch = None;
-        if matches!(self.stage, Stage::Joining(_) | Stage::Syncing(_)) {
+        self.abandon_join();
+        self.commit.take()
+    }
+
+    /// Gives up a join that is in progress. Its responses are then ignored.
+    pub(super) const fn abandon_join(&mut self) {
+        if matches!(self.stage, Stage::Joining(_) | Stage::Assigning | Stage::Syncing(_)) {
             self.stage = Stage::Unjoined;
         }
-        self.commit.take()
     }
 
     /// Returns the next time-driven deadline.
@@ -141,7 +162,8 @@ impl Member {
         let session = sends_heartbeats.then_some(self.session_until);
         let heartbeat = (sends_heartbeats && self.heartbeat.is_none()).then_some(self.heartbeat_due);
         let commit = (auto_commit && self.stage == Stage::Stable && self.commit.is_none()).then_some(self.commit_due);
+        let close = self.closing.map(|closing| closing.until);
         // Past deadlines are ignored: overdue work is waiting for a connection or a response, not for a timer.
-        [session, heartbeat, commit, Some(self.not_before)].into_iter().flatten().filter(|at| *at > now).min()
+        [session, heartbeat, commit, close, Some(self.not_before)].into_iter().flatten().filter(|at| *at > now).min()
     }
 }

@@ -1,6 +1,7 @@
 //! `KafkaConsumer`, with manually assigned partitions or in a group. It reads as fast as the brokers and its owner
 //! allow, and reports the records as observations. With manual assignment it starts at a given offset or according to
-//! `auto.offset.reset`, and never commits. In a group it resumes from the committed offsets ([`group`], [`commit`]).
+//! `auto.offset.reset`, and never commits. In a group it resumes from the committed offsets ([`group`], [`commit`]),
+//! and gets added partitions once the group's leader has seen them ([`leader`]).
 //!
 //! Each partition is in one [`Phase`] and is queued for at most one broker, in one of three lists: offset lookups,
 //! offset validations or the fetch session. A broker's lists are sent when its connection is ready. Records may come
@@ -8,9 +9,11 @@
 
 mod application;
 mod assignor;
+mod close;
 mod commit;
 mod end_offsets;
 mod group;
+mod leader;
 mod member;
 mod position;
 mod preferred;
@@ -84,7 +87,7 @@ pub struct KafkaConsumer {
     /// Group membership state, if in a group.
     member: Option<Box<Member>>,
     started: bool,
-    /// Nothing is fetched or delivered during the last commit before a rejoin (`markPendingRevocation`, KAFKA-14196).
+    /// Nothing is fetched or delivered during the last commit of a generation (`markPendingRevocation`, KAFKA-14196).
     revoking: bool,
     /// Records that the owner has not taken yet. Without a buffer, records count as processed on arrival.
     buffer: Option<Vec<Fetched>>,
@@ -189,7 +192,17 @@ impl KafkaConsumer {
 
     /// Returns whether the partition is currently assigned to this consumer.
     pub fn reads(&self, partition: TopicPartition) -> bool {
-        self.member.as_ref().is_none_or(|member| member.assigned.contains(&partition))
+        self.assignment().contains(&partition)
+    }
+
+    /// Returns the partitions that are currently assigned to this consumer.
+    pub fn assignment(&self) -> &[TopicPartition] {
+        self.member.as_ref().map_or(&self.spec.partitions, |member| &member.assigned)
+    }
+
+    /// Creates the state of the partitions that the metadata has discovered. They are not assigned to this consumer.
+    fn grow(&mut self) {
+        self.partitions.resize_with(self.network.metadata.partition_count() as usize, PartitionState::unassigned);
     }
 
     /// Sets whether the bootstrap DNS name now resolves to another cluster.
@@ -289,12 +302,17 @@ impl KafkaConsumer {
                     self.back_off(ctx, index);
                 }
                 // `AbstractFetch.handleFetchFailure`
-                for index in lost.fetched {
-                    self.clear_preference(index);
+                if !self.keeps_read_replica() {
+                    lost.fetched.into_iter().for_each(|index| self.clear_preference(index));
                 }
                 self.end_offset_queries.retain(|(asked, _)| *asked != broker);
             }
             NetworkEvent::Metadata { changed, .. } => {
+                self.grow();
+                if let Some(member) = &mut self.member {
+                    member.awaits_metadata = false;
+                    member.rejoin_if_partitions_changed(&self.network.metadata);
+                }
                 for index in changed {
                     self.on_leadership(index);
                 }
@@ -310,11 +328,11 @@ impl KafkaConsumer {
     /// Handles a change of leader or epoch: the position must be validated before the next fetch (KIP-320,
     /// `maybeValidatePositionForCurrentLeader`).
     fn on_leadership(&mut self, index: u32) {
-        let epoch = self.network.metadata.leadership(index).epoch;
+        let leadership = self.network.metadata.leadership(index);
         // KAFKA-7747 (G04): with the bug, the consumer keeps its offset even if the new leader's log differs.
         let blind = self.spec.defects.has(Defect::ConsumerBlindToTruncation);
         let partition = &mut self.partitions[index as usize];
-        if partition.enter_epoch(epoch, blind) {
+        if partition.enter_epoch(leadership, blind) {
             partition.preferred = None;
         }
         if partition.waits_until.is_none() {
@@ -368,12 +386,12 @@ impl KafkaConsumer {
     fn on_error(&mut self, ctx: &mut Ctx<'_>, index: u32, error: ErrorCode) {
         // After UNKNOWN_LEADER_EPOCH or an unexpected error, a fetch is retried without a metadata refresh
         // (`handleInitializeErrors`). Offset lookups and validations always refresh the metadata.
-        if is_invalid_metadata(error)
-            || error == ErrorCode::OffsetNotAvailable
-            || self.partitions[index as usize].phase != Phase::Fetch
-        {
+        let is_fetch = self.partitions[index as usize].phase == Phase::Fetch;
+        if is_invalid_metadata(error) || error == ErrorCode::OffsetNotAvailable || !is_fetch {
             self.network.request_update();
-            self.partitions[index as usize].preferred = None;
+            if !(is_fetch && self.keeps_read_replica()) {
+                self.partitions[index as usize].preferred = None;
+            }
         }
         self.back_off(ctx, index);
     }
@@ -531,7 +549,7 @@ fn new_network(spec: &ClientSpec<ConsumerConfig>) -> Network {
     };
     let partitions = Arc::clone(&spec.partitions);
     let backoff = Backoff::new(config.retry_backoff_ms, config.retry_backoff_max_ms);
-    let metadata = Metadata::new(partitions, false, backoff, ms(config.metadata_max_age_ms));
+    let metadata = Metadata::new(partitions, false, backoff, ms(config.metadata_max_age_ms)).with_defects(spec.defects);
     let recovery = Recovery::new(config.metadata_recovery_strategy, config.metadata_recovery_rebootstrap_trigger_ms);
     Network::new(spec.number, Arc::clone(&spec.bootstrap), limits, ms(config.request_timeout_ms), metadata)
         .recovering(recovery)

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use faultline_types::id::BrokerId;
 
 use super::{ErrorCode, Fetched, FetchedPartition, Instant, Observation, OffsetSpec, ValueId};
+use crate::kafka::client::metadata::Leadership;
 use crate::kafka::config::{ConsumerConfig, OffsetReset};
 use crate::world::Ctx;
 
@@ -38,8 +39,8 @@ pub(super) struct PartitionState {
     pub(super) offset: Option<u64>,
     /// The leader epoch of the last record read.
     pub(super) offset_epoch: Option<i32>,
-    /// The leader epoch under which the position is valid.
-    validated_epoch: Option<i32>,
+    /// The leadership under which the position is valid.
+    validated: Option<Leadership>,
     /// The broker for which the partition is queued.
     pub(super) home: Option<BrokerId>,
     /// The end of its back-off.
@@ -83,7 +84,7 @@ impl PartitionState {
             phase,
             offset: None,
             offset_epoch: None,
-            validated_epoch: None,
+            validated: None,
             home: None,
             waits_until: None,
             preferred: None,
@@ -100,7 +101,7 @@ impl PartitionState {
 
     /// Resets the state when the partition is revoked.
     pub(super) fn release(&mut self) {
-        *self = Self { validated_epoch: self.validated_epoch, ..Self::unassigned() };
+        *self = Self { validated: self.validated, ..Self::unassigned() };
     }
 
     /// Moves the position to `offset`.
@@ -148,9 +149,15 @@ impl PartitionState {
     /// Records the current leader epoch, and returns whether it changed. After a change, the position must be
     /// validated, unless the last record's epoch is unknown or `blind` is set (the consumer does not detect
     /// truncation).
-    pub(super) fn enter_epoch(&mut self, epoch: i32, blind: bool) -> bool {
-        let changed = self.validated_epoch.is_some_and(|validated| validated != epoch);
-        self.validated_epoch = Some(epoch);
+    ///
+    /// A position has no topic id. A re-created topic that has the same leader and epoch therefore goes unnoticed.
+    pub(super) fn enter_epoch(&mut self, new: Leadership, blind: bool) -> bool {
+        let changed = self
+            .validated
+            .is_some_and(|old| old.epoch != new.epoch || old.topic_id != new.topic_id && old.leader != new.leader);
+        // Remember the last leader while the partition has none.
+        let leader = new.leader.or(self.validated.and_then(|old| old.leader));
+        self.validated = Some(Leadership { leader, ..new });
         if changed && !blind && self.phase == Phase::Fetch && self.offset_epoch.is_some() {
             self.phase = Phase::Validate;
         }

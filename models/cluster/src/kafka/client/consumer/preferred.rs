@@ -1,6 +1,8 @@
 //! Fetching from a follower (KIP-392). The leader names a replica in the consumer's rack, and the consumer uses it
-//! until the preference expires or an error occurs.
+//! until the preference expires, an error occurs, or the metadata shows a new leader epoch. A follower that is cut off
+//! from its leader returns neither records nor errors, so its consumers stall until the preference expires.
 
+use faultline_types::defect::Defect;
 use faultline_types::id::BrokerId;
 use faultline_types::time::Span;
 
@@ -8,16 +10,25 @@ use super::{KafkaConsumer, Phase};
 use crate::world::Ctx;
 
 impl KafkaConsumer {
-    /// Returns the preferred read replica, if any (`AbstractFetch.selectReadReplica`). If that broker is missing from
-    /// the metadata, clears the preference and requests a metadata refresh.
+    /// Returns whether the consumer stays with its read replica after an error, a failed fetch or a reassignment
+    /// (KAFKA-14379, O09).
+    pub(super) fn keeps_read_replica(&self) -> bool {
+        self.spec.defects.has(Defect::ReadReplicaKept)
+    }
+
+    /// Returns the preferred read replica, if any (`AbstractFetch.selectReadReplica`). If the metadata lacks that
+    /// broker or does not list it as a replica (`Cluster.nodeIfOnline`), clears the preference and requests a refresh.
     pub(super) fn read_replica(&mut self, index: u32) -> Option<BrokerId> {
+        let (is_kept, metadata) = (self.keeps_read_replica(), &self.network.metadata);
         let partition = &mut self.partitions[index as usize];
         let (replica, _) = partition.preferred.filter(|_| partition.phase == Phase::Fetch)?;
-        if self.network.metadata.nodes().contains(&replica) {
+        if metadata.nodes().contains(&replica) && (is_kept || metadata.is_replica(index, replica)) {
             return Some(replica);
         }
         partition.preferred = None;
-        self.network.request_update();
+        if !is_kept {
+            self.network.request_update();
+        }
         None
     }
 

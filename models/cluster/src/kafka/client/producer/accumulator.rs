@@ -70,6 +70,28 @@ impl Accumulator {
         }
     }
 
+    /// Adds idle partitions until there are `count`.
+    pub(super) fn grow(&mut self, count: usize) {
+        self.partitions.resize_with(count, PartitionState::default);
+        self.places.resize(count, Place::Idle);
+    }
+
+    /// Returns `batch.size`.
+    pub(super) const fn batch_size(&self) -> u32 {
+        self.batch_size
+    }
+
+    /// Returns whether the partition has an open batch that a record fits in.
+    pub(super) fn has_room(&self, partition: u32, record_size: u32) -> bool {
+        let last = self.partitions[partition as usize].queue.back();
+        last.is_some_and(|last| !last.closed && last.wire.size + record_size + RECORD_OVERHEAD <= self.batch_size)
+    }
+
+    /// Returns the bytes that a record would add to a partition's queue.
+    pub(super) fn appended_bytes(&self, partition: u32, record_size: u32) -> u32 {
+        record_size + RECORD_OVERHEAD + if self.has_room(partition, record_size) { 0 } else { BATCH_OVERHEAD }
+    }
+
     /// Allocates the next batch serial number.
     pub(super) const fn next_serial(&mut self) -> u64 {
         self.next_serial += 1;

@@ -1,17 +1,23 @@
 //! An application that sends records at a steady rate.
+//!
+//! It serves its partitions in turn. A record with a key goes to the partition whose turn it is; for a record without
+//! one, the turn selects only the topic. `send()` blocks on a deleted topic for `max.block.ms`. After that timeout the
+//! application skips the topic until the metadata lists it again.
 
+use std::collections::BTreeSet;
 use std::hash::Hash;
 use std::sync::Arc;
 
 use faultline_types::defect::Defects;
 use faultline_types::fingerprint::Fingerprint;
-use faultline_types::id::{TopicPartition, ValueId};
+use faultline_types::id::{Topic, TopicPartition, ValueId};
 use faultline_types::observation::Observation;
 use faultline_types::process::{Loss, Process};
 use faultline_types::random::Random;
 use faultline_types::time::Span;
 
 use super::KafkaProducer;
+use super::partitioner::{Partitioner, Partitioning};
 use crate::kafka::client::{ClientId, ClientSpec, ClientTimer, Wake};
 use crate::kafka::config::ProducerConfig;
 use crate::kafka::{Addresses, Timer as KafkaTimer};
@@ -55,6 +61,10 @@ pub struct ProducerSpec {
 pub struct Producer {
     spec: ProducerSpec,
     client: KafkaProducer,
+    /// The partitioner, if records have no keys.
+    partitioning: Option<Partitioning>,
+    /// Topics on which `send()` has timed out because they do not exist.
+    skipped: BTreeSet<Topic>,
     next_partition: u32,
     /// Counter for the next value. It survives a crash, so that no value is used twice.
     next_value: u64,
@@ -77,7 +87,20 @@ impl Producer {
             defects: spec.defects,
         };
         let client = KafkaProducer::new(client, spec.creates_topics);
-        Self { client, next_partition: 0, next_value: 0, stopped: false, spec }
+        let skipped = BTreeSet::new();
+        Self { client, partitioning: None, skipped, next_partition: 0, next_value: 0, stopped: false, spec }
+    }
+
+    /// Sends records without keys, so that `partitioner` chooses their partitions.
+    #[must_use]
+    pub fn without_keys(self, partitioner: Partitioner) -> Self {
+        Self { partitioning: Some(Partitioning::new(partitioner)), ..self }
+    }
+
+    /// Makes the producer follow added partitions and deleted topics from its next metadata refresh on, also after a
+    /// restart.
+    pub const fn expect_operations(&mut self) {
+        self.client.network.metadata.follow_topics();
     }
 
     /// Sets whether the bootstrap DNS name now resolves to another cluster. Takes effect at the next lookup.
@@ -120,20 +143,44 @@ impl Producer {
         if self.stopped || self.spec.partitions.is_empty() || self.client.is_blocked() {
             return;
         }
-        let partition = self.choose_partition(ctx);
+        let Some(partition) = self.choose_partition(ctx) else { return };
         let value = ValueId((self.spec.client << VALUE_BITS) | self.next_value);
         self.next_value += 1;
         self.client.send(ctx, partition, value, self.spec.record_size);
     }
 
-    /// Chooses round robin, except for the records that the skew sends to the first partition.
-    fn choose_partition(&mut self, ctx: &mut Ctx<'_>) -> u32 {
-        if self.spec.skew_ppm > 0 && ctx.random.below(1_000_000) < u64::from(self.spec.skew_ppm) {
-            return 0;
+    /// Returns the partition of the next record, or `None` if its topic is skipped. The records that the skew sends to
+    /// the first partition always have a key.
+    fn choose_partition(&mut self, ctx: &mut Ctx<'_>) -> Option<u32> {
+        let is_hot = self.spec.skew_ppm > 0 && ctx.random.below(1_000_000) < u64::from(self.spec.skew_ppm);
+        let turn = if is_hot { 0 } else { self.next_turn() };
+        let KafkaProducer { network, accumulator, .. } = &self.client;
+        let (metadata, topic) = (&network.metadata, network.metadata.partition(turn).topic);
+        if !metadata.is_missing(turn) {
+            self.skipped.remove(&topic);
+        } else if self.skipped.contains(&topic) {
+            return None;
         }
-        let partition = self.next_partition;
-        self.next_partition = (partition + 1) % self.client.partitions().len() as u32;
-        partition
+        let chosen = match self.partitioning.as_mut().filter(|_| !is_hot) {
+            Some(partitioning) => partitioning.choose(topic, self.spec.record_size, metadata, accumulator, ctx.random),
+            None => Some(turn).filter(|turn| !metadata.is_missing(*turn)),
+        };
+        // Kafka chooses the partition only once the metadata has arrived. The model must name one now, and every
+        // incarnation of the topic has partition 0.
+        chosen.or(metadata.index(TopicPartition { topic, partition: 0 })).or(Some(turn))
+    }
+
+    /// Advances the round robin, past the partitions that a re-created topic no longer has.
+    fn next_turn(&mut self) -> u32 {
+        let metadata = &self.client.network.metadata;
+        loop {
+            let turn = self.next_partition;
+            self.next_partition = (turn + 1) % metadata.partition_count();
+            // A listed partition is never missing, so the loop ends.
+            if !metadata.is_missing(turn) || metadata.partitions_of(metadata.partition(turn).topic).next().is_none() {
+                return turn;
+            }
+        }
     }
 }
 
@@ -142,7 +189,7 @@ impl Process for Producer {
     type Timer = Timer;
 
     fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
-        let was_blocked = self.client.is_blocked();
+        let was_blocked = self.client.blocked;
         let timed_out = matches!(
             input,
             In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Wake(_, Wake::MaxBlock))), .. }
@@ -161,15 +208,26 @@ impl Process for Producer {
         }
         self.client.run(ctx);
         match (was_blocked, self.client.blocked) {
-            (false, Some(blocked)) => ctx.observe(Observation::SendBlocked { for_memory: blocked.for_memory }),
-            (true, None) => ctx.observe(Observation::SendUnblocked { timed_out }),
+            (None, Some(blocked)) => ctx.observe(Observation::SendBlocked { for_memory: blocked.for_memory }),
+            (Some(blocked), None) => {
+                let metadata = &self.client.network.metadata;
+                if timed_out && metadata.is_missing(blocked.partition) {
+                    self.skipped.insert(metadata.partition(blocked.partition).topic);
+                }
+                ctx.observe(Observation::SendUnblocked { timed_out });
+            }
             _ => {}
         }
     }
 
     fn crash(&mut self, _loss: Loss, _random: &mut Random) -> bool {
         let spec = ProducerSpec { start_after: Span::ZERO, ..self.spec.clone() };
-        *self = Self { next_value: self.next_value, stopped: self.stopped, ..Self::new(spec) };
+        let is_operated = self.client.network.metadata.follows_topics();
+        let partitioning = self.partitioning.as_ref().map(Partitioning::restarted);
+        *self = Self { partitioning, next_value: self.next_value, stopped: self.stopped, ..Self::new(spec) };
+        if is_operated {
+            self.expect_operations();
+        }
         false
     }
 

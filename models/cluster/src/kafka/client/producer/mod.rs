@@ -8,6 +8,7 @@
 mod accumulator;
 mod application;
 mod batch;
+mod partitioner;
 mod sender;
 mod transactions;
 
@@ -18,6 +19,7 @@ use accumulator::Accumulator;
 use transactions::TransactionManager;
 
 pub use application::{Producer, ProducerSpec};
+pub use partitioner::Partitioner;
 
 use super::alarm::Alarm;
 use super::backoff::Backoff;
@@ -141,7 +143,7 @@ impl KafkaProducer {
         }
     }
 
-    /// Returns the sorted partitions. [`KafkaProducer::send`] takes an index into this list.
+    /// Returns the initial partitions, sorted. [`KafkaProducer::send`] takes an index into this list.
     pub fn partitions(&self) -> &Arc<[TopicPartition]> {
         &self.spec.partitions
     }
@@ -253,6 +255,7 @@ impl KafkaProducer {
             NetworkEvent::Answer { from, correlation, response } => self.on_answer(ctx, from, correlation, response),
             NetworkEvent::Lost { from, failed, timed_out } => self.on_lost(ctx, from, &failed, timed_out),
             NetworkEvent::Metadata { changed, .. } => {
+                self.accumulator.grow(self.network.metadata.partition_count() as usize);
                 for partition in changed {
                     if self.accumulator.is_placed(partition) {
                         self.place(ctx, partition);
@@ -311,7 +314,7 @@ fn new_network(spec: &ClientSpec<ProducerConfig>) -> Network {
     };
     let partitions = Arc::clone(&spec.partitions);
     let backoff = Backoff::new(config.retry_backoff_ms, config.retry_backoff_max_ms);
-    let metadata = Metadata::new(partitions, false, backoff, ms(config.metadata_max_age_ms));
+    let metadata = Metadata::new(partitions, false, backoff, ms(config.metadata_max_age_ms)).with_defects(spec.defects);
     let recovery = Recovery::new(config.metadata_recovery_strategy, config.metadata_recovery_rebootstrap_trigger_ms);
     Network::new(spec.number, Arc::clone(&spec.bootstrap), limits, ms(config.request_timeout_ms), metadata)
         .recovering(recovery)

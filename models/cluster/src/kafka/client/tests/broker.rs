@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, VecDeque};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use faultline_types::id::{BrokerId, ConnId, ProducerId, TopicPartition};
+use faultline_types::fingerprint::Unhashed;
+use faultline_types::id::{BrokerId, ConnId, ProducerId, Topic, TopicId, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
 use super::super::ClientTimer;
@@ -34,6 +35,10 @@ pub(super) struct FakeBroker {
     /// The brokers listed in its metadata responses.
     pub(super) brokers: Vec<BrokerId>,
     pub(super) leaders: BTreeMap<TopicPartition, (Option<BrokerId>, i32)>,
+    /// The replicas of every partition.
+    pub(super) replicas: Vec<BrokerId>,
+    /// The id of every topic.
+    pub(super) topic_id: TopicId,
     /// One entry per produce request. Once the script is empty, the broker appends normally.
     pub(super) script: VecDeque<Script>,
     /// One entry per CreateTopics request. Once the script is empty, requests succeed.
@@ -102,7 +107,7 @@ impl FakeBroker {
                 ctx.set_timer(Span::from_ms(10), Timer::Kafka(KafkaTimer::Client(ClientTimer::Application)));
                 return;
             }
-            Request::Metadata { .. } => Response::Metadata(Arc::new(self.metadata())),
+            Request::Metadata { topics, .. } => Response::Metadata(Arc::new(self.metadata(topics))),
             Request::InitProducerId => {
                 self.next_producer += 1;
                 Response::InitProducerId(Ok((ProducerId(self.next_producer), 0)))
@@ -128,7 +133,8 @@ impl FakeBroker {
         answer(ctx, conn, correlation, response);
     }
 
-    fn metadata(&self) -> MetadataResponse {
+    fn metadata(&self, topics: Option<Vec<Topic>>) -> MetadataResponse {
+        let is_unknown = |topic: &Topic| self.leaders.keys().all(|partition| partition.topic != *topic);
         let partitions = self.leaders.iter().map(|(&partition, &(leader, leader_epoch))| {
             let error = if leader.is_some() { ErrorCode::None } else { ErrorCode::LeaderNotAvailable };
             PartitionMetadata {
@@ -136,15 +142,15 @@ impl FakeBroker {
                 error,
                 leader,
                 leader_epoch,
-                replicas: Default::default(),
-                topic_id: Default::default(),
+                replicas: Unhashed(self.replicas.as_slice().into()),
+                topic_id: self.topic_id,
             }
         });
         MetadataResponse {
             controller: self.brokers.last().copied(),
             brokers: self.brokers.clone(),
             partitions: partitions.collect(),
-            unknown_topics: Vec::new(),
+            unknown_topics: topics.into_iter().flatten().filter(is_unknown).collect(),
         }
     }
 
@@ -226,6 +232,9 @@ impl FakeBroker {
         let end = self.end(fetch.partition);
         let mut error =
             if self.serves { ErrorCode::None } else { self.check(fetch.partition, fetch.current_leader_epoch) };
+        if error == ErrorCode::None && fetch.topic_id != self.topic_id {
+            error = ErrorCode::UnknownTopicId;
+        }
         if error == ErrorCode::None && fetch.fetch_offset > end {
             error = ErrorCode::OffsetOutOfRange;
         }

@@ -74,6 +74,7 @@ fn cluster(client: Node, led: u16) -> Harness<Node> {
         Node::Broker(Box::new(FakeBroker {
             id: BrokerId(id),
             brokers: vec![BrokerId(1), BrokerId(2)],
+            replicas: vec![BrokerId(1), BrokerId(2)],
             leaders: partitions(led).iter().map(|p| (*p, (Some(BrokerId(1)), 0))).collect(),
             ..FakeBroker::default()
         }))
