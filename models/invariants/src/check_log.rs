@@ -163,6 +163,15 @@ invariants! {
     Consume, "L-CONSUME", groups::consume, "every group catches up with the acknowledged records";
     MirrorCaughtUp, "L-MM-CAUGHT-UP", mirrors::caught_up, "mirroring catches up after the faults end";
     ZkQuorum, "L-ZK-QUORUM", recovery::zk_quorum, "every ZooKeeper server is serving";
+    MoveKeepsData, "O-MOVE-KEEPS-DATA", operations::moves, "a completed or cancelled reassignment keeps an in-sync replica with every committed record";
+    MoveKeepsIsr, "O-MOVE-KEEPS-ISR", operations::moves, "completing a reassignment never takes the ISR below min.insync.replicas";
+    NoStray, "O-NO-STRAY", operations::no_stray, "after recovery, brokers have exactly the logs that are assigned to them";
+    Incarnation, "O-INCARNATION", operations::incarnation, "a topic keeps its id until it is deleted, and no log mixes two topic ids";
+    ConfigConverges, "O-CONFIG-CONVERGES", operations::config_converges, "after recovery, every broker applies the stored dynamic configuration";
+    LevelSupported, "O-LEVEL-SUPPORTED", operations::level_supported, "every registered broker supports the finalised metadata.version";
+    ReadReplica, "O-READ-REPLICA", operations::read_replica, "a leader offers only a live member of its ISR as preferred read replica";
+    ReassignmentDone, "L-REASSIGNMENT-DONE", operations::completion, "every reassignment completes";
+    DeletionDone, "L-DELETION-DONE", operations::completion, "every topic deletion completes";
 }
 
 impl Invariant {
@@ -227,9 +236,27 @@ pub enum Permit {
     TooFewSurvivingReplicas,
     /// A permanent fault leaves the surviving processes slow, unreliable or only partly connected.
     PermanentlyDegraded,
+    /// An operator requested an unclean election.
+    ManualElection,
+    /// A consumer applied its position in a deleted topic to a new topic of the same name.
+    TopicRecreated,
+    /// A follower replicated between two incarnations of a topic.
+    FetchByName,
+    /// Two processes run with the same broker id.
+    DuplicateBrokerId,
+    /// A replication throttle keeps replicas from catching up.
+    Throttled,
+    /// A partition has fewer replicas than `min.insync.replicas`.
+    MinIsrAboveReplicas,
+    /// A reassignment or deletion waits for a broker that is permanently gone.
+    NeededBrokerGone,
+    /// A broker missed the request to delete a reassigned replica.
+    MissedStopReplica,
+    /// A dynamic property was stored in ZooKeeper without its change notification.
+    UnannouncedConfig,
 }
 
-const PERMITS: usize = 18;
+const PERMITS: usize = 27;
 
 impl Permit {
     const ALL: [Self; PERMITS] = [
@@ -251,6 +278,15 @@ impl Permit {
         Self::NoSurvivingQuorum,
         Self::TooFewSurvivingReplicas,
         Self::PermanentlyDegraded,
+        Self::ManualElection,
+        Self::TopicRecreated,
+        Self::FetchByName,
+        Self::DuplicateBrokerId,
+        Self::Throttled,
+        Self::MinIsrAboveReplicas,
+        Self::NeededBrokerGone,
+        Self::MissedStopReplica,
+        Self::UnannouncedConfig,
     ];
 
     /// Returns the reason as text, with its KIP.
@@ -298,6 +334,29 @@ impl Permit {
                 "a permanent fault left a partition with fewer replicas than min.insync.replicas, or with none that is in sync"
             }
             Self::PermanentlyDegraded => "a permanent fault still affects the surviving processes",
+            Self::ManualElection => "an operator's unclean election chose a leader outside the ISR (KIP-460)",
+            Self::TopicRecreated => {
+                "known hazard: a consumer kept its position or committed offset when the topic was deleted and created \
+                 again, and skipped records of the new topic"
+            }
+            Self::FetchByName => {
+                "known hazard: before Kafka 3.1, followers fetch by topic name and can mix the records of a deleted topic \
+                 with those of its successor (KIP-516)"
+            }
+            Self::DuplicateBrokerId => {
+                "two processes run with the same broker id, and the broker's address leads to the new one"
+            }
+            Self::Throttled => "a replication throttle is too low for replicas to catch up with the producers (KIP-73)",
+            Self::MinIsrAboveReplicas => {
+                "min.insync.replicas exceeds a partition's number of replicas, which blocks acks=all before Kafka 3.7"
+            }
+            Self::NeededBrokerGone => "a reassignment or topic deletion waits for a broker that is permanently gone",
+            Self::MissedStopReplica => {
+                "known hazard: in ZooKeeper mode, a broker that misses the removal of its replica keeps the log"
+            }
+            Self::UnannouncedConfig => {
+                "known hazard: a broker stored a property in ZooKeeper and failed before it wrote the change notification"
+            }
             Self::KnownBreach => "the scenario lists this as a known violation",
             Self::NoForceSync => "forceSync=no: ZooKeeper acknowledges transactions before fsync",
             Self::LeaderWritesIsr => {
@@ -399,6 +458,8 @@ pub(super) struct CheckLog {
     is_leaderless: bool,
     /// Consequence of permanent faults that excuses liveness violations.
     waiver: Option<Permit>,
+    /// Whether two processes have acted as the same broker.
+    has_duplicate_broker: bool,
 }
 
 impl CheckLog {
@@ -416,6 +477,7 @@ impl CheckLog {
             forgotten: None,
             is_leaderless: false,
             waiver: None,
+            has_duplicate_broker: false,
         }
     }
 
@@ -442,8 +504,10 @@ impl CheckLog {
         let excuse = forgotten.then_some(Permit::ForgetfulQuorum);
         let leaderless = (self.is_leaderless && invariant.needs_controllers()).then_some(Permit::VotersLost);
         let waiver = self.waiver.filter(|waiver| survivors::waives(*waiver, invariant));
-        if let Some(permit) = permit.or(excuse).or(leaderless).or(waiver).or(tally.known.then_some(Permit::KnownBreach))
-        {
+        let duplicate =
+            (self.has_duplicate_broker && invariant.needs_unique_ids()).then_some(Permit::DuplicateBrokerId);
+        let known = tally.known.then_some(Permit::KnownBreach);
+        if let Some(permit) = permit.or(excuse).or(leaderless).or(waiver).or(duplicate).or(known) {
             tally.permitted[permit as usize] += 1;
         } else if tally.violation.is_none() {
             let (what, state) = words();
@@ -466,6 +530,11 @@ impl CheckLog {
     /// Sets the consequence of permanent faults that excuses liveness violations from now on.
     pub(super) fn set_waiver(&mut self, waiver: Option<Permit>) {
         self.waiver = waiver;
+    }
+
+    /// Records that two processes have acted as the same broker. Violations that this explains are allowed from now on.
+    pub(super) fn on_duplicate_broker(&mut self) {
+        self.has_duplicate_broker = true;
     }
 
     /// Returns whether the invariant needs observations that are unavailable.

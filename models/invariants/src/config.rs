@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use faultline_types::id::{BrokerId, Group, HostId, ProcessId, Sid, TopicPartition};
+use faultline_types::id::{BrokerId, Group, HostId, ProcessId, Sid, TopicId, TopicPartition};
 use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
 use faultline_types::time::{Instant, Span};
 
 use crate::check_log::Invariant;
@@ -39,7 +40,7 @@ pub struct ProcessInfo {
     pub kind: ProcessKind,
     /// The host that it runs on.
     pub host: HostId,
-    /// Whether the scenario expects it to be running after the last fault.
+    /// Whether the scenario expects it to be running after the last fault. A standby broker is not, until it is added.
     pub wanted: bool,
 }
 
@@ -65,6 +66,21 @@ pub struct GroupInfo {
     pub rebalance_timeout: Span,
 }
 
+/// The settings that matter only once an operator changes the cluster.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct OperationsInfo {
+    /// Size of a batch of one record, from which the effect of a replication throttle is estimated.
+    pub batch_bytes: u64,
+    /// The clients' largest `metadata.max.age.ms`, within which they find new partitions.
+    pub metadata_max_age: Span,
+    /// Whether leaders cap `min.insync.replicas` at the number of replicas, as they do since Kafka 3.7.
+    pub caps_min_isr: bool,
+    /// Whether followers fetch by topic name, as they do before Kafka 3.1.
+    pub fetches_by_name: bool,
+    /// The `metadata.version` that the cluster was formatted with; `None` in ZooKeeper mode.
+    pub metadata_version: Option<MetadataVersion>,
+}
+
 /// The settings that determine which guarantees apply and how long recovery may take.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CheckerConfig {
@@ -72,7 +88,8 @@ pub struct CheckerConfig {
     pub processes: Vec<ProcessInfo>,
     /// Display names, by [`ProcessId`]. A process without a name is shown by its number.
     pub names: Vec<Arc<str>>,
-    /// The partitions to check, including those of internal topics. Observations of other partitions are ignored.
+    /// The partitions to check, including those of internal topics. The checker appends the partitions that are later
+    /// added to these topics or created again. Observations of other partitions are ignored.
     pub partitions: Vec<PartitionInfo>,
     /// The consumer groups.
     pub groups: Vec<GroupInfo>,
@@ -81,9 +98,9 @@ pub struct CheckerConfig {
     /// Brokers whose `inter.broker.protocol.version` is older than 2.7-IV2. As leaders they write the ISR to ZooKeeper
     /// themselves, so the controller does not validate ISR expansions (KIP-497).
     pub isr_writers: Vec<BrokerId>,
-    /// `min.insync.replicas`.
+    /// `min.insync.replicas` in the brokers' `server.properties` at the start.
     pub min_isr: u32,
-    /// `unclean.leader.election.enable`.
+    /// `unclean.leader.election.enable` in the brokers' `server.properties` at the start.
     pub unclean_election: bool,
     /// `replica.lag.time.max.ms`.
     pub replica_lag: Span,
@@ -112,6 +129,8 @@ pub struct CheckerConfig {
     pub controller_probe: bool,
     /// Whether plain ZooKeeper clients keep writing, so that the checker can require a successful write.
     pub zookeeper_probe: bool,
+    /// Settings for checking an operator's changes.
+    pub operations: OperationsInfo,
     /// Invariants with known violations, which are counted but do not fail the run.
     pub known_breaches: Vec<Invariant>,
     /// The kinds of observation that are available.
@@ -121,7 +140,7 @@ pub struct CheckerConfig {
 }
 
 impl CheckerConfig {
-    /// Returns the min ISR of the partition with index `partition`, capped at the replication factor. Kafka applies
+    /// Returns the initial min ISR of the partition with index `partition`, capped at the replication factor. Kafka applies
     /// that cap since 3.7; scenarios for earlier versions may not set a higher min ISR.
     pub(super) fn min_isr_of(&self, partition: usize) -> u32 {
         self.min_isr.min(self.partitions[partition].replication_factor)
@@ -143,7 +162,16 @@ impl CheckerConfig {
     }
 }
 
-/// Dense indexes for brokers, ZooKeeper servers and partitions.
+/// The place of a partition index among the incarnations of its topic.
+#[derive(Clone, Copy, Debug)]
+struct Lineage {
+    topic_id: TopicId,
+    /// The index that the partition had before its topic was deleted and created again.
+    predecessor: Option<usize>,
+}
+
+/// Dense indexes for brokers, ZooKeeper servers and partitions. Each incarnation of a partition has its own index, so
+/// epochs and offsets are compared per topic id.
 #[derive(Clone, Debug)]
 pub(super) struct Roster {
     pub(super) facts: CheckerConfig,
@@ -153,8 +181,10 @@ pub(super) struct Roster {
     pub(super) servers: Vec<(Sid, ProcessId)>,
     /// Each process's index among the brokers or the servers.
     numbers: Vec<Option<u16>>,
-    /// The index of each partition.
+    /// The index of each partition's latest incarnation.
     partitions: ByPartition<u32>,
+    /// The partitions that were added during the run. They have the highest indexes.
+    added: Vec<Lineage>,
     /// Processes that permanent faults have removed from the cluster.
     pub(super) lost: BTreeSet<ProcessId>,
 }
@@ -186,7 +216,7 @@ impl Roster {
         for (number, PartitionInfo { partition, .. }) in (0..).zip(&facts.partitions) {
             partitions.insert(*partition, number);
         }
-        Self { facts, brokers, servers, numbers, partitions, lost: BTreeSet::new() }
+        Self { facts, brokers, servers, numbers, partitions, added: Vec::new(), lost: BTreeSet::new() }
     }
 
     /// Returns the display name of a process.
@@ -223,9 +253,42 @@ impl Roster {
         self.brokers.iter().position(|(broker, _)| *broker == id)
     }
 
-    /// Returns the index of a partition.
+    /// Returns the index of a partition's latest incarnation.
     pub(super) fn partition(&self, partition: TopicPartition) -> Option<usize> {
         self.partitions.get(partition).map(|number| *number as usize)
+    }
+
+    /// Gives a new partition, or a new incarnation of one, the next index and returns it.
+    pub(super) fn add_partition(&mut self, info: PartitionInfo, topic_id: TopicId) -> usize {
+        let index = self.facts.partitions.len();
+        let predecessor = self.partitions.insert(info.partition, index as u32).map(|earlier| earlier as usize);
+        self.added.push(Lineage { topic_id, predecessor });
+        self.facts.partitions.push(info);
+        index
+    }
+
+    fn lineage(&self, index: usize) -> Option<&Lineage> {
+        self.added.get(index.checked_sub(self.facts.partitions.len() - self.added.len())?)
+    }
+
+    /// Returns whether a partition was added during the run.
+    pub(super) fn is_added(&self, index: usize) -> bool {
+        self.lineage(index).is_some()
+    }
+
+    /// Returns the topic id of the partition with this index.
+    pub(super) fn topic_id(&self, index: usize) -> TopicId {
+        self.lineage(index).map_or(TopicId::FIRST, |lineage| lineage.topic_id)
+    }
+
+    /// Returns the index of a partition's previous incarnation.
+    pub(super) fn predecessor(&self, index: usize) -> Option<usize> {
+        self.lineage(index)?.predecessor
+    }
+
+    /// Iterates over the indexes of a partition's incarnations, latest first.
+    pub(super) fn incarnations(&self, partition: TopicPartition) -> impl Iterator<Item = usize> {
+        std::iter::successors(self.partition(partition), |index| self.predecessor(*index))
     }
 
     /// Returns the partition with this index.

@@ -10,6 +10,7 @@
 //! | K | `quorum` | the KRaft metadata quorum |
 //! | G | `groups` | consumer groups |
 //! | M | `mirrors` | MirrorMaker 2 |
+//! | O | `operations` | reassignments, deleted topics, dynamic configuration, upgrades |
 //! | L | `recovery` | liveness after the faults end |
 //!
 //! A [`MirrorChecker`] per flow checks the M invariants; each cluster's checker covers the rest.
@@ -32,6 +33,7 @@ mod metadata;
 mod metadata_loss;
 mod mirrors;
 mod not_checked;
+mod operations;
 mod quorum;
 mod recovery;
 mod replicas;
@@ -52,7 +54,7 @@ mod zookeeper;
 
 pub use check_log::{Invariant, InvariantReport, Outcome, Permit, Unmet, Violation};
 pub use checker::InvariantChecker;
-pub use config::{CheckerConfig, GroupInfo, PartitionInfo, ProcessInfo, ProcessKind};
+pub use config::{CheckerConfig, GroupInfo, OperationsInfo, PartitionInfo, ProcessInfo, ProcessKind};
 pub use coverage::Coverage;
 pub use mirrors::{Heartbeats, Lag, MirrorChecker, MirrorFigures, MirrorInfo};
 pub use not_checked::NOT_CHECKED;

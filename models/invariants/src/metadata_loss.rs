@@ -33,7 +33,7 @@ impl Invariant {
     pub(super) fn needs_controllers(self) -> bool {
         match self {
             Self::ZkQuorum | Self::WriteResolved => false,
-            Self::OneActingLeader => true,
+            Self::OneActingLeader | Self::NoStray | Self::ConfigConverges => true,
             _ => self.name().starts_with('L'),
         }
     }

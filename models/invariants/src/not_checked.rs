@@ -34,7 +34,6 @@ pub const NOT_CHECKED: &[(&str, &str)] = &[
     ("T-NO-ORPHAN", "transactions"),
     ("T-LSO-PROGRESS", "transactions"),
     ("T-READ-BELOW-LSO", "transactions"),
-    ("L-REASSIGNMENT-DONE", "observations of partition reassignments"),
     ("L-TXN-RESOLVED", "transactions"),
     ("L-KRAFT-LEADER", "no separate check: L-ONE-CONTROLLER requires a leader of the metadata quorum"),
     ("L-NOT-STUCK-PROSPECTIVE", "observations of pre-votes (KIP-996)"),

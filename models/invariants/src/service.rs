@@ -53,6 +53,10 @@ struct Partition {
     changed: Option<Instant>,
     /// Whether the new leader has taken over.
     acting: bool,
+    /// Whether it was added during the run, and no record has been sent to it yet.
+    is_new: bool,
+    /// Whether its topic was deleted.
+    is_deleted: bool,
 }
 
 /// Collects the service metrics.
@@ -97,9 +101,23 @@ impl Service {
         }
     }
 
+    pub(super) fn add_partition(&mut self) {
+        self.partitions.push(Partition { is_new: true, ..Partition::default() });
+    }
+
+    /// Records the deletion of a partition. Later gaps are not outages.
+    pub(super) fn on_deleted(&mut self, partition: usize, at: Instant) {
+        let before = self.partitions[partition];
+        let unavailable = before.unavailable + self.silence(&before, at);
+        self.partitions[partition] = Partition { unavailable, is_deleted: true, ..Partition::default() };
+    }
+
     /// Records a send. Time before the first send is not an outage.
-    pub(super) fn on_send(&mut self, at: Instant) {
+    pub(super) fn on_send(&mut self, partition: Option<usize>, at: Instant) {
         self.begun.get_or_insert(at);
+        if let Some(partition) = partition.map(|index| &mut self.partitions[index]).filter(|it| it.is_new) {
+            (partition.is_new, partition.written, partition.acknowledged) = (false, true, Some(at));
+        }
     }
 
     /// Records an acknowledgement.
@@ -180,7 +198,7 @@ impl Service {
         // A leader change just before the end has not caused an outage yet.
         let is_lost = |partition: &&Partition| partition.changed.is_some() && self.silence(partition, now) > Span::ZERO;
         ServiceLevels {
-            partitions: self.partitions.len() as u64,
+            partitions: self.partitions.iter().filter(|partition| !partition.is_deleted).count() as u64,
             written: self.partitions.iter().filter(|partition| partition.written).count() as u64,
             detect: self.detect,
             failovers: self.failovers.len() as u64,
@@ -222,7 +240,7 @@ fn metrics_cover_the_run_up_to_the_given_time() {
     let facts = CheckerConfig { partitions: partitions.into(), start: at(10), produce_interval: interval, ..facts };
     let mut service = Service::new(&facts);
     assert_eq!(service.levels(at(20), (Span::ZERO, Span::ZERO)).unavailable_sum, Span::ZERO, "nothing was sent yet");
-    service.on_send(at(9));
+    service.on_send(Some(0), at(9));
     [9, 11, 13].iter().for_each(|s| service.on_ack(0, at(*s)));
     service.on_reaction(at(13));
     service.on_fault(at(14));

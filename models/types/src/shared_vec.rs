@@ -20,6 +20,11 @@ impl<T> SharedVec<T> {
         self.0.len()
     }
 
+    /// Appends an element.
+    pub fn push(&mut self, element: T) {
+        self.0.push(Arc::new(element));
+    }
+
     /// Returns whether the array is empty.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()

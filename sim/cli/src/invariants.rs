@@ -49,6 +49,11 @@ const CONCERNS: &[(&str, &str, &str)] = &[
         "Clients that fail over to the other cluster miss records, or read more duplicates than expected.",
     ),
     (
+        "O-",
+        "an operator's changes",
+        "A reassignment, deletion, configuration change or upgrade loses data or leaves brokers with the wrong state.",
+    ),
+    (
         "L-",
         "recovery (liveness)",
         "The cluster does not recover by itself after the faults end: an operator has to restart something.",

@@ -2,7 +2,8 @@
 //!
 //! Each broker has its own random offset within the scrape interval, as Prometheus spreads its targets. If the broker
 //! is unreachable or not running, the scrape is retried like a SYN until its timeout. The broker's series then ends
-//! (the staleness marker) until a scrape succeeds. Between scrapes a series keeps its last value.
+//! (the staleness marker) until a scrape succeeds. Between scrapes a series keeps its last value. A scrape goes
+//! to the broker's address, so it reaches a replacement once there is one.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -111,7 +112,7 @@ impl Monitors {
         let host = self.monitors[target.monitor].host;
         let scrape = target.scrape.take().unwrap_or(Scrape { began: at, wait: self.retry });
         let deadline = scrape.began + self.timeout;
-        let answer = if at < deadline { ask(sim, host, target.broker) } else { None };
+        let answer = if at < deadline { ask(sim, host, sim.routed(target.broker)) } else { None };
         if answer.is_some() || at >= deadline {
             target.value = answer;
             return scrape.began + self.interval;

@@ -1,7 +1,7 @@
 //! Dispatch of observations. The views (the shared state in `views`) are updated before the invariants are checked,
 //! unless an invariant compares the old state with the new.
 
-use faultline_types::id::{ProcessId, TopicPartition, ValueId};
+use faultline_types::id::{ProcessId, ValueId};
 use faultline_types::kafka::config::Acks;
 use faultline_types::observation::{DownCause, Observation, Observed, ZkRole};
 use faultline_types::time::Instant;
@@ -17,6 +17,7 @@ use crate::groups::Read;
 use crate::metadata::stale_request_rejected;
 use crate::metadata::transitions;
 use crate::metadata::zombie_no_effect;
+use crate::operations::{incarnation, level_supported};
 use crate::recovery::stability;
 use crate::replicas::candidate_complete;
 use crate::replicas::leader_in_isr;
@@ -33,16 +34,13 @@ use crate::zookeeper::leader_completeness;
 use crate::zookeeper::prefix;
 
 impl InvariantChecker {
-    pub(super) fn replica(&self, process: ProcessId, partition: TopicPartition) -> Option<(usize, usize)> {
-        Some((self.seen.roster.broker(process)?, self.seen.roster.partition(partition)?))
-    }
-
     pub(super) fn on_client(&mut self, observed: &Observed) {
         let (at, process) = (observed.at, observed.process);
         match &observed.what {
             Observation::Send { partition, value, idempotent, max_in_flight, .. } => {
-                self.service.on_send(at);
-                if let Some(partition) = self.seen.roster.partition(*partition) {
+                let partition = self.seen.roster.partition(*partition);
+                self.service.on_send(partition, at);
+                if let Some(partition) = partition {
                     self.produce.on_send(process, partition, at);
                     let (sender, one_in_flight) = ((process, observed.incarnation), *max_in_flight == 1);
                     let sent = Sent { at, sender, idempotent: *idempotent, one_in_flight };
@@ -50,7 +48,8 @@ impl InvariantChecker {
                 }
             }
             Observation::SendOk { partition, value, offset, acks, .. } => {
-                if let Some(partition) = self.seen.roster.partition(*partition) {
+                if let Some(partition) = self.incarnation_of(*partition, *value, *offset) {
+                    self.resolve_elsewhere(partition, *value, at);
                     self.service.on_ack(partition, at);
                     // Acknowledgements to a lost producer do not show that the cluster has recovered: a stale leader on
                     // the lost side of a network partition keeps acknowledging acks=1 writes.
@@ -72,7 +71,8 @@ impl InvariantChecker {
                 if at >= self.seen.roster.facts.start {
                     self.coverage.on_observation(&observed.what);
                 }
-                if let Some(partition) = self.seen.roster.partition(*partition) {
+                if let Some(partition) = self.incarnation_of(*partition, *value, None) {
+                    self.resolve_elsewhere(partition, *value, at);
                     self.produce.on_unacknowledged(process, partition);
                     let read = self.records[partition].on_unacknowledged(*value, at, failed);
                     self.check_log.record_checks(Invariant::AbortedRead, u64::from(failed));
@@ -81,7 +81,8 @@ impl InvariantChecker {
                 }
             }
             Observation::Poll { partition, base_offset, values, replica } => {
-                if let Some(partition) = self.seen.roster.partition(*partition) {
+                let first = values.first().copied().unwrap_or(ValueId(0));
+                if let Some(partition) = self.incarnation_of(*partition, first, Some(*base_offset)) {
                     let read = Read { base_offset: *base_offset, values, replica: *replica };
                     self.on_poll(at, process, partition, read);
                 }
@@ -103,6 +104,9 @@ impl InvariantChecker {
             Observation::PositionReset { partition, from, to } => {
                 if let Some(partition) = self.seen.roster.partition(*partition) {
                     self.groups.on_reset(partition, *from, *to, process);
+                    if self.seen.views(at, process).inherited_position(partition) >= Some(*from) {
+                        self.seen.preconditions.on_stale_position_reset(partition, *to);
+                    }
                     // A consumer whose position was deleted by retention continues according to `auto.offset.reset`.
                     let overtaken = self.seen.logs.committed(partition).is_below_start(*from);
                     let records = &mut self.records[partition];
@@ -136,6 +140,12 @@ impl InvariantChecker {
         self.check_log.record_checks(Invariant::AbortedRead, values.len() as u64);
         self.check_log.record_checks(Invariant::Phantom, values.len() as u64);
         let end = read.end();
+        let views = self.seen.views(at, process);
+        // Positions are tracked only in the latest incarnation, and only while it exists.
+        if !views.store.is_live(partition) {
+            consistent_read::on_poll(partition, base_offset, values, views, &mut self.check_log);
+            return committed_read_only::on_poll(partition, end, views, &mut self.check_log);
+        }
         // A group member reads only its assignment and re-reads after a rebalance, so it need not read to the end.
         let reads_all = self.groups.group_of(process).is_none();
         let records = &mut self.records[partition];
@@ -260,7 +270,7 @@ impl InvariantChecker {
     /// Applies a transaction to the store.
     fn on_stored(&mut self, txn: &Txn, at: Instant, process: ProcessId) {
         let mut events = std::mem::take(&mut self.events);
-        self.seen.store.apply(txn, &self.seen.roster, &mut events);
+        self.seen.store.apply(txn, &mut self.seen.roster, &mut events);
         self.on_store_events(&mut events, at, process);
         self.events = events;
     }
@@ -268,6 +278,12 @@ impl InvariantChecker {
     /// Handles the changes of one transaction or batch. Invariants see the store with all these changes applied, so the
     /// preconditions must be updated for every change before any invariant is checked.
     pub(super) fn on_store_events(&mut self, events: &mut Vec<StoreEvent>, at: Instant, process: ProcessId) {
+        let added = events.iter().filter(|event| **event == StoreEvent::PartitionAdded).count();
+        (0..added).for_each(|_| self.add_partition(at));
+        if added > 0 || events.iter().any(|event| matches!(event, StoreEvent::Configs | StoreEvent::Reassigned { .. }))
+        {
+            self.apply_settings(at);
+        }
         for event in events.iter() {
             if let StoreEvent::PartitionState { partition, before, reserve, now } = event {
                 self.seen.preconditions.on_partition_state(
@@ -311,6 +327,16 @@ impl InvariantChecker {
                     self.on_election(|| format!("a leader of {name}"), at, process);
                 }
             }
+            StoreEvent::PartitionAdded => {}
+            StoreEvent::Reassigned { partition, before, isr } => {
+                self.on_reassigned(*partition, (before, isr), at, process)
+            }
+            StoreEvent::PartitionDeleted { partition } => self.on_partition_deleted(*partition, at),
+            StoreEvent::TopicId { topic, id, history } => {
+                incarnation::on_topic_id(*topic, *id, *history, self.seen.views(at, process), &mut self.check_log);
+            }
+            StoreEvent::Configs => self.on_configs_stored(at),
+            StoreEvent::MetadataVersion => level_supported::check(self.seen.views(at, process), &mut self.check_log),
             StoreEvent::Registration { broker } => self.on_registration(*broker, at, process),
             StoreEvent::Controller => self.one_controller.on_change(self.seen.views(at, process)),
             StoreEvent::ControllerEpoch => {
@@ -338,6 +364,7 @@ impl InvariantChecker {
         let views = self.seen.views(at, process);
         self.all_registered.on_change(broker, views);
         self.isr_members.on_registration(broker, views);
+        self.operations.no_stray.on_registration(broker, at);
         let calm = self.deadline.fault_free_since(&self.seen.roster.facts, at);
         if let Some(calm) = calm.filter(|_| views.store.broker_epoch(broker).is_none()) {
             stability::on_unregistered(broker, calm, views, &mut self.check_log);
@@ -435,6 +462,7 @@ impl InvariantChecker {
                     self.seen.leaders.end_all(broker);
                     self.isr_members.on_down(broker);
                     self.converges.on_down(broker, at);
+                    self.on_broker_down(broker, *cause == DownCause::DiskLost, at);
                 }
                 if *cause == DownCause::DiskLost && broker.is_none() {
                     self.quorum.on_disk_lost(process, self.seen.roster.node(process));

@@ -21,6 +21,7 @@ impl InvariantChecker {
     pub fn recovery_begins(&mut self, now: Instant) {
         self.deadline.recovery_begins(now);
         self.assess_survivors(now);
+        self.extend_deadline(now);
         self.count.recovery_begins(now);
         self.groups.recovery_begins(now);
         let views = self.seen.views(now, OBSERVER);
@@ -87,7 +88,8 @@ impl InvariantChecker {
             }
             let moment = |at| format::moment(at, self.seen.roster.facts.start);
             let state = || format!("unmet since {}, last fault ended at {}", moment(since), moment(quiet));
-            check_log.record_violation(invariant, None, now, OBSERVER, || (what, state()));
+            let permit = self.excuse(invariant, self.seen.views(now, OBSERVER));
+            check_log.record_violation(invariant, permit, now, OBSERVER, || (what, state()));
         }
     }
 
@@ -120,12 +122,13 @@ impl InvariantChecker {
         if !self.seen.roster.facts.groups.is_empty() {
             waits.extend(self.groups.oldest(views));
         }
+        waits.extend(self.operation_waits(views));
         waits
     }
 }
 
 /// An unmet condition: when it began, and its description.
-type Wait = (Instant, String);
+pub(super) type Wait = (Instant, String);
 
 fn unmet(waits: Vec<(Invariant, Option<Wait>)>) -> Vec<Unmet> {
     let unmet = waits

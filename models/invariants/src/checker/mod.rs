@@ -7,7 +7,9 @@ use faultline_types::observation::{Family, Observed};
 use faultline_types::shared_vec::SharedVec;
 use faultline_types::time::Instant;
 
+use self::operations::Operations;
 use self::permanent::Permanent;
+use self::replacement::Replacements;
 use self::zookeeper::ZooKeeperInvariants;
 use crate::check_log::{CheckLog, Invariant, InvariantReport, Violation};
 use crate::clients::consume_count::ConsumeCount;
@@ -88,14 +90,21 @@ pub struct InvariantChecker {
     zookeeper: ZooKeeperInvariants,
     quorum: QuorumInvariants,
     permanent: Option<Permanent>,
+    operations: Operations,
+    replacements: Replacements,
+    /// Whether any partition has several incarnations.
+    has_recreated: bool,
     /// Scratch buffer, reused to avoid allocations.
     events: Vec<StoreEvent>,
 }
 
 mod dispatch;
+mod incarnations;
 mod liveness;
+mod operations;
 mod permanent;
 mod quorum;
+mod replacement;
 mod replicas;
 mod zookeeper;
 
@@ -137,6 +146,9 @@ impl InvariantChecker {
             zookeeper: ZooKeeperInvariants::new(servers),
             quorum: QuorumInvariants::default(),
             permanent: None,
+            operations: Operations::default(),
+            replacements: Replacements::default(),
+            has_recreated: false,
             events: Vec::new(),
             seen: ObservedState::new(roster),
         }
@@ -144,6 +156,10 @@ impl InvariantChecker {
 
     /// Checks one observation. Timestamps must not decrease.
     pub fn observe(&mut self, observed: &Observed) {
+        if self.replacements.is_empty() { self.dispatch(observed) } else { self.observe_with_replacements(observed) }
+    }
+
+    fn dispatch(&mut self, observed: &Observed) {
         let (at, process) = (observed.at, observed.process);
         if self.hw_in_log.is_pending_before(at) {
             self.hw_in_log.after_step(self.seen.views(at, process), &mut self.check_log);
@@ -156,7 +172,8 @@ impl InvariantChecker {
             Family::Group => self.groups.observe(&observed.what, self.seen.views(at, process), &mut self.check_log),
             Family::Client => self.on_client(observed),
             // Only used in reports; no invariant here checks these.
-            Family::Disk | Family::Mirror | Family::Operations => {}
+            Family::Disk | Family::Mirror => {}
+            Family::Operations => self.on_operation(observed),
             Family::Quorum => self.on_quorum(observed),
         }
     }
@@ -220,10 +237,12 @@ impl InvariantChecker {
         self.hw_in_log.clone().after_step(views, &mut check_log);
         let mut read_to_end = false;
         for (partition, records) in self.records.iter().enumerate() {
-            lost_write::check(partition, records, views, &mut check_log);
-            read_to_end |= unseen::check(partition, records, views, &mut check_log);
             send_order::finish(partition, records, views, &mut check_log);
-            ack_stable::finish(partition, records, views, &mut check_log);
+            if views.store.is_live(partition) {
+                lost_write::check(partition, records, views, &mut check_log);
+                read_to_end |= unseen::check(partition, records, views, &mut check_log);
+                ack_stable::finish(partition, records, views, &mut check_log);
+            }
             write_resolved::finish(partition, records, views, &mut check_log);
         }
         if !read_to_end && !self.records.is_empty() {
@@ -232,6 +251,7 @@ impl InvariantChecker {
         self.realtime_lag.finish(&mut check_log);
         self.consume_count.finish(&mut check_log);
         self.converges.finish(&mut check_log);
+        self.operations.no_stray.finish(views, &mut check_log);
         self.finish_liveness(now, is_early, &mut check_log);
         check_log.reports()
     }

@@ -26,6 +26,17 @@ impl InvariantChecker {
 
     /// Adds the effect of a permanent fault.
     pub fn add_damage(&mut self, now: Instant, damage: Damage) {
+        let damage = match damage {
+            Damage::Stopped(processes) => {
+                Damage::Stopped(processes.into_iter().filter_map(|it| self.replacements.known_as(it)).collect())
+            }
+            other => other,
+        };
+        self.add_own_damage(now, damage);
+    }
+
+    /// Like [`Self::add_damage`], with replaced brokers named by their original processes.
+    pub(super) fn add_own_damage(&mut self, now: Instant, damage: Damage) {
         self.permanent.get_or_insert_default().survivors.add(damage);
         self.assess_survivors(now);
     }
@@ -41,11 +52,15 @@ impl InvariantChecker {
         self.deadline.detection(&self.seen.roster.facts)
     }
 
-    /// Returns whether further waiting is pointless: permanent faults waive every condition in `unmet`, and the
-    /// surviving processes have had enough time to elect leaders and shrink ISRs.
+    /// Returns whether further waiting is pointless: permanent faults or an operator's changes excuse every condition
+    /// in `unmet`, and the surviving processes have had enough time to elect leaders and shrink ISRs.
     pub fn is_beyond_recovery(&self, now: Instant, unmet: &[Unmet]) -> bool {
-        let is_waived = |waiver| unmet.iter().all(|wait| survivors::waives(waiver, wait.law));
-        self.deadline.is_failover_overdue(&self.seen.roster.facts, now) && self.waiver(now).is_some_and(is_waived)
+        if !self.deadline.is_failover_overdue(&self.seen.roster.facts, now) {
+            return false;
+        }
+        let (waiver, views) = (self.waiver(now), self.seen.views(now, OBSERVER));
+        let is_waived = |invariant| waiver.is_some_and(|waiver| survivors::waives(waiver, invariant));
+        unmet.iter().all(|wait| is_waived(wait.law) || self.excuse(wait.law, views).is_some())
     }
 
     /// Returns the number of active controllers that are not lost.

@@ -29,7 +29,7 @@ impl InvariantChecker {
             self.check_log.set_leaderless(self.quorum.is_lost());
         }
         let mut events = std::mem::take(&mut self.events);
-        self.seen.store.apply_records(*base_offset, *epoch, records, &self.seen.roster, &mut events);
+        self.seen.store.apply_records(*base_offset, *epoch, records, &mut self.seen.roster, &mut events);
         // A batch is atomic, and may both register a broker and make it a leader. Handle partition states first.
         events.sort_by_key(|event| !matches!(event, StoreEvent::PartitionState { .. }));
         self.on_store_events(&mut events, at, process);

@@ -6,6 +6,7 @@ use faultline_types::time::Instant;
 
 use crate::checker::InvariantChecker;
 use crate::metadata::isr_changes;
+use crate::operations::incarnation;
 use crate::replicas::candidate_complete;
 use crate::replicas::leader_complete;
 use crate::replicas::log_match;
@@ -57,6 +58,16 @@ impl InvariantChecker {
             return;
         };
         let (base_offset, epoch) = (*base_offset, *leader_epoch);
+        if self.has_several_incarnations(partition) {
+            let views = self.seen.views(observed.at, observed.process);
+            if *role == ReplicaRole::Follower
+                && incarnation::on_replicated(partition, (base_offset, epoch, values), views, &mut self.check_log)
+            {
+                let incarnations = self.seen.roster.incarnations(self.seen.roster.name(partition));
+                incarnations.for_each(|index| self.seen.preconditions.on_mixed(index));
+            }
+            self.adopt_sends(partition, values);
+        }
         let views = self.seen.views(observed.at, observed.process);
         append_only::on_append(partition, broker, (base_offset, values), (epoch, *role), views, &mut self.check_log);
         epoch_cache::on_append(partition, broker, (base_offset, epoch), views, &mut self.check_log);

@@ -1,5 +1,5 @@
 //! J-ACK-STABLE, R-NO-GLOBAL-LOSS, and I-NO-DUPLICATES for acknowledged records: a record is at its acknowledged offset
-//! in the committed log, or at least in a leader's log, and some replica has it.
+//! in the committed log, or at least in a leader's log, and some replica has it until retention deletes it.
 
 use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
@@ -16,7 +16,7 @@ pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, chec
         let is_committed = committed.value(offset) == Some(id);
         let is_stable = is_committed
             || (offset >= committed.true_hw() && views.leaders.acting(partition).any(|(broker, _)| holds(broker)));
-        let survives = (0..views.roster.brokers.len()).any(holds);
+        let survives = (0..views.roster.brokers.len()).any(holds) || committed.is_deleted(id, Some(offset));
         let invariants = [
             (Invariant::AckStable, true, is_stable, "is no longer at that offset"),
             (Invariant::NoGlobalLoss, true, survives, "is on no replica"),

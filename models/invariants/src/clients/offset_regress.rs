@@ -18,6 +18,10 @@ impl OffsetRegress {
         Self { ends: vec![0; partitions] }
     }
 
+    pub(crate) fn add_partition(&mut self) {
+        self.ends.push(0);
+    }
+
     /// Checks an end offset reported by the leader of `epoch`. Records below `known` were read or acknowledged with
     /// `acks=all`.
     pub(crate) fn on_answer(

@@ -22,9 +22,10 @@ pub(crate) fn check(partition: usize, position: u64, base_offset: u64, views: Vi
     if invariant == Invariant::PollSkip && (position..base_offset).all(|offset| committed.value(offset).is_none()) {
         return;
     }
+    let lowest = position.min(base_offset);
     check_log.record_violation(
         invariant,
-        views.preconditions.log(partition, position.min(base_offset)),
+        views.preconditions.log(partition, lowest).or_else(|| views.stale_position(partition, lowest)),
         views.at,
         views.process,
         || {

@@ -132,7 +132,9 @@ impl Committed {
         check_log.record_checks(Invariant::CommitDurable, 1);
         let is_valid =
             |offset| offset == accepted.offset || self.attempts.iter().any(|attempt| attempt.offset == offset);
-        if served.is_some_and(is_valid) {
+        // A coordinator deletes a topic's offsets whenever it learns of the topic's deletion.
+        let was_deleted = || views.roster.incarnations(of).any(|index| !views.store.is_live(index));
+        if served.map_or_else(was_deleted, is_valid) {
             return;
         }
         let permit = views.roster.partition(home).and_then(|index| {

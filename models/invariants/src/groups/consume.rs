@@ -1,4 +1,4 @@
-//! L-CONSUME: each group reads every partition at least up to the end offset that the partition had when the last fault
+//! L-CONSUME: each group reads every partition of its topics at least up to the end offset that the partition had when the last fault
 //! ended.
 
 use std::collections::BTreeMap;
@@ -7,6 +7,7 @@ use faultline_types::id::Group;
 use faultline_types::time::Instant;
 
 use crate::config::Roster;
+use crate::groups::Subscriptions;
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "Jepsen tests/kafka, final polls";
@@ -27,6 +28,11 @@ impl Consume {
         Self { acknowledged: vec![0; partitions], targets: None, read: read.collect() }
     }
 
+    pub(super) fn add_partition(&mut self) {
+        self.acknowledged.push(0);
+        self.read.values_mut().for_each(|read| read.push(0));
+    }
+
     pub(super) fn on_ack(&mut self, partition: usize, end: u64) {
         self.acknowledged[partition] = self.acknowledged[partition].max(end);
     }
@@ -42,14 +48,15 @@ impl Consume {
     }
 
     /// Returns the longest-pending condition and when it began.
-    pub(super) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
+    pub(super) fn oldest(&self, subscriptions: &Subscriptions, views: Views<'_>) -> Option<(Instant, String)> {
         let (since, targets) = self.targets.as_ref()?;
         let is_lost = |group| {
             let members = views.roster.facts.group(group).map_or(&[][..], |facts| &facts.members);
             !members.is_empty() && members.iter().all(|member| views.roster.is_lost(*member))
         };
         self.read.iter().filter(|(group, _)| !is_lost(group)).find_map(|(group, read)| {
-            let partition = (0..targets.len()).find(|partition| read[*partition] < targets[*partition])?;
+            let partition =
+                (0..targets.len()).find(|it| read[*it] < targets[*it] && subscriptions.includes(group, *it, views))?;
             let (name, to, end) = (views.roster.name(partition), read[partition], targets[partition]);
             Some((*since, format!("group {group} has read {name} up to offset {to} and has not reached {end}")))
         })

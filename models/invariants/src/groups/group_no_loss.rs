@@ -56,13 +56,16 @@ impl GroupNoLoss {
     pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         let Observation::CommitAccepted { group, member, offsets, .. } = what else { return };
         for (partition, offset) in offsets.iter() {
-            let Some(index) = views.roster.partition(*partition) else { continue };
+            let Some(index) = views.roster.partition(*partition).filter(|it| views.store.is_live(*it)) else {
+                continue;
+            };
             check_log.record_checks(Invariant::GroupNoLoss, 1);
             let gap = self.read.get(group).and_then(|read| read.get(index)).map_or(0, Ranges::first_gap);
             if gap >= *offset {
                 continue;
             }
-            check_log.record_violation(Invariant::GroupNoLoss, None, views.at, views.process, || {
+            let permit = views.stale_position(index, gap);
+            check_log.record_violation(Invariant::GroupNoLoss, permit, views.at, views.process, || {
                 let what =
                     format!("group {group} committed offset {offset} for {partition}, but no member read offset {gap}");
                 (what, format!("committed by {member}; {}", views.partition_state(index)))

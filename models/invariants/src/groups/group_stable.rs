@@ -8,6 +8,7 @@ use faultline_types::id::{Group, ProcessId, TopicPartition};
 use faultline_types::observation::{GroupState, Observation};
 use faultline_types::time::Instant;
 
+use crate::groups::Subscriptions;
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "KAFKA-12890, KAFKA-9307";
@@ -126,7 +127,7 @@ impl GroupStable {
     }
 
     /// Returns the longest-pending condition and when it began.
-    pub(super) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
+    pub(super) fn oldest(&self, subscriptions: &Subscriptions, views: Views<'_>) -> Option<(Instant, String)> {
         views
             .roster
             .facts
@@ -156,10 +157,8 @@ impl GroupStable {
                     };
                     given.extend(assignment.partitions.iter().copied());
                 }
-                let all = views.roster.facts.partitions.iter().map(|facts| facts.partition);
-                let orphan = all
-                    .filter(|partition| !partition.topic.is_internal())
-                    .find(|partition| !given.contains(partition))?;
+                let all = views.store.live_partitions().filter(|index| subscriptions.includes(group, *index, views));
+                let orphan = all.map(|index| views.roster.name(index)).find(|partition| !given.contains(partition))?;
                 Some((seen.since, format!("{orphan} is not assigned to any member of group {group}")))
             })
             .min()

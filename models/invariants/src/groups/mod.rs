@@ -12,6 +12,8 @@ pub(super) mod member_fencing;
 pub(super) mod no_silent_skip;
 pub(super) mod overlap_bound;
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use self::commit_durable::CommitDurable;
 use self::consume::Consume;
 use self::coordinator_unique::CoordinatorUnique;
@@ -30,11 +32,26 @@ use faultline_types::id::{Group, ProcessId, Topic, TopicPartition};
 use faultline_types::observation::Observation;
 use faultline_types::time::Instant;
 
+/// The topics that each group's members have subscribed to.
+#[derive(Clone, Debug, Default)]
+struct Subscriptions(BTreeMap<Group, BTreeSet<Topic>>);
+
+impl Subscriptions {
+    /// Returns whether a partition exists and the group must read it. Without an observed subscription, a group must
+    /// read all of the workload's topics.
+    fn includes(&self, group: &Group, partition: usize, views: Views<'_>) -> bool {
+        let topic = views.roster.name(partition).topic;
+        let is_subscribed = self.0.get(group).is_none_or(|topics| topics.contains(&topic));
+        is_subscribed && !topic.is_internal() && views.store.is_live(partition)
+    }
+}
+
 /// All consumer group invariants.
 #[derive(Clone, Debug)]
 pub(super) struct GroupInvariants {
     /// The group that each process subscribed with.
     groups: Vec<Option<Group>>,
+    subscriptions: Subscriptions,
     commit_durable: CommitDurable,
     generation_fence: GenerationFence,
     exclusive: Exclusive,
@@ -51,6 +68,7 @@ impl GroupInvariants {
     pub(super) fn new(roster: &Roster) -> Self {
         Self {
             groups: vec![None; roster.facts.processes.len()],
+            subscriptions: Subscriptions::default(),
             commit_durable: CommitDurable::default(),
             generation_fence: GenerationFence::default(),
             exclusive: Exclusive::default(),
@@ -64,6 +82,11 @@ impl GroupInvariants {
         }
     }
 
+    pub(super) fn add_partition(&mut self) {
+        self.no_silent_skip.add_partition();
+        self.consume.add_partition();
+    }
+
     /// Returns the group of a consumer.
     pub(super) fn group_of(&self, process: ProcessId) -> Option<&Group> {
         self.groups.get(usize::from(process.0))?.as_ref()
@@ -71,10 +94,11 @@ impl GroupInvariants {
 
     /// Handles a group observation.
     pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
-        if let Observation::Subscribe { group, .. } = what
+        if let Observation::Subscribe { group, topics } = what
             && let Some(slot) = self.groups.get_mut(usize::from(views.process.0))
         {
             *slot = Some(group.clone());
+            self.subscriptions.0.entry(group.clone()).or_default().extend(topics.iter());
         }
         self.commit_durable.observe(what, views, check_log);
         self.generation_fence.observe(what, views, check_log);
@@ -134,7 +158,10 @@ impl GroupInvariants {
 
     /// Returns the longest-pending condition of each liveness invariant, and when it began.
     pub(super) fn oldest(&self, views: Views<'_>) -> [(Invariant, Option<(Instant, String)>); 2] {
-        [(Invariant::GroupStable, self.group_stable.oldest(views)), (Invariant::Consume, self.consume.oldest(views))]
+        [
+            (Invariant::GroupStable, self.group_stable.oldest(&self.subscriptions, views)),
+            (Invariant::Consume, self.consume.oldest(&self.subscriptions, views)),
+        ]
     }
 }
 

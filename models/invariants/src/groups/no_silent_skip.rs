@@ -64,9 +64,13 @@ impl NoSilentSkip {
         Self { partitions: roster.facts.partitions.len(), positions }
     }
 
+    pub(super) fn add_partition(&mut self) {
+        self.partitions += 1;
+    }
+
     fn position(&mut self, process: ProcessId, partition: usize) -> Option<&mut Position> {
         let positions = self.positions.get_mut(usize::from(process.0))?;
-        if positions.is_empty() {
+        if positions.len() < self.partitions {
             positions.resize(self.partitions, Position::default());
         }
         positions.get_mut(partition)
@@ -111,10 +115,13 @@ impl NoSilentSkip {
         let position = self.position(views.process, partition)?;
         let next = Position { next: Some(read.end()), last: read.values.last().copied() };
         let before = std::mem::replace(position, next);
-        let (expected, offset) = (before.next?, read.base_offset);
+        // A consumer that was given no position in a new incarnation of the topic must read it from its start.
+        let start = || views.roster.predecessor(partition).map(|_| 0);
+        let (expected, offset) = (before.next.or_else(start)?, read.base_offset);
         check_log.record_checks(Invariant::NoSilentSkip, 1);
         if offset > expected {
-            check_log.record_violation(Invariant::NoSilentSkip, None, views.at, views.process, || {
+            let permit = views.stale_position(partition, offset - 1);
+            check_log.record_violation(Invariant::NoSilentSkip, permit, views.at, views.process, || {
                 let name = views.roster.name(partition);
                 let what = format!("{name}: the consumer silently skipped from offset {expected} to {offset}");
                 (what, views.partition_state(partition))

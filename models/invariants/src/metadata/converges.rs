@@ -21,10 +21,10 @@ struct Served {
     differs_since: Option<Instant>,
 }
 
-/// The served states, by broker index and then by partition index.
+/// The served states, by partition index and then by broker index.
 #[derive(Clone, Debug)]
 pub(crate) struct Converges {
-    partitions: usize,
+    brokers: usize,
     served: Vec<Served>,
     /// The longest time for which a running broker served stale state.
     stalest: Span,
@@ -33,12 +33,16 @@ pub(crate) struct Converges {
 impl Converges {
     pub(crate) fn new(brokers: usize, partitions: usize) -> Self {
         let nothing = Served { partition_epoch: None, differs_since: Some(Instant::ZERO) };
-        Self { partitions, served: vec![nothing; brokers * partitions], stalest: Span::ZERO }
+        Self { brokers, served: vec![nothing; brokers * partitions], stalest: Span::ZERO }
+    }
+
+    pub(crate) fn add_partition(&mut self, at: Instant) {
+        self.served.resize(self.served.len() + self.brokers, Served { partition_epoch: None, differs_since: Some(at) });
     }
 
     /// Records the state that a broker serves from now on.
     pub(crate) fn on_served(&mut self, partition: usize, broker: usize, state: &ServedState, views: Views<'_>) {
-        let served = &mut self.served[broker * self.partitions + partition];
+        let served = &mut self.served[partition * self.brokers + broker];
         let before = served.partition_epoch.replace(state.partition_epoch);
         let agrees = views.store.partition(partition).is_some_and(|stored| {
             (stored.partition_epoch, stored.leader, stored.leader_epoch)
@@ -53,15 +57,14 @@ impl Converges {
 
     /// Records a new stored state, which no broker serves yet.
     pub(crate) fn on_partition_state(&mut self, partition: usize, at: Instant) {
-        for served in self.served.iter_mut().skip(partition).step_by(self.partitions) {
+        for served in &mut self.served[partition * self.brokers..][..self.brokers] {
             served.differs_since = served.differs_since.or(Some(at));
         }
     }
 
     /// Clears the served states of a broker that went down.
     pub(crate) fn on_down(&mut self, broker: usize, at: Instant) {
-        let first = broker * self.partitions;
-        for served in &mut self.served[first..first + self.partitions] {
+        for served in self.served.iter_mut().skip(broker).step_by(self.brokers) {
             *served = Served { partition_epoch: None, differs_since: Some(at) };
         }
     }
@@ -76,10 +79,13 @@ impl Converges {
     /// Returns the longest-pending condition and when it began.
     pub(crate) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let brokers = &views.roster.brokers;
-        let waiting = self.served.iter().enumerate().filter_map(|(index, served)| Some((served.differs_since?, index)));
-        let wanted = |index: usize| views.roster.wanted(brokers[index / self.partitions].1);
-        let (since, index) = waiting.filter(|(_, index)| wanted(*index)).min()?;
-        let (broker, partition) = (index / self.partitions, index % self.partitions);
+        let waiting = self.served.iter().enumerate();
+        let waiting =
+            waiting.filter_map(|(index, it)| Some((it.differs_since?, index % self.brokers, index / self.brokers)));
+        let counts =
+            |broker: usize, partition| views.roster.wanted(brokers[broker].1) && views.store.is_live(partition);
+        let (since, broker, partition) = waiting.filter(|(_, broker, partition)| counts(*broker, *partition)).min()?;
+        let index = partition * self.brokers + broker;
         let name = views.roster.name(partition);
         let id = brokers[broker].0;
         let served =

@@ -26,6 +26,10 @@ impl IsrChanges {
         Self { stored: SharedVec::new(partitions) }
     }
 
+    pub(crate) fn add_partition(&mut self) {
+        self.stored.push(Vec::new());
+    }
+
     /// Records a partition's new stored state.
     pub(crate) fn on_partition_state(&mut self, partition: usize, now: &LeaderAndIsr) {
         self.stored[partition].push((now.partition_epoch, Arc::clone(&now.isr)));
@@ -72,7 +76,7 @@ pub(crate) fn on_change(partition: usize, first: bool, views: Views<'_>, check_l
 /// Returns the oldest ISR change that has been in flight since before the faults ended, or for longer than
 /// `RESPONSE_LIMIT`.
 pub(crate) fn oldest(quiet: Option<Instant>, views: Views<'_>) -> Option<(Instant, String)> {
-    let in_flight = (0..views.roster.facts.partitions.len()).flat_map(|partition| {
+    let in_flight = views.store.live_partitions().flat_map(|partition| {
         let of = views
             .leaders
             .acting(partition)

@@ -30,7 +30,7 @@ impl Reload {
     /// Checks the states that the controller of `epoch` has loaded.
     pub(crate) fn on_loaded(&self, epoch: i32, states: &[ServedState], views: Views<'_>, check_log: &mut CheckLog) {
         let Some((_, versions)) = self.elections.iter().rfind(|(elected, _)| *elected == epoch) else { return };
-        let mut known = vec![None; versions.len()];
+        let mut known = vec![None; views.roster.facts.partitions.len()];
         for state in states {
             if let Some(partition) = views.roster.partition(state.partition) {
                 known[partition] = Some(state.partition_epoch);
@@ -38,7 +38,7 @@ impl Reload {
         }
         for (partition, (at_election, known)) in versions.iter().zip(known).enumerate() {
             check_log.record_checks(Invariant::ReloadOnElection, 1);
-            if known >= *at_election {
+            if known >= *at_election || !views.store.is_live(partition) {
                 continue;
             }
             check_log.record_violation(Invariant::ReloadOnElection, None, views.at, views.process, || {

@@ -11,7 +11,7 @@ use faultline_types::kafka::protocol::LeaderAndIsr;
 
 use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
-use crate::views::preconditions::is_unclean;
+use crate::views::preconditions::{authority, is_unclean};
 use crate::views::store::EligibleLeaders;
 
 pub(crate) const SOURCE: &str = "hachikuji/kafka-specification; KIP-380, KIP-497, KIP-966; KAFKA-13173";
@@ -65,15 +65,12 @@ pub(crate) fn check(
         record_violation(Invariant::IsrChangeCas, None, "the leader changed within its epoch");
     }
     if is_unclean(Some(before), reserve, now) {
-        let permit = if views.roster.facts.unclean_election {
-            Some(Permit::UncleanElection)
-        } else {
-            // The same record may also remove a replica that restarted without its latest records.
-            (reserve.last_known_leader == now.leader).then_some(Permit::LastKnownLeader)
-        };
+        // The same record may also remove a replica that restarted without its latest records.
+        let last_known = (reserve.last_known_leader == authority(now)).then_some(Permit::LastKnownLeader);
+        let permit = views.preconditions.election(partition, views.at).or(last_known);
         record_violation(Invariant::NoElectOutside, permit, "the new leader was not in the ISR");
     }
-    let back = |id| !before.isr.contains(id) && now.leader != Some(*id);
+    let back = |id| !before.isr.contains(id) && authority(now) != Some(*id);
     if elected && now.isr.iter().any(back) {
         record_violation(Invariant::AtomicBatch, None, "a new leader epoch restored a replica to the ISR");
     }

@@ -15,6 +15,8 @@ pub(crate) struct Deadline {
     ended: Option<Instant>,
     /// Start of the last permanent fault.
     permanent: Option<Instant>,
+    /// Additional time that an operator's changes need.
+    extension: Span,
 }
 
 impl Deadline {
@@ -49,9 +51,14 @@ impl Deadline {
         self.permanent.map_or(Instant::ZERO, |at| at + isr.max(session) + SESSION_CREATION)
     }
 
-    /// Returns whether the recovery phase after a permanent fault has lasted long enough for elections and ISR changes.
+    /// Returns whether the recovery phase has lasted long enough for elections and ISR changes.
     pub(crate) fn is_failover_overdue(&self, facts: &CheckerConfig, now: Instant) -> bool {
-        self.permanent.is_some() && self.quiet.is_some_and(|quiet| now > quiet + failover(facts))
+        self.quiet.is_some_and(|quiet| now > quiet + failover(facts))
+    }
+
+    /// Moves the deadline back by `extension`, unless it has already been moved further.
+    pub(crate) fn extend(&mut self, extension: Span) {
+        self.extension = self.extension.max(extension);
     }
 
     pub(crate) fn recovery_begins(&mut self, at: Instant) {
@@ -75,7 +82,7 @@ impl Deadline {
 
     /// Returns the recovery deadline: the start of the recovery phase plus the recovery bound (`Tq + B`).
     pub(crate) fn deadline(&self, facts: &CheckerConfig) -> Option<Instant> {
-        Some(self.quiet? + bound(facts, self.longest))
+        Some(self.quiet? + bound(facts, self.longest) + self.extension)
     }
 }
 

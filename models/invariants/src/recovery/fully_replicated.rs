@@ -21,6 +21,10 @@ impl FullyReplicated {
         Self { committed: vec![0; partitions] }
     }
 
+    pub(crate) fn add_partition(&mut self) {
+        self.committed.push(0);
+    }
+
     /// Samples `TrueHW`. Call periodically, after `oldest`.
     pub(crate) fn look(&mut self, views: Views<'_>) {
         for (partition, committed) in self.committed.iter_mut().enumerate() {
@@ -31,7 +35,7 @@ impl FullyReplicated {
     /// Returns the longest-pending condition. It counts from the acknowledgement of the first missing record, or from
     /// now if no missing record was acknowledged.
     pub(crate) fn oldest(&self, records: &SharedVec<Records>, views: Views<'_>) -> Option<(Instant, String)> {
-        let partitions = 0..self.committed.len();
+        let partitions = views.store.live_partitions();
         let missing = partitions.flat_map(|partition| self.missing(partition, views).map(move |it| (partition, it)));
         let waits = missing.map(|(partition, (broker, offset))| {
             let acked = records[partition].acknowledged();

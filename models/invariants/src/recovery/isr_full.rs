@@ -2,6 +2,7 @@
 //! exactly the surviving replicas.
 
 use faultline_types::id::BrokerId;
+use faultline_types::kafka::protocol::LeaderAndIsr;
 use faultline_types::time::Instant;
 
 use crate::views::Views;
@@ -19,16 +20,18 @@ impl IsrFull {
         Self { unmet_since: vec![Some(Instant::ZERO); partitions] }
     }
 
+    pub(crate) fn add_partition(&mut self) {
+        self.unmet_since.push(None);
+    }
+
     pub(crate) fn on_partition_state(&mut self, partition: usize, views: Views<'_>) {
         let is_lost = |id: &BrokerId| views.roster.is_broker_lost(*id);
         let lost = views.store.replicas(partition).unwrap_or_default().iter().filter(|id| is_lost(id)).count();
-        let wanted = (views.roster.facts.partitions[partition].replication_factor as usize).saturating_sub(lost).max(1);
+        let wanted = views.store.replica_count(partition).saturating_sub(lost).max(1);
+        let is_surplus = |id: &BrokerId| is_lost(id) || views.store.is_former_replica(partition, *id);
+        let is_full = |state: &LeaderAndIsr| state.isr.len() >= wanted && !state.isr.iter().any(is_surplus);
         let since = &mut self.unmet_since[partition];
-        match views
-            .store
-            .partition(partition)
-            .is_some_and(|state| state.isr.len() >= wanted && !state.isr.iter().any(is_lost))
-        {
+        match !views.store.is_live(partition) || views.store.partition(partition).is_some_and(is_full) {
             true => *since = None,
             false => *since = since.or(Some(views.at)),
         }

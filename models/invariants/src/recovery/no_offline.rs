@@ -1,5 +1,7 @@
-//! L-NO-OFFLINE: every partition with an electable replica has an active leader.
+//! L-NO-OFFLINE: every partition with an electable replica has an active leader. A replica that was eligible to lead
+//! a leaderless partition (KIP-966) counts as electable even if a configuration change has cleared that status.
 
+use faultline_types::id::BrokerId;
 use faultline_types::time::Instant;
 
 use crate::views::Views;
@@ -15,6 +17,10 @@ pub(crate) struct NoOffline {
 impl NoOffline {
     pub(crate) fn new(partitions: usize) -> Self {
         Self { since: vec![None; partitions] }
+    }
+
+    pub(crate) fn add_partition(&mut self) {
+        self.since.push(None);
     }
 
     /// Samples which partitions are offline. Call periodically.
@@ -35,9 +41,11 @@ impl NoOffline {
 }
 
 fn is_offline(partition: usize, views: Views<'_>) -> bool {
-    let Some(state) = views.store.partition(partition) else { return false };
+    let Some(state) = views.store.partition(partition).filter(|_| views.store.is_live(partition)) else { return false };
     let number = |id| views.roster.broker_number(id).filter(|_| !views.roster.is_broker_lost(id));
     let electable = state.isr.iter().filter_map(|id| number(*id)).any(|broker| views.is_electable(partition, broker));
     let leads = |broker| views.leaders.term(broker, partition).is_some_and(|term| term.epoch == state.leader_epoch);
+    let is_back = |id: &BrokerId| number(*id).is_some_and(|broker| views.store.broker_epoch(broker).is_some());
+    let electable = electable || views.store.cleared(partition).iter().any(is_back);
     electable && !state.leader.and_then(number).is_some_and(leads)
 }

@@ -9,7 +9,7 @@ pub(crate) const SOURCE: &str = "own; Vanlightly/kafka-tlaplus";
 
 /// Returns the longest-pending condition. It began when the partition's newest leader took over.
 pub(crate) fn oldest(views: Views<'_>) -> Option<(Instant, String)> {
-    let several = (0..views.roster.facts.partitions.len()).filter_map(|partition| {
+    let several = views.store.live_partitions().filter_map(|partition| {
         let newest = views.leaders.acting(partition).max_by_key(|(_, term)| term.epoch)?;
         let survives = |broker: usize| !views.roster.is_lost(views.roster.brokers[broker].1);
         let (older, _) =

@@ -4,6 +4,8 @@
 //!
 //! The condition is also unmet for a producer whose send failed or timed out, until the partition acknowledges another
 //! record from that producer. Successful sends of other producers do not change that.
+//!
+//! A partition that is added during the run counts from the first record that is sent to it.
 
 use std::collections::BTreeMap;
 
@@ -19,6 +21,8 @@ pub(crate) const SOURCE: &str = "own; Vanlightly/kafka-tlaplus, EventuallyWriteI
 #[derive(Clone, Debug)]
 pub(crate) struct Produce {
     acknowledged: Vec<Option<Instant>>,
+    /// Per partition, the time of the first send and the number of sends.
+    sent: Vec<Option<(Instant, u64)>>,
     /// Producers that have had no acknowledgement from a partition since a failed send, each with the time of its next
     /// send to that partition.
     failing: BTreeMap<(ProcessId, usize), Option<Instant>>,
@@ -28,10 +32,26 @@ pub(crate) struct Produce {
 
 impl Produce {
     pub(crate) fn new(partitions: usize) -> Self {
-        Self { acknowledged: vec![None; partitions], failing: BTreeMap::new(), stopped: None }
+        Self {
+            acknowledged: vec![None; partitions],
+            sent: vec![None; partitions],
+            failing: BTreeMap::new(),
+            stopped: None,
+        }
+    }
+
+    pub(crate) fn add_partition(&mut self) {
+        self.acknowledged.push(None);
+        self.sent.push(None);
+    }
+
+    /// Returns the time of the first send to a partition, and the number of sends.
+    pub(crate) fn sent(&self, partition: usize) -> Option<(Instant, u64)> {
+        self.sent[partition]
     }
 
     pub(crate) fn on_send(&mut self, producer: ProcessId, partition: usize, at: Instant) {
+        self.sent[partition].get_or_insert((at, 0)).1 += 1;
         if let Some(since) = self.failing.get_mut(&(producer, partition)) {
             since.get_or_insert(at);
         }
@@ -62,12 +82,17 @@ impl Produce {
         }
         let now = self.stopped.map_or(views.at, |stopped| stopped.min(views.at));
         let is_late = |last: Instant| last + limit < now;
-        let late = self.acknowledged.iter().map(|last| last.unwrap_or(Instant::ZERO)).enumerate();
+        let expected_from = |partition: usize| match views.roster.is_added(partition) {
+            true => self.sent[partition].map(|(first, _)| first),
+            false => Some(Instant::ZERO),
+        };
         // The workload does not write to internal topics.
-        let probed = |partition: &usize| !views.roster.name(*partition).topic.is_internal();
-        let late = late
-            .filter(|(partition, last)| is_late(*last) && probed(partition))
-            .map(|(partition, last)| (last, partition));
+        let probed =
+            |partition: &usize| !views.roster.name(*partition).topic.is_internal() && views.store.is_live(*partition);
+        let late = (0..self.acknowledged.len()).filter(probed).filter_map(|partition| {
+            let last = self.acknowledged[partition].or_else(|| expected_from(partition))?;
+            is_late(last).then_some((last, partition))
+        });
         let failing = self.failing.iter().filter_map(|((producer, partition), since)| {
             let since =
                 since.filter(|since| is_late(*since) && probed(partition) && !views.roster.is_lost(*producer))?;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use faultline_types::id::{HostId, ProcessId};
+use faultline_types::id::{BrokerId, HostId, ProcessId};
 
 use crate::check_log::{Invariant, Permit};
 use crate::config::{CheckerConfig, ProcessKind};
@@ -57,7 +57,11 @@ impl Survivors {
     /// Determines the lost processes, given the current `voters` of the ensemble or metadata quorum.
     pub(crate) fn assess(&self, facts: &CheckerConfig, voters: &[ProcessId]) -> Assessment {
         let host = |process: &ProcessId| facts.processes[usize::from(process.0)].host;
-        let own = (0..).map(ProcessId).zip(&facts.processes).filter(|(_, it)| it.kind != ProcessKind::Elsewhere);
+        let own = (0..).map(ProcessId).zip(&facts.processes).filter(|(_, it)| match it.kind {
+            ProcessKind::Elsewhere => false,
+            ProcessKind::Broker(_) => it.wanted,
+            _ => true,
+        });
         let (mut lost, running): (BTreeSet<_>, BTreeSet<_>) =
             own.map(|(id, _)| id).partition(|id| self.stopped.contains(id));
         let is_server = |id: &&ProcessId| {
@@ -97,28 +101,42 @@ impl Survivors {
 /// Returns whether some partition has lost so many replicas that it cannot become available again: fewer than
 /// `min.insync.replicas` survive, or none that may be elected.
 pub(crate) fn has_stranded_partition(views: Views<'_>) -> bool {
-    let facts = &views.roster.facts;
-    (0..facts.partitions.len()).any(|partition| {
+    views.store.live_partitions().any(|partition| {
         let Some(state) = views.store.partition(partition) else { return false };
         let replicas = views.store.replicas(partition).unwrap_or(&state.isr);
         let left = replicas.iter().filter(|id| !views.roster.is_broker_lost(**id)).count();
-        let has_candidate = facts.unclean_election || state.isr.iter().any(|id| !views.roster.is_broker_lost(*id));
-        left < replicas.len() && (left < facts.min_isr_of(partition) as usize || !has_candidate)
+        if left == replicas.len() {
+            return false;
+        }
+        let topic = views.roster.name(partition).topic;
+        let is_candidate = |id: &BrokerId| !views.roster.is_broker_lost(*id);
+        let has_candidate = views.settings.always_elects_unclean(topic, views) || state.isr.iter().any(is_candidate);
+        let min_isr = *views.settings.min_isr(topic, views.seen).end() as usize;
+        left < min_isr.min(views.store.replica_count(partition)) || !has_candidate
     })
 }
 
 /// Returns whether `permit`, a consequence of permanent faults, excuses a violation of `invariant`.
 pub(crate) fn waives(permit: Permit, invariant: Invariant) -> bool {
     match permit {
-        Permit::TooFewSurvivingReplicas => matches!(
-            invariant,
-            Invariant::Produce
-                | Invariant::IsrFull
-                | Invariant::FullyReplicated
-                | Invariant::NoOffline
-                | Invariant::Consume
-                | Invariant::GroupStable
-        ),
+        Permit::TooFewSurvivingReplicas => invariant.needs_replication() || invariant == Invariant::NoStray,
         _ => invariant == Invariant::ZkQuorum || invariant.needs_controllers(),
+    }
+}
+
+impl Invariant {
+    /// Returns whether this liveness invariant cannot hold while a partition lacks enough in-sync replicas.
+    pub(crate) fn needs_replication(self) -> bool {
+        matches!(
+            self,
+            Self::Produce
+                | Self::IsrFull
+                | Self::FullyReplicated
+                | Self::NoOffline
+                | Self::Consume
+                | Self::GroupStable
+                | Self::ReassignmentDone
+                | Self::DeletionDone
+        )
     }
 }

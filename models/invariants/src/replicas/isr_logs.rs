@@ -3,7 +3,7 @@
 //!
 //! As in R-CANDIDATE-COMPLETE, a member of the stored ISR counts only if it is running and its membership applies to
 //! its current registration. The weak form ignores a replica that lost records in a crash and has not recovered them,
-//! since the leader cannot know about that.
+//! since the leader cannot know about that. It also ignores a replica that was reassigned after the leader's epoch.
 
 use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
@@ -36,7 +36,7 @@ pub(crate) fn check_member(partition: usize, member: usize, views: Views<'_>, ch
 fn check(partition: usize, leader: usize, member: usize, views: Views<'_>, check_log: &mut CheckLog) {
     let (id, process) = views.roster.brokers[member];
     let Some(term) = views.leaders.term(leader, partition) else { return };
-    if !views.logs.counts(partition, term.epoch) {
+    if !views.logs.counts(partition, term.epoch) || !views.store.is_live(partition) {
         return;
     }
     let weak =
@@ -53,6 +53,7 @@ fn check(partition: usize, leader: usize, member: usize, views: Views<'_>, check
         return;
     }
     let holds = members.digest(high_watermark) == Some(wanted);
+    let weak = weak && (holds || !views.holdings.was_deleted_after(member, partition, term.epoch));
     for invariant in [(weak, Invariant::WeakIsr), (strong, Invariant::StrongIsr)]
         .into_iter()
         .filter_map(|(is, invariant)| is.then_some(invariant))

@@ -57,6 +57,10 @@ impl IsrMembers {
         }
     }
 
+    pub(crate) fn add_partition(&mut self) {
+        self.added_while_dead.push(Vec::new());
+    }
+
     /// Records a new ZooKeeper leader.
     pub(crate) fn on_zk_leader(&mut self, at: Instant) {
         self.sessions_from = at;
@@ -69,6 +73,11 @@ impl IsrMembers {
         for (since, (id, _)) in notified_since.zip(&views.roster.brokers) {
             *since = if alive.contains(id) { None } else { since.or(Some(views.at)) };
         }
+    }
+
+    /// Returns whether the metadata of the broker with index `broker` lists the one with index `other` as live.
+    pub(crate) fn believes_alive(&self, broker: usize, other: usize) -> bool {
+        self.known_dead_since[broker * self.gone_since.len() + other].is_none()
     }
 
     /// Clears the metadata of a broker that went down.
@@ -105,11 +114,17 @@ impl IsrMembers {
         let replicas = views.store.replicas(partition);
         check_log.record_checks(Invariant::IsrSubsetReplicas, 1);
         check_log.record_checks(Invariant::NoFencedInIsr, 1);
-        let foreign = |id| replicas.is_some_and(|replicas| !replicas.contains(id));
+        // In ZooKeeper mode, the assignment and the ISR are separate writes. L-ISR-FULL requires the second one.
+        let is_leaving =
+            |id| !views.roster.facts.checks_broker_epochs() && views.store.is_former_replica(partition, id);
+        let foreign = |id: &BrokerId| replicas.is_some_and(|replicas| !replicas.contains(id)) && !is_leaving(*id);
         // Ignore a state that a later record of the same batch replaces. It is never visible, and the view already has
         // the later state.
         let is_stored = || views.store.partition(partition).is_some_and(|it| it.partition_epoch == now.partition_epoch);
-        let is_vacant = now.isr.is_empty() && is_stored() && views.store.reserve(partition).is_empty();
+        let is_vacant = now.isr.is_empty()
+            && is_stored()
+            && views.store.reserve(partition).is_empty()
+            && views.store.cleared(partition).is_empty();
         if is_vacant || now.isr.iter().any(foreign) {
             check_log.record_violation(
                 Invariant::IsrSubsetReplicas,

@@ -28,6 +28,10 @@ impl OneLeaderPerEpoch {
         Self { partitions: SharedVec::new(partitions) }
     }
 
+    pub(crate) fn add_partition(&mut self) {
+        self.partitions.push(Epochs::default());
+    }
+
     pub(crate) fn on_partition_state(&mut self, partition: usize, now: &LeaderAndIsr) {
         let stored = &mut self.partitions[partition].stored;
         if let Some(leader) = now.leader

@@ -22,6 +22,10 @@ impl Sequences {
         Self { partitions: SharedVec::new(partitions) }
     }
 
+    pub(crate) fn add_partition(&mut self) {
+        self.partitions.push(Vec::new());
+    }
+
     /// Checks the newly committed batches in `range` of `broker`'s log.
     pub(crate) fn on_commit(
         &mut self,
@@ -36,6 +40,10 @@ impl Sequences {
         views.epoch_logs.walk(partition, replica, range, |batch| {
             let Some(mark) = batch.producer else { return };
             [Invariant::ExactlyOnce, Invariant::Order, Invariant::EpochOrder].iter().for_each(|invariant| check_log.record_checks(*invariant, 1));
+            // A producer continues its sequence from a deleted topic in the topic's next incarnation.
+            if views.roster.predecessor(partition).is_some() && producers.iter().all(|(id, ..)| *id != mark.id) {
+                producers.push((mark.id, mark.epoch, mark.base_sequence));
+            }
             let Some((invariant, expected)) = take(producers, mark, batch.records) else { return };
             // A batch that fills an earlier gap looks like a duplicate; search the log to distinguish them.
             let invariant = if invariant == Invariant::ExactlyOnce && !has_earlier_copy(partition, broker, batch, mark, views) {

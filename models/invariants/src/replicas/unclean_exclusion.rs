@@ -27,21 +27,25 @@ enum Mark {
 /// The mark of every replica.
 #[derive(Clone, Debug)]
 pub(crate) struct UncleanExclusion {
-    partitions: usize,
-    /// By broker index, then by partition index.
+    brokers: usize,
+    /// By partition index, then by broker index.
     marks: Vec<Mark>,
     marked: usize,
 }
 
 impl UncleanExclusion {
     pub(crate) fn new(brokers: usize, partitions: usize) -> Self {
-        Self { partitions, marks: vec![Mark::Clean; brokers * partitions], marked: 0 }
+        Self { brokers, marks: vec![Mark::Clean; brokers * partitions], marked: 0 }
+    }
+
+    pub(crate) fn add_partition(&mut self) {
+        self.marks.resize(self.marks.len() + self.brokers, Mark::Clean);
     }
 
     /// Handles a broker crash that lost unflushed data.
     pub(crate) fn on_lossy_down(&mut self, broker: usize, views: Views<'_>) {
         let id = views.roster.brokers[broker].0;
-        for partition in 0..self.partitions {
+        for partition in views.store.live_partitions() {
             let is_in_isr = views.store.partition(partition).is_some_and(|state| state.isr.contains(&id));
             if self.mark(partition, broker) == Mark::Clean {
                 self.set(partition, broker, Mark::Crashed { left: !is_in_isr, crossed: false });
@@ -112,11 +116,11 @@ impl UncleanExclusion {
     }
 
     fn mark(&self, partition: usize, broker: usize) -> Mark {
-        self.marks[broker * self.partitions + partition]
+        self.marks[partition * self.brokers + broker]
     }
 
     fn set(&mut self, partition: usize, broker: usize, mark: Mark) {
-        let before = std::mem::replace(&mut self.marks[broker * self.partitions + partition], mark);
+        let before = std::mem::replace(&mut self.marks[partition * self.brokers + broker], mark);
         self.marked = self.marked + usize::from(mark != Mark::Clean) - usize::from(before != Mark::Clean);
     }
 }

@@ -13,7 +13,7 @@ use faultline_types::observation::{
 use faultline_types::time::{Instant, Span};
 use faultline_types::zk::protocol::{Txn, TxnBody};
 
-use crate::{CheckerConfig, InvariantChecker, PartitionInfo, ProcessInfo, ProcessKind, Visibility};
+use crate::{CheckerConfig, InvariantChecker, OperationsInfo, PartitionInfo, ProcessInfo, ProcessKind, Visibility};
 
 /// The default partition of test histories.
 pub(crate) const P: TopicPartition = TopicPartition { topic: Topic(0), partition: 0 };
@@ -46,6 +46,7 @@ pub(crate) fn facts() -> CheckerConfig {
         produce_interval: Some(Span::from_secs(5)),
         controller_probe: true,
         zookeeper_probe: true,
+        operations: OperationsInfo::default(),
         known_breaches: Vec::new(),
         sight: Visibility::all(),
         start: Instant::ZERO,

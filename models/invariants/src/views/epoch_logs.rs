@@ -66,6 +66,10 @@ impl EpochLogs {
         Self { partitions: SharedVec::new(partitions) }
     }
 
+    pub(crate) fn add_partition(&mut self) {
+        self.partitions.push(Vec::new());
+    }
+
     /// Records a batch that the leader of `epoch` appended.
     pub(crate) fn append(&mut self, partition: usize, epoch: i32, batch: Batch, values: &[ValueId]) {
         let logs = &mut self.partitions[partition];
@@ -93,6 +97,12 @@ impl EpochLogs {
             }
         }
         Comparison::Same
+    }
+
+    /// Returns whether any leader appended `value` at `offset`.
+    pub(crate) fn contains(&self, partition: usize, offset: u64, value: ValueId) -> bool {
+        let at_offset = |log: &Arc<EpochLog>| log.values.get(offset.checked_sub(log.start)? as usize);
+        self.partitions[partition].iter().any(|log| at_offset(log) == Some(value))
     }
 
     /// Returns when the leader of `epoch` appended the batch at `base_offset`.

@@ -27,8 +27,8 @@ pub(crate) struct LeaderTerm {
 /// All acting leaders.
 #[derive(Clone, Debug)]
 pub(crate) struct LeaderView {
-    partitions: usize,
-    /// By broker index, then by partition index.
+    brokers: usize,
+    /// By partition index, then by broker index.
     terms: Vec<Option<LeaderTerm>>,
     /// Per partition, each epoch that had a leader, with its start offset, in epoch order.
     begun: SharedVec<Vec<(i32, u64)>>,
@@ -36,8 +36,13 @@ pub(crate) struct LeaderView {
 
 impl LeaderView {
     pub(crate) fn new(roster: &Roster) -> Self {
-        let partitions = roster.facts.partitions.len();
-        Self { partitions, terms: vec![None; roster.brokers.len() * partitions], begun: SharedVec::new(partitions) }
+        let (brokers, partitions) = (roster.brokers.len(), roster.facts.partitions.len());
+        Self { brokers, terms: vec![None; brokers * partitions], begun: SharedVec::new(partitions) }
+    }
+
+    pub(crate) fn add_partition(&mut self) {
+        self.terms.resize(self.terms.len() + self.brokers, None);
+        self.begun.push(Vec::new());
     }
 
     /// Starts a broker's term as leader.
@@ -45,7 +50,7 @@ impl LeaderView {
         let empty: Arc<[BrokerId]> = Arc::new([]);
         let isr = Arc::clone(&empty);
         let term = LeaderTerm { epoch, start, isr, maximal_isr: empty, changing_since: None, since };
-        self.terms[broker * self.partitions + partition] = Some(term);
+        self.terms[partition * self.brokers + broker] = Some(term);
         let begun = &mut self.begun[partition];
         if let Err(index) = begun.binary_search_by_key(&epoch, |(epoch, _)| *epoch) {
             begun.insert(index, (epoch, start));
@@ -54,25 +59,24 @@ impl LeaderView {
 
     /// Ends a broker's term as leader.
     pub(crate) fn end(&mut self, broker: usize, partition: usize) {
-        self.terms[broker * self.partitions + partition] = None;
+        self.terms[partition * self.brokers + broker] = None;
     }
 
     /// Ends all terms of a broker that went down.
     pub(crate) fn end_all(&mut self, broker: usize) {
-        let first = broker * self.partitions;
-        self.terms[first..first + self.partitions].fill(None);
+        self.terms.iter_mut().skip(broker).step_by(self.brokers).for_each(|term| *term = None);
     }
 
     /// Updates a leader's local ISR.
     pub(crate) fn isr(&mut self, broker: usize, partition: usize, isr: &Arc<[BrokerId]>, maximal: &Arc<[BrokerId]>) {
-        if let Some(term) = &mut self.terms[broker * self.partitions + partition] {
+        if let Some(term) = &mut self.terms[partition * self.brokers + broker] {
             (term.isr, term.maximal_isr) = (Arc::clone(isr), Arc::clone(maximal));
         }
     }
 
     /// Records an ISR change request. Returns false if one is already in flight.
     pub(crate) fn change_begins(&mut self, broker: usize, partition: usize, at: Instant) -> bool {
-        let Some(term) = &mut self.terms[broker * self.partitions + partition] else { return true };
+        let Some(term) = &mut self.terms[partition * self.brokers + broker] else { return true };
         let before = term.changing_since;
         term.changing_since = before.or(Some(at));
         before.is_none()
@@ -80,19 +84,19 @@ impl LeaderView {
 
     /// Records the end of a leader's ISR change.
     pub(crate) fn change_ends(&mut self, broker: usize, partition: usize) {
-        if let Some(term) = &mut self.terms[broker * self.partitions + partition] {
+        if let Some(term) = &mut self.terms[partition * self.brokers + broker] {
             term.changing_since = None;
         }
     }
 
     /// Returns the broker's current term, if it acts as leader.
     pub(crate) fn term(&self, broker: usize, partition: usize) -> Option<&LeaderTerm> {
-        self.terms[broker * self.partitions + partition].as_ref()
+        self.terms[partition * self.brokers + broker].as_ref()
     }
 
     /// Returns all acting leaders of a partition.
     pub(crate) fn acting(&self, partition: usize) -> impl Iterator<Item = (usize, &LeaderTerm)> {
-        let of = self.terms.iter().skip(partition).step_by(self.partitions).enumerate();
+        let of = self.terms[partition * self.brokers..][..self.brokers].iter().enumerate();
         of.filter_map(|(broker, term)| Some((broker, term.as_ref()?)))
     }
 

@@ -132,12 +132,19 @@ pub(crate) struct Committed {
     floor_epoch: i32,
     /// The highest log start offset of any replica. Retention may have deleted earlier records.
     log_start: u64,
+    /// The highest `TrueHW` before an allowed loss.
+    rebased_from: u64,
 }
 
 impl Committed {
     /// Returns `TrueHW`, the end offset of the committed log.
     pub(crate) fn true_hw(&self) -> u64 {
         self.entries.len() as u64
+    }
+
+    /// Returns the highest `TrueHW` so far, which no consumer's position exceeds.
+    pub(crate) fn highest(&self) -> u64 {
+        self.true_hw().max(self.rebased_from)
     }
 
     /// Digest of all committed records below `offset`.
@@ -170,19 +177,24 @@ impl Committed {
 /// All logs.
 #[derive(Clone, Debug)]
 pub(crate) struct LogView {
-    partitions: usize,
-    /// By broker index, then by partition index.
+    brokers: usize,
+    /// By partition index, then by broker index.
     replicas: SharedVec<Replica>,
     committed: SharedVec<Committed>,
 }
 
 impl LogView {
     pub(crate) fn new(brokers: usize, partitions: usize) -> Self {
-        Self { partitions, replicas: SharedVec::new(brokers * partitions), committed: SharedVec::new(partitions) }
+        Self { brokers, replicas: SharedVec::new(brokers * partitions), committed: SharedVec::new(partitions) }
+    }
+
+    pub(crate) fn add_partition(&mut self) {
+        (0..self.brokers).for_each(|_| self.replicas.push(Replica::default()));
+        self.committed.push(Committed::default());
     }
 
     pub(crate) fn replica(&self, broker: usize, partition: usize) -> &Replica {
-        &self.replicas[broker * self.partitions + partition]
+        &self.replicas[partition * self.brokers + broker]
     }
 
     pub(crate) fn committed(&self, partition: usize) -> &Committed {
@@ -197,7 +209,7 @@ impl LogView {
         leader_epoch: i32,
         values: &[ValueId],
     ) {
-        let replica = &mut self.replicas[broker * self.partitions + partition];
+        let replica = &mut self.replicas[partition * self.brokers + broker];
         replica.append(base_offset, leader_epoch, values, &mut self.committed[partition]);
     }
 
@@ -207,9 +219,14 @@ impl LogView {
         replica.high_watermark = replica.high_watermark.min(to);
     }
 
+    /// Forgets a log that its broker deleted.
+    pub(crate) fn delete(&mut self, broker: usize, partition: usize) {
+        *self.replica_mut(broker, partition) = Replica::default();
+    }
+
     /// Fully truncates a replica's log and restarts it at `start`.
     pub(crate) fn restart(&mut self, broker: usize, partition: usize, start: u64) {
-        let replica = &mut self.replicas[broker * self.partitions + partition];
+        let replica = &mut self.replicas[partition * self.brokers + broker];
         replica.restart(start, &self.committed[partition]);
         replica.high_watermark = start;
     }
@@ -251,7 +268,7 @@ impl LogView {
 
     /// Commits a leader's records below its high watermark `value`. Returns whether `TrueHW` advanced.
     pub(crate) fn commit(&mut self, broker: usize, partition: usize, value: u64) -> bool {
-        let replica = &self.replicas[broker * self.partitions + partition];
+        let replica = &self.replicas[partition * self.brokers + broker];
         let committed = &mut self.committed[partition];
         let (from, to) = (committed.true_hw(), value.min(replica.leo()));
         if to <= from || replica.opaque || from < replica.start {
@@ -280,9 +297,10 @@ impl LogView {
     /// `TrueHW`.
     pub(crate) fn rebase(&mut self, broker: usize, partition: usize, leader_epoch: i32) -> u64 {
         let divergence_offset = self.divergence_offset(broker, partition);
+        self.committed[partition].rebased_from = self.committed[partition].highest();
         self.committed[partition].entries.truncate(divergence_offset as usize);
         self.committed[partition].floor_epoch = leader_epoch;
-        for index in (partition..self.replicas.len()).step_by(self.partitions) {
+        for index in partition * self.brokers..(partition + 1) * self.brokers {
             let replica = &mut self.replicas[index];
             replica.high_watermark = replica.high_watermark.min(divergence_offset);
         }
@@ -290,6 +308,6 @@ impl LogView {
     }
 
     fn replica_mut(&mut self, broker: usize, partition: usize) -> &mut Replica {
-        &mut self.replicas[broker * self.partitions + partition]
+        &mut self.replicas[partition * self.brokers + broker]
     }
 }

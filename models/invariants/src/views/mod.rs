@@ -2,12 +2,14 @@
 
 pub(super) mod controller_count;
 pub(super) mod epoch_logs;
+pub(super) mod holdings;
 pub(super) mod leaders;
 pub(super) mod logs;
 pub(super) mod pages;
 pub(super) mod preconditions;
 pub(super) mod processes;
 pub(super) mod records;
+pub(super) mod settings;
 pub(super) mod sparse;
 pub(super) mod store;
 pub(super) mod zk_deliveries;
@@ -21,13 +23,16 @@ use std::sync::Arc;
 use faultline_types::id::ProcessId;
 use faultline_types::time::Instant;
 
+use crate::check_log::Permit;
 use crate::config::Roster;
 use crate::format;
 use crate::views::epoch_logs::EpochLogs;
+use crate::views::holdings::Holdings;
 use crate::views::leaders::LeaderView;
 use crate::views::logs::LogView;
 use crate::views::preconditions::Preconditions;
 use crate::views::processes::ProcessView;
+use crate::views::settings::Settings;
 use crate::views::store::StoreView;
 use crate::views::zk_history::ZkHistory;
 use crate::visibility::Visibility;
@@ -43,6 +48,8 @@ pub(crate) struct ObservedState {
     pub(crate) leaders: LeaderView,
     pub(crate) epoch_logs: EpochLogs,
     pub(crate) preconditions: Preconditions,
+    pub(crate) settings: Settings,
+    pub(crate) holdings: Holdings,
 }
 
 impl ObservedState {
@@ -57,8 +64,18 @@ impl ObservedState {
             leaders: LeaderView::new(&roster),
             epoch_logs: EpochLogs::new(partitions),
             preconditions: Preconditions::new(&roster),
+            settings: Settings::new(&roster),
+            holdings: Holdings::default(),
             roster,
         }
+    }
+
+    /// Extends the views by the partition that the store has added to the roster.
+    pub(crate) fn add_partition(&mut self) {
+        self.logs.add_partition();
+        self.leaders.add_partition();
+        self.epoch_logs.add_partition();
+        self.preconditions.add_partition();
     }
 
     /// Returns the context for checking an observation of `process` at time `at`.
@@ -96,11 +113,12 @@ impl Views<'_> {
         format::moment(at, self.roster.facts.start)
     }
 
-    /// Returns whether an ISR member can be elected: it is running, it knows its current registration, and its ISR
+    /// Returns whether an ISR member can be elected: its topic exists, it is running, it knows its current registration, and its ISR
     /// membership applies to that registration.
     pub(crate) fn is_electable(&self, partition: usize, broker: usize) -> bool {
         let stored = self.store.broker_epoch(broker);
         self.processes.is_up(self.roster.brokers[broker].1)
+            && self.store.is_live(partition)
             && stored.is_some()
             && self.processes.broker_epoch(broker) == stored
             && self.store.is_membership_current(partition, broker)
@@ -109,6 +127,19 @@ impl Views<'_> {
     /// Returns whether no leader epoch later than `epoch` is stored for the partition.
     pub(crate) fn is_current(&self, partition: usize, epoch: i32) -> bool {
         self.store.partition(partition).is_none_or(|state| state.leader_epoch <= epoch)
+    }
+
+    /// Returns the highest position that a consumer may have brought along from an earlier incarnation of a partition;
+    /// `None` if there is no earlier incarnation.
+    pub(crate) fn inherited_position(&self, partition: usize) -> Option<u64> {
+        let earlier = std::iter::successors(self.roster.predecessor(partition), |it| self.roster.predecessor(*it));
+        let highest = earlier.map(|index| self.logs.committed(index).highest()).max()?;
+        Some(highest.max(self.preconditions.stale_reset(partition)))
+    }
+
+    /// Allows a consumer to skip `offset` if its position in an earlier incarnation of the partition can explain that.
+    pub(crate) fn stale_position(&self, partition: usize, offset: u64) -> Option<Permit> {
+        (self.inherited_position(partition) > Some(offset)).then_some(Permit::TopicRecreated)
     }
 
     /// Describes a partition for a violation, as far as observed: the stored state, `TrueHW` and each log's end.

@@ -1,9 +1,10 @@
 //! Preconditions of the guarantees. Tracks unclean elections and restarts that lost
 //! unflushed records, and decides whether the configuration allows a violation.
 
+use faultline_types::id::BrokerId;
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::protocol::LeaderAndIsr;
-use faultline_types::time::Instant;
+use faultline_types::time::{Instant, Span};
 
 use crate::check_log::Permit;
 use crate::config::Roster;
@@ -15,9 +16,11 @@ use crate::views::store::{EligibleLeaders, StoreView};
 pub(crate) struct Preconditions {
     /// By partition index.
     min_isr: Vec<usize>,
-    unclean_allowed: bool,
+    brokers: usize,
+    /// Time for which a controller may still act on a configuration that has been replaced.
+    config_lag: Span,
     checks_broker_epochs: bool,
-    /// By broker index, then by partition index.
+    /// By partition index, then by broker index.
     windows: Vec<Option<LossPeriod>>,
     open: usize,
     partitions: Vec<Partition>,
@@ -45,15 +48,24 @@ struct LossPeriod {
 struct Partition {
     /// Whether ZooKeeper lost one of the partition's states, so that an election may use an older state.
     is_forgotten: bool,
+    /// Whether a log holds records of another incarnation of the topic, as old versions allow.
+    is_mixed: bool,
+    /// The time until which `unclean.leader.election.enable` may cause an election.
+    unclean_until: Option<Instant>,
+    /// Whether an operator has requested an unclean election. The request may be applied late, and more than once.
+    is_unclean_requested: bool,
+    /// The highest offset to which a consumer was reset from its position in an earlier incarnation.
+    reset_to: u64,
     unclean: Vec<Unclean>,
     hazards: Vec<LossWindow>,
 }
 
-/// A leader from outside the ISR was elected.
+/// An allowed election of a leader from outside the ISR.
 #[derive(Clone, Copy, Debug)]
 struct Unclean {
     at: Instant,
     epoch: i32,
+    permit: Permit,
     /// Offset up to which the new leader's log matched the committed log. `None` until it takes over.
     kept_to: Option<u64>,
 }
@@ -78,14 +90,61 @@ struct LossWindow {
 impl Preconditions {
     pub(crate) fn new(roster: &Roster) -> Self {
         let partitions = roster.facts.partitions.len();
+        let unclean_until = roster.facts.unclean_election.then_some(Instant::MAX);
         Self {
             min_isr: (0..partitions).map(|partition| roster.facts.min_isr_of(partition) as usize).collect(),
             checks_broker_epochs: roster.facts.checks_broker_epochs(),
-            unclean_allowed: roster.facts.unclean_election,
+            brokers: roster.brokers.len(),
+            config_lag: roster.facts.session_timeout * 2,
             windows: vec![None; roster.brokers.len() * partitions],
             open: 0,
-            partitions: vec![Partition::default(); partitions],
+            partitions: vec![Partition { unclean_until, ..Partition::default() }; partitions],
         }
+    }
+
+    /// Adds a partition, which needs a call of [`Self::configure`].
+    pub(crate) fn add_partition(&mut self) {
+        self.min_isr.push(1);
+        self.windows.resize(self.windows.len() + self.brokers, None);
+        self.partitions.push(Partition::default());
+    }
+
+    /// Sets a partition's min ISR, and whether any controller may have unclean elections enabled for it.
+    pub(crate) fn configure(&mut self, partition: usize, min_isr: usize, is_unclean: bool, at: Instant) {
+        self.min_isr[partition] = min_isr;
+        let until = &mut self.partitions[partition].unclean_until;
+        *until = if is_unclean { Some(Instant::MAX) } else { (*until).min(Some(at + self.config_lag)) };
+        if self.open > 0 {
+            self.refresh(partition, at);
+        }
+    }
+
+    /// Records an operator's request for an unclean election.
+    pub(crate) fn on_unclean_requested(&mut self, partition: usize) {
+        self.partitions[partition].is_unclean_requested = true;
+    }
+
+    /// Returns the reason, if any, that allows an election outside the ISR at the time `at`.
+    pub(crate) fn election(&self, partition: usize, at: Instant) -> Option<Permit> {
+        let Partition { unclean_until, is_unclean_requested, .. } = self.partitions[partition];
+        let by_option = (unclean_until >= Some(at)).then_some(Permit::UncleanElection);
+        by_option.or(is_unclean_requested.then_some(Permit::ManualElection))
+    }
+
+    /// Records that a follower has replicated from another incarnation of the topic, and was allowed to.
+    pub(crate) fn on_mixed(&mut self, partition: usize) {
+        self.partitions[partition].is_mixed = true;
+    }
+
+    /// Records that a consumer's position in an earlier incarnation was reset to `offset`.
+    pub(crate) fn on_stale_position_reset(&mut self, partition: usize, offset: u64) {
+        let reset_to = &mut self.partitions[partition].reset_to;
+        *reset_to = offset.max(*reset_to);
+    }
+
+    /// Returns the highest offset given to [`Self::on_stale_position_reset`].
+    pub(crate) fn stale_reset(&self, partition: usize) -> u64 {
+        self.partitions[partition].reset_to
     }
 
     /// Handles a broker crash that lost unflushed data. The extent is known once it loads its logs.
@@ -125,9 +184,11 @@ impl Preconditions {
         roster: &Roster,
         at: Instant,
     ) {
-        if is_unclean(before, reserve, now) {
+        if is_unclean(before, reserve, now)
+            && let Some(permit) = self.election(partition, at)
+        {
             let epoch = now.leader_epoch;
-            self.partitions[partition].unclean.push(Unclean { at, epoch, kept_to: None });
+            self.partitions[partition].unclean.push(Unclean { at, epoch, permit, kept_to: None });
         }
         if self.open == 0 {
             return;
@@ -156,7 +217,8 @@ impl Preconditions {
 
     /// Returns the reason, if any, that allows violations concerning a partition's stored states.
     pub(crate) fn states(&self, partition: usize) -> Option<Permit> {
-        self.partitions[partition].is_forgotten.then_some(Permit::ForgetfulQuorum)
+        let Partition { is_forgotten, is_mixed, .. } = self.partitions[partition];
+        is_forgotten.then_some(Permit::ForgetfulQuorum).or(is_mixed.then_some(Permit::FetchByName))
     }
 
     /// Records that a replica appended fetched records.
@@ -185,6 +247,12 @@ impl Preconditions {
         }
     }
 
+    /// Closes the loss period of a replica that no longer exists.
+    pub(crate) fn on_replica_removed(&mut self, broker: usize, partition: usize) {
+        let index = self.index(broker, partition);
+        self.open -= usize::from(self.windows[index].take().is_some());
+    }
+
     /// Returns whether a replica lost records in a crash and has not yet caught up.
     pub(crate) fn is_lossy(&self, broker: usize, partition: usize) -> bool {
         self.open > 0 && self.windows[self.index(broker, partition)].is_some()
@@ -193,8 +261,8 @@ impl Preconditions {
     /// Returns the reason, if any, that allows a replication violation at `offset`.
     pub(crate) fn log(&self, partition: usize, offset: u64) -> Option<Permit> {
         let Partition { unclean, hazards, .. } = &self.partitions[partition];
-        if self.unclean_allowed && !unclean.is_empty() {
-            return Some(Permit::UncleanElection);
+        if let Some(election) = unclean.last() {
+            return Some(election.permit);
         }
         let hazard = hazards.iter().find(|hazard| hazard.from <= offset);
         hazard.map(|hazard| hazard.permit).or_else(|| self.states(partition))
@@ -218,24 +286,24 @@ impl Preconditions {
         }
         let Partition { unclean, hazards, .. } = &self.partitions[partition];
         let offset = offset.unwrap_or(u64::MAX);
-        let allows_loss_of = |unclean: &Unclean| match acked_in {
+        let allows_loss_of = |unclean: &&Unclean| match acked_in {
             Some(epoch) => unclean.allows_loss_of(epoch, offset),
             None => unclean.at >= acked_at,
         };
-        if self.unclean_allowed && unclean.iter().any(allows_loss_of) {
-            return Some(Permit::UncleanElection);
+        if let Some(election) = unclean.iter().find(allows_loss_of) {
+            return Some(election.permit);
         }
         let hazard = hazards.iter().find(|hazard| hazard.from <= offset && hazard.until >= acked_at);
         hazard.map(|hazard| hazard.permit).or_else(|| self.states(partition))
     }
 
     fn index(&self, broker: usize, partition: usize) -> usize {
-        broker * self.partitions.len() + partition
+        partition * self.brokers + broker
     }
 
     /// Opens or extends a [`LossWindow`] for each of the partition's open loss periods that allows data loss.
     fn refresh(&mut self, partition: usize, at: Instant) {
-        let brokers = self.windows.len() / self.partitions.len();
+        let brokers = self.brokers;
         let open = (0..brokers).filter(|broker| self.windows[self.index(*broker, partition)].is_some()).count();
         for broker in 0..brokers {
             let Some(LossPeriod { lost_from: Some(from), below_min, crossed, .. }) =
@@ -258,9 +326,15 @@ impl Preconditions {
     }
 }
 
+/// Returns the replica whose log a state makes authoritative: the leader, or else the replica that the unclean
+/// cancellation of a reassignment has put in the ISR (`PartitionReassignmentRevert`).
+pub(crate) fn authority(state: &LeaderAndIsr) -> Option<BrokerId> {
+    state.leader.or_else(|| state.isr.first().copied().filter(|_| state.recovering))
+}
+
 /// Returns whether the change elected a leader that is neither in the ISR nor an eligible leader replica.
 pub(crate) fn is_unclean(before: Option<&LeaderAndIsr>, reserve: &EligibleLeaders, now: &LeaderAndIsr) -> bool {
-    match (before, now.leader) {
+    match (before, authority(now)) {
         (Some(before), Some(leader)) => {
             let is_candidate = before.isr.contains(&leader) || reserve.eligible.contains(&leader);
             now.leader_epoch > before.leader_epoch && !is_candidate

@@ -229,6 +229,16 @@ impl Records {
         (entry.sender, entry.sent_at, entry.floor) = (Some(sent.sender), sent.at, self.acked_to);
     }
 
+    /// Returns the history of a value that was sent to this partition.
+    pub(crate) fn history(&self, value: ValueId) -> Option<Value> {
+        Some(self.values.get(value.0)).filter(|entry| entry.sent)
+    }
+
+    /// Takes over a send that began in another incarnation of the partition, where it has this `history`.
+    pub(crate) fn adopt(&mut self, value: ValueId, history: Value) {
+        *self.values.entry(value.0) = Value { floor: 0, ack: None, acked_in: None, read: false, seen: None, ..history };
+    }
+
     /// Records an unacknowledged send. It definitely failed if `failed` is true, and is indeterminate otherwise.
     /// Returns whether the value has been read.
     pub(crate) fn on_unacknowledged(&mut self, value: ValueId, at: Instant, failed: bool) -> bool {

@@ -942,6 +942,14 @@ observations! {
             /// The broker.
             broker: BrokerId,
         } = 128,
+        /// A leader redirected a consumer to a follower (KIP-392). Reported from an operator's first step on, and
+        /// whenever a known bug affects the choice.
+        ReadReplicaOffered {
+            /// The partition.
+            partition: TopicPartition,
+            /// The preferred read replica.
+            replica: BrokerId,
+        } = 140,
     }
 
     /// MirrorMaker 2 workers, apart from the events of their embedded clients.

@@ -1,10 +1,10 @@
 //! Tracks which process has each role.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::fault::{HostSelector, ProcessSelector};
-use faultline_types::id::{HostId, ProcessId, TopicPartition};
+use faultline_types::id::{BrokerId, HostId, ProcessId, TopicId, TopicPartition};
 use faultline_types::observation::{Observation, Observed, ZkRole};
 
 /// The observed holder of each role.
@@ -13,6 +13,10 @@ pub struct Roles {
     controller: Option<(i32, ProcessId)>,
     zookeeper_leader: Option<(u32, ProcessId)>,
     leaders: BTreeMap<TopicPartition, (i32, ProcessId)>,
+    /// The incarnations of partitions that were created again. Each starts its leader epochs anew.
+    recreated: BTreeSet<(TopicPartition, TopicId)>,
+    /// The processes that have replaced brokers.
+    replacements: BTreeMap<BrokerId, ProcessId>,
 }
 
 impl Roles {
@@ -33,6 +37,12 @@ impl Roles {
                     *newest = (leader_epoch, seen.process);
                 }
             }
+            Observation::LogCreated { partition, topic_id }
+                if !topic_id.is_first() && self.recreated.insert((partition, topic_id)) =>
+            {
+                self.leaders.remove(&partition);
+            }
+            Observation::BrokerReplaced { broker } => _ = self.replacements.insert(broker, seen.process),
             _ => {}
         }
     }
@@ -47,12 +57,16 @@ impl Roles {
         }
     }
 
-    /// Resolves a selector to a process; `None` if the role has no holder.
+    /// Resolves a selector to a process; `None` if the role has no holder. A broker that has been replaced resolves
+    /// to its replacement, unless the selector names its old process.
     pub fn resolve(&self, selector: ProcessSelector, deployment: &Deployment) -> Option<ProcessId> {
         match selector {
             ProcessSelector::Controller => self.controller.map(|(_, process)| process),
             ProcessSelector::ZooKeeperLeader => self.zookeeper_leader.map(|(_, process)| process),
             ProcessSelector::LeaderOf(partition) => self.leaders.get(&partition).map(|(_, process)| *process),
+            ProcessSelector::Broker(broker) if self.replacements.contains_key(&broker) => {
+                self.replacements.get(&broker).copied()
+            }
             fixed => fixed.fixed(deployment),
         }
     }

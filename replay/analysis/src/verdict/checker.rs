@@ -1,8 +1,8 @@
 //! Feeds observations to the invariants and the scenario's expectations, and returns their results.
 
 use faultline_invariants::{
-    CheckerConfig, Coverage, Damage, GroupInfo, InvariantChecker, InvariantReport, Outcome, PartitionInfo, ProcessInfo,
-    ProcessKind as Kind, ServiceLevels, StoreSummary, Unmet, Violation, Visibility,
+    CheckerConfig, Coverage, Damage, GroupInfo, InvariantChecker, InvariantReport, OperationsInfo, Outcome,
+    PartitionInfo, ProcessInfo, ProcessKind as Kind, ServiceLevels, StoreSummary, Unmet, Violation, Visibility,
 };
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::Broker;
@@ -320,19 +320,25 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
             ProcessKind::Producer { .. } => Kind::Producer,
             ProcessKind::Consumer { .. } => Kind::Consumer,
             ProcessKind::Session { .. } => Kind::Session,
-            // Mirror workers have their own checker.
+            // Mirror workers have their own checker. A replacement counts as its broker's process once it has started.
             ProcessKind::Mirror { .. } | ProcessKind::Replacement { .. } => Kind::Elsewhere,
         },
         host: process.host,
         wanted: process.cluster == deployment.cluster
-            && !matches!(process.kind, ProcessKind::Mirror { .. } | ProcessKind::Replacement { .. }),
+            && match process.kind {
+                ProcessKind::Mirror { .. } | ProcessKind::Replacement { .. } => false,
+                ProcessKind::Broker { broker } => scenario.cluster.kafka.broker(broker).is_none_or(|it| !it.stands_by),
+                _ => true,
+            },
     });
-    let replication_factor = u32::from(workload.replication_factor);
     // Do not check partitions that a mirror also writes to: they contain records that no local producer sent.
     let into = scenario.mirrors.iter().filter(|mirror| mirror.to == deployment.cluster && mirror.keeps_names());
     let shared: Vec<TopicPartition> = into.flat_map(|mirror| scenario.mirrored(mirror).1).collect();
     let partitions = workload.all_partitions().filter(|partition| !shared.contains(partition));
-    let partitions = partitions.map(|partition| PartitionInfo { partition, replication_factor });
+    let partitions = partitions.map(|partition| PartitionInfo {
+        partition,
+        replication_factor: workload.replication_factor_of(partition.topic).into(),
+    });
     let offsets_partitions = brokers.first().map_or(1, |b| b.config.offsets_topic_num_partitions);
     let offsets_factor = brokers.first().map_or(1, |b| b.config.offsets_topic_replication_factor);
     // The offsets topic exists only if there is a group. Mirror workers form a group in their target cluster, and the
@@ -349,7 +355,7 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
     let sessions = workload.sessions.iter().map(|group| group.config.session_timeout);
     let session = brokers.iter().map(|b| b.config.zookeeper_session_timeout()).chain(sessions).max();
     let session = session.unwrap_or(Span::from_secs(18));
-    let partition_count = u64::from(workload.topics) * u64::from(workload.partitions);
+    let partition_count = u64::from(workload.partition_count());
     let producers = workload.producer_count();
     CheckerConfig {
         processes: processes.collect(),
@@ -377,9 +383,25 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
             .then(|| workload.interval(producers) * partition_count),
         controller_probe: false,
         zookeeper_probe: !workload.sessions.is_empty(),
+        operations: operations(scenario),
         known_breaches: scenario.expect.known_breaches.clone(),
         sight: Visibility::all(),
         start,
+    }
+}
+
+fn operations(scenario: &Scenario) -> OperationsInfo {
+    /// Size of a record batch without its values.
+    const BATCH_OVERHEAD: u64 = 80;
+    let (kafka, workload) = (&scenario.cluster.kafka, &scenario.workload);
+    let producers = workload.producers.iter().map(|group| group.config.metadata_max_age_ms);
+    let consumers = workload.consumers.iter().map(|group| group.config.metadata_max_age_ms);
+    OperationsInfo {
+        batch_bytes: u64::from(workload.record_size) + BATCH_OVERHEAD,
+        metadata_max_age: Span::from_ms(producers.chain(consumers).max().unwrap_or(0).into()),
+        caps_min_isr: kafka.has_strict_min_isr(),
+        fetches_by_name: kafka.release().is_some_and(|release| !release.has("3.1.0")),
+        metadata_version: kafka.quorum.as_ref().map(|_| kafka.kraft_release().rules().formatted_version),
     }
 }
 

@@ -5,7 +5,8 @@
 //!
 //! The invariants check whether a guarantee was violated; this module measures what was lost. A record is kept if its
 //! partition's last leader has it, or had it until retention deleted it. If that leader has failed permanently, the
-//! surviving replica with the longest log is used instead.
+//! surviving replica with the longest log is used instead. The records of a topic that an operator has deleted do not
+//! count.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,6 +21,7 @@ use faultline_types::sorted_map::SortedMap;
 use faultline_types::time::Instant;
 use serde::Serialize;
 
+use super::deletions::Deletions;
 use crate::timeline::faults::ActiveFaults;
 
 /// The replicas' logs and the acknowledged records.
@@ -34,6 +36,7 @@ pub struct Losses {
     down: BTreeMap<ProcessId, Instant>,
     /// Processes that were still down because of a fault at the final read.
     gone: BTreeSet<ProcessId>,
+    deletions: Deletions,
 }
 
 /// A record as its producer saw it acknowledged.
@@ -79,6 +82,8 @@ struct Partition {
     pool: ChunkPool<ValueId>,
     /// The newest leader and its epoch.
     leader: Option<(i32, ProcessId)>,
+    /// Whether a reassignment has deleted the newest leader's log.
+    is_leader_deleted: bool,
     /// The brokers that act as leader, including deposed ones.
     acting: Vec<ProcessId>,
     acknowledged: PackedLog<Acknowledged>,
@@ -130,7 +135,24 @@ impl Losses {
 
     /// Handles an observation and returns any new loss that it reveals.
     pub fn observe(&mut self, seen: &Observed) -> Option<Loss> {
+        if let Some(topic) = self.deletions.observe(seen) {
+            let deleted: Vec<_> = self.partitions.keys().filter(|partition| partition.topic == topic).collect();
+            deleted.into_iter().for_each(|partition| _ = self.partitions.remove(partition));
+        }
         match &seen.what {
+            Observation::Append { partition, .. }
+            | Observation::Truncate { partition, .. }
+            | Observation::LogLoaded { partition, .. }
+            | Observation::LogDeleted { partition, .. }
+            | Observation::LeaderBegin { partition, .. }
+                if self.deletions.is_stale(*partition, seen.process) => {}
+            // The acknowledgement may come from a broker that still serves the deleted topic.
+            Observation::SendOk { partition, value, offset, .. }
+                if self.deletions.affects(partition.topic)
+                    && !self.partitions.get(*partition).is_some_and(|known| known.may_hold(*value, *offset)) => {}
+            Observation::LogDeleted { partition, .. } => {
+                self.partitions.get_or_default(*partition).on_deleted(seen.process)
+            }
             Observation::Append { partition, base_offset, values, .. } => {
                 let Partition { logs, pool, .. } = self.partitions.get_or_default(*partition);
                 let log = logs.get_or_insert_with(seen.process, PackedLog::default);
@@ -249,7 +271,7 @@ impl Losses {
     }
 
     fn surviving_log<'a>(&self, known: &'a Partition) -> Option<&'a PackedLog<ValueId>> {
-        if known.leader.is_some_and(|(_, leader)| self.gone.contains(&leader)) {
+        if known.is_leader_deleted || known.leader.is_some_and(|(_, leader)| self.gone.contains(&leader)) {
             let survivors = known.logs.iter().filter(|(process, _)| !self.gone.contains(process));
             return survivors.map(|(_, log)| log).max_by_key(|log| log.len());
         }
@@ -269,7 +291,21 @@ impl Partition {
         self.logs.values().next().is_some()
     }
 
+    /// Returns whether some replica has `value` at `offset`. Without an offset, any replica may have it.
+    fn may_hold(&self, value: ValueId, offset: Option<u64>) -> bool {
+        self.logs.values().any(|log| offset.is_none_or(|offset| log.get(offset as usize) == Some(value)))
+    }
+
+    fn on_deleted(&mut self, broker: ProcessId) {
+        self.logs.insert(broker, PackedLog::default());
+        self.is_leader_deleted |= self.leader.is_some_and(|(_, leader)| leader == broker);
+    }
+
+    /// Returns the newest leader's log. Until a deleted leader has a successor, the longest log stands in for it.
     fn leader_log(&self) -> Option<&PackedLog<ValueId>> {
+        if self.is_leader_deleted {
+            return self.logs.values().max_by_key(|log| log.len());
+        }
         self.logs.get(self.leader?.1)
     }
 
@@ -281,7 +317,7 @@ impl Partition {
         if self.leader.is_some_and(|(newest, _)| epoch < newest) {
             return 0;
         }
-        self.leader = Some((epoch, process));
+        (self.leader, self.is_leader_deleted) = (Some((epoch, process)), false);
         let log: Vec<_> = self.leader_log().into_iter().flat_map(PackedLog::iter).collect();
         let is_missing = |it: &Acknowledged| it.offset.is_some_and(|at| log.get(at as usize) != Some(&it.value));
         let missing = if self.has_log() { self.acknowledged.iter().filter(is_missing).count() as u64 } else { 0 };
@@ -293,7 +329,7 @@ impl Partition {
         self.acknowledged.push(record);
         let (offset, (_, leader)) = (record.offset?, self.leader?);
         let holds = |broker| self.logs.get(broker).and_then(|log| log.get(offset as usize)) == Some(record.value);
-        if holds(leader) || !self.has_log() {
+        if holds(leader) || !self.has_log() || self.is_leader_deleted && self.may_hold(record.value, record.offset) {
             return None;
         }
         self.reported += 1;

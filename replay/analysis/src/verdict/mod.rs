@@ -4,6 +4,7 @@
 pub mod checker;
 mod checks;
 pub mod combined;
+mod deletions;
 pub mod expectations;
 pub mod losses;
 pub mod mirrors;

@@ -56,6 +56,11 @@ impl<P: Process> Simulation<P> {
         self.rerouted.insert(from, to);
     }
 
+    /// Returns the process that the address of `id` leads to.
+    pub fn routed(&self, id: ProcessId) -> ProcessId {
+        self.rerouted.get(&id).copied().unwrap_or(id)
+    }
+
     /// Disables automatic restarts of the process until [`Simulation::start`].
     pub fn hold_down(&mut self, id: ProcessId) {
         self.slots[usize::from(id.0)].held_down = true;

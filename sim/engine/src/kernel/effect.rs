@@ -36,7 +36,7 @@ impl<P: Process> Simulation<P> {
             Effect::Fsync(token) => self.request(me, token, Work::Fsync),
             Effect::Read { token, bytes } => self.request(me, token, Work::Read { bytes }),
             Effect::Connect { conn, to } => {
-                let process = self.rerouted.get(&to.process).copied().unwrap_or(to.process);
+                let process = self.routed(to.process);
                 self.dial(me, conn, Address { process, ..to });
             }
             Effect::Close(conn) => self.close(me, conn),

@@ -2,12 +2,15 @@
 //! KIP-392).
 
 use faultline_types::defect::Defect;
-use faultline_types::id::BrokerId;
+use faultline_types::id::{BrokerId, TopicPartition};
+use faultline_types::observation::Observation;
 
+use super::ReplicaManager;
 use super::partition::{Partition, Read, Shared};
 use crate::kafka::config::{ReplicaSelector, Text};
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::FetchPartition;
+use crate::world::Ctx;
 
 impl Partition {
     /// Returns a live ISR member in the consumer's rack that has the offset, or `None` for the leader
@@ -48,6 +51,17 @@ impl Partition {
                 preferred: Some(preferred),
                 ..Read::default()
             },
+        }
+    }
+}
+
+impl ReplicaManager {
+    /// Reports that a consumer is redirected to `replica`. Before an operator's first step, only offers that need a
+    /// known bug are reported, so that other runs keep their fingerprints.
+    pub(super) fn report_offer(&self, ctx: &mut Ctx<'_>, cache: &MetadataCache, id: TopicPartition, replica: BrokerId) {
+        let is_in_sync = self.partitions.get(id).is_some_and(|partition| partition.isr.isr().contains(&replica));
+        if self.shared.reports_logs || !is_in_sync || !cache.is_alive(replica) {
+            ctx.observe(Observation::ReadReplicaOffered { partition: id, replica });
         }
     }
 }

@@ -1,8 +1,12 @@
 //! Applies committed records of the KRaft metadata log to the store view.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use faultline_types::id::BrokerId;
+use faultline_types::id::{BrokerId, TopicId};
+use faultline_types::kafka::assignment::{Assignment, except};
+use faultline_types::kafka::dynamic_config::{Properties, Resource};
+use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
 use faultline_types::kafka::kraft::records::Record;
 
 use super::{EligibleLeaders, StoreChange, StoreEvent, StoreView};
@@ -15,6 +19,11 @@ pub(super) struct Read {
     next_offset: u64,
     /// Brokers in controlled shutdown, whose fencing is not a session expiry.
     leaving: Vec<BrokerId>,
+    /// The finalised `metadata.version`, once an operator has set one.
+    pub(super) level: Option<MetadataVersion>,
+    /// The registered brokers, fenced or not, with the highest level that each supports. `None` means the level that
+    /// the cluster was formatted with.
+    supported: BTreeMap<BrokerId, Option<MetadataVersion>>,
 }
 
 impl StoreView {
@@ -24,7 +33,7 @@ impl StoreView {
         base_offset: u64,
         epoch: i32,
         records: &[Record],
-        roster: &Roster,
+        roster: &mut Arc<Roster>,
         out: &mut Vec<StoreEvent>,
     ) {
         if base_offset < self.read.next_offset {
@@ -32,8 +41,22 @@ impl StoreView {
         }
         self.read.next_offset = base_offset + records.len() as u64;
         for (at, record) in (base_offset..).zip(records) {
+            if let Record::Topic(topic) = *record {
+                let id = records.iter().find_map(|other| match other {
+                    Record::TopicId { topic: of, id } if *of == topic => Some(*id),
+                    _ => None,
+                });
+                self.take(at, StoreChange::Topic { topic, id: id.or(Some(TopicId::FIRST)) }, roster, out);
+            }
             self.apply_record(at, epoch, record, roster, out);
         }
+        self.topics.on_committed();
+    }
+
+    /// Iterates over the brokers that are registered in KRaft mode, with the highest `metadata.version` of each. `None`
+    /// means the level that the cluster was formatted with.
+    pub(crate) fn supported_versions(&self) -> impl Iterator<Item = (BrokerId, Option<MetadataVersion>)> {
+        self.read.supported.iter().map(|(broker, version)| (*broker, *version))
     }
 
     /// Rewinds to `end` after the quorum lost committed records, which others will replace.
@@ -41,7 +64,14 @@ impl StoreView {
         self.read.next_offset = self.read.next_offset.min(end);
     }
 
-    fn apply_record(&mut self, at: u64, epoch: i32, record: &Record, roster: &Roster, out: &mut Vec<StoreEvent>) {
+    fn apply_record(
+        &mut self,
+        at: u64,
+        epoch: i32,
+        record: &Record,
+        roster: &mut Arc<Roster>,
+        out: &mut Vec<StoreEvent>,
+    ) {
         match record {
             Record::LeaderChange { leader } => {
                 self.take(at, StoreChange::Controller(Some(*leader)), roster, out);
@@ -49,6 +79,8 @@ impl StoreView {
             }
             Record::RegisterBroker { broker, broker_epoch, fenced, .. } => {
                 self.read.leaving.retain(|leaving| leaving != broker);
+                self.read.supported.insert(*broker, None);
+                out.extend(self.read.level.map(|_| StoreEvent::MetadataVersion));
                 self.admit(at, (*broker, *broker_epoch), !fenced, roster, out);
             }
             Record::BrokerChange { broker, broker_epoch, fenced, shutting_down } => {
@@ -64,8 +96,8 @@ impl StoreView {
                 self.admit(at, (*broker, *broker_epoch), !fenced, roster, out);
             }
             Record::Partition { partition, replicas, state } => {
-                let partitions = vec![(partition.partition, Arc::clone(replicas))];
-                self.take(at, StoreChange::Topic { topic: partition.topic, partitions }, roster, out);
+                let assignment = Assignment::settled(Arc::clone(replicas));
+                self.take(at, StoreChange::Assignment { partition: *partition, assignment }, roster, out);
                 let (partition, state, reserve) = (*partition, state.as_ref().clone(), EligibleLeaders::default());
                 self.take(at, StoreChange::Partition { partition, state, reserve }, roster, out);
             }
@@ -73,20 +105,43 @@ impl StoreView {
             | Record::Reassignment { partition, state, eligible, last_known_leader, .. } => {
                 let reserve = EligibleLeaders { eligible: eligible.to_vec(), last_known_leader: *last_known_leader };
                 let (partition, state) = (*partition, state.as_ref().clone());
+                let mut completes = false;
+                if let Record::Reassignment { assignment, .. } = record {
+                    let moving = roster.partition(partition).and_then(|index| self.assignment(index));
+                    completes = moving.is_some_and(|it| it.is_moving() && it.target() == assignment.replicas);
+                    let assignment = Assignment::clone(assignment);
+                    self.take(at, StoreChange::Assignment { partition, assignment }, roster, out);
+                }
+                let events = out.len();
                 self.take(at, StoreChange::Partition { partition, state, reserve }, roster, out);
+                if completes {
+                    out[events..].iter_mut().for_each(include_expansion);
+                }
             }
             Record::ProducerIds { .. } => self.take(at, StoreChange::ProducerIds, roster, out),
+            Record::Config { resource, changes } => {
+                Arc::make_mut(&mut self.configs).alter(*resource, changes);
+                out.push(StoreEvent::Configs);
+            }
+            Record::ClearEligible { topic } => self.clear_eligible(*topic, roster),
+            Record::RemoveTopic(topic) => {
+                Arc::make_mut(&mut self.configs).replace(Resource::Topic(*topic), Properties::new());
+                self.take(at, StoreChange::TopicDeleted(*topic), roster, out);
+            }
+            Record::UnregisterBroker(broker) => {
+                self.read.supported.remove(broker);
+                self.take(at, StoreChange::Unregistered(*broker), roster, out);
+            }
+            Record::SupportedVersion { broker, supported } => _ = self.read.supported.insert(*broker, Some(*supported)),
+            Record::MetadataVersion(level) => {
+                self.read.level = Some(*level);
+                out.push(StoreEvent::MetadataVersion);
+            }
             Record::NoOp
             | Record::Topic(_)
-            | Record::Voters(_)
-            | Record::OfflineReplicas { .. }
-            | Record::Config { .. }
-            | Record::ClearEligible { .. }
             | Record::TopicId { .. }
-            | Record::RemoveTopic(_)
-            | Record::UnregisterBroker(_)
-            | Record::SupportedVersion { .. }
-            | Record::MetadataVersion(_) => {}
+            | Record::Voters(_)
+            | Record::OfflineReplicas { .. } => {}
         }
     }
 
@@ -96,7 +151,7 @@ impl StoreView {
         at: u64,
         (broker, broker_epoch): (BrokerId, i64),
         admitted: bool,
-        roster: &Roster,
+        roster: &mut Arc<Roster>,
         out: &mut Vec<StoreEvent>,
     ) {
         if admitted {
@@ -106,5 +161,17 @@ impl StoreView {
             self.take(at, StoreChange::Unregistered(broker), roster, out);
         }
         self.newest = self.newest.max(at);
+    }
+}
+
+/// Accounts for a record that completes a reassignment. It combines the leader's request to add one replica to the ISR
+/// with the removal of the old replicas, which starts a new leader epoch and may elect the added replica.
+fn include_expansion(event: &mut StoreEvent) {
+    if let StoreEvent::PartitionState { before: Some(before), now, .. } = event
+        && let [joined] = *except(&now.isr, &before.isr)
+        && before.leader.is_some()
+        && !now.recovering
+    {
+        before.isr = before.isr.iter().copied().chain([joined]).collect();
     }
 }

@@ -5,22 +5,33 @@
 //! the offset.
 
 mod metadata_log;
+mod topics;
 mod znodes;
 
 use std::sync::Arc;
 
-use faultline_types::id::{BrokerId, SessionId, Topic, TopicPartition, Zxid};
+use faultline_types::id::{BrokerId, SessionId, Topic, TopicId, TopicPartition, Zxid};
+use faultline_types::kafka::assignment::Assignment;
+use faultline_types::kafka::dynamic_config::DynamicConfigs;
+use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
 use faultline_types::kafka::protocol::LeaderAndIsr;
 
 use self::metadata_log::Read;
+use self::topics::Topics;
 use self::znodes::Sessions;
 use crate::config::Roster;
 
 /// A change to the stored metadata.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum StoreChange {
-    /// A topic, with the replicas of each partition, preferred leader first.
-    Topic { topic: Topic, partitions: Vec<(u16, Arc<[BrokerId]>)> },
+    /// A topic exists with this id. Unless it already exists, it is created. `None` means that its znode has no id.
+    Topic { topic: Topic, id: Option<TopicId> },
+    /// A partition's replicas, which may be unchanged.
+    Assignment { partition: TopicPartition, assignment: Assignment },
+    /// A topic was marked for deletion, in ZooKeeper mode.
+    DeletionRequested(Topic),
+    /// A topic was deleted, and its name is free.
+    TopicDeleted(Topic),
     /// A partition's new state, with the replicas that may be elected if its ISR is empty.
     Partition { partition: TopicPartition, state: LeaderAndIsr, reserve: EligibleLeaders },
     /// A broker registered. The position of this change is its broker epoch.
@@ -53,8 +64,21 @@ impl EligibleLeaders {
 /// An event caused by a change to the stored metadata.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum StoreEvent {
-    /// A partition's state changed. The eligible replicas are those before the change.
+    /// A partition's state changed. The eligible replicas are those before the change. If a KRaft record completes a
+    /// reassignment, `before` already has the ISR member whose arrival caused that.
     PartitionState { partition: usize, before: Option<LeaderAndIsr>, reserve: EligibleLeaders, now: LeaderAndIsr },
+    /// The partition with the next index was added to the roster.
+    PartitionAdded,
+    /// A partition's assignment changed. The other fields are from before the change.
+    Reassigned { partition: usize, before: Assignment, isr: Arc<[BrokerId]> },
+    /// The deletion of a partition began. No guarantee applies to it from now on.
+    PartitionDeleted { partition: usize },
+    /// A topic got an id that it did not have just before.
+    TopicId { topic: Topic, id: TopicId, history: IdHistory },
+    /// The dynamic configuration changed.
+    Configs,
+    /// The finalised `metadata.version` changed, or a broker registered after such a change.
+    MetadataVersion,
     /// The registration of the broker with this index was created or removed.
     Registration { broker: usize },
     /// `/controller` changed.
@@ -65,6 +89,17 @@ pub(crate) enum StoreEvent {
     BrokerSessionExpired,
     /// An ephemeral node was created for a session that had ended before.
     OrphanCreated { path: Arc<str>, session: SessionId, zxid: Zxid },
+}
+
+/// The relation of a topic's new id to its earlier ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum IdHistory {
+    /// The topic was deleted and created again with an unused id.
+    Fresh,
+    /// The topic was created again with the id of a deleted incarnation.
+    Reused,
+    /// The id of an existing topic changed.
+    Replaced,
 }
 
 /// Summary counts of the stored metadata, as a dashboard would show them.
@@ -90,24 +125,27 @@ pub struct StoreSummary {
 }
 
 impl StoreSummary {
-    fn on_partition(
-        &mut self,
-        before: Option<&LeaderAndIsr>,
-        now: &LeaderAndIsr,
-        replication_factor: u32,
-        min_isr: u32,
-    ) {
-        let under = |state: &LeaderAndIsr| u64::from((state.isr.len() as u32) < replication_factor);
-        let below_min = |state: &LeaderAndIsr| u64::from((state.isr.len() as u32) < min_isr);
-        let offline = |state: &LeaderAndIsr| u64::from(state.leader.is_none());
-        self.under_replicated = self.under_replicated + under(now) - before.map_or(0, under);
-        self.under_min_isr = self.under_min_isr + below_min(now) - before.map_or(0, below_min);
-        self.offline = self.offline + offline(now) - before.map_or(0, offline);
-        if let Some(before) = before {
-            self.leader_changes += u64::from(now.leader.is_some() && now.leader != before.leader);
-            self.isr_shrinks += u64::from(now.isr.len() < before.isr.len());
-        }
+    /// Adds a partition to the gauges (`sign` is 1) or takes it out of them (-1).
+    fn count(&mut self, state: &LeaderAndIsr, Limits { replication_factor, min_isr }: Limits, sign: i64) {
+        let change = |gauge: &mut u64, applies: bool| *gauge = gauge.saturating_add_signed(sign * i64::from(applies));
+        change(&mut self.under_replicated, (state.isr.len() as u32) < replication_factor);
+        change(&mut self.under_min_isr, (state.isr.len() as u32) < min_isr);
+        change(&mut self.offline, state.leader.is_none());
     }
+
+    fn on_change(&mut self, before: &LeaderAndIsr, now: &LeaderAndIsr) {
+        self.leader_changes += u64::from(now.leader.is_some() && now.leader != before.leader);
+        self.isr_shrinks += u64::from(now.isr.len() < before.isr.len());
+    }
+}
+
+/// The sizes that a partition's ISR is compared with.
+#[derive(Clone, Copy, Debug)]
+struct Limits {
+    /// The number of replicas, without those that a reassignment is adding (`AssignmentState.replicationFactor`).
+    replication_factor: u32,
+    /// `min.insync.replicas`, capped at the number of replicas.
+    min_isr: u32,
 }
 
 /// The stored metadata after all committed changes. Positions increase, and 0 precedes all changes.
@@ -115,8 +153,11 @@ impl StoreSummary {
 pub(crate) struct StoreView {
     partitions: Vec<Option<LeaderAndIsr>>,
     reserves: Vec<EligibleLeaders>,
-    /// Per partition its replicas, preferred leader first.
-    assignments: Vec<Option<Arc<[BrokerId]>>>,
+    limits: Vec<Limits>,
+    topics: Topics,
+    configs: Arc<DynamicConfigs>,
+    /// Whether a change of `configs` in ZooKeeper still lacks its notification.
+    has_unannounced_config: bool,
     /// The position of each broker's registration, by broker index.
     registered: Vec<Option<u64>>,
     controller: Option<BrokerId>,
@@ -137,10 +178,17 @@ pub(crate) struct StoreView {
 
 impl StoreView {
     pub(crate) fn new(roster: &Roster) -> Self {
+        let limits = |partition: usize| Limits {
+            replication_factor: roster.facts.partitions[partition].replication_factor,
+            min_isr: roster.facts.min_isr_of(partition),
+        };
         Self {
             partitions: vec![None; roster.facts.partitions.len()],
             reserves: vec![EligibleLeaders::default(); roster.facts.partitions.len()],
-            assignments: vec![None; roster.facts.partitions.len()],
+            limits: (0..roster.facts.partitions.len()).map(limits).collect(),
+            topics: Topics::new(roster),
+            configs: Arc::default(),
+            has_unannounced_config: false,
             registered: vec![None; roster.brokers.len()],
             controller: None,
             controller_epochs: Vec::new(),
@@ -195,9 +243,43 @@ impl StoreView {
         &self.reserves[partition]
     }
 
-    /// The replicas of a partition, preferred leader first; `None` if its topic was not seen to be created.
-    pub(crate) fn replicas(&self, partition: usize) -> Option<&[BrokerId]> {
-        self.assignments[partition].as_deref()
+    /// Returns the stored dynamic configuration.
+    pub(crate) fn configs(&self) -> &DynamicConfigs {
+        &self.configs
+    }
+
+    /// Returns whether the last configuration change in ZooKeeper lacks its notification.
+    pub(crate) fn has_unannounced_config(&self) -> bool {
+        self.has_unannounced_config
+    }
+
+    /// Returns the finalised `metadata.version`, if an operator has set one.
+    pub(crate) fn metadata_version(&self) -> Option<MetadataVersion> {
+        self.read.level
+    }
+
+    /// Returns a partition's `min.insync.replicas`, capped at its number of replicas.
+    pub(crate) fn min_isr(&self, partition: usize) -> usize {
+        self.limits[partition].min_isr as usize
+    }
+
+    /// Sets a partition's configured `min.insync.replicas`.
+    pub(crate) fn set_min_isr(&mut self, partition: usize, min_isr: u32) {
+        let min_isr = min_isr.min(self.replica_count(partition) as u32);
+        self.recount(partition, |store| store.limits[partition].min_isr = min_isr);
+    }
+
+    /// Applies a change to one partition and keeps the summary's gauges in step.
+    fn recount<T>(&mut self, partition: usize, change: impl FnOnce(&mut Self) -> T) -> T {
+        let count = |store: &mut Self, sign| {
+            if let Some(state) = store.partitions[partition].as_ref().filter(|_| store.is_live(partition)) {
+                store.summary.count(state, store.limits[partition], sign);
+            }
+        };
+        count(self, -1);
+        let result = change(self);
+        count(self, 1);
+        result
     }
 
     /// The stored controller epoch.
@@ -221,29 +303,27 @@ impl StoreView {
     }
 
     /// Applies the next change, at position `at`, and pushes the resulting events to `out`.
-    fn take(&mut self, at: u64, change: StoreChange, roster: &Roster, out: &mut Vec<StoreEvent>) {
+    fn take(&mut self, at: u64, change: StoreChange, roster: &mut Arc<Roster>, out: &mut Vec<StoreEvent>) {
         let events = out.len();
         match change {
-            StoreChange::Topic { topic, partitions } => {
+            StoreChange::Topic { topic, id } => self.on_topic(topic, id, out),
+            StoreChange::Assignment { partition, assignment } => {
                 self.newest = at;
-                for (number, replicas) in partitions {
-                    if let Some(partition) = roster.partition(TopicPartition { topic, partition: number }) {
-                        self.assignments[partition] = Some(replicas);
-                    }
-                }
+                self.on_assignment(partition, assignment, roster, out);
             }
+            StoreChange::DeletionRequested(topic) => self.on_deletion(topic, false, roster, out),
+            StoreChange::TopicDeleted(topic) => self.on_deletion(topic, true, roster, out),
             StoreChange::Partition { partition, state: now, reserve } => {
                 let Some(partition) = roster.partition(partition) else { return };
-                let before = self.partitions[partition].replace(now.clone());
+                let before = self.recount(partition, |store| store.partitions[partition].replace(now.clone()));
                 let reserve = std::mem::replace(&mut self.reserves[partition], reserve);
                 self.written[partition] = at;
-                let replication_factor = roster.facts.partitions[partition].replication_factor;
-                self.summary.on_partition(
-                    before.as_ref(),
-                    &now,
-                    replication_factor,
-                    roster.facts.min_isr_of(partition),
-                );
+                if let Some(before) = &before {
+                    self.summary.on_change(before, &now);
+                }
+                if now.leader.is_some() {
+                    self.topics.on_leader(partition);
+                }
                 out.push(StoreEvent::PartitionState { partition, before, reserve, now });
             }
             StoreChange::Registered(broker) => {

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use faultline_types::id::{BrokerId, SessionId};
-use faultline_types::kafka::znode::{self, ControllerZnode, PartitionStateZnode, TopicZnode};
+use faultline_types::id::{BrokerId, SessionId, Topic, TopicPartition};
+use faultline_types::kafka::dynamic_config::Properties;
+use faultline_types::kafka::znode::{self, ConfigZnode, ControllerZnode, PartitionStateZnode, TopicZnode};
 use faultline_types::zk::ephemerals;
 use faultline_types::zk::protocol::{Path, Txn, TxnBody};
 
@@ -33,11 +34,12 @@ impl StoreView {
     }
 
     /// Applies the next committed transaction and pushes the resulting events to `out`.
-    pub(crate) fn apply(&mut self, txn: &Txn, roster: &Roster, out: &mut Vec<StoreEvent>) {
+    pub(crate) fn apply(&mut self, txn: &Txn, roster: &mut Arc<Roster>, out: &mut Vec<StoreEvent>) {
         self.apply_body(&txn.body, txn, roster, out);
+        self.topics.on_committed();
     }
 
-    fn apply_body(&mut self, body: &TxnBody, txn: &Txn, roster: &Roster, out: &mut Vec<StoreEvent>) {
+    fn apply_body(&mut self, body: &TxnBody, txn: &Txn, roster: &mut Arc<Roster>, out: &mut Vec<StoreEvent>) {
         let at = txn.zxid.0;
         match body {
             TxnBody::Create { path, data, ephemeral, .. } => {
@@ -50,11 +52,15 @@ impl StoreView {
                 let registered = znode::parse_broker_path(path).map(StoreChange::Registered);
                 if let Some(change) = registered.or_else(|| written(path, data, 0)) {
                     self.take(at, change, roster, out);
+                } else {
+                    self.operated(at, path, data, roster, out);
                 }
             }
             TxnBody::SetData { path, data, version } => {
                 if let Some(change) = written(path, data, *version) {
                     self.take(at, change, roster, out);
+                } else {
+                    self.operated(at, path, data, roster, out);
                 }
             }
             TxnBody::Delete { path } => self.deleted(path, at, roster, out),
@@ -81,16 +87,43 @@ impl StoreView {
         }
     }
 
-    fn deleted(&mut self, path: &str, at: u64, roster: &Roster, out: &mut Vec<StoreEvent>) {
+    /// Applies a write to a znode that operators change: a topic, a deletion marker or the dynamic configuration.
+    fn operated(&mut self, at: u64, path: &str, data: &str, roster: &mut Arc<Roster>, out: &mut Vec<StoreEvent>) {
+        let child_of = |parent: &str| path.strip_prefix(parent)?.strip_prefix('/');
+        if let Some(topic) = znode::parse_topic_path(path) {
+            let Some(content) = znode::decode::<TopicZnode>(data) else { return };
+            let id = (content.version != TopicZnode::WITHOUT_ID).then_some(content.topic_id);
+            self.take(at, StoreChange::Topic { topic, id }, roster, out);
+            for (partition, assignment) in content.assignments() {
+                let partition = TopicPartition { topic, partition };
+                self.take(at, StoreChange::Assignment { partition, assignment }, roster, out);
+            }
+        } else if let Some(topic) = child_of(znode::DELETE_TOPICS).and_then(Topic::parse) {
+            self.take(at, StoreChange::DeletionRequested(topic), roster, out);
+        } else if let Some(resource) = znode::parse_config_path(path) {
+            let properties = znode::decode::<ConfigZnode>(data).map(|content| content.config).unwrap_or_default();
+            Arc::make_mut(&mut self.configs).replace(resource, properties);
+            self.has_unannounced_config = true;
+            out.push(StoreEvent::Configs);
+        } else if child_of(znode::CONFIG_CHANGES).is_some() {
+            self.has_unannounced_config = false;
+        }
+    }
+
+    fn deleted(&mut self, path: &str, at: u64, roster: &mut Arc<Roster>, out: &mut Vec<StoreEvent>) {
         if path == znode::CONTROLLER {
             self.take(at, StoreChange::Controller(None), roster, out);
         } else if let Some(broker) = znode::parse_broker_path(path) {
             self.take(at, StoreChange::Unregistered(broker), roster, out);
+        } else if let Some(topic) = znode::parse_topic_path(path) {
+            self.take(at, StoreChange::TopicDeleted(topic), roster, out);
+        } else if let Some(resource) = znode::parse_config_path(path) {
+            Arc::make_mut(&mut self.configs).replace(resource, Properties::new());
         }
     }
 }
 
-/// Decodes a znode write, if it is Kafka metadata.
+/// Decodes a znode write, if it is metadata that the controller writes by itself.
 fn written(path: &str, data: &str, version: i32) -> Option<StoreChange> {
     if path == znode::CONTROLLER {
         let controller = znode::decode::<ControllerZnode>(data).map(|node| BrokerId(node.brokerid));
@@ -99,13 +132,9 @@ fn written(path: &str, data: &str, version: i32) -> Option<StoreChange> {
         Some(StoreChange::ProducerIds)
     } else if path == znode::CONTROLLER_EPOCH {
         data.trim().parse().ok().map(StoreChange::ControllerEpoch)
-    } else if let Some(partition) = znode::parse_partition_state_path(path) {
+    } else {
+        let partition = znode::parse_partition_state_path(path)?;
         let state = znode::decode::<PartitionStateZnode>(data)?.state(version);
         Some(StoreChange::Partition { partition, state, reserve: EligibleLeaders::default() })
-    } else {
-        let topic = znode::parse_topic_path(path)?;
-        let content = znode::decode::<TopicZnode>(data)?;
-        let partitions = content.partitions.into_iter().map(|(number, ids)| (number, znode::brokers(&ids))).collect();
-        Some(StoreChange::Topic { topic, partitions })
     }
 }

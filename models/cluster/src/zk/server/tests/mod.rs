@@ -312,6 +312,7 @@ fn facts(servers: u16) -> CheckerConfig {
         delivery: Span::ZERO,
         controller_probe: false,
         zookeeper_probe: false,
+        operations: Default::default(),
         known_breaches: Vec::new(),
         sight: faultline_invariants::Visibility::all(),
         start: Instant::ZERO,

@@ -1,0 +1,262 @@
+//! Dispatch of an operator's changes, and the liveness that they excuse or delay.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use faultline_types::id::{BrokerId, ProcessId, TopicId, TopicPartition};
+use faultline_types::kafka::admin::{AdminRequest, ElectionType};
+use faultline_types::kafka::assignment::{Assignment, except};
+use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::kafka::release::KafkaRelease;
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::{Instant, Span};
+
+use super::liveness::Wait;
+use crate::check_log::{Invariant, Permit};
+use crate::checker::{InvariantChecker, OBSERVER};
+use crate::clients::{ack_stable, lost_write};
+use crate::operations::completion::{Completion, Pending};
+use crate::operations::no_stray::NoStray;
+use crate::operations::{config_converges, moves, read_replica, throttle};
+use crate::recovery::survivors::Damage;
+use crate::replicas::{candidate_complete, isr_logs};
+use crate::views::Views;
+use crate::views::holdings::Holding;
+use crate::views::records::Records;
+
+/// State of the invariants on operations.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Operations {
+    completion: Completion,
+    pub(super) no_stray: NoStray,
+    /// Time of the last change of the stored dynamic configuration.
+    configs_changed: Option<Instant>,
+    /// Whether a throttle may keep replicas from catching up in the recovery phase.
+    is_throttled: bool,
+    /// Whether clients have to find partitions that did not exist at the start.
+    has_new_partitions: bool,
+}
+
+impl InvariantChecker {
+    pub(super) fn on_operation(&mut self, observed: &Observed) {
+        let (at, process) = (observed.at, observed.process);
+        match &observed.what {
+            Observation::AdminCall { request } => {
+                if let AdminRequest::ElectLeaders { election: ElectionType::Unclean, partitions } = &**request {
+                    for partition in partitions.iter().filter_map(|name| self.seen.roster.partition(*name)) {
+                        self.seen.preconditions.on_unclean_requested(partition);
+                    }
+                }
+            }
+            Observation::ConfigsApplied { configs } => {
+                self.seen.settings.on_applied(process, Arc::clone(configs));
+                self.apply_settings(at);
+            }
+            Observation::Reconfigured { version, config } => {
+                self.on_reconfigured(process, version, config);
+                self.apply_settings(at);
+            }
+            Observation::LogCreated { partition, topic_id } => self.on_log(observed, (*partition, *topic_id), true),
+            Observation::LogDeleted { partition, topic_id } => self.on_log(observed, (*partition, *topic_id), false),
+            Observation::BrokerAdded => {
+                let processes = &mut Arc::make_mut(&mut self.seen.roster).facts.processes;
+                processes.get_mut(usize::from(process.0)).into_iter().for_each(|it| it.wanted = true);
+                self.assess_survivors(at);
+            }
+            Observation::BrokerRemoved => self.add_own_damage(at, Damage::Stopped(vec![process])),
+            Observation::BrokerReplaced { broker } => self.on_replaced(*broker, process, at),
+            Observation::ReadReplicaOffered { partition, replica } => {
+                let Some((leader, partition)) = self.replica(process, *partition) else { return };
+                let follower = self.seen.roster.broker_number(*replica);
+                let is_live = follower.is_some_and(|follower| self.isr_members.believes_alive(leader, follower));
+                let views = self.seen.views(at, process);
+                read_replica::check(partition, leader, (*replica, is_live), views, &mut self.check_log);
+            }
+            _ => {}
+        }
+    }
+
+    /// Adopts a node's new version and `server.properties`. Timeouts only grow, since other nodes keep theirs.
+    fn on_reconfigured(&mut self, process: ProcessId, version: &str, config: &BrokerConfig) {
+        self.seen.settings.on_reconfigured(process, config);
+        let Some(broker) = self.seen.roster.broker(process) else { return };
+        let id = self.seen.roster.brokers[broker].0;
+        let facts = &mut Arc::make_mut(&mut self.seen.roster).facts;
+        facts.replica_lag = facts.replica_lag.max(Span::from_ms(config.replica_lag_time_max_ms.into()));
+        if let Ok(release) = KafkaRelease::parse(version) {
+            facts.operations.caps_min_isr &= release.has_strict_min_isr();
+            facts.operations.fetches_by_name |= !release.has("3.1.0");
+        }
+        if facts.checks_broker_epochs() {
+            return;
+        }
+        facts.session_timeout = facts.session_timeout.max(config.zookeeper_session_timeout());
+        if let Some(protocol) = config.inter_broker_protocol_version {
+            facts.isr_writers.retain(|writer| *writer != id);
+            facts.isr_writers.extend((!protocol.has_alter_partition()).then_some(id));
+        }
+    }
+
+    /// Handles the creation or deletion of a log.
+    fn on_log(&mut self, observed: &Observed, (name, topic_id): (TopicPartition, TopicId), exists: bool) {
+        let Some(broker) = self.seen.roster.broker(observed.process) else { return };
+        let partition = self.seen.store.incarnation(name, topic_id, &self.seen.roster);
+        self.seen.holdings.set(broker, name, Holding { partition, exists });
+        let Some(partition) = partition.filter(|_| !exists) else { return };
+        let epoch = self.seen.store.partition(partition).map_or(0, |state| state.leader_epoch);
+        self.seen.holdings.on_deleted(broker, partition, epoch);
+        self.seen.logs.delete(broker, partition);
+        self.seen.leaders.end(broker, partition);
+        let views = self.seen.views(observed.at, observed.process);
+        candidate_complete::check(partition, broker, views, &mut self.check_log);
+        isr_logs::check_member(partition, broker, views, &mut self.check_log);
+    }
+
+    /// Forgets the dynamic configuration of a broker that went down, and its logs if it lost its disk.
+    pub(super) fn on_broker_down(&mut self, broker: usize, has_lost_disk: bool, at: Instant) {
+        let process = self.seen.roster.brokers[broker].1;
+        if self.seen.settings.on_applied(process, Arc::default()) {
+            self.apply_settings(at);
+        }
+        // Until the first report, the broker may create its logs again without reporting them.
+        if !has_lost_disk || self.seen.holdings.is_empty() {
+            return;
+        }
+        for index in 0..self.seen.roster.facts.partitions.len() {
+            let name = self.seen.roster.name(index);
+            let partition = self.replica(process, name).map(|(_, partition)| partition);
+            self.seen.holdings.set(broker, name, Holding { partition, exists: false });
+        }
+    }
+
+    /// Recomputes each partition's min ISR and whether it can have unclean elections.
+    pub(super) fn apply_settings(&mut self, at: Instant) {
+        let mut of_topics = BTreeMap::new();
+        for partition in self.seen.store.live_partitions().collect::<Vec<_>>() {
+            let (seen, topic) = (&self.seen, self.seen.roster.name(partition).topic);
+            let resolve =
+                || (*seen.settings.min_isr(topic, seen).start(), seen.settings.may_elect_unclean(topic, seen));
+            let (min_isr, is_unclean) = *of_topics.entry(topic).or_insert_with(resolve);
+            self.seen.store.set_min_isr(partition, min_isr);
+            self.seen.preconditions.configure(partition, self.seen.store.min_isr(partition), is_unclean, at);
+        }
+        self.service.on_store(self.seen.store.summary(), at);
+    }
+
+    /// Extends all state by the partition that the store has added to the roster.
+    pub(super) fn add_partition(&mut self, at: Instant) {
+        let partition = self.records.len();
+        self.records.push(Records::default());
+        self.seen.add_partition();
+        self.offset_regress.add_partition();
+        self.service.add_partition();
+        self.isr_members.add_partition();
+        self.isr_changes.add_partition();
+        self.no_offline.add_partition();
+        self.fully_replicated.add_partition();
+        self.unclean_exclusion.add_partition();
+        self.sequences.add_partition();
+        self.converges.add_partition(at);
+        self.one_leader_per_epoch.add_partition();
+        self.isr_full.add_partition();
+        self.produce.add_partition();
+        self.groups.add_partition();
+        self.isr_full.on_partition_state(partition, self.seen.views(at, OBSERVER));
+        self.operations.no_stray.on_change(partition, at);
+        self.operations.has_new_partitions = true;
+        self.has_recreated |= self.seen.roster.predecessor(partition).is_some();
+        self.extend_deadline(at);
+    }
+
+    /// Handles a partition's new assignment, given the previous one and the ISR at that time.
+    pub(super) fn on_reassigned(
+        &mut self,
+        partition: usize,
+        (before, isr): (&Assignment, &[BrokerId]),
+        at: Instant,
+        process: ProcessId,
+    ) {
+        let views = self.seen.views(at, process);
+        moves::check(partition, before, isr, views, &mut self.check_log);
+        self.isr_full.on_partition_state(partition, views);
+        self.operations.completion.on_reassigned(partition, at);
+        self.operations.no_stray.on_change(partition, at);
+        let removed = except(&before.replicas, views.store.replicas(partition).unwrap_or_default());
+        let removed: Vec<usize> = removed.iter().filter_map(|id| views.roster.broker_number(*id)).collect();
+        removed.iter().for_each(|broker| self.operations.no_stray.on_removed(partition, *broker, views));
+        removed.iter().for_each(|broker| self.seen.preconditions.on_replica_removed(*broker, partition));
+        self.extend_deadline(at);
+    }
+
+    /// Handles the start of a partition's deletion. Its records are checked now, because they need not survive it.
+    pub(super) fn on_partition_deleted(&mut self, partition: usize, at: Instant) {
+        let views = self.seen.views(at, OBSERVER);
+        lost_write::check(partition, &self.records[partition], views, &mut self.check_log);
+        ack_stable::finish(partition, &self.records[partition], views, &mut self.check_log);
+        self.isr_full.on_partition_state(partition, views);
+        self.service.on_deleted(partition, at);
+        self.service.on_store(views.store.summary(), at);
+        self.operations.completion.on_deleted(partition, at);
+        self.operations.no_stray.on_change(partition, at);
+    }
+
+    pub(super) fn on_configs_stored(&mut self, at: Instant) {
+        self.operations.configs_changed = Some(at);
+        self.extend_deadline(at);
+    }
+
+    /// Allows time for throttled replicas to catch up, and for clients to find new partitions. Does nothing before the
+    /// recovery phase. A request that timed out can still be applied in that phase.
+    pub(super) fn extend_deadline(&mut self, now: Instant) {
+        let Some(quiet) = self.deadline.quiet() else { return };
+        let catch_up = throttle::catch_up_time(&self.produce, self.seen.views(now, OBSERVER));
+        self.operations.is_throttled = catch_up.is_none();
+        let max_age = self.seen.roster.facts.operations.metadata_max_age;
+        let discovery = if self.operations.has_new_partitions { max_age } else { Span::ZERO };
+        self.deadline.extend(now - quiet + catch_up.unwrap_or(Span::ZERO).max(discovery));
+    }
+
+    /// Returns the liveness invariants on the operations that the run has had, each with its oldest unmet condition.
+    pub(super) fn operation_waits(&self, views: Views<'_>) -> impl Iterator<Item = (Invariant, Option<Wait>)> {
+        let Operations { completion, no_stray, configs_changed, .. } = &self.operations;
+        let reassignment = || completion.reassignment(views).map(|pending| pending.as_reassignment(views));
+        let deletion = || completion.deletion(views).map(|pending| pending.as_deletion(views));
+        let waits = [
+            completion.has_reassignments().then(|| (Invariant::ReassignmentDone, reassignment())),
+            completion.has_deletions().then(|| (Invariant::DeletionDone, deletion())),
+            no_stray.applies().then(|| (Invariant::NoStray, no_stray.oldest(views))),
+            configs_changed.map(|changed| (Invariant::ConfigConverges, config_converges::oldest(changed, views))),
+        ];
+        waits.into_iter().flatten()
+    }
+
+    /// Returns the consequence of an operator's changes that excuses an unmet liveness invariant, if there is one.
+    pub(super) fn excuse(&self, invariant: Invariant, views: Views<'_>) -> Option<Permit> {
+        let completion = &self.operations.completion;
+        let own = match invariant {
+            Invariant::ReassignmentDone => completion.reassignment(views).and_then(Pending::excuse),
+            Invariant::DeletionDone => completion.deletion(views).and_then(Pending::excuse),
+            Invariant::ConfigConverges => views.store.has_unannounced_config().then_some(Permit::UnannouncedConfig),
+            Invariant::Produce | Invariant::Consume | Invariant::GroupStable => {
+                has_unreachable_min_isr(views).then_some(Permit::MinIsrAboveReplicas)
+            }
+            _ => None,
+        };
+        let is_contested = self.replacements.is_contested() && invariant.needs_controllers();
+        let is_throttled =
+            self.operations.is_throttled && invariant.needs_replication() && invariant != Invariant::NoOffline;
+        own.or(is_contested.then_some(Permit::DuplicateBrokerId)).or(is_throttled.then_some(Permit::Throttled))
+    }
+}
+
+/// Returns whether a change has left a partition with fewer replicas than some broker requires for `acks=all`.
+fn has_unreachable_min_isr(views: Views<'_>) -> bool {
+    let facts = &views.roster.facts;
+    let is_unreachable = |partition: usize| {
+        let min_isr = *views.settings.min_isr(views.roster.name(partition).topic, views.seen).end();
+        let replicas = views.store.replica_count(partition) as u32;
+        let is_initial = (min_isr, replicas) == (facts.min_isr, facts.partitions[partition].replication_factor);
+        min_isr > replicas && (!is_initial || views.roster.is_added(partition))
+    };
+    !facts.operations.caps_min_isr && views.store.live_partitions().any(is_unreachable)
+}

@@ -1,0 +1,122 @@
+//! O-NO-STRAY: after recovery, every log belongs to an assigned replica of an existing topic id, and every such replica
+//! has a log.
+//!
+//! In ZooKeeper mode the controller sends StopReplica once to a replica that a reassignment removes
+//! (`stopRemovedReplicasOfReassignedPartition`). The request is lost if the broker is not live, or if the broker's or
+//! the controller's session ends first. The log then stays by design.
+
+use std::collections::BTreeMap;
+
+use faultline_types::id::BrokerId;
+use faultline_types::time::Instant;
+
+use crate::check_log::{CheckLog, Invariant, Permit};
+use crate::views::Views;
+
+pub(crate) const SOURCE: &str = "KAFKA-13972, KAFKA-14616, KAFKA-19383";
+
+/// The broker epoch and the controller epoch, which must both last for a StopReplica request to arrive.
+type Channel = (i64, i32);
+
+/// The changes after which logs must be created or deleted.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct NoStray {
+    /// The time of each partition's last change, by partition index.
+    changed: BTreeMap<usize, Instant>,
+    /// The channel at the removal of each replica, by partition index and broker index; `None` if there was none.
+    removed: BTreeMap<(usize, usize), Option<Channel>>,
+    /// The time of each broker's last registration, by broker index.
+    registered: BTreeMap<usize, Instant>,
+}
+
+impl NoStray {
+    /// Returns whether any partition has been added, reassigned or deleted.
+    pub(crate) fn applies(&self) -> bool {
+        !self.changed.is_empty()
+    }
+
+    /// Records that a partition was added, reassigned or deleted.
+    pub(crate) fn on_change(&mut self, partition: usize, at: Instant) {
+        self.changed.insert(partition, at);
+    }
+
+    pub(crate) fn on_registration(&mut self, broker: usize, at: Instant) {
+        self.registered.insert(broker, at);
+    }
+
+    /// Records that a reassignment removed a replica.
+    pub(crate) fn on_removed(&mut self, partition: usize, broker: usize, views: Views<'_>) {
+        // The controller may not have noticed a recent registration yet.
+        let is_known = |since: &Instant| views.at - *since > views.roster.facts.session_timeout;
+        let channel = channel(broker, views).filter(|_| self.registered.get(&broker).is_some_and(is_known));
+        self.removed.insert((partition, broker), channel);
+    }
+
+    /// Returns the longest-pending condition and when it began.
+    pub(crate) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
+        let wrong = self.mismatches(views).filter(|it| !self.is_allowed(it.partition, it.broker, views));
+        let Mismatch { since, partition, broker } = wrong.min()?;
+        let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+        let what = match (views.store.is_live(partition), is_assigned(partition, id, views)) {
+            (false, _) => format!("broker {id} still has a log of {name} from a deleted topic"),
+            (true, false) => format!("broker {id} still has a log of {name}, which is no longer assigned to it"),
+            (true, true) => format!("broker {id} has no log for its replica of {name}"),
+        };
+        Some((since, format!("{what}: {}", views.partition_state(partition))))
+    }
+
+    /// Reports the stray logs that ZooKeeper mode leaves by design.
+    pub(crate) fn finish(&self, views: Views<'_>, check_log: &mut CheckLog) {
+        for _ in self.mismatches(views).filter(|it| self.is_allowed(it.partition, it.broker, views)) {
+            let permit = Some(Permit::MissedStopReplica);
+            check_log.record_violation(Invariant::NoStray, permit, views.at, views.process, Default::default);
+        }
+    }
+
+    fn is_allowed(&self, partition: usize, broker: usize, views: Views<'_>) -> bool {
+        let may_have_missed = |then: &Option<Channel>| then.is_none() || *then != channel(broker, views);
+        !views.roster.facts.checks_broker_epochs()
+            && views.store.is_former_replica(partition, views.roster.brokers[broker].0)
+            && self.removed.get(&(partition, broker)).is_some_and(may_have_missed)
+    }
+
+    fn mismatches(&self, views: Views<'_>) -> impl Iterator<Item = Mismatch> {
+        // L-DELETION-DONE covers the topics that are marked for deletion.
+        let settled = self.changed.iter().filter(move |(partition, _)| !views.store.is_deleting(**partition));
+        settled.flat_map(move |(&partition, &since)| {
+            let is_wrong = move |broker: &usize| {
+                let (id, process) = views.roster.brokers[*broker];
+                views.roster.wanted(process)
+                    && has_log(partition, *broker, views) == Some(!is_assigned(partition, id, views))
+            };
+            (0..views.roster.brokers.len()).filter(is_wrong).map(move |broker| Mismatch { since, partition, broker })
+        })
+    }
+}
+
+/// A log without a replica, or a replica without a log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Mismatch {
+    since: Instant,
+    partition: usize,
+    broker: usize,
+}
+
+fn channel(broker: usize, views: Views<'_>) -> Option<Channel> {
+    views.store.broker_epoch(broker).zip(views.store.controller_epoch())
+}
+
+fn is_assigned(partition: usize, id: BrokerId, views: Views<'_>) -> bool {
+    views.store.is_live(partition) && views.store.replicas(partition).is_some_and(|replicas| replicas.contains(&id))
+}
+
+/// Returns whether a broker has a log of a partition's incarnation. That is unknown for an empty log from before the
+/// operator's first step.
+fn has_log(partition: usize, broker: usize, views: Views<'_>) -> Option<bool> {
+    if let Some(holding) = views.holdings.get(broker, views.roster.name(partition)) {
+        return Some(holding.exists && holding.partition == Some(partition));
+    }
+    let may_be_unreported =
+        !views.roster.is_added(partition) && views.store.is_initial_replica(partition, views.roster.brokers[broker].0);
+    if may_be_unreported { (views.logs.replica(broker, partition).leo() > 0).then_some(true) } else { Some(false) }
+}

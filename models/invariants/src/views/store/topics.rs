@@ -1,0 +1,235 @@
+//! The part of the store view that operators change: topic ids, assignments and deletions.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
+use faultline_types::kafka::assignment::{Assignment, except};
+use faultline_types::shared_vec::SharedVec;
+
+use super::{EligibleLeaders, IdHistory, Limits, StoreEvent, StoreView};
+use crate::config::{PartitionInfo, Roster};
+
+/// The stage of a partition's life.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Fate {
+    Live,
+    /// Marked for deletion in ZooKeeper.
+    Deleting,
+    Deleted,
+}
+
+/// The history of a topic name.
+#[derive(Clone, Debug)]
+struct Name {
+    /// The id with which its latest incarnation was created.
+    id: TopicId,
+    /// All ids that it has had, latest last.
+    ids: Vec<TopicId>,
+    fate: Fate,
+    was_deleted: bool,
+}
+
+/// The replicas of a partition.
+#[derive(Clone, Debug, Default)]
+struct Placement {
+    /// `None` if the topic was not seen to be created.
+    assignment: Option<Assignment>,
+    /// The replicas with which it was created.
+    initial: Arc<[BrokerId]>,
+    /// Brokers that a reassignment has removed, and none has added again.
+    former: Vec<BrokerId>,
+    /// The replicas that could have led when a `ClearElrRecord` found the partition without a leader.
+    cleared: Vec<BrokerId>,
+}
+
+/// The topics and the replicas of their partitions.
+#[derive(Clone, Debug)]
+pub(super) struct Topics {
+    names: Arc<BTreeMap<Topic, Name>>,
+    /// The topics that the current transaction or batch creates.
+    creating: Vec<Topic>,
+    fates: Vec<Fate>,
+    placements: SharedVec<Placement>,
+}
+
+impl Topics {
+    pub(super) fn new(roster: &Roster) -> Self {
+        let partitions = roster.facts.partitions.len();
+        let (fates, placements) = (vec![Fate::Live; partitions], SharedVec::new(partitions));
+        Self { names: Arc::default(), creating: Vec::new(), fates, placements }
+    }
+
+    /// Marks the end of a transaction or batch.
+    pub(super) fn on_committed(&mut self) {
+        self.creating.clear();
+    }
+
+    /// Records that a partition has a leader.
+    pub(super) fn on_leader(&mut self, partition: usize) {
+        if !self.placements[partition].cleared.is_empty() {
+            self.placements[partition].cleared.clear();
+        }
+    }
+}
+
+impl StoreView {
+    /// Returns whether a partition's topic is neither deleted nor marked for deletion.
+    pub(crate) fn is_live(&self, partition: usize) -> bool {
+        self.topics.fates[partition] == Fate::Live
+    }
+
+    /// Returns whether a partition's topic is marked for deletion and still has its znode.
+    pub(crate) fn is_deleting(&self, partition: usize) -> bool {
+        self.topics.fates[partition] == Fate::Deleting
+    }
+
+    /// Iterates over the indexes of the partitions for which [`Self::is_live`] is true.
+    pub(crate) fn live_partitions(&self) -> impl Iterator<Item = usize> {
+        (0..self.partitions.len()).filter(|partition| self.is_live(*partition))
+    }
+
+    /// Returns a partition's assignment; `None` if its topic was not seen to be created.
+    pub(crate) fn assignment(&self, partition: usize) -> Option<&Assignment> {
+        self.topics.placements[partition].assignment.as_ref()
+    }
+
+    /// Returns the replicas of a partition, preferred leader first; `None` if its topic was not seen to be created.
+    pub(crate) fn replicas(&self, partition: usize) -> Option<&[BrokerId]> {
+        self.assignment(partition).map(|assignment| &*assignment.replicas)
+    }
+
+    /// Returns the number of replicas, including those that a reassignment is adding or removing.
+    pub(crate) fn replica_count(&self, partition: usize) -> usize {
+        self.limits[partition].replication_factor as usize + self.assignment(partition).map_or(0, |it| it.adding.len())
+    }
+
+    /// Returns whether a broker has been a replica of a partition since its creation.
+    pub(crate) fn is_initial_replica(&self, partition: usize, broker: BrokerId) -> bool {
+        self.topics.placements[partition].initial.contains(&broker)
+    }
+
+    /// Returns whether a reassignment has removed a broker from a partition's replicas.
+    pub(crate) fn is_former_replica(&self, partition: usize, broker: BrokerId) -> bool {
+        self.topics.placements[partition].former.contains(&broker)
+    }
+
+    /// Returns the replicas that could lead a leaderless partition until a configuration change cleared that status.
+    pub(crate) fn cleared(&self, partition: usize) -> &[BrokerId] {
+        &self.topics.placements[partition].cleared
+    }
+
+    /// Returns the index of the incarnation of a partition that has this topic id. An id that replaced another without
+    /// a deletion belongs to the same incarnation.
+    pub(crate) fn incarnation(&self, partition: TopicPartition, id: TopicId, roster: &Roster) -> Option<usize> {
+        let is_latest = self.topics.names.get(&partition.topic).is_some_and(|name| name.ids.last() == Some(&id));
+        let exact = roster.incarnations(partition).find(|index| roster.topic_id(*index) == id);
+        exact.or_else(|| roster.partition(partition).filter(|_| is_latest))
+    }
+
+    pub(super) fn on_topic(&mut self, topic: Topic, id: Option<TopicId>, out: &mut Vec<StoreEvent>) {
+        let Some(name) = Arc::make_mut(&mut self.topics.names).get_mut(&topic) else {
+            let id = id.unwrap_or_default();
+            let name = Name { id, ids: vec![id], fate: Fate::Live, was_deleted: false };
+            Arc::make_mut(&mut self.topics.names).insert(topic, name);
+            return self.topics.creating.push(topic);
+        };
+        let is_new = name.fate == Fate::Deleted;
+        if is_new {
+            (name.id, name.fate) = (id.unwrap_or_default(), Fate::Live);
+        }
+        let Some(id) = id.filter(|id| is_new || name.ids.last() != Some(id)) else { return };
+        let history = match is_new {
+            true if name.ids.contains(&id) => IdHistory::Reused,
+            true => IdHistory::Fresh,
+            false => IdHistory::Replaced,
+        };
+        name.ids.push(id);
+        out.push(StoreEvent::TopicId { topic, id, history });
+    }
+
+    pub(super) fn on_assignment(
+        &mut self,
+        name: TopicPartition,
+        assignment: Assignment,
+        roster: &mut Arc<Roster>,
+        out: &mut Vec<StoreEvent>,
+    ) {
+        let known = roster.partition(name).filter(|index| self.topics.fates[*index] != Fate::Deleted);
+        let Some(partition) = known.or_else(|| self.add_partition(name, &assignment, roster, out)) else { return };
+        let Some(before) = self.assignment(partition).cloned() else {
+            let initial = Arc::clone(&assignment.replicas);
+            self.topics.placements[partition] =
+                Placement { assignment: Some(assignment), initial, ..Placement::default() };
+            return;
+        };
+        if before == assignment {
+            return;
+        }
+        let replication_factor = assignment.original().len() as u32;
+        self.recount(partition, |store| store.limits[partition].replication_factor = replication_factor);
+        let placement = &mut self.topics.placements[partition];
+        placement.former.retain(|broker| !assignment.replicas.contains(broker));
+        placement.former.extend(except(&before.replicas, &assignment.replicas).iter());
+        placement.assignment = Some(assignment);
+        let isr = self.partition(partition).map(|state| Arc::clone(&state.isr)).unwrap_or_default();
+        out.push(StoreEvent::Reassigned { partition, before, isr });
+    }
+
+    /// Gives an index to a partition that was added to a checked topic, or whose topic was created again.
+    fn add_partition(
+        &mut self,
+        name: TopicPartition,
+        assignment: &Assignment,
+        roster: &mut Arc<Roster>,
+        out: &mut Vec<StoreEvent>,
+    ) -> Option<usize> {
+        roster.partition(TopicPartition { partition: 0, ..name })?;
+        let topic = self.topics.names.get(&name.topic).filter(|topic| topic.fate == Fate::Live)?;
+        // Partitions that a topic has from the start are checked only if the configuration lists them.
+        let previous = TopicPartition { partition: name.partition.saturating_sub(1), ..name };
+        let is_unlisted = self.topics.creating.contains(&name.topic) || roster.partition(previous).is_none();
+        if is_unlisted && !topic.was_deleted {
+            return None;
+        }
+        let replication_factor = assignment.replicas.len() as u32;
+        let index =
+            Arc::make_mut(roster).add_partition(PartitionInfo { partition: name, replication_factor }, topic.id);
+        self.partitions.push(None);
+        self.reserves.push(EligibleLeaders::default());
+        self.written.push(0);
+        self.limits.push(Limits { replication_factor, min_isr: roster.facts.min_isr_of(index) });
+        self.topics.fates.push(Fate::Live);
+        self.topics.placements.push(Placement::default());
+        out.push(StoreEvent::PartitionAdded);
+        Some(index)
+    }
+
+    pub(super) fn on_deletion(&mut self, topic: Topic, is_done: bool, roster: &Roster, out: &mut Vec<StoreEvent>) {
+        let fate = if is_done { Fate::Deleted } else { Fate::Deleting };
+        let names = Arc::make_mut(&mut self.topics.names);
+        let Some(name) = names.get_mut(&topic).filter(|name| name.fate != Fate::Deleted) else { return };
+        (name.fate, name.was_deleted) = (fate, true);
+        for partition in (0..self.partitions.len()).filter(|index| roster.name(*index).topic == topic) {
+            if self.is_live(partition) {
+                out.push(StoreEvent::PartitionDeleted { partition });
+            }
+            if self.topics.fates[partition] != Fate::Deleted {
+                self.recount(partition, |store| store.topics.fates[partition] = fate);
+            }
+        }
+    }
+
+    /// Applies a `ClearElrRecord` for one topic or all.
+    pub(super) fn clear_eligible(&mut self, topic: Option<Topic>, roster: &Roster) {
+        for partition in 0..self.partitions.len() {
+            if topic.is_some_and(|topic| roster.name(partition).topic != topic) {
+                continue;
+            }
+            let EligibleLeaders { eligible, last_known_leader } = std::mem::take(&mut self.reserves[partition]);
+            if self.partition(partition).is_some_and(|state| state.leader.is_none()) {
+                self.topics.placements[partition].cleared.extend(eligible.into_iter().chain(last_known_leader));
+            }
+        }
+    }
+}
