@@ -42,6 +42,7 @@ VALIDATED = (
     ("Kafka 3.6.2 with ZooKeeper", "kafka-3.6.2", 50),
     ("MirrorMaker 3.6.2", "mirror-maker-3.6.2", 20),
     ("KRaft mode, 4.1.1 and 3.6.2", "kraft-4.1.1", 10),
+    ("Reassignments and follower fetching, 4.1.1", "operations-4.1.1", 50),
 )
 
 

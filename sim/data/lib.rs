@@ -7,5 +7,7 @@ pub const KAFKA_3_6_2: &str = include_str!("kafka-3.6.2.jsonl");
 pub const KRAFT_4_1_1: &str = include_str!("kraft-4.1.1.jsonl");
 /// Runs of MirrorMaker 3.6.2.
 pub const MIRROR_MAKER_3_6_2: &str = include_str!("mirror-maker-3.6.2.jsonl");
+/// Reassignments and follower fetching during network partitions, on Kafka 4.1.1.
+pub const OPERATIONS_4_1_1: &str = include_str!("operations-4.1.1.jsonl");
 /// Runs of ZooKeeper 3.8.0.
 pub const ZOOKEEPER_3_8_0: &str = include_str!("zookeeper-3.8.0.jsonl");

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::story::{Role, RunEvents, Side};
-use super::{kafka, kraft, mirror};
+use super::{kafka, kraft, mirror, operations};
 
 /// A numeric metric of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,6 +42,8 @@ pub enum Metric {
     Mirror(mirror::metrics::Metric),
     /// A metric of a KRaft run.
     Kraft(kraft::metrics::Metric),
+    /// A metric of a reassignment or of follower fetching.
+    Operations(operations::metrics::Metric),
 }
 
 /// The overall outcome of a run.
@@ -76,6 +78,8 @@ pub enum Category {
     AcknowledgedLost,
     /// The servers that led after the fault, as a set of sids.
     Leaders,
+    /// A result of a reassignment or of follower fetching.
+    Operations(operations::metrics::Category),
 }
 
 /// The metrics of a run.
@@ -112,6 +116,7 @@ impl Metric {
             Self::Kafka(metric) => metric.name(),
             Self::Mirror(metric) => metric.name().to_owned(),
             Self::Kraft(metric) => metric.name().to_owned(),
+            Self::Operations(metric) => metric.name().to_owned(),
         }
     }
 
@@ -121,6 +126,7 @@ impl Metric {
             Self::Kafka(metric) => metric.is_count(),
             Self::Mirror(metric) => metric.is_count(),
             Self::Kraft(metric) => metric.is_count(),
+            Self::Operations(metric) => metric.is_count(),
             _ => matches!(self, Self::Expiring | Self::Unknown | Self::UnknownApplied),
         }
     }
@@ -143,6 +149,7 @@ impl Metric {
             Self::Kafka(metric) => metric.may_be_late(),
             Self::Mirror(metric) => metric.may_be_late(),
             Self::Kraft(metric) => metric.may_be_late(),
+            Self::Operations(metric) => metric.may_be_late(),
             _ => false,
         }
     }
@@ -190,6 +197,7 @@ impl Category {
             Self::SessionsLost(side) => format!("{}: sessions lost", side.name()),
             Self::AcknowledgedLost => "acknowledged writes lost".to_owned(),
             Self::Leaders => "servers that led after the fault".to_owned(),
+            Self::Operations(category) => category.name().to_owned(),
         }
     }
 }

@@ -16,6 +16,7 @@ pub mod lab;
 pub mod metrics;
 pub mod mirror;
 pub mod noise;
+pub mod operations;
 pub mod outcome;
 pub mod report;
 pub mod rig;

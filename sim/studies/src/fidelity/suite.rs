@@ -11,6 +11,7 @@ use super::kraft::{self, lab::KraftRun};
 use super::lab::{LabRun, Measured};
 use super::metrics::{self, Measures};
 use super::mirror::{self, lab::MirrorRun};
+use super::operations::{self, lab::OperationsRun};
 use super::simulate;
 
 /// The kind of system that was measured.
@@ -24,6 +25,8 @@ pub enum System {
     MirrorMaker,
     /// Brokers with KRaft controllers.
     Kraft,
+    /// Reassignments and follower fetching in KRaft mode.
+    Operations,
 }
 
 /// A measured run.
@@ -37,6 +40,8 @@ pub enum MeasuredRun {
     MirrorMaker(Box<MirrorRun>),
     /// A run of Kafka in KRaft mode.
     Kraft(Box<KraftRun>),
+    /// A run with a reassignment or with follower fetching.
+    Operations(Box<OperationsRun>),
 }
 
 /// The measured runs by case, and the lines that were skipped.
@@ -57,7 +62,13 @@ impl Suite {
     /// Returns all built-in measurements.
     pub fn built_in() -> Self {
         let mut suite = Self::default();
-        for text in [super::ZOOKEEPER_3_8_0, kafka::KAFKA_3_6_2, mirror::MIRROR_MAKER_3_6_2, kraft::KRAFT_4_1_1] {
+        for text in [
+            super::ZOOKEEPER_3_8_0,
+            kafka::KAFKA_3_6_2,
+            mirror::MIRROR_MAKER_3_6_2,
+            kraft::KRAFT_4_1_1,
+            operations::OPERATIONS_4_1_1,
+        ] {
             let Self { cases, skipped } = Self::read(text);
             suite.cases.extend(cases);
             suite.skipped.extend(skipped);
@@ -78,7 +89,7 @@ impl Suite {
         };
         let mut suite = Self::default();
         // Blank out the lines of other systems, so that line numbers are preserved.
-        let of_others = [kafka::lab::SCHEMA, mirror::lab::SCHEMA, kraft::lab::SCHEMA];
+        let of_others = [kafka::lab::SCHEMA, mirror::lab::SCHEMA, kraft::lab::SCHEMA, operations::lab::SCHEMA];
         let lines = text.lines().zip(&schemas);
         let own = lines.clone().map(|(line, schema)| if of_others.contains(&schema.as_str()) { "" } else { line });
         let Measured { cases, skipped } = Measured::read(&own.collect::<Vec<_>>().join("\n"));
@@ -101,6 +112,10 @@ impl Suite {
                     let of = (System::Kraft, run.case.clone());
                     (of, None, MeasuredRun::Kraft(Box::new(run.after(&krafts))))
                 }),
+                operations::lab::SCHEMA => OperationsRun::read(line).map(|run| {
+                    let of = (System::Operations, run.case.clone());
+                    (of, None, MeasuredRun::Operations(Box::new(run)))
+                }),
                 _ => continue,
             };
             match read {
@@ -121,6 +136,7 @@ impl MeasuredRun {
             Self::Kafka(run) => kafka::metrics::measure(&run.story()),
             Self::MirrorMaker(run) => run.measures(),
             Self::Kraft(run) => run.measures(),
+            Self::Operations(run) => run.measures(),
         }
     }
 
@@ -134,6 +150,7 @@ impl MeasuredRun {
             Self::Kafka(run) => kafka::simulate::scenario(run, seed).map(|(scenario, _)| scenario),
             Self::MirrorMaker(run) => mirror::simulate::scenario(run, seed),
             Self::Kraft(run) => kraft::simulate::scenario(run, seed),
+            Self::Operations(run) => operations::simulate::rig(run, seed).map(|rig| rig.scenario),
         }
     }
 
@@ -148,6 +165,7 @@ impl MeasuredRun {
             Self::Kafka(run) => kafka::simulate::story(run, seed).map(|story| kafka::metrics::measure(&story)),
             Self::MirrorMaker(run) => mirror::simulate::measures(run, seed),
             Self::Kraft(run) => kraft::simulate::measures(run, seed),
+            Self::Operations(run) => operations::simulate::measures(run, seed),
         }
     }
 }
@@ -159,6 +177,7 @@ impl fmt::Display for System {
             Self::Kafka => "Kafka",
             Self::MirrorMaker => "MirrorMaker",
             Self::Kraft => "Kafka in KRaft mode",
+            Self::Operations => "reassignments and follower fetching",
         })
     }
 }

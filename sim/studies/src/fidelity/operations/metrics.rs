@@ -1,0 +1,200 @@
+//! The metrics computed from a reassignment or from follower fetching.
+
+use std::collections::BTreeSet;
+
+use super::events::{Consumer, Fetch, Move, RunEvents, Subject};
+use crate::fidelity::compare::Sample;
+use crate::fidelity::metrics::{self, Branch, Measures};
+
+/// Time within which two events of a consumer count as one, in ms. It covers a metadata request and a long poll.
+const COINCIDENT_MS: f64 = 1_000.0;
+
+/// A numeric metric; it is absent if the event did not happen. Consumers' metrics are the median over the consumers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Metric {
+    /// The cut-off node is fenced, ms after the fault.
+    Fenced,
+    /// It is unfenced, ms after the heal.
+    Unfenced,
+    /// Whole megabytes that the target had copied when it was cut off.
+    CopiedBeforeCut,
+    /// The target's log grows, ms after the heal.
+    CopyResumed,
+    /// The target has the whole log, ms after the heal.
+    CopyEnded,
+    /// The reassignment is no longer listed, ms after its cancellation, or else after the target has the whole log and
+    /// is unfenced.
+    Unlisted,
+    /// A replica that is no longer assigned deletes its log, ms after the reassignment is no longer listed.
+    LogDeleted,
+    /// The longest time from a send to its result, ms.
+    SlowestWrite,
+    /// The longest time without an acknowledgement, ms.
+    WriteStall,
+    /// The longest time without a record for a consumer in the follower's rack, ms.
+    RackStall,
+    /// The same for the consumer without a rack.
+    NoRackStall,
+    /// Metadata responses to a consumer in the follower's rack during the network partition.
+    MetadataRequests,
+    /// The first of them, ms after the fault.
+    FirstMetadata,
+}
+
+/// A result that must match exactly.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Category {
+    /// The error code of each request.
+    Requests,
+    /// Whether the reassignment ended while its target was fenced.
+    EndsWhileFenced,
+    /// The final replicas.
+    Replicas,
+    /// The final leader and its epoch.
+    Leader,
+    /// Number of failed sends.
+    FailedWrites,
+    /// The event with which the stall of the consumers in the follower's rack ends.
+    StallEnd,
+    /// Whether they request metadata while they stall.
+    AsksWhileStalled,
+    /// The error codes that they receive.
+    ConsumerErrors,
+    /// Number of records that they read again.
+    Duplicates,
+}
+
+impl Metric {
+    /// Returns the metric's name in reports.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Fenced => "node is fenced (ms after fault)",
+            Self::Unfenced => "node is unfenced (ms after heal)",
+            Self::CopiedBeforeCut => "copied before the fault (MB)",
+            Self::CopyResumed => "copy resumes (ms after heal)",
+            Self::CopyEnded => "copy ends (ms after heal)",
+            Self::Unlisted => "move no longer listed (ms after copy and unfencing, or cancel)",
+            Self::LogDeleted => "removed replica deletes its log (ms after that)",
+            Self::SlowestWrite => "slowest write (ms)",
+            Self::WriteStall => "producer: longest stall (ms)",
+            Self::RackStall => "rack consumers: longest stall (ms)",
+            Self::NoRackStall => "consumer without a rack: longest stall (ms)",
+            Self::MetadataRequests => "rack consumers: metadata requests during the fault (count)",
+            Self::FirstMetadata => "rack consumers: first of them (ms after fault)",
+        }
+    }
+
+    /// Returns whether it is a count rather than a time.
+    pub fn is_count(self) -> bool {
+        matches!(self, Self::CopiedBeforeCut | Self::MetadataRequests)
+    }
+
+    /// Returns whether load on the lab machine delayed this metric, in which case the measured minimum is used instead
+    /// of the median. A leader that is slow to apply its new epoch rejects the follower's fetch, and the follower then
+    /// backs off for `replica.fetch.backoff.ms`.
+    pub fn may_be_late(self) -> bool {
+        self == Self::SlowestWrite
+    }
+}
+
+impl Category {
+    /// Returns the category's name in reports.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Requests => "results of the requests",
+            Self::EndsWhileFenced => "move ends while its target is fenced",
+            Self::Replicas => "final replicas",
+            Self::Leader => "final leader and leader epoch",
+            Self::FailedWrites => "failed writes",
+            Self::StallEnd => "rack consumers: stall ends",
+            Self::AsksWhileStalled => "rack consumers: request metadata while stalled",
+            Self::ConsumerErrors => "rack consumers: error codes",
+            Self::Duplicates => "rack consumers: records read again",
+        }
+    }
+}
+
+/// The numeric and the categorical metrics of a subject.
+type Found = (Vec<(Metric, Option<f64>)>, Vec<(Category, String)>);
+
+/// Computes the metrics of a run.
+pub fn measure(run: &RunEvents) -> Measures {
+    let (numbers, categories) = match &run.subject {
+        Subject::Move(subject) => of_move(run, subject),
+        Subject::Fetch(subject) => of_fetch(run, subject),
+    };
+    let fencing = [(Metric::Fenced, run.fenced), (Metric::Unfenced, run.unfenced.map(|at| at - run.heal))];
+    let numbers = fencing.into_iter().chain(numbers);
+    Measures {
+        branch: if run.has_election { Branch::NewElection } else { Branch::NoElection },
+        numbers: numbers.filter_map(|(metric, value)| Some((metrics::Metric::Operations(metric), value?))).collect(),
+        categories: categories.into_iter().map(|(it, value)| (metrics::Category::Operations(it), value)).collect(),
+        resolution: 0.0,
+    }
+}
+
+fn of_move(run: &RunEvents, subject: &Move) -> Found {
+    let after_heal = |at: Option<f64>| at.map(|at| at - run.heal);
+    let cancelled = subject.requests.iter().find(|request| request.target.is_none()).map(|request| request.at);
+    let due = cancelled.or_else(|| Some(subject.copy_ended?.max(run.unfenced?)));
+    let is_fenced = |at: f64| run.fenced.is_some_and(|from| from <= at) && run.unfenced.is_none_or(|until| at < until);
+    let numbers = vec![
+        (Metric::CopiedBeforeCut, subject.copied_before_cut.map(|megabytes| megabytes as f64)),
+        (Metric::CopyResumed, after_heal(subject.copy_resumed)),
+        (Metric::CopyEnded, after_heal(subject.copy_ended)),
+        (Metric::Unlisted, subject.unlisted.zip(due).map(|(at, due)| at - due)),
+        (Metric::LogDeleted, subject.log_deleted.zip(subject.unlisted).map(|(at, unlisted)| at - unlisted)),
+        (Metric::SlowestWrite, Some(subject.slowest_write)),
+    ];
+    let leader = subject.leader.map_or("none", |role| role.name());
+    let categories = vec![
+        (Category::Requests, list(subject.requests.iter().map(|request| request.result.as_str()))),
+        (Category::EndsWhileFenced, subject.unlisted.map_or("never ends", |at| yes_or_no(is_fenced(at))).to_owned()),
+        (Category::Replicas, list(subject.replicas.iter().map(|role| role.name()))),
+        (Category::Leader, format!("{leader}, epoch {}", subject.leader_epoch)),
+        (Category::FailedWrites, subject.failed_writes.to_string()),
+    ];
+    (numbers, categories)
+}
+
+fn of_fetch(run: &RunEvents, subject: &Fetch) -> Found {
+    let consumers = || subject.consumers.iter();
+    let median = |of: &dyn Fn(&Consumer) -> Option<f64>| {
+        Sample::of(consumers().filter_map(of).collect()).map(|sample| sample.median)
+    };
+    let metadata_until =
+        |it: &Consumer, end: f64| it.metadata.iter().copied().filter(|at| (0.0..end).contains(at)).collect::<Vec<_>>();
+    let numbers = vec![
+        (Metric::WriteStall, Some(subject.writes.length())),
+        (Metric::RackStall, median(&|it| Some(it.stall.length()))),
+        (Metric::NoRackStall, Some(subject.without_rack.length())),
+        (Metric::MetadataRequests, median(&|it| Some(metadata_until(it, run.heal).len() as f64))),
+        (Metric::FirstMetadata, median(&|it| metadata_until(it, run.heal).first().copied())),
+    ];
+    let stall_end = |it: &Consumer| {
+        let expiry = it.metadata.iter().rfind(|at| **at < 0.0).map(|at| at + subject.metadata_max_age);
+        match it.stall.ends {
+            ends if ends >= run.heal => "after the heal",
+            ends if expiry.is_some_and(|expiry| (ends - expiry).abs() <= COINCIDENT_MS) => "at metadata.max.age.ms",
+            _ => "during the fault",
+        }
+    };
+    let asks = consumers().any(|it| !metadata_until(it, it.stall.ends.min(run.heal) - COINCIDENT_MS).is_empty());
+    let errors: BTreeSet<&str> = consumers().flat_map(|it| &it.errors).map(String::as_str).collect();
+    let categories = vec![
+        (Category::StallEnd, list(consumers().map(stall_end).collect::<BTreeSet<_>>())),
+        (Category::AsksWhileStalled, yes_or_no(asks).to_owned()),
+        (Category::ConsumerErrors, list(errors)),
+        (Category::Duplicates, consumers().map(|it| it.duplicates).sum::<u64>().to_string()),
+    ];
+    (numbers, categories)
+}
+
+fn yes_or_no(is: bool) -> &'static str {
+    if is { "yes" } else { "no" }
+}
+
+fn list<'a>(items: impl IntoIterator<Item = &'a str>) -> String {
+    let items: Vec<&str> = items.into_iter().collect();
+    if items.is_empty() { "none".to_owned() } else { items.join(", ") }
+}
