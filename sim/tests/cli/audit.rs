@@ -90,3 +90,25 @@ fn a_failure_can_be_printed_as_a_scenario_and_bad_input_is_refused() {
         assert!(output.status.code() == Some(2) && errors(&output).contains(message), "{}", errors(&output));
     }
 }
+
+#[test]
+fn the_emergency_steps_restore_writes_when_their_scenario_is_run() {
+    let folder = folder();
+    let lines = json(folder.path(), &["stretch-cluster"]);
+    let emergency =
+        |name: &str| &lines.iter().find(|line| line["failure"] == name).expect("it is audited")["emergency"];
+    assert!(emergency("london slow").is_null() && emergency("broker killed").is_null());
+    assert!(
+        emergency("london isolated")["remedy"].is_null() && emergency("london isolated")["obstacle"] == "no-quorum"
+    );
+    let remedy = &emergency("london lost")["remedy"];
+    assert_eq!(remedy["measures"], serde_json::json!(["force-quorum", "lower-min-isr"]));
+    assert_eq!((remedy["lost_records"].as_u64(), remedy["in_sync_replicas"].as_u64()), (Some(0), Some(2)));
+
+    fs::write(folder.path().join("remedy.yaml"), remedy["scenario"].as_str().unwrap()).unwrap();
+    let run = text(&sim(folder.path(), &["run", "remedy.yaml", "--seed", "0", "--keep-going", "--format", "json"]));
+    let run: Vec<Value> = run.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect();
+    let expected = 60_000_000_000 + remedy["resumes_after_ns"].as_u64().unwrap();
+    let outage = line(&run, "summary").unwrap()["write_outage_ns"].as_u64().unwrap();
+    assert!(outage.abs_diff(expected) < 2_000_000_000, "{outage} ns, expected {expected}");
+}

@@ -1,25 +1,31 @@
 //! Changes that may remove the cause of a missed goal, each with a cost.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use faultline_analysis::impact::CauseId;
-use faultline_analysis::verdict::checker::{acks, min_isr};
+use faultline_analysis::verdict::checker::acks;
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::{Broker, Controller, ZooKeeperServer};
 use faultline_scenario::netem::Netem;
 use faultline_scenario::topology::{Link, SiteId};
+use faultline_scenario::workload::TopicSpec;
 use faultline_types::id::{BrokerId, HostId, Sid};
 use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
 use faultline_types::time::Span;
 use serde::Serialize;
 
 use super::failure::{add_host, server_sites, site_of};
+use super::topics;
 
 /// Name of a new site for a tiebreaking voter. The importer places a host whose name contains this word in its own
 /// site.
 const WITNESS: &str = "witness";
 /// One-way latency between new availability zones.
 const ZONE_DELAY: Span = Span::from_ms(1);
+/// The key of a change of the replication factor.
+const FACTOR: &str = "replication.factor";
 /// Lowest timeout that the audit proposes. With a shorter timeout, a GC pause looks like a failure.
 const MIN_TIMEOUT_MS: u64 = 4_000;
 
@@ -30,7 +36,9 @@ const MIN_TIMEOUT_MS: u64 = 4_000;
 pub enum Change {
     /// Sets `key` to `value`, as `--set` does.
     Setting { key: &'static str, value: String },
-    /// Sets each broker's `broker.rack` to its site.
+    /// Sets the property `key`, or `replication.factor`, to `value` for the named `topics`.
+    TopicSetting { topics: Vec<String>, key: &'static str, value: String },
+    /// Sets each broker's `broker.rack` to its site, and lets the cluster place all replicas accordingly.
     Racks,
     /// Adds a voter with this `id` on a new `host` in a `site`, which may be new.
     AddVoter { id: i32, host: String, site: String },
@@ -47,9 +55,12 @@ impl Change {
     /// server costs more, and reducing redundancy costs most.
     pub(super) fn cost(&self) -> u32 {
         match self {
-            Self::Setting { key: "min.insync.replicas", value } if value == "1" => 60,
-            Self::Setting { key: "replication.factor", value } => 2 + value.parse::<u32>().unwrap_or(0),
-            Self::Setting { .. } | Self::Racks => 2,
+            Self::Setting { key, value } | Self::TopicSetting { key, value, .. } => match *key {
+                MIN_ISR if value == "1" => 60,
+                FACTOR => 2 + value.parse::<u32>().unwrap_or(0),
+                _ => 2,
+            },
+            Self::Racks => 2,
             Self::MoveVoter { .. } => 8,
             Self::AddVoter { .. } => 10,
             Self::AddBroker { .. } => 12,
@@ -65,6 +76,18 @@ impl Change {
         let mut new = cluster.clone();
         match self {
             Self::Setting { key, value } => return cluster.with_setting(key, value),
+            Self::TopicSetting { topics, key, value } => {
+                let mut all = new.workload.named_topics.clone();
+                for topic in all.iter_mut().filter(|topic| topics.contains(&topic.name)) {
+                    if *key == FACTOR {
+                        topic.replication_factor = value.parse().map_err(|_| format!("{key}={value}"))?;
+                        topic.assignment.clear();
+                    } else {
+                        topic.properties.insert((*key).to_owned(), value.clone());
+                    }
+                }
+                new.workload.set_topics(all);
+            }
             Self::Racks => set_racks(&mut new)?,
             Self::AddVoter { id, host, site } => {
                 let (site, like) = (find_or_add_site(&mut new, site), voters(cluster)[0].1);
@@ -87,8 +110,10 @@ impl Change {
                 (moved.name, moved.site) = (host.clone(), site);
             }
             Self::AddBroker { id, host, site } => {
-                let (site, like) = (find_or_add_site(&mut new, site), cluster.cluster.kafka.brokers[0].clone());
-                let mut broker = Broker { id: BrokerId(*id), host: add_host(&mut new, host, site, like.host), ..like };
+                let like = cluster.cluster.kafka.initial_brokers().next().ok_or("no broker")?.clone();
+                let site = find_or_add_site(&mut new, site);
+                let host = add_host(&mut new, host, site, like.host);
+                let mut broker = Broker { id: BrokerId(*id), host, replacement: None, ..like };
                 broker.config.broker_id = *id;
                 let brokers = &cluster.cluster.kafka.brokers;
                 if let Some(neighbour) = brokers.iter().find(|it| site_of(cluster, it.host) == site) {
@@ -110,10 +135,14 @@ impl Change {
             None => format!("a third site ({site})"),
         };
         match self {
-            Self::Setting { key: "replication.factor", value } => format!("Raise the replication factor to {value}"),
+            Self::Setting { key: FACTOR, value } => format!("Raise the replication factor to {value}"),
             Self::Setting { key, value } => {
                 cluster.cluster.kafka.instruction(key.trim_start_matches("producer."), value)
             }
+            Self::TopicSetting { topics, key: FACTOR, value } => {
+                format!("Raise the replication factor of {} to {value}", topics.join(", "))
+            }
+            Self::TopicSetting { topics, key, value } => format!("Set {key}={value} for {}", topics.join(", ")),
             Self::Racks => "Set broker.rack to each broker's site, and reassign existing partitions".to_owned(),
             Self::AddVoter { site, .. } => format!("Add a {voter} in {}", place(site)),
             Self::MoveVoter { from, site, .. } => format!("Move the {voter} on {from} to {}", place(site)),
@@ -126,20 +155,21 @@ impl Change {
 
     /// Describes any drawback of the change that the simulation does not measure.
     pub fn trade_off(&self, cluster: &Scenario) -> Option<String> {
+        let show = |(low, high): (u32, u32)| if low == high { low.to_string() } else { format!("{low} to {high}") };
         Some(match self {
-            Self::Setting { key: "min.insync.replicas", value } => {
+            Self::Setting { key: MIN_ISR, value } | Self::TopicSetting { key: MIN_ISR, value, .. } => {
                 format!(
                     "durability: an acknowledged record is on at least {value} of the replicas, instead of {}",
-                    min_isr(cluster)
+                    show(topics::min_isr_range(cluster))
                 )
             }
-            Self::Setting { key: "replication.factor", value } => {
+            Self::Setting { key: FACTOR, value } | Self::TopicSetting { key: FACTOR, value, .. } => {
                 format!(
                     "storage and replication traffic: {value} copies instead of {}",
-                    cluster.workload.replication_factor
+                    show(topics::factor_range(cluster))
                 )
             }
-            Self::Setting { key: "unclean.leader.election.enable", .. } => {
+            Self::Setting { key: UNCLEAN_ELECTION, .. } | Self::TopicSetting { key: UNCLEAN_ELECTION, .. } => {
                 "availability: a partition without an in-sync replica stays offline".to_owned()
             }
             Self::Setting { key, value } if key.ends_with(".ms") => {
@@ -161,12 +191,21 @@ pub(super) fn proposals(cluster: &Scenario, causes: &[CauseId], max_outage: Span
         return vec![vec![Change::Spread]];
     }
     let set = |key, value: &dyn ToString| vec![Change::Setting { key, value: value.to_string() }];
-    let (brokers, factor, min_isr) =
-        (&cluster.cluster.kafka.brokers, cluster.workload.replication_factor, min_isr(cluster));
+    let brokers: Vec<&Broker> = cluster.cluster.kafka.initial_brokers().collect();
+    let ((factor, _), (lowest_min_isr, highest_min_isr)) =
+        (topics::factor_range(cluster), topics::min_isr_range(cluster));
+    let named = &cluster.workload.named_topics;
+    let raise_factor = |value: u32| match named.is_empty() {
+        true => set(FACTOR, &value),
+        false => {
+            for_topics(cluster, FACTOR, &value, |it| u32::from(it.replication_factor) < value).into_iter().collect()
+        }
+    };
     let more_replicas = || {
-        let mut all: Vec<_> =
-            (factor + 1..=brokers.len() as u16).take(3).map(|it| set("replication.factor", &it)).collect();
-        all.extend(brokers.iter().any(|it| it.config.rack.is_none()).then(|| vec![Change::Racks]));
+        let mut all: Vec<_> = (factor + 1..=brokers.len() as u32).take(3).map(raise_factor).collect();
+        let ignores_racks =
+            brokers.iter().any(|it| it.config.rack.is_none()) || named.iter().any(|it| !it.assignment.is_empty());
+        all.extend(ignores_racks.then(|| vec![Change::Racks]));
         all.extend(add_broker(cluster).map(|change| vec![change]));
         all
     };
@@ -183,15 +222,21 @@ pub(super) fn proposals(cluster: &Scenario, causes: &[CauseId], max_outage: Span
                 all.extend([true, false].into_iter().filter_map(|moves| balance_voters(cluster, moves)));
             }
             CauseId::MinIsr => {
-                all.extend((1..min_isr).rev().map(|lower| set("min.insync.replicas", &lower)));
+                all.extend((1..highest_min_isr).rev().map(|lower| move_min_isr(cluster, lower, Ordering::Greater)));
                 all.extend(more_replicas());
             }
             CauseId::NoReplica | CauseId::NoIsrCandidate | CauseId::ReplicasLost | CauseId::SingleInSyncReplica => {
-                all.extend((min_isr + 1 < factor.into()).then(|| set("min.insync.replicas", &(min_isr + 1))));
+                let higher = lowest_min_isr + 1;
+                all.extend((higher < factor).then(|| move_min_isr(cluster, higher, Ordering::Less)));
                 all.extend(more_replicas());
             }
             CauseId::AcksZero | CauseId::AcksOne if acks(cluster) != Acks::All => all.push(set("acks", &"all")),
-            CauseId::UncleanElection => all.push(set("unclean.leader.election.enable", &false)),
+            CauseId::UncleanElection => {
+                let allows = |it: &TopicSpec| it.properties.get(UNCLEAN_ELECTION).is_some_and(|it| it != "false");
+                let default = cluster.cluster.kafka.allows_unclean_election().then(|| set(UNCLEAN_ELECTION, &false));
+                let own = for_topics(cluster, UNCLEAN_ELECTION, &false, allows);
+                all.push(default.into_iter().flatten().chain(own).collect());
+            }
             CauseId::Failover => all.extend(shorter(session)),
             CauseId::IsrShrink => all.extend([session, "replica.lag.time.max.ms"].into_iter().filter_map(shorter)),
             CauseId::StaleLeader | CauseId::Reconnect | CauseId::NetworkFault => {
@@ -201,6 +246,27 @@ pub(super) fn proposals(cluster: &Scenario, causes: &[CauseId], max_outage: Span
         }
     }
     all
+}
+
+/// Returns the change of the named topics that are `wanted`, if there are any.
+fn for_topics(
+    cluster: &Scenario,
+    key: &'static str,
+    value: &dyn ToString,
+    wanted: impl Fn(&TopicSpec) -> bool,
+) -> Option<Change> {
+    let topics = topics::names(cluster, wanted);
+    (!topics.is_empty()).then(|| Change::TopicSetting { topics, key, value: value.to_string() })
+}
+
+/// Returns the changes that set `min.insync.replicas` to `value` wherever it is now on the given `side` of that: in the
+/// brokers' default, and in the topics that override it.
+fn move_min_isr(cluster: &Scenario, value: u32, side: Ordering) -> Vec<Change> {
+    let moves = |now: u32| now.cmp(&value) == side;
+    let default = cluster.cluster.kafka.initial_brokers().any(|it| moves(it.config.min_insync_replicas));
+    let own = |topic: &TopicSpec| topic.properties.get(MIN_ISR).and_then(|now| now.parse().ok()).is_some_and(moves);
+    let default = default.then(|| Change::Setting { key: MIN_ISR, value: value.to_string() });
+    default.into_iter().chain(for_topics(cluster, MIN_ISR, &value, own)).collect()
 }
 
 /// Returns the id and host of each voter.
@@ -266,9 +332,9 @@ fn balance_voters(cluster: &Scenario, moves: bool) -> Option<Vec<Change>> {
 /// Proposes a new broker for the site with the fewest brokers, if it has fewer than `min.insync.replicas`.
 fn add_broker(cluster: &Scenario) -> Option<Change> {
     let mut counts: BTreeMap<SiteId, usize> = BTreeMap::new();
-    cluster.cluster.kafka.brokers.iter().for_each(|it| *counts.entry(site_of(cluster, it.host)).or_default() += 1);
+    cluster.cluster.kafka.initial_brokers().for_each(|it| *counts.entry(site_of(cluster, it.host)).or_default() += 1);
     let (site, fewest) = counts.iter().min_by_key(|(_, count)| **count)?;
-    let is_useful = *fewest < min_isr(cluster) as usize;
+    let is_useful = *fewest < topics::min_isr_range(cluster).1 as usize;
     let (id, site) = (next_node_id(cluster), cluster.topology.site_name(*site).to_owned());
     is_useful.then(|| Change::AddBroker { id, host: format!("kafka{id}.{site}"), site })
 }
@@ -278,13 +344,14 @@ fn set_racks(cluster: &mut Scenario) -> Result<(), String> {
         let site = cluster.topology.site_name_of(broker.host);
         broker.config.set("broker.rack", site).map_err(|error| format!("{error:?}"))?;
     }
+    cluster.workload.named_topics.iter_mut().for_each(|topic| topic.assignment.clear());
     Ok(())
 }
 
 fn spread(cluster: &mut Scenario) -> Result<(), String> {
     let first = *server_sites(cluster).first().ok_or("no servers")?;
     let zones = [first, find_or_add_site(cluster, "zone-2"), find_or_add_site(cluster, "zone-3")];
-    let brokers: Vec<HostId> = cluster.cluster.kafka.brokers.iter().map(|broker| broker.host).collect();
+    let brokers: Vec<HostId> = cluster.cluster.kafka.initial_brokers().map(|broker| broker.host).collect();
     let others: Vec<HostId> =
         voters(cluster).into_iter().map(|(_, host)| host).filter(|it| !brokers.contains(it)).collect();
     for hosts in [brokers, others] {

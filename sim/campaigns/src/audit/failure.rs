@@ -1,6 +1,9 @@
 //! The standard failures of a topology.
 
+use std::collections::BTreeSet;
+
 use faultline_scenario::Scenario;
+use faultline_scenario::deployment::{Process, ProcessKind};
 use faultline_scenario::expect::Expect;
 use faultline_scenario::fault::{Fault, HostSelector, Place, ProcessSelector, Route, Unsynced};
 use faultline_scenario::netem::Netem;
@@ -9,7 +12,7 @@ use faultline_scenario::schedule::Planned;
 use faultline_scenario::topology::{Host, SiteId};
 use faultline_scenario::wan::CUT_AT;
 use faultline_scenario::workload::ClientGroup;
-use faultline_types::id::HostId;
+use faultline_types::id::{HostId, Topic};
 use faultline_types::time::Span;
 use serde::Serialize;
 
@@ -58,6 +61,16 @@ pub struct Failure {
     pub scenario: Scenario,
     /// The site that the failure isolates, if any. Its producers are exempt from the outage limit.
     pub isolated: Option<SiteId>,
+}
+
+impl Failure {
+    /// Returns the site that is lost or isolated, if any.
+    pub fn failed_site(&self) -> Option<SiteId> {
+        self.isolated.or_else(|| match self.scenario.faults.first()?.fault {
+            Fault::HostCrash { host: HostSelector::Host(host), .. } => Some(site_of(&self.scenario, host)),
+            _ => None,
+        })
+    }
 }
 
 /// Returns the length of a temporary failure, given the goal's longest outage.
@@ -125,34 +138,43 @@ pub fn standard(cluster: &Scenario, max_outage: Span) -> Vec<Failure> {
     add(
         Kind::RollingRestart,
         "rolling restart".to_owned(),
-        (0..).zip(&cluster.cluster.kafka.brokers).map(restart).collect(),
+        (0..).zip(cluster.cluster.kafka.initial_brokers()).map(restart).collect(),
         None,
     );
     all
 }
 
-/// Returns the cluster without its faults and expectations, and with a producer in every site that has brokers.
+/// Returns the cluster without its faults and expectations, and with a producer for each written topic in every site that has running brokers.
 pub fn without_faults(cluster: &Scenario) -> Scenario {
     let mut cluster = cluster.clone();
     (cluster.faults, cluster.chaos, cluster.demonstrates) = (Vec::new(), None, None);
     (cluster.expect, cluster.rollback) = (Expect::default(), Rollback::default());
-    for host in cluster.cluster.kafka.brokers.iter().map(|broker| broker.host).collect::<Vec<_>>() {
-        let (site, producers) = (site_of(&cluster, host), &cluster.workload.producers);
-        if let Some(first) =
-            producers.first().filter(|_| producers.iter().all(|it| site_of(&cluster, it.host) != site)).cloned()
-        {
-            let name = format!("app.{}", cluster.topology.site_name(site));
-            let host = add_host(&mut cluster, &name, site, first.host);
-            cluster.workload.producers.push(ClientGroup { host, count: 1, ..first });
+    for host in cluster.cluster.kafka.initial_brokers().map(|broker| broker.host).collect::<Vec<_>>() {
+        let site = site_of(&cluster, host);
+        for model in cluster.workload.producers.clone() {
+            let workload = &cluster.workload;
+            let local = || workload.producers.iter().filter(|it| site_of(&cluster, it.host) == site);
+            let written: BTreeSet<Topic> = local().flat_map(|it| workload.topics_of(it)).collect();
+            if workload.topics_of(&model).iter().all(|topic| written.contains(topic)) {
+                continue;
+            }
+            let (name, existing) =
+                (format!("app.{}", cluster.topology.site_name(site)), local().next().map(|it| it.host));
+            let host = existing.unwrap_or_else(|| add_host(&mut cluster, &name, site, model.host));
+            cluster.workload.producers.push(ClientGroup { host, count: 1, ..model });
         }
     }
     cluster
 }
 
-/// Returns the sites that have a broker or a voter.
+/// Returns the sites that have a voter, or a broker that runs from the start.
 pub(super) fn server_sites(cluster: &Scenario) -> Vec<SiteId> {
     let deployment = cluster.deployment();
-    let has_server = |site: &SiteId| deployment.own().any(|it| it.is_server() && site_of(cluster, it.host) == *site);
+    let runs = |process: &&Process| match process.kind {
+        ProcessKind::Broker { broker } => cluster.cluster.kafka.broker(broker).is_some_and(|it| !it.stands_by),
+        _ => process.is_server(),
+    };
+    let has_server = |site: &SiteId| deployment.own().filter(runs).any(|it| site_of(cluster, it.host) == *site);
     cluster.topology.site_ids().filter(has_server).collect()
 }
 

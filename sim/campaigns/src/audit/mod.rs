@@ -1,23 +1,29 @@
 //! The audit of a cluster: its standard failures over several seeds, and the smallest changes that meet a goal.
 //!
 //! [`failure`] derives the failures from the topology, [`change`] proposes changes for a cause, and [`search`]
-//! simulates them.
+//! simulates them. [`emergency`] finds the steps that restore writes during a failure.
 
 pub mod change;
+pub mod emergency;
 pub mod failure;
 pub mod search;
+mod topics;
 
 use std::ops::Range;
 
+use faultline_analysis::impact::WriteStall;
 use faultline_analysis::timeline::phases::Phase;
 use faultline_report::report::answer::{Answer, Metrics, NamedCause, Status};
 use faultline_run::run::Run;
 use faultline_scenario::Scenario;
 use faultline_scenario::schedule::Schedule;
-use faultline_types::time::Span;
+use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
 use self::failure::{Failure, Kind};
+
+/// Length from which a stall means that a partition is unavailable, not just slow.
+const LONG_STALL: Span = Span::from_secs(20);
 
 /// The failures that a cluster must survive, and the limits on their impact.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -38,6 +44,8 @@ pub struct Trial {
     /// Write outage of the producers that are not in an isolated site.
     covered_outage: Span,
     never_resumed: bool,
+    /// Whether producers on the surviving side could not write when the failure ended, or none was left.
+    is_blocked: bool,
     /// Median write latency before the failure.
     latency: Span,
 }
@@ -75,6 +83,9 @@ pub struct Outcome {
     pub meets_goal: Option<bool>,
     /// One cause of each kind, starting with the worst seed's causes.
     pub causes: Vec<NamedCause>,
+    /// The seeds with which writes stayed unavailable on the surviving side for as long as the failure lasted.
+    #[serde(skip)]
+    pub blocked_seeds: Vec<u64>,
 }
 
 /// The audit was interrupted.
@@ -82,7 +93,7 @@ pub struct Outcome {
 pub struct Interrupted;
 
 /// Calls a task with each number in `0..count`, possibly in parallel, and returns the results in order.
-pub type Executor<'a> = &'a dyn Fn(u64, &(dyn Fn(u64) -> Trial + Sync)) -> Result<Vec<Trial>, Interrupted>;
+pub type Executor<'a, T = Trial> = &'a dyn Fn(u64, &(dyn Fn(u64) -> T + Sync)) -> Result<Vec<T>, Interrupted>;
 
 /// The goal and the seeds, which are the same for every variant of the cluster.
 pub struct Audit<'a> {
@@ -146,13 +157,14 @@ impl Audit<'_> {
             latency_ns: longest(|it| it.latency),
             meets_goal: goal.survive.contains(&failure.kind).then(|| trials.iter().all(meets)),
             causes,
+            blocked_seeds: (first_seed..).zip(trials).filter(|(_, it)| it.is_blocked).map(|(seed, _)| seed).collect(),
         }
     }
 }
 
 fn trial(failure: &Failure, seed: u64) -> Trial {
     let scenario = &failure.scenario;
-    let (_, answer) =
+    let (finished, answer) =
         Answer::of_run(Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed)).beyond_violations());
     let (impact, deployment) = (&answer.impact, scenario.deployment());
     let site = |producer| deployment.process(producer).map(|it| scenario.topology.hosts[usize::from(it.host.0)].site);
@@ -162,13 +174,24 @@ fn trial(failure: &Failure, seed: u64) -> Trial {
         .filter(|stall| failure.isolated.is_none() || site(stall.producer) != failure.isolated);
     let before = impact.summary.phases.iter().find(|phase| phase.phase == Phase::Before);
     let metrics = answer.metrics();
+    let end = finished.start + scenario.phases.faults;
+    // A rolling restart is the operator's own doing, and ends when the operator stops it.
+    let is_blocked = failure.kind != Kind::RollingRestart
+        && (covered.clone().any(|stall| outlasts(stall, end))
+            || impact.no_producer.iter().any(|period| period.until >= end));
     Trial {
+        is_blocked,
         covered_outage: covered.map(|stall| stall.duration()).fold(impact.longest_without_producer(), Span::max),
         never_resumed: !metrics.recovered
             && (impact.worst_stall().is_some_and(|it| !it.resumed) || !impact.no_producer.is_empty()),
         latency: before.map_or(Span::ZERO, |phase| phase.latency_p50_ns),
         metrics,
     }
+}
+
+/// Returns whether a stall had lasted long by `end`, and was not over.
+fn outlasts(stall: &WriteStall, end: Instant) -> bool {
+    stall.from + LONG_STALL <= end && stall.until >= end
 }
 
 /// Checks that a scenario can be audited.

@@ -86,6 +86,15 @@ fn causes(outcomes: &[Outcome]) -> Vec<CauseId> {
 fn combine(changes: &[Change], more: Vec<Change>) -> Vec<Change> {
     let key = |change: &Change| if let Change::Setting { key, .. } = change { Some(*key) } else { None };
     let is_kept = |change: &&Change| key(change).is_none() || more.iter().all(|other| key(other) != key(change));
-    let kept: Vec<Change> = changes.iter().filter(is_kept).cloned().collect();
+    let mut kept: Vec<Change> = changes.iter().filter(is_kept).cloned().collect();
+    kept.retain_mut(|change| {
+        let Change::TopicSetting { topics, key, .. } = change else { return true };
+        for later in &more {
+            if let Change::TopicSetting { topics: replaced, key: same, .. } = later {
+                topics.retain(|topic| same != key || !replaced.contains(topic));
+            }
+        }
+        !topics.is_empty()
+    });
     [kept, more].concat()
 }

@@ -45,6 +45,14 @@ pub(super) fn of(cluster: &Scenario, recommendation: &Recommendation, files: &[(
                 }
                 edits.push(note(format!("existing topics: reassign their partitions to {value} replicas")));
             }
+            Change::TopicSetting { topics, key: "replication.factor", value } => {
+                edits.extend(
+                    topics.iter().map(|it| note(format!("topic {it}: reassign its partitions to {value} replicas"))),
+                );
+            }
+            Change::TopicSetting { topics, key, value } => {
+                edits.extend(topics.iter().map(|topic| note(format!("topic {topic}: {key}={value}"))));
+            }
             Change::Setting { key: "acks", value } => edits.extend(files.set("acks", value, Kind::Client)),
             Change::Setting { key, value } => edits.extend(match key.strip_prefix("producer.") {
                 Some(key) => files.set(key, value, Kind::Client),

@@ -1,15 +1,17 @@
 //! `sim audit`: the standard failures of a cluster, and verified changes that meet a goal.
 
 mod edits;
+mod emergency;
 mod render;
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use faultline_campaigns::audit::emergency::rehearse;
 use faultline_campaigns::audit::failure::{self, Kind};
 use faultline_campaigns::audit::search::meets_goal;
-use faultline_campaigns::audit::{self, Audit, Goal, Interrupted, Outcome, Trial};
+use faultline_campaigns::audit::{self, Audit, Goal, Interrupted, Outcome};
 use faultline_report::page::Command;
 use faultline_report::report::answer::Status;
 use faultline_report::report::command::command;
@@ -109,15 +111,14 @@ pub(super) fn audit(args: &AuditArgs) -> Result<Exit, Failure> {
         plan::check_memory(&failure.scenario, u64::MAX, campaign::threads(args.jobs))?;
     }
     let work = Work::new(failures.len() as u64 * (args.seeds.1 - args.seeds.0), args.jobs)?;
-    let executor = |count: u64, task: &(dyn Fn(u64) -> Trial + Sync)| {
-        work.expect(count);
-        let trials = work.map(0..count, task);
-        if trials.len() as u64 == count { Ok(trials.into_values().collect()) } else { Err(Interrupted) }
-    };
-    let audit = Audit { goal: &goal, seeds: args.seeds.0..args.seeds.1, executor: &executor };
-    let result = audit.matrix(&cluster).and_then(|matrix| Ok((audit.search(&cluster, &matrix)?, matrix)));
+    let audit =
+        Audit { goal: &goal, seeds: args.seeds.0..args.seeds.1, executor: &|count, task| execute(&work, count, task) };
+    let result = audit.matrix(&cluster).and_then(|matrix| {
+        let emergencies = rehearse(&cluster, goal.max_outage, &matrix, &|count, task| execute(&work, count, task))?;
+        Ok((audit.search(&cluster, &matrix)?, emergencies, matrix))
+    });
     work.end();
-    let Ok((search, matrix)) = result else { return Ok(Exit::Interrupted) };
+    let Ok((search, emergencies, matrix)) = result else { return Ok(Exit::Interrupted) };
 
     let files = read_files(args)?;
     let edits = search.recommendation.as_ref().map(|found| edits::of(&cluster, found, &files)).unwrap_or_default();
@@ -128,6 +129,7 @@ pub(super) fn audit(args: &AuditArgs) -> Result<Exit, Failure> {
         seeds: args.seeds,
         matrix: &matrix,
         search: &search,
+        emergencies: &emergencies,
         edits: &edits,
         remarks: &chosen.remarks,
         commands,
@@ -152,7 +154,15 @@ pub(super) fn audit(args: &AuditArgs) -> Result<Exit, Failure> {
         .with_output_errors([page, written].into_iter().filter_map(Result::err)))
 }
 
-/// Returns the cluster with a minimal workload: every producer writes to every partition once a second.
+/// Calls `task` with each number in `0..count`, in parallel.
+fn execute<T: Send>(work: &Work, count: u64, task: &(dyn Fn(u64) -> T + Sync)) -> Result<Vec<T>, Interrupted> {
+    work.expect(count);
+    let results = work.map(0..count, task);
+    if results.len() as u64 == count { Ok(results.into_values().collect()) } else { Err(Interrupted) }
+}
+
+/// Returns the cluster with a minimal workload: every producer writes to every partition once a second. Named topics
+/// are kept, since their settings differ.
 fn prepare(scenario: Scenario, args: &AuditArgs) -> Result<Scenario, Failure> {
     audit::check(&scenario).map_err(|why| Failure::Input(format!("{} cannot be audited: {why}", scenario.name)))?;
     if args.changes.duration.is_some() {
@@ -164,15 +174,30 @@ fn prepare(scenario: Scenario, args: &AuditArgs) -> Result<Scenario, Failure> {
         return Err(Failure::Input("--max-outage: expected at most 1h".to_owned()));
     }
     let mut cluster = failure::without_faults(&scenario);
-    let partitions = u16::try_from(cluster.cluster.kafka.brokers.len() * PARTITIONS_PER_BROKER).unwrap_or(u16::MAX);
-    let (topics, partitions) = (args.changes.topics.unwrap_or(1), args.changes.partitions.unwrap_or(partitions));
-    let rate = cluster.workload.producer_count().saturating_mul(u32::from(topics) * u32::from(partitions));
-    let changes = Changes {
-        topics: Some(topics),
-        partitions: Some(partitions),
-        rate: args.changes.rate.or(Some(rate)),
-        ..args.changes.clone()
+    let enough = cluster.cluster.kafka.initial_brokers().count() * PARTITIONS_PER_BROKER;
+    let partitions = args.changes.partitions.unwrap_or(u16::try_from(enough).unwrap_or(u16::MAX));
+    let (workload, mut changes) = (&mut cluster.workload, args.changes.clone());
+    let count = if workload.named_topics.is_empty() {
+        changes.partitions = Some(partitions);
+        u32::from(*changes.topics.get_or_insert(1)) * u32::from(partitions)
+    } else {
+        if changes.topics.is_some() {
+            return Err(Failure::Input(
+                "--topics: this cluster names its topics, and all of them are audited".to_owned(),
+            ));
+        }
+        if changes.partitions.take() == Some(0) {
+            return Err(Failure::Input("--partitions 0: expected at least 1".to_owned()));
+        }
+        let mut topics = workload.named_topics.clone();
+        // An explicit assignment decides which partitions a failure hits, so it is audited in full.
+        for topic in topics.iter_mut().filter(|topic| topic.assignment.is_empty()) {
+            topic.partitions = topic.partitions.min(partitions);
+        }
+        workload.set_topics(topics);
+        workload.partition_count()
     };
+    changes.rate.get_or_insert(workload.producer_count().saturating_mul(count));
     plan::change(&mut cluster, &changes)?;
     Ok(cluster)
 }

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_campaigns::audit::change::Change;
+use faultline_campaigns::audit::emergency::Emergency;
 use faultline_campaigns::audit::failure::{Kind, length};
 use faultline_campaigns::audit::search::{MAX_CANDIDATES, Recommendation, Search, meets_goal};
 use faultline_campaigns::audit::{Goal, Outcome};
@@ -18,6 +19,7 @@ use faultline_types::time::Span;
 use serde_json::{Value, json};
 
 use super::edits::Edit;
+use super::emergency;
 
 const HEAD: [&str; 7] = ["verdict", "write outage", "lost", "acked in 1 s", "recovery", "goal", "causes"];
 
@@ -28,6 +30,7 @@ pub(super) struct Findings<'a> {
     pub(super) seeds: (u64, u64),
     pub(super) matrix: &'a [Outcome],
     pub(super) search: &'a Search,
+    pub(super) emergencies: &'a [Emergency],
     pub(super) edits: &'a [Edit],
     /// Assumptions about the input.
     pub(super) remarks: &'a [String],
@@ -111,6 +114,13 @@ impl Findings<'_> {
             }
             let _ = write!(out, "\nFailures after the change\n{}", table(&found.matrix));
         }
+        if !self.emergencies.is_empty() {
+            let _ = write!(out, "\n{}", emergency::title());
+        }
+        for (headline, details) in emergency::entries(self.emergencies) {
+            let _ = writeln!(out, "\n  {headline}");
+            details.into_iter().for_each(|(label, lines)| rows(&mut out, &format!("  {label}"), lines));
+        }
         out.push_str("\nSet-up\n");
         self.set_up().iter().for_each(|line| out += &format!("  {line}\n"));
         out.push_str("\nWhat next\n");
@@ -122,12 +132,15 @@ impl Findings<'_> {
 
     fn set_up(&self) -> Vec<String> {
         let (workload, length) = (&self.cluster.workload, about(length(self.goal.max_outage)));
+        let (topics, partitions) = (many(workload.topics.into(), "topic"), workload.partition_count().into());
+        let (size, flags) = match workload.named_topics.is_empty() {
+            true => (format!("{topics} x {}", many(workload.partitions.into(), "partition")), "--topics, --partitions"),
+            false => (format!("{topics} with {}", many(partitions, "partition")), "--partitions"),
+        };
         let own = [
             format!("{}, sites {}", members(&self.cluster.cluster), self.cluster.topology.sites.join(", ")),
             format!(
-                "{} x {}, {}/s, a producer in each site with brokers (change with --topics, --partitions, --rate)",
-                many(workload.topics.into(), "topic"),
-                many(workload.partitions.into(), "partition"),
+                "{size}, {}/s, a producer in each site with brokers (change with {flags}, --rate)",
                 many(workload.records_per_second.into(), "record")
             ),
             format!("a lost site stays down; cuts, slow links and kills last {length}"),
@@ -137,7 +150,11 @@ impl Findings<'_> {
 
     fn recommendation(&self, found: &Recommendation) -> [(&'static str, Vec<String>); 4] {
         let mut changes: Vec<String> = found.changes.iter().map(|change| change.text(self.cluster)).collect();
-        if found.changes.iter().any(|change| !matches!(change, Change::Setting { .. } | Change::Racks)) {
+        if found
+            .changes
+            .iter()
+            .any(|change| !matches!(change, Change::Setting { .. } | Change::TopicSetting { .. } | Change::Racks))
+        {
             changes.push("(This changes the topology. No cheaper change of settings alone met the goal.)".to_owned());
         }
         let compared = self.missed().filter_map(|before| {
@@ -178,6 +195,7 @@ impl Findings<'_> {
         let line = |outcome: &Outcome| {
             let mut line = json!(outcome);
             line["type"] = json!("failure");
+            line["emergency"] = json!(self.emergencies.iter().find(|it| it.failure == outcome.failure));
             line
         };
         let recommendation = self.search.recommendation.as_ref().map(|found| {
@@ -202,6 +220,9 @@ impl Findings<'_> {
         if let Some(found) = &self.search.recommendation {
             parts.push(list("Recommendation, simulated on the same seeds", self.recommendation(found).into_iter()));
             parts.push(grid("Failures after the change", &found.matrix));
+        }
+        for (headline, details) in emergency::entries(self.emergencies) {
+            parts.push(list(&format!("Emergency steps for {headline}"), details.into_iter()));
         }
         parts.push(list("Set-up", [("Simulated", self.set_up())].into_iter()));
         let (title, clean) = (format!("Audit of {}", self.cluster.name), meets_goal(self.matrix));

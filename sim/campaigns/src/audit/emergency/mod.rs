@@ -1,0 +1,247 @@
+//! Emergency steps: what an operator can do during a failure that leaves writes unavailable, and at what price.
+//!
+//! The failure is first simulated without an operator, to learn the [`situation`]. [`measure`] derives the applicable
+//! measures from it, and their combinations are simulated from the least harmful to the most. Only a combination that
+//! was simulated is ever reported.
+
+mod command;
+mod drill;
+mod measure;
+mod situation;
+#[cfg(test)]
+mod tests;
+
+use faultline_scenario::Scenario;
+use faultline_types::time::Span;
+use serde::Serialize;
+
+pub use self::command::Instruction;
+pub use self::drill::REACTION_TIME;
+use self::drill::{Drill, Results};
+pub use self::measure::Measure;
+use self::situation::Situation;
+use super::failure::{self, Failure};
+use super::{Executor, Interrupted, Outcome};
+
+/// Maximum number of seeds with which a failure's steps are simulated.
+pub const MAX_SEEDS: usize = 3;
+
+/// The emergency steps for one failure.
+#[derive(Clone, Debug, Serialize)]
+pub struct Emergency {
+    /// The failure's name, such as `london lost`.
+    pub failure: String,
+    /// The simulated seeds: the first ones with which writes stayed unavailable.
+    pub seeds: Vec<u64>,
+    /// Most partitions that stay unavailable without an operator.
+    pub unavailable_partitions: usize,
+    /// Most acknowledged records lost without an operator.
+    pub lost_records: u64,
+    /// The least harmful steps that work. If none restores all partitions, those that restore most.
+    pub remedy: Option<Remedy>,
+    /// The reason why writes cannot be restored, or not for all partitions.
+    pub obstacle: Option<Obstacle>,
+    /// Every combination that was simulated, in order.
+    pub tried: Vec<Attempt>,
+}
+
+/// Steps that restored writes.
+#[derive(Clone, Debug, Serialize)]
+pub struct Remedy {
+    /// The measures and their results.
+    #[serde(flatten)]
+    pub attempt: Attempt,
+    /// The steps in order, for [`Attempt::worst_seed`]. Replica placement, and so a reassignment, depends on the seed.
+    pub steps: Vec<Instruction>,
+    /// Host of the admin client.
+    pub admin: String,
+    /// Length of the failure; `None` if it is permanent.
+    pub failure_ns: Option<Span>,
+    /// The failure with these steps, as a scenario file.
+    pub scenario: String,
+}
+
+/// The worst results of a combination of measures over the seeds.
+#[derive(Clone, Debug, Serialize)]
+pub struct Attempt {
+    /// The measures, in the order of their steps.
+    pub measures: Vec<Measure>,
+    /// The seed with the worst result.
+    pub worst_seed: u64,
+    /// Time from the first step until the restored partitions accept writes; `None` if a seed restored none.
+    pub resumes_after_ns: Option<Span>,
+    /// Partitions that stay unavailable.
+    pub unavailable_partitions: usize,
+    /// Consumer groups that still cannot commit offsets.
+    pub stalled_groups: usize,
+    /// Acknowledged records lost by the end of the run, which includes the end of a temporary failure.
+    pub lost_records: u64,
+    /// The smallest ISR of a restored partition while the failure lasts.
+    pub in_sync_replicas: Option<usize>,
+    /// The error of the first step that did not succeed.
+    pub error: Option<String>,
+    /// An invariant that was violated.
+    pub violation: Option<String>,
+}
+
+/// The reason why no steps restore all writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Obstacle {
+    /// No producer can reach a broker.
+    NoBroker,
+    /// The surviving side has no majority of the voters, which every change needs.
+    NoQuorum,
+    /// Some partitions have no replica on the surviving side.
+    NoReplica,
+    /// No measure applies, or none helped.
+    NoEffect,
+}
+
+/// Simulates emergency steps for each failure of `matrix` that leaves writes unavailable. `max_outage` is the goal's.
+///
+/// # Errors
+/// The executor was interrupted.
+pub fn rehearse(
+    cluster: &Scenario,
+    max_outage: Span,
+    matrix: &[Outcome],
+    executor: Executor<'_, Option<Emergency>>,
+) -> Result<Vec<Emergency>, Interrupted> {
+    let failures = failure::standard(cluster, max_outage);
+    let blocked: Vec<_> = failures.iter().zip(matrix).filter(|(_, it)| !it.blocked_seeds.is_empty()).collect();
+    let task = |index: u64| {
+        let (failure, outcome) = blocked[index as usize];
+        emergency(failure, &outcome.blocked_seeds)
+    };
+    Ok(executor(blocked.len() as u64, &task)?.into_iter().flatten().collect())
+}
+
+/// A run without an operator in which writes stayed unavailable.
+struct Baseline {
+    seed: u64,
+    situation: Situation,
+    results: Results,
+}
+
+/// Returns `None` if writes resume without an operator once the failure is given more time.
+fn emergency(failure: &Failure, seeds: &[u64]) -> Option<Emergency> {
+    let drill = Drill::new(failure);
+    let baseline = |seed: &u64| {
+        let (situation, results) = drill.without_operator(*seed);
+        let is_blocked = !results.unavailable.is_empty() || drill.producer_hosts.is_empty();
+        is_blocked.then_some(Baseline { seed: *seed, situation, results })
+    };
+    let baselines: Vec<Baseline> = seeds.iter().take(MAX_SEEDS).filter_map(baseline).collect();
+    let lost_records = baselines.iter().map(|it| it.results.lost_records).max()?;
+    let applicable = baselines.iter().flat_map(|it| measure::applicable(&drill, &it.situation, &it.results));
+    let mut tried = Vec::new();
+    for measures in measure::combinations(&applicable.collect()) {
+        let attempt = attempt(&drill, measures, &baselines);
+        // Later combinations are more harmful, and cannot save records that are lost anyway.
+        let is_enough = attempt.resumes_after_ns.is_some() && attempt.shortfall() <= (0, 0, lost_records);
+        tried.push(attempt);
+        if is_enough {
+            break;
+        }
+    }
+    let best = tried.iter().filter(|it| it.resumes_after_ns.is_some()).min_by_key(|it| it.shortfall());
+    let remedy = best.and_then(|best| {
+        let Baseline { situation, results, .. } = baselines.iter().find(|it| it.seed == best.worst_seed)?;
+        let steps = measure::steps(&best.measures, &drill, situation, results);
+        let scenario = drill.with(&steps);
+        Some(Remedy {
+            attempt: best.clone(),
+            steps: steps.iter().map(|step| Instruction::of(step, &scenario, situation)).collect(),
+            admin: scenario.topology.host_name(scenario.workload.admin).to_owned(),
+            failure_ns: drill.length(),
+            scenario: scenario.to_yaml(),
+        })
+    });
+    let is_complete = best.is_some_and(|best| best.unavailable_partitions == 0);
+    let unavailable = |it: &Baseline| match drill.producer_hosts.is_empty() {
+        true => drill.scenario.workload.partition_count() as usize,
+        false => it.results.unavailable.len(),
+    };
+    Some(Emergency {
+        failure: failure.name.clone(),
+        seeds: baselines.iter().map(|it| it.seed).collect(),
+        unavailable_partitions: baselines.iter().map(unavailable).max()?,
+        lost_records,
+        obstacle: (!is_complete).then(|| obstacle(&baselines, remedy.is_some())),
+        remedy,
+        tried,
+    })
+}
+
+/// Simulates a combination with each seed, but stops at the first seed with which it restores nothing.
+fn attempt(drill: &Drill, measures: Vec<Measure>, baselines: &[Baseline]) -> Attempt {
+    let mut runs = Vec::new();
+    for Baseline { seed, situation, results: before } in baselines {
+        let after = drill.with_operator(&measure::steps(&measures, drill, situation, before), *seed);
+        let after = after.unwrap_or_else(|timeout| Results { error: Some(timeout), violation: None, ..before.clone() });
+        let restored = || before.unavailable.difference(&after.unavailable);
+        let has_helped = after.unavailable.len() < before.unavailable.len();
+        runs.push(Attempt {
+            measures: measures.clone(),
+            worst_seed: *seed,
+            resumes_after_ns: has_helped.then_some(after.resumes_after),
+            unavailable_partitions: after.unavailable.len(),
+            stalled_groups: after.stalled_groups,
+            lost_records: after.lost_records,
+            in_sync_replicas: restored().filter_map(|partition| after.isr_sizes.get(partition)).copied().min(),
+            error: after.error.clone(),
+            violation: after.violation.clone(),
+        });
+        if !has_helped {
+            break;
+        }
+    }
+    let badness =
+        |it: &&Attempt| (it.resumes_after_ns.is_none(), it.shortfall(), std::cmp::Reverse(it.in_sync_replicas));
+    let worst = runs.iter().rev().max_by_key(badness).expect("an emergency has a baseline");
+    Attempt {
+        measures,
+        worst_seed: worst.worst_seed,
+        resumes_after_ns: runs.iter().try_fold(Span::ZERO, |most, it| Some(most.max(it.resumes_after_ns?))),
+        unavailable_partitions: runs.iter().map(|it| it.unavailable_partitions).max().unwrap_or(0),
+        stalled_groups: runs.iter().map(|it| it.stalled_groups).max().unwrap_or(0),
+        lost_records: runs.iter().map(|it| it.lost_records).max().unwrap_or(0),
+        in_sync_replicas: runs.iter().filter_map(|it| it.in_sync_replicas).min(),
+        error: runs.iter().find_map(|it| it.error.clone()),
+        violation: runs.iter().find_map(|it| it.violation.clone()),
+    }
+}
+
+fn obstacle(baselines: &[Baseline], has_remedy: bool) -> Obstacle {
+    let lacks_replica =
+        |it: &Baseline| it.results.unavailable.iter().any(|id| it.situation.surviving_replicas(*id).is_empty());
+    match baselines {
+        all if all.iter().any(|it| it.situation.brokers.is_empty()) => Obstacle::NoBroker,
+        all if !has_remedy && all.iter().any(|it| !it.situation.has_quorum) => Obstacle::NoQuorum,
+        all if all.iter().any(lacks_replica) => Obstacle::NoReplica,
+        _ => Obstacle::NoEffect,
+    }
+}
+
+impl Attempt {
+    /// Returns the key by which attempts are ranked; less is better.
+    fn shortfall(&self) -> (usize, usize, u64) {
+        (self.unavailable_partitions, self.stalled_groups, self.lost_records)
+    }
+}
+
+impl Obstacle {
+    /// Describes the obstacle in a sentence.
+    pub fn text(self) -> &'static str {
+        match self {
+            Self::NoBroker => "No broker is left that the remaining producers can all reach.",
+            Self::NoQuorum => {
+                "Every change of a setting, leader or assignment needs the metadata quorum, and the surviving side has \
+                 no majority of the voters."
+            }
+            Self::NoReplica => "Some partitions have no replica on the surviving side.",
+            Self::NoEffect => "No change of min.insync.replicas, leaders or replicas makes all partitions writable.",
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! The state of the cluster when the operator steps in.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_run::run::Run;
+use faultline_types::id::{BrokerId, HostId, ProcessId, Sid, TopicPartition};
+use faultline_types::kafka::kraft::records::Record;
+use faultline_types::observation::{Observation, Observed};
+
+use super::drill::Drill;
+
+/// The surviving side, and the partitions as their latest leaders know them.
+#[derive(Clone, Debug)]
+pub(super) struct Situation {
+    /// The running, unfenced brokers that every remaining producer can reach.
+    pub(super) brokers: Vec<BrokerId>,
+    /// The standby brokers that could join them.
+    pub(super) standby: Vec<BrokerId>,
+    /// The running ZooKeeper servers that the admin client can reach.
+    pub(super) zookeepers: Vec<Sid>,
+    /// Whether the admin client can reach a majority of the voters.
+    pub(super) has_quorum: bool,
+    pub(super) partitions: BTreeMap<TopicPartition, Partition>,
+}
+
+/// The state of each partition, including those of internal topics, and of the brokers.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Metadata {
+    pub(super) partitions: BTreeMap<TopicPartition, Partition>,
+    /// The brokers that the KRaft controller has fenced.
+    fenced: BTreeSet<BrokerId>,
+    /// Offset up to which metadata records were processed; every node reports each of them.
+    offset: u64,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Partition {
+    /// The brokers that have been in its ISR. A partition starts with all its replicas in sync.
+    pub(super) replicas: BTreeSet<BrokerId>,
+    pub(super) isr: Vec<BrokerId>,
+    pub(super) leader: Option<ProcessId>,
+    leader_epoch: i32,
+}
+
+impl Metadata {
+    pub(super) fn observe(&mut self, seen: &Observed) {
+        if let Observation::IsrLocal { partition, leader_epoch, isr, .. } = &seen.what {
+            let known = self.partitions.entry(*partition).or_default();
+            known.replicas.extend(isr.iter());
+            if *leader_epoch >= known.leader_epoch {
+                (known.leader, known.leader_epoch, known.isr) = (Some(seen.process), *leader_epoch, isr.to_vec());
+            }
+        }
+        if let Observation::MetadataCommitted { base_offset, records, .. } = &seen.what
+            && *base_offset >= self.offset
+        {
+            self.offset = base_offset + records.len() as u64;
+            for record in records.iter() {
+                match record {
+                    Record::BrokerChange { broker, fenced: Some(true), .. } => _ = self.fenced.insert(*broker),
+                    Record::BrokerChange { broker, fenced: Some(false), .. } => _ = self.fenced.remove(broker),
+                    _ => {}
+                }
+            }
+        }
+    }
+}
+
+impl Situation {
+    /// Reads the present state of a run.
+    pub(super) fn of(run: &Run, drill: &Drill, metadata: Metadata) -> Self {
+        let Metadata { partitions, fenced, .. } = metadata;
+        let (sim, deployment, kafka) = (run.simulation(), run.deployment(), &drill.scenario.cluster.kafka);
+        let connects = |a: HostId, b: HostId| sim.is_host_up(b) && sim.is_open(a, b) && sim.is_open(b, a);
+        let serves_all = |host: HostId| {
+            !drill.producer_hosts.is_empty() && drill.producer_hosts.iter().all(|producer| connects(*producer, host))
+        };
+        let is_up = |id: BrokerId| deployment.broker(id).is_some_and(|process| sim.is_up(process));
+        let reachable = || kafka.brokers.iter().filter(|broker| serves_all(broker.host));
+        let admin = drill.scenario.workload.admin;
+        let answers = |process: ProcessId| sim.is_up(process) && connects(admin, sim.host_of(process));
+        let initial = kafka.quorum.as_ref().and_then(|quorum| quorum.initial.as_ref());
+        let controllers = deployment.controllers().filter(|(id, _)| initial.is_none_or(|voters| voters.contains(id)));
+        let voters: Vec<ProcessId> =
+            deployment.zookeepers().map(|(_, process)| process).chain(controllers.map(|(_, it)| it)).collect();
+        Self {
+            brokers: reachable().map(|broker| broker.id).filter(|id| is_up(*id) && !fenced.contains(id)).collect(),
+            standby: reachable().filter(|broker| broker.stands_by).map(|broker| broker.id).collect(),
+            zookeepers: deployment.zookeepers().filter(|(_, process)| answers(*process)).map(|(sid, _)| sid).collect(),
+            has_quorum: voters.iter().filter(|voter| answers(**voter)).count() * 2 > voters.len(),
+            partitions,
+        }
+    }
+
+    /// Returns a partition's replicas on the surviving side, those in its ISR first.
+    pub(super) fn surviving_replicas(&self, id: TopicPartition) -> Vec<BrokerId> {
+        let Some(partition) = self.partitions.get(&id) else { return Vec::new() };
+        let mut replicas: Vec<BrokerId> =
+            partition.replicas.iter().copied().filter(|replica| self.brokers.contains(replica)).collect();
+        replicas.sort_by_key(|replica| !partition.isr.contains(replica));
+        replicas
+    }
+
+    /// Returns whether a member of a partition's ISR is on the surviving side.
+    pub(super) fn has_clean_candidate(&self, id: TopicPartition) -> bool {
+        self.partitions.get(&id).is_some_and(|it| it.isr.iter().any(|replica| self.brokers.contains(replica)))
+    }
+}

@@ -1,0 +1,40 @@
+//! The effective settings of topics, which may differ from the brokers' defaults.
+
+use faultline_scenario::Scenario;
+use faultline_scenario::workload::TopicSpec;
+use faultline_types::id::Topic;
+use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::kafka::dynamic_config::overlay;
+
+/// Returns a topic's `min.insync.replicas`; the highest, if it depends on the leader.
+pub(super) fn min_isr(cluster: &Scenario, topic: Topic) -> u32 {
+    let (kafka, workload) = (&cluster.cluster.kafka, &cluster.workload);
+    let on = |config: &BrokerConfig| match workload.spec(topic) {
+        Some(spec) => overlay(config, &spec.properties).min_insync_replicas,
+        None => config.min_insync_replicas,
+    };
+    let configured = kafka.initial_brokers().map(|broker| on(&broker.config)).max().unwrap_or(1);
+    match kafka.has_strict_min_isr() && !topic.is_internal() {
+        true => configured.min(workload.replication_factor_of(topic).into()),
+        false => configured,
+    }
+}
+
+/// Returns the lowest and the highest [`min_isr`] of the workload's topics.
+pub(super) fn min_isr_range(cluster: &Scenario) -> (u32, u32) {
+    range(cluster.workload.all_topics().map(|topic| min_isr(cluster, topic)))
+}
+
+/// Returns the lowest and the highest replication factor of the workload's topics.
+pub(super) fn factor_range(cluster: &Scenario) -> (u32, u32) {
+    range(cluster.workload.all_topics().map(|topic| cluster.workload.replication_factor_of(topic).into()))
+}
+
+fn range(values: impl Iterator<Item = u32>) -> (u32, u32) {
+    values.map(|value| (value, value)).reduce(|(low, high), (it, _)| (low.min(it), high.max(it))).unwrap_or((1, 1))
+}
+
+/// Returns the names of the named topics that are `wanted`.
+pub(super) fn names(cluster: &Scenario, wanted: impl Fn(&TopicSpec) -> bool) -> Vec<String> {
+    cluster.workload.named_topics.iter().filter(|topic| wanted(topic)).map(|topic| topic.name.clone()).collect()
+}
