@@ -119,6 +119,19 @@ pub const DEFECTS: &[(&str, &str)] = library![in "defects/":
     "stale-fetch-answer",
     "late-registration",
     "duplicate-after-epoch-bump",
+    "complete-on-adding-only",
+    "completion-waits-for-all",
+    "cancel-leaves-stray",
+    "stray-hides-new-replica",
+    "epoch-survives-topic",
+    "topic-id-lost",
+    "clear-elr-revives-topic",
+    "read-replica-outside-isr",
+    "read-replica-kept",
+    "fenced-read-replica",
+    "cancel-deletes-in-sync",
+    "min-isr-change-clears-elr",
+    "stray-blocks-new-topic",
 ];
 
 /// The stretch cluster as an operator's own files: path and text of each `server.properties`.

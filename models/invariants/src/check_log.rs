@@ -254,9 +254,11 @@ pub enum Permit {
     MissedStopReplica,
     /// A dynamic property was stored in ZooKeeper without its change notification.
     UnannouncedConfig,
+    /// A new partition accepted a producer's batch before that producer's earlier ones.
+    UnknownProducer,
 }
 
-const PERMITS: usize = 27;
+const PERMITS: usize = 28;
 
 impl Permit {
     const ALL: [Self; PERMITS] = [
@@ -287,6 +289,7 @@ impl Permit {
         Self::NeededBrokerGone,
         Self::MissedStopReplica,
         Self::UnannouncedConfig,
+        Self::UnknownProducer,
     ];
 
     /// Returns the reason as text, with its KIP.
@@ -352,10 +355,15 @@ impl Permit {
             }
             Self::NeededBrokerGone => "a reassignment or topic deletion waits for a broker that is permanently gone",
             Self::MissedStopReplica => {
-                "known hazard: in ZooKeeper mode, a broker that misses the removal of its replica keeps the log"
+                "known hazard: in ZooKeeper mode, a broker that misses the removal of its replica keeps its log and \
+                 its role"
             }
             Self::UnannouncedConfig => {
                 "known hazard: a broker stored a property in ZooKeeper and failed before it wrote the change notification"
+            }
+            Self::UnknownProducer => {
+                "known hazard: once a new partition has a record, it accepts any first sequence number from another \
+                 producer, so a batch can overtake earlier ones (KIP-360, KAFKA-15591)"
             }
             Self::KnownBreach => "the scenario lists this as a known violation",
             Self::NoForceSync => "forceSync=no: ZooKeeper acknowledges transactions before fsync",

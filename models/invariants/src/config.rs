@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use faultline_types::id::{BrokerId, Group, HostId, ProcessId, Sid, TopicId, TopicPartition};
+use faultline_types::id::{BrokerId, Group, HostId, ProcessId, Sid, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
@@ -124,6 +124,8 @@ pub struct CheckerConfig {
     pub delivery: Span,
     /// Longest interval between two sends to one partition in a healthy cluster; `None` without producers.
     pub produce_interval: Option<Span>,
+    /// The topics to which `produce_interval` does not apply, because no producer with keys writes to them.
+    pub irregular_topics: Vec<Topic>,
     /// Whether the workload keeps sending requests that make the controller write to ZooKeeper. Without this probe the
     /// checker cannot require a recent controller action or a successful ZooKeeper write.
     pub controller_probe: bool,
@@ -149,6 +151,11 @@ impl CheckerConfig {
     /// Returns whether the controller rejects an ISR change that names a restarted replica, as in KRaft mode (KIP-903).
     pub(super) fn checks_broker_epochs(&self) -> bool {
         self.processes.iter().any(|process| matches!(process.kind, ProcessKind::Controller(_)))
+    }
+
+    /// Returns whether every partition of a topic gets a record in every `produce_interval`.
+    pub(super) fn is_written_regularly(&self, topic: Topic) -> bool {
+        !topic.is_internal() && !self.irregular_topics.contains(&topic)
     }
 
     /// Returns the description of a group.
@@ -320,9 +327,8 @@ impl Roster {
 
 #[test]
 fn every_partition_has_a_number_of_its_own_however_many_there_are() {
-    let all = (0..300).flat_map(|topic| {
-        (0..300).map(move |partition| TopicPartition { topic: faultline_types::id::Topic(topic), partition })
-    });
+    let all =
+        (0..300).flat_map(|topic| (0..300).map(move |partition| TopicPartition { topic: Topic(topic), partition }));
     let partitions = all.map(|partition| PartitionInfo { partition, replication_factor: 3 }).collect();
     let roster = Roster::new(CheckerConfig { partitions, ..super::tests::history::facts() });
     for (number, PartitionInfo { partition, .. }) in roster.facts.partitions.iter().enumerate() {

@@ -44,7 +44,7 @@ pub struct ServiceLevels {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Partition {
-    /// Whether producers write to it. False for internal topics.
+    /// Whether producers write to it.
     written: bool,
     /// The last acknowledgement.
     acknowledged: Option<Instant>,
@@ -53,8 +53,10 @@ struct Partition {
     changed: Option<Instant>,
     /// Whether the new leader has taken over.
     acting: bool,
-    /// Whether it was added during the run, and no record has been sent to it yet.
-    is_new: bool,
+    /// Whether it gets records at a fixed interval from the start, so that any long gap is an outage.
+    is_regular: bool,
+    /// Time of the first send after the last acknowledgement.
+    waiting: Option<Instant>,
     /// Whether its topic was deleted.
     is_deleted: bool,
 }
@@ -84,11 +86,13 @@ impl Service {
     /// Creates a collector that measures from the end of the warm-up.
     pub(super) fn new(facts: &CheckerConfig) -> Self {
         let start = facts.start;
-        let partitions = facts.partitions.iter().map(|facts| !facts.partition.topic.is_internal());
+        let partitions = facts.partitions.iter().map(|it| facts.is_written_regularly(it.partition.topic));
         Self {
             start,
             limit: facts.produce_interval.map_or(Span::MAX, |interval| interval * INTERVALS),
-            partitions: partitions.map(|written| Partition { written, ..Partition::default() }).collect(),
+            partitions: partitions
+                .map(|written| Partition { written, is_regular: written, ..Partition::default() })
+                .collect(),
             begun: None,
             stopped: None,
             failovers: Vec::new(),
@@ -102,7 +106,7 @@ impl Service {
     }
 
     pub(super) fn add_partition(&mut self) {
-        self.partitions.push(Partition { is_new: true, ..Partition::default() });
+        self.partitions.push(Partition::default());
     }
 
     /// Records the deletion of a partition. Later gaps are not outages.
@@ -115,8 +119,9 @@ impl Service {
     /// Records a send. Time before the first send is not an outage.
     pub(super) fn on_send(&mut self, partition: Option<usize>, at: Instant) {
         self.begun.get_or_insert(at);
-        if let Some(partition) = partition.map(|index| &mut self.partitions[index]).filter(|it| it.is_new) {
-            (partition.is_new, partition.written, partition.acknowledged) = (false, true, Some(at));
+        if let Some(partition) = partition.map(|index| &mut self.partitions[index]).filter(|it| !it.is_deleted) {
+            partition.written = true;
+            partition.waiting.get_or_insert(at);
         }
     }
 
@@ -124,7 +129,7 @@ impl Service {
     pub(super) fn on_ack(&mut self, partition: usize, at: Instant) {
         let silence = self.silence(&self.partitions[partition], at);
         let partition = &mut self.partitions[partition];
-        partition.acknowledged = Some(at);
+        (partition.acknowledged, partition.waiting) = (Some(at), None);
         if at < self.start {
             return;
         }
@@ -145,7 +150,8 @@ impl Service {
     fn silence(&self, partition: &Partition, now: Instant) -> Span {
         let Some(begun) = self.begun else { return Span::ZERO };
         let until = self.stopped.map_or(now, |stopped| stopped.min(now));
-        let gap = until.since(partition.acknowledged.unwrap_or(begun).max(self.start));
+        let since = if partition.is_regular { partition.acknowledged.or(Some(begun)) } else { partition.waiting };
+        let gap = since.map_or(Span::ZERO, |since| until.since(since.max(self.start)));
         if partition.written && gap > self.limit { gap } else { Span::ZERO }
     }
 
@@ -153,7 +159,11 @@ impl Service {
     pub(super) fn on_leader_change(&mut self, partition: usize, at: Instant) {
         if at >= self.start {
             let partition = &mut self.partitions[partition];
-            partition.changed = partition.changed.or(partition.acknowledged);
+            partition.changed = partition.changed.or(if partition.is_regular {
+                partition.acknowledged
+            } else {
+                partition.written.then_some(at)
+            });
             partition.acting = false;
         }
     }

@@ -92,10 +92,21 @@ pub struct NamedCluster {
 /// A claim that a scenario violates an invariant with its known bugs enabled, and none without them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Demonstration {
-    /// The invariant's id.
+    /// The invariant's id, or [`Demonstration::STALE_READ`].
     pub law: String,
     /// Number of seeds to try: at least one seed in `0..within` violates the invariant.
     pub within: u32,
+}
+
+impl Demonstration {
+    /// Stands for the scenario's `stale_read` expectation, for a bug that only delays consumers.
+    pub const STALE_READ: &str = "S-STALE-READ";
+
+    /// Returns the valid values of `law`, each with the id that it stands for.
+    pub(crate) fn choices() -> Vec<(&'static str, &'static str)> {
+        let invariants = crate::yaml::invariant_text().into_iter().map(|(word, invariant)| (word, invariant.name()));
+        invariants.chain([(Self::STALE_READ, Self::STALE_READ)]).collect()
+    }
 }
 
 /// The supervisor's policy, as systemd's `Restart=` and `RestartSec=`.

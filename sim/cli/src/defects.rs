@@ -120,16 +120,15 @@ impl Finding {
     }
 }
 
-/// Returns whether `seed` violates the given invariant in the scenario.
-fn breaks(scenario: &Scenario, invariant: &str, seed: u64) -> bool {
-    let finished = campaign::watch(scenario, seed, &mut |_| {});
-    campaign::broken(&finished).any(|(name, _)| name == invariant)
+/// Returns whether `seed` shows the scenario's bug.
+fn breaks(scenario: &Scenario, shown: &Demonstration, seed: u64) -> bool {
+    campaign::watch(scenario, seed, &mut |_| {}).judgement.demonstrates(shown)
 }
 
 /// Returns the default seed: the first that reproduces the scenario's known bug if only some seeds do, otherwise 0.
 pub(super) fn first_seed(scenario: &Scenario) -> u64 {
     let Some(shown) = scenario.demonstrates.as_ref().filter(|shown| shown.within > 1) else { return 0 };
-    (0..shown.within.into()).find(|seed| breaks(scenario, &shown.law, *seed)).unwrap_or(0)
+    (0..shown.within.into()).find(|seed| breaks(scenario, shown, *seed)).unwrap_or(0)
 }
 
 /// Like [`first_seed`], for callers that need only the fault schedule. Runs no simulation if all candidate seeds
@@ -141,13 +140,14 @@ pub(super) fn first_schedule(scenario: &Scenario) -> u64 {
     if is_one { 0 } else { first_seed(scenario) }
 }
 
-fn examine(scenario: &Scenario, invariant: &str, within: u64, seeds: (u64, u64), work: &Work) -> Finding {
-    let hits = work.map(0..within, |seed| breaks(scenario, invariant, seed));
+fn examine(scenario: &Scenario, shown: &Demonstration, seeds: (u64, u64), work: &Work) -> Finding {
+    let hits = work.map(0..shown.within.into(), |seed| breaks(scenario, shown, seed));
     let first = hits.iter().find(|(_, hit)| **hit).map(|(seed, _)| *seed);
     let repaired = scenario.repaired();
     let wrong = work.map(seeds.0..seeds.1, |seed| {
         let finished = campaign::watch(&repaired, seed, &mut |_| {});
-        campaign::broken(&finished).next().map(|(name, what)| format!("seed {seed}: {name}: {what}"))
+        let violation = campaign::broken(&finished).next().map(|(name, what)| format!("seed {seed}: {name}: {what}"));
+        violation.or_else(|| finished.judgement.demonstrates(shown).then(|| format!("seed {seed}: {}", shown.law)))
     });
     let wrong: Vec<String> = wrong.into_values().flatten().collect();
     Finding {
@@ -171,8 +171,7 @@ fn verify(args: &VerifyArgs) -> Result<Exit, Failure> {
     Table::new(VERIFIED).head(&mut out)?;
     let mut clean = true;
     for (scenario, shown) in &scenarios {
-        let within = u64::from(shown.within);
-        let finding = examine(scenario, &shown.law, within, args.seeds, &work);
+        let finding = examine(scenario, shown, args.seeds, &work);
         if work.is_interrupted() {
             // Omit a row with fewer seeds than the others, which would be misleading.
             break;
@@ -201,7 +200,8 @@ fn about(entry: &Entry) -> Result<(Scenario, Demonstration), Failure> {
 fn a_scenario_about_a_defect_runs_with_a_seed_that_shows_it() {
     let scenario = |name| library::find(name).expect("built in").scenario().expect("valid");
     let about = scenario("truncate-after-role-change");
-    assert!(breaks(&about, "R-LEADER-APPEND-ONLY", first_seed(&about)));
+    let shown = Demonstration { law: "R-LEADER-APPEND-ONLY".to_owned(), within: 1 };
+    assert!(breaks(&about, &shown, first_seed(&about)));
     assert_eq!(first_seed(&scenario("stretch-cluster")), 0);
     // The outcome depends on the seed, but the faults do not.
     let lately = scenario("late-update-metadata");

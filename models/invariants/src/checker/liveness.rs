@@ -112,9 +112,12 @@ impl InvariantChecker {
             (Invariant::AllRegistered, self.all_registered.oldest(views)),
             (Invariant::IsrFull, self.isr_full.oldest(views)),
             (Invariant::MetadataConverges, self.converges.oldest(views)),
-            (Invariant::OneActingLeader, one_acting_leader::oldest(views)),
+            (Invariant::OneActingLeader, one_acting_leader::oldest(&self.operations.no_stray, views)),
             (Invariant::NoOffline, self.no_offline.oldest(views)),
-            (Invariant::IsrChangeResolved, isr_changes::oldest(self.deadline.quiet(), views)),
+            (
+                Invariant::IsrChangeResolved,
+                isr_changes::oldest(self.deadline.quiet(), &self.operations.no_stray, views),
+            ),
             (Invariant::FullyReplicated, self.fully_replicated.oldest(&self.records, views)),
             (Invariant::Produce, produce),
         ];

@@ -33,8 +33,8 @@ pub(super) struct Operations {
     configs_changed: Option<Instant>,
     /// Whether a throttle may keep replicas from catching up in the recovery phase.
     is_throttled: bool,
-    /// Whether clients have to find partitions that did not exist at the start.
-    has_new_partitions: bool,
+    /// Whether clients have to notice that partitions were added or deleted.
+    has_changed_topics: bool,
 }
 
 impl InvariantChecker {
@@ -163,7 +163,7 @@ impl InvariantChecker {
         self.groups.add_partition();
         self.isr_full.on_partition_state(partition, self.seen.views(at, OBSERVER));
         self.operations.no_stray.on_change(partition, at);
-        self.operations.has_new_partitions = true;
+        self.operations.has_changed_topics = true;
         self.has_recreated |= self.seen.roster.predecessor(partition).is_some();
         self.extend_deadline(at);
     }
@@ -191,13 +191,18 @@ impl InvariantChecker {
     /// Handles the start of a partition's deletion. Its records are checked now, because they need not survive it.
     pub(super) fn on_partition_deleted(&mut self, partition: usize, at: Instant) {
         let views = self.seen.views(at, OBSERVER);
-        lost_write::check(partition, &self.records[partition], views, &mut self.check_log);
+        // After an allowed loss, consumers may not have gone back yet to the records that replace the lost ones.
+        if views.preconditions.log(partition, u64::MAX).is_none() {
+            lost_write::check(partition, &self.records[partition], views, &mut self.check_log);
+        }
         ack_stable::finish(partition, &self.records[partition], views, &mut self.check_log);
         self.isr_full.on_partition_state(partition, views);
         self.service.on_deleted(partition, at);
         self.service.on_store(views.store.summary(), at);
         self.operations.completion.on_deleted(partition, at);
         self.operations.no_stray.on_change(partition, at);
+        self.operations.has_changed_topics = true;
+        self.extend_deadline(at);
     }
 
     pub(super) fn on_configs_stored(&mut self, at: Instant) {
@@ -205,14 +210,14 @@ impl InvariantChecker {
         self.extend_deadline(at);
     }
 
-    /// Allows time for throttled replicas to catch up, and for clients to find new partitions. Does nothing before the
+    /// Allows time for throttled replicas to catch up, and for clients to notice changed topics. Does nothing before the
     /// recovery phase. A request that timed out can still be applied in that phase.
     pub(super) fn extend_deadline(&mut self, now: Instant) {
         let Some(quiet) = self.deadline.quiet() else { return };
         let catch_up = throttle::catch_up_time(&self.produce, self.seen.views(now, OBSERVER));
         self.operations.is_throttled = catch_up.is_none();
         let max_age = self.seen.roster.facts.operations.metadata_max_age;
-        let discovery = if self.operations.has_new_partitions { max_age } else { Span::ZERO };
+        let discovery = if self.operations.has_changed_topics { max_age } else { Span::ZERO };
         self.deadline.extend(now - quiet + catch_up.unwrap_or(Span::ZERO).max(discovery));
     }
 

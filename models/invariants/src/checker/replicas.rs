@@ -119,7 +119,9 @@ impl InvariantChecker {
             let views = self.seen.views(at, process);
             candidate_complete::check_all(partition, views, &mut self.check_log);
             let range = (before, views.logs.committed(partition).true_hw());
-            self.sequences.on_commit(partition, broker, range, views, &mut self.check_log);
+            if self.sequences.on_commit(partition, broker, range, views, &mut self.check_log) {
+                self.seen.preconditions.on_unknown_producer(partition);
+            }
         }
     }
 

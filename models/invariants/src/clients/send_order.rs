@@ -31,7 +31,7 @@ pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, chec
         let given_up = |before: Instant| earlier.ack.is_none() && earlier.resolved.is_some_and(|at| at <= before);
         let in_line = value.ack.filter(|_| acked.is_some() && value.one_in_flight);
         let sure = value.idempotent || in_line.is_some_and(|ack| !given_up(ack.at));
-        let permit = if sure { views.preconditions.log(partition, offset) } else { Some(Permit::NotIdempotent) };
+        let permit = if sure { views.preconditions.order(partition, offset) } else { Some(Permit::NotIdempotent) };
         let process = value.sender.map_or(views.process, |(process, _)| process);
         check_log.record_violation(Invariant::NonmonotonicSend, permit, views.at, process, || {
             let name = views.roster.name(partition);

@@ -1,5 +1,5 @@
-//! L-GROUP-STABLE: a group with live members becomes stable, every member receives its assignment, and every partition
-//! is assigned.
+//! L-GROUP-STABLE: a group with live members becomes stable, every member receives its assignment, and exactly the
+//! existing partitions of its topics are assigned.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -156,6 +156,15 @@ impl GroupStable {
                         return Some((since, text));
                     };
                     given.extend(assignment.partitions.iter().copied());
+                }
+                let is_deleted = |name: &&TopicPartition| {
+                    views
+                        .roster
+                        .partition(**name)
+                        .is_some_and(|it| !views.store.is_live(it) && !views.store.is_deleting(it))
+                };
+                if let Some(deleted) = given.iter().find(is_deleted) {
+                    return Some((seen.since, format!("{deleted} is deleted but still assigned in group {group}")));
                 }
                 let all = views.store.live_partitions().filter(|index| subscriptions.includes(group, *index, views));
                 let orphan = all.map(|index| views.roster.name(index)).find(|partition| !given.contains(partition))?;

@@ -10,6 +10,7 @@ use faultline_types::time::{Instant, Span};
 
 use crate::check_log::{CheckLog, Invariant};
 use crate::format;
+use crate::operations::no_stray::NoStray;
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str =
@@ -75,12 +76,13 @@ pub(crate) fn on_change(partition: usize, first: bool, views: Views<'_>, check_l
 
 /// Returns the oldest ISR change that has been in flight since before the faults ended, or for longer than
 /// `RESPONSE_LIMIT`.
-pub(crate) fn oldest(quiet: Option<Instant>, views: Views<'_>) -> Option<(Instant, String)> {
+pub(crate) fn oldest(quiet: Option<Instant>, no_stray: &NoStray, views: Views<'_>) -> Option<(Instant, String)> {
     let in_flight = views.store.live_partitions().flat_map(|partition| {
         let of = views
             .leaders
             .acting(partition)
-            .filter(move |(broker, _)| !views.roster.is_lost(views.roster.brokers[*broker].1));
+            .filter(move |(broker, _)| !views.roster.is_lost(views.roster.brokers[*broker].1))
+            .filter(move |(broker, _)| !no_stray.may_have_missed(partition, *broker, views));
         of.filter_map(move |(broker, term)| Some((term.changing_since?, broker, partition)))
     });
     let is_late = |since: Instant| Some(since) < quiet || views.at - since > RESPONSE_LIMIT;

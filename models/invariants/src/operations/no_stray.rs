@@ -3,7 +3,7 @@
 //!
 //! In ZooKeeper mode the controller sends StopReplica once to a replica that a reassignment removes
 //! (`stopRemovedReplicasOfReassignedPartition`). The request is lost if the broker is not live, or if the broker's or
-//! the controller's session ends first. The log then stays by design.
+//! the controller's session ends first. The log then stays by design, and a leader even keeps its role.
 
 use std::collections::BTreeMap;
 
@@ -54,7 +54,7 @@ impl NoStray {
 
     /// Returns the longest-pending condition and when it began.
     pub(crate) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
-        let wrong = self.mismatches(views).filter(|it| !self.is_allowed(it.partition, it.broker, views));
+        let wrong = self.mismatches(views).filter(|it| !self.may_have_missed(it.partition, it.broker, views));
         let Mismatch { since, partition, broker } = wrong.min()?;
         let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
         let what = match (views.store.is_live(partition), is_assigned(partition, id, views)) {
@@ -65,19 +65,29 @@ impl NoStray {
         Some((since, format!("{what}: {}", views.partition_state(partition))))
     }
 
-    /// Reports the stray logs that ZooKeeper mode leaves by design.
+    /// Reports the stray logs and leaders that ZooKeeper mode leaves by design.
     pub(crate) fn finish(&self, views: Views<'_>, check_log: &mut CheckLog) {
-        for _ in self.mismatches(views).filter(|it| self.is_allowed(it.partition, it.broker, views)) {
+        for stray in self.mismatches(views).filter(|it| self.may_have_missed(it.partition, it.broker, views)) {
             let permit = Some(Permit::MissedStopReplica);
             check_log.record_violation(Invariant::NoStray, permit, views.at, views.process, Default::default);
+            if views.leaders.term(stray.broker, stray.partition).is_some() {
+                check_log.record_violation(
+                    Invariant::OneActingLeader,
+                    permit,
+                    views.at,
+                    views.process,
+                    Default::default,
+                );
+            }
         }
     }
 
-    fn is_allowed(&self, partition: usize, broker: usize, views: Views<'_>) -> bool {
-        let may_have_missed = |then: &Option<Channel>| then.is_none() || *then != channel(broker, views);
+    /// Returns whether a broker may have missed the removal of its replica.
+    pub(crate) fn may_have_missed(&self, partition: usize, broker: usize, views: Views<'_>) -> bool {
+        let is_broken = |then: &Option<Channel>| then.is_none() || *then != channel(broker, views);
         !views.roster.facts.checks_broker_epochs()
             && views.store.is_former_replica(partition, views.roster.brokers[broker].0)
-            && self.removed.get(&(partition, broker)).is_some_and(may_have_missed)
+            && self.removed.get(&(partition, broker)).is_some_and(is_broken)
     }
 
     fn mismatches(&self, views: Views<'_>) -> impl Iterator<Item = Mismatch> {

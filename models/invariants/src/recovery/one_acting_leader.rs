@@ -3,17 +3,20 @@
 
 use faultline_types::time::Instant;
 
+use crate::operations::no_stray::NoStray;
 use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "own; Vanlightly/kafka-tlaplus";
 
 /// Returns the longest-pending condition. It began when the partition's newest leader took over.
-pub(crate) fn oldest(views: Views<'_>) -> Option<(Instant, String)> {
+pub(crate) fn oldest(no_stray: &NoStray, views: Views<'_>) -> Option<(Instant, String)> {
     let several = views.store.live_partitions().filter_map(|partition| {
         let newest = views.leaders.acting(partition).max_by_key(|(_, term)| term.epoch)?;
-        let survives = |broker: usize| !views.roster.is_lost(views.roster.brokers[broker].1);
+        let can_learn = |broker: usize| {
+            !views.roster.is_lost(views.roster.brokers[broker].1) && !no_stray.may_have_missed(partition, broker, views)
+        };
         let (older, _) =
-            views.leaders.acting(partition).find(|(broker, _)| *broker != newest.0 && survives(*broker))?;
+            views.leaders.acting(partition).find(|(broker, _)| *broker != newest.0 && can_learn(*broker))?;
         Some((newest.1.since, partition, older))
     });
     let (since, partition, older) = several.min()?;

@@ -5,7 +5,8 @@
 //! The condition is also unmet for a producer whose send failed or timed out, until the partition acknowledges another
 //! record from that producer. Successful sends of other producers do not change that.
 //!
-//! A partition that is added during the run counts from the first record that is sent to it.
+//! A partition that was added during the run, or that gets records at no fixed interval, counts only while it has a
+//! send after its last acknowledgement.
 
 use std::collections::BTreeMap;
 
@@ -21,6 +22,8 @@ pub(crate) const SOURCE: &str = "own; Vanlightly/kafka-tlaplus, EventuallyWriteI
 #[derive(Clone, Debug)]
 pub(crate) struct Produce {
     acknowledged: Vec<Option<Instant>>,
+    /// Per partition, the time of the first send after the last acknowledgement.
+    waiting: Vec<Option<Instant>>,
     /// Per partition, the time of the first send and the number of sends.
     sent: Vec<Option<(Instant, u64)>>,
     /// Producers that have had no acknowledgement from a partition since a failed send, each with the time of its next
@@ -34,6 +37,7 @@ impl Produce {
     pub(crate) fn new(partitions: usize) -> Self {
         Self {
             acknowledged: vec![None; partitions],
+            waiting: vec![None; partitions],
             sent: vec![None; partitions],
             failing: BTreeMap::new(),
             stopped: None,
@@ -42,6 +46,7 @@ impl Produce {
 
     pub(crate) fn add_partition(&mut self) {
         self.acknowledged.push(None);
+        self.waiting.push(None);
         self.sent.push(None);
     }
 
@@ -51,6 +56,7 @@ impl Produce {
     }
 
     pub(crate) fn on_send(&mut self, producer: ProcessId, partition: usize, at: Instant) {
+        self.waiting[partition].get_or_insert(at);
         self.sent[partition].get_or_insert((at, 0)).1 += 1;
         if let Some(since) = self.failing.get_mut(&(producer, partition)) {
             since.get_or_insert(at);
@@ -58,7 +64,7 @@ impl Produce {
     }
 
     pub(crate) fn on_ack(&mut self, producer: ProcessId, partition: usize, at: Instant) {
-        self.acknowledged[partition] = Some(at);
+        (self.acknowledged[partition], self.waiting[partition]) = (Some(at), None);
         self.failing.remove(&(producer, partition));
     }
 
@@ -82,15 +88,18 @@ impl Produce {
         }
         let now = self.stopped.map_or(views.at, |stopped| stopped.min(views.at));
         let is_late = |last: Instant| last + limit < now;
-        let expected_from = |partition: usize| match views.roster.is_added(partition) {
-            true => self.sent[partition].map(|(first, _)| first),
-            false => Some(Instant::ZERO),
+        let is_regular = |partition: usize| {
+            !views.roster.is_added(partition)
+                && views.roster.facts.is_written_regularly(views.roster.name(partition).topic)
         };
         // The workload does not write to internal topics.
         let probed =
             |partition: &usize| !views.roster.name(*partition).topic.is_internal() && views.store.is_live(*partition);
         let late = (0..self.acknowledged.len()).filter(probed).filter_map(|partition| {
-            let last = self.acknowledged[partition].or_else(|| expected_from(partition))?;
+            let last = match is_regular(partition) {
+                true => self.acknowledged[partition].unwrap_or(Instant::ZERO),
+                false => self.waiting[partition]?,
+            };
             is_late(last).then_some((last, partition))
         });
         let failing = self.failing.iter().filter_map(|((producer, partition), since)| {

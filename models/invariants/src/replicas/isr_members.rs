@@ -114,13 +114,13 @@ impl IsrMembers {
         let replicas = views.store.replicas(partition);
         check_log.record_checks(Invariant::IsrSubsetReplicas, 1);
         check_log.record_checks(Invariant::NoFencedInIsr, 1);
-        // In ZooKeeper mode, the assignment and the ISR are separate writes. L-ISR-FULL requires the second one.
-        let is_leaving =
-            |id| !views.roster.facts.checks_broker_epochs() && views.store.is_former_replica(partition, id);
-        let foreign = |id: &BrokerId| replicas.is_some_and(|replicas| !replicas.contains(id)) && !is_leaving(*id);
         // Ignore a state that a later record of the same batch replaces. It is never visible, and the view already has
         // the later state.
         let is_stored = || views.store.partition(partition).is_some_and(|it| it.partition_epoch == now.partition_epoch);
+        // In ZooKeeper mode, the assignment and the ISR are separate writes. L-ISR-FULL requires the second one.
+        let may_lag = || !views.roster.facts.checks_broker_epochs() || !is_stored();
+        let is_leaving = |id| views.store.is_former_replica(partition, id) && may_lag();
+        let foreign = |id: &BrokerId| replicas.is_some_and(|replicas| !replicas.contains(id)) && !is_leaving(*id);
         let is_vacant = now.isr.is_empty()
             && is_stored()
             && views.store.reserve(partition).is_empty()

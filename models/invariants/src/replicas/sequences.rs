@@ -5,7 +5,7 @@ use faultline_types::id::ProducerId;
 use faultline_types::kafka::protocol::ProducerMark;
 use faultline_types::shared_vec::SharedVec;
 
-use crate::check_log::{CheckLog, Invariant};
+use crate::check_log::{CheckLog, Invariant, Permit};
 use crate::views::Views;
 use crate::views::epoch_logs::Batch;
 
@@ -26,7 +26,8 @@ impl Sequences {
         self.partitions.push(Vec::new());
     }
 
-    /// Checks the newly committed batches in `range` of `broker`'s log.
+    /// Checks the newly committed batches in `range` of `broker`'s log. Returns whether a partition that was added
+    /// during the run has accepted a producer's first batch in the middle of a sequence.
     pub(crate) fn on_commit(
         &mut self,
         partition: usize,
@@ -34,14 +35,19 @@ impl Sequences {
         range: (u64, u64),
         views: Views<'_>,
         check_log: &mut CheckLog,
-    ) {
+    ) -> bool {
+        let mut has_unknown_producer = false;
         let producers = &mut self.partitions[partition];
         let replica = views.logs.replica(broker, partition);
         views.epoch_logs.walk(partition, replica, range, |batch| {
             let Some(mark) = batch.producer else { return };
             [Invariant::ExactlyOnce, Invariant::Order, Invariant::EpochOrder].iter().for_each(|invariant| check_log.record_checks(*invariant, 1));
+            let is_first = views.roster.is_added(partition) && producers.iter().all(|(id, ..)| *id != mark.id);
+            // An empty log can tell that earlier batches are missing (KAFKA-15591).
+            let is_unknown = is_first && mark.base_sequence != 0 && batch.base_offset > 0;
+            has_unknown_producer |= is_unknown;
             // A producer continues its sequence from a deleted topic in the topic's next incarnation.
-            if views.roster.predecessor(partition).is_some() && producers.iter().all(|(id, ..)| *id != mark.id) {
+            if is_first && views.roster.predecessor(partition).is_some() {
                 producers.push((mark.id, mark.epoch, mark.base_sequence));
             }
             let Some((invariant, expected)) = take(producers, mark, batch.records) else { return };
@@ -51,7 +57,7 @@ impl Sequences {
             } else {
                 invariant
             };
-            let permit = views.preconditions.log(partition, batch.base_offset);
+            let permit = views.preconditions.log(partition, batch.base_offset).or(is_unknown.then_some(Permit::UnknownProducer));
             check_log.record_violation(invariant, permit, views.at, views.process, || {
                 let ProducerMark { id, epoch, base_sequence } = mark;
                 let what = format!(
@@ -62,6 +68,7 @@ impl Sequences {
                 (what, views.partition_state(partition))
             });
         });
+        has_unknown_producer
     }
 
     /// Rebuilds the state after `broker`'s log up to `to` replaced the committed log.

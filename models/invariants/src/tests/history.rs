@@ -1,5 +1,6 @@
 //! Builder of test histories.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use faultline_types::fingerprint::Fingerprint;
@@ -44,6 +45,7 @@ pub(crate) fn facts() -> CheckerConfig {
         idempotence: true,
         delivery: Span::from_secs(180),
         produce_interval: Some(Span::from_secs(5)),
+        irregular_topics: Vec::new(),
         controller_probe: true,
         zookeeper_probe: true,
         operations: OperationsInfo::default(),
@@ -60,7 +62,7 @@ pub(crate) struct History {
     pub(crate) checker: InvariantChecker,
     now: Instant,
     is_time_frozen: bool,
-    incarnations: [u32; 8],
+    incarnations: [u32; 9],
     zxid: Zxid,
     digest: u64,
     settled: Vec<(Zxid, u64)>,
@@ -71,6 +73,8 @@ pub(crate) struct History {
     leads: [Option<i32>; 4],
     /// Ephemeral nodes that exist.
     nodes: Vec<Arc<str>>,
+    /// The version of each znode written by [`Self::put`].
+    versions: BTreeMap<String, i32>,
 }
 
 impl History {
@@ -82,7 +86,7 @@ impl History {
             checker: InvariantChecker::new(facts),
             now: Instant::ZERO,
             is_time_frozen: false,
-            incarnations: [1; 8],
+            incarnations: [1; 9],
             zxid: Zxid::new(1, 0),
             digest: 1,
             settled: Vec::new(),
@@ -91,6 +95,7 @@ impl History {
             epochs: [0; 4],
             leads: [None; 4],
             nodes: Vec::new(),
+            versions: BTreeMap::new(),
         };
         (0..8).for_each(|process| history.see(process, Observation::Up));
         history.zk_leader(3, 1, Zxid::ZERO);
@@ -184,6 +189,19 @@ impl History {
     pub(crate) fn reset(&mut self, server: u16, zxid: Zxid) {
         let (_, digest) = *self.settled.iter().find(|(settled, _)| *settled == zxid).expect("a settled transaction");
         self.see(server - 1, Observation::ZkReset { zxid, digest });
+    }
+
+    /// Creates or overwrites a persistent znode.
+    pub(crate) fn put(&mut self, path: &str, data: &str) {
+        let version = *self.versions.entry(path.to_owned()).and_modify(|version| *version += 1).or_default();
+        let overwrite = || TxnBody::SetData { path: path.into(), data: data.into(), version };
+        self.transact(101, if version == 0 { create(path, data, false) } else { overwrite() });
+    }
+
+    /// Deletes a znode that [`Self::put`] created.
+    pub(crate) fn delete(&mut self, path: &str) {
+        self.versions.remove(path);
+        self.transact(101, TxnBody::Delete { path: path.into() });
     }
 
     /// A broker registers with a new session.

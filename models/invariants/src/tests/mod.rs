@@ -6,6 +6,7 @@ pub(super) mod history;
 mod liveness;
 mod metadata;
 mod mirrors;
+mod operations;
 mod preconditions;
 mod quorum;
 mod replicas;
@@ -355,7 +356,9 @@ const CASES: &[Case] = &[
 
 #[test]
 fn each_safety_invariant_fails_only_on_its_own_violation() {
-    let all_cases = [CASES, replicas::CASES, clients::CASES, metadata::CASES, zookeeper::CASES, quorum::CASES].concat();
+    let all_cases =
+        [CASES, replicas::CASES, clients::CASES, metadata::CASES, zookeeper::CASES, quorum::CASES, operations::CASES]
+            .concat();
     let error_messages: Vec<String> = all_cases
         .iter()
         .flat_map(|(invariant, bad, good)| {
@@ -367,7 +370,8 @@ fn each_safety_invariant_fails_only_on_its_own_violation() {
         .flatten()
         .collect();
     assert!(error_messages.is_empty(), "{error_messages:#?}");
-    let elsewhere = [liveness::planted().as_slice(), REPORTED, groups::LIVENESS, mirrors::PLANTED].concat();
+    let elsewhere =
+        [liveness::planted().as_slice(), REPORTED, groups::LIVENESS, mirrors::PLANTED, &operations::planted()].concat();
     for invariant in Invariant::ALL.iter().filter(|invariant| !elsewhere.contains(invariant)) {
         let all_cases = || all_cases.iter().chain(groups::CASES);
         assert!(all_cases().any(|(planted, ..)| planted == invariant), "{invariant} has no violating history");

@@ -50,6 +50,8 @@ struct Partition {
     is_forgotten: bool,
     /// Whether a log holds records of another incarnation of the topic, as old versions allow.
     is_mixed: bool,
+    /// Whether it is new, and a producer's first batch in it did not start a sequence.
+    has_unknown_producer: bool,
     /// The time until which `unclean.leader.election.enable` may cause an election.
     unclean_until: Option<Instant>,
     /// Whether an operator has requested an unclean election. The request may be applied late, and more than once.
@@ -134,6 +136,17 @@ impl Preconditions {
     /// Records that a follower has replicated from another incarnation of the topic, and was allowed to.
     pub(crate) fn on_mixed(&mut self, partition: usize) {
         self.partitions[partition].is_mixed = true;
+    }
+
+    /// Records that a new partition has accepted a producer's first batch in the middle of a sequence.
+    pub(crate) fn on_unknown_producer(&mut self, partition: usize) {
+        self.partitions[partition].has_unknown_producer = true;
+    }
+
+    /// Returns the reason, if any, that allows an idempotent producer's records to be reordered at `offset`.
+    pub(crate) fn order(&self, partition: usize, offset: u64) -> Option<Permit> {
+        let unknown = self.partitions[partition].has_unknown_producer.then_some(Permit::UnknownProducer);
+        self.log(partition, offset).or(unknown)
     }
 
     /// Records that a consumer's position in an earlier incarnation was reset to `offset`.

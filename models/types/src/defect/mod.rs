@@ -223,6 +223,11 @@ fn a_release_has_the_defects_of_its_time() {
             "stale-fetch-answer",
             "late-registration",
             "duplicate-after-epoch-bump",
+            "complete-on-adding-only",
+            "stray-hides-new-replica",
+            "fenced-read-replica",
+            "cancel-deletes-in-sync",
+            "stray-blocks-new-topic",
         ]
     );
     for (defect, with, without) in [

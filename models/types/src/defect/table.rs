@@ -501,7 +501,7 @@ defects! {
     /// KAFKA-12835, ZooKeeper mode: a controller with an inter-broker protocol below 2.8 drops the topic id when it
     /// stores a reassignment. The next controller with a newer protocol generates another id, which the brokers reject.
     TopicIdLost = "O06", "topic-id-lost", Kafka {
-        ticket: "KAFKA-12835", invariants: ["L-ISR-FULL", "O-INCARNATION"], fixed_in: "2.8.1, 3.0.0", since: "2.8.0",
+        ticket: "KAFKA-12835", invariants: ["O-INCARNATION", "L-ISR-FULL"], fixed_in: "2.8.1, 3.0.0", since: "2.8.0",
         implies: [StrayBlocksNewTopic],
     }
     /// KAFKA-19383, KRaft mode: a broker that reads the deletion of a topic and a change of the default
@@ -515,12 +515,13 @@ defects! {
     ReadReplicaOutsideIsr = "O08", "read-replica-outside-isr", Kafka {
         ticket: "KAFKA-14372", invariants: ["O-READ-REPLICA"], fixed_in: "3.3.2, 3.4.0", since: "2.4.0",
     }
-    /// KAFKA-14379: a consumer keeps its preferred read replica after most errors. If the replica has moved away, the
-    /// consumer stalls until the preference expires.
+    /// KAFKA-14379: a consumer keeps its preferred read replica after most errors. If it cannot reach that replica, it
+    /// stalls until the preference expires. That violates no invariant, only a scenario's `stale_read` expectation.
     ReadReplicaKept = "O09", "read-replica-kept", Kafka {
-        ticket: "KAFKA-14379", invariants: ["L-CONSUME"], fixed_in: "3.3.2, 3.4.0", since: "2.4.0",
+        ticket: "KAFKA-14379", invariants: ["S-STALE-READ"], fixed_in: "3.3.2, 3.4.0", since: "2.4.0",
     }
-    /// KAFKA-15390, KRaft mode: a leader offers a fenced broker as the preferred read replica.
+    /// KAFKA-15390, KRaft mode: a leader offers a fenced broker as the preferred read replica. Fencing also shrinks the
+    /// ISR, so this shows only together with O08.
     FencedReadReplica = "O10", "fenced-read-replica", Kafka {
         ticket: "KAFKA-15390", invariants: ["O-READ-REPLICA"], fixed_in: "3.7.0", since: "2.8.0",
     }
@@ -533,7 +534,7 @@ defects! {
     /// partitions without a leader. Those then need an unclean election. In `ConfigurationControlManager`. Faultline's
     /// fix: a leaderless partition keeps them, since its high watermark cannot advance.
     MinIsrChangeClearsElr = "O13", "min-isr-change-clears-elr", Kafka {
-        ticket: "ConfigurationControlManager.createClearElrRecordsAsNeeded, no ticket", invariants: ["L-NO-OFFLINE"], fixed_in: "never", since: "4.0.0",
+        ticket: "ConfigurationControlManager.createClearElrRecordsAsNeeded, no ticket", invariants: ["L-NO-OFFLINE", "L-ISR-FULL", "L-PRODUCE"], fixed_in: "never", since: "4.0.0",
     }
     /// No ticket, ZooKeeper mode: a broker that was unreachable when its replica was reassigned keeps the log. If the
     /// topic is deleted and created again, the broker rejects its new replica with INCONSISTENT_TOPIC_ID. In

@@ -943,7 +943,7 @@ observations! {
             broker: BrokerId,
         } = 128,
         /// A leader redirected a consumer to a follower (KIP-392). Reported from an operator's first step on, and
-        /// whenever a known bug affects the choice.
+        /// whenever the follower is outside the ISR.
         ReadReplicaOffered {
             /// The partition.
             partition: TopicPartition,

@@ -9,6 +9,7 @@ use faultline_scenario::cluster::Broker;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::expect::Gauge;
 use faultline_scenario::mirror::Mirror;
+use faultline_scenario::scenario::Demonstration;
 use faultline_scenario::schedule::Schedule;
 use faultline_types::defect::Defects;
 use faultline_types::id::{BrokerId, Group, ProcessId, Topic, TopicPartition};
@@ -76,6 +77,14 @@ impl CheckResults {
             Outcome::Broken(violation) => Some((report.law.name(), violation)),
             _ => None,
         })
+    }
+
+    /// Returns whether the run shows what a scenario's `demonstrates` claims.
+    pub fn demonstrates(&self, claim: &Demonstration) -> bool {
+        if claim.law == Demonstration::STALE_READ {
+            return self.expectations.iter().any(|met| met.fails() && met.name.ends_with(".stale_read"));
+        }
+        self.broken().any(|(invariant, _)| invariant == claim.law)
     }
 
     /// Returns whether no invariant was violated and no critical expectation failed.
@@ -357,6 +366,8 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
     let session = session.unwrap_or(Span::from_secs(18));
     let partition_count = u64::from(workload.partition_count());
     let producers = workload.producer_count();
+    // Without producers there is no interval, and all topics count as written.
+    let keyed = if producers > 0 { workload.keyed_topics() } else { workload.all_topics().collect() };
     CheckerConfig {
         processes: processes.collect(),
         names: deployment.processes.iter().map(|process| process.name.as_str().into()).collect(),
@@ -381,6 +392,7 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
         delivery: workload.producers.iter().map(|group| delivery(&group.config)).max().unwrap_or(Span::MAX),
         produce_interval: (producers > 0 && !workload.stands_by)
             .then(|| workload.interval(producers) * partition_count),
+        irregular_topics: workload.all_topics().filter(|topic| !keyed.contains(topic)).collect(),
         controller_probe: false,
         zookeeper_probe: !workload.sessions.is_empty(),
         operations: operations(scenario),

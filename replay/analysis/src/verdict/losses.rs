@@ -405,6 +405,35 @@ mod tests {
     }
 
     #[test]
+    fn records_of_a_deleted_topic_are_not_lost_but_those_of_its_successor_can_be() {
+        use faultline_types::id::TopicId;
+        use faultline_types::kafka::kraft::records::Record;
+
+        let mut losses = Losses::default();
+        let begin = |leader_epoch| Observation::LeaderBegin { partition: PARTITION, leader_epoch, leo: 0 };
+        let write = |losses: &mut Losses, broker, offset, value| {
+            append(losses, broker, offset, &[value]);
+            let (value, offset, acks) = (ValueId(value), Some(offset), Acks::Leader);
+            see(losses, 9, Observation::SendOk { partition: PARTITION, value, offset, acks, latency: Span::ZERO })
+        };
+        let records = [Record::RemoveTopic(PARTITION.topic)].into();
+        let deletion = Observation::MetadataCommitted { base_offset: 7, epoch: 1, records };
+        see(&mut losses, 1, begin(5));
+        write(&mut losses, 1, 0, 7);
+        see(&mut losses, 0, deletion.clone());
+        for broker in [2, 3] {
+            see(&mut losses, broker, Observation::LogCreated { partition: PARTITION, topic_id: TopicId(1) });
+        }
+        assert_eq!(see(&mut losses, 2, begin(0)), None);
+        assert_eq!(write(&mut losses, 1, 1, 8), None, "broker 1 has missed the deletion");
+        write(&mut losses, 2, 0, 9);
+        see(&mut losses, 4, deletion);
+        assert_eq!(losses.count(), 0);
+        see(&mut losses, 3, begin(1));
+        assert_eq!(losses.count(), 1, "a late report of the same deletion changes nothing");
+    }
+
+    #[test]
     fn records_acknowledged_by_a_deposed_leader_are_reported_immediately_and_once() {
         let mut losses = Losses::default();
         let begin = |leader_epoch| Observation::LeaderBegin { partition: PARTITION, leader_epoch, leo: 0 };

@@ -57,7 +57,13 @@ pub fn schema() -> Json {
         ("schedule", object([("faults", list(definition("fault"))), ("chaos", chaos())])),
         ("rollback", object([("restart", list(text("A process")))])),
         ("not_simulated", each(text("The feature that this setting enables in the real system"))),
-        ("demonstrates", object([("law", choice(invariants())), ("within", whole())])),
+        (
+            "demonstrates",
+            object([
+                ("law", choice(crate::scenario::Demonstration::choices().into_iter().map(|(word, _)| word))),
+                ("within", whole()),
+            ]),
+        ),
     ]);
     schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
     schema["title"] = json!("Faultline scenario");

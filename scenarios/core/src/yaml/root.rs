@@ -89,10 +89,10 @@ fn read(item: &Item<'_>, file_name: &str) -> Scenario {
 
 fn read_demonstration(item: &Item<'_>) -> Option<Demonstration> {
     let mut fields = item.fields();
-    let invariant = fields.required("law").and_then(|invariant| invariant.choice(&super::invariant_text()));
+    let invariant = fields.required("law").and_then(|invariant| invariant.choice(&Demonstration::choices()));
     let within = fields.optional("within").and_then(|seeds| seeds.integer(1..=10_000)).unwrap_or(1);
     fields.finish();
-    Some(Demonstration { law: invariant?.name().to_owned(), within })
+    Some(Demonstration { law: invariant?.to_owned(), within })
 }
 
 fn read_not_simulated(item: &Item<'_>) -> Vec<NotSimulated> {

@@ -7,7 +7,7 @@ use faultline_invariants::{InvariantReport, Outcome};
 use faultline_types::time::Span;
 
 /// Families of invariants, by the prefix of their ids.
-const FAMILIES: [(&str, &str); 9] = [
+const FAMILIES: [(&str, &str); 10] = [
     ("J-", "clients"),
     ("R-", "replicas"),
     ("I-", "idempotence"),
@@ -16,6 +16,7 @@ const FAMILIES: [(&str, &str); 9] = [
     ("K-", "metadata quorum"),
     ("G-", "groups"),
     ("M-", "mirrors"),
+    ("O-", "operations"),
     ("L-", "recovery"),
 ];
 

@@ -163,7 +163,8 @@ impl KafkaController {
         self.state(id).is_none_or(|state| !state.isr.contains(&broker) || is_last(state))
     }
 
-    /// `updateCurrentReassignment`: added replicas that the new assignment does not need are deleted at once.
+    /// `updateCurrentReassignment`: added replicas that the new assignment does not need are deleted at once, before
+    /// [`Step::Advance`] starts a new leader epoch.
     pub(super) fn on_assignment_stored(
         &mut self,
         id: TopicPartition,
@@ -178,7 +179,7 @@ impl KafkaController {
             self.thread.call(Call::ResumeDeletions);
         }
         if !unneeded.is_empty() {
-            self.run_steps(id, [Step::Retire(Arc::clone(&unneeded)), Step::Announce, Step::Delete(unneeded)]);
+            self.run_steps(id, [Step::Retire(Arc::clone(&unneeded)), Step::Delete(unneeded)]);
         }
         Ok(())
     }

@@ -60,7 +60,7 @@ impl ReplicaManager {
             || request.max_wait == Span::ZERO
             || self.shared.sessions.get(id).is_none_or(|session| session.partitions.is_empty());
         if enough {
-            self.answer(ctx, cache, id, origin, collected);
+            self.answer(ctx, id, origin, collected);
         } else {
             let deadline = ctx.now + request.max_wait;
             self.shared.sessions.wait(ctx, id, WaitingFetch { origin, deadline, min_bytes: request.min_bytes.into() });
@@ -201,7 +201,7 @@ impl ReplicaManager {
         read
     }
 
-    fn answer(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, id: u32, origin: Origin, collected: Collected) {
+    fn answer(&mut self, ctx: &mut Ctx<'_>, id: u32, origin: Origin, collected: Collected) {
         if let Some(session) = self.shared.sessions.get_mut(id) {
             for fetched in &collected.partitions {
                 if let Some(known) = session.partitions.get_mut(fetched.partition) {
@@ -221,7 +221,7 @@ impl ReplicaManager {
         }
         for fetched in &collected.partitions {
             if let Some(replica) = fetched.preferred_read_replica {
-                self.report_offer(ctx, cache, fetched.partition, replica);
+                self.report_offer(ctx, fetched.partition, replica);
             }
         }
         let response = FetchResponse { error: ErrorCode::None, session: id, partitions: collected.partitions };
@@ -236,7 +236,7 @@ impl ReplicaManager {
             let collected = self.read_again(ctx, cache, id);
             if collected.urgent || collected.bytes >= waiting.min_bytes {
                 self.shared.sessions.take_waiting(id);
-                self.answer(ctx, cache, id, waiting.origin, collected);
+                self.answer(ctx, id, waiting.origin, collected);
             }
         }
     }
@@ -246,7 +246,7 @@ impl ReplicaManager {
         for id in self.shared.sessions.expired(ctx) {
             if let Some(waiting) = self.shared.sessions.take_waiting(id) {
                 let collected = self.read_again(ctx, cache, id);
-                self.answer(ctx, cache, id, waiting.origin, collected);
+                self.answer(ctx, id, waiting.origin, collected);
             }
         }
     }

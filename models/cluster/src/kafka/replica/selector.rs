@@ -34,7 +34,7 @@ impl Partition {
         let candidates = self.remotes.iter().filter(|remote| {
             is_in_rack(remote.id)
                 && (self.isr.isr().contains(&remote.id) || shared.defects.has(Defect::ReadReplicaOutsideIsr))
-                && (cache.is_alive(remote.id) || shared.defects.has(Defect::FencedReadReplica))
+                && (cache.is_alive(remote.id) || !shared.checks_read_replica_is_live())
                 && remote.log_end.is_some_and(|end| holds(end, remote.log_start))
         });
         let best = candidates.max_by_key(|remote| (remote.log_end, remote.caught_up_at(&shared.sessions), remote.id));
@@ -55,12 +55,22 @@ impl Partition {
     }
 }
 
+impl Shared {
+    /// Returns whether a read replica must be live (`getPartitionReplicaEndpoints`). The ISR rule nearly implies this,
+    /// so the check is left out until an operator's first step, and stored replays keep their fingerprints.
+    fn checks_read_replica_is_live(&self) -> bool {
+        let is_kraft = self.broker_epoch.is_some();
+        let matters = self.reports_logs || self.defects.has(Defect::ReadReplicaOutsideIsr);
+        matters && !(is_kraft && self.defects.has(Defect::FencedReadReplica))
+    }
+}
+
 impl ReplicaManager {
-    /// Reports that a consumer is redirected to `replica`. Before an operator's first step, only offers that need a
-    /// known bug are reported, so that other runs keep their fingerprints.
-    pub(super) fn report_offer(&self, ctx: &mut Ctx<'_>, cache: &MetadataCache, id: TopicPartition, replica: BrokerId) {
+    /// Reports that a consumer is redirected to `replica`. Before an operator's first step, only offers from outside
+    /// the ISR are reported, so that other runs keep their fingerprints.
+    pub(super) fn report_offer(&self, ctx: &mut Ctx<'_>, id: TopicPartition, replica: BrokerId) {
         let is_in_sync = self.partitions.get(id).is_some_and(|partition| partition.isr.isr().contains(&replica));
-        if self.shared.reports_logs || !is_in_sync || !cache.is_alive(replica) {
+        if self.shared.reports_logs || !is_in_sync {
             ctx.observe(Observation::ReadReplicaOffered { partition: id, replica });
         }
     }

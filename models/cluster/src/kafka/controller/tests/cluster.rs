@@ -422,7 +422,10 @@ fn accept(request: &Request, failing: Option<TopicPartition>) -> Response {
             partitions: r.partitions.iter().map(|p| (p.partition, verdict(p.partition))).collect(),
         },
         Request::UpdateMetadata(_) => Response::UpdateMetadata { error: ErrorCode::None },
-        Request::StopReplica(_) => Response::StopReplica { error: ErrorCode::None, partitions: Vec::new() },
+        Request::StopReplica(r) => Response::StopReplica {
+            error: ErrorCode::None,
+            partitions: r.partitions.iter().map(|(p, ..)| (*p, ErrorCode::None)).collect(),
+        },
         other => panic!("no control request: {other:?}"),
     }
 }

@@ -3,6 +3,7 @@
 mod cluster;
 mod life_cycle;
 mod metrics;
+mod operations;
 mod partitions;
 mod stopping;
 mod store;

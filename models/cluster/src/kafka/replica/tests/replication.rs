@@ -235,6 +235,24 @@ fn requests_of_the_controller_are_fenced_by_leader_epoch() {
 }
 
 #[test]
+fn a_log_of_an_earlier_topic_id_is_replaced_unless_the_known_bug_keeps_it() {
+    use faultline_types::id::TopicId;
+
+    for (defects, log_end) in [(Defects::NONE, 0), (Defects::NONE.with(Defect::StrayBlocksNewTopic), 2)] {
+        let mut cluster = Cluster::with_defects(|_| {}, defects);
+        cluster.elect(&[0], 0, 5, &[0]);
+        cluster.produce(0, Acks::Leader, 2);
+        let recreated = PartitionLeadership { topic_id: TopicId(1), ..cluster.leadership(P0, 0, 0, &[0]) };
+        let (controller, partitions) = (BrokerId(0), vec![recreated]);
+        let live_leaders = vec![controller];
+        let request =
+            LeaderAndIsrRequest { controller, controller_epoch: 1, broker_epoch: 0, live_leaders, partitions };
+        cluster.ask(0, Request::LeaderAndIsr(Arc::new(request)));
+        assert_eq!(cluster.ends(0).0, log_end);
+    }
+}
+
+#[test]
 fn end_offsets_wait_for_the_epoch_start() {
     let mut cluster = Cluster::led_by_0(|_| {});
     cluster.produce(0, Acks::All, 2);

@@ -310,6 +310,7 @@ fn facts(servers: u16) -> CheckerConfig {
         idempotence: true,
         produce_interval: None,
         delivery: Span::ZERO,
+        irregular_topics: Vec::new(),
         controller_probe: false,
         zookeeper_probe: false,
         operations: Default::default(),

@@ -48,7 +48,9 @@ impl ZooKeeperMode {
             AdminRequest::AlterConfigs { resource, .. } => Ok(vec![read(znode::config_path(*resource))]),
             AdminRequest::CreateTopics(_) if !self.controller.is_active() => Err(ErrorCode::NotController),
             AdminRequest::CreateTopics(topics) => {
-                let paths = |topic| [znode::topic_path(topic), znode::config_path(Resource::Topic(topic))];
+                let paths = |topic| {
+                    [znode::topic_path(topic), znode::config_path(Resource::Topic(topic)), znode::deletion_path(topic)]
+                };
                 Ok(topics.iter().flat_map(|definition| paths(definition.topic)).map(read).collect())
             }
             AdminRequest::CreatePartitions { topic, count } => {
@@ -140,10 +142,11 @@ fn writes(ctx: &mut Ctx<'_>, parts: &Parts, request: &AdminRequest, replies: &[Z
         }
         AdminRequest::CreateTopics(topics) => {
             let (mut ops, mut creates, mut results) = (Vec::new(), Vec::new(), Vec::new());
-            for (definition, replies) in topics.iter().zip(replies.chunks(2)) {
-                let created = match replies[0].result {
-                    Ok(_) => Err(ErrorCode::TopicAlreadyExists),
-                    Err(_) => create_topic(ctx, parts, definition),
+            for (definition, replies) in topics.iter().zip(replies.chunks(3)) {
+                // A deletion marker that outlives the topic's znode would apply to the new topic (`validateTopicCreate`).
+                let created = match replies[0].result.is_ok() || replies[2].result.is_ok() {
+                    true => Err(ErrorCode::TopicAlreadyExists),
+                    false => create_topic(ctx, parts, definition),
                 };
                 results.push((definition.topic, created.as_ref().err().copied().unwrap_or(ErrorCode::None)));
                 if let Ok(create) = created {
