@@ -1,7 +1,9 @@
-//! Clients, group coordinators and MirrorMaker, where their behaviour depends on the release.
+//! Clients, group coordinators and MirrorMaker, where their behaviour depends on the release or on the topics.
+
+use std::collections::BTreeSet;
 
 use models::id::{Group, Topic};
-use models::observation::{DownCause, Observation};
+use models::observation::{DownCause, Observation, RemovalReason};
 use models::time::Span;
 use replay::impact::CauseId;
 use scenarios::Scenario;
@@ -171,4 +173,138 @@ fn a_group_that_begins_after_the_mirror_has_no_checkpoint_until_the_next_refresh
     let (late, soon) =
         (first("{replication.factor: 1}"), first("{replication.factor: 1, refresh.groups.interval.seconds: 60}"));
     assert!(matches!((late, soon), (Some(640..=650), Some(100..=110))), "{late:?} {soon:?}");
+}
+
+/// Parses [`GROUP`] with the topics `orders`, `logs` and `idle`, and the given clients and steps.
+fn with_topics(producers: &str, consumers: &str, seconds: u64, steps: &[&str]) -> Scenario {
+    let (cluster, _) = GROUP.split_once("workload:").expect("the file has a workload");
+    let text = format!(
+        "{cluster}workload:
+  topics: [{{name: orders}}, {{name: logs}}, {{name: idle}}]
+  partitions: 2
+  replication_factor: 3
+  records_per_second: 10
+  producers: [{producers}]
+  consumers: [{consumers}]
+phases: {{faults: {seconds}s}}
+schedule:
+  steps: [{}]
+",
+        steps.join(", ")
+    );
+    let scenario = Scenario::parse("topics.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"));
+    assert_eq!(Scenario::parse("topics.yaml", &scenario.to_yaml()).as_ref(), Ok(&scenario));
+    scenario
+}
+
+/// Returns the values that `picks` finds in the observations of a run, which must pass.
+fn found<T: Ord>(scenario: &Scenario, picks: impl Fn(&Observation) -> Option<T>) -> Vec<T> {
+    let mut all = BTreeSet::new();
+    let finished = watch(scenario, 1, |seen| all.extend(picks(&seen.what)));
+    assert_eq!(failures(&finished), Vec::<String>::new());
+    all.into_iter().collect()
+}
+
+#[test]
+fn clients_use_only_their_topics_and_a_group_reads_those_of_all_its_members() {
+    let members = "{host: app, group: g, topics: orders}, {host: app, group: g, topics: [idle]}";
+    let scenario = with_topics("{host: app, topics: [orders, logs]}", members, 10, &[]);
+    let uses = found(&scenario, |what| match what {
+        Observation::SendOk { partition, .. } => Some(("written", partition.topic.0)),
+        Observation::FirstPosition { partition, .. } => Some(("assigned", partition.topic.0)),
+        Observation::Poll { partition, .. } => Some(("read", partition.topic.0)),
+        _ => None,
+    });
+    assert_eq!(uses, [("assigned", 0), ("assigned", 2), ("read", 0), ("written", 0), ("written", 1)]);
+}
+
+#[test]
+fn mistakes_in_a_clients_topics_keys_and_shutdown_are_reported() {
+    for (from, to, message) in [
+        ("[{host: app}]", "[{host: app, topics: [topic-1]}]", "unknown topic `topic-1`"),
+        ("[{host: app}]", "[{host: app, topics: [topic-0, topic-0]}]", "listed twice"),
+        ("[{host: app}]", "[{host: app, topics: []}]", "at least one topic"),
+        ("[{host: app}]", "[{host: app, keys: none}]", "valid: true, false"),
+        ("group: orders", "on_sigterm: exit", "needs `group`"),
+    ] {
+        let errors = Scenario::parse("wrong.yaml", &GROUP.replacen(from, to, 1)).unwrap_err();
+        assert!(errors.len() == 1 && errors[0].message.contains(message), "{errors:?}");
+    }
+}
+
+#[test]
+fn records_without_keys_avoid_offline_partitions() {
+    let stalled = |producer| {
+        let changes = [("replication_factor: 3", "replication_factor: 1"), ("[{host: app}]", producer)];
+        let scenario = variant(GROUP, &changes, 80, &["{at: 10s, for: 60s, fault: stop, process: broker2}"]);
+        assert_eq!(Scenario::parse("again.yaml", &scenario.to_yaml()).expect("valid").workload, scenario.workload);
+        let is_slow = |what: &_| matches!(what, Observation::SendOk { latency, .. } if *latency > Span::from_secs(5));
+        seconds_of(&scenario, is_slow).len()
+    };
+    let (keyed, keyless) =
+        (stalled("[{host: app}]"), stalled("[{host: app, keys: false, options: {batch.size: 1000}}]"));
+    assert!(keyed > 150 && keyless < 30, "{keyed} and {keyless} records");
+}
+
+#[test]
+fn a_consumer_that_closes_leaves_its_group_at_once() {
+    for (entry, reason, seconds) in [
+        ("group: orders", RemovalReason::Left, 10..11),
+        ("group: orders, on_sigterm: exit", RemovalReason::SessionTimeout, 50..56),
+    ] {
+        let faults = ["{at: 10s, fault: restart, process: consumer-a-1, grace: 10s, delay: 2s}"];
+        let scenario = variant(GROUP, &[("group: orders", entry)], 70, &faults);
+        assert_eq!(Scenario::parse("again.yaml", &scenario.to_yaml()).expect("valid").workload, scenario.workload);
+        let removed = seconds_of(
+            &scenario,
+            |what| matches!(what, Observation::MemberRemoved { reason: it, .. } if *it == reason),
+        );
+        assert!(matches!(removed[..], [at] if seconds.contains(&at)), "{entry}: {removed:?}");
+    }
+}
+
+#[test]
+fn a_group_that_resets_to_latest_misses_the_first_records_of_an_added_partition() {
+    let first_offsets = |reset: &str| {
+        let member =
+            format!("{{host: app, group: g, options: {{metadata.max.age.ms: 60000, auto.offset.reset: {reset}}}}}");
+        let producer = "{host: app, options: {metadata.max.age.ms: 10000}}";
+        let steps = ["{at: 5s, step: add-partitions, topic: logs, count: 3}"];
+        found(&with_topics(producer, &format!("{member}, {{host: app}}"), 80, &steps), |what| match what {
+            Observation::FirstPosition { partition, offset } if partition.partition == 2 => Some(*offset),
+            _ => None,
+        })
+    };
+    assert_eq!(first_offsets("earliest"), [0]);
+    let missed = first_offsets("latest");
+    assert!(matches!(missed[..], [offset] if offset > 20), "{missed:?}");
+}
+
+#[test]
+fn a_group_goes_on_with_its_other_topics_after_one_is_deleted() {
+    let steps = ["{at: 5s, step: delete-topic, topic: logs}"];
+    let scenario = with_topics("{host: app}", "{host: app, group: g, count: 2}", 620, &steps);
+    let assigned = seconds_of(&scenario, |what| matches!(what, Observation::Assigned { .. }));
+    // The leader and then the other member retry their last commit for `max.poll.interval.ms`.
+    assert!(assigned.len() >= 2 && assigned.iter().all(|at| (600..620).contains(at)), "{assigned:?}");
+}
+
+#[test]
+fn clients_resume_on_a_recreated_topic() {
+    let steps = ["{at: 5s, step: delete-topic, topic: logs}", "{at: 15s, step: create-topic, topic: logs}"];
+    let scenario = with_topics("{host: app}", "{host: app, options: {auto.offset.reset: earliest}}", 30, &steps);
+    let from_start = seconds_of(&scenario, |what| matches!(what, Observation::Poll { base_offset: 0, .. }));
+    assert!(from_start.len() == 2 && from_start.iter().all(|at| (15..20).contains(at)), "{from_start:?}");
+}
+
+#[test]
+fn a_mirror_survives_changes_of_its_source_topic() {
+    let delete = "{at: 5s, cluster: west, step: delete-topic, topic: topic-0}";
+    let create = "{at: 15s, cluster: west, step: create-topic, topic: topic-0}";
+    let grow = "{at: 5s, cluster: west, step: add-partitions, topic: topic-0, count: 4}";
+    for steps in [&[grow][..], &[delete], &[delete, create]] {
+        let scenario = variant(MIRROR, &[], 30, steps);
+        let exits = seconds_of(&scenario, |what| matches!(what, Observation::Down { .. }));
+        assert_eq!(exits, Vec::<u64>::new(), "{steps:?}");
+    }
 }

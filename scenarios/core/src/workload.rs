@@ -267,25 +267,9 @@ impl Workload {
         topics.iter().flat_map(of)
     }
 
-    /// Returns the topics that any producer writes to.
-    pub fn written_topics(&self) -> BTreeSet<Topic> {
-        self.producers.iter().flat_map(|entry| self.topics_of(entry)).collect()
-    }
-
     /// Returns the topics that a producer with keys writes to. Only their partitions get records at regular intervals.
     pub fn keyed_topics(&self) -> BTreeSet<Topic> {
         self.producers.iter().filter(|entry| !entry.keyless).flat_map(|entry| self.topics_of(entry)).collect()
-    }
-
-    /// Returns the topics that any consumer reads.
-    pub fn read_topics(&self) -> BTreeSet<Topic> {
-        self.consumers.iter().flat_map(|entry| self.topics_of(entry)).collect()
-    }
-
-    /// Returns the topics that any member of a consumer group subscribes to.
-    pub fn topics_of_group(&self, group: &Group) -> BTreeSet<Topic> {
-        let entries = self.consumers.iter().filter(|entry| entry.group.as_ref() == Some(group));
-        entries.flat_map(|entry| self.topics_of(entry)).collect()
     }
 
     /// The consumer groups, by name.

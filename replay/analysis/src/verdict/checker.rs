@@ -9,8 +9,9 @@ use faultline_scenario::cluster::Broker;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::expect::Gauge;
 use faultline_scenario::mirror::Mirror;
+use faultline_scenario::operation::Operation;
 use faultline_scenario::scenario::Demonstration;
-use faultline_scenario::schedule::Schedule;
+use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_types::defect::Defects;
 use faultline_types::id::{BrokerId, Group, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::by_partition::ByPartition;
@@ -31,6 +32,8 @@ pub struct RunChecker {
     recovery: Watch,
     hold: Span,
     limit: Option<Span>,
+    /// Time by which the recovery phase may outlast the invariants' deadline.
+    grace: Span,
     quiet: Option<Instant>,
     /// The time since which every liveness invariant has held.
     held_since: Option<Instant>,
@@ -122,6 +125,7 @@ impl RunChecker {
             recovery: Watch::new(scenario.phases.quiet_hold),
             hold: scenario.phases.quiet_hold,
             limit: scenario.phases.quiet_limit,
+            grace: Span::ZERO,
             quiet: None,
             held_since: None,
             acknowledged: ByPartition::default(),
@@ -139,6 +143,9 @@ impl RunChecker {
     /// Registers the permanent faults of `schedule`. Call it before the first of them begins.
     pub fn set_schedule(&mut self, schedule: &Schedule) {
         self.permanent.set_schedule(schedule);
+        let deletes = |timed: &Timed| matches!(timed.fault.operation(), Some(Operation::DeleteTopic { .. }));
+        self.grace =
+            if schedule.faults.iter().any(deletes) { delay_by_deletion(self.checker.facts()) } else { Span::ZERO };
     }
 
     /// Returns whether a permanent fault has stopped `process`, or partitioned it from the majority of the voters.
@@ -248,7 +255,7 @@ impl RunChecker {
                 return true;
             }
         }
-        let by_invariants = self.checker.deadline().unwrap_or(Instant::MAX);
+        let by_invariants = self.checker.deadline().map_or(Instant::MAX, |deadline| deadline + self.grace);
         let deadline = self.limit.map_or(by_invariants, |limit| (quiet + limit).min(by_invariants));
         // If the invariants started to hold just before the deadline, allow the full hold time.
         self.held_since.is_none() && now > deadline
@@ -415,6 +422,12 @@ fn operations(scenario: &Scenario) -> OperationsInfo {
         fetches_by_name: kafka.release().is_some_and(|release| !release.has("3.1.0")),
         metadata_version: kafka.quorum.as_ref().map(|_| kafka.kraft_release().rules().formatted_version),
     }
+}
+
+/// Returns the time by which the deletion of a topic can delay a group's rebalance. The leader retries its last commit
+/// for a rebalance timeout before the other members start to do the same.
+fn delay_by_deletion(facts: &CheckerConfig) -> Span {
+    facts.groups.iter().map(|group| group.rebalance_timeout).max().unwrap_or(Span::ZERO)
 }
 
 /// Returns the brokers that, as leaders, write the ISR directly to ZooKeeper.

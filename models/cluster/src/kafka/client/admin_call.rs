@@ -70,9 +70,9 @@ impl AdminCall {
         let event = match input {
             In::Timer { timer: Timer::Kafka(KafkaTimer::Client(ClientTimer::Wake(_, wake))), .. } => {
                 if wake == Wake::Metadata {
-                    self.network.on_metadata_timer()
+                    self.network.on_metadata_timer();
                 } else {
-                    self.alarm.fired()
+                    self.alarm.fired();
                 }
                 NetworkEvent::Nothing
             }

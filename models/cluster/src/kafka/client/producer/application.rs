@@ -163,7 +163,7 @@ impl Producer {
         }
         let chosen = match self.partitioning.as_mut().filter(|_| !is_hot) {
             Some(partitioning) => partitioning.choose(topic, self.spec.record_size, metadata, accumulator, ctx.random),
-            None => Some(turn).filter(|turn| !metadata.is_missing(*turn)),
+            None => Some(turn).filter(|turn| metadata.lists(*turn) || !metadata.follows_topics()),
         };
         // Kafka chooses the partition only once the metadata has arrived. The model must name one now, and every
         // incarnation of the topic has partition 0.

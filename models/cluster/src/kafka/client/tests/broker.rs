@@ -232,7 +232,7 @@ impl FakeBroker {
         let end = self.end(fetch.partition);
         let mut error =
             if self.serves { ErrorCode::None } else { self.check(fetch.partition, fetch.current_leader_epoch) };
-        if error == ErrorCode::None && fetch.topic_id != self.topic_id {
+        if fetch.topic_id != self.topic_id {
             error = ErrorCode::UnknownTopicId;
         }
         if error == ErrorCode::None && fetch.fetch_offset > end {

@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use faultline_types::defect::Defects;
+use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, TopicPartition, ValueId};
 use faultline_types::observation::Observation;
 use faultline_types::process::Loss;
@@ -18,13 +18,13 @@ fn consumer(n: u16, reset: &str) -> Harness<Node> {
     consumer_with(n, reset, Defects::NONE)
 }
 
-fn consumer_with(n: u16, reset: &str, defects: Defects) -> Harness<Node> {
+pub(super) fn consumer_with(n: u16, reset: &str, defects: Defects) -> Harness<Node> {
     let mut config = ConsumerConfig::default();
     config.set("auto.offset.reset", reset).expect("a valid option");
     configured(n, config, defects)
 }
 
-fn configured(n: u16, config: ConsumerConfig, defects: Defects) -> Harness<Node> {
+pub(super) fn configured(n: u16, config: ConsumerConfig, defects: Defects) -> Harness<Node> {
     let spec = ConsumerSpec {
         config: Arc::new(config),
         bootstrap: addresses(),
@@ -38,7 +38,7 @@ fn configured(n: u16, config: ConsumerConfig, defects: Defects) -> Harness<Node>
 }
 
 /// Appends one batch to a partition's log on a broker.
-fn append(harness: &mut Harness<Node>, broker: u16, partition: TopicPartition, epoch: i32, values: &[u64]) {
+pub(super) fn append(harness: &mut Harness<Node>, broker: u16, partition: TopicPartition, epoch: i32, values: &[u64]) {
     let values = values.iter().map(|value| ValueId(*value)).collect();
     let (base_offset, size, timestamp) = (0, 100, Instant::ZERO);
     let batch =
@@ -52,7 +52,7 @@ fn position(harness: &Harness<Node>, partition: TopicPartition) -> Option<u64> {
 }
 
 /// Returns the offset and value of every record read from [`P0`], in order.
-fn read(harness: &Harness<Node>) -> Vec<(u64, u64)> {
+pub(super) fn read(harness: &Harness<Node>) -> Vec<(u64, u64)> {
     let polls = harness.seen().into_iter().filter_map(|what| match what {
         Observation::Poll { partition: P0, base_offset, values, .. } => Some((base_offset, values)),
         _ => None,
@@ -60,7 +60,7 @@ fn read(harness: &Harness<Node>) -> Vec<(u64, u64)> {
     polls.flat_map(|(base, values)| (base..).zip(values.iter().map(|v| v.0).collect::<Vec<_>>())).collect()
 }
 
-fn resets(harness: &Harness<Node>) -> Vec<(u64, u64)> {
+pub(super) fn resets(harness: &Harness<Node>) -> Vec<(u64, u64)> {
     let reset = |what| if let Observation::PositionReset { from, to, .. } = what { Some((from, to)) } else { None };
     harness.seen().into_iter().filter_map(reset).collect()
 }
@@ -221,6 +221,70 @@ fn a_preferred_follower_is_read_until_the_preference_ends() {
     assert_eq!(read(&harness), [(0, 10), (1, 11)], "after metadata.max.age.ms the leader is asked again");
 }
 
+/// Returns a consumer that has read one record from follower 2. The leader has a second one, and no longer redirects.
+fn on_a_follower(metadata_max_age_ms: u32, defects: Defects) -> Harness<Node> {
+    let mut config = ConsumerConfig { metadata_max_age_ms, ..ConsumerConfig::default() };
+    config.set("auto.offset.reset", "earliest").expect("a valid option");
+    let mut harness = configured(1, config, defects);
+    harness.broker_mut(1).prefers = Some(BrokerId(2));
+    harness.broker_mut(2).serves = true;
+    append(&mut harness, 2, P0, 0, &[10]);
+    append(&mut harness, 1, P0, 0, &[10, 11]);
+    harness.run_for(SECOND);
+    harness.broker_mut(1).prefers = None;
+    assert_eq!(read(&harness), [(0, 10)]);
+    harness
+}
+
+/// Measured on 4.1.1: no error and no metadata request until `metadata.max.age.ms` has passed.
+#[test]
+fn a_consumer_on_a_follower_without_new_records_asks_for_no_metadata() {
+    let mut harness = on_a_follower(30_000, Defects::NONE);
+    let asked = |harness: &Harness<Node>| {
+        let seen = [1, 2].into_iter().flat_map(|id| &harness.broker(id).seen);
+        seen.filter(|(_, _, request)| matches!(request, Request::Metadata { .. })).count()
+    };
+    let before = asked(&harness);
+    harness.run_for(SECOND * 28);
+    assert_eq!((asked(&harness), read(&harness).len()), (before, 1));
+    harness.run_for(SECOND * 2);
+    assert_eq!((asked(&harness), read(&harness).len()), (before + 1, 2));
+}
+
+/// KAFKA-14379 (O09).
+#[test]
+fn a_read_replica_is_left_after_an_error_a_disconnect_or_a_move_unless_the_bug_is_on() {
+    let refuses: fn(&mut Harness<Node>) = |harness| harness.broker_mut(2).serves = false;
+    let crashes: fn(&mut Harness<Node>) = |harness| harness.crash(2, Loss::Memory);
+    let moves: fn(&mut Harness<Node>) = |harness| {
+        for id in [1, 2] {
+            harness.broker_mut(id).replicas = vec![BrokerId(1)];
+        }
+        // The loss of an unused connection only causes a metadata refresh.
+        harness.crash(1, Loss::Memory);
+        harness.restart(1);
+    };
+    for (name, event) in [("error", refuses), ("disconnect", crashes), ("move", moves)] {
+        for (defects, records) in [(Defects::NONE, 2), (Defects::NONE.with(Defect::ReadReplicaKept), 1)] {
+            let mut harness = on_a_follower(20_000, defects);
+            event(&mut harness);
+            harness.run_for(SECOND * 5);
+            assert_eq!(read(&harness).len(), records, "{name} with {defects:?}");
+            harness.run_for(SECOND * 20);
+            assert_eq!(read(&harness).len(), 2, "{name} with {defects:?}: the preference has expired");
+        }
+    }
+}
+
+#[test]
+fn a_new_leader_epoch_ends_the_preference_even_with_the_bug() {
+    let mut harness = on_a_follower(300_000, Defects::NONE.with(Defect::ReadReplicaKept));
+    harness.elect(Some(1), 1);
+    harness.broker_mut(2).serves = false;
+    harness.run_for(SECOND);
+    assert_eq!(read(&harness), [(0, 10), (1, 11)]);
+}
+
 /// KAFKA-7747 (G04): records rewritten below the consumer's position after a truncation are never read.
 #[test]
 fn the_bug_keeps_its_offset_in_a_diverged_log() {
@@ -235,7 +299,7 @@ fn the_bug_keeps_its_offset_in_a_diverged_log() {
         assert_eq!(read(&harness)[3..], *expected, "{defects:?}");
     };
     check(Defects::NONE, &[(1, 21), (2, 22), (3, 23)]);
-    check(Defects::NONE.with(faultline_types::defect::Defect::ConsumerBlindToTruncation), &[(3, 23)]);
+    check(Defects::NONE.with(Defect::ConsumerBlindToTruncation), &[(3, 23)]);
 }
 
 /// Known bug X10: if the leader has more records in an epoch older than the last epoch read, its end offset does not
@@ -257,7 +321,7 @@ fn a_longer_log_of_older_epochs_is_another_history() {
             harness.run_for(SECOND);
             assert_eq!(read(&harness)[before..], *expected, "{defects:?}");
         };
-    let defective = Defects::NONE.with(faultline_types::defect::Defect::ValidationByEndAlone);
+    let defective = Defects::NONE.with(Defect::ValidationByEndAlone);
     let two: &[(i32, &[u64])] = &[(0, &[10]), (2, &[11, 12])];
     let longer: &[(i32, &[u64])] = &[(0, &[10, 20, 21, 22])];
     check(two, longer, Defects::NONE, &[(1, 20), (2, 21), (3, 22)]);

@@ -4,7 +4,9 @@ mod admin;
 mod broker;
 mod consumer;
 mod metadata;
+mod partitioner;
 mod producer;
+mod topics;
 
 use std::hash::Hash;
 use std::sync::Arc;

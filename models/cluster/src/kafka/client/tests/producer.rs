@@ -21,7 +21,7 @@ fn config(options: &[(&str, &str)]) -> ProducerConfig {
 
 /// Creates a producer for `n` partitions. Its first record is sent after one second, when it has metadata and a
 /// producer id.
-fn producer(n: u16, interval: Span, options: &[(&str, &str)]) -> Harness<Node> {
+pub(super) fn producer(n: u16, interval: Span, options: &[(&str, &str)]) -> Harness<Node> {
     let spec = ProducerSpec {
         skew_ppm: 0,
         creates_topics: false,
@@ -38,7 +38,7 @@ fn producer(n: u16, interval: Span, options: &[(&str, &str)]) -> Harness<Node> {
     cluster(Node::Producer(Box::new(Producer::new(spec))), n)
 }
 
-fn producer_mut(harness: &mut Harness<Node>) -> &mut Producer {
+pub(super) fn producer_mut(harness: &mut Harness<Node>) -> &mut Producer {
     let Node::Producer(producer) = harness.process_mut(0) else { panic!("process 0 is the client") };
     producer
 }

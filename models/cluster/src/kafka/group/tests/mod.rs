@@ -1,6 +1,8 @@
 //! Tests with two minimal brokers (replica manager, metadata cache, group coordinator) and real consumers. The test
 //! acts as the controller.
 
+mod operations;
+
 use std::hash::Hash;
 use std::sync::Arc;
 
@@ -95,6 +97,11 @@ impl TestBroker {
             _ => {}
         }
         self.manager.take_isr_changes();
+        self.groups.delete_offsets_of_deleted_topics(&mut Host {
+            ctx,
+            replicas: &mut self.manager,
+            cache: &self.cache,
+        });
         while self.manager.has_coordinator_events() {
             for event in self.manager.take_coordinator_events() {
                 self.groups.on_event(&mut Host { ctx, replicas: &mut self.manager, cache: &self.cache }, event);
