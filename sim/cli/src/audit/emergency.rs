@@ -8,7 +8,7 @@ pub(super) type Rows = Vec<(&'static str, Vec<String>)>;
 
 /// Returns the heading of the section.
 pub(super) fn title() -> String {
-    format!("Emergency steps (simulated, starting {} into the failure)", about(REACTION_TIME))
+    format!("Emergency steps (simulated on the unchanged cluster, starting {} into the failure)", about(REACTION_TIME))
 }
 
 /// Returns a headline and details for each failure. Failures with the same result share an entry.

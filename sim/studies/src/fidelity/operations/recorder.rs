@@ -116,7 +116,8 @@ impl<'a> Recorder<'a> {
                 self.on_append(seen, base_offset + values.len() as u64);
             }
             Observation::LogDeleted { partition: PARTITION, .. } => {
-                if self.log_ends.remove(&seen.process).is_some_and(|end| self.megabytes(end) > 0) {
+                let records = self.log_ends.remove(&seen.process).unwrap_or(0);
+                if self.megabytes(records) > 0 {
                     self.reassignment.log_deleted.get_or_insert(at);
                 }
             }
