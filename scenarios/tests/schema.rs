@@ -14,6 +14,17 @@ use serde_json::{Map, Value as Json};
 
 const WORDS: &str = include_str!("../../sim/tests/compat/data/words.yaml");
 const OPTIONS: &str = include_str!("../../sim/tests/compat/data/options.yaml");
+const RUNBOOK: &str = "base: three-zones
+cluster: {kafka: {brokers: {9: {host: spare, begins: by-hand}}}}
+topology: {hosts: {spare: {site: zone-a}}}
+workload:
+  topics: [{name: orders, assignment: [[1, 2, 3]], options: {cleanup.policy: [compact, delete], retention.ms: 9000}}]
+schedule:
+  steps:
+    - {at: 1s, step: add-broker, broker: 9, continue_on_error: true}
+    - {step: set-config, topic: orders, options: {unclean.leader.election.enable: true}}
+    - {step: reassign, plan: {partitions: [{topic: orders, partition: 0, replicas: [9, 2]}]}, throttle: 1MB/s}
+";
 
 fn tree(text: &str) -> Node {
     yaml::read("scenario", "test", text, |item| item.node.clone()).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
@@ -73,7 +84,8 @@ fn files_that_the_parser_accepts_match_the_schema() {
     assert!(manual.len() >= 2, "{manual:?}");
     let library = library::list().iter().chain(library::defects());
     let written: Vec<String> = library.clone().map(|entry| entry.scenario().unwrap().to_yaml()).collect();
-    let all = library.map(|entry| entry.text).chain([WORDS, OPTIONS]);
+    let all = library.map(|entry| entry.text).chain([WORDS, OPTIONS, RUNBOOK]);
+    assert_eq!(Scenario::parse("runbook.yaml", RUNBOOK).err(), None);
     for text in all.chain(manual.iter().chain(&written).map(String::as_str)) {
         assert_eq!(errors(text), Vec::<String>::new(), "{text}");
     }
@@ -87,6 +99,10 @@ fn malformed_files_are_rejected_by_parser_and_schema() {
         "name: x\nbase: stretch-cluster\nworkload: {record_size: 4}",
         "name: x\nbase: stretch-cluster\nworkload: {skew: 0.5}",
         "name: x\nbase: stretch-cluster\nworkload: {topics: many}",
+        "name: x\nbase: stretch-cluster\nworkload: {topics: [{partitions: 1}]}",
+        "name: x\nbase: stretch-cluster\nworkload: {topics: [{name: a, options: {retention: 1}}]}",
+        "name: x\nbase: stretch-cluster\nschedule: {steps: [{step: wait, until: later}]}",
+        "name: x\nbase: stretch-cluster\nschedule: {steps: [{step: remove-broker, broker: 1, topic: a}]}",
         "name: x\nbase: stretch-cluster\nphases: {faults: 300}",
         "name: x\nbase: stretch-cluster\ncluster: {kafka: {options: {min.insync.replica: 2}}}",
         "name: x\nbase: stretch-cluster\ncluster: {kafka: {defects: [no-such-defect]}}",

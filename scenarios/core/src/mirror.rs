@@ -67,7 +67,7 @@ impl Scenario {
         let is_opposite = |other: &Mirror| (other.from, other.to) == (mirror.to, mirror.from) && !other.stands_by;
         let read = || {
             let all = source.workload.all_partitions().chain(source.copies_to_read());
-            all.filter(|partition| mirror.config.connect.copies(&partition.topic.name())).collect()
+            all.filter(|partition| source.is_copied(partition.topic, mirror)).collect()
         };
         DeploymentContext {
             has_opposite_flow: self.mirrors.iter().any(is_opposite),
@@ -84,7 +84,7 @@ impl Scenario {
     /// Returns a flow's source partitions and their remote partitions, both in ascending order.
     pub fn mirrored(&self, mirror: &Mirror) -> (Vec<TopicPartition>, Vec<TopicPartition>) {
         let source = self.seen_from(mirror.from);
-        let is_copied = |partition: &TopicPartition| mirror.config.connect.copies(&partition.topic.name());
+        let is_copied = |partition: &TopicPartition| source.is_copied(partition.topic, mirror);
         let partitions: Vec<TopicPartition> = source.workload.all_partitions().filter(is_copied).collect();
         let copy = |partition: &TopicPartition| {
             let policy = mirror.config.connect.replication_policy_class;
@@ -92,6 +92,13 @@ impl Scenario {
         };
         let copies = partitions.iter().filter_map(copy).collect();
         (partitions, copies)
+    }
+
+    /// Returns whether a flow's topic filters select a topic of the current cluster, by the name that users know.
+    fn is_copied(&self, topic: Topic, mirror: &Mirror) -> bool {
+        let origin = topic.source().and_then(|id| self.others.iter().find(|other| other.id == id));
+        let remote = origin.and_then(|it| Some(format!("{}.{}", it.name, it.workload.spec(topic.original())?.name)));
+        mirror.config.connect.copies(&remote.unwrap_or_else(|| self.workload.topic_name(topic)))
     }
 
     /// Returns the source consumer groups whose offsets a flow translates.
@@ -124,7 +131,7 @@ impl Scenario {
     /// Returns (topic, partitions, replication factor) for each topic that mirrors create in the current cluster,
     /// including their internal topics.
     pub fn topics_of_mirrors(&self) -> Vec<(Topic, u16, u16)> {
-        let brokers = u16::try_from(self.cluster.kafka.brokers.len()).unwrap_or(u16::MAX);
+        let brokers = u16::try_from(self.cluster.kafka.initial_brokers().count()).unwrap_or(u16::MAX);
         let factor = INTERNAL_TOPIC_FACTOR.min(brokers);
         let out_of = || self.mirrors.iter().filter(|mirror| mirror.from == self.cluster_id);
         let syncs = out_of().map(|mirror| (Topic::of_mirror(MirrorTopic::OffsetSyncs, mirror.to), 1, factor));
@@ -132,12 +139,14 @@ impl Scenario {
         let heartbeats = beats.then_some((Topic::HEARTBEATS, 1, factor));
         let into = self.mirrors.iter().filter(|mirror| mirror.to == self.cluster_id);
         let of = |mirror: &Mirror| {
-            let workload = self.seen_from(mirror.from).workload;
+            let source = self.seen_from(mirror.from);
+            let workload = &source.workload;
             let policy = mirror.config.connect.replication_policy_class;
             let (from, factor) = (mirror.from, mirror.config.connect.replication_factor.min(brokers));
-            let copies = (0..workload.topics)
-                .filter(|topic| mirror.config.connect.copies(&Topic(*topic).name()))
-                .filter_map(move |topic| Some((policy.copy_of(Topic(topic), from)?, workload.partitions, factor)))
+            let copies = workload
+                .all_topics()
+                .filter(|topic| source.is_copied(*topic, mirror))
+                .filter_map(move |topic| Some((policy.copy_of(topic, from)?, workload.partitions_of(topic), factor)))
                 .filter(|(copy, ..)| !self.has_topic(*copy));
             // The checkpoints topic has one partition per consumer group.
             let groups = u16::try_from(workload.groups().len()).unwrap_or(u16::MAX).max(1);

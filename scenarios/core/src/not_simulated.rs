@@ -3,6 +3,7 @@
 //! Most unknown options are harmless: thread counts, buffer sizes, TLS. The ones listed here switch on behaviour that
 //! matters during a failure, so a verdict must name them.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
@@ -74,6 +75,7 @@ const FEATURES: &[(&str, When, &str)] = &[
     ("remote.log.storage.system.enable", TRUE, "tiered storage"),
     ("remote.storage.enable", TRUE, "tiered storage"),
     ("confluent.tier.enable", TRUE, "tiered storage"),
+    ("confluent.tier.feature", TRUE, "tiered storage"),
     ("quota.producer.default", LIMITED, "quotas"),
     ("quota.consumer.default", LIMITED, "quotas"),
     ("client.quota.callback.class", Set, "quotas"),
@@ -81,10 +83,12 @@ const FEATURES: &[(&str, When, &str)] = &[
     ("consumer_byte_rate", Set, "quotas"),
     ("request_percentage", Set, "quotas"),
     ("max.connection.creation.rate", LIMITED, "quotas"),
-    ("leader.replication.throttled.rate", LIMITED, "replication throttling"),
-    ("follower.replication.throttled.rate", LIMITED, "replication throttling"),
+    // A step can set these two; they are simulated only as dynamic properties.
+    ("leader.replication.throttled.rate", LIMITED, "replication throttles in server.properties"),
+    ("follower.replication.throttled.rate", LIMITED, "replication throttles in server.properties"),
     // These formats carry neither leader epochs nor producer sequence numbers (KIP-98, KIP-101).
     ("log.message.format.version", StartsWith(&["0.8", "0.9", "0.10"]), "message formats before 0.11"),
+    ("message.format.version", StartsWith(&["0.8", "0.9", "0.10"]), "message formats before 0.11"),
     ("offsets.commit.required.acks", IsNot("-1"), "offset commits without acks=all"),
     // Only a short retention can expire offsets during an outage.
     ("offsets.retention.minutes", Below(60), "expiry of committed offsets"),
@@ -158,9 +162,22 @@ impl NotSimulated {
 }
 
 impl Scenario {
-    /// Returns the settings that runs of this scenario ignore although they could change the result.
+    /// Returns the settings that runs of this scenario ignore although they could change the result: those that it
+    /// lists, and those of its topics, as in `cleanup.policy of orders`.
     pub fn not_simulated(&self) -> Vec<NotSimulated> {
-        self.not_simulated.clone()
+        let workloads = [&self.workload].into_iter().chain(self.others.iter().map(|other| &other.workload));
+        let mut users: BTreeMap<NotSimulated, Vec<&str>> = BTreeMap::new();
+        for topic in workloads.flat_map(|workload| &workload.named_topics) {
+            for entry in topic.properties.iter().filter_map(|(name, value)| NotSimulated::of(name, value)) {
+                users.entry(entry).or_default().push(&topic.name);
+            }
+        }
+        let of_topics = users.into_iter().map(|(entry, mut topics)| {
+            topics.sort_unstable();
+            topics.dedup();
+            NotSimulated { setting: format!("{} of {}", entry.setting, first_few(&topics)), ..entry }
+        });
+        self.not_simulated.iter().cloned().chain(of_topics).collect()
     }
 
     /// Adds entries to [`Scenario::not_simulated`]. A setting that is listed already keeps its entry.
@@ -171,6 +188,13 @@ impl Scenario {
             }
         }
     }
+}
+
+/// Lists names, or the first three of many: `a, b, c and 12 more`.
+pub fn first_few(names: &[impl AsRef<str>]) -> String {
+    let shown = if names.len() > 4 { 3 } else { names.len() };
+    let list = names[..shown].iter().map(AsRef::as_ref).collect::<Vec<_>>().join(", ");
+    if shown < names.len() { format!("{list} and {} more", names.len() - shown) } else { list }
 }
 
 #[cfg(test)]

@@ -199,11 +199,14 @@ impl Scenario {
     /// # Errors
     /// Returns all errors, in line order.
     pub fn parse(file_name: &str, text: &str) -> Result<Self, Vec<ScenarioError>> {
-        Self::parse_upon(file_name, text, &|name| library::find(name).map(|entry| entry.text.to_owned()))
+        Self::parse_upon(file_name, text, &|name| match yaml::base::is_path(name) {
+            true => yaml::base::no_file(name),
+            false => library::find(name).map(|entry| entry.text.to_owned()),
+        })
     }
 
-    /// Like [`Scenario::parse`], but resolves `base` with `find`, which returns the named scenario's text or an error
-    /// message.
+    /// Like [`Scenario::parse`], but resolves `base` and the path of a step's `plan` with `find`, which returns the
+    /// text or an error message.
     ///
     /// # Errors
     /// Same as [`Scenario::parse`].

@@ -21,6 +21,10 @@ const LONG: &[&str] = &[
     "retry.backoff.ms",
     "reconnect.backoff.ms",
     "reconnect.backoff.max.ms",
+    "retention.ms",
+    "segment.ms",
+    "message.timestamp.after.max.ms",
+    "message.timestamp.before.max.ms",
 ];
 
 /// Sets an option through `set`, with `value` read as the real system reads it.
@@ -75,7 +79,7 @@ fn equivalent(key: &str, value: &str) -> Option<String> {
             return Some(paths.collect::<Vec<_>>().join(","));
         }
         // `KafkaConfig.logRetentionTimeMillis`, `UnifiedLog.deleteRetentionSizeBreachedSegments`.
-        "log.retention.hours" | "log.retention.bytes" if number? < 0 => "-1",
+        "log.retention.hours" | "log.retention.bytes" | "retention.bytes" if number? < 0 => "-1",
         // `QuorumPeerConfig.parseProperties`: -1 selects the default.
         "minSessionTimeout" | "maxSessionTimeout" if number? == -1 => "",
         // `Learner.connectToLeader` uses `initLimit` unless this is positive.

@@ -26,6 +26,8 @@ pub struct Answers {
     pub wan_delay: Option<Span>,
     /// Minimum and maximum start-up time of a restarted broker.
     pub broker_start_up: Option<(Span, Span)>,
+    /// Most partitions to import from the descriptions of topics, up to [`MOST_PARTITIONS`](crate::MOST_PARTITIONS).
+    pub max_partitions: Option<u16>,
 }
 
 /// A Kafka version. The imported files determine whether it runs in ZooKeeper or KRaft mode.

@@ -167,8 +167,8 @@ fn missing_parts<'a>(
 }
 
 /// Returns the items of a `List` as printed by `kubectl get -o yaml`, or else the document itself.
-fn objects(document: Node) -> Vec<Node> {
-    match document.get("items").filter(|_| document.text("kind") == Some("List")) {
+pub(super) fn objects(document: Node) -> Vec<Node> {
+    match document.get("items").filter(|_| matches!(document.text("kind"), Some("List" | "KafkaTopicList"))) {
         Some(items) => items.items().to_vec(),
         None => vec![document],
     }

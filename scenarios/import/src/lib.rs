@@ -58,6 +58,7 @@ mod strimzi;
 mod summary;
 mod tasks;
 mod terraform;
+mod topics;
 mod variables;
 mod variants;
 mod voter_sites;
@@ -90,6 +91,7 @@ pub use several::{File, Files, Imported, clusters};
 use source::Source;
 pub use summary::summary;
 pub use terraform::is_terraform;
+pub use topics::{DEFAULT_MAX_PARTITIONS, MOST_PARTITIONS, is_topics, topics};
 pub use variants::variants;
 use zoo_cfg::ZooCfg;
 
@@ -227,6 +229,8 @@ pub enum Kind {
     MirrorMaker,
     /// Hosts and variables for templates of the files above: an Ansible inventory and related files.
     Deployment,
+    /// Topics: the output of `kafka-topics --describe`, or Strimzi's `KafkaTopic` resources. See [`topics()`].
+    Topics,
 }
 
 /// Properties of companion programs that have `listeners` or `zookeeper.connect` like a broker: old consumers, Kafka
@@ -242,6 +246,8 @@ pub fn is_yaml(file: &str) -> bool {
 pub fn is_setup(file: &str, script: &str) -> bool {
     match kind(file, script) {
         _ if is_terraform(file) => true,
+        // A listing may start with the command that printed it.
+        Some(Kind::Topics) => true,
         Some(Kind::Description) => scripts::only_starts(script),
         Some(Kind::Broker | Kind::Ensemble) if kind_of_options(file, script).is_some() => {
             matches!(written::as_file(script), Cow::Owned(_)) || setup::kind(file, script).is_some()
@@ -259,6 +265,9 @@ pub fn is_values_of_known_chart(text: &str) -> bool {
 
 /// Detects a file's kind from its properties and, for YAML, its name. Returns `None` for unrelated files.
 pub fn kind(file: &str, text: &str) -> Option<Kind> {
+    if !is_terraform(file) && is_topics(file, text) {
+        return Some(Kind::Topics);
+    }
     match kind_as_written(file, text) {
         // Try the file as a setup script first: a script that writes a systemd unit looks like an inventory.
         other @ (None | Some(Kind::Client | Kind::Deployment)) => setup::kind(file, text).or(other),

@@ -30,7 +30,19 @@ pub fn is_detail(remark: &str) -> bool {
     remark.starts_with(IGNORED) || remark.starts_with(ALSO_NOT_IMPORTED) || remark == DEFAULT_CHECKS
 }
 
+/// Returns the detail that lists every name, where a remark has only the first few.
+pub(super) fn also_not_imported(what: &str, names: &[String]) -> String {
+    format!("{ALSO_NOT_IMPORTED}{what}: {}", names.join(", "))
+}
+
 impl Findings {
+    /// Like [`Findings::remarks`], with what was not imported and with the placeholders.
+    pub(super) fn remarks_with_omissions(mut self) -> Vec<String> {
+        self.assumptions.extend(self.placeholder_remark());
+        let (first, further) = not_imported(&self.assumptions);
+        [first, self.remarks(), further].concat()
+    }
+
     /// Returns the remarks about files of clients or of MirrorMaker, one line each.
     pub(super) fn remarks(&self) -> Vec<String> {
         let mut remarks = likely_typos(&self.not_modelled);
@@ -45,6 +57,11 @@ impl ImportedCluster {
     /// Returns one line for each thing that the user should know: errors that would stop Kafka, likely typos,
     /// unsimulated features, differences between brokers, assumptions, and finally the details (see [`is_detail`]).
     pub fn remarks(&self) -> Vec<String> {
+        self.remarks_for(false)
+    }
+
+    /// Like [`ImportedCluster::remarks`]. If `has_topics`, real topics replace the assumed ones.
+    pub(super) fn remarks_for(&self, has_topics: bool) -> Vec<String> {
         let mut remarks = self.refused();
         remarks.extend(likely_typos(&self.not_modelled));
         remarks.extend(not_simulated(&self.not_simulated));
@@ -53,9 +70,11 @@ impl ImportedCluster {
         remarks.extend(self.similar_racks_remark());
         remarks.extend(self.differences());
         remarks.extend(assumed(&self.assumptions));
-        remarks.extend(self.fewer_partitions());
-        remarks.extend(self.single_replicas());
-        remarks.extend(self.raised_replication_factor());
+        if !has_topics {
+            remarks.extend(self.fewer_partitions());
+            remarks.extend(self.single_replicas());
+            remarks.extend(self.raised_replication_factor());
+        }
         remarks.extend(self.start_up());
         remarks.extend(self.without_defects());
         remarks.push(DEFAULT_CHECKS.to_owned());

@@ -5,7 +5,7 @@ use faultline_scenario::yaml::node::Node;
 
 use super::describe::Document;
 use super::fields::Fields;
-use super::{Findings, Place};
+use super::{Findings, Place, topics};
 
 /// Domains of the operators' API groups, labels and annotations.
 const OPERATORS: [&str; 3] = ["strimzi.io", "platform.confluent.io", "eventstreams.ibm.com"];
@@ -51,7 +51,7 @@ pub(super) fn report(documents: &[Document<'_>], fields: &Fields, findings: &mut
         ["apiVersion", "kind", "status"].iter().for_each(|key| _ = fields.take(node, &[key]));
         fields.report(file, node, "", findings);
     }
-    for Document { file, node } in unread {
+    for Document { file, node } in unread.into_iter().filter(|document| !topics::is_resource(&document.node)) {
         let (place, kind) = (Place { file, line: node.at.line }, node.text("kind").unwrap_or("resource"));
         let called = name(node).map_or_else(|| kind.to_owned(), |name| format!("{kind} `{name}`"));
         match node.get("spec").filter(|_| kind == "KafkaTopic") {
@@ -61,7 +61,8 @@ pub(super) fn report(documents: &[Document<'_>], fields: &Fields, findings: &mut
     }
 }
 
-/// Reports a declared topic, with the settings in which it may differ from the simulated topics.
+/// Reports a topic in a format that is not imported, with the settings in which it may differ from the simulated
+/// topics.
 pub(super) fn report_topic(place: Place<'_>, kind: &str, called: &str, spec: &Node, findings: &mut Findings) {
     let sizes = ["partitions", "partitionCount", "partition_count", "replicas", "replication_factor"];
     let config = spec.get("config").or(spec.get("configs"));
@@ -70,8 +71,8 @@ pub(super) fn report_topic(place: Place<'_>, kind: &str, called: &str, spec: &No
     let settings: Vec<String> = sizes.chain(options).map(|(key, value)| format!("{key}={value}")).collect();
     let settings = if settings.is_empty() { String::new() } else { format!(" ({})", settings.join(", ")) };
     let text = format_args!(
-        "{called}{settings}: simulated topics have the cluster's defaults (change with --partitions, \
-         --replication-factor, --set)"
+        "{called}{settings}: simulated topics have the cluster's defaults (also pass the output of `kafka-topics \
+         --describe` to import it)"
     );
     findings.not_imported(place, text);
     findings.unsimulated(place, NotSimulated::new(kind, "per-topic settings"));

@@ -1,12 +1,14 @@
 //! Imports everything that the files describe: one cluster, or several with the flows between them.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_experiments::document::without_copy_artefacts;
 use faultline_scenario::netem::Netem;
 use faultline_scenario::scenario::Scenario;
+use faultline_scenario::workload::TopicSpec;
 use faultline_scenario::yaml::node;
+use faultline_types::kafka::dynamic_config::Properties;
 
 use super::copies::{Copy, Replicator};
 use super::describe::{self, Read};
@@ -14,6 +16,7 @@ use super::mirror_maker::{self, Flows};
 use super::scheduling::Basis;
 use super::separate::{self, Group};
 use super::source::Source;
+use super::topics::Topics;
 use super::{
     Answers, Assumption, Beside, Findings, ImportError, ImportedCluster, Place, ansible, ansible_files, folders,
     import, is_values_of_known_chart, is_yaml, jinja, msk, placeholders, project, scripts, setup, terraform, written,
@@ -36,6 +39,8 @@ pub struct Files<'a> {
     pub mirror_makers: &'a [File<'a>],
     /// Ansible inventories and variable files, used to render broker and ZooKeeper templates.
     pub deployments: &'a [File<'a>],
+    /// Output of `kafka-topics --describe`, which applies to the first cluster, and files of `KafkaTopic` resources.
+    pub topics: &'a [File<'a>],
 }
 
 /// The imported clusters and the flows between them.
@@ -43,6 +48,9 @@ pub struct Files<'a> {
 pub struct Imported {
     /// Each cluster with its name.
     pub clusters: Vec<(String, ImportedCluster)>,
+    /// Each cluster's `name/namespace` in its own description, by its name here.
+    called: BTreeMap<String, String>,
+    topics: Topics,
     flows: Vec<Flows>,
     copies: Vec<Copy>,
     findings: Findings,
@@ -163,6 +171,9 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
         true => Err(findings.errors),
         false => assemble(groups, replicators, files.descriptions.is_empty(), answers, findings),
     };
+    if let Ok(imported) = &mut imported {
+        imported.topics = Topics::read(files.topics, files.descriptions)?;
+    }
     // Map positions in concatenated files back to the original files.
     match &mut imported {
         Ok(Imported { clusters, findings, .. }) => {
@@ -258,6 +269,7 @@ fn assemble(
         parts.iter_mut().for_each(|(name, group)| separate_zones(name, group));
     }
     let copies = others.into_iter().filter_map(|other| other.between(&parts, &mut findings)).collect();
+    let called = parts.iter().filter_map(|(name, group)| Some((name.clone(), group.called.clone()?))).collect();
     let (mut clusters, mut errors) = (Vec::new(), Vec::new());
     // The findings so far are reported with the first cluster.
     let mut so_far = Some(findings);
@@ -272,23 +284,30 @@ fn assemble(
         return Err(errors);
     }
     let between = Netem::delay(answers.wan_delay.unwrap_or(mirror_maker::CROSS_CLUSTER_DELAY));
-    Ok(Imported { clusters, flows, copies, findings: Findings::default(), between })
+    Ok(Imported { clusters, called, topics: Topics::default(), flows, copies, findings: Findings::default(), between })
 }
 
 impl Imported {
     /// Returns one scenario with all clusters, each with its own workload, and the remarks to print, one per line.
     ///
     /// # Errors
-    /// The MirrorMaker file requests a flow that cannot work.
+    /// The MirrorMaker file requests a flow that cannot work, or a cluster cannot hold its topics.
     pub fn scenario(self, name: &str) -> Result<(Scenario, Vec<String>), Vec<ImportError>> {
-        let Self { clusters, flows, copies, mut findings, between } = self;
-        if let [(_, cluster)] = &clusters[..] {
-            return Ok((cluster.scenario(name), cluster.remarks()));
-        }
+        let Self { clusters, called, mut topics, flows, copies, mut findings, between } = self;
         let (mut parts, mut remark_lines) = (Vec::new(), Vec::new());
         for (cluster_name, cluster) in &clusters {
-            remark_lines.extend(cluster.remarks());
             let mut part = cluster.scenario(name);
+            let called = called.get(cluster_name).map(String::as_str);
+            let of_topics = topics.apply(&mut part, called, parts.is_empty(), &cluster.answers)?;
+            let of_cluster = cluster.remarks_for(!part.workload.named_topics.is_empty());
+            if clusters.len() == 1 {
+                return Ok((part, [of_topics, topics.finish(), of_cluster].concat()));
+            }
+            let labelled = |line: String| match line.strip_prefix("topics: ") {
+                Some(summary) => format!("topics of {cluster_name}: {summary}"),
+                None => line,
+            };
+            remark_lines.extend(of_topics.into_iter().map(labelled).chain(of_cluster));
             // A cluster without racks still gets a site of its own.
             if part.topology.sites.len() == 1 && part.topology.host(cluster_name).is_none() {
                 part.topology.sites[0].clone_from(cluster_name);
@@ -311,6 +330,8 @@ impl Imported {
         if !findings.errors.is_empty() {
             return Err(findings.errors);
         }
+        remark_lines.extend(topics.finish());
+        remark_lines.extend(share_topics(&mut scenario));
         let names: Vec<&str> = clusters.iter().map(|(name, _)| name.as_str()).collect();
         let copied = if scenario.mirrors.is_empty() { "; nothing is mirrored between them" } else { "" };
         remark_lines.insert(0, format!("the files describe {} clusters: {}{copied}", names.len(), names.join(", ")));
@@ -321,4 +342,40 @@ impl Imported {
         remark_lines.retain(|remark| once.insert(remark.clone()));
         Ok((scenario, remark_lines))
     }
+}
+
+/// Lists the named topics of each flow that keeps their names in both of its clusters, in the same order, as such a
+/// flow needs. Returns a remark for each cluster that gets topics.
+fn share_topics(scenario: &mut Scenario) -> Vec<String> {
+    let flows: Vec<_> = scenario.mirrors.iter().filter(|it| it.keeps_names()).map(|it| (it.from, it.to)).collect();
+    let mut remarks = Vec::new();
+    for (from, to) in flows.iter().flat_map(|(from, to)| [(*from, *to), (*to, *from)]) {
+        let (source, mut target) = (scenario.seen_from(from), scenario.seen_from(to));
+        let mut own = std::mem::take(&mut target.workload.named_topics);
+        let known = own.len();
+        let mut topics = Vec::new();
+        for topic in &source.workload.named_topics {
+            let same = own.iter().position(|it| it.name == topic.name).map(|at| own.remove(at));
+            let mut spec = same.unwrap_or_else(|| TopicSpec {
+                replication_factor: target.workload.replication_factor,
+                assignment: Vec::new(),
+                properties: Properties::new(),
+                ..topic.clone()
+            });
+            // MirrorMaker adds the partitions that a remote topic lacks.
+            spec.set_partitions(spec.partitions.max(topic.partitions));
+            topics.push(spec);
+        }
+        if topics.is_empty() {
+            continue;
+        }
+        topics.append(&mut own);
+        remarks.extend((topics.len() > known).then(|| {
+            let (target, source) = (&target.cluster_name, &source.cluster_name);
+            format!("assumed: {target} also has the topics of {source}, since the mirror keeps their names")
+        }));
+        target.workload.set_topics(topics);
+        *scenario = target.seen_from(scenario.cluster_id);
+    }
+    remarks
 }

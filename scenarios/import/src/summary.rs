@@ -33,11 +33,16 @@ pub fn summary(scenario: &Scenario) -> Vec<String> {
         let name = if scenario.others.is_empty() { String::new() } else { format!(" of {}", view.cluster_name) };
         let [brokers, voters, hosts, count] =
             [("broker", brokers.len()), (called, voters.len()), ("host", hosts.len()), ("site", sites.len())]
-                .map(|(noun, count)| format!("{count} {}", plural(noun, count)));
+                .map(|(noun, count)| counted(noun, count));
         lines.push(format!("topology{name}: {brokers} and {voters} on {hosts} in {count}"));
         lines.extend(sites);
     }
     lines
+}
+
+/// Returns `1 topic` or `2 topics`.
+pub(super) fn counted(noun: &str, count: usize) -> String {
+    format!("{count} {}", plural(noun, count))
 }
 
 fn plural(noun: &str, count: usize) -> String {

@@ -12,7 +12,7 @@ pub struct Changes {
     /// Length of the fault phase, e.g. `120s`, `5m`.
     #[arg(long, value_name = "SPAN", help_heading = HEADING)]
     pub duration: Option<String>,
-    /// Number of topics.
+    /// Number of topics. Of named topics, the first so many are kept.
     #[arg(long, help_heading = HEADING)]
     pub topics: Option<u16>,
     /// Partitions per topic.

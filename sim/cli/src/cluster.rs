@@ -25,6 +25,8 @@ pub struct ClusterArgs {
     /// Your cluster's files, as paths or patterns. The format is detected from the content: `server.properties`,
     /// `zoo.cfg`, docker-compose, Strimzi, Confluent for Kubernetes, Event Streams, Helm values, Terraform with Amazon
     /// MSK, an Ansible inventory with templates or a playbook, Kubernetes StatefulSets, or server set-up scripts.
+    /// Topics come from the output of `kafka-topics --describe` or from `KafkaTopic` resources; without other files,
+    /// they replace the topics of the scenario.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     pub cluster: Vec<String>,
     /// Broker `server.properties` files, as paths or patterns. Pass one file per broker, or one for all brokers.
@@ -48,9 +50,12 @@ pub struct ClusterArgs {
     /// without known bugs.
     #[arg(long, value_name = "RELEASE", value_parser = zookeeper_version)]
     pub zookeeper_version: Option<Version<ZooKeeperRelease>>,
-    /// Replicas per partition. Default: `default.replication.factor`.
+    /// Replicas per partition. Default: that of each imported topic, or else `default.replication.factor`.
     #[arg(long, value_name = "N")]
     pub replication_factor: Option<u16>,
+    /// Most partitions to import from your topics. Beyond it, the largest topics get fewer partitions. Default: 1000.
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=i64::from(import::MOST_PARTITIONS)))]
+    pub max_partitions: Option<u16>,
     /// How machines are grouped into sites (data centres or availability zones): by `rack` (the default), `host` or
     /// `subnet`. A number, such as 2, spreads the machines over that many sites.
     #[arg(long, value_name = "WHAT", value_parser = Sites::parse)]
@@ -114,6 +119,13 @@ impl Chosen {
         self
     }
 
+    /// Takes the scenario of `other`, and adds its remarks.
+    pub(super) fn adopt(&mut self, other: Self) {
+        self.scenario = other.scenario;
+        self.remarks.extend(other.remarks);
+        self.details.extend(other.details);
+    }
+
     /// Prints the remarks, if there are any.
     pub(super) fn print_remarks(&self, out: &mut impl Write) -> std::io::Result<()> {
         self.remarks.iter().try_for_each(|remark| writeln!(out, "{remark}"))?;
@@ -173,7 +185,7 @@ impl ClusterArgs {
         if self.sites.is_some() || chosen.as_ref().is_ok_and(|chosen| !needed || has_wan(&chosen.scenario)) {
             return chosen;
         }
-        if self.scenario("imported", &[])?.is_none_or(|(own, _)| has_wan(&own)) {
+        if !self.has_files() || self.scenario("imported", &[])?.is_none_or(|(own, _)| has_wan(&own)) {
             return chosen;
         }
         match (Self { sites: Some(Sites::Spread(2)), ..self.clone() }).choose(named, default) {
@@ -194,13 +206,16 @@ impl ClusterArgs {
     }
 
     /// Imports the user's files and the extra paths in `more` as a scenario called `name`, and returns it with remarks.
-    /// Returns `None` if no files were given.
+    /// Returns `None` if no files were given. Topics without a cluster get that of the scenario named by `--on`.
     ///
     /// # Errors
     /// A pattern matches nothing, or a file cannot be read.
     pub(super) fn scenario(&self, name: &str, more: &[String]) -> Result<Option<(Scenario, Vec<String>)>, Failure> {
         let files = self.files(more)?;
         let Some(imported) = files.import(&self.answers())? else {
+            if !files.topics.is_empty() && files.clients.is_empty() {
+                return self.topics_on_other_cluster(name, &files).map(Some);
+            }
             let what = "this is a client configuration; pass the brokers' files too";
             let lonely = files.clients.first().map(|(name, _)| Failure::Input(format!("{name}: {what}")));
             return lonely.map_or(Ok(None), Err);
@@ -213,6 +228,60 @@ impl ClusterArgs {
         let client_remarks = import::clients(&mut scenario, &borrowed(&files.clients));
         remarks.extend(client_remarks.map_err(|errors| input::list(&errors))?);
         Ok(Some((scenario, remarks)))
+    }
+
+    /// Returns the scenario named by `--on` with the topics in `files`.
+    fn topics_on_other_cluster(&self, name: &str, files: &Files) -> Result<(Scenario, Vec<String>), Failure> {
+        let rest = Self { replication_factor: None, onto: ExperimentArgs::default(), ..self.without_topics() };
+        if let Some(flag) = rest.words().first() {
+            return Err(Failure::Input(format!("{flag} needs your cluster's files, but these describe only topics")));
+        }
+        let base = input::scenario(self.onto.on.as_deref().unwrap_or(experiment::DEFAULT_CLUSTER))?;
+        let (scenario, remarks) = self.apply_topics(base, files)?;
+        Ok((Scenario { name: name.to_owned(), ..scenario }, remarks))
+    }
+
+    /// Returns whether `--cluster` names topics and no other files were given.
+    pub(super) fn has_only_topics(&self) -> bool {
+        let is_topics = |path: &PathBuf| match path.is_dir() {
+            true => within(path).is_ok_and(|paths| paths.iter().all(|path| is_topics(path))),
+            false => is_topics(path),
+        };
+        !self.cluster.is_empty()
+            && self.server_properties.is_empty()
+            && self.mm2_properties.is_none()
+            && self.cluster.iter().all(|pattern| expand(pattern).is_ok_and(|paths| paths.iter().all(is_topics)))
+    }
+
+    /// Returns a copy without `--cluster` and `--max-partitions`.
+    pub(super) fn without_topics(&self) -> Self {
+        Self { cluster: Vec::new(), max_partitions: None, ..self.clone() }
+    }
+
+    /// Returns the flags that [`Self::without_topics`] removes, as typed.
+    pub(super) fn words_of_topics(&self) -> Vec<String> {
+        Self { cluster: self.cluster.clone(), max_partitions: self.max_partitions, ..Self::default() }.words()
+    }
+
+    /// Replaces the scenario's topics with those that `--cluster` names, and returns it with remarks.
+    ///
+    /// # Errors
+    /// A file is invalid, or the topics do not fit the scenario.
+    pub(super) fn with_topics(&self, scenario: Scenario) -> Result<Chosen, Failure> {
+        let (scenario, remarks) = self.apply_topics(scenario, &self.files(&[])?)?;
+        Ok(Chosen::new(scenario, Vec::new(), remarks, None))
+    }
+
+    fn apply_topics(&self, mut scenario: Scenario, files: &Files) -> Result<(Scenario, Vec<String>), Failure> {
+        let mut remarks = import::topics(&mut scenario, &borrowed(&files.topics), &self.answers())
+            .map_err(|errors| input::list(&errors))?;
+        let cluster = if scenario.others.is_empty() { "" } else { "first " };
+        remarks.insert(
+            0,
+            format!("cluster: the {cluster}one of `{}`, since the files describe only topics", scenario.name),
+        );
+        remarks.extend(files.left_out());
+        Ok((scenario, remarks))
     }
 
     fn files(&self, more: &[String]) -> Result<Files, Failure> {
@@ -257,6 +326,7 @@ impl ClusterArgs {
             sites: self.sites.unwrap_or_default(),
             wan_delay: self.wan,
             broker_start_up: self.broker_start_up,
+            max_partitions: self.max_partitions,
         }
     }
 
@@ -276,6 +346,7 @@ impl ClusterArgs {
             ("--kafka-version", self.kafka_version.map(|version| version.to_string())),
             ("--zookeeper-version", self.zookeeper_version.map(|version| version.to_string())),
             ("--replication-factor", self.replication_factor.map(|factor| factor.to_string())),
+            ("--max-partitions", self.max_partitions.map(|count| count.to_string())),
             ("--sites", self.sites.map(|sites| sites.to_string())),
             ("--wan", self.wan.map(show_span)),
             (
@@ -317,6 +388,7 @@ struct Files {
     clients: Vec<(String, String)>,
     mirror_makers: Vec<(String, String)>,
     deployments: Vec<(String, String)>,
+    topics: Vec<(String, String)>,
     /// Concatenated contents of the files for `docker compose --env-file`.
     variables: Option<String>,
     /// Unrelated files, each with a description of what was expected. Kafka ships a dozen next to `server.properties`.
@@ -345,9 +417,10 @@ impl Files {
             Some(Kind::Client) => &mut self.clients,
             Some(Kind::MirrorMaker) => &mut self.mirror_makers,
             Some(Kind::Deployment) => &mut self.deployments,
+            Some(Kind::Topics) => &mut self.topics,
             None => {
                 let what = "expected a server.properties, a zoo.cfg, a docker-compose file, Kubernetes manifests, a \
-                     Terraform file, or a chaos experiment that `sim import` supports";
+                     Terraform file, the output of `kafka-topics --describe`, or a chaos experiment that `sim import` supports";
                 let is_empty = text.trim().is_empty();
                 if !is_empty && is_auxiliary_file(path) {
                     self.others.push((name, what.to_owned()));
@@ -362,8 +435,8 @@ impl Files {
     }
 
     fn has_none(&self) -> bool {
-        let Self { brokers, ensemble, descriptions, clients, mirror_makers, deployments, .. } = self;
-        let all = [brokers, ensemble, descriptions, clients, mirror_makers, deployments];
+        let Self { brokers, ensemble, descriptions, clients, mirror_makers, deployments, topics, .. } = self;
+        let all = [brokers, ensemble, descriptions, clients, mirror_makers, deployments, topics];
         all.iter().all(|files| files.is_empty())
     }
 
@@ -406,6 +479,7 @@ impl Files {
             descriptions: &borrowed(&self.descriptions),
             mirror_makers: &borrowed(&self.mirror_makers),
             deployments: &borrowed(&self.deployments),
+            topics: &borrowed(&self.topics),
         };
         let beside = |path: &str| {
             let text = beside(path);
@@ -416,25 +490,33 @@ impl Files {
     }
 }
 
-/// Names of Compose files. If a directory contains one, its other files are ignored.
+/// Names of Compose files. If a directory contains one, its other files are ignored, except for topics.
 const PROJECTS: &[&str] = &["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 
 /// Returns the files in a directory that configure a cluster.
 pub(super) fn within(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     let bad = |why: &dyn Display| Failure::Input(format!("{}: {why}", folder.display()));
-    if let Some(project) = PROJECTS.iter().map(|name| folder.join(name)).find(|path| path.is_file()) {
-        return Ok(vec![project]);
-    }
+    let project = PROJECTS.iter().map(|name| folder.join(name)).find(|path| path.is_file());
     let entries = folder.read_dir().map_err(|error| bad(&error))?;
     let mut paths: Vec<PathBuf> = entries.filter_map(|entry| Some(entry.ok()?.path())).collect();
     paths.retain(|path| {
         let name = path.to_string_lossy();
-        let is_configuration =
-            import::is_yaml(&name) || [".properties", ".cfg", ".tf"].iter().any(|end| name.ends_with(end));
+        let has_ending = |endings: &[&str]| import::is_yaml(&name) || endings.iter().any(|end| name.ends_with(end));
+        if has_ending(&[".txt", ".out", ".json"]) && path.is_file() && is_topics(path) {
+            return true;
+        }
+        if let Some(project) = &project {
+            return path == project;
+        }
+        let is_configuration = has_ending(&[".properties", ".cfg", ".tf"]);
         is_configuration && input::read_properties(path).is_ok_and(|text| import::kind(&name, &text).is_some())
     });
     paths.sort();
     if paths.is_empty() { Err(bad(&"no file in this directory configures a cluster")) } else { Ok(paths) }
+}
+
+fn is_topics(path: &Path) -> bool {
+    input::read_properties(path).is_ok_and(|text| import::is_topics(&path.to_string_lossy(), &text))
 }
 
 /// Concatenates the selected files of a directory. Each file is preceded by a line with its path, and files are joined

@@ -39,7 +39,7 @@ fn kind() -> impl TypedValueParser<Value = SiteFailure> {
 
 impl CutArgs {
     /// Returns the scenario with its faults replaced by the cut, or unchanged without `--cut`. Expectations that depend
-    /// on the replaced faults are dropped, with a remark.
+    /// on the replaced faults are dropped, with a remark. An operator's steps stay.
     ///
     /// # Errors
     /// The duration is invalid, a site does not exist, or the scenario has only one site.
@@ -60,7 +60,7 @@ impl CutArgs {
             ))
         })?;
         let kind = self.cut_kind.unwrap_or_default();
-        match site {
+        let mut under_cut = match site {
             Some(site) if peer == Some(site) => {
                 Err(Failure::Input("--cut-peer: must differ from --cut-site".to_owned()))
             }
@@ -71,7 +71,12 @@ impl CutArgs {
                 Ok(scenario.only_all(kind.faults(topology, site, peer), duration))
             }
             _ => Ok(scenario.only("wan", cut, duration)),
+        }?;
+        for step in scenario.faults.into_iter().filter(|planned| planned.fault.operation().is_some()) {
+            under_cut.phases.faults = under_cut.phases.faults.max(step.at);
+            under_cut.faults.push(step);
         }
+        Ok(under_cut)
     }
 }
 

@@ -16,7 +16,7 @@ use super::cluster::{ClusterArgs, expand};
 use super::{Exit, Failure, chart, input, output, plan, scripts};
 
 /// Cluster that an experiment runs on by default.
-const DEFAULT_CLUSTER: &str = "stretch-cluster";
+pub(super) const DEFAULT_CLUSTER: &str = "stretch-cluster";
 
 /// The cluster that another tool's experiment runs on, and the mapping of its targets.
 #[derive(Clone, Debug, Default, Args)]
@@ -24,7 +24,8 @@ const DEFAULT_CLUSTER: &str = "stretch-cluster";
 #[command(next_help_heading = None::<&str>)]
 pub struct ExperimentArgs {
     /// Built-in scenario or scenario file that provides the cluster when the input is another tool's chaos experiment,
-    /// such as a Chaos Mesh file. Not used if you pass your own cluster's files. Default: stretch-cluster.
+    /// such as a Chaos Mesh file, or when `sim import` gets only topics. Not used if you pass your own cluster's files.
+    /// Default: stretch-cluster.
     #[arg(long, value_name = "SCENARIO", help_heading = "Chaos experiments from other tools")]
     pub on: Option<String>,
     /// Map a name, address or label in the experiment to a process, host, site or role of the simulated cluster. The

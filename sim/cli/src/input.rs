@@ -1,9 +1,10 @@
 //! Reads scenarios and other files that were named on the command line.
 
+use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::io::Read;
-use std::path::Path;
-use std::sync::OnceLock;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
 
 use faultline_record::base;
 use faultline_record::record::Record;
@@ -123,7 +124,7 @@ pub(super) fn read_properties(path: &Path) -> Result<String, Failure> {
 
 fn text(path: &Path, decode: impl Fn(&[u8]) -> Result<String, EncodingError>) -> Result<String, Failure> {
     let bad = |why: &dyn Display| Failure::Input(format!("{}: {why}", path.display()));
-    let bytes = if path == Path::new(STANDARD_INPUT) { standard_input() } else { std::fs::read(path) };
+    let bytes = if path != Path::new(STANDARD_INPUT) && path.is_file() { std::fs::read(path) } else { stream(path) };
     let bytes = bytes.map_err(|error| bad(&error))?;
     tracing::debug!(path = %path.display(), bytes = bytes.len(), "read a file");
     if faultline_record::file::is_replay(&bytes) {
@@ -135,15 +136,22 @@ fn text(path: &Path, decode: impl Fn(&[u8]) -> Result<String, EncodingError>) ->
     decode(&bytes).map_err(|error| bad(&error))
 }
 
-/// Returns all of standard input, which is read once and cached.
-fn standard_input() -> std::io::Result<Vec<u8>> {
-    static READ: OnceLock<Vec<u8>> = OnceLock::new();
-    if let Some(bytes) = READ.get() {
+/// Returns all of standard input or of a pipe, such as `<(kafka-topics --describe)`. It is cached, since it can be read
+/// only once.
+fn stream(path: &Path) -> std::io::Result<Vec<u8>> {
+    static READ: Mutex<BTreeMap<PathBuf, Vec<u8>>> = Mutex::new(BTreeMap::new());
+    let mut read = READ.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(bytes) = read.get(path) {
         return Ok(bytes.clone());
     }
     let mut bytes = Vec::new();
-    std::io::stdin().read_to_end(&mut bytes)?;
-    Ok(READ.get_or_init(|| bytes).clone())
+    if path == Path::new(STANDARD_INPUT) {
+        std::io::stdin().read_to_end(&mut bytes)?;
+    } else {
+        bytes = std::fs::read(path)?;
+    }
+    read.insert(path.to_owned(), bytes.clone());
+    Ok(bytes)
 }
 
 /// Joins errors into one failure, one per line.

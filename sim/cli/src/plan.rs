@@ -117,18 +117,18 @@ fn change_cluster(scenario: &mut Scenario, changes: &Changes) -> Result<(), Fail
         let what = "this scenario has no Kafka cluster";
         return Err(Failure::Input(format!("--topics, --partitions, --rate: {what}")));
     }
-    let workload = &mut scenario.workload;
     let positive = |name: &str, value: u32| match value {
         0 => Err(Failure::Input(format!("--{name} 0: expected at least 1"))),
         value => Ok(value),
     };
     if let Some(topics) = changes.topics {
         positive("topics", topics.into())?;
-        workload.topics = topics;
+        scenario.set_topic_count(topics).map_err(|why| Failure::Input(format!("--topics {topics}: {why}")))?;
     }
+    let workload = &mut scenario.workload;
     if let Some(partitions) = changes.partitions {
         positive("partitions", partitions.into())?;
-        workload.partitions = partitions;
+        workload.set_partitions(partitions);
     }
     workload.check_size().map_err(|why| Failure::Input(format!("--topics, --partitions: {why}")))?;
     if let Some(rate) = changes.rate {

@@ -88,9 +88,11 @@ fn describe(before: &Scenario, after: &Scenario) -> String {
 }
 
 impl ClusterArgs {
-    /// Returns whether any of the user's cluster files were given.
+    /// Returns whether any of the user's cluster files were given. Topics alone are not a cluster.
     pub(super) fn has_files(&self) -> bool {
-        !self.cluster.is_empty() || !self.server_properties.is_empty() || self.mm2_properties.is_some()
+        !self.cluster.is_empty() && !self.has_only_topics()
+            || !self.server_properties.is_empty()
+            || self.mm2_properties.is_some()
     }
 
     /// Returns the scenario to run, with `--set` and the other overrides applied: the one called `named`, or else
@@ -106,7 +108,7 @@ impl ClusterArgs {
         let mut chosen = rest.choose_as_written(named, default)?;
         chosen.words.extend(flags.iter().flat_map(|(flag, (_, value))| [(*flag).to_owned(), value.clone()]));
         chosen.words.extend(set.words());
-        let before = chosen.scenario.clone();
+        let mut before = chosen.scenario.clone();
         let source = named.unwrap_or(default);
         let has_source =
             !is_experiment && !self.has_files() && before.others.is_empty() && source != input::STANDARD_INPUT;
@@ -116,6 +118,11 @@ impl ClusterArgs {
             let scenario = input::scenario_in_release(source, &before.name, &release.to_string())
                 .map_err(|why| Failure::Input(format!("--kafka-version {release}: {why}")))?;
             chosen.scenario = Scenario { description: before.description.clone(), ..scenario };
+        }
+        if self.has_only_topics() {
+            before = self.with_topics(before)?.scenario;
+            chosen.adopt(self.with_topics(chosen.scenario.clone())?);
+            chosen.words.extend(self.words_of_topics());
         }
         chosen.scenario = self.apply_overrides(&before, chosen.scenario, &flags, is_experiment, &mut chosen.remarks)?;
         Ok(chosen)
@@ -139,6 +146,10 @@ impl ClusterArgs {
     /// # Errors
     /// An override is invalid, or a flag needs cluster files.
     pub(super) fn apply_to_default(&self, scenario: Scenario) -> Result<Scenario, Failure> {
+        if self.has_only_topics() {
+            let what = "the files describe only topics; also pass your cluster's files, or name a scenario";
+            return Err(Failure::Input(format!("--cluster: {what}")));
+        }
         let mut rest = self.without_flags();
         rest.onto.set.clear();
         if rest.is_given() {
@@ -184,7 +195,8 @@ impl ClusterArgs {
         Ok(changed)
     }
 
-    /// Returns a copy of these arguments with the flags that [`Self::flags`] lists cleared.
+    /// Returns a copy of these arguments without the flags that [`Self::flags`] lists, and without topics that come
+    /// without a cluster.
     fn without_flags(&self) -> Self {
         if self.has_files() {
             return self.clone();
@@ -195,7 +207,7 @@ impl ClusterArgs {
             replication_factor: None,
             wan: None,
             broker_start_up: None,
-            ..self.clone()
+            ..if self.has_only_topics() { self.without_topics() } else { self.clone() }
         }
     }
 
@@ -214,6 +226,6 @@ impl ClusterArgs {
             ),
         ];
         let given = flags.into_iter().filter_map(|(flag, key, value)| Some((flag, (key.to_owned(), value?))));
-        given.filter(|_| !self.has_files()).collect()
+        if self.has_files() { Vec::new() } else { given.collect() }
     }
 }

@@ -4,6 +4,7 @@ mod samples;
 mod saved;
 mod sites;
 mod terraform;
+mod topics;
 mod unread;
 mod values;
 

@@ -94,13 +94,12 @@ fn jbod_volumes_are_log_directories() {
 }
 
 #[test]
-fn a_topic_resource_is_reported_with_its_settings() {
+fn a_topic_resource_becomes_the_workload() {
     let import = sample("strimzi-topic", &["*"]);
-    import.reports(
-        "not imported: topic.yaml:1: KafkaTopic `payments` (partitions=12, replicas=2, min.insync.replicas=1, \
-         unclean.leader.election.enable=true)",
-    );
-    assert_eq!(import.scenario().not_simulated()[0].feature, "per-topic settings");
+    import.reports("topics: 1 topic with 12 partitions from topic.yaml: payments");
+    let scenario = import.scenario();
+    assert_eq!(scenario.workload.named_topics[0].properties["unclean.leader.election.enable"], "true");
+    assert_eq!(scenario.not_simulated(), []);
 }
 
 #[test]

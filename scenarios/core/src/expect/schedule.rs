@@ -68,7 +68,7 @@ impl Scenario {
                 Gauge::Controllers | Gauge::ControllersSeenFrom(_) | Gauge::Metric(Metric::ActiveControllerCount) => {
                     u64::from(self.cluster.has_kafka())
                 }
-                Gauge::Brokers => self.cluster.kafka.brokers.len() as u64,
+                Gauge::Brokers => self.cluster.kafka.initial_brokers().count() as u64,
                 Gauge::ZooKeeperLeaders => servers.min(1),
                 Gauge::ZooKeeperServing => servers,
                 Gauge::UnderReplicated

@@ -144,7 +144,9 @@ impl Names<'_> {
             ProcessSelector::ZooKeeper(sid) => format!("zk{sid}"),
             ProcessSelector::Controller => "controller".to_owned(),
             ProcessSelector::ZooKeeperLeader => "zk-leader".to_owned(),
-            ProcessSelector::LeaderOf(partition) => format!("leader-of {partition}"),
+            ProcessSelector::LeaderOf(partition) => {
+                format!("leader-of {}", self.scenario.workload.partition_name(partition))
+            }
         };
         self.in_cluster(own)
     }

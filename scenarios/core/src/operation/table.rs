@@ -64,9 +64,15 @@ impl StepKind {
         },
         Self {
             word: "reassign",
-            params: &[TOPIC, PARTITIONS, param("replicas", NUMBERS), param("plan", PLAN), THROTTLE],
-            does: "Starts moving partitions to `replicas`, or as the JSON `plan` of `kafka-reassign-partitions` says. \
-                   It does not wait, and a `throttle` stays in place",
+            params: &[
+                TOPIC,
+                PARTITIONS,
+                param("replicas", NUMBERS),
+                param("plan", Value::Either(&[Value::Text, PLAN])),
+                THROTTLE,
+            ],
+            does: "Starts moving partitions to `replicas`, or as in `plan`: the JSON of `kafka-reassign-partitions`, \
+                   or the path of its file. It does not wait, and a `throttle` stays in place",
             read: |step| step.reassign(),
         },
         Self {

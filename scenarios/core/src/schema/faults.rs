@@ -1,10 +1,11 @@
-//! Schema of an entry of `schedule.faults`, with one form per fault kind.
+//! Schema of an entry of `schedule.faults` or `schedule.steps`, with one form per kind.
 
 use serde_json::{Value as Json, json};
 
-use super::values::{choice, fields, list, object, span, text, whole};
+use super::values::{choice, fields, list, object, span, text, whole, yes_or_no};
 use crate::choice::Shape;
 use crate::fault::{Hits, Kind, Length, named};
+use crate::operation::table::StepKind;
 use crate::units::PERMANENT;
 
 /// All forms of an entry.
@@ -12,12 +13,36 @@ pub(super) fn entry() -> Json {
     json!({"type": "object", "required": ["fault"], "anyOf": Kind::ALL.iter().map(form).collect::<Vec<_>>()})
 }
 
+/// All forms of an operator's step.
+pub(super) fn step() -> Json {
+    json!({"type": "object", "required": ["step"], "anyOf": StepKind::ALL.iter().map(step_form).collect::<Vec<_>>()})
+}
+
+fn step_form(kind: &'static StepKind) -> Json {
+    let common = [
+        ("step", choice([kind.word])),
+        ("at", span()),
+        ("after", after()),
+        ("id", text("A name, for the schedule")),
+        ("cluster", text("The target cluster, if there are several")),
+        ("continue_on_error", yes_or_no()),
+    ];
+    let mut form = object(common.into_iter().chain(fields(kind.params)));
+    form["title"] = json!(kind.word);
+    form["description"] = json!(kind.does);
+    form
+}
+
+fn after() -> Json {
+    let id = || text("The `id` of an earlier fault");
+    json!({"anyOf": [id(), object([("fault", id()), ("plus", span())])]})
+}
+
 fn form(kind: &'static Kind) -> Json {
-    let after = object([("fault", text("The `id` of an earlier fault")), ("plus", span())]);
     let mut all = vec![
         ("fault", choice([kind.word].into_iter().chain(kind.aliases.iter().copied()))),
         ("at", span()),
-        ("after", json!({"anyOf": [text("The `id` of an earlier fault"), after]})),
+        ("after", after()),
         ("for", if kind.length == Length::Free { span() } else { json!({"anyOf": [span(), choice([PERMANENT])]}) }),
         ("id", text("A name, for the schedule and for `after`")),
         ("cluster", text("The target cluster, if there are several")),

@@ -1,15 +1,17 @@
 //! The JSON Schema of scenario files, for completion and validation in editors.
 //!
-//! Faults come from [`Kind::ALL`]. Options, invariants, known bugs and expectations come from the parser's tables. Only
-//! the remaining sections are defined here. The schema checks the form of values; `sim scenarios check` checks their
-//! meaning, such as whether a host exists or a phase is long enough.
+//! Faults come from [`Kind::ALL`]. Steps, options, invariants, known bugs and expectations come from the parser's
+//! tables. Only the remaining sections are defined here. The schema checks the form of values; `sim scenarios check`
+//! checks their meaning, such as whether a host exists or a phase is long enough.
 
 mod faults;
 mod values;
 
 use faultline_types::defect::{Defect, System};
+use faultline_types::id::Topic;
 use faultline_types::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
 use faultline_types::kafka::connect::MirrorConfig;
+use faultline_types::kafka::dynamic_config::Resource;
 use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::kafka::metrics::Metric;
 use faultline_types::options::OptionInfo;
@@ -20,7 +22,7 @@ use crate::chaos::ChaosKind;
 use crate::expect::{Gauge, Level, Severity, Total};
 use crate::fault::{Kind, Value};
 use crate::library;
-use values::{bound, choice, each, list, object, range, span, text, whole, yes_or_no};
+use values::{bound, choice, each, list, object, property, range, span, text, whole, yes_or_no};
 
 /// Returns the schema (draft 2020-12).
 pub fn schema() -> Json {
@@ -54,7 +56,7 @@ pub fn schema() -> Json {
                 ("random_timers", yes_or_no()),
             ]),
         ),
-        ("schedule", object([("faults", list(definition("fault"))), ("chaos", chaos())])),
+        ("schedule", object([("faults", entries()), ("steps", entries()), ("chaos", chaos())])),
         ("rollback", object([("restart", list(text("A process")))])),
         ("not_simulated", each(text("The feature that this setting enables in the real system"))),
         (
@@ -71,6 +73,7 @@ pub fn schema() -> Json {
     schema["anyOf"] = json!([{"required": ["topology"]}, {"required": ["base"]}]);
     schema["$defs"] = json!({
         "fault": faults::entry(),
+        "step": faults::step(),
         "zookeeper": zookeeper(),
         "kafka": kafka(),
         "workload": workload(),
@@ -87,6 +90,11 @@ pub fn schema() -> Json {
 
 fn definition(name: &str) -> Json {
     json!({"$ref": format!("#/$defs/{name}")})
+}
+
+/// Accepts faults and steps. Either list may hold both.
+fn entries() -> Json {
+    list(json!({"anyOf": [definition("fault"), definition("step")]}))
 }
 
 fn base() -> Json {
@@ -164,7 +172,15 @@ fn kafka() -> Json {
         ("controllers", each(on_host([]))),
         ("initial_controllers", list(whole())),
         ("bootstrap_controllers", list(whole())),
-        ("brokers", each(on_host([("options", broker()), ("zookeeper.connect", list(whole()))]))),
+        (
+            "brokers",
+            each(on_host([
+                ("begins", choice(["at-once", "by-hand"])),
+                ("replacement", text("The host on which a `replace-broker` step starts this id again")),
+                ("options", broker()),
+                ("zookeeper.connect", list(whole())),
+            ])),
+        ),
     ])
 }
 
@@ -193,7 +209,7 @@ fn workload() -> Json {
     let servers = json!({"anyOf": [choice(["all", "local"]), list(whole())]});
     let sessions = vec![("servers", servers), ("shuffle", yes_or_no()), ("session_timeout", span()), ("pause", span())];
     object([
-        ("topics", whole()),
+        ("topics", json!({"anyOf": [whole(), list(topic())]})),
         ("partitions", whole()),
         ("replication_factor", whole()),
         ("records_per_second", whole()),
@@ -223,6 +239,24 @@ fn workload() -> Json {
         ),
         ("sessions", list(client(sessions))),
     ])
+}
+
+fn topic() -> Json {
+    let simulated = Resource::Topic(Topic(0)).properties().into_iter().map(|name| (name, property()));
+    let ignored = crate::yaml::UNSIMULATED_PROPERTIES.iter().map(|name| {
+        let mut value = property();
+        value["description"] = json!("Accepted, but not simulated");
+        (*name, value)
+    });
+    let mut topic = object([
+        ("name", text("The name of the topic")),
+        ("partitions", whole()),
+        ("replication_factor", whole()),
+        ("assignment", list(list(whole()))),
+        ("options", object(simulated.chain(ignored))),
+    ]);
+    topic["required"] = json!(["name"]);
+    topic
 }
 
 fn mirror() -> Json {

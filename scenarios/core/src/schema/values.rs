@@ -49,6 +49,11 @@ pub(super) fn yes_or_no() -> Json {
     Value::YesNo.schema()
 }
 
+/// The value of a configuration property. A list stands for its items, separated by commas.
+pub(super) fn property() -> Json {
+    list(json!({"type": ["string", "number", "boolean"]}))
+}
+
 /// `low..high`, or one value for both.
 pub(super) fn range(of: Value) -> Json {
     let one = of.pattern().unwrap_or_default();
@@ -106,7 +111,8 @@ impl Value {
             Self::Spans => range(Self::Span),
             Self::Whole => json!({"type": ["integer", "string", NULL], "pattern": "^-?[0-9_]+$"}),
             Self::YesNo => json!({"enum": [true, false, "true", "false", null]}),
-            Self::Text => text("A path"),
+            Self::Text => text("A name or a path"),
+            Self::Properties => each(property()),
             Self::Host => text("A host or a keyword"),
             Self::Words(words) => choice(words()),
             Self::List(value) => list(value.schema()),

@@ -3,8 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::layout::KNOWN_BUGS;
-use super::options;
+use super::{options, topics};
 use crate::scenario::Scenario;
+
+/// Largest number of topics for which the same difference is listed one by one.
+const MAX_TOPICS: usize = 3;
 
 /// A setting that does not have the same value in all scenarios.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,7 +22,8 @@ pub struct Difference {
 ///
 /// If only some scenarios have a kind of process, such as ZooKeeper servers, its options are listed only where they
 /// differ from their defaults: the `mode` and `layout.` entries already show that the process is missing. The
-/// `known.bugs` entry omits bugs that all scenarios share.
+/// `known.bugs` entry omits bugs that all scenarios share. A difference that many topics have in common is listed once,
+/// as in `topic.retention.ms (12 topics)`.
 pub fn differences(scenarios: &[&Scenario]) -> Vec<Difference> {
     let all: Vec<BTreeMap<String, String>> = scenarios.iter().map(|scenario| scenario.setting_values()).collect();
     let keys: BTreeSet<&String> = all.iter().flat_map(BTreeMap::keys).collect();
@@ -34,7 +38,20 @@ pub fn differences(scenarios: &[&Scenario]) -> Vec<Difference> {
         let values: Vec<_> = values.into_iter().map(|value| value.filter(|value| !value.is_empty())).collect();
         values.iter().any(|value| *value != values[0]).then(|| Difference { key: key.clone(), values })
     };
-    keys.into_iter().filter_map(difference).collect()
+    with_topics_merged(keys.into_iter().filter_map(difference).collect())
+}
+
+fn with_topics_merged(all: Vec<Difference>) -> Vec<Difference> {
+    let group = |it: &Difference| Some((topics::without_name(&it.key)?, it.values.clone()));
+    let mut counts = BTreeMap::new();
+    all.iter().filter_map(group).for_each(|group| *counts.entry(group).or_insert(0_usize) += 1);
+    counts.retain(|_, count| *count > MAX_TOPICS);
+    let mut merged: Vec<_> =
+        all.into_iter().filter(|it| group(it).is_none_or(|it| !counts.contains_key(&it))).collect();
+    let once = |((key, values), count)| Difference { key: format!("{key} ({count} topics)"), values };
+    merged.extend(counts.into_iter().map(once));
+    merged.sort_by(|a, b| a.key.cmp(&b.key));
+    merged
 }
 
 fn without_common_items(lists: &[Option<String>]) -> Vec<Option<String>> {

@@ -7,9 +7,10 @@ use faultline_types::id::Group;
 use faultline_types::time::Span;
 use faultline_types::zk::release::ZooKeeperRelease;
 
-use super::{Refusal, summarize};
+use super::{Refusal, summarize, topics};
 use crate::scenario::{Restart, Scenario};
 use crate::units::{self, parse_span, show_size, show_span};
+use crate::workload::Workload;
 
 /// A setting with its accessors. Ranges are checked when the changed scenario is read back.
 pub(super) struct Field {
@@ -24,18 +25,18 @@ pub(super) struct Field {
 pub(super) const CLUSTER_FIELDS: &[Field] = &[
     Field {
         keys: &["replication.factor", "replication_factor", "workload.replication_factor"],
-        get: |it| of_kafka(it, it.workload.replication_factor),
+        get: |it| of_kafka(it, topics::sizes(&it.workload, Workload::replication_factor_of)),
         set: |it, text| {
-            it.workload.replication_factor = number(text)?;
+            it.workload.set_replication_factor(number(text)?);
             follow_topics(it);
             Ok(())
         },
     },
     Field {
         keys: &["partitions", "workload.partitions"],
-        get: |it| of_kafka(it, it.workload.partitions),
+        get: |it| of_kafka(it, topics::sizes(&it.workload, Workload::partitions_of)),
         set: |it, text| {
-            it.workload.partitions = number(text)?;
+            it.workload.set_partitions(number(text)?);
             follow_topics(it);
             Ok(())
         },
@@ -43,7 +44,7 @@ pub(super) const CLUSTER_FIELDS: &[Field] = &[
     Field {
         keys: &["topics", "workload.topics"],
         get: |it| of_kafka(it, it.workload.topics),
-        set: |it, text| number(text).map(|topics| it.workload.topics = topics),
+        set: |it, text| it.set_topic_count(number(text)?).map_err(Refusal::Invalid),
     },
     Field {
         keys: &["rate", "records_per_second", "workload.records_per_second"],
@@ -215,7 +216,7 @@ fn show_range((low, high): (Span, Span)) -> String {
     format!("{}..{}", show_span(low), show_span(high))
 }
 
-fn number<T: FromStr>(text: &str) -> Result<T, Refusal> {
+pub(super) fn number<T: FromStr>(text: &str) -> Result<T, Refusal> {
     let is_whole = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     text.parse().map_err(|_| Refusal::expected(if is_whole { "a smaller number" } else { "a whole number" }))
 }

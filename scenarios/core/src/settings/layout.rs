@@ -1,7 +1,7 @@
 //! Settings of the topology, and entries that are derived from where processes run.
 
 use faultline_types::defect::Defect;
-use faultline_types::id::HostId;
+use faultline_types::id::{HostId, Topic};
 
 use super::{Refusal, general, summarize};
 use crate::netem::Netem;
@@ -69,7 +69,10 @@ pub(super) fn shared(scenario: &Scenario) -> Vec<(String, String)> {
     }
     let derived = [
         ("layout.links", summarize(topology.links.iter().map(|link| impairments(&link.netem)))),
-        ("not.simulated", Some(scenario.not_simulated.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "))),
+        (
+            "not.simulated",
+            Some(scenario.not_simulated().iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")),
+        ),
         ("layout.lan", Some(impairments(&topology.lan))),
         ("layout.hosts", summarize(topology.hosts.iter().map(hardware))),
         ("layout.mirror.workers", Some(per_site(topology, scenario.mirrors.iter().flat_map(|it| it.workers.clone())))),
@@ -100,13 +103,22 @@ pub(super) fn of_cluster(scenario: &Scenario) -> Vec<(String, String)> {
         let sids = broker.zookeeper_connect.iter().filter(|_| is_partial).map(ToString::to_string);
         sids.collect::<Vec<_>>().join("+")
     });
+    let standby = kafka.brokers.iter().filter(|broker| broker.stands_by);
+    let names = |topics: &[Topic]| topics.iter().map(|it| workload.topic_name(*it)).collect::<Vec<_>>().join("+");
+    let flag = |is_set: bool, value: &str| if is_set { value.to_owned() } else { String::new() };
     present([
         ("mode", Some(mode.to_owned())),
         (KNOWN_BUGS, Some(bugs.join(", "))),
         ("layout.voters", Some(per_site(topology, voters))),
-        ("layout.brokers", Some(per_site(topology, kafka.brokers.iter().map(|broker| broker.host)))),
+        ("layout.brokers", Some(per_site(topology, kafka.initial_brokers().map(|broker| broker.host)))),
+        ("layout.standby.brokers", Some(per_site(topology, standby.map(|broker| broker.host)))),
+        ("layout.replacements", Some(per_site(topology, kafka.brokers.iter().filter_map(|it| it.replacement)))),
         ("layout.producers", Some(per_site(topology, clients(&workload.producers)))),
         ("layout.consumers", Some(per_site(topology, clients(&workload.consumers)))),
+        ("layout.producer.topics", summarize(workload.producers.iter().map(|it| names(&it.topics)))),
+        ("layout.producer.keys", summarize(workload.producers.iter().map(|it| flag(it.keyless, "false")))),
+        ("layout.consumer.topics", summarize(workload.consumers.iter().map(|it| names(&it.topics)))),
+        ("layout.consumer.on_sigterm", summarize(workload.consumers.iter().map(|it| flag(!it.closes, "exit")))),
         ("layout.zookeeper.clients", Some(per_site(topology, clients(&workload.sessions)))),
         ("layout.zookeeper.connect", summarize(connect)),
         ("layout.topic.creation", workload.auto_create_topics.then(|| "auto".to_owned())),

@@ -6,14 +6,16 @@
 //! |---|---|
 //! | the real name of an option | `min.insync.replicas`, `acks`, `tickTime` |
 //! | the same after `broker.`, `zookeeper.`, `producer.`, `consumer.` or `mirror.` | `producer.request.timeout.ms` |
+//! | a property of all topics or of one | `topic.retention.ms`, `topic.orders.min.insync.replicas` |
 //! | a value of the scenario | `replication.factor`, `kafka.version`, `wan`, `supervisor.start_up` |
 //! | the delay of one link, the site of one host | `wan.london.frankfurt`, `site.zk4.fra` |
-//! | any of the first three after the name of one of several clusters | `standby.min.insync.replicas` |
+//! | any of the first four after the name of one of several clusters | `standby.min.insync.replicas` |
 
 mod differences;
 mod general;
 mod layout;
 mod options;
+mod topics;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -98,6 +100,7 @@ impl Scenario {
             let prefix = if one.cluster_name.is_empty() { String::new() } else { format!("{}.", one.cluster_name) };
             let own =
                 general::values(CLUSTER_FIELDS, &one).chain(options::values(&one)).chain(layout::of_cluster(&one));
+            let own = own.chain(topics::values(&one.workload));
             values.extend(own.map(|(key, value)| (format!("{prefix}{key}"), value)));
         }
         values
@@ -136,7 +139,8 @@ impl Scenario {
             if only.is_some_and(|name| name != one.cluster_name) {
                 return Ok(());
             }
-            match or_else(general::set(CLUSTER_FIELDS, one, key, value), || options::set(one, key, value)) {
+            let result = or_else(general::set(CLUSTER_FIELDS, one, key, value), || options::set(one, key, value));
+            match or_else(result, || topics::set(one, key, value)) {
                 Ok(()) => is_applied = true,
                 Err(why @ Refusal::NotApplicable(_)) => why_not = why,
                 Err(why) => return Err(why),
@@ -159,13 +163,15 @@ impl Scenario {
             );
         }
         let name = Owner::ALL.iter().find_map(|owner| key.strip_prefix(owner.prefix())).unwrap_or(key);
-        if let Some(feature) = NotSimulated::feature_of(key).or_else(|| NotSimulated::feature_of(name)) {
+        // The name of a topic may contain dots, so its property may start after any of them.
+        let of_topic = key.match_indices('.').filter(|_| key.starts_with("topic.")).map(|(at, _)| &key[at + 1..]);
+        if let Some(feature) = [key, name].into_iter().chain(of_topic).find_map(NotSimulated::feature_of) {
             return format!("`{key}` is not simulated ({feature}), so no run can show its effect");
         }
         if let Some(java) = librdkafka::java_name(name) {
             return format!("`{name}` is a librdkafka property, and only the Java client is modelled; use `{java}`");
         }
-        let options = Owner::ALL.into_iter().flat_map(Owner::keys);
+        let options = Owner::ALL.into_iter().flat_map(Owner::keys).chain(topics::keys());
         let keys: Vec<String> = values.into_keys().chain(options).chain(layout::keys(self)).collect();
         let hint = hint(key, keys.iter().map(String::as_str));
         format!("`{key}` is not a simulated setting{hint} (`sim scenarios settings` lists the keys)")

@@ -6,7 +6,7 @@ use faultline_types::kafka::kraft::config::QuorumConfig;
 use faultline_types::options::{OptionError, OptionInfo};
 use faultline_types::zk::config::ZooKeeperConfig;
 
-use super::{Refusal, summarize};
+use super::{Refusal, summarize, topics};
 use crate::scenario::Scenario;
 
 /// Producer options whose default is overridden if it conflicts with other options, as (option, requirement).
@@ -99,8 +99,8 @@ impl Owner {
     }
 }
 
-/// Sets a broker option. If that changes the default replication factor or partition count, topics that used the old
-/// default get the new one.
+/// Sets a broker option. If that changes the default replication factor or partition count, unnamed topics that used
+/// the old default get the new one.
 fn set_in_brokers(scenario: &mut Scenario, name: &str, value: &str) -> Result<(), OptionError> {
     let (brokers, workload) = (&mut scenario.cluster.kafka.brokers, &mut scenario.workload);
     let defaults = |config: &BrokerConfig| [config.default_replication_factor, config.num_partitions];
@@ -111,7 +111,7 @@ fn set_in_brokers(scenario: &mut Scenario, name: &str, value: &str) -> Result<()
     for (of_topics, (before, after)) in
         [&mut workload.replication_factor, &mut workload.partitions].into_iter().zip(changes)
     {
-        if u32::from(*of_topics) == before {
+        if u32::from(*of_topics) == before && workload.named_topics.is_empty() {
             *of_topics = u16::try_from(after).unwrap_or(u16::MAX);
         }
     }
@@ -155,7 +155,12 @@ pub(super) fn set(scenario: &mut Scenario, key: &str, value: &str) -> Result<(),
     }
     // A setting applies to every node, so it is no longer misplaced.
     scenario.cluster.kafka.quorum.iter_mut().for_each(|quorum| quorum.misplaced.retain(|it| it.option != name));
-    owner.set(scenario, name, value).map_err(refusal)
+    owner.set(scenario, name, value).map_err(refusal)?;
+    // With the prefix, the key means the brokers alone.
+    if owner == Owner::Broker && key == name {
+        topics::set_overrides(&mut scenario.workload, name, value);
+    }
+    Ok(())
 }
 
 /// Sets an option of every mirror. `mirror.` may be left out if no other process has an option of that name.
@@ -170,7 +175,7 @@ pub(super) fn set_in_mirrors(scenario: &mut Scenario, key: &str, value: &str) ->
     scenario.mirrors.iter_mut().try_for_each(|mirror| mirror.config.set(name, value)).map_err(refusal)
 }
 
-fn refusal(error: OptionError) -> Refusal {
+pub(super) fn refusal(error: OptionError) -> Refusal {
     match error {
         OptionError::NotModelled(_) => Refusal::Unknown,
         OptionError::Invalid { expected, .. } => Refusal::expected(expected),

@@ -177,7 +177,7 @@ impl Variant {
                 faults.push(Planned::new(at, PAUSE, fault));
             }
             Self::BrokersRestarted => {
-                let brokers = scenario.cluster.kafka.brokers.iter();
+                let brokers = scenario.cluster.kafka.initial_brokers();
                 faults.extend(brokers.map(|broker| kill(half, ProcessSelector::Broker(broker.id))));
             }
             Self::ZooKeepersRestarted => {
@@ -292,7 +292,7 @@ impl Sides {
             |hosts: Vec<HostId>| sites.map(|site| topology.hosts_of(site).filter(|h| hosts.contains(h)).collect());
         Some(Self {
             sites,
-            brokers: here(scenario.cluster.kafka.brokers.iter().map(|broker| broker.host).collect()),
+            brokers: here(scenario.cluster.kafka.initial_brokers().map(|broker| broker.host).collect()),
             servers: here(scenario.ensemble().into_iter().map(|member| member.host).collect()),
         })
     }
@@ -319,7 +319,10 @@ fn article() -> Scenario {
 fn with_light_load(base: &Scenario) -> Scenario {
     let mut scenario = base.clone();
     (scenario.expect, scenario.chaos, scenario.demonstrates) = (Expect::default(), None, None);
-    scenario.workload.topics = scenario.workload.topics.min(2);
+    // Named topics differ from each other, so none can stand for the rest.
+    if scenario.workload.named_topics.is_empty() {
+        scenario.workload.topics = scenario.workload.topics.min(2);
+    }
     scenario.workload.records_per_second = scenario.workload.records_per_second.min(40);
     if scenario.cluster.kafka.quorum.is_some() {
         return scenario;

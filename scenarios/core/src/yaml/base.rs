@@ -9,8 +9,18 @@ const MAX_BASES: usize = 8;
 /// Fields that are not inherited.
 const OWN: [&str; 3] = ["name", "description", "demonstrates"];
 
-/// Resolves the name of a base to its text, or to an error message.
+/// Resolves the name of a base, or a path relative to the scenario file, to its text, or to an error message.
 pub(crate) type Find<'a> = &'a dyn Fn(&str) -> Result<String, String>;
+
+/// Returns whether `name` is a path. Names of library scenarios have no dot or slash.
+pub(crate) fn is_path(name: &str) -> bool {
+    name.contains(['/', '\\', '.'])
+}
+
+/// Resolves nothing, for a text that does not come from a file.
+pub(crate) fn no_file(path: &str) -> Result<String, String> {
+    Err(format!("cannot read `{path}`: only a scenario that is loaded from a file can name other files"))
+}
 
 /// Merges a file with its chain of bases.
 pub(super) fn completed(file: Node, find: Find<'_>) -> Result<Node, SyntaxError> {
@@ -31,8 +41,8 @@ fn completed_below(mut file: Node, find: Find<'_>, bases: usize) -> Result<Node,
     }
     let text = find(name).map_err(bad)?;
     let in_base = |(inner, what): SyntaxError| bad(format!("{name}:{}:{}: {what}", inner.line, inner.column));
-    // If the base has a base of its own, that path is relative to the base's file. Library names have no dot or slash.
-    let find_next = |next: &str| match next.contains(['/', '\\', '.']) {
+    // If the base has a base of its own, that path is relative to the base's file.
+    let find_next = |next: &str| match is_path(next) {
         true => find(&Path::new(name).with_file_name(next).to_string_lossy()),
         false => find(next),
     };
@@ -41,9 +51,48 @@ fn completed_below(mut file: Node, find: Find<'_>, bases: usize) -> Result<Node,
     if let Value::Map(entries) = &mut base.value {
         entries.retain(|(key, _)| !OWN.contains(&key.name.as_str()));
     }
+    rebase_plans(&mut base, name);
+    check_topic_defaults(&base, &file)?;
     // Report errors in inherited values at this file's `base` line, since this is the file to fix.
     move_to(&mut base, at);
     Ok(merged(base, file, ""))
+}
+
+/// Makes the paths of a base's reassignment plans relative to the file that names the base.
+fn rebase_plans(base: &mut Node, name: &str) {
+    fn children<'n>(node: &'n mut Node, names: &[&str]) -> Vec<&'n mut Node> {
+        match &mut node.value {
+            Value::Scalar(_) => Vec::new(),
+            Value::List(items) => items.iter_mut().flat_map(|item| children(item, names)).collect(),
+            Value::Map(entries) => {
+                entries.iter_mut().filter(|(key, _)| names.contains(&key.name.as_str())).map(|(_, node)| node).collect()
+            }
+        }
+    }
+    let lists = children(base, &["schedule"]).into_iter().flat_map(|it| children(it, &["faults", "steps"]));
+    for plan in lists.flat_map(|list| children(list, &["plan"])) {
+        if let Value::Scalar(path) = &mut plan.value {
+            *path = Path::new(name).with_file_name(&*path).to_string_lossy().into_owned();
+        }
+    }
+}
+
+/// Rejects a `workload.partitions` or `workload.replication_factor` that every inherited topic overrides.
+fn check_topic_defaults(base: &Node, file: &Node) -> Result<(), SyntaxError> {
+    let Some(own) = file.get("workload").filter(|own| own.get("topics").is_none()) else { return Ok(()) };
+    let topics = base.get("workload").and_then(|workload| workload.get("topics")).map_or(&[][..], Node::items);
+    for name in ["partitions", "replication_factor"] {
+        let has_own = |topic: &Node| topic.get(name).or(topic.get("assignment")).is_some();
+        let given = own.get(name).filter(|given| given.scalar() != Some(""));
+        if let Some(given) = given.filter(|_| !topics.is_empty() && topics.iter().all(has_own)) {
+            let advice = format!("list `topics` here, or use `--set {name}=N`");
+            return Err((
+                given.at,
+                format!("workload.{name}: no effect, since each topic of the base has its own; {advice}"),
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// Merges `own` over `base`. Maps are merged recursively, other values are replaced, and an empty value removes the

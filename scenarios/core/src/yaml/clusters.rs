@@ -4,7 +4,7 @@ use faultline_types::id::ClusterId;
 
 use super::fields::{Fields, Item};
 use super::name::is_name;
-use super::{cluster, expect, workload};
+use super::{cluster, expect, topics, workload};
 use crate::cluster::Cluster;
 use crate::expect::Expect;
 use crate::scenario::NamedCluster;
@@ -24,7 +24,7 @@ pub(super) fn read(fields: &mut Fields<'_>, topology: &Topology) -> Vec<NamedClu
             fields.missing("cluster");
             cluster::no_cluster()
         });
-        let workload = workload.map(|item| workload::read(&item, topology, &cluster)).unwrap_or_else(|| {
+        let workload = workload.map(|item| read_workload(&item, topology, &cluster)).unwrap_or_else(|| {
             fields.missing("workload");
             workload::no_workload()
         });
@@ -63,10 +63,16 @@ fn read_one(item: &Item<'_>, topology: &Topology, id: ClusterId, name: String, a
     let mut fields = item.fields();
     let cluster = cluster::read_systems(&mut fields, topology);
     let workload = fields.required("workload");
-    let workload = workload.map_or_else(workload::no_workload, |item| workload::read(&item, topology, &cluster));
+    let workload = workload.map_or_else(workload::no_workload, |item| read_workload(&item, topology, &cluster));
     let expect = fields.optional("expect").map_or_else(|| all.clone(), |item| expect::read(&item, topology));
     fields.finish();
     NamedCluster { id, name, cluster, workload, expect }
+}
+
+fn read_workload(item: &Item<'_>, topology: &Topology, cluster: &Cluster) -> Workload {
+    let workload = workload::read(item, topology, cluster);
+    topics::check_use(item, &workload, &cluster.kafka);
+    workload
 }
 
 /// Counts the processes of a cluster and its clients, excluding the admin client.

@@ -5,23 +5,27 @@
 
 use std::cell::RefCell;
 use std::ops::RangeInclusive;
+use std::path::Path;
 
 use faultline_types::time::Span;
 
 use super::ScenarioError;
-use super::node::{Key, Node, Position, Value};
+use super::base::Find;
+use super::node::{self, Key, Node, Position, Value};
 use crate::nearest::hint;
 use crate::units::{self, Share};
 
 /// Collects errors.
-pub(super) struct Report {
+pub(super) struct Report<'a> {
     file: String,
+    /// Reader for the files that this one names.
+    find: Find<'a>,
     errors: RefCell<Vec<ScenarioError>>,
 }
 
-impl Report {
-    pub(super) fn new(file: &str) -> Self {
-        Self { file: file.to_owned(), errors: RefCell::default() }
+impl<'a> Report<'a> {
+    pub(super) fn new(file: &str, find: Find<'a>) -> Self {
+        Self { file: file.to_owned(), find, errors: RefCell::default() }
     }
 
     pub(super) fn error(&self, at: Position, field: &str, message: impl Into<String>) {
@@ -52,7 +56,7 @@ pub struct Item<'a> {
     pub node: &'a Node,
     /// The field, such as `topology.hosts.zk1.site`.
     pub path: String,
-    pub(super) report: &'a Report,
+    pub(super) report: &'a Report<'a>,
 }
 
 impl<'a> Item<'a> {
@@ -79,6 +83,24 @@ impl<'a> Item<'a> {
                 None
             }
         }
+    }
+
+    /// Reads the JSON or YAML file at the path in this scalar, which holds one `what`. Errors in it carry its own name
+    /// and lines. `check` rejects a text before it is parsed, with the position and the message.
+    pub(super) fn in_file<T>(
+        &self,
+        what: &str,
+        check: impl FnOnce(&str) -> Result<(), node::SyntaxError>,
+        read: impl FnOnce(&Item<'_>) -> Option<T>,
+    ) -> Option<T> {
+        let path = self.text(&format!("a {what}, or the path of its file"))?;
+        // A bare word would name a built-in scenario.
+        let found = (self.report.find)(&if super::base::is_path(path) { path.to_owned() } else { format!("./{path}") });
+        let text = found.map_err(|why| self.error(why)).ok()?;
+        let name = Path::new(&self.report.file).parent().unwrap_or(Path::new("")).join(path);
+        let tree = check(&text).and_then(|()| node::read(&text, what));
+        let result = super::read_tree(&name.to_string_lossy(), tree, self.report.find, read);
+        result.map_err(|errors| self.report.errors.borrow_mut().extend(errors)).ok()?
     }
 
     /// Parses a scalar with `parse`. `expected` describes valid values for the error message.
@@ -207,7 +229,9 @@ pub struct Fields<'a> {
 impl<'a> Fields<'a> {
     /// Returns an optional field.
     pub fn optional(&mut self, name: &'static str) -> Option<Item<'a>> {
-        self.known.push(name);
+        if !self.known.contains(&name) {
+            self.known.push(name);
+        }
         let (_, node) = self.entries.iter().find(|(key, _)| key.name == name)?;
         Some(Item { node, path: join(&self.item.path, name), report: self.item.report })
     }

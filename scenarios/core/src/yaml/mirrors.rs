@@ -7,6 +7,7 @@ use faultline_types::kafka::kraft::rules::KraftRelease;
 use super::cluster::{apply_named, host_of};
 use super::fields::{Item, unknown};
 use crate::mirror::{LagBound, Mirror};
+use crate::not_simulated::first_few;
 use crate::scenario::Scenario;
 
 /// Values of the key `begins`, each with whether it puts the workers on standby.
@@ -102,24 +103,21 @@ fn check(item: &Item<'_>, scenario: &Scenario, mirror: &Mirror) {
         let limit = Topic::MIRRORED_CLUSTERS;
         return item.error(format!("only the first {limit} clusters of a scenario can have mirrors"));
     }
-    let partitions = u32::from(source.workload.topics) * u32::from(source.workload.partitions);
+    let partitions = source.workload.partition_count();
     if partitions > MOST_PARTITIONS {
         item.error(format!("{partitions} partitions are mirrored; the limit is {MOST_PARTITIONS}"));
     }
-    if scenario.mirrored(mirror).0.is_empty() {
-        item.error(
-            "`topics` and `topics.exclude` leave nothing to copy; topics are called `topic-0`, `topic-1` and so on",
-        );
+    let mut topics: Vec<Topic> = scenario.mirrored(mirror).0.iter().map(|partition| partition.topic).collect();
+    topics.dedup();
+    if topics.is_empty() {
+        let names: Vec<String> = source.workload.named_topics.iter().map(|topic| format!("`{}`", topic.name)).collect();
+        let names = if names.is_empty() { "`topic-0`, `topic-1` and so on".to_owned() } else { first_few(&names) };
+        item.error(format!("`topics` and `topics.exclude` leave nothing to copy; topics are called {names}"));
     }
-    let (here, there) = (source.workload.partitions, target.workload.partitions);
-    if mirror.keeps_names() && target.workload.topics > 0 && there < here {
-        item.error(format!(
-            "with IdentityReplicationPolicy, topics with {here} partitions cannot be mirrored into those of \
-             cluster {}, which have {there}",
-            target.cluster_name
-        ));
+    if let Some(why) = topics.iter().filter(|_| mirror.keeps_names()).find_map(|it| mismatch(*it, &source, &target)) {
+        item.error(format!("with IdentityReplicationPolicy, {why}"));
     }
-    let brokers = &target.cluster.kafka.brokers;
+    let brokers: Vec<_> = target.cluster.kafka.initial_brokers().collect();
     let refuse = |option: &str, factor: u32| {
         let (count, name) = (brokers.len(), &target.cluster_name);
         item.error(format!("`{option}` is {factor}, but cluster {name} has {count} brokers"));
@@ -139,4 +137,17 @@ fn check(item: &Item<'_>, scenario: &Scenario, mirror: &Mirror) {
     if offsets as usize > brokers.len() {
         refuse("offsets.topic.replication.factor", offsets);
     }
+}
+
+/// Returns why a topic cannot be mirrored under its own name. The models identify topics by their position in the
+/// workload, so both clusters must have it at the same one.
+fn mismatch(topic: Topic, source: &Scenario, target: &Scenario) -> Option<String> {
+    let (name, cluster) = (source.workload.topic_name(topic), &target.cluster_name);
+    if target.workload.topic_name(topic) != name {
+        return Some(format!("cluster {cluster} must also list `{name}` as entry {} of its `topics`", topic.0 + 1));
+    }
+    let (here, there) = (source.workload.partitions_of(topic), target.workload.partitions_of(topic));
+    (target.workload.topics > 0 && there < here).then(|| {
+        format!("topics with {here} partitions cannot be mirrored into those of cluster {cluster}, which have {there} (`{name}`)")
+    })
 }

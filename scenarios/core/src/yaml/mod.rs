@@ -30,6 +30,7 @@ pub(crate) use faults::{Given, StepFields};
 pub use fields::{Fields, Item, unknown};
 pub use node::{Key, Node, Position, Value};
 pub(crate) use root::parse;
+pub use topics::UNSIMULATED_PROPERTIES;
 pub use write::scalar;
 pub(crate) use write::{faults as written, write};
 
@@ -49,15 +50,16 @@ pub fn read<T>(
     text: &str,
     item: impl FnOnce(&Item<'_>) -> T,
 ) -> Result<T, Vec<ScenarioError>> {
-    read_tree(file_name, node::read(text, what), item)
+    read_tree(file_name, node::read(text, what), &base::no_file, item)
 }
 
 fn read_tree<T>(
     file_name: &str,
     tree: Result<Node, node::SyntaxError>,
+    find: base::Find<'_>,
     item: impl FnOnce(&Item<'_>) -> T,
 ) -> Result<T, Vec<ScenarioError>> {
-    let report = fields::Report::new(file_name);
+    let report = fields::Report::new(file_name, find);
     let root = match tree {
         Ok(root) => root,
         Err((at, message)) => {
@@ -101,6 +103,10 @@ mod fault_tests;
 #[cfg(test)]
 mod release_tests;
 #[cfg(test)]
+mod step_tests;
+#[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod topic_tests;
 #[cfg(test)]
 mod unsupported_tests;

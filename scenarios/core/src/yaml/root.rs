@@ -20,7 +20,7 @@ const MAX_PHASE: Span = Span::from_secs(31 * 24 * 3600);
 
 pub(crate) fn parse(file_name: &str, text: &str, find: Find<'_>) -> Result<Scenario, Vec<ScenarioError>> {
     let file = node::read(text, "scenario").and_then(|file| base::completed(file, find));
-    super::read_tree(file_name, file, |item| read(item, file_name))
+    super::read_tree(file_name, file, find, |item| read(item, file_name))
 }
 
 fn read(item: &Item<'_>, file_name: &str) -> Scenario {

@@ -4,15 +4,62 @@ use std::collections::BTreeSet;
 
 use faultline_types::id::{BrokerId, Topic};
 use faultline_types::kafka::assignment;
-use faultline_types::kafka::dynamic_config::{Properties, Resource};
+use faultline_types::kafka::dynamic_config::{Properties, Resource, overlay};
 use faultline_types::options::OptionError;
 
 use super::fields::{Item, join, unknown};
+use crate::NotSimulated;
 use crate::cluster::{Broker, Kafka};
 use crate::workload::{TopicSpec, Workload};
 
 /// Longest topic name (`Topic.MAX_NAME_LENGTH`).
 const MAX_NAME: usize = 249;
+
+/// Kafka's other topic properties (`TopicConfig`). A topic may have them, and runs ignore them; [`NotSimulated`] knows
+/// the values that could change a result.
+pub const UNSIMULATED_PROPERTIES: &[&str] = &[
+    "cleanup.policy",
+    "compression.gzip.level",
+    "compression.lz4.level",
+    "compression.type",
+    "compression.zstd.level",
+    "confluent.placement.constraints",
+    "confluent.tier.enable",
+    "delete.retention.ms",
+    "file.delete.delay.ms",
+    "flush.ms",
+    "index.interval.bytes",
+    "local.retention.bytes",
+    "local.retention.ms",
+    "max.compaction.lag.ms",
+    "message.downconversion.enable",
+    "message.format.version",
+    "message.timestamp.difference.max.ms",
+    "min.cleanable.dirty.ratio",
+    "min.compaction.lag.ms",
+    "preallocate",
+    "remote.log.copy.disable",
+    "remote.log.delete.on.disable",
+    "remote.storage.enable",
+    "segment.index.bytes",
+    "segment.jitter.ms",
+];
+
+impl TopicSpec {
+    /// Checks that Kafka accepts a topic's name (`Topic.validate`), and that no internal topic has it.
+    ///
+    /// # Errors
+    /// A description of the valid names.
+    pub fn check_name(name: &str) -> Result<(), String> {
+        let is_legal = (1..=MAX_NAME).contains(&name.len())
+            && name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c))
+            && !matches!(name, "." | ".." | "__consumer_offsets");
+        if is_legal {
+            return Ok(());
+        }
+        Err(format!("a name of up to {MAX_NAME} letters, digits, `.`, `_` and `-` that no internal topic has"))
+    }
+}
 
 /// Reads the topics. `partitions` and `factor` are the workload's defaults, if it has any.
 pub(super) fn read(item: &Item<'_>, kafka: &Kafka, partitions: Option<u16>, factor: Option<u16>) -> Vec<TopicSpec> {
@@ -41,14 +88,17 @@ fn read_topic(item: &Item<'_>, kafka: &Kafka, partitions: Option<u16>, factor: O
     let listed = fields.optional("assignment");
     let assignment: Option<Vec<_>> = listed.iter().flat_map(Item::list).map(|it| read_replicas(&it, kafka)).collect();
     let options = fields.optional("options");
-    let properties = options.map(|options| read_dynamic(&options, Resource::Topic(Topic(0)))).unwrap_or_default();
+    let properties = options.map(|options| read_options(&options)).unwrap_or_default();
+    let is_placed_wrongly = assignment.is_none();
     let assignment = assignment.unwrap_or_default();
     let count = |length: usize| u16::try_from(length).ok().filter(|_| !assignment.is_empty());
     let listed_factor = count(assignment.first().map_or(0, Vec::len));
     let sizes = (own_partitions.or(count(assignment.len())).or(partitions), own_factor.or(listed_factor).or(factor));
-    if item.report.is_clean() {
-        sizes.0.is_none().then(|| fields.missing("partitions"));
-        sizes.1.is_none().then(|| fields.missing("replication_factor"));
+    for (name, size) in [("partitions", sizes.0), ("replication_factor", sizes.1)] {
+        // An invalid value has already been reported.
+        if size.is_none() && !is_placed_wrongly && item.node.get(name).is_none() {
+            item.error(format!("field `{name}` is missing; give it here or in `workload`, or give an `assignment`"));
+        }
     }
     fields.finish();
     let topic = TopicSpec { name: name?, partitions: sizes.0?, replication_factor: sizes.1?, assignment, properties };
@@ -58,38 +108,89 @@ fn read_topic(item: &Item<'_>, kafka: &Kafka, partitions: Option<u16>, factor: O
     Some(topic)
 }
 
-/// Reads a name that Kafka accepts (`Topic.validate`) and that no internal topic has.
 fn read_name(item: &Item<'_>) -> Option<String> {
-    let is_legal = |text: &str| {
-        (1..=MAX_NAME).contains(&text.len())
-            && text.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c))
-            && !matches!(text, "." | ".." | "__consumer_offsets")
-    };
-    let expected = format!("a name of up to {MAX_NAME} letters, digits, `.`, `_` and `-` that no internal topic has");
-    item.parsed(&expected, |text| is_legal(text).then(|| text.to_owned()))
+    let name = item.text("the name of a topic")?;
+    let checked = TopicSpec::check_name(name);
+    checked.map_err(|expected| item.error(format!("`{name}` is not valid; expected {expected}"))).ok()?;
+    Some(name.to_owned())
 }
 
-/// Reads the dynamic properties of a topic or broker.
+/// Checks that named topics suit the rest of the workload.
+pub(super) fn check_use(item: &Item<'_>, workload: &Workload, kafka: &Kafka) {
+    for topic in &workload.named_topics {
+        let has_defaults = (topic.partitions, topic.replication_factor)
+            == (workload.partitions, workload.replication_factor)
+            && topic.assignment.is_empty()
+            && topic.properties.is_empty();
+        if workload.auto_create_topics && !has_defaults {
+            return item.error(format!(
+                "`topic_creation: auto` gives all topics the brokers' defaults, but `{}` has its own size, \
+                 `assignment` or `options`; use `topic_creation: admin`",
+                topic.name
+            ));
+        }
+        let own = kafka.brokers.first().filter(|_| topic.properties.contains_key("max.message.bytes"));
+        let limit = own.map(|broker| overlay(&broker.config, &topic.properties).message_max_bytes);
+        if let Some(limit) = limit.filter(|limit| *limit < workload.record_size) {
+            return item.error(format!(
+                "`{}` would reject every record: `record_size` is {} bytes, and its `max.message.bytes` is {limit}",
+                topic.name, workload.record_size
+            ));
+        }
+    }
+}
+
+/// Reads the properties that a topic is created with.
+fn read_options(item: &Item<'_>) -> Properties {
+    read_properties(item, Resource::Topic(Topic(0)), UNSIMULATED_PROPERTIES)
+}
+
+/// Reads changes to the dynamic properties of a topic or broker. All must be simulated.
 pub(super) fn read_dynamic(item: &Item<'_>, resource: Resource) -> Properties {
+    read_properties(item, resource, &[])
+}
+
+/// Reads the simulated properties of `resource`, and those in `ignored`.
+fn read_properties(item: &Item<'_>, resource: Resource, ignored: &[&str]) -> Properties {
     let mut properties = Properties::new();
     for (key, value) in item.entries("properties by their real names") {
-        let Some(text) = value.text("a single value") else { continue };
-        match resource.check(&key.name, text) {
-            Ok(()) => drop(properties.insert(key.name.clone(), text.trim().to_owned())),
+        // Kafka's list values, such as `[compact, delete]`, are separated by commas.
+        let parts: Option<Vec<&str>> = match value.node.items() {
+            [] => value.text("a value").map(|text| vec![text]),
+            _ => value.list().iter().map(|part| part.text("a single value")).collect(),
+        };
+        let Some(text) = parts.map(|parts| parts.join(",").trim().to_owned()) else { continue };
+        let is_policy = |text: &str| text.split(',').all(|word| matches!(word.trim(), "delete" | "compact"));
+        match resource.check(&key.name, &text) {
             Err(OptionError::Invalid { expected, .. }) => {
                 value.error(format!("`{text}` is not valid; expected {expected}"));
             }
-            Err(OptionError::NotModelled(name)) => {
-                let (what, advice) = match resource {
-                    Resource::Topic(_) => ("topic property", ""),
-                    _ => ("dynamic broker property", "; `rolling-restart` changes the others"),
-                };
-                let message = unknown(what, &name, &resource.properties()) + advice;
-                item.report.error(key.at, &join(&item.path, &name), message);
+            Err(OptionError::NotModelled(name)) if !ignored.contains(&name.as_str()) => {
+                item.report.error(key.at, &join(&item.path, &name), not_dynamic(&name, resource, ignored));
             }
+            _ if key.name == "cleanup.policy" && !is_policy(&text) => {
+                value.error(format!("`{text}` is not valid; expected `delete`, `compact` or both"));
+            }
+            _ => drop(properties.insert(key.name.clone(), text)),
         }
     }
     properties
+}
+
+/// Returns the error for a property that `resource` cannot have.
+pub(super) fn not_dynamic(name: &str, resource: Resource, ignored: &[&str]) -> String {
+    let valid = resource.properties();
+    match (resource, NotSimulated::feature_of(name)) {
+        (_, Some(feature)) if ignored.is_empty() => format!("`{name}` is not modelled ({feature}); remove it"),
+        (Resource::Topic(_), _) if UNSIMULATED_PROPERTIES.contains(&name) => {
+            format!("`{name}` is not modelled, so changing it has no effect; remove it")
+        }
+        (Resource::Topic(_), _) if ignored.is_empty() => unknown("topic property", name, &valid),
+        (Resource::Topic(_), _) => {
+            format!("{}; simulated: {}", unknown("topic property", name, &[&valid, ignored].concat()), valid.join(", "))
+        }
+        _ => unknown("dynamic broker property", name, &valid) + "; `rolling-restart` changes the others",
+    }
 }
 
 /// Reads a list of distinct broker ids.

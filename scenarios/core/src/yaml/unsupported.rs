@@ -1,27 +1,33 @@
 //! Errors for words that are valid in Kafka and unsupported here. They must not look like typing errors.
 
+use faultline_types::kafka::dynamic_config::Throttle;
+
 use super::fields::unknown;
 use crate::{NotSimulated, librdkafka};
 
-/// Prefixes of fault names that users may try, each with the unsimulated feature that such a fault would need.
-const FAULTS: &[(&[&str], &str)] = &[
-    (&["downgrade"], "downgrading Kafka"),
-    (&["migrat"], "migration from ZooKeeper to KRaft"),
-    (&["delete-records"], "deleting records"),
-    (&["abort-transaction", "fence-producer"], "the transaction protocol"),
+/// Prefixes of fault names that users may try, each with the steps that do it.
+const STEPS: &[(&[&str], &str)] = &[
+    (&["reassign", "move-partition", "move-replica"], "`step: reassign`"),
+    (&["upgrade", "rolling-upgrade", "downgrade"], "`step: rolling-upgrade`"),
+    (&["decommission", "scale"], "`step: add-broker` or `step: decommission-broker`"),
+    (&["add-partition", "create-partition"], "`step: add-partitions`"),
+    (&["alter-config", "change-config", "throttle-repl"], "`step: set-config`"),
+    (&["elect", "preferred", "unclean-elect"], "`step: elect-leaders`"),
 ];
 
-/// Prefixes of fault names that users may try, each with the operator's step that does the job.
-const STEPS: &[(&[&str], &str)] = &[
-    (&["reassign", "move-partition", "move-replica"], "reassign"),
-    (&["upgrade"], "rolling-upgrade"),
-    (&["scale"], "add-broker"),
-    (&["decommission"], "decommission-broker"),
-    (&["add-partition", "create-partition"], "add-partitions"),
+/// Prefixes of names of faults or steps that users may try, each with the unsimulated feature that it would need.
+const FAULTS: &[(&[&str], &str)] = &[
+    (&["migrat"], "migration from ZooKeeper to KRaft"),
+    (&["delete-records"], "deleting records"),
+    (&["compact"], "log compaction"),
+    (&["abort-transaction", "fence-producer"], "the transaction protocol"),
 ];
 
 /// Returns the error message for an option that is not among `valid`.
 pub(super) fn option(name: &str, valid: &[&str]) -> String {
+    if Throttle::ALL.iter().any(|side| side.rate_property() == name) {
+        return format!("`{name}` is a dynamic property; set it with a `set-config` step, or give a step a `throttle`");
+    }
     if let Some(feature) = NotSimulated::feature_of(name) {
         return format!(
             "`{name}` is not modelled ({feature}); remove it, or add `not_simulated: {{{name}: {feature}}}` at the top \
@@ -43,14 +49,18 @@ pub(super) fn option(name: &str, valid: &[&str]) -> String {
 
 /// Returns the error message for an unknown fault that names an operator's step or an unsimulated feature.
 pub(super) fn fault(name: &str) -> Option<String> {
-    let names_it = |prefixes: &[&str]| prefixes.iter().any(|prefix| name.starts_with(prefix));
     // `upgrade-kraft-version` exists, so a name that starts like it is a typing error.
-    if name.starts_with("upgrade-kr") {
-        return None;
-    }
-    if let Some((_, step)) = STEPS.iter().find(|(prefixes, _)| names_it(prefixes)) {
-        return Some(format!("`{name}` is not a fault; write `step: {step}`, under `schedule.steps`"));
-    }
-    let (_, feature) = FAULTS.iter().find(|(prefixes, _)| names_it(prefixes))?;
-    Some(format!("`{name}` is not available: {feature} is not modelled"))
+    let steps = find(STEPS, name).filter(|_| !name.starts_with("upgrade-kr"));
+    let advice = |steps| format!("`{name}` is not a fault; write {steps}, under `schedule.steps`");
+    steps.map(advice).or_else(|| feature(name))
+}
+
+/// Returns the error message for an unknown fault or step that names an unsimulated feature.
+pub(super) fn feature(name: &str) -> Option<String> {
+    find(FAULTS, name).map(|feature| format!("`{name}` is not available: {feature} is not modelled"))
+}
+
+fn find(table: &[(&[&str], &'static str)], name: &str) -> Option<&'static str> {
+    let row = table.iter().find(|(prefixes, _)| prefixes.iter().any(|prefix| name.starts_with(prefix)));
+    row.map(|(_, text)| *text)
 }

@@ -90,8 +90,14 @@ const ROLE: &str = "the holder of this role is only known on a running cluster; 
 fn of(timed: &Timed, fault: usize, scenario: &Scenario, deployment: &Deployment) -> Result<Vec<ResolvedFault>, String> {
     let resolved_fault = |does| ResolvedFault { fault, at: timed.at, end: timed.end(), does };
     let host = |selector: HostSelector| selector.fixed(deployment);
+    if timed.fault.operation().is_some() {
+        return Err("chaos tools do not run an operator's steps; do it by hand at that time".to_owned());
+    }
     if let Some(process) = timed.fault.process() {
         let process = process.fixed(deployment).ok_or(ROLE)?;
+        if let Some(spare) = deployment.process(process).filter(|it| scenario.is_started_by_step(it)) {
+            return Err(format!("{} runs only after an operator's step, and the rollback would start it", spare.name));
+        }
         let plain = timed.fault.with_process(NO_PROCESS);
         if let Fault::Gc { pause, period, .. } = plain {
             let does = Does::Process { process, fault: Fault::Pause { process: NO_PROCESS } };

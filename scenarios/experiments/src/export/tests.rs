@@ -270,3 +270,15 @@ fn a_name_for_a_broker_is_one_for_its_machine() {
     let filled = Options { names, ..Options::default() }.filled(&scenario);
     assert_eq!((filled.name("kafka1.lon"), filled.name("kafka2.lon")), ("kafka-0", "kafka2.lon"));
 }
+
+#[test]
+fn steps_and_faults_of_standby_brokers_are_reported_as_skipped() {
+    let text = "base: three-zones\ntopology: {hosts: {spare: {site: zone-a}}}\n\
+                cluster: {kafka: {brokers: {9: {host: spare, begins: by-hand}}}}\n\
+                schedule: {faults: [{at: 9s, for: 5s, fault: kill, process: broker9}], steps: [{step: add-broker, broker: 9}]}";
+    let scenario = Scenario::parse("runbook.yaml", text).unwrap();
+    for (word, target) in Target::WORDS {
+        let notes = write(*target, &scenario, &Schedule::draw(&scenario, 0), &Options::default()).notes;
+        assert!(notes.len() == 2 && notes.iter().all(|it| it.missing && it.why.contains("operator's step")), "{word}");
+    }
+}

@@ -156,9 +156,12 @@ impl<'a> TargetResolver<'a> {
             _ => match word.strip_prefix("leader-of ") {
                 Some(partition) => {
                     let (topic, partition) = partition.trim().rsplit_once('-')?;
-                    let partition = TopicPartition { topic: Topic::parse(topic)?, partition: partition.parse().ok()? };
                     let workload = &self.scenario.workload;
-                    let exists = partition.topic.0 < workload.topics && partition.partition < workload.partitions;
+                    // A script that looks up a leader stands for `topic-0`, which is the first topic whatever its name.
+                    let by_position = || Topic::parse(topic).filter(|topic| topic.0 < workload.topics);
+                    let topic = workload.topic_named(topic).or_else(by_position)?;
+                    let partition = TopicPartition { topic, partition: partition.parse().ok()? };
+                    let exists = partition.partition < workload.partitions_of(partition.topic);
                     exists.then_some(Found::Role(ProcessSelector::LeaderOf(partition)))
                 }
                 None => process

@@ -81,6 +81,9 @@ impl<'a> PlanContext<'a> {
     pub(super) fn process(&self, id: ProcessId) -> Result<(HostId, &'a RealHost, &'a str), String> {
         let process = self.deployment.process(id).ok_or("there is no such process")?;
         let name = &process.name;
+        if self.scenario.is_started_by_step(process) {
+            return Err(format!("{name} runs only after an operator's step, and the rollback would start it"));
+        }
         let host = self.host(process.host).ok_or_else(|| format!("the host of {name} is not in the inventory"))?;
         if host.service(name).is_none() {
             return Err(format!(
@@ -204,6 +207,9 @@ fn actions(
     context: &PlanContext<'_>,
     remarks: &mut Vec<String>,
 ) -> Result<Vec<(Vec<Holder>, String, PlacedAction)>, String> {
+    if timed.fault.operation().is_some() {
+        return Err("Faultline does not run an operator's steps on real hosts: do it by hand at that time".to_owned());
+    }
     if timed.is_permanent() {
         return Err("a fault on real hosts is always rolled back: replace `for: forever` with a duration".to_owned());
     }

@@ -8,6 +8,7 @@ use std::fmt;
 
 use faultline_scenario::NotSimulated;
 use faultline_scenario::cluster::Kafka;
+use faultline_scenario::workload::TopicSpec;
 use faultline_types::kafka::config::{ConsumerConfig, ProducerConfig};
 use faultline_types::kafka::connect::{ConnectConfig, MirrorConfig, Reader, SourceWorkerConfig};
 use faultline_types::options::{OptionError, OptionInfo};
@@ -16,7 +17,7 @@ use crate::Findings;
 use crate::remarks::NO_EFFECT;
 use crate::source::{Source, has_placeholder};
 
-/// Properties that select what is mirrored. The model mirrors everything.
+/// Properties that select what is mirrored. They name real topics and groups, so they apply only to imported topics.
 const FILTERS: [&str; 4] = ["topics", "groups", "topics.exclude", "groups.exclude"];
 /// Worker options that also take effect without a prefix, and then take precedence (`MirrorMakerConfig.workerConfig`).
 const SHARED_BY_WORKERS: [&str; 5] = ["offset.storage", "config.storage", "status.storage", "task", "worker"];
@@ -166,12 +167,12 @@ impl<'a> File<'a> {
         flag(&format!("{flow}.enabled")).unwrap_or(flag("enabled") == Some(true) && has_heartbeats != Some(false))
     }
 
-    /// Applies the lines that reach a flow to its defaults.
+    /// Applies the lines that reach a flow to its defaults. `topics` are the source's named topics.
     pub(super) fn read(
         &mut self,
         flow: Flow<'a>,
         mut config: MirrorConfig,
-        target: &Kafka,
+        (topics, target): (&[TopicSpec], &Kafka),
         findings: &mut Findings,
     ) -> MirrorConfig {
         self.flows.push(flow);
@@ -180,7 +181,11 @@ impl<'a> File<'a> {
             let Some(rank) = keys.iter().position(|key| key == line.key) else { continue };
             self.read.insert(line.key);
             if keys[rank + 1..].iter().all(|stronger| self.source.option(stronger).is_none()) {
-                self.apply(line, &mut config, target, findings);
+                if FILTERS.contains(&line.option.as_str()) {
+                    self.apply_filter(line, &mut config, topics, findings);
+                } else {
+                    self.apply(line, &mut config, target, findings);
+                }
             }
         }
         if config.connect.emit_heartbeats_enabled {
@@ -206,16 +211,29 @@ impl<'a> File<'a> {
         }
     }
 
+    /// Applies a filter of topics if it leaves one of them to mirror, and reports any other filter.
+    fn apply_filter(&self, line: &Line<'_>, config: &mut MirrorConfig, topics: &[TopicSpec], findings: &mut Findings) {
+        let Line { key, value, .. } = *line;
+        let mut filtered = config.clone();
+        let why = if topics.is_empty() || !line.option.starts_with("topics") {
+            "topic and group filters are not simulated; mirroring everything"
+        } else if has_placeholder(value) || filtered.set(&line.option, value).is_err() {
+            "this pattern is not supported; ignoring it"
+        } else if !topics.iter().any(|topic| filtered.connect.copies(&topic.name)) {
+            "it leaves none of the imported topics to mirror; ignoring it"
+        } else {
+            *config = filtered;
+            return;
+        };
+        if value != ".*" {
+            findings.assume(self.source.place(key), format!("`{key}`: {why}"));
+        }
+    }
+
     fn apply(&self, line: &Line<'_>, config: &mut MirrorConfig, target: &Kafka, findings: &mut Findings) {
         let Line { key, value, .. } = *line;
         let place = self.source.place(key);
         match line.option.as_str() {
-            option if FILTERS.contains(&option) => {
-                if value != ".*" {
-                    let text = format!("`{key}`: topic and group filters are not simulated; mirroring everything");
-                    findings.assume(place, text);
-                }
-            }
             _ if has_placeholder(value) => {
                 findings.assume(place, format!("`{key}` is a placeholder; using its default"));
             }

@@ -7,6 +7,7 @@ use clap::Args;
 use faultline_bridge::inventory::Inventory;
 use faultline_bridge::plan::{self, Plan, Step};
 use faultline_scenario::Scenario;
+use faultline_scenario::deployment::Process;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::units::show_span;
 use faultline_types::time::Span;
@@ -42,12 +43,13 @@ impl PlanArgs {
     /// Loads the scenario and the inventory.
     ///
     /// # Errors
-    /// A file is invalid.
+    /// A file is invalid, or the scenario needs an operator.
     pub(super) fn read(&self) -> Result<PlanInputs, Failure> {
         // Read the inventory first, so that an error in it is reported before the slow search for a seed that
         // reproduces a known bug.
         let inventory = inventory(&self.inventory)?;
         let (scenario, schedule, seed) = input::schedule(&self.what, self.seed, &self.set)?;
+        refuse_operations(&scenario, &schedule).map_err(|why| Failure::Input(format!("{}: {why}", self.what)))?;
         Ok(PlanInputs { scenario, schedule, seed, inventory })
     }
 
@@ -65,6 +67,19 @@ impl PlanArgs {
         let file = self.inventory.display();
         input::list(&missing.iter().map(|what| format!("{file}: {what}")).collect::<Vec<_>>())
     }
+}
+
+/// Rejects steps and the brokers that they start. Without them, the faults would hit another cluster than the simulated
+/// one.
+fn refuse_operations(scenario: &Scenario, schedule: &Schedule) -> Result<(), String> {
+    if let Some(step) = schedule.faults.iter().find(|timed| timed.fault.operation().is_some()) {
+        let (step, advice) = (step.text(scenario), "remove the steps, and do them by hand while the faults run");
+        return Err(format!("`sim bridge` does not run an operator's steps, such as `{step}`; {advice}"));
+    }
+    let spare = scenario.deployment().processes.into_iter().find(|process| scenario.is_started_by_step(process));
+    spare.map_or(Ok(()), |Process { name, .. }| {
+        Err(format!("`sim bridge` cannot start {name}; remove `begins: by-hand` and `replacement` from the brokers"))
+    })
 }
 
 /// Reads an inventory.

@@ -76,6 +76,12 @@ pub(super) fn run(args: &RunCommand) -> Result<Exit, Failure> {
         let file = args.of.inventory.display();
         return Err(Failure::Input(format!("{what}: the run is not observed; set `observer` in {file}")));
     }
+    if observed && given.scenario.cluster_ids().any(|id| !given.scenario.seen_from(id).workload.named_topics.is_empty())
+    {
+        let why = "the observer writes only to topics of its own, so it cannot run named topics";
+        let advice = "give `workload.topics` a number, or remove `observer` from the inventory";
+        return Err(Failure::Input(format!("{}: {why}; {advice}", args.of.what)));
+    }
     let roles = roles(&args.roles, observed || args.ask.is_some(), &plan)?;
     let (ask, stop) = (args.ask.clone(), campaign::interruptible()?);
     let mut frontend = ConsoleFrontend { out: output::stdout(), format: args.format, roles, ask, stop };

@@ -62,7 +62,10 @@ pub struct OutcomesArgs {
 pub(super) fn outcomes(args: &OutcomesArgs) -> Result<Exit, Failure> {
     let duration = args.cut.as_deref().map(duration).transpose()?;
     let mut out = output::stdout();
-    let chosen = args.cluster.choose_with_wan(args.scenario.as_deref(), ARTICLE, true)?;
+    let mut chosen = args.cluster.choose_with_wan(args.scenario.as_deref(), ARTICLE, true)?;
+    if chosen.scenario.faults.iter().any(|planned| planned.fault.operation().is_some()) {
+        chosen.remarks.push("skipped: the operator's steps; `sim run --cut` runs them under a cut".to_owned());
+    }
     if !args.show {
         chosen.print_remarks(&mut out)?;
     }
@@ -129,8 +132,12 @@ fn cases(variant: Option<&str>, base: &Scenario) -> Result<Vec<Case>, Failure> {
 /// Describes the load of the runs, which may be lighter than the scenario's own.
 fn load(scenario: &Scenario) -> String {
     let workload = &scenario.workload;
-    let (topics, partitions) = (many(workload.topics.into(), "topic"), many(workload.partitions.into(), "partition"));
-    format!("{topics} of {partitions}, {} per second", many(workload.records_per_second.into(), "record"))
+    let partitions = match workload.named_topics.is_empty() {
+        true => format!("of {}", many(workload.partitions.into(), "partition")),
+        false => format!("with {}", many(workload.partition_count().into(), "partition")),
+    };
+    let topics = many(workload.topics.into(), "topic");
+    format!("{topics} {partitions}, {} per second", many(workload.records_per_second.into(), "record"))
 }
 
 /// Runs a scenario with each seed.

@@ -11,9 +11,12 @@ use faultline_types::time::Span;
 
 use super::super::cluster::apply_named;
 use super::super::fields::{Fields, Item, unknown};
-use super::super::topics::{read_broker, read_dynamic, read_replicas};
+use super::super::node::{Position, SyntaxError};
+use super::super::topics::{not_dynamic, read_broker, read_dynamic, read_replicas};
 use super::super::topology::yes_or_no;
+use super::super::unsupported;
 use crate::cluster::Broker;
+use crate::fault::Kind;
 use crate::nearest::hint;
 use crate::operation::table::StepKind;
 use crate::operation::{Condition, DEFAULT_GRACE, DEFAULT_TIMEOUT, Operation, Partitions, Roll, Step};
@@ -42,7 +45,10 @@ pub(super) fn read(
     let word = kind.text("a kind of step")?;
     let Some(found) = StepKind::named(word) else {
         let words: Vec<&str> = StepKind::ALL.iter().map(|kind| kind.word).collect();
-        kind.error(format!("unknown step `{word}`{}; valid: {}", hint(word, words.iter().copied()), words.join(", ")));
+        let unknown =
+            format!("unknown step `{word}`{}; valid: {}", hint(word, words.iter().copied()), words.join(", "));
+        let fault = Kind::named(word).map(|_| format!("`{word}` is a fault; write `fault: {word}`, with its own `at`"));
+        kind.error(fault.or_else(|| unsupported::feature(word)).unwrap_or(unknown));
         return None;
     };
     if !scenario.cluster.has_kafka() {
@@ -71,7 +77,7 @@ impl StepFields<'_, '_> {
         for item in self.fields.optional("unset").iter().flat_map(Item::list) {
             let name = item.text("the name of a property")?;
             if !resource.properties().contains(&name) {
-                return fail(&item, unknown("dynamic property", name, &resource.properties()));
+                return fail(&item, not_dynamic(name, resource, &[]));
             }
             if changes.insert(name.to_owned(), None).is_some() {
                 return fail(&item, format!("`{name}` is listed twice"));
@@ -92,7 +98,15 @@ impl StepFields<'_, '_> {
     pub(crate) fn reassign(&mut self) -> Option<Operation> {
         let throttle = self.throttle();
         if let Some(plan) = self.fields.optional("plan") {
-            return Some(Operation::Reassign { moves: self.plan(&plan)?, throttle });
+            let others = ["topic", "partitions", "replicas"].map(|name| self.fields.optional(name));
+            if let Some(other) = others.iter().flatten().next() {
+                return fail(other, "give `topic` and `replicas`, or a `plan`, not both");
+            }
+            let moves = match plan.node.scalar() {
+                Some(_) => plan.in_file("reassignment plan", check_single_plan, |root| self.plan(root)),
+                None => self.plan(&plan),
+            };
+            return Some(Operation::Reassign { moves: moves?, throttle });
         }
         let Partitions { topic, numbers } = self.partitions()?;
         let Some(topic) = topic else {
@@ -235,11 +249,25 @@ impl StepFields<'_, '_> {
         Some(Partitions { topic: Some(topic), numbers: numbers?.into_iter().collect() })
     }
 
-    /// Reads `topic`, which must be a topic of the workload.
+    /// Reads `topic`, which must be a topic of the workload. No mirror may read or write it, since a flow's partitions
+    /// are fixed when it is deployed.
     pub(crate) fn own_topic(&mut self) -> Option<Topic> {
         let item = self.fields.required("topic")?;
         let topic = self.topic(&item)?;
-        if topic.is_internal() { fail(&item, "this step needs a topic of the workload") } else { Some(topic) }
+        if topic.is_internal() {
+            return fail(&item, "this step needs a topic of the workload");
+        }
+        for mirror in &self.scenario.mirrors {
+            let (sources, copies) = self.scenario.mirrored(mirror);
+            let ends = [(mirror.from, sources), (mirror.to, copies)];
+            let mut own = ends.iter().filter(|(cluster, _)| *cluster == self.scenario.cluster_id).flat_map(|it| &it.1);
+            if own.any(|partition| partition.topic == topic) {
+                let name = self.scenario.name_of_mirror(mirror);
+                let why = "this step is not modelled for a mirrored topic; add the topic to `topics.exclude` of";
+                return fail(&item, format!("{why} {name}"));
+            }
+        }
+        Some(topic)
     }
 
     pub(crate) fn standby_broker(&mut self) -> Option<BrokerId> {
@@ -299,6 +327,14 @@ impl<'s, 'f> StepFields<'s, 'f> {
         let broker = read_broker(&item, &self.scenario.cluster.kafka)?;
         Some((item, broker))
     }
+}
+
+/// Rejects the whole output of `kafka-reassign-partitions --generate`, which holds two plans.
+fn check_single_plan(text: &str) -> Result<(), SyntaxError> {
+    const PROPOSED: &str = "Proposed partition reassignment configuration";
+    let Some(index) = text.lines().position(|line| line.trim_start().starts_with(PROPOSED)) else { return Ok(()) };
+    let message = "this is the whole output of `--generate`; keep only the JSON below this line";
+    Err((Position { line: index + 1, column: 1 }, message.to_owned()))
 }
 
 fn fail<T>(item: &Item<'_>, message: impl Into<String>) -> Option<T> {

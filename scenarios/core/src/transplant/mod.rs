@@ -1,11 +1,14 @@
 //! Applies the faults of one scenario to the cluster of another.
 //!
 //! Targets are mapped by position: the second broker of the first site maps to the second broker of the first site.
-//! Roles such as the controller are unchanged, and ZooKeeper servers and KRaft controllers map to each other.
+//! Roles such as the controller are unchanged, and ZooKeeper servers and KRaft controllers map to each other. Topics
+//! are mapped by name, or else by position.
 
-use std::collections::BTreeMap;
+pub(crate) mod steps;
 
-use faultline_types::id::{HostId, ProcessId};
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_types::id::{HostId, ProcessId, Topic};
 
 use crate::choice::{AnyOf, Choice};
 use crate::deployment::{Deployment, Process, ProcessKind};
@@ -14,6 +17,7 @@ use crate::reduce::Renumbering;
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
 use crate::topology::SiteId;
+use crate::workload::TopicSpec;
 
 impl Scenario {
     /// Returns this scenario with the faults, phases and rollback of `other`. Also returns notes for the user: how
@@ -21,14 +25,19 @@ impl Scenario {
     /// [dropped](Scenario::drop_schedule_expectations).
     ///
     /// # Errors
-    /// Fails if no fault of `other` has a target in this cluster.
+    /// Fails if no fault of `other` has a target in this cluster, or if one of its steps does not fit. A runbook is
+    /// never applied in part.
     pub fn under_faults_of(&self, other: &Self) -> Result<(Self, Vec<String>), String> {
         let moves = moves(other, self);
         let other = &other.translated_for(self);
         let mut remarks = Vec::new();
         let mut faults = Vec::new();
         for planned in &other.faults {
-            match moved(planned, &moves, self) {
+            if planned.fault.operation().is_some() {
+                faults.push(moved_step(planned, &moves, (other, self), &mut remarks)?);
+                continue;
+            }
+            match moved(planned, &moves, (other, self)) {
                 Some(planned) => faults.push(planned),
                 None => {
                     remarks
@@ -66,8 +75,67 @@ impl Scenario {
             rollback,
             ..own
         };
+        if scenario.faults.iter().any(|planned| planned.fault.operation().is_some()) {
+            scenario
+                .validate()
+                .map_err(|why| format!("the steps of `{}` do not fit this cluster: {why}", other.name))?;
+        }
         Ok((scenario, remarks))
     }
+
+    /// Returns this scenario with other topics in its current cluster, which the admin client creates. Faults, steps
+    /// and clients refer to the topic of the same name, or else at the same position. Also returns notes on changed
+    /// steps.
+    ///
+    /// # Errors
+    /// Fails if a step or a mirror does not fit the new topics.
+    pub fn with_topics(&self, topics: Vec<TopicSpec>) -> Result<(Self, Vec<String>), String> {
+        let mut scenario = self.clone();
+        scenario.workload.set_topics(topics);
+        scenario.workload.auto_create_topics = false;
+        let mut chosen: Vec<Vec<Topic>> = scenario.workload.chosen_topics_mut().map(std::mem::take).collect();
+        for topics in &mut chosen {
+            let new: BTreeSet<Topic> = topics.iter().map(|topic| steps::counterpart(*topic, self, &scenario)).collect();
+            *topics = Vec::from_iter(new);
+        }
+        scenario.workload.chosen_topics_mut().zip(chosen).for_each(|(own, new)| *own = new);
+        let (moves, mut remarks) = (moves(self, self), Vec::new());
+        let mut faults = std::mem::take(&mut scenario.faults);
+        for planned in faults.iter_mut().filter(|planned| planned.cluster == self.cluster_id) {
+            if planned.fault.operation().is_some() {
+                *planned = moved_step(planned, &moves, (self, &scenario), &mut remarks)?;
+            }
+            move_leaders(planned, (self, &scenario));
+        }
+        scenario.faults = faults;
+        if !scenario.faults.is_empty() || !scenario.mirrors.is_empty() {
+            scenario.validate().map_err(|why| format!("the topics do not fit `{}`: {why}", self.name))?;
+        }
+        Ok((scenario, remarks))
+    }
+
+    /// Checks the scenario with the parser, which knows what each step and mirror needs.
+    fn validate(&self) -> Result<(), String> {
+        let Err(errors) = Self::parse("", &self.to_yaml()) else { return Ok(()) };
+        Err(errors.iter().map(|it| format!("{}: {}", it.field, it.message)).collect::<Vec<_>>().join("; "))
+    }
+}
+
+/// Returns a step of `from` for the cluster of `to`, and adds a remark if it then names other topics or nodes.
+fn moved_step(
+    planned: &Planned,
+    moves: &Renumbering,
+    (from, to): (&Scenario, &Scenario),
+    remarks: &mut Vec<String>,
+) -> Result<Planned, String> {
+    let (mut moved, before) = (planned.clone(), planned.fault.text(from));
+    if let Fault::Step(step) = &mut moved.fault {
+        steps::relocate(&mut step.operation, moves, (from, to))
+            .map_err(|why| format!("the step `{before}` of `{}` does not fit this cluster: {why}", from.name))?;
+    }
+    let after = moved.fault.text(to);
+    remarks.extend((after != before).then(|| format!("steps of `{}`: `{before}` becomes `{after}`", from.name)));
+    Ok(moved)
 }
 
 impl Scenario {
@@ -94,7 +162,7 @@ impl Scenario {
     }
 }
 
-fn moved(planned: &Planned, moves: &Renumbering, scenario: &Scenario) -> Option<Planned> {
+fn moved(planned: &Planned, moves: &Renumbering, (from, scenario): (&Scenario, &Scenario)) -> Option<Planned> {
     let is_zookeepers =
         matches!(planned.fault, Fault::DeleteController | Fault::AuthFailed { .. } | Fault::Reconfigure { .. });
     let is_quorums = matches!(
@@ -116,18 +184,26 @@ fn moved(planned: &Planned, moves: &Renumbering, scenario: &Scenario) -> Option<
     }
     let deployment = scenario.deployment();
     for process in planned.fault.processes_mut() {
-        match process {
-            ProcessSelector::LeaderOf(partition) => {
-                partition.partition %= scenario.workload.partitions.max(1);
-                partition.topic.0 %= scenario.workload.topics.max(1);
-            }
-            ProcessSelector::Process(id) => {
-                *process = deployment.process(*id).map_or(*process, Process::selector);
-            }
-            _ => {}
+        if let ProcessSelector::Process(id) = process {
+            *process = deployment.process(*id).map_or(*process, Process::selector);
         }
     }
+    move_leaders(&mut planned, (from, scenario));
     Some(planned)
+}
+
+/// Makes each `leader-of` in a fault of `from` name a partition that `to` has.
+fn move_leaders(planned: &mut Planned, (from, to): (&Scenario, &Scenario)) {
+    let candidates = match &mut planned.choice {
+        Some(Choice::Processes { any, .. }) => &mut any.of[..],
+        _ => &mut [],
+    };
+    for process in planned.fault.processes_mut().into_iter().chain(candidates) {
+        if let ProcessSelector::LeaderOf(partition) = process {
+            partition.topic = steps::counterpart(partition.topic, from, to);
+            partition.partition %= to.workload.partitions_of(partition.topic).max(1);
+        }
+    }
 }
 
 fn moved_choice(choice: Choice, moves: &Renumbering) -> Option<Choice> {
@@ -153,29 +229,48 @@ fn is_alike(one: &ProcessKind, other: &ProcessKind) -> bool {
     std::mem::discriminant(one) == std::mem::discriminant(other) || keeps_metadata(one) && keeps_metadata(other)
 }
 
+impl Scenario {
+    /// Returns whether a process runs only once a step has started it: a standby broker, or a broker's replacement.
+    pub fn is_started_by_step(&self, process: &Process) -> bool {
+        let kafka = &self.cluster_with_id(process.cluster).kafka;
+        match process.kind {
+            ProcessKind::Broker { broker } => kafka.broker(broker).is_some_and(|broker| broker.stands_by),
+            ProcessKind::Replacement { .. } => true,
+            _ => false,
+        }
+    }
+}
+
 /// Maps the sites, hosts and processes of `from` to their counterparts in `to`.
 fn moves(from: &Scenario, to: &Scenario) -> Renumbering {
     let (theirs, ours) = (from.deployment(), to.deployment());
     let site = |site: SiteId| Some(site).filter(|site| usize::from(site.0) < to.topology.sites.len());
     let counterpart = |process: &Process| -> Option<&Process> {
-        let of = |deployment: &'_ Deployment| -> Vec<ProcessId> {
-            deployment.processes.iter().filter(|other| is_alike(&process.kind, &other.kind)).map(|p| p.id).collect()
+        let of = |deployment: &Deployment, scenario: &Scenario| -> Vec<ProcessId> {
+            let alike = deployment.processes.iter().filter(|other| is_alike(&process.kind, &other.kind));
+            alike
+                .filter(|other| scenario.is_started_by_step(other) == from.is_started_by_step(process))
+                .map(|it| it.id)
+                .collect()
         };
         let at = |deployment: &Deployment, scenario: &Scenario, wanted: SiteId| -> Vec<ProcessId> {
             let stands = |id: &ProcessId| {
                 let host = deployment.processes[usize::from(id.0)].host;
                 scenario.topology.hosts[usize::from(host.0)].site == wanted
             };
-            of(deployment).into_iter().filter(stands).collect()
+            of(deployment, scenario).into_iter().filter(stands).collect()
         };
         let place = from.topology.hosts[usize::from(process.host.0)].site;
         let near = site(place).and_then(|site| {
             let position = at(&theirs, from, place).iter().position(|id| *id == process.id)?;
             at(&ours, to, site).get(position).copied()
         });
-        let position = of(&theirs).iter().position(|id| *id == process.id)?;
-        let id =
-            if to.topology.sites.len() < from.topology.sites.len() { of(&ours).get(position).copied() } else { near };
+        let position = of(&theirs, from).iter().position(|id| *id == process.id)?;
+        let id = if to.topology.sites.len() < from.topology.sites.len() {
+            of(&ours, to).get(position).copied()
+        } else {
+            near
+        };
         ours.processes.get(usize::from(id?.0))
     };
     let pairs: Vec<(&Process, Option<&Process>)> =

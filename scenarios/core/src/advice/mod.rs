@@ -1,5 +1,8 @@
 //! Warnings about settings that are valid but ineffective, or risky during a network partition.
 
+mod operations;
+mod topics;
+
 use std::collections::BTreeSet;
 use std::fmt;
 
@@ -20,8 +23,10 @@ const MIN_SYNC_LIMIT: u32 = 2;
 /// Returns a warning for each setting of the cluster that does less in its Kafka release than it seems to.
 pub fn ineffective_settings(scenario: &Scenario) -> Vec<String> {
     let kafka = &scenario.cluster.kafka;
-    let mut warnings = Vec::new();
-    let topics = [("the topics", u32::from(scenario.workload.replication_factor))];
+    let mut warnings = topics::warnings(scenario);
+    warnings.extend(operations::warnings(scenario));
+    let are_alike = scenario.workload.named_topics.is_empty();
+    let topics = are_alike.then_some(("the topics", u32::from(scenario.workload.replication_factor)));
     let has_groups = !scenario.workload.groups().is_empty();
     let offsets = kafka.brokers.first().filter(|_| has_groups).map(|it| it.config.offsets_topic_replication_factor);
     for (topics, factor) in topics.into_iter().chain(offsets.map(|factor| ("__consumer_offsets", factor))) {

@@ -1,0 +1,223 @@
+//! The output of `kafka-topics --describe` (`TopicCommand`), from Kafka 0.11 on and in Confluent's variant.
+//!
+//! A topic has a heading and one line per partition. Each line is a series of `Label: value`. Versions differ in their
+//! labels and in the space after the colon, and a terminal turns tabs into spaces. Other lines, such as warnings of the
+//! JVM, are ignored.
+
+use std::collections::BTreeMap;
+
+use faultline_scenario::NotSimulated;
+use faultline_scenario::not_simulated::first_few;
+use faultline_types::id::BrokerId;
+use faultline_types::kafka::assignment;
+
+use super::Declared;
+use crate::properties::Property;
+use crate::several::File;
+use crate::{Findings, Place};
+
+/// Start of the line with which the tool reports that it failed.
+const FAILURE: &str = "Error while executing topic command";
+
+/// The labelled values of one line.
+struct Row<'a> {
+    values: BTreeMap<String, String>,
+    /// The text after `Configs:`, which may contain spaces and colons.
+    configs: &'a str,
+}
+
+impl<'a> Row<'a> {
+    /// Parses a line that starts with `Topic:`, possibly after a prefix of `docker compose logs` or of a quotation.
+    fn parse(line: &'a str) -> Option<Self> {
+        let (prefix, _) = line.split_once("Topic:")?;
+        let is_prefix = |c: char| c.is_whitespace() || matches!(c, '>' | '\u{feff}');
+        if !prefix.chars().all(is_prefix) && !prefix.trim_end().ends_with(" |") {
+            return None;
+        }
+        let line = &line[prefix.len()..];
+        let (labelled, configs) = line.split_once("Configs:").unwrap_or((line, ""));
+        let (configs, deletion) = configs.split_at(configs.rfind("MarkedForDeletion:").unwrap_or(configs.len()));
+        let (mut values, mut label) = (BTreeMap::<String, String>::new(), String::new());
+        let mut words = labelled.split_whitespace().chain(deletion.split_whitespace()).peekable();
+        while let Some(mut word) = words.next() {
+            let is_first_word =
+                matches!(word, "Adding" | "Removing") && words.peek().is_some_and(|it| it.starts_with("Replicas:"));
+            if is_first_word {
+                word.clone_into(&mut label);
+                word = words.next().and_then(|it| it.strip_prefix("Replicas:")).unwrap_or_default();
+            } else if let Some((name, value)) = word.split_once(':') {
+                name.clone_into(&mut label);
+                word = value;
+            }
+            let value = values.entry(label.clone()).or_default();
+            value.extend([if value.is_empty() { "" } else { " " }, word]);
+        }
+        let row = Self { values, configs: configs.trim() };
+        (row.get("PartitionCount").is_some() || row.get("Partition").is_some()).then_some(row)
+    }
+
+    fn get(&self, label: &str) -> Option<&str> {
+        self.values.get(label).map(String::as_str)
+    }
+
+    /// Parses a value that the line must have.
+    fn required<T>(&self, label: &str, expected: &str, parse: impl Fn(&str) -> Option<T>) -> Result<T, String> {
+        let value = self.get(label).ok_or_else(|| format!("`{label}:` is missing; is the line cut off or wrapped?"))?;
+        parse(value).ok_or_else(|| format!("`{label}: {value}` is not valid; expected {expected}"))
+    }
+
+    /// Parses an optional list of brokers.
+    fn brokers(&self, label: &str) -> Result<Vec<BrokerId>, String> {
+        match self.get(label) {
+            None | Some("" | "N/A") => Ok(Vec::new()),
+            Some(_) => self.required(label, "broker ids such as 1,2,3", brokers),
+        }
+    }
+}
+
+fn brokers(list: &str) -> Option<Vec<BrokerId>> {
+    list.split(',').map(|id| id.trim().parse().ok().map(BrokerId)).collect()
+}
+
+/// Returns whether the text has a line of this output.
+pub(super) fn is_listing(text: &str) -> bool {
+    !text.starts_with("#!") && text.split(['\n', '\r']).any(|line| Row::parse(line).is_some())
+}
+
+/// A topic whose partitions are being read.
+#[derive(Default)]
+struct Listed {
+    topic: Declared,
+    replicas: BTreeMap<u32, Vec<BrokerId>>,
+    is_deleted: bool,
+    is_moving: bool,
+    has_observers: bool,
+}
+
+/// Returns the topics of a listing.
+pub(super) fn read((file, text): File<'_>, findings: &mut Findings) -> Vec<Declared> {
+    let mut all: Vec<Listed> = Vec::new();
+    for (index, line) in text.replace("\r\n", "\n").split(['\n', '\r']).enumerate() {
+        let place = Place { file, line: index + 1 };
+        if line.trim_start().starts_with(FAILURE) {
+            findings.limit(place, "`kafka-topics` failed here, so topics may be missing");
+        }
+        if let Some(Err(message)) = Row::parse(line).map(|row| add(&row, place, &mut all)) {
+            // The lines after a broken heading would only repeat the error.
+            findings.error(place, message);
+            return Vec::new();
+        }
+    }
+    if all.is_empty() {
+        findings.error(Place { file, line: 1 }, "expected the output of `kafka-topics --describe`, or `KafkaTopic`s");
+    }
+    if let Some((place, names)) = having(&all, |it| it.is_deleted) {
+        findings.not_imported(place, format_args!("topics that are marked for deletion: {names}"));
+    }
+    all.retain(|it| !it.is_deleted);
+    report(&all, findings);
+    all.into_iter().map(Listed::finish).collect()
+}
+
+fn add(row: &Row<'_>, place: Place<'_>, all: &mut Vec<Listed>) -> Result<(), String> {
+    let name = row.get("Topic").unwrap_or_default();
+    if row.get("PartitionCount").is_some() {
+        let expected = "a number above 0";
+        let topic = Declared {
+            file: place.file.to_owned(),
+            line: place.line,
+            name: name.to_owned(),
+            partitions: Some(row.required("PartitionCount", expected, |it| it.parse().ok().filter(|n| *n > 0))?),
+            factor: Some(row.required("ReplicationFactor", expected, |it| it.parse().ok().filter(|n| *n > 0))?),
+            properties: properties(row.configs, place.line)?,
+            ..Declared::default()
+        };
+        all.push(Listed { topic, is_deleted: row.get("MarkedForDeletion") == Some("true"), ..Listed::default() });
+        return Ok(());
+    }
+    let listed = all.iter_mut().rfind(|it| it.topic.name == name).ok_or_else(|| {
+        format!(
+            "`{name}` has no line with `PartitionCount:` above this one; pass the whole output of `kafka-topics \
+             --describe`, without a filter such as `--under-replicated-partitions`"
+        )
+    })?;
+    let count = listed.topic.partitions.unwrap_or_default();
+    let number =
+        row.required("Partition", &format!("a number below {count}"), |it| it.parse().ok().filter(|n| *n < count))?;
+    let distinct = |list: &str| brokers(list).filter(|ids| assignment::is_valid(ids));
+    let mut replicas = row.required("Replicas", "different broker ids such as 1,2,3", distinct)?;
+    // Every version prints the ISR next, so the replicas may be incomplete without it.
+    row.required("Isr", "", |_| Some(()))?;
+    let (adding, removing, observers) = (row.brokers("Adding")?, row.brokers("Removing")?, row.brokers("Observers")?);
+    listed.is_moving |= !adding.is_empty() || !removing.is_empty();
+    listed.has_observers |= !observers.is_empty();
+    replicas.retain(|id| !adding.contains(id) && !observers.contains(id));
+    if replicas.is_empty() {
+        return Err("every replica is an observer or is being added; expected at least one other".to_owned());
+    }
+    match listed.replicas.insert(number, replicas) {
+        Some(_) => Err(format!("partition {number} of `{name}` is listed twice")),
+        None => Ok(()),
+    }
+}
+
+/// Splits `a=1,b=x,y,c={"d":1,"e":2}`. The tool does not escape commas, so a comma ends a value only if it is outside
+/// brackets and a property name follows.
+fn properties(configs: &str, line: usize) -> Result<Vec<Property>, String> {
+    let is_name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c));
+    let (mut properties, mut depth) = (Vec::<Property>::new(), 0_usize);
+    for part in configs.split(',').filter(|part| !part.trim().is_empty()) {
+        let entry = part.split_once('=').filter(|(name, _)| depth == 0 && is_name(name.trim()));
+        match (entry, properties.last_mut()) {
+            (Some((name, value)), _) => {
+                properties.push(Property { line, key: name.trim().to_owned(), value: value.trim().to_owned() });
+            }
+            (None, Some(last)) => last.value.extend([",", part.trim()]),
+            (None, None) => return Err(format!("`Configs: {configs}` is not valid; expected NAME=VALUE,...")),
+        }
+        depth = (depth + part.matches(['{', '[']).count()).saturating_sub(part.matches(['}', ']']).count());
+    }
+    Ok(properties)
+}
+
+/// Returns the place of the first topic that passes the test, and the names of all that do.
+fn having(all: &[Listed], test: impl Fn(&Listed) -> bool) -> Option<(Place<'_>, String)> {
+    let found: Vec<&Declared> = all.iter().filter(|it| test(it)).map(|it| &it.topic).collect();
+    Some((found.first()?.place(), first_few(&found.iter().map(|topic| &topic.name).collect::<Vec<_>>())))
+}
+
+/// Reports the topics whose assignment is not imported as it is listed.
+fn report(all: &[Listed], findings: &mut Findings) {
+    if let Some((place, names)) = having(all, |it| it.is_moving) {
+        findings.assume(place, format!("a reassignment of {names} is in progress; using the replicas from before it"));
+    }
+    if let Some((place, names)) = having(all, |it| it.has_observers) {
+        findings.assume(place, format!("the observers of {names} are left out"));
+        findings.unsimulated(place, NotSimulated::new("Observers", "replica placement and observers"));
+    }
+    if let Some((place, names)) = having(all, |it| !it.is_complete()) {
+        findings.assume(place, format!("not every partition of {names} is listed, so the cluster places the replicas"));
+    }
+    if let Some((place, names)) = having(all, |it| it.replicas.values().any(|ids| Some(ids.len()) != it.fewest())) {
+        findings
+            .assume(place, format!("the partitions of {names} differ in their number of replicas; using the lowest"));
+    }
+}
+
+impl Listed {
+    fn is_complete(&self) -> bool {
+        Some(self.replicas.len()) == self.topic.partitions.map(|count| count as usize)
+    }
+
+    fn fewest(&self) -> Option<usize> {
+        self.replicas.values().map(Vec::len).min()
+    }
+
+    fn finish(self) -> Declared {
+        // The heading's replication factor also counts observers and, before 2.5, replicas that are being added.
+        let Some(fewest) = self.fewest() else { return self.topic };
+        let complete = self.replicas.values().filter(|_| self.is_complete());
+        let assignment = complete.map(|replicas| replicas[..fewest].to_vec()).collect();
+        Declared { factor: Some(u16::try_from(fewest).unwrap_or(u16::MAX)), assignment, ..self.topic }
+    }
+}
