@@ -26,6 +26,7 @@ mod page;
 mod permanent;
 mod profile;
 mod public_api;
+mod runbook_reports;
 mod shrink;
 mod tape;
 mod tidy;

@@ -90,7 +90,7 @@ fn first_difference(one: &Plan, other: &Plan, out: &mut impl Write) -> std::io::
                 format!(" at {} s{phase}", moment(at, start(one)))
             });
             writeln!(out, "\nThe runs diverge{at}, after {}", many(difference.agreed, "identical event"))?;
-            write!(out, "{}", doctor::sides(&difference, start(one), &|id| deployment.name(id).to_owned()))?;
+            write!(out, "{}", doctor::sides_with(&difference, start(one), &one.begin()))?;
         }
         Diagnosis::Remembers { process, until } => {
             let (who, at) = (deployment.name(process), moment(until, start(one)));
@@ -115,7 +115,7 @@ fn run_of(typed: &str, set: &SetArgs) -> Result<Plan, Failure> {
 }
 
 fn timeline_and_verdict(plan: &Plan) -> (Vec<Line>, String) {
-    let mut reporter = Reporter::new(&plan.scenario);
+    let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
     let (finished, _) = print::finish(plan.begin(), &mut reporter);
     let Report { answer, mut timeline } = reporter.finish(&finished);
     // Ignore the warm-ups, which always differ in timing.
@@ -130,7 +130,8 @@ fn inputs(one: &Plan, other: &Plan) -> String {
         values.retain(|field, _| field.split('.').any(|part| part == "expect") || field == "rollback");
         values.insert("seed".to_owned(), plan.seeds.to_string());
         for timed in &plan.schedule.faults {
-            values.insert(format!("fault {}", timed.id), text::fault(timed, &plan.scenario));
+            let kind = if timed.fault.operation().is_some() { "step" } else { "fault" };
+            values.insert(format!("{kind} {}", timed.id), text::fault(timed, &plan.scenario));
         }
         values
     };

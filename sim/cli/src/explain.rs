@@ -11,6 +11,7 @@ use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::event::{Event, ProcessChange};
 use faultline_analysis::timeline::names::Names;
 use faultline_analysis::timeline::record::{Affected, Tracer};
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_invariants::Invariant;
 use faultline_record::record::RecordedViolation;
 use faultline_report::report::answer::{Answer, Status};
@@ -74,7 +75,7 @@ pub struct ExplainArgs {
 /// There is no such run, it passed, or the output cannot be written.
 pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     let (plan, page) = choose(args)?;
-    let mut reporter = Reporter::new(&plan.scenario);
+    let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
     let (finished, _) = print::finish(plan.begin(), &mut reporter);
     let Report { mut answer, timeline } = reporter.finish(&finished);
     if answer.status == Status::Pass {
@@ -155,7 +156,9 @@ fn confirm_defects(plan: &Plan, violation: &RecordedViolation, answer: &mut Answ
 /// Formats the path of a record, with the faults and crashes of that period.
 fn follow(plan: &Plan, record: Affected, timeline: &[Line]) -> String {
     let (deployment, start) = (plan.scenario.deployment(), Instant::ZERO + plan.scenario.phases.warm_up);
-    let mut tracer = Tracer::new(record, &deployment);
+    let topics = TopicNames::of(&plan.scenario);
+    let partition = record.partition_name(&topics);
+    let mut tracer = Tracer::new(record, &deployment).with_topics(topics);
     print::finish(plan.begin(), &mut |seen: &Observed| tracer.observe(seen));
     let trace = tracer.finish();
     let (Some((first, ..)), Some((last, ..))) = (trace.steps.first(), trace.steps.last()) else { return String::new() };
@@ -164,7 +167,14 @@ fn follow(plan: &Plan, record: Affected, timeline: &[Line]) -> String {
             line.at <= *last
                 && plan.schedule.faults.iter().any(|timed| timed.id == *fault && start + timed.end() >= *first)
         }
+        Event::StepBegan { step, .. } => {
+            let ended_before = |it: &Line| {
+                it.at < *first && matches!(it.event, Event::StepEnded { step: ended, .. } if ended == *step)
+            };
+            line.at <= *last && !timeline.iter().any(ended_before)
+        }
         Event::FaultsEnded { .. }
+        | Event::Operation { .. }
         | Event::Fencing { .. }
         | Event::Cause { .. }
         | Event::Processes { change: ProcessChange::SessionExpired, .. } => (*first..=*last).contains(&line.at),
@@ -175,8 +185,7 @@ fn follow(plan: &Plan, record: Affected, timeline: &[Line]) -> String {
     let steps = trace.steps.iter().map(|(at, process, text)| (*at, format!("{} {text}", deployment.name(*process))));
     let mut lines: Vec<(Instant, String)> = context.chain(steps).collect();
     lines.sort_by_key(|(at, _)| *at);
-    let mut out =
-        format!("\nOne {} record of {} (in seconds from the end of the warm-up)\n", record.fate(), record.partition);
+    let mut out = format!("\nOne {} record of {partition} (in seconds from the end of the warm-up)\n", record.fate());
     for (at, text) in lines {
         let _ = writeln!(out, "  {:>10}  {text}", moment(at, start));
     }
@@ -252,9 +261,11 @@ fn needed(
 }
 
 fn faults(plan: &Plan, needed: &Option<Needed>) -> String {
-    let mut out = String::from("\nNecessary faults\n");
+    let has_steps = plan.schedule.faults.iter().any(|timed| timed.fault.operation().is_some());
+    let what = if has_steps { "faults and steps" } else { "faults" };
+    let mut out = format!("\nNecessary {what}\n");
     let Some(needed) = needed else {
-        let _ = writeln!(out, "  {} faults; `sim shrink` finds the fewest", plan.schedule.faults.len());
+        let _ = writeln!(out, "  {} {what}; `sim shrink` finds the fewest", plan.schedule.faults.len());
         return out;
     };
     if plan.schedule.faults.is_empty() {
@@ -289,17 +300,17 @@ fn events(
     }
     for line in lines.iter().filter(|line| line.at >= since && line.at <= violation.at) {
         let is_fault = match &line.event {
-            Event::Observed { observation: Observation::FaultBegin { fault, .. }, .. } => {
-                faults().any(|it| it.id == *fault)
-            }
+            Event::Observed { observation: Observation::FaultBegin { fault, .. }, .. }
+            | Event::StepBegan { step: fault, .. }
+            | Event::StepEnded { step: fault, .. } => faults().any(|it| it.id == *fault),
             Event::FaultsEnded { faults: ended } => faults().any(|it| ended.contains(&it.id)),
             _ => false,
         };
-        let is_loss = matches!(line.event, Event::RecordsMissing { .. });
+        let is_notable = matches!(line.event, Event::RecordsMissing { .. } | Event::Operation { .. });
         // If no causal chain leads to the violation, show the whole timeline.
         let is_on_the_way =
             (chain.is_empty() || chain.iter().any(|link| line.at == link.at)) && line.topic != "monitor";
-        if is_fault || is_loss || is_on_the_way {
+        if is_fault || is_notable || is_on_the_way {
             rows.push((line.at, if is_fault { 0 } else { 2 }, format!("{:<10} {}", line.topic, line.text)));
         }
     }

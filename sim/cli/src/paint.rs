@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use console::Style;
 
 /// Prefixes of section headings.
-const HEADINGS: [&str; 6] = ["Timeline", "Metrics", "Invariants", "Violations that", "Mirror ", "What next"];
+const HEADINGS: [&str; 7] = ["Steps (", "Timeline", "Metrics", "Invariants", "Violations that", "Mirror ", "What next"];
 
 /// Returns the line with colour codes added.
 pub(super) fn painted(line: &str) -> Cow<'_, str> {
@@ -56,7 +56,7 @@ fn timeline_prefix(line: &str) -> Option<(usize, usize)> {
 fn of_topic(topic: &str) -> Style {
     match topic {
         "LOSS" | "SKIP" => style().red().bold(),
-        "fault" => style().magenta().bold(),
+        "fault" | "step" => style().magenta().bold(),
         "process" | "cause" => style().yellow(),
         "controller" | "zookeeper" | "leaders" => style().cyan(),
         _ => style().dim(),

@@ -56,7 +56,7 @@ pub(super) fn print_text(
     flags: &RunFlags,
     out: &mut impl Write,
 ) -> Result<Ended, Failure> {
-    let mut reporter = Reporter::new(&plan.scenario);
+    let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
     let (finished, checkpoints) = finish(begin(plan, flags), &mut reporter);
     let kept = recording::keep(plan, flags.record.as_deref(), &finished, checkpoints);
     let mut report = reporter.finish(&finished);
@@ -65,7 +65,10 @@ pub(super) fn print_text(
     if !quiet || report.answer.status != Status::Pass {
         write!(out, "{}", verdict::text(&report.answer, &finished.judgement, verbose))?;
         if !quiet {
-            write!(out, "\n{notes}{}", text::header(&plan.scenario, plan.seeds, &plan.schedule))?;
+            // The details list the steps, with their results.
+            let mut faults = plan.schedule.clone();
+            faults.faults.retain(|timed| timed.fault.operation().is_none());
+            write!(out, "\n{notes}{}", text::header(&plan.scenario, plan.seeds, &faults))?;
             write!(out, "{}", report.details(&finished, verbose))?;
         }
         let file = kept.as_ref().ok().and_then(Option::as_deref);
@@ -91,7 +94,7 @@ pub(super) fn print_json(plan: &Plan, flags: &RunFlags, out: impl Write) -> Resu
     let run = begin(plan, flags);
     let mut lines = JsonLines::new(out);
     lines.run(&plan.scenario, run.deployment(), plan.seeds, &plan.schedule, &advice::warnings(&plan.scenario));
-    let mut reporter = Reporter::new(&plan.scenario);
+    let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
     let (finished, checkpoints) = finish(run, &mut |seen: &Observed| {
         if !flags.output.no_observations {
             lines.observe(seen);

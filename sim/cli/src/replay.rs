@@ -7,6 +7,7 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 
 use clap::Args;
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_campaigns::fuzz::case::Guarded;
 use faultline_record::player::{self, Divergence, Verdict};
 use faultline_record::record::{Checkpoint, Outcome, Record};
@@ -101,7 +102,7 @@ impl Subject for Reporting {
         schedule: &Schedule,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> Result<Outcome, Infallible> {
-        let mut reporter = Reporter::new(scenario);
+        let mut reporter = Reporter::new(scenario).with_schedule(schedule);
         let finished = Run::new(scenario.clone(), seeds, schedule).finish(&mut reporter, on_checkpoint);
         let (outcome, report) = (finished.outcome.clone(), reporter.finish(&finished));
         self.0.replace(Some((finished, report)));
@@ -146,7 +147,8 @@ fn invariant(outcome: &Outcome) -> Option<&str> {
 fn ending(record: &Record, outcome: &Outcome) -> String {
     match &outcome.violation {
         Some(broken) => {
-            violations::violated(&broken.law, broken.at, Instant::ZERO + record.scenario.phases.warm_up, &broken.what)
+            let what = TopicNames::of(&record.scenario).message(&broken.what);
+            violations::violated(&broken.law, broken.at, Instant::ZERO + record.scenario.phases.warm_up, &what)
         }
         None => "no invariant or expectation failed".to_owned(),
     }

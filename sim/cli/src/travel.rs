@@ -105,7 +105,7 @@ pub(super) fn until(record: &Record, until: &str, out: &mut impl Write) -> Resul
     let run = run_of(record);
     let start = run.start();
     let until = parse_moment(until, start).map_err(flag("--until"))?;
-    let mut run_timeline = RunTimeline::new(run.deployment());
+    let mut run_timeline = RunTimeline::of(run.scenario());
     let mut head = Head::new(run);
     let mut check = Check::new(record);
     head.advance_to(until, &mut |seen: &Observed| run_timeline.observe(seen), &mut |checkpoint| check.pass(checkpoint));

@@ -9,6 +9,8 @@ use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
 use super::cause::{Cause, CauseId, Symptom};
+use super::diagnosis::Reason;
+use super::obstacle::Obstacle;
 use super::state::State;
 use super::{BlockedProducer, STALL};
 
@@ -22,6 +24,8 @@ pub(super) struct Blocked {
     /// again.
     had_metadata: BTreeSet<ProcessId>,
     rebootstrapped: BTreeSet<ProcessId>,
+    /// Producers that blocked for metadata while a topic was deleted.
+    without_topic: BTreeMap<ProcessId, Obstacle>,
 }
 
 impl Blocked {
@@ -32,6 +36,9 @@ impl Blocked {
             Observation::SendOk { .. } => _ = self.had_metadata.insert(seen.process),
             Observation::SendBlocked { for_memory } => {
                 self.open.insert(seen.process, (now, for_memory));
+                if let Some(obstacle) = state.deleted_topic_of(seen.process).filter(|_| !for_memory) {
+                    self.without_topic.insert(seen.process, obstacle);
+                }
                 if !for_memory && self.had_metadata.contains(&seen.process) {
                     self.rebootstrapped.insert(seen.process);
                 }
@@ -64,7 +71,13 @@ impl Blocked {
         self.close_all(now, state);
         let all: Vec<_> = self.totals.into_values().filter(|sum| sum.total >= STALL).collect();
         let worst = |for_memory| all.iter().filter(|sum| sum.for_memory == for_memory).max_by_key(|sum| sum.total);
-        let cause = |worst: &BlockedProducer| cause(worst, self.rebootstrapped.contains(&worst.producer), state);
+        let cause = |worst: &BlockedProducer| match self.without_topic.get(&worst.producer) {
+            Some(obstacle) if !worst.for_memory => {
+                let cause = Reason::Operation(obstacle.clone()).cause(Symptom::WriteOutage, worst.from, state);
+                Some(Cause { duration: worst.total, ..cause })
+            }
+            _ => cause(worst, self.rebootstrapped.contains(&worst.producer), state),
+        };
         let causes = [false, true].into_iter().filter_map(worst).filter_map(cause).collect();
         (all, causes)
     }

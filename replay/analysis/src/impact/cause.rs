@@ -12,12 +12,16 @@ pub enum Symptom {
     Violation,
     /// Acknowledged records were lost.
     LostRecords,
+    /// An operator's step failed or timed out.
+    FailedStep,
     /// Consumers skipped records.
     SkippedRecords,
     /// Writes stalled, or no producer was running.
     WriteOutage,
     /// The cluster did not recover.
     NoRecovery,
+    /// A step left partitions offline, under-replicated or in the middle of a reassignment.
+    UnsettledPartitions,
     /// Sends failed.
     FailedSends,
     /// Two controllers were active.
@@ -146,6 +150,28 @@ cause_ids! {
     Violation = "violation",
     /// The cluster needs an operator.
     NotRecovered = "not-recovered",
+    /// A consumer fetched from a follower that had stopped replicating (KIP-392).
+    StaleFollower = "stale-follower",
+    /// An operator's step failed or timed out.
+    StepFailed = "step-failed",
+    /// A step elected a replica outside the ISR.
+    ManualElection = "manual-election",
+    /// A step cancelled a reassignment, and so deleted the only in-sync replicas.
+    ReassignmentCancelled = "reassignment-cancelled",
+    /// A step lowered `min.insync.replicas`, so that records were acknowledged with fewer copies.
+    MinIsrLowered = "min-isr-lowered",
+    /// A step changed `min.insync.replicas`, which cleared the eligible leader replicas of a leaderless partition.
+    EligibleLeadersCleared = "eligible-leaders-cleared",
+    /// A step removed a broker that still had replicas.
+    BrokerRemoved = "broker-removed",
+    /// A step started a second process under the id of a running broker.
+    DuplicateBroker = "duplicate-broker",
+    /// A replication throttle kept a replica out of the ISR.
+    Throttle = "throttle",
+    /// A step deleted a topic that clients still used.
+    TopicDeleted = "topic-deleted",
+    /// A consumer missed the first records of a topic that steps had deleted and created again.
+    TopicRecreated = "topic-recreated",
 }
 
 impl Serialize for CauseId {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_types::id::{ClusterId, Group, ProcessId};
+use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition};
 use faultline_types::observation::{GroupState, Observation, Observed, QuorumRole, ZkRole};
 use faultline_types::time::{Instant, Span};
 
@@ -101,7 +101,7 @@ impl Control {
                     let in_sync = state.partitions.get(partition).map_or(usize::MAX, |partition| {
                         partition.isr.iter().filter(|member| state.reaches(process, **member)).count()
                     });
-                    self.name_once(state, || failed_rebalance(group, in_sync, state));
+                    self.name_once(state, || failed_rebalance(group, *partition, in_sync, state));
                 }
             }
             _ => {}
@@ -194,11 +194,10 @@ fn split_brain(stale: ProcessId, new: ProcessId, state: &State) -> Cause {
     Cause::new(CauseId::StaleController, Symptom::SplitBrain, state.now, text)
 }
 
-fn failed_rebalance(group: &Group, in_sync: usize, state: &State) -> Cause {
+fn failed_rebalance(group: &Group, partition: TopicPartition, in_sync: usize, state: &State) -> Cause {
     let cause = |id, text| Cause::new(id, Symptom::FailedRebalances, state.now, text);
-    let kafka = &state.scenario.cluster.kafka;
-    let min_isr = kafka.min_isr(kafka.brokers.first().map_or(1, |it| it.config.offsets_topic_replication_factor));
-    if in_sync >= min_isr as usize {
+    let min_isr = state.min_isr(partition).value;
+    if in_sync >= min_isr {
         let text = format!("A rebalance of group {group} started over: a member joined, left or timed out during it.");
         return cause(CauseId::Rebalance, text);
     }

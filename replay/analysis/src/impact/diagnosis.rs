@@ -7,7 +7,8 @@ use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::kafka::config::Acks;
 use faultline_types::time::{Instant, Span};
 
-use super::state::{Absence, ActiveFault, Partition, State};
+use super::obstacle::Obstacle;
+use super::state::{Absence, ActiveFault, MinIsr, Partition, State};
 
 /// Longest time that reconnecting may take after a fault: TCP's largest retransmission timeout of 120 s, plus time for
 /// an election.
@@ -33,14 +34,20 @@ pub(super) enum Reason {
         reachable: usize,
         replicas: usize,
         down: usize,
+        min_isr: MinIsr,
+        /// A replica that a step has stopped.
+        stopped: Option<(ProcessId, Absence)>,
     },
     IsrTooSmall {
         in_sync: usize,
+        min_isr: MinIsr,
     },
     NoReplica {
         client: ProcessId,
         replicas: usize,
         all_down: bool,
+        /// A replica that a step has stopped.
+        stopped: Option<(ProcessId, Absence)>,
     },
     ClientIsolated {
         client: ProcessId,
@@ -55,6 +62,7 @@ pub(super) enum Reason {
     },
     NoIsrCandidate {
         leader: ProcessId,
+        min_isr: MinIsr,
     },
     /// The leader has not been replaced yet. If `absence` is `None`, it is running but cut off from the quorum.
     Failover {
@@ -86,9 +94,16 @@ pub(super) enum Reason {
         consumer: ProcessId,
         source: ProcessId,
     },
+    /// The consumer fetches from a former leader that is cut off from the current one.
+    StaleSource {
+        consumer: ProcessId,
+        source: ProcessId,
+    },
+    /// The consumer fetches from a follower (KIP-392) that is cut off from its leader or has left the ISR.
     StaleFollower {
         consumer: ProcessId,
         source: ProcessId,
+        is_cut_off: bool,
     },
     HighWatermark {
         follower: ProcessId,
@@ -96,6 +111,7 @@ pub(super) enum Reason {
     /// This Kafka version does not advance the high watermark while the ISR is below `min.insync.replicas`.
     UncommittedBelowMinIsr {
         in_sync: usize,
+        min_isr: MinIsr,
     },
     /// The leader waits for a follower with a failed log directory to rejoin the ISR (`shouldWaitForReplicaToJoinIsr`).
     OfflineFollower {
@@ -105,6 +121,21 @@ pub(super) enum Reason {
     ClockSkew {
         producer: ProcessId,
     },
+    /// A replica cannot join the ISR. If `absence` is `None`, it is running but cut off from the leader or the quorum.
+    ReplicaAway {
+        partition: TopicPartition,
+        replica: ProcessId,
+        absence: Option<Absence>,
+    },
+    Operation(Obstacle),
+}
+
+/// The replica that served a consumer's last poll.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Source {
+    pub(super) broker: ProcessId,
+    /// Whether the consumer chose it as a follower in its own rack (KIP-392).
+    pub(super) is_follower: bool,
 }
 
 /// A cluster's state at one moment. The state of the quorum is computed once and shared by all waiting clients.
@@ -120,12 +151,119 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns the conditions that block a producer which has waited for a partition since the time `since`. Each
     /// condition alone would block it. The result is never empty.
-    pub(super) fn write(&self, producer: ProcessId, partition: TopicPartition, since: Instant) -> Vec<Reason> {
-        let state = self.state;
-        let Some(partition) = state.partitions.get(&partition).filter(|partition| !partition.replicas.is_empty())
-        else {
+    pub(super) fn write(&self, producer: ProcessId, id: TopicPartition, since: Instant) -> Vec<Reason> {
+        if let Some(obstacle) = self.without_leader(id) {
+            return vec![Reason::Operation(obstacle)];
+        }
+        let Some(partition) = self.state.partitions.get(&id).filter(|partition| !partition.replicas.is_empty()) else {
             return vec![self.no_quorum().unwrap_or_else(|| self.other(&[producer]))];
         };
+        let mut reasons = self.blocked_write(producer, id, partition, since);
+        let lacks_replicas = |reason: &Reason| {
+            use Reason::{IsrTooSmall, NoIsrCandidate, NoReplica, TooFewReplicas};
+            matches!(reason, TooFewReplicas { .. } | IsrTooSmall { .. } | NoReplica { .. } | NoIsrCandidate { .. })
+        };
+        if reasons.iter().any(lacks_replicas) {
+            reasons.extend(self.outside_isr(id, partition).map(Reason::Operation));
+        }
+        reasons
+    }
+
+    /// Returns the effect of a step that leaves a partition without a leader.
+    fn without_leader(&self, id: TopicPartition) -> Option<Obstacle> {
+        let state = self.state;
+        if let Some(step) = state.operations.deleted.get(&id.topic) {
+            return Some(Obstacle::TopicDeleted { topic: id.topic, step: step.clone() });
+        }
+        state.partitions.get(&id)?.obstacle.clone().filter(|obstacle| match obstacle {
+            // Until one of these replicas is back, the partition would be offline anyway.
+            Obstacle::EligibleCleared { replicas, .. } => replicas.iter().any(|replica| self.has_session(*replica)),
+            _ => true,
+        })
+    }
+
+    /// Returns the effect of a step that keeps one of a partition's replicas from serving in its ISR.
+    fn outside_isr(&self, id: TopicPartition, partition: &Partition) -> Option<Obstacle> {
+        let (state, operations) = (self.state, &self.state.operations);
+        let obstacle = |replica: &ProcessId| {
+            if let Some(step) = operations.removed.get(replica) {
+                return Some(Obstacle::BrokerRemoved { partition: id, broker: *replica, step: step.clone() });
+            }
+            let follower = state.identity(*replica).filter(|_| !partition.isr.contains(replica))?;
+            let leader = partition.leader.filter(|leader| state.reaches(*leader, *replica))?;
+            let throttle = operations.throttle(id, state.identity(leader)?, follower)?;
+            Some(Obstacle::Throttled { partition: id, follower: *replica, throttle })
+        };
+        partition.replicas.iter().find_map(obstacle).or_else(|| self.duplicate(partition))
+    }
+
+    /// Returns a second process that has taken the address of one of a partition's running replicas.
+    fn duplicate(&self, partition: &Partition) -> Option<Obstacle> {
+        self.state.operations.successors.iter().find_map(|(id, (second, step))| {
+            let broker =
+                self.state.broker(*id).filter(|it| partition.replicas.contains(it) && self.has_session(*it))?;
+            Some(Obstacle::DuplicateBroker { broker, second: *second, step: step.clone() })
+        })
+    }
+
+    /// Returns the reason why a partition has no leader or an incomplete ISR, if it is known.
+    pub(super) fn missing_replica(&self, id: TopicPartition) -> Option<Reason> {
+        let state = self.state;
+        let partition = state.partitions.get(&id)?;
+        let is_serving = |replica: &ProcessId| partition.isr.contains(replica) && state.is_running(*replica);
+        let is_complete = partition.replicas.iter().all(is_serving);
+        let obstacle = self.without_leader(id).or_else(|| self.outside_isr(id, partition).filter(|_| !is_complete));
+        obstacle.map(Reason::Operation).or_else(|| {
+            let leader = partition.leader.filter(|leader| self.has_session(*leader));
+            let is_away = |replica: &ProcessId| {
+                !self.has_session(*replica) || leader.is_some_and(|leader| !state.reaches(leader, *replica))
+            };
+            let replica = partition.replicas.iter().copied().find(is_away)?;
+            Some(Reason::ReplicaAway { partition: id, replica, absence: state.absent.get(&replica).cloned() })
+        })
+    }
+
+    /// Returns the reason why some partition has no leader or an incomplete ISR. Reassignments come first.
+    pub(super) fn replication(&self) -> Option<Reason> {
+        let metadata = &self.state.operations.metadata;
+        let (moving, settled): (Vec<_>, Vec<_>) =
+            self.state.operated_partitions().partition(|id| metadata.assignment(*id).is_some_and(|it| it.is_moving()));
+        moving.into_iter().chain(settled).find_map(|id| self.missing_replica(id))
+    }
+
+    /// Returns the reason why a replacement process cannot register, if the broker's old process is the reason.
+    pub(super) fn duplicate_broker(&self) -> Option<Reason> {
+        self.state.partitions.values().find_map(|partition| self.duplicate(partition)).map(Reason::Operation)
+    }
+
+    /// Returns the reason why the operator's admin client cannot change the cluster, if there is one.
+    pub(super) fn admin(&self) -> Option<Reason> {
+        let (state, admin) = (self.state, self.state.deployment.admin()?);
+        if let Some(absence) = state.absent.get(&admin) {
+            return Some(Reason::ConsumerDown { consumer: admin, absence: absence.clone(), in_group: false });
+        }
+        let reachable: Vec<ProcessId> = state.started_brokers().filter(|it| state.reaches(admin, *it)).collect();
+        if reachable.is_empty() {
+            return Some(Reason::ClientIsolated { client: admin });
+        }
+        let is_cut_off = !reachable.iter().any(|broker| self.has_session(*broker));
+        self.no_quorum().or(is_cut_off.then_some(Reason::MinoritySide { producer: admin }))
+    }
+
+    /// Returns a replica that a step has stopped temporarily.
+    fn stopped(&self, partition: &Partition) -> Option<(ProcessId, Absence)> {
+        let mut absences = partition.replicas.iter().filter_map(|it| Some((*it, self.state.absent.get(it)?.clone())));
+        absences.find(|(_, absence)| matches!(absence, Absence::Rolled(_) | Absence::Replaced(_)))
+    }
+
+    fn blocked_write(
+        &self,
+        producer: ProcessId,
+        id: TopicPartition,
+        partition: &Partition,
+        since: Instant,
+    ) -> Vec<Reason> {
+        let state = self.state;
         let reachable: Vec<ProcessId> =
             partition.replicas.iter().copied().filter(|replica| state.reaches(producer, *replica)).collect();
         if reachable.is_empty() {
@@ -133,15 +271,15 @@ impl<'a> Diagnosis<'a> {
         }
         let needs_all = acks(state, producer) == Acks::All;
         let mut reasons = Vec::new();
-        reasons.extend(self.leadership(producer, partition, &reachable, needs_all));
-        if needs_all && let Some(reason) = self.too_few_replicas(partition, &reachable) {
+        reasons.extend(self.leadership(producer, id, partition, &reachable, needs_all));
+        if needs_all && let Some(reason) = self.too_few_replicas(id, partition, &reachable) {
             // With too few replicas, completing a failover, ISR shrink or election would not help, so drop those
             // reasons.
             reasons.retain(|it| !matches!(it, Reason::Failover { .. } | Reason::IsrShrink { .. } | Reason::Election));
             reasons.push(reason);
         }
         if reasons.is_empty() {
-            reasons.push(self.unblocked(producer, partition, since, needs_all));
+            reasons.push(self.unblocked(producer, id, partition, since, needs_all));
         }
         reasons
     }
@@ -149,24 +287,36 @@ impl<'a> Diagnosis<'a> {
     fn no_replica(&self, client: ProcessId, partition: &Partition) -> Reason {
         let state = self.state;
         let all_down = !partition.replicas.iter().any(|replica| state.is_running(*replica));
-        if !all_down && !state.deployment.brokers().any(|(_, broker)| state.reaches(client, broker)) {
+        if !all_down && !state.started_brokers().any(|broker| state.reaches(client, broker)) {
             return Reason::ClientIsolated { client };
         }
-        Reason::NoReplica { client, replicas: partition.replicas.len(), all_down }
+        Reason::NoReplica { client, replicas: partition.replicas.len(), all_down, stopped: self.stopped(partition) }
     }
 
-    fn too_few_replicas(&self, partition: &Partition, candidates: &[ProcessId]) -> Option<Reason> {
+    fn too_few_replicas(&self, id: TopicPartition, partition: &Partition, candidates: &[ProcessId]) -> Option<Reason> {
         let (state, replicas) = (self.state, &partition.replicas);
         let followers = |leader: &ProcessId| replicas.iter().filter(|other| state.reaches(*leader, **other)).count();
-        let reachable = candidates.iter().map(followers).max().filter(|most| *most < state.min_isr)?;
+        let each: Vec<(usize, MinIsr)> =
+            candidates.iter().map(|leader| (followers(leader), state.min_isr_at(id, Some(*leader)))).collect();
+        if each.iter().any(|(reachable, min_isr)| *reachable >= min_isr.value) {
+            return None;
+        }
+        let (reachable, min_isr) = each.into_iter().max()?;
         let down = replicas.iter().filter(|replica| !state.is_running(**replica)).count();
-        Some(Reason::TooFewReplicas { reachable, replicas: replicas.len(), down })
+        Some(Reason::TooFewReplicas {
+            reachable,
+            replicas: replicas.len(),
+            down,
+            min_isr,
+            stopped: self.stopped(partition),
+        })
     }
 
     /// Returns the reason why the partition has no new leader or smaller ISR yet, if the write needs either.
     fn leadership(
         &self,
         producer: ProcessId,
+        id: TopicPartition,
         partition: &Partition,
         reachable: &[ProcessId],
         needs_all: bool,
@@ -185,7 +335,7 @@ impl<'a> Diagnosis<'a> {
             return Some(Reason::MinoritySide { producer });
         }
         if !partition.isr.iter().any(|member| self.has_session(*member)) {
-            return Some(Reason::NoIsrCandidate { leader });
+            return Some(Reason::NoIsrCandidate { leader, min_isr: state.min_isr(id) });
         }
         if !self.has_session(leader) {
             return Some(Reason::Failover { leader, absence: state.absent.get(&leader).cloned() });
@@ -204,7 +354,14 @@ impl<'a> Diagnosis<'a> {
     }
 
     /// Returns the reason for a stall in which the producer can reach the leader, and the leader can reach its ISR.
-    fn unblocked(&self, producer: ProcessId, partition: &Partition, since: Instant, needs_all: bool) -> Reason {
+    fn unblocked(
+        &self,
+        producer: ProcessId,
+        id: TopicPartition,
+        partition: &Partition,
+        since: Instant,
+        needs_all: bool,
+    ) -> Reason {
         let state = self.state;
         let involved: Vec<ProcessId> = partition.replicas.iter().copied().chain([producer]).collect();
         if partition.rejects_timestamps_of.contains(&producer) {
@@ -223,8 +380,12 @@ impl<'a> Diagnosis<'a> {
         if let Some(fault) = state.disturbance(&involved) {
             return of_fault(fault);
         }
-        if needs_all && partition.isr.len() < state.min_isr {
-            return self.no_quorum().unwrap_or(Reason::IsrTooSmall { in_sync: partition.isr.len() });
+        let min_isr = state.min_isr(id);
+        if needs_all && partition.isr.len() < min_isr.value {
+            return self.no_quorum().unwrap_or(Reason::IsrTooSmall { in_sync: partition.isr.len(), min_isr });
+        }
+        if let Some(obstacle) = self.duplicate(partition) {
+            return Reason::Operation(obstacle);
         }
         match partition.replaced {
             Some((former, at)) if at >= since && !(state.reaches(producer, former) && self.has_session(former)) => {
@@ -234,13 +395,12 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
-    /// Returns the reason why a consumer has not received an acknowledged record. It last fetched from the broker
-    /// `source`.
+    /// Returns the reason why a consumer has not received an acknowledged record. It last fetched from `source`.
     pub(super) fn read(
         &self,
         consumer: ProcessId,
-        source: Option<ProcessId>,
-        partition: TopicPartition,
+        source: Option<Source>,
+        id: TopicPartition,
         is_rebalancing: bool,
     ) -> Reason {
         let state = self.state;
@@ -249,15 +409,22 @@ impl<'a> Diagnosis<'a> {
             let in_group = matches!(kind, Some(ProcessKind::Consumer { group: Some(_), .. }));
             return Reason::ConsumerDown { consumer, absence: absence.clone(), in_group };
         }
-        let Some((partition, leader)) = state.partitions.get(&partition).and_then(|it| Some((it, it.leader?))) else {
+        if let Some(obstacle) = self.without_leader(id) {
+            return Reason::Operation(obstacle);
+        }
+        let Some((partition, leader)) = state.partitions.get(&id).and_then(|it| Some((it, it.leader?))) else {
             return self.other(&[consumer]);
         };
-        let source = source.unwrap_or(leader);
+        let Source { broker: source, is_follower } = source.unwrap_or(Source { broker: leader, is_follower: false });
         if !state.reaches(consumer, source) {
             return Reason::SourceUnreachable { consumer, source };
         }
-        if source != leader && !state.reaches(source, leader) {
-            return Reason::StaleFollower { consumer, source };
+        let is_cut_off = source != leader && !state.reaches(source, leader);
+        if is_follower && state.is_running(leader) && (is_cut_off || !partition.isr.contains(&source)) {
+            return Reason::StaleFollower { consumer, source, is_cut_off };
+        }
+        if is_cut_off {
+            return Reason::StaleSource { consumer, source };
         }
         if is_rebalancing {
             return Reason::Rebalance;
@@ -265,11 +432,14 @@ impl<'a> Diagnosis<'a> {
         if let Some(follower) = partition.isr.iter().copied().find(|member| !state.reaches(leader, *member)) {
             return Reason::HighWatermark { follower };
         }
-        if partition.isr.len() < state.min_isr && state.scenario.cluster.kafka.has_strict_min_isr() {
-            return Reason::UncommittedBelowMinIsr { in_sync: partition.isr.len() };
+        let min_isr = state.min_isr(id);
+        if partition.isr.len() < min_isr.value && state.is_strict(Some(leader)) {
+            let otherwise = Reason::UncommittedBelowMinIsr { in_sync: partition.isr.len(), min_isr };
+            return self.outside_isr(id, partition).map_or(otherwise, Reason::Operation);
         }
         let involved: Vec<ProcessId> = partition.replicas.iter().copied().chain([consumer]).collect();
-        self.other(&involved)
+        // A consumer that keeps retrying a commit for a deleted topic reads none of its other topics either.
+        state.deleted_topic_of(consumer).map_or_else(|| self.other(&involved), Reason::Operation)
     }
 
     /// Returns the reason why the metadata quorum or the ZooKeeper ensemble commits nothing.

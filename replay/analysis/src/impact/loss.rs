@@ -4,26 +4,35 @@ use std::collections::BTreeMap;
 
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
 use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::dynamic_config::UNCLEAN_ELECTION;
 use faultline_types::observation::{DownCause, Observation, Observed};
-use faultline_types::time::Instant;
+use faultline_types::time::{Instant, Span};
 
 use super::RecordLoss;
 use super::cause::{Cause, CauseId, Symptom};
-use super::state::State;
+use super::obstacle::Obstacle;
+use super::operations::StepName;
+use super::state::{Absence, Lowered, State};
 use crate::timeline::about;
 use crate::verdict::losses::{Acknowledged, Loss, LossKind, Losses};
+
+/// Time within which an unclean election is attributed to an operator's request, if the topic would also get one
+/// automatically (`default.api.timeout.ms`).
+const REQUEST_LIFETIME: Span = Span::from_secs(60);
 
 /// Leader changes at which acknowledged records went missing.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LossCauses {
     /// The time of each broker's last crash that destroyed data, and whether the whole disk was lost.
     crashes: BTreeMap<ProcessId, (Instant, bool)>,
+    /// The step that gave a broker its empty disk.
+    replaced: BTreeMap<ProcessId, StepName>,
     latest: BTreeMap<TopicPartition, Election>,
     /// Elections that lost records, each with the time of its latest loss.
     lossy: BTreeMap<TopicPartition, Vec<(Election, Instant)>>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 struct Election {
     at: Instant,
     leader: ProcessId,
@@ -32,6 +41,14 @@ struct Election {
     isr_size: usize,
     /// The new leader's last crash that destroyed data.
     crash: Option<(Instant, bool)>,
+    /// The step that gave the new leader its empty disk.
+    replaced_by: Option<StepName>,
+    /// The step that asked for an unclean election.
+    requested_by: Option<StepName>,
+    allows_unclean: bool,
+    min_isr: usize,
+    /// The effect of a step that had left the partition without a leader.
+    obstacle: Option<Obstacle>,
 }
 
 /// Lost records with the same causes.
@@ -49,12 +66,28 @@ impl LossCauses {
         match &seen.what {
             Observation::Down { lossy, cause } if *lossy || *cause == DownCause::DiskLost => {
                 self.crashes.insert(seen.process, (seen.at, *cause == DownCause::DiskLost));
+                self.replaced.remove(&seen.process);
             }
+            Observation::BrokerReplaced { .. } => {
+                self.crashes.insert(seen.process, (seen.at, true));
+                self.replaced.insert(seen.process, state.operations.latest(&["replace-broker"]));
+            }
+            Observation::Up => {
+                if let Some(Absence::Replaced(step)) = state.absent.get(&seen.process) {
+                    self.replaced.insert(seen.process, step.clone());
+                }
+            }
+            _ if state.operations.metadata.is_obsolete(seen) => {}
             Observation::LeaderBegin { partition, .. } => {
                 let known = state.partitions.get(partition).and_then(|known| Some((known, known.leader?)));
                 // Ignore an epoch bump that keeps the same leader and loses nothing, so that it does not hide the
                 // preceding election.
                 if let Some((known, previous)) = known.filter(|(_, it)| *it != seen.process || loss.is_some()) {
+                    let allows_unclean = state.allows_unclean_election(partition.topic);
+                    let last_election = self.latest.get(partition).map(|election| election.at);
+                    let request = state.operations.unclean_requests.get(partition).filter(|(at, _)| {
+                        !allows_unclean || (seen.at - *at <= REQUEST_LIFETIME && Some(*at) > last_election)
+                    });
                     let election = Election {
                         at: seen.at,
                         leader: seen.process,
@@ -62,19 +95,24 @@ impl LossCauses {
                         was_in_isr: known.isr.contains(&seen.process),
                         isr_size: known.isr.len(),
                         crash: self.crashes.get(&seen.process).copied(),
+                        replaced_by: self.replaced.get(&seen.process).cloned(),
+                        requested_by: request.map(|(_, step)| step.clone()),
+                        allows_unclean,
+                        min_isr: state.min_isr(*partition).value,
+                        obstacle: known.obstacle.clone(),
                     };
                     self.latest.insert(*partition, election);
                 }
             }
             _ => {}
         }
-        let Some((loss, election)) = loss.and_then(|loss| Some((loss, *self.latest.get(&loss.partition)?))) else {
+        let Some((loss, election)) = loss.and_then(|loss| Some((loss, self.latest.get(&loss.partition)?))) else {
             return;
         };
         let lossy = self.lossy.entry(loss.partition).or_default();
         match lossy.last_mut() {
-            Some((last, until)) if *last == election && !matches!(loss.how, LossKind::NewLeader(_)) => *until = seen.at,
-            _ => lossy.push((election, seen.at)),
+            Some((last, until)) if last == election && !matches!(loss.how, LossKind::NewLeader(_)) => *until = seen.at,
+            _ => lossy.push((election.clone(), seen.at)),
         }
     }
 
@@ -83,12 +121,15 @@ impl LossCauses {
         let mut buckets: BTreeMap<(TopicPartition, Vec<CauseId>), Bucket> = BTreeMap::new();
         for (partition, record) in losses.missing() {
             let mut lossy = self.lossy.get(&partition).into_iter().flatten();
-            let election = lossy.find(|(_, until)| *until >= record.at).map(|(election, _)| *election);
-            let ids = classify(&record, election, losses.is_leader_gone(partition));
-            let bucket = Bucket { records: 0, partition, first: record, last: record.at, election };
-            let bucket = buckets.entry((partition, ids)).or_insert(bucket);
+            let election = lossy.find(|(_, until)| *until >= record.at).map(|(election, _)| election);
+            let mut ids = classify(&record, election, losses.is_leader_gone(partition));
+            let by_steps = StepCauses::of(partition, &record, election, state);
+            ids.retain(|id| !by_steps.supersedes(*id));
+            ids.splice(0..0, by_steps.ids());
+            let new = || Bucket { records: 0, partition, first: record, last: record.at, election: election.cloned() };
+            let bucket = buckets.entry((partition, ids)).or_insert_with(new);
             bucket.records += 1;
-            if bucket.election == election {
+            if bucket.election.as_ref() == election {
                 bucket.last = record.at;
             }
         }
@@ -114,7 +155,40 @@ impl LossCauses {
     }
 }
 
-fn classify(record: &Acknowledged, election: Option<Election>, is_leader_gone: bool) -> Vec<CauseId> {
+/// The effects of steps without which a record would have survived.
+struct StepCauses<'a> {
+    obstacle: Option<Obstacle>,
+    lowered: Option<&'a Lowered>,
+}
+
+impl<'a> StepCauses<'a> {
+    fn of(id: TopicPartition, record: &Acknowledged, election: Option<&Election>, state: &'a State) -> Self {
+        let known = state.partitions.get(&id);
+        let obstacle = election.map_or_else(|| known?.obstacle.clone(), |election| election.obstacle.clone());
+        let removed = || {
+            let broker = election.map_or_else(|| known?.leader, |it| (!it.was_in_isr).then_some(it.previous))?;
+            let step = state.operations.removed.get(&broker)?.clone();
+            Some(Obstacle::BrokerRemoved { partition: id, broker, step })
+        };
+        let covers = |period: &&Lowered| record.acks == Acks::All && (period.from..=period.until).contains(&record.at);
+        Self { obstacle: obstacle.or_else(removed), lowered: known.and_then(|known| known.lowered.iter().find(covers)) }
+    }
+
+    fn ids(&self) -> impl Iterator<Item = CauseId> {
+        self.obstacle.iter().map(Obstacle::id).chain(self.lowered.map(|_| CauseId::MinIsrLowered))
+    }
+
+    /// Returns whether these causes explain the same fact as the general cause `id`.
+    fn supersedes(&self, id: CauseId) -> bool {
+        match id {
+            CauseId::SingleInSyncReplica => self.lowered.is_some(),
+            CauseId::IncompleteLeader | CauseId::ReplicasLost => self.obstacle.is_some(),
+            _ => false,
+        }
+    }
+}
+
+fn classify(record: &Acknowledged, election: Option<&Election>, is_leader_gone: bool) -> Vec<CauseId> {
     let mut ids = Vec::new();
     match record.acks {
         Acks::None => ids.push(CauseId::AcksZero),
@@ -128,10 +202,12 @@ fn classify(record: &Acknowledged, election: Option<Election>, is_leader_gone: b
             match election.crash.filter(|(at, _)| *at >= record.at) {
                 Some((_, true)) => ids.push(CauseId::DiskLost),
                 Some((_, false)) if election.was_in_isr => ids.push(CauseId::UnflushedData),
+                _ if !election.was_in_isr && election.requested_by.is_some() => ids.push(CauseId::ManualElection),
                 _ if !election.was_in_isr => ids.push(CauseId::UncleanElection),
                 _ => {}
             }
-            if record.acks == Acks::All && election.isr_size == 1 && ids.contains(&CauseId::UncleanElection) {
+            let is_unclean = ids.iter().any(|id| matches!(id, CauseId::UncleanElection | CauseId::ManualElection));
+            if record.acks == Acks::All && election.isr_size == 1 && is_unclean {
                 ids.push(CauseId::SingleInSyncReplica);
             }
         }
@@ -142,13 +218,65 @@ fn classify(record: &Acknowledged, election: Option<Election>, is_leader_gone: b
     ids
 }
 
+/// Returns the sentence and the remedy for a cause that goes back to a step.
+fn cause_by_step(id: CauseId, bucket: &Bucket, state: &State) -> Option<(String, &'static str)> {
+    let election = bucket.election.as_ref();
+    let StepCauses { obstacle, lowered } = StepCauses::of(bucket.partition, &bucket.first, election, state);
+    if let Some(obstacle) = obstacle.filter(|obstacle| obstacle.id() == id) {
+        return Some((obstacle.text(state), obstacle.fix()));
+    }
+    let partition = state.topics.partition(bucket.partition);
+    if let Some(Lowered { initial, step, .. }) = lowered.filter(|_| id == CauseId::MinIsrLowered) {
+        let text = format!(
+            "After {step} had lowered min.insync.replicas from {initial}, {partition} acknowledged acks=all writes with \
+             fewer than {initial} copies."
+        );
+        return Some((
+            text,
+            "Lower min.insync.replicas only if availability matters more than those writes, and restore it early.",
+        ));
+    }
+    let election = election?;
+    let (new, old) = (state.name(election.leader), state.name(election.previous));
+    Some(match id {
+        CauseId::ManualElection => (
+            format!(
+                "{new} was not in the ISR of {partition}, and {} made it leader without the records of {old}.",
+                election.requested_by.as_ref()?
+            ),
+            "Wait for an in-sync replica if it can return. An unclean election picks the first live replica, not the \
+             longest log.",
+        ),
+        CauseId::DiskLost => (
+            format!(
+                "{new} started with an empty disk after {}, and was elected leader of {partition}.",
+                election.replaced_by.as_ref()?
+            ),
+            "Replace a broker only while each of its partitions has another in-sync replica.",
+        ),
+        CauseId::UncleanElection if election.allows_unclean => (
+            format!(
+                "{new} became leader of {partition} although it was not in the ISR, which {} had allowed.",
+                state.operations.setter(UNCLEAN_ELECTION, bucket.partition.topic, None)?
+            ),
+            "Leave unclean.leader.election.enable off, and wait for an in-sync replica if it can return.",
+        ),
+        _ => return None,
+    })
+}
+
 fn cause(id: CauseId, bucket: &Bucket, state: &State) -> Cause {
-    let Bucket { partition, first, election, .. } = bucket;
-    let last_leader = state.partitions.get(partition).and_then(|known| known.leader).unwrap_or_default();
+    let (first, election) = (&bucket.first, bucket.election.as_ref());
+    let at = election.map_or(first.at, |election| election.at);
+    if let Some((text, fix)) = cause_by_step(id, bucket, state) {
+        return Cause::new(id, Symptom::LostRecords, at, text).with_fix(fix);
+    }
+    let partition = state.topics.partition(bucket.partition);
+    let last_leader = state.partitions.get(&bucket.partition).and_then(|known| known.leader).unwrap_or_default();
     let new = state.name(election.map_or(last_leader, |election| election.leader));
     let old = state.name(election.map_or(last_leader, |election| election.previous));
     let kafka = &state.scenario.cluster.kafka;
-    let allows_unclean = kafka.allows_unclean_election();
+    let allows_unclean = election.is_some_and(|election| election.allows_unclean);
     let raise_min_isr = kafka.instruction("min.insync.replicas", 2) + ".";
     let forbid_unclean = kafka.instruction("unclean.leader.election.enable", false) + ".";
     let (text, fix) = match id {
@@ -172,7 +300,7 @@ fn cause(id: CauseId, bucket: &Bucket, state: &State) -> Cause {
         }
         CauseId::SingleInSyncReplica => (
             format!("The ISR of {partition} had shrunk to {old} alone, so acks=all meant a single copy."),
-            (state.min_isr < 2).then_some(raise_min_isr.as_str()),
+            election.is_some_and(|election| election.min_isr < 2).then_some(raise_min_isr.as_str()),
         ),
         CauseId::UncleanElection if allows_unclean => (
             format!(
@@ -204,6 +332,5 @@ fn cause(id: CauseId, bucket: &Bucket, state: &State) -> Cause {
         ),
         _ => (format!("{new} led {partition} without records that the in-sync replicas had acknowledged."), None),
     };
-    let at = election.map_or(first.at, |election| election.at);
     Cause { fix: fix.map(str::to_owned), ..Cause::new(id, Symptom::LostRecords, at, text) }
 }

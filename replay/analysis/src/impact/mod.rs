@@ -9,18 +9,23 @@ mod clients;
 mod control;
 mod diagnosis;
 mod loss;
+mod obstacle;
+mod operations;
 mod reads;
 mod recorder;
 mod stall;
 mod state;
+pub(crate) mod steps;
 pub(crate) mod writes;
 
 use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition};
+use faultline_types::observation::StepOutcome;
 use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
 pub use cause::{Cause, CauseId, Symptom};
 pub use recorder::Recorder;
+pub use steps::StepResult;
 pub use writes::{Stalled, by_producer};
 
 use crate::timeline::errors::Errors;
@@ -73,6 +78,16 @@ pub struct Impact {
     pub stale_controller_fenced: Option<bool>,
     /// Replication health of the workload's partitions, by [`ClusterId`].
     pub replication: Vec<Replication>,
+    /// Number of partitions that producers write to, by [`ClusterId`]. It includes those that steps added.
+    pub partitions: Vec<usize>,
+    /// The operator's steps and their results, in the order of the schedule.
+    pub steps: Vec<StepResult>,
+    /// Whether the run had a fault other than a step.
+    pub has_faults: bool,
+    /// Partitions that an effect of a step kept offline or under-replicated until the end of the run.
+    pub impaired_partitions: u64,
+    /// Reassignments that were still in progress at the end of the run.
+    pub open_reassignments: u64,
     /// Causes of all of the above, the most severe first.
     pub causes: Vec<Cause>,
 }
@@ -271,6 +286,20 @@ impl Impact {
     /// The longest time from acknowledgement to delivery; zero if below [`STALL`].
     pub fn consumer_delay(&self) -> Span {
         self.worst_read_stall().map_or(Span::ZERO, |stall| stall.delay)
+    }
+
+    /// Number of steps that failed, timed out or were skipped.
+    pub fn failed_steps(&self) -> u64 {
+        self.steps.iter().filter(|step| step.outcome.is_some_and(|it| it != StepOutcome::Done)).count() as u64
+    }
+
+    /// The noun for the run's disturbances, in singular and plural: faults, steps or both.
+    pub fn disturbances(&self) -> (&'static str, &'static str) {
+        match (self.has_faults, self.steps.is_empty()) {
+            (_, true) => ("fault", "faults"),
+            (false, false) => ("step", "steps"),
+            (true, false) => ("fault or step", "faults and steps"),
+        }
     }
 
     /// The longest period in which no metadata could be committed.

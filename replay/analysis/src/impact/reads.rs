@@ -3,16 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_scenario::deployment::ProcessKind;
-use faultline_types::id::{ClusterId, ProcessId, TopicPartition, ValueId};
+use faultline_types::id::{ClusterId, ProcessId, Topic, TopicPartition, ValueId};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::packed_log::{ChunkPool, PackedLog};
 use faultline_types::time::Instant;
 
 use super::cause::{Cause, CauseId, Symptom};
-use super::diagnosis::Diagnosis;
+use super::diagnosis::{Diagnosis, Source};
+use super::operations::StepName;
 use super::stall::{self, Samples};
 use super::state::State;
 use super::{ReadStall, Reader, STALL, Skip};
+use crate::timeline::metadata::Change;
 use crate::verdict::losses::Losses;
 
 /// Number of acknowledgements after which those that every reader has passed are dropped.
@@ -27,6 +29,12 @@ pub(super) struct Reads {
     readers: Vec<Reader>,
     cursors: BTreeMap<(usize, TopicPartition), Cursor>,
     logs: BTreeMap<TopicPartition, Log>,
+    /// Consumers that have a `client.rack`.
+    rack_aware: BTreeSet<ProcessId>,
+    /// Partitions that were added, and topics that were deleted and perhaps created again, while readers ran. All their
+    /// records are meant for those readers.
+    added: BTreeSet<TopicPartition>,
+    deleted: BTreeMap<Topic, StepName>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -48,8 +56,7 @@ struct Cursor {
     /// The lowest offset that the reader has never passed. It is above `position` while the reader re-reads records.
     unread: u64,
     consumer: ProcessId,
-    /// The broker that served the last poll.
-    source: Option<ProcessId>,
+    source: Option<Source>,
     delivered: PackedLog<ValueId>,
     jumps: Vec<Jump>,
     /// The last time that a new leader's log ended below the reader's position.
@@ -70,18 +77,54 @@ struct Jump {
 impl Reads {
     pub(super) fn new(cluster: ClusterId, state: &State) -> Self {
         let (mut consumers, mut readers) = (BTreeMap::new(), Vec::new());
+        let mut rack_aware = BTreeSet::new();
         for process in state.deployment.own() {
-            let ProcessKind::Consumer { group, .. } = &process.kind else { continue };
+            let ProcessKind::Consumer { group, config, .. } = &process.kind else { continue };
+            rack_aware.extend(config.client_rack.as_ref().map(|_| process.id));
             let reader = group.clone().map_or(Reader::Consumer(process.id), Reader::Group);
             let index = readers.iter().position(|known| *known == reader).unwrap_or(readers.len());
             readers.extend((index == readers.len()).then_some(reader));
             consumers.insert(process.id, index);
         }
-        Self { cluster, consumers, readers, cursors: BTreeMap::new(), logs: BTreeMap::new() }
+        let (cursors, logs) = (BTreeMap::new(), BTreeMap::new());
+        Self {
+            cluster,
+            consumers,
+            readers,
+            cursors,
+            logs,
+            rack_aware,
+            added: BTreeSet::new(),
+            deleted: BTreeMap::new(),
+        }
+    }
+
+    /// Handles a change that a step made. `state` must already include it.
+    pub(super) fn on_change(&mut self, change: &Change, state: &State) {
+        match change {
+            Change::PartitionAdded(partition) => _ = self.added.insert(*partition),
+            // Unread records of a deleted topic are neither late nor skipped, and its offsets start again at 0.
+            Change::TopicDeleted(topic) | Change::TopicRecreated(topic) => {
+                self.deleted.extend(state.operations.deleted.get(topic).map(|step| (*topic, step.clone())));
+                for ((reader, partition), cursor) in self.cursors.iter_mut().filter(|((_, it), _)| it.topic == *topic) {
+                    if let Some((_, since)) =
+                        self.logs.get(partition).and_then(|it| it.acknowledged.get(&cursor.unread))
+                    {
+                        cursor.add_delay(self.cluster, &self.readers[*reader], *partition, *since, state.now);
+                    }
+                    let Cursor { consumer, stalls, samples, .. } = std::mem::take(cursor);
+                    *cursor = Cursor { consumer, stalls, samples, ..Cursor::default() };
+                }
+                self.logs.retain(|partition, _| partition.topic != *topic);
+            }
+            _ => {}
+        }
     }
 
     pub(super) fn observe(&mut self, seen: &Observed, state: &State) {
         match &seen.what {
+            Observation::SendOk { partition, .. } | Observation::Poll { partition, .. }
+                if state.operations.metadata.is_deleted(partition.topic) => {}
             Observation::SendOk { partition, value, offset: Some(offset), .. } if !self.readers.is_empty() => {
                 let log = self.logs.entry(*partition).or_default();
                 log.acknowledged.insert(*offset, (*value, seen.at.max(state.start)));
@@ -107,8 +150,11 @@ impl Reads {
                 self.advance(seen, *partition, *to, &[]);
             }
             Observation::Poll { partition, base_offset, values, replica } => {
+                let is_rack_aware = self.rack_aware.contains(&seen.process);
+                let leader = || state.partitions.get(partition).and_then(|known| known.leader);
                 if let Some(cursor) = self.advance(seen, *partition, *base_offset, values) {
-                    cursor.source = state.deployment.broker(*replica);
+                    let source = |broker| Source { broker, is_follower: is_rack_aware && leader() != Some(broker) };
+                    cursor.source = state.broker(*replica).map(source);
                 }
             }
             _ => {}
@@ -124,7 +170,8 @@ impl Reads {
         values: &[ValueId],
     ) -> Option<&mut Cursor> {
         let index = *self.consumers.get(&seen.process)?;
-        let new = || Cursor { first: offset, position: offset, unread: offset, ..Cursor::default() };
+        let first = if self.added.contains(&partition) { 0 } else { offset };
+        let new = || Cursor { first, position: first, unread: first, ..Cursor::default() };
         let cursor = self.cursors.entry((index, partition)).or_insert_with(new);
         let log = self.logs.entry(partition).or_default();
         let (from, end) = (cursor.unread, offset + values.len() as u64);
@@ -132,7 +179,11 @@ impl Reads {
         if offset > from {
             // A member resumes from the committed offset, which may be below the last record read.
             let invalid = if let Observation::PositionReset { from, .. } = seen.what { from } else { from };
-            let cause = if log.start > invalid { CauseId::Retention } else { CauseId::OffsetReset };
+            let cause = match log.start > invalid {
+                true => CauseId::Retention,
+                false if from == 0 && self.deleted.contains_key(&partition.topic) => CauseId::TopicRecreated,
+                false => CauseId::OffsetReset,
+            };
             cursor.jumps.push(Jump { at: seen.at, from, to: offset, cause });
         }
         // Do not count a record as late if it is being re-read, or if it replaced a lost record at the same offset.
@@ -184,7 +235,8 @@ impl Reads {
         let delayed = self.cursors.values().filter(|cursor| !cursor.stalls.is_empty());
         let mut causes = stall::causes(delayed.map(|cursor| &cursor.samples), Symptom::ConsumerDelay, state);
         let mut named = BTreeSet::new();
-        causes.extend(skips.iter().filter(|skip| named.insert(skip.cause)).map(|skip| skip_cause(skip, state)));
+        let cause = |skip: &Skip| skip_cause(skip, self.deleted.get(&skip.partition.topic), state);
+        causes.extend(skips.iter().filter(|skip| named.insert(skip.cause)).map(cause));
         (self.cursors.into_values().flat_map(|cursor| cursor.stalls).collect(), skips, causes)
     }
 }
@@ -228,16 +280,25 @@ impl Cursor {
     }
 }
 
-fn skip_cause(skip: &Skip, state: &State) -> Cause {
+/// Explains a skip. `deleted_by` is the step that deleted an earlier incarnation of the topic.
+fn skip_cause(skip: &Skip, deleted_by: Option<&StepName>, state: &State) -> Cause {
     let reader = skip.reader.name(&state.deployment);
-    let (text, fix) = match skip.cause {
-        CauseId::Retention => (
+    let (text, fix) = match (skip.cause, deleted_by) {
+        (CauseId::TopicRecreated, Some(step)) => (
+            format!(
+                "Topic {} was deleted by {step} and created again while {reader} ran. It kept its old offset or reset to \
+                 the end, and missed the first records of the new topic.",
+                state.topics.topic(skip.partition.topic)
+            ),
+            "Stop the consumers before deleting a topic, and start them again with auto.offset.reset=earliest.",
+        ),
+        (CauseId::Retention, _) => (
             format!(
                 "Retention overtook {reader}: its offset had been deleted, so auto.offset.reset moved it past unread records."
             ),
             "Raise log.retention.ms and log.retention.bytes above the longest expected consumer outage.",
         ),
-        CauseId::OffsetReset => (
+        (CauseId::OffsetReset, _) => (
             format!(
                 "An offset reset moved {reader} past unread records: it had no valid offset, and auto.offset.reset=latest."
             ),
@@ -247,7 +308,7 @@ fn skip_cause(skip: &Skip, state: &State) -> Cause {
             format!(
                 "The log of {} was truncated below the position of {reader}, which missed the records that were then written at \
                  those offsets.",
-                skip.partition
+                state.topics.partition(skip.partition)
             ),
             "Prevent the loss of committed records that led to the truncation.",
         ),

@@ -1,11 +1,12 @@
 //! Feeds observations to the parts of the measurement, and assembles their results.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_invariants::{Invariant, Outcome};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::ProcessKind;
+use faultline_scenario::schedule::Schedule;
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::{Observation, Observed};
@@ -20,6 +21,7 @@ use super::loss::LossCauses;
 use super::reads::Reads;
 use super::stall::{self, SAMPLE, Samples, absent};
 use super::state::State;
+use super::steps::{self, Steps};
 use super::writes::Writes;
 use super::{Impact, Reader};
 use crate::timeline::errors::{Errors, error_name};
@@ -41,6 +43,7 @@ const FENCING: [Invariant; 5] = [
 pub struct Recorder {
     clusters: PerCluster<Cluster>,
     clients: Clients,
+    steps: Steps,
 }
 
 #[derive(Clone, Debug)]
@@ -60,6 +63,10 @@ struct Cluster {
     first_failures: Vec<(Instant, ProcessId, ErrorCode)>,
     /// The producer that stopped last, with a phrase that describes how it stopped.
     stopped_producer: Option<(ProcessId, String)>,
+    /// The causes of the steps that failed.
+    failed_steps: Vec<Cause>,
+    /// The last time that the operator's admin client sent a request that changes the cluster.
+    operated: Option<Instant>,
 }
 
 impl Recorder {
@@ -80,16 +87,34 @@ impl Recorder {
                 losses: LossCauses::default(),
                 first_failures: Vec::new(),
                 stopped_producer: None,
+                failed_steps: Vec::new(),
+                operated: None,
                 state,
             }
         };
-        Self { clusters: PerCluster::new(&deployment, cluster), clients: Clients::new(scenario, &deployment, start) }
+        let (clusters, clients) = (PerCluster::new(&deployment, cluster), Clients::new(scenario, &deployment, start));
+        Self { clusters, clients, steps: Steps::default() }
+    }
+
+    /// Supplies the run's schedule. Without it, steps have no planned time, and those that do not run have no
+    /// description.
+    #[must_use]
+    pub fn with_schedule(mut self, schedule: &Schedule) -> Self {
+        self.steps.plan(&self.clusters.all()[0].state.scenario, schedule);
+        self
     }
 
     /// Handles an observation. Observations must arrive in time order.
     pub fn observe(&mut self, seen: &Observed) {
         self.clients.observe(seen);
         self.clusters.show(seen, Cluster::observe);
+        if let Some((step, of)) = self.steps.observe(seen) {
+            // Observations do not name a step's cluster. Without the schedule, take the one that was operated last.
+            let candidates = self.clusters.all_mut().iter_mut().filter(|it| of.is_none_or(|of| of == it.id));
+            if let Some(cluster) = candidates.rev().max_by_key(|it| it.operated) {
+                cluster.failed_steps.push(steps::failure(step, &cluster.state));
+            }
+        }
     }
 
     /// The impact of a run that ended at `now`. `clusters` holds the result of each named cluster, and is empty if
@@ -124,6 +149,11 @@ impl Recorder {
             split_brain,
             stale_controller_fenced: is_fenced(judgement).filter(|_| split_brain > Span::ZERO),
             replication: Vec::new(),
+            partitions: Vec::new(),
+            has_faults: self.steps.has_faults,
+            steps: self.steps.finish(now),
+            impaired_partitions: 0,
+            open_reassignments: 0,
             causes: Vec::new(),
         };
         parts.into_iter().for_each(|cluster| cluster.finish(now, &mut impact));
@@ -139,6 +169,22 @@ impl Recorder {
         impact.causes.sort_by_key(|cause| (cause.explains, std::cmp::Reverse(cause.duration)));
         impact
     }
+}
+
+/// Counts the partitions that steps left impaired or moving at the end of the run, and returns one cause of each kind.
+fn unsettled(state: &State, impact: &mut Impact) -> Vec<Cause> {
+    let diagnosis = Diagnosis::new(state);
+    let mut reasons: BTreeMap<CauseId, Reason> = BTreeMap::new();
+    for id in state.operated_partitions() {
+        let is_moving = state.operations.metadata.assignment(id).is_some_and(|it| it.is_moving());
+        let reason = diagnosis.missing_replica(id).filter(|it| is_moving || matches!(it, Reason::Operation(_)));
+        impact.open_reassignments += u64::from(is_moving);
+        impact.impaired_partitions += u64::from(!is_moving && reason.is_some());
+        if let Some(reason) = reason {
+            reasons.entry(reason.id()).or_insert(reason);
+        }
+    }
+    reasons.values().map(|reason| reason.cause(Symptom::UnsettledPartitions, state.now, state)).collect()
 }
 
 /// Whether stale controllers had no effect; `None` if that could not be checked.
@@ -164,7 +210,8 @@ impl Cluster {
             return;
         }
         self.losses.observe(seen, loss, &self.state);
-        self.state.observe(seen);
+        let changes = self.state.observe(seen);
+        changes.iter().for_each(|change| self.reads.on_change(change, &self.state));
         self.writes.observe(seen);
         self.blocked.observe(seen, &self.state);
         self.reads.observe(seen, &self.state);
@@ -175,6 +222,7 @@ impl Cluster {
             {
                 self.first_failures.push((seen.at, seen.process, error));
             }
+            Observation::AdminCall { .. } => self.operated = Some(seen.at),
             Observation::Down { .. } | Observation::Pause if self.producer_config(seen.process).is_some() => {
                 self.stopped_producer = Some((seen.process, absent(self.state.absent.get(&seen.process), "")));
             }
@@ -227,8 +275,9 @@ impl Cluster {
             // that block.
             if stall.causes.is_empty() {
                 let own = blocked.iter().filter(|it| it.producer == stall.producer);
-                stall.causes =
-                    own.map(|it| if it.for_memory { CauseId::BufferFull } else { CauseId::NoMetadata }).collect();
+                let is_deleted = blocked_causes.iter().any(|cause| cause.id == CauseId::TopicDeleted);
+                let metadata = if is_deleted { CauseId::TopicDeleted } else { CauseId::NoMetadata };
+                stall.causes = own.map(|it| if it.for_memory { CauseId::BufferFull } else { metadata }).collect();
             }
         }
         impact.write_stalls.extend(stalls);
@@ -245,8 +294,12 @@ impl Cluster {
         impact.failed_rebalances += coordination.failed_rebalances;
         impact.metadata_stalls.extend(coordination.stalls);
         impact.replication.push(state.replication(now));
+        let workload = &state.scenario.workload;
+        let written: BTreeSet<_> = workload.producers.iter().flat_map(|entry| workload.topics_of(entry)).collect();
+        impact.partitions.push(state.workload_partitions().filter(|id| written.contains(&id.topic)).count());
+        causes.extend(unsettled(state, impact));
 
-        let all = [causes, loss_causes, read_causes, coordination.causes].into_iter().flatten();
+        let all = [self.failed_steps, causes, loss_causes, read_causes, coordination.causes].into_iter().flatten();
         impact.causes.extend(all.map(|cause| Cause { cluster: self.id, ..cause }));
     }
 

@@ -1,6 +1,7 @@
 //! Turns the reasons that were sampled during stalls into causes with a sentence and a remedy.
 
 use std::collections::BTreeMap;
+use std::fmt;
 
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::ProcessId;
@@ -8,7 +9,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::cause::{Cause, CauseId, Symptom};
 use super::diagnosis::Reason;
-use super::state::{Absence, State};
+use super::state::{Absence, MinIsr, State};
 use crate::timeline::{about, many};
 
 /// Interval between diagnoses. Every stall is sampled at least once.
@@ -76,7 +77,7 @@ impl Reason {
             Self::NoQuorum { .. } => CauseId::NoQuorum,
             Self::MinoritySide { .. } => CauseId::MinoritySide,
             Self::TooFewReplicas { .. } | Self::IsrTooSmall { .. } => CauseId::MinIsr,
-            Self::NoReplica { .. } => CauseId::NoReplica,
+            Self::NoReplica { .. } | Self::ReplicaAway { .. } => CauseId::NoReplica,
             Self::ClientIsolated { .. } => CauseId::ClientIsolated,
             Self::LeaderUnreachable { .. } => CauseId::LeaderUnreachable,
             Self::ControllerUnreachable { .. } => CauseId::ControllerUnreachable,
@@ -93,7 +94,9 @@ impl Reason {
             Self::Overload => CauseId::Overload,
             Self::ConsumerDown { .. } => CauseId::ClientDown,
             Self::Rebalance => CauseId::Rebalance,
-            Self::SourceUnreachable { .. } | Self::StaleFollower { .. } => CauseId::FetchSource,
+            Self::SourceUnreachable { .. } | Self::StaleSource { .. } => CauseId::FetchSource,
+            Self::StaleFollower { .. } => CauseId::StaleFollower,
+            Self::Operation(obstacle) => obstacle.id(),
             Self::HighWatermark { .. } | Self::UncommittedBelowMinIsr { .. } => CauseId::HighWatermark,
             Self::ClockSkew { .. } => CauseId::ClockSkew,
             Self::OfflineFollower { .. } => CauseId::OfflineReplica,
@@ -102,7 +105,11 @@ impl Reason {
 
     pub(super) fn text(&self, state: &State) -> String {
         let name = |process: &ProcessId| state.name(*process);
-        let (min_isr, quorum) = (state.min_isr, quorum_name(state));
+        let quorum = quorum_name(state);
+        let stopped_text = |stopped: &Option<(ProcessId, Absence)>| match stopped {
+            Some((replica, absence)) => format!(" {} {}.", name(replica), absent(Some(absence), "")),
+            None => String::new(),
+        };
         match self {
             Self::NoQuorum { voters, votes, lost, .. } => no_quorum(voters, *votes, *lost, state),
             Self::MinoritySide { producer } => format!(
@@ -110,29 +117,30 @@ impl Reason {
                  and could neither lead nor shrink an ISR.",
                 name(producer)
             ),
-            Self::TooFewReplicas { replicas, .. } if *replicas < min_isr => format!(
-                "min.insync.replicas={min_isr} exceeds the replication factor of {replicas}, so no acks=all write can succeed."
-            ),
-            Self::TooFewReplicas { reachable, replicas, down } => {
+            Self::TooFewReplicas { replicas, min_isr, .. } if *replicas < min_isr.value => {
+                format!("{min_isr} exceeds the replication factor of {replicas}, so no acks=all write can succeed.")
+            }
+            Self::TooFewReplicas { reachable, replicas, down, min_isr, stopped } => {
                 let state = if reachable + down == *replicas { "running" } else { "reachable on the producer's side" };
                 format!(
-                    "Only {reachable} of {replicas} replicas {} {state}, fewer than min.insync.replicas={min_isr}: acks=all writes \
-                     time out or are rejected with NOT_ENOUGH_REPLICAS.",
-                    were(*reachable)
+                    "Only {reachable} of {replicas} replicas {} {state}, fewer than {min_isr}: acks=all writes \
+                     time out or are rejected with NOT_ENOUGH_REPLICAS.{}",
+                    were(*reachable),
+                    stopped_text(stopped)
                 )
             }
-            Self::IsrTooSmall { in_sync } => format!(
-                "The ISR had {}, fewer than min.insync.replicas={min_isr}: acks=all writes are rejected with NOT_ENOUGH_REPLICAS \
+            Self::IsrTooSmall { in_sync, min_isr } => format!(
+                "The ISR had {}, fewer than {min_isr}: acks=all writes are rejected with NOT_ENOUGH_REPLICAS \
                  until followers catch up.",
                 many(*in_sync as u64, "member")
             ),
-            Self::NoReplica { client, replicas, all_down } => {
+            Self::NoReplica { client, replicas, all_down, stopped } => {
                 let subject = match replicas {
                     1 => "The only replica of a partition was".to_owned(),
                     _ => format!("All {replicas} replicas of a partition were"),
                 };
                 match all_down {
-                    true => format!("{subject} down, paused or still starting."),
+                    true => format!("{subject} down, paused or still starting.{}", stopped_text(stopped)),
                     false => format!("{subject} on the other side of the network partition from {}.", name(client)),
                 }
             }
@@ -149,7 +157,7 @@ impl Reason {
                 name(leader),
                 name(controller)
             ),
-            Self::NoIsrCandidate { leader } => format!(
+            Self::NoIsrCandidate { leader, .. } => format!(
                 "Leader {} was unavailable, and so was every other in-sync replica. The remaining replicas were out of sync and \
                  could not be elected.",
                 name(leader)
@@ -204,7 +212,22 @@ impl Reason {
             Self::SourceUnreachable { consumer, source } => {
                 format!("{} could not reach {}, the broker that it fetched from.", name(consumer), name(source))
             }
-            Self::StaleFollower { consumer, source } => format!(
+            Self::StaleFollower { consumer, source, is_cut_off } => format!(
+                "{} fetched from the follower {} in its own rack (client.rack), which {}. That follower answers without \
+                 records and without an error, so the consumer stays with it for up to metadata.max.age.ms={}.",
+                name(consumer),
+                name(source),
+                if *is_cut_off { "was cut off from the leader" } else { "had fallen out of the ISR" },
+                metadata_max_age(state, *consumer)
+            ),
+            Self::ReplicaAway { partition, replica, absence } => format!(
+                "{}, a replica of {}, {}.",
+                name(replica),
+                state.topics.partition(*partition),
+                absent(absence.as_ref(), &format!("was cut off from the leader or {quorum}"))
+            ),
+            Self::Operation(obstacle) => obstacle.text(state),
+            Self::StaleSource { consumer, source } => format!(
                 "{} kept fetching from {}, which was cut off from the current leader and received no new records.",
                 name(consumer),
                 name(source)
@@ -213,8 +236,8 @@ impl Reason {
                 "The high watermark could not advance while the unreachable follower {} stayed in the ISR.",
                 name(follower)
             ),
-            Self::UncommittedBelowMinIsr { in_sync } => format!(
-                "The ISR had {}, fewer than min.insync.replicas={min_isr}. Since Kafka 3.7 the high watermark does not advance \
+            Self::UncommittedBelowMinIsr { in_sync, min_isr } => format!(
+                "The ISR had {}, fewer than {min_isr}. Since Kafka 3.7 the high watermark does not advance \
                  then, so consumers receive nothing although writes with acks=1 are acknowledged.",
                 many(*in_sync as u64, "member")
             ),
@@ -232,7 +255,7 @@ impl Reason {
         }
     }
 
-    fn fix(&self, state: &State) -> Option<String> {
+    pub(super) fn fix(&self, state: &State) -> Option<String> {
         let kafka = &state.scenario.cluster.kafka;
         Some(match self {
             Self::NoQuorum { is_site_failure: true, .. } => {
@@ -240,6 +263,15 @@ impl Reason {
                     "Spread the {} over three sites so that none holds half of them; a witness site with one is enough.",
                     voter_name(state)
                 )
+            }
+            Self::TooFewReplicas { replicas, min_isr, stopped: Some(_), .. } if *replicas <= min_isr.value => {
+                "Keep the replication factor above min.insync.replicas, so that one broker can be restarted.".to_owned()
+            }
+            Self::TooFewReplicas { stopped: Some(_), .. } => {
+                "Restart or replace a broker only while no partition is under-replicated.".to_owned()
+            }
+            Self::TooFewReplicas { reachable, min_isr: MinIsr { step: Some(_), .. }, .. } if *reachable >= 2 => {
+                format!("Let the step set min.insync.replicas={reachable}, or add replicas.")
             }
             Self::TooFewReplicas { reachable, .. } if *reachable >= 2 => {
                 format!("{}, or add replicas.", kafka.instruction("min.insync.replicas", reachable))
@@ -250,7 +282,10 @@ impl Reason {
             Self::LeaderUnreachable { .. } | Self::ControllerUnreachable { .. } => {
                 "Route traffic around the broken link, or stop the brokers on one side to force a failover.".to_owned()
             }
-            Self::NoIsrCandidate { .. } if state.min_isr == 1 => {
+            Self::NoIsrCandidate { min_isr: MinIsr { value: 1, step: Some(step) }, .. } => {
+                format!("Undo {step} as soon as a second replica is in sync.")
+            }
+            Self::NoIsrCandidate { min_isr: MinIsr { value: 1, .. }, .. } => {
                 let set = kafka.instruction("min.insync.replicas", 2);
                 format!("{set}, so that every acknowledged record has a second in-sync copy.")
             }
@@ -261,8 +296,21 @@ impl Reason {
                 "Lower replica.lag.time.max.ms, or stop a broker when its disk fails.".to_owned()
             }
             Self::StaleLeader { .. } => "Lower the producers' request.timeout.ms.".to_owned(),
+            Self::StaleFollower { .. } => {
+                "Lower metadata.max.age.ms in the consumers, which bounds the stall, or remove client.rack. Alert on \
+                 consumer lag, since no error is raised."
+                    .to_owned()
+            }
+            Self::Operation(obstacle) => obstacle.fix().to_owned(),
             _ => return None,
         })
+    }
+}
+
+impl fmt::Display for MinIsr {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "min.insync.replicas={}", self.value)?;
+        self.step.iter().try_for_each(|step| write!(f, " after {step}"))
     }
 }
 
@@ -305,6 +353,9 @@ pub(super) fn absent(absence: Option<&Absence>, otherwise: &str) -> String {
         Some(Absence::Exited(reason)) => format!("exited ({reason})"),
         Some(Absence::Paused) => "was paused".to_owned(),
         Some(Absence::Starting) => "was restarting".to_owned(),
+        Some(Absence::Rolled(step)) => format!("was being restarted by {step}"),
+        Some(Absence::Replaced(step)) => format!("was being replaced by {step}"),
+        Some(Absence::Removed(step)) => format!("had been removed by {step}"),
         None => otherwise.to_owned(),
     }
 }
@@ -323,6 +374,13 @@ fn session_timeout(state: &State) -> String {
 fn request_timeout(state: &State, producer: ProcessId) -> u32 {
     match state.deployment.process(producer).map(|process| &process.kind) {
         Some(ProcessKind::Producer { config, .. }) => config.request_timeout_ms,
+        _ => 0,
+    }
+}
+
+fn metadata_max_age(state: &State, consumer: ProcessId) -> u32 {
+    match state.deployment.process(consumer).map(|process| &process.kind) {
+        Some(ProcessKind::Consumer { config, .. }) => config.metadata_max_age_ms,
         _ => 0,
     }
 }

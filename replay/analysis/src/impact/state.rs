@@ -5,14 +5,19 @@ use std::sync::Arc;
 
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
-use faultline_types::id::{BrokerId, HostId, ProcessId, TopicPartition};
+use faultline_types::id::{BrokerId, HostId, ProcessId, Topic, TopicPartition};
+use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::{DownCause, FaultScope, Observation, Observed, ZkRole};
+use faultline_types::process::TERMINATED;
 use faultline_types::time::{Instant, Span};
 
 use super::Replication;
+use super::obstacle::Obstacle;
+use super::operations::{Operations, StepName};
 use crate::timeline::faults::ActiveFaults;
-use crate::verdict::checker::min_isr;
+use crate::timeline::metadata::{Change, is_step};
+use crate::timeline::topics::TopicNames;
 
 /// Processes, connectivity, voters and partitions.
 #[derive(Clone, Debug)]
@@ -20,7 +25,17 @@ pub(super) struct State {
     /// The scenario, seen from this cluster.
     pub(super) scenario: Arc<Scenario>,
     pub(super) deployment: Arc<Deployment>,
-    pub(super) min_isr: usize,
+    pub(super) topics: TopicNames,
+    pub(super) operations: Operations,
+    /// The process that registered last under each broker's id.
+    brokers: BTreeMap<BrokerId, ProcessId>,
+    /// Brokers that wait for a step to add them.
+    standby: BTreeSet<ProcessId>,
+    /// The smallest `min.insync.replicas` in the brokers' initial files.
+    initial_min_isr: usize,
+    has_strict_min_isr: bool,
+    /// Partitions that steps added.
+    added: BTreeSet<TopicPartition>,
     pub(super) now: Instant,
     /// End of the warm-up.
     pub(super) start: Instant,
@@ -51,6 +66,28 @@ pub(super) enum Absence {
     Paused,
     /// A broker that has restarted and has not registered yet.
     Starting,
+    /// A roll has stopped the broker, and it has not registered again yet.
+    Rolled(StepName),
+    /// A step has killed the broker to start it with an empty disk.
+    Replaced(StepName),
+    Removed(StepName),
+}
+
+/// The number of in-sync replicas that `acks=all` needs.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct MinIsr {
+    pub(super) value: usize,
+    /// The step that set it, if it differs from the initial value.
+    pub(super) step: Option<StepName>,
+}
+
+/// A period in which a partition acknowledged writes with fewer copies than its initial `min.insync.replicas`.
+#[derive(Clone, Debug)]
+pub(super) struct Lowered {
+    pub(super) from: Instant,
+    pub(super) until: Instant,
+    pub(super) initial: usize,
+    pub(super) step: StepName,
 }
 
 #[derive(Clone, Debug)]
@@ -72,6 +109,11 @@ pub(super) struct Partition {
     pub(super) isr: Vec<ProcessId>,
     /// Producers whose last write was rejected with INVALID_TIMESTAMP.
     pub(super) rejects_timestamps_of: BTreeSet<ProcessId>,
+    /// The effect of a step that keeps the partition from electing a leader.
+    pub(super) obstacle: Option<Obstacle>,
+    pub(super) lowered: Vec<Lowered>,
+    /// Size of the ISR without pending additions; `None` before the first report and while the topic is deleted.
+    committed: Option<usize>,
     under_replicated: LongestStreak,
     under_min_isr: LongestStreak,
 }
@@ -106,9 +148,16 @@ impl State {
         let initial = scenario.cluster.kafka.quorum.as_ref().and_then(|quorum| quorum.initial.as_ref());
         let controllers = deployment.controllers().filter(|(id, _)| initial.is_none_or(|ids| ids.contains(id)));
         let zookeepers = deployment.zookeepers().map(|(_, process)| process);
+        let standby = scenario.cluster.kafka.brokers.iter().filter(|broker| broker.stands_by);
         Self {
             voters: zookeepers.chain(controllers.map(|(_, process)| process)).collect(),
-            min_isr: min_isr(&scenario) as usize,
+            topics: TopicNames::of(&scenario),
+            operations: Operations::default(),
+            brokers: deployment.brokers().collect(),
+            standby: standby.filter_map(|broker| deployment.broker(broker.id)).collect(),
+            initial_min_isr: scenario.cluster.kafka.min_isr(u32::MAX) as usize,
+            has_strict_min_isr: scenario.cluster.kafka.has_strict_min_isr(),
+            added: BTreeSet::new(),
             scenario,
             deployment,
             now: Instant::ZERO,
@@ -126,10 +175,21 @@ impl State {
         }
     }
 
-    pub(super) fn observe(&mut self, seen: &Observed) {
+    /// Handles an observation, and returns the changes that steps made to the stored metadata with it.
+    pub(super) fn observe(&mut self, seen: &Observed) -> Vec<Change> {
         self.now = seen.at;
+        let changes = self.operations.observe(seen, &self.scenario.cluster.kafka);
+        changes.iter().for_each(|change| self.on_change(change));
+        if !self.operations.metadata.is_obsolete(seen) {
+            self.update(seen);
+        }
+        changes
+    }
+
+    fn update(&mut self, seen: &Observed) {
         let process = seen.process;
         match &seen.what {
+            Observation::FaultBegin { name, .. } if is_step(name) => self.last_fault = Some(self.now),
             Observation::FaultBegin { fault, name, text, scope } => {
                 let active = ActiveFault { kind: name.clone(), text: text.clone(), scope: (**scope).clone() };
                 self.faults.begin(*fault, active);
@@ -141,10 +201,18 @@ impl State {
             }
             Observation::Down { cause, .. } => self.on_down(process, cause),
             Observation::Pause => _ = self.absent.insert(process, Absence::Paused),
+            Observation::Up if matches!(self.absent.get(&process), Some(Absence::Rolled(_) | Absence::Replaced(_))) => {
+            }
             Observation::Up if seen.incarnation > 1 && self.is_broker(process) => {
                 self.absent.insert(process, Absence::Starting);
             }
-            Observation::Up | Observation::Resume | Observation::Registered { .. } => _ = self.absent.remove(&process),
+            Observation::Up | Observation::Resume => _ = self.absent.remove(&process),
+            Observation::Registered { broker, .. } => self.on_registered(*broker, process),
+            Observation::BrokerAdded => _ = self.standby.remove(&process),
+            Observation::ConfigsApplied { .. } => {
+                let led = self.partitions.iter().filter(|(_, known)| known.leader == Some(process));
+                led.map(|(id, _)| *id).collect::<Vec<_>>().into_iter().for_each(|id| self.measure(id));
+            }
             Observation::ZkRole { role: ZkRole::Leading, .. } => self.zookeeper_leader = Some(process),
             Observation::ZkRole { .. } => _ = self.zookeeper_leader.take_if(|leader| *leader == process),
             Observation::ControllerBegin { epoch } if *epoch >= self.controller_epoch => {
@@ -161,6 +229,9 @@ impl State {
                 let known = self.partitions.entry(*partition).or_default();
                 if *leader_epoch >= known.epoch {
                     known.epoch = *leader_epoch;
+                    if known.replicas.contains(&process) {
+                        known.obstacle = None;
+                    }
                     let previous = known.leader.replace(process).filter(|previous| *previous != process);
                     known.replaced = previous.map(|previous| (previous, seen.at)).or(known.replaced);
                 }
@@ -195,11 +266,24 @@ impl State {
     }
 
     fn on_down(&mut self, process: ProcessId, cause: &DownCause) {
-        let absence = match cause {
+        let host = self.host(process);
+        let is_hit =
+            |fault: &ActiveFault| fault.scope.processes.contains(&process) || fault.scope.hosts.contains(&host);
+        let by_step = match cause {
+            _ if !self.is_broker(process) => None,
+            _ if self.operations.removed.contains_key(&process) => {
+                self.operations.removed.get(&process).cloned().map(Absence::Removed)
+            }
+            _ if self.faults.values().any(is_hit) => None,
+            DownCause::DiskLost => self.operations.running(&["replace-broker"]).map(Absence::Replaced),
+            DownCause::Exited(reason) if &**reason == TERMINATED => self.operations.roll().map(Absence::Rolled),
+            _ => None,
+        };
+        let absence = by_step.unwrap_or_else(|| match cause {
             DownCause::Killed | DownCause::DiskLost => Absence::Killed,
             DownCause::HostCrash => Absence::PowerLoss,
             DownCause::Exited(reason) => Absence::Exited(reason.clone()),
-        };
+        });
         self.absent.insert(process, absence);
         self.failed_dirs.remove(&process);
         self.zookeeper_leader.take_if(|leader| *leader == process);
@@ -218,18 +302,176 @@ impl State {
         if epoch < known.epoch {
             return;
         }
-        known.isr = maximal.iter().filter_map(|broker| self.deployment.broker(*broker)).collect();
-        // A partition starts with all its replicas in sync, and replicas are never reassigned.
-        known.replicas.extend(&known.isr);
-        let now = self.now.max(self.start);
-        known.under_replicated.set(committed < known.replicas.len(), now);
-        known.under_min_isr.set(committed < self.min_isr, now);
+        known.isr = maximal.iter().filter_map(|broker| self.brokers.get(broker).copied()).collect();
+        known.committed = Some(committed);
+        // A partition starts with all its replicas in sync, and only steps change its assignment.
+        match self.operations.metadata.assignment(partition) {
+            Some(assignment) => known.replicas = processes(&self.brokers, &assignment.replicas).collect(),
+            None => known.replicas.extend(&known.isr),
+        }
+        self.measure(partition);
+    }
+
+    /// Compares a partition's ISR with its replication factor and its min ISR, after one of them has changed.
+    fn measure(&mut self, id: TopicPartition) {
+        let (now, min_isr, initial) = (self.now.max(self.start), self.min_isr(id), self.initial_min_isr(id));
+        let factor = self.operations.metadata.replication_factor(id);
+        let Some(known) = self.partitions.get_mut(&id) else { return };
+        let is_below = |size: usize| known.committed.is_some_and(|committed| committed < size);
+        let (is_under, is_refusing) = (is_below(factor.unwrap_or(known.replicas.len())), is_below(min_isr.value));
+        let lowered_by = min_isr.step.filter(|_| is_below(initial) && !is_refusing);
+        known.under_replicated.set(is_under, now);
+        known.under_min_isr.set(is_refusing, now);
+        match (known.lowered.last_mut().filter(|period| period.until == Instant::MAX), lowered_by) {
+            (Some(period), None) => period.until = now,
+            (None, Some(step)) => known.lowered.push(Lowered { from: now, until: Instant::MAX, initial, step }),
+            _ => {}
+        }
+    }
+
+    /// Lets a replacement process take the place of the broker's previous one.
+    fn on_registered(&mut self, broker: BrokerId, process: ProcessId) {
+        self.absent.remove(&process);
+        let Some(old) = self.brokers.insert(broker, process).filter(|old| *old != process) else { return };
+        for known in self.partitions.values_mut() {
+            if known.replicas.remove(&old) {
+                known.replicas.insert(process);
+            }
+            known.isr.iter_mut().filter(|member| **member == old).for_each(|member| *member = process);
+        }
+    }
+
+    fn on_change(&mut self, change: &Change) {
+        match change {
+            Change::Reassigned { partition, before, now, .. } => {
+                let known = self.partitions.entry(*partition).or_default();
+                known.replicas = processes(&self.brokers, &now.replicas).collect();
+                let added: Vec<ProcessId> = processes(&self.brokers, &before.adding).collect();
+                let is_dropped = |member: &ProcessId| added.contains(member) && !known.replicas.contains(member);
+                if !known.isr.is_empty() && known.isr.iter().all(is_dropped) {
+                    let step = self.operations.latest(&["cancel-reassignment", "reassign"]);
+                    known.obstacle = Some(Obstacle::IsrDeleted { partition: *partition, step });
+                }
+                self.measure(*partition);
+            }
+            Change::EligibleCleared { partition, replicas } => {
+                let (replicas, step) =
+                    (processes(&self.brokers, replicas).collect(), self.operations.latest(&["set-config"]));
+                let obstacle = Obstacle::EligibleCleared { partition: *partition, replicas, step };
+                self.partitions.entry(*partition).or_default().obstacle = Some(obstacle);
+            }
+            Change::PartitionAdded(partition) => _ = self.added.insert(*partition),
+            Change::TopicDeleted(topic) => {
+                let now = self.now;
+                for (_, known) in self.partitions.iter_mut().filter(|(id, _)| id.topic == *topic) {
+                    known.under_replicated.set(false, now);
+                    known.under_min_isr.set(false, now);
+                    let Partition { under_replicated, under_min_isr, .. } = *known;
+                    *known = Partition { under_replicated, under_min_isr, ..Partition::default() };
+                }
+            }
+            Change::TopicRecreated(topic) => self.added.retain(|partition| partition.topic != *topic),
+            Change::Configured { .. } | Change::Finalized(_) => {}
+        }
+    }
+
+    /// Returns the id under which a process has registered, with the process.
+    pub(super) fn identity(&self, process: ProcessId) -> Option<(BrokerId, ProcessId)> {
+        self.brokers.iter().find(|(_, it)| **it == process).map(|(id, _)| (*id, process))
+    }
+
+    /// Returns the current process of a broker.
+    pub(super) fn broker(&self, broker: BrokerId) -> Option<ProcessId> {
+        self.brokers.get(&broker).copied()
+    }
+
+    /// Iterates over the current processes of the brokers that have been started.
+    pub(super) fn started_brokers(&self) -> impl Iterator<Item = ProcessId> {
+        self.brokers.values().copied().filter(|broker| !self.standby.contains(broker))
+    }
+
+    /// Returns a partition's min ISR at its current leader.
+    pub(super) fn min_isr(&self, partition: TopicPartition) -> MinIsr {
+        self.min_isr_at(partition, self.partitions.get(&partition).and_then(|known| known.leader))
+    }
+
+    /// Returns the min ISR that `broker` would apply as the leader of a partition.
+    pub(super) fn min_isr_at(&self, partition: TopicPartition, broker: Option<ProcessId>) -> MinIsr {
+        let (operations, identity) = (&self.operations, broker.and_then(|broker| self.identity(broker)));
+        let dynamic = operations.property(MIN_ISR, partition.topic, identity).and_then(|value| value.parse().ok());
+        let installed = broker.and_then(|broker| operations.installed_min_isr(broker));
+        let configured = dynamic.or(installed.map(|(value, _)| value)).unwrap_or(self.initial_min_isr);
+        let value = if self.is_strict(broker) { configured.min(self.replica_count(partition)) } else { configured };
+        let step = (configured != self.configured_min_isr(partition.topic)).then(|| {
+            let setter = operations.setter(MIN_ISR, partition.topic, identity.map(|(id, _)| id));
+            setter.or(installed.map(|(_, step)| step.clone()))
+        });
+        MinIsr { value, step: step.flatten() }
+    }
+
+    /// Returns the `min.insync.replicas` that the scenario gives a topic.
+    fn configured_min_isr(&self, topic: Topic) -> usize {
+        let own = self.scenario.workload.spec(topic).and_then(|spec| spec.properties.get(MIN_ISR));
+        own.and_then(|value| value.trim().parse().ok()).unwrap_or(self.initial_min_isr)
+    }
+
+    fn initial_min_isr(&self, partition: TopicPartition) -> usize {
+        self.configured_min_isr(partition.topic).min(self.replica_count(partition))
+    }
+
+    fn replica_count(&self, partition: TopicPartition) -> usize {
+        let Scenario { cluster, workload, .. } = &*self.scenario;
+        match self.operations.metadata.assignment(partition) {
+            Some(assignment) => assignment.replicas.len(),
+            None if partition.topic == Topic::CONSUMER_OFFSETS => {
+                cluster.kafka.brokers.first().map_or(1, |it| it.config.offsets_topic_replication_factor as usize)
+            }
+            None => workload.replication_factor_of(partition.topic).into(),
+        }
+    }
+
+    /// Returns whether a broker's binaries have the min ISR rules of Kafka 3.7.
+    pub(super) fn is_strict(&self, broker: Option<ProcessId>) -> bool {
+        broker.and_then(|broker| self.operations.has_strict_min_isr(broker)).unwrap_or(self.has_strict_min_isr)
+    }
+
+    /// Returns whether a topic's configuration lets the controller elect a replica outside the ISR.
+    pub(super) fn allows_unclean_election(&self, topic: Topic) -> bool {
+        let dynamic = self.operations.property(UNCLEAN_ELECTION, topic, None);
+        dynamic
+            .map_or_else(|| self.scenario.cluster.kafka.allows_unclean_election(), |it| it.eq_ignore_ascii_case("true"))
+    }
+
+    /// Returns a deleted topic that a producer or consumer uses.
+    pub(super) fn deleted_topic_of(&self, client: ProcessId) -> Option<Obstacle> {
+        let uses = |topic: &Topic| match self.deployment.process(client).map(|process| &process.kind) {
+            Some(ProcessKind::Producer { topics, .. }) => topics.contains(topic),
+            Some(ProcessKind::Consumer { partitions, .. }) => partitions.iter().any(|it| it.topic == *topic),
+            _ => false,
+        };
+        let (topic, step) = self.operations.deleted.iter().find(|(topic, _)| uses(topic))?;
+        Some(Obstacle::TopicDeleted { topic: *topic, step: step.clone() })
+    }
+
+    /// Iterates over the workload's partitions, including those that steps added.
+    pub(super) fn workload_partitions(&self) -> impl Iterator<Item = TopicPartition> {
+        let workload = &self.scenario.workload;
+        workload.all_partitions().chain(self.added.iter().copied().filter(|id| id.topic.0 < workload.topics))
+    }
+
+    /// Iterates over all existing partitions, if a step has begun.
+    pub(super) fn operated_partitions(&self) -> impl Iterator<Item = TopicPartition> {
+        let metadata = &self.operations.metadata;
+        self.partitions
+            .keys()
+            .copied()
+            .filter(|id| metadata.assignment(*id).is_some() && !metadata.is_deleted(id.topic))
     }
 
     /// Replication health of the workload's partitions up to `now`.
     pub(super) fn replication(&self, now: Instant) -> Replication {
         let tally = |spell: fn(&Partition) -> LongestStreak| {
-            let partitions = self.scenario.workload.all_partitions().filter_map(|id| self.partitions.get(&id));
+            let partitions = self.workload_partitions().filter_map(|id| self.partitions.get(&id));
             let spells = partitions.map(|it| spell(it).longest(now)).filter(|longest| *longest > Span::ZERO);
             spells.fold((0, Span::ZERO), |(count, max), longest| (count + 1, max.max(longest)))
         };
@@ -243,7 +485,9 @@ impl State {
     }
 
     fn is_broker(&self, process: ProcessId) -> bool {
-        self.deployment.process(process).is_some_and(|it| matches!(it.kind, ProcessKind::Broker { .. }))
+        self.deployment
+            .process(process)
+            .is_some_and(|it| matches!(it.kind, ProcessKind::Broker { .. } | ProcessKind::Replacement { .. }))
     }
 
     pub(super) fn is_running(&self, process: ProcessId) -> bool {
@@ -310,4 +554,8 @@ impl State {
         };
         self.faults.values().find(|fault| !fault.blocks() && touches(&fault.scope))
     }
+}
+
+fn processes(brokers: &BTreeMap<BrokerId, ProcessId>, ids: &[BrokerId]) -> impl Iterator<Item = ProcessId> {
+    ids.iter().filter_map(|id| brokers.get(id).copied())
 }

@@ -19,14 +19,16 @@ use super::errors::Errors;
 use super::event::{Event, Missing, PartitionChange, ProcessChange};
 use super::faults::ActiveFaults;
 use super::groups::GroupTimeline;
+use super::metadata::{Change, Metadata, is_step};
 use super::names::Names;
+use super::operations::OperationTimeline;
 use super::sessions::SessionFigures;
 use super::{outages, wording};
 use crate::impact::writes::Writes;
 use crate::verdict::losses::{Loss, LossKind, Losses};
 
 /// Similar events are merged if they are less than this far apart.
-const WINDOW: Span = Span::from_ms(1_500);
+pub(super) const WINDOW: Span = Span::from_ms(1_500);
 /// Shortest stall that gets a line in the timeline.
 pub const OUTAGE: Span = Span::from_secs(3);
 
@@ -84,6 +86,10 @@ pub struct Timeline {
     losses: Losses,
     consumers: GroupTimeline,
     sessions: SessionFigures,
+    metadata: Metadata,
+    operations: OperationTimeline,
+    /// Number of `entries` that precede each entry of `operations`, to keep simultaneous events in order.
+    places: Vec<usize>,
 }
 
 /// Events with the same key are merged.
@@ -99,6 +105,7 @@ enum Kind {
     IsrExpanded,
     Truncated,
     UnflushedLost(ProcessId),
+    LogDeleted,
     Missing(Missing),
     SendsFailed(ProcessId, bool),
 }
@@ -143,6 +150,9 @@ impl Timeline {
             writes: Writes::new(start),
             losses: Losses::without_times(),
             sessions: SessionFigures::new(Instant::ZERO),
+            metadata: Metadata::default(),
+            operations: OperationTimeline::default(),
+            places: Vec::new(),
         }
     }
 
@@ -153,9 +163,11 @@ impl Timeline {
             self.on_loss(seen.at, loss);
         }
         self.consumers.observe(seen);
+        self.observe_operations(seen);
         let (at, process) = (seen.at, seen.process);
         match &seen.what {
-            Observation::FaultBegin { fault, .. } => {
+            _ if self.metadata.is_obsolete(seen) => {}
+            Observation::FaultBegin { fault, name, .. } if !is_step(name) => {
                 self.faults.begin(*fault, ());
                 self.show(seen);
             }
@@ -194,8 +206,29 @@ impl Timeline {
         }
     }
 
+    /// Handles a fault or step that another cluster's timeline reports.
+    pub(super) fn observe_elsewhere(&mut self, seen: &Observed) {
+        self.metadata.observe(seen);
+    }
+
+    fn observe_operations(&mut self, seen: &Observed) {
+        let changes = self.metadata.observe(seen);
+        self.operations.observe(seen, &changes, &self.metadata);
+        self.places.resize(self.operations.entries.len(), self.entries.len());
+        for change in changes {
+            if let Change::TopicDeleted(topic) | Change::TopicRecreated(topic) = change {
+                self.leaders.retain(|partition, _| partition.topic != topic);
+                self.isr.retain(|partition, _| partition.topic != topic);
+                self.consumers.forget(topic);
+            }
+        }
+    }
+
     /// Returns the lines of a run that ends at `now`, in time order.
     pub fn finish(mut self, now: Instant) -> Vec<Line> {
+        for (place, entry) in self.places.into_iter().zip(self.operations.entries).rev() {
+            self.entries.insert(place, entry);
+        }
         let partitions = self.writes.partitions();
         self.entries.extend(outages::entries(self.writes.finish(now), partitions));
         let mut lines: Vec<Line> = lines(self.entries, &self.names).chain(self.consumers.finish(now)).collect();
@@ -240,6 +273,9 @@ impl Timeline {
                 }
                 _ => self.partition(seen, Kind::Truncated, partition, PartitionChange::Truncated { from, to }),
             },
+            &Observation::LogDeleted { partition, .. } => {
+                self.partition(seen, Kind::LogDeleted, partition, PartitionChange::LogDeleted);
+            }
             &Observation::ControlRequest { controller, controller_epoch: epoch, applied: false, .. } => {
                 let new = Event::StaleRequests { brokers: Vec::new(), requests: 0, controller, epoch };
                 if let Event::StaleRequests { brokers, requests, .. } = self.merge(at, Kind::StaleRequests, new) {
@@ -442,7 +478,7 @@ fn has_own_line(what: &Observation) -> bool {
 }
 
 /// Inserts into a sorted list without duplicates.
-fn insert<T: Ord>(list: &mut Vec<T>, item: T) {
+pub(super) fn insert<T: Ord>(list: &mut Vec<T>, item: T) {
     if let Err(index) = list.binary_search(&item) {
         list.insert(index, item);
     }

@@ -2,12 +2,15 @@
 
 use std::sync::Arc;
 
-use faultline_types::id::{BrokerId, FaultId, Group, ProcessId, TopicPartition};
-use faultline_types::observation::Observation;
+use faultline_types::id::{BrokerId, FaultId, Group, ProcessId, Topic, TopicPartition};
+use faultline_types::kafka::dynamic_config::{PropertyChanges, Resource};
+use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
+use faultline_types::observation::{Observation, StepOutcome};
 use faultline_types::time::Span;
 use serde::Serialize;
 
 use super::errors::Errors;
+use super::metadata::Stage;
 use crate::impact::CauseId;
 
 /// One or more related observations. Spans are in nanoseconds in JSON.
@@ -64,6 +67,44 @@ pub enum Event {
     Cause { id: CauseId, text: Arc<str> },
     /// The preceding lines repeated. `lines` is the length of the cycle, and `times` the number of repeats.
     Repeated { lines: usize, times: usize },
+    /// An operator's `step` began. `text` describes it.
+    StepBegan { step: FaultId, text: Arc<str> },
+    /// A `step` ended with this `outcome` and `detail`. `after` is its duration, unless it was skipped.
+    StepEnded { step: FaultId, outcome: StepOutcome, detail: Arc<str>, after: Option<Span> },
+    /// An `effect` of a step.
+    Operation { effect: OperationEffect },
+}
+
+/// An effect of an operator's step.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+#[expect(missing_docs, reason = "each variant's comment names its fields")]
+pub enum OperationEffect {
+    /// Reassignments reached a `stage`. `partitions` is their number; the `first` one moves `from` and `to` these
+    /// replicas.
+    Reassignment { stage: Stage, first: TopicPartition, partitions: usize, from: Arc<[BrokerId]>, to: Arc<[BrokerId]> },
+    /// `brokers` applied `changes` to the dynamic properties of a `resource`.
+    ConfigApplied { resource: Resource, changes: PropertyChanges, brokers: Vec<ProcessId> },
+    /// `brokers` throttle replication to `rate` bytes per second, or no longer do.
+    Throttled { rate: Option<u64>, brokers: Vec<ProcessId> },
+    /// Leaderless partitions lost their eligible leader replicas. `partitions` is their number, and `first` is one.
+    EligibleCleared { first: TopicPartition, partitions: usize },
+    /// A `topic` grew by a number of `partitions`.
+    PartitionsAdded { topic: Topic, partitions: usize },
+    /// A `topic` was deleted.
+    TopicDeleted { topic: Topic },
+    /// A deleted `topic` was created again.
+    TopicRecreated { topic: Topic },
+    /// A `process` started with a Kafka `version` and, if it is set, an inter-broker `protocol` version.
+    Reinstalled { process: ProcessId, version: Arc<str>, protocol: Option<String> },
+    /// This `level` of `metadata.version` was finalised.
+    Finalized { level: MetadataVersion },
+    /// A standby broker's `process` was started.
+    BrokerAdded { process: ProcessId },
+    /// A broker's `process` is being stopped permanently.
+    BrokerRemoved { process: ProcessId },
+    /// A new `process` was started under the id `broker`.
+    BrokerReplaced { process: ProcessId, broker: BrokerId },
 }
 
 /// A change of a process's state.
@@ -111,6 +152,8 @@ pub enum PartitionChange {
     Truncated { from: u64, to: u64 },
     /// A replica lost unflushed records in a crash. `from` and `to` are the end offsets before and after.
     UnflushedLost { from: u64, to: u64 },
+    /// A broker deleted its replica, because it was reassigned or its topic was deleted.
+    LogDeleted,
 }
 
 /// The way in which acknowledged records went missing.

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use faultline_types::id::{Group, ProcessId, TopicPartition};
+use faultline_types::id::{Group, ProcessId, Topic, TopicPartition};
 use faultline_types::observation::{GroupState, Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
@@ -116,6 +116,14 @@ impl GroupTimeline {
             self.push(now, group, GroupChange::StillLagging { after: now - self.entries[line].0 });
         }
         lines(self.entries, &self.names).collect()
+    }
+
+    /// Forgets the offsets of a topic that was deleted or created again.
+    pub(super) fn forget(&mut self, topic: Topic) {
+        let positions = self.groups.values_mut().map(|reading| &mut reading.positions);
+        for offsets in positions.chain(&mut self.looks).chain([&mut self.ends]) {
+            offsets.retain(|partition, _| partition.topic != topic);
+        }
     }
 
     fn resets(&mut self, who: ProcessId, partition: TopicPartition, to: u64) {

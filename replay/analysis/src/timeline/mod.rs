@@ -5,6 +5,7 @@ pub mod errors;
 pub mod event;
 pub mod figures;
 pub mod groups;
+pub mod metadata;
 pub mod mirrors;
 pub mod names;
 pub mod per_cluster;
@@ -14,8 +15,10 @@ pub mod repeats;
 pub mod roles;
 pub mod scope;
 pub mod sessions;
+pub mod topics;
 
 pub(crate) mod faults;
+mod operations;
 mod outages;
 mod wording;
 
@@ -24,6 +27,15 @@ use faultline_types::time::Span;
 /// Formats a count with its noun: `1 record`, `2 records`, `66,200 records`.
 pub fn many(count: u64, what: &str) -> String {
     format!("{} {what}{}", grouped(count), if count == 1 { "" } else { "s" })
+}
+
+/// Formats a size with one decimal and an SI unit.
+pub(crate) fn size(bytes: u64) -> String {
+    let unit = [("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1_000)].into_iter().find(|(_, unit)| bytes >= *unit);
+    match unit {
+        Some((name, unit)) => format!("{}.{} {name}", bytes / unit, bytes % unit * 10 / unit),
+        None => format!("{bytes} B"),
+    }
 }
 
 /// Formats a number with thousands separators: `1,498,491`.

@@ -1,23 +1,39 @@
-//! Display names of processes.
+//! Display names of processes and topics.
 
 use std::sync::Arc;
 
 use faultline_scenario::deployment::Deployment;
 use faultline_types::id::ProcessId;
 
+use super::topics::TopicNames;
+
 /// Names by process id; cheap to share.
 #[derive(Clone, Debug, Default)]
-pub struct Names(Arc<[String]>);
+pub struct Names {
+    processes: Arc<[String]>,
+    topics: TopicNames,
+}
 
 impl Names {
     /// Names in the order of the process ids.
     pub fn new(names: impl IntoIterator<Item = String>) -> Self {
-        Self(names.into_iter().collect())
+        Self { processes: names.into_iter().collect(), topics: TopicNames::default() }
+    }
+
+    /// Adds the names of topics.
+    #[must_use]
+    pub fn with_topics(self, topics: TopicNames) -> Self {
+        Self { topics, ..self }
+    }
+
+    /// The names of topics.
+    pub fn topics(&self) -> &TopicNames {
+        &self.topics
     }
 
     /// A process's name, or its number if it has none.
     pub fn process(&self, id: ProcessId) -> String {
-        self.0.get(usize::from(id.0)).cloned().unwrap_or_else(|| id.to_string())
+        self.processes.get(usize::from(id.0)).cloned().unwrap_or_else(|| id.to_string())
     }
 
     /// The names of several processes, separated by commas.

@@ -1,5 +1,6 @@
 //! Per-cluster timelines and metrics for scenarios with several clusters.
 
+use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_types::id::ClusterId;
 use faultline_types::observation::{Family, Observation, Observed};
@@ -8,6 +9,7 @@ use faultline_types::time::{Instant, Span};
 use super::builder::{Line, Timeline};
 use super::figures::{Figures, Summary};
 use super::names::Names;
+use super::topics::TopicNames;
 use super::{mirrors, outages};
 use crate::impact::Impact;
 use crate::verdict::checker::CheckResults;
@@ -78,7 +80,7 @@ fn is_global(what: &Observation) -> bool {
 }
 
 fn is_fault(what: &Observation) -> bool {
-    matches!(what, Observation::FaultBegin { .. } | Observation::FaultEnd { .. })
+    matches!(what, Observation::FaultBegin { .. } | Observation::FaultEnd { .. } | Observation::StepEnd { .. })
 }
 
 /// The timeline of all clusters.
@@ -97,9 +99,19 @@ impl RunTimeline {
 
     /// Creates an empty timeline for a run whose warm-up ends at `start`.
     pub fn starting_at(deployment: &Deployment, start: Instant) -> Self {
+        Self::with_topics(deployment, &TopicNames::default(), start)
+    }
+
+    /// Creates an empty timeline for a run of `scenario`, with its names for topics.
+    pub fn of(scenario: &Scenario) -> Self {
+        Self::with_topics(&scenario.deployment(), &TopicNames::of(scenario), Instant::ZERO + scenario.phases.warm_up)
+    }
+
+    fn with_topics(deployment: &Deployment, topics: &TopicNames, start: Instant) -> Self {
         let processes = Names::of(deployment);
+        let names_in = |cluster| processes.clone().with_topics(topics.in_cluster(cluster));
         let clusters =
-            PerCluster::new(deployment, |cluster| (cluster, Timeline::starting_at(processes.clone(), start)));
+            PerCluster::new(deployment, |cluster| (cluster, Timeline::starting_at(names_in(cluster), start)));
         let names = clusters.all().iter().map(|(cluster, _)| deployment.cluster_name(*cluster).to_owned()).collect();
         Self { clusters, names }
     }
@@ -110,6 +122,8 @@ impl RunTimeline {
             // Report each fault only once.
             if cluster.0 == 0 || !is_fault(&seen.what) {
                 timeline.observe(seen);
+            } else {
+                timeline.observe_elsewhere(seen);
             }
         });
     }
@@ -144,7 +158,7 @@ impl RunTimeline {
 /// Prefixes a line with its cluster's name, unless a process name in it already shows the cluster.
 fn of_cluster(line: Line, name: &str) -> Line {
     let is_reported =
-        name.is_empty() || matches!(line.topic, "fault" | "mirror") || line.text.contains(&format!("{name}."));
+        name.is_empty() || matches!(line.topic, "fault" | "step" | "mirror") || line.text.contains(&format!("{name}."));
     if is_reported { line } else { Line { text: format!("{name}: {}", line.text), ..line } }
 }
 

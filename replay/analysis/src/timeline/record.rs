@@ -10,6 +10,7 @@ use faultline_types::time::Instant;
 
 use super::about;
 use super::errors::error_name;
+use super::topics::TopicNames;
 use crate::impact::{CauseId, Impact};
 
 /// A record that shows the worst effect of a run.
@@ -51,6 +52,11 @@ impl Affected {
         lost.or(skipped).or(stalled)
     }
 
+    /// Returns the name of its partition.
+    pub fn partition_name(&self, topics: &TopicNames) -> String {
+        topics.in_cluster(self.cluster).partition(self.partition)
+    }
+
     /// `lost`, `skipped` or `stalled`.
     pub fn fate(&self) -> &'static str {
         match self.which {
@@ -66,6 +72,7 @@ impl Affected {
 pub struct Tracer<'a> {
     record: Affected,
     deployment: &'a Deployment,
+    topics: TopicNames,
     seen: Vec<Observed>,
 }
 
@@ -81,7 +88,13 @@ pub struct Trace {
 impl<'a> Tracer<'a> {
     /// A tracer before the first observation.
     pub fn new(record: Affected, deployment: &'a Deployment) -> Self {
-        Self { record, deployment, seen: Vec::new() }
+        Self { record, deployment, topics: TopicNames::default(), seen: Vec::new() }
+    }
+
+    /// Supplies the names of topics.
+    #[must_use]
+    pub fn with_topics(self, topics: TopicNames) -> Self {
+        Self { topics, ..self }
     }
 
     /// Handles an observation.
@@ -94,6 +107,7 @@ impl<'a> Tracer<'a> {
         | Observation::Truncate { partition, .. }
         | Observation::LogLoaded { partition, .. }
         | Observation::LogStart { partition, .. }
+        | Observation::LogDeleted { partition, .. }
         | Observation::LeaderBegin { partition, .. }
         | Observation::Poll { partition, .. }
         | Observation::FirstPosition { partition, .. }
@@ -138,7 +152,7 @@ impl<'a> Tracer<'a> {
         let Some(value) = self.value() else { return Trace::default() };
         let mut path = Path {
             value,
-            partition: self.record.partition,
+            partition: self.record.partition_name(&self.topics),
             is_skipped: self.record.fate() == "skipped",
             ..Path::default()
         };
@@ -158,7 +172,7 @@ impl<'a> Tracer<'a> {
 #[derive(Default)]
 struct Path {
     value: ValueId,
-    partition: TopicPartition,
+    partition: String,
     is_skipped: bool,
     is_sent: bool,
     is_acknowledged: bool,
@@ -215,6 +229,12 @@ impl Path {
                     "{how}: {}",
                     if self.holders.is_empty() { "the last copy is gone" } else { "its copy is gone" }
                 ))
+            }
+            Observation::LogDeleted { .. } => {
+                self.replicas.remove(&process);
+                self.holders.remove(&process)?;
+                let copy = if self.holders.is_empty() { "the last copy" } else { "its copy" };
+                Some(format!("deletes its log: {copy} is gone"))
             }
             Observation::LogStart { log_start, .. } if self.is_skipped && held_at? < *log_start => {
                 self.holders.remove(&process);

@@ -1,14 +1,18 @@
 //! The text of timeline events.
 
-use faultline_types::id::ProcessId;
+use faultline_scenario::cluster::FIXED;
+use faultline_types::id::{BrokerId, ProcessId};
+use faultline_types::kafka::dynamic_config::Resource;
 use faultline_types::kafka::kraft::voters::{VoterChange, VoterChangeEnd};
 use faultline_types::observation::{DownCause, Observation, RemovalReason};
 use faultline_types::process::DiskError;
 
-use super::event::{Event, GroupChange, Missing, PartitionChange, ProcessChange};
+use super::event::{Event, GroupChange, Missing, OperationEffect, PartitionChange, ProcessChange};
+use super::metadata::Stage;
 use super::names::Names;
-use super::{about, many, mirrors};
+use super::{about, many, mirrors, size};
 use crate::impact::CauseId;
+use crate::impact::steps::outcome_words;
 
 /// Returns an event's label for the margin, and its text.
 pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
@@ -65,10 +69,12 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
             let (topic, [one, several], example) = partition_change(change, names);
             let (who, does) = (names.list(brokers), verb(brokers.len(), one, several));
             let more = if *partitions > 1 { ", ..." } else { "" };
-            (topic, format!("{who} {does} {} ({first} {example}{more})", many(*partitions as u64, "partition")))
+            let example = format!("{} {example}", names.topics().partition(*first));
+            (topic, format!("{who} {does} {} ({}{more})", many(*partitions as u64, "partition"), example.trim_end()))
         }
         Event::RecordsMissing { how, records, first, partitions } => {
-            let of = if *partitions == 1 { first.to_string() } else { many(*partitions as u64, "partition") };
+            let of =
+                if *partitions == 1 { names.topics().partition(*first) } else { many(*partitions as u64, "partition") };
             let records = many(*records, "acknowledged record");
             let text = match how {
                 Missing::NewLeader(it) => format!("{records} lost: {} became leader of {of} without them", name(it)),
@@ -99,6 +105,7 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
             let why = match cause {
                 CauseId::Retention => "offset reset, since retention had deleted its position",
                 CauseId::OffsetReset => "offset reset to the end of the log",
+                CauseId::TopicRecreated => "it did not read the re-created topic from its start",
                 _ => "the log was truncated below its position",
             };
             let (records, partitions) = (many(*records, "record"), many(*partitions as u64, "partition"));
@@ -111,6 +118,13 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
             ("mirror", format!("{mirror} has caught up, after {}", about(*after)))
         }
         Event::Cause { text, .. } => ("cause", text.to_string()),
+        Event::StepBegan { step, text } => ("step", format!("{step} begins: {text}")),
+        Event::StepEnded { step, outcome, detail, after } => {
+            let after = after.map_or_else(String::new, |after| format!(" after {}", about(after)));
+            let detail = if detail.is_empty() { String::new() } else { format!(": {detail}") };
+            ("step", format!("{step} {}{after}{detail}", outcome_words(*outcome)))
+        }
+        Event::Operation { effect } => operation(effect, names),
         Event::Repeated { lines, times } => {
             let what = if *lines == 1 {
                 "previous line repeated".to_owned()
@@ -120,6 +134,76 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
             ("again", format!("{what} {times} more {}", verb(*times, "time", "times")))
         }
     }
+}
+
+fn operation(effect: &OperationEffect, names: &Names) -> (&'static str, String) {
+    let topics = names.topics();
+    let some = |count: usize, example: String| {
+        format!("{} ({example}{})", many(count as u64, "partition"), if count > 1 { ", ..." } else { "" })
+    };
+    match effect {
+        OperationEffect::Reassignment { stage, first, partitions, from, to } => {
+            let (first, from, to) = (topics.partition(*first), replicas(from), replicas(to));
+            let (stage, example) = match stage {
+                Stage::Started => ("started", format!("{first} from {from} to {to}")),
+                Stage::Completed => ("completed", format!("{first} is on {to}")),
+                Stage::Cancelled => ("cancelled", format!("{first} is back on {to}")),
+            };
+            ("replicas", format!("reassignment {stage} for {}", some(*partitions, example)))
+        }
+        OperationEffect::ConfigApplied { resource, changes, brokers } => {
+            let change = |(name, value): (&String, &Option<String>)| match value {
+                Some(value) => format!("{name}={value}"),
+                None => format!("the default of {name}"),
+            };
+            let owner = match resource {
+                Resource::Topic(topic) => format!(" for {}", topics.topic(*topic)),
+                Resource::Cluster => " as the cluster default".to_owned(),
+                Resource::Broker(_) => String::new(),
+            };
+            let (who, apply) = (names.list(brokers), verb(brokers.len(), "applies", "apply"));
+            ("config", format!("{who} {apply} {}{owner}", list(changes.iter().map(change))))
+        }
+        OperationEffect::Throttled { rate, brokers } => {
+            let (who, throttle) = (names.list(brokers), verb(brokers.len(), "throttles", "throttle"));
+            let text = match rate {
+                Some(rate) => format!("{who} {throttle} replication to {}/s", size(*rate)),
+                None => format!("{who} no longer {throttle} replication"),
+            };
+            ("config", text)
+        }
+        OperationEffect::EligibleCleared { first, partitions } => {
+            let partitions = some(*partitions, topics.partition(*first));
+            ("controller", format!("eligible leader replicas are cleared while there is no leader for {partitions}"))
+        }
+        OperationEffect::PartitionsAdded { topic, partitions } => {
+            ("topic", format!("{} gets {}", topics.topic(*topic), many(*partitions as u64, "more partition")))
+        }
+        OperationEffect::TopicDeleted { topic } => ("topic", format!("{} is deleted", topics.topic(*topic))),
+        OperationEffect::TopicRecreated { topic } => {
+            ("topic", format!("{} is created again, empty", topics.topic(*topic)))
+        }
+        OperationEffect::Reinstalled { process, version, protocol } => {
+            let version = if &**version == FIXED { "without known bugs" } else { version };
+            let protocol = protocol.as_ref().map(|it| format!(", inter.broker.protocol.version={it}"));
+            ("process", format!("{} now runs Kafka {version}{}", names.process(*process), protocol.unwrap_or_default()))
+        }
+        OperationEffect::Finalized { level } => ("controller", format!("metadata.version {level} is finalised")),
+        OperationEffect::BrokerAdded { process } => {
+            ("process", format!("{} is added to the cluster", names.process(*process)))
+        }
+        OperationEffect::BrokerRemoved { process } => {
+            ("process", format!("{} is removed from the cluster", names.process(*process)))
+        }
+        OperationEffect::BrokerReplaced { process, broker } => {
+            ("process", format!("{} starts as broker {broker}, with an empty disk", names.process(*process)))
+        }
+    }
+}
+
+/// Formats a list of replicas as `[1,2,3]`.
+fn replicas(ids: &[BrokerId]) -> String {
+    format!("[{}]", list(ids).replace(' ', ""))
 }
 
 fn process_change(change: ProcessChange, who: &str, count: usize) -> (&'static str, String) {
@@ -144,7 +228,7 @@ const UNFLUSHED: &str = "; unflushed data is lost";
 
 /// Returns the label for the margin, the verb in singular and plural, and the details of the first partition.
 fn partition_change(change: &PartitionChange, names: &Names) -> (&'static str, [&'static str; 2], String) {
-    let members = |isr: &[_]| format!("to [{}]", list(isr).replace(' ', ""));
+    let members = |isr: &[_]| format!("to {}", replicas(isr));
     match change {
         PartitionChange::LeaderMoved { from, to } => {
             ("leaders", ["takes over", "take over"], format!("from {} to {}", names.process(*from), names.process(*to)))
@@ -154,6 +238,7 @@ fn partition_change(change: &PartitionChange, names: &Names) -> (&'static str, [
         PartitionChange::Truncated { from, to } => {
             ("log", ["truncates", "truncate"], format!("from offset {from} to {to}"))
         }
+        PartitionChange::LogDeleted => ("log", ["deletes the log of", "delete the logs of"], String::new()),
         PartitionChange::UnflushedLost { from, to } => {
             ("log", ["lost unflushed records of"; 2], format!("from offset {from} to {to}"))
         }
@@ -309,13 +394,4 @@ fn verb(count: usize, one: &'static str, several: &'static str) -> &'static str 
 
 fn list<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
     items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(", ")
-}
-
-/// A size with one decimal and an SI unit.
-fn size(bytes: u64) -> String {
-    let unit = [("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1_000)].into_iter().find(|(_, unit)| bytes >= *unit);
-    match unit {
-        Some((name, unit)) => format!("{}.{} {name}", bytes / unit, bytes % unit * 10 / unit),
-        None => format!("{bytes} B"),
-    }
 }

@@ -8,7 +8,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::expect::{Bound, Expect, Gauge, Measure, Severity, Total, Unit};
 use faultline_types::id::ProcessId;
 use faultline_types::kafka::metrics::{Aggregation, Metric};
-use faultline_types::observation::{Observation, Observed, RemovalReason, ZkRole};
+use faultline_types::observation::{Observation, Observed, RemovalReason, StepOutcome, ZkRole};
 use faultline_types::time::{Instant, Span};
 
 use crate::verdict::checks::Checks;
@@ -89,6 +89,7 @@ struct Counted {
     members_expired: u64,
     quorum_losses: u64,
     zookeeper_elections: u64,
+    failed_steps: u64,
     sent: u64,
     acknowledged: u64,
 }
@@ -277,6 +278,9 @@ impl Meter {
             Observation::Truncate { from, to, .. } => self.totals.truncations += u64::from(from > to),
             Observation::Down { lossy, .. } => self.totals.lossy_restarts += u64::from(*lossy),
             Observation::ZkRole { role: ZkRole::Leading, .. } => self.totals.zookeeper_elections += 1,
+            Observation::StepEnd { outcome, .. } => {
+                self.totals.failed_steps += u64::from(*outcome != StepOutcome::Done);
+            }
             _ => {}
         }
     }
@@ -378,6 +382,7 @@ impl Meter {
             Total::MembersExpired => counted.members_expired,
             Total::QuorumLosses => counted.quorum_losses,
             Total::ZooKeeperElections => counted.zookeeper_elections,
+            Total::FailedSteps => counted.failed_steps,
             Total::LongestOutage => self.waiting.longest(self.start).as_ns(),
             Total::DetectTime => service.detect.map_or(u64::MAX, Span::as_ns),
             Total::FailoverTime if service.never_recovered > 0 => u64::MAX,

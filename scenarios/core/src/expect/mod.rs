@@ -206,6 +206,8 @@ words!(
         Recovery = "recovery", Span;
         /// Share of sent records that were acknowledged.
         Acknowledged = "acknowledged", Share;
+        /// An operator's steps that failed, timed out or were skipped.
+        FailedSteps = "failed_steps", Count;
     }
 );
 

@@ -64,7 +64,8 @@ pub fn of(
             text = format!("{text} ({name})");
         }
     }
-    if scope.links.is_empty() && scope.processes.is_empty() && scope.hosts.is_empty() {
+    // A step acts on the whole cluster, so it has no targets.
+    if fault.operation().is_none() && scope.links.is_empty() && scope.processes.is_empty() && scope.hosts.is_empty() {
         text = format!("{text}: nobody fills that role now, nothing happens");
     }
     (scope, text)

@@ -163,7 +163,7 @@ pub fn run<R: Runner>(
         law: broken.law.clone(),
         at_ns: broken.at.as_ns(),
         signature: broken.signature(),
-        what: broken.what.clone(),
+        what: faultline_analysis::timeline::topics::TopicNames::of(&case.scenario).message(&broken.what),
         faults: case.schedule.faults.len(),
         replay: None,
     });

@@ -97,7 +97,10 @@ impl Ended {
             shown: shown.finish(finished.outcome.ended, start),
             session_expired: judgement.coverage.session_expired,
             controller_changed: judgement.coverage.controller_changed,
-            violations: judgement.broken().map(|(_, violation)| (violation.law, violation.what.clone())).collect(),
+            violations: judgement
+                .broken()
+                .map(|(_, violation)| (violation.law, answer.topics.message(&violation.what)))
+                .collect(),
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use faultline_analysis::timeline::names::Names;
 use faultline_analysis::timeline::per_cluster::PerCluster;
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_analysis::verdict::checker::CheckResults;
 use faultline_engine::kernel::Observer;
 use faultline_invariants::{InvariantReport, Violation};
@@ -55,13 +56,14 @@ impl Collector {
     /// Creates a collector for a run that has not begun.
     pub fn new(scenario: &Scenario, deployment: &Deployment, seeds: Seeds) -> Self {
         let start = Instant::ZERO + scenario.phases.warm_up;
+        let topics = TopicNames::of(scenario);
         let part = |cluster: ClusterId| {
             let own = scenario.seen_from(cluster);
             let producers = (deployment.processes.iter())
                 .filter(|process| process.cluster == cluster && matches!(process.kind, ProcessKind::Producer { .. }));
             Part {
                 name: own.cluster_name,
-                partitions: Partitions::new(start),
+                partitions: Partitions::new(start, topics.in_cluster(cluster)),
                 series: Series::new(producers.map(|process| process.id)),
             }
         };
@@ -81,11 +83,11 @@ impl Collector {
     }
 
     /// Supplies the run's schedule, so that the topology can show the parameters of network faults: added delay, port
-    /// filters and the phases of a flapping link. Without it the topology knows only each fault's kind.
+    /// filters and the phases of a flapping link. Without it the topology knows only each fault's kind, and steps have no planned time.
     #[must_use]
     pub fn with_schedule(mut self, schedule: &Schedule) -> Self {
         self.faults.set_schedule(schedule);
-        self
+        Self { reporter: self.reporter.with_schedule(schedule), ..self }
     }
 
     fn end_seconds(&mut self, now: Instant) {
@@ -105,7 +107,7 @@ impl Collector {
         self.end_seconds(end);
         let Report { answer, timeline } = self.reporter.finish(finished);
         let to = seconds(end, start);
-        let broken = violations(&finished.judgement, start);
+        let broken = violations(&finished.judgement, &answer.topics, start);
         let (mut partitions, mut plots) = (Vec::new(), Vec::new());
         for part in self.parts.into_all() {
             let of = if part.name.is_empty() { String::new() } else { format!(" of {}", part.name) };
@@ -136,6 +138,7 @@ impl Collector {
             to,
             broken,
             faults: self.faults.finish(end),
+            steps: answer.impact.steps.iter().map(|step| faults::step(step, start)).collect(),
             links: self.links,
             lanes,
             partitions,
@@ -149,12 +152,12 @@ impl Collector {
 }
 
 /// Lists the violations in the order of the verdict: by time, then by position in the table of invariants.
-fn violations(judgement: &CheckResults, start: Instant) -> Vec<ViolationMarker> {
+fn violations(judgement: &CheckResults, topics: &TopicNames, start: Instant) -> Vec<ViolationMarker> {
     let marker = |(report, violation): (&InvariantReport, &Violation)| ViolationMarker {
         law: report.name.to_owned(),
         says: report.law.description().to_owned(),
         at: seconds(violation.at, start),
-        what: violation.what.clone(),
+        what: topics.message(&violation.what),
     };
     crate::report::violations::in_order(judgement).into_iter().map(marker).collect()
 }

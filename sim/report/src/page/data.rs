@@ -28,6 +28,8 @@ pub struct Page {
     pub broken: Vec<ViolationMarker>,
     /// Injected faults.
     pub faults: Vec<FaultBand>,
+    /// The operator's steps, including those that did not run.
+    pub steps: Vec<StepBand>,
     /// Links between sites, one per direction.
     pub links: Vec<SiteLink>,
     /// Processes, indexed by process id.
@@ -76,6 +78,21 @@ pub struct FaultBand {
     pub lanes: Vec<u16>,
     /// Effect on the network; `None` for faults of processes, disks and clocks.
     pub network: Option<NetworkFault>,
+}
+
+/// Step of an operator.
+#[derive(Clone, Debug, Serialize)]
+pub struct StepBand {
+    /// Id and kind, such as `f0 reassign`.
+    pub name: String,
+    /// Full description, with the result or the error.
+    pub text: String,
+    /// Earliest start according to the schedule.
+    pub planned: Option<f64>,
+    /// Actual start and end; `None` if it did not run.
+    pub ran: Option<(f64, f64)>,
+    /// `done`, `failed`, `timed out`, `skipped`, `unfinished` or `not started`.
+    pub outcome: &'static str,
 }
 
 /// Effect of a fault on the packets between hosts.
@@ -153,7 +170,7 @@ pub struct StateInterval {
 pub struct PartitionLane {
     /// Topic and partition number.
     pub name: String,
-    /// Size of the full ISR.
+    /// Largest replication factor over the run.
     pub replicas: u16,
     /// Leader and ISR over time.
     pub leaders: Vec<LeaderInterval>,
@@ -172,6 +189,8 @@ pub struct LeaderInterval {
     pub epoch: i32,
     /// Ids of the in-sync replicas.
     pub isr: Vec<i32>,
+    /// Size of the full ISR.
+    pub replicas: usize,
 }
 
 /// Chart.

@@ -23,6 +23,12 @@ pub fn trace(page: &Page) -> String {
         events.push(name("thread_name", 0, place + 1, &fault.name));
         events.push(span(0, place + 1, &fault.text, fault.from, fault.to));
     }
+    let steps = page.faults.len() + 1;
+    events.extend((!page.steps.is_empty()).then(|| name("thread_name", 0, steps, "steps")));
+    for step in &page.steps {
+        let what = format!("{} ({})", step.text, step.outcome);
+        events.extend(step.ran.map(|(from, to)| span(0, steps, &what, from, to)));
+    }
     for (place, lane) in page.lanes.iter().enumerate() {
         let pid = site(&lane.site);
         events.push(name("thread_name", pid, place + 1, &lane.name));

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_analysis::impact::StepResult;
+use faultline_analysis::timeline::metadata::is_step;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::fault::{Fault, Mode, Ports};
 use faultline_scenario::schedule::Schedule;
@@ -10,7 +12,7 @@ use faultline_types::id::{FaultId, HostId};
 use faultline_types::observation::{FaultScope, Observation, Observed};
 use faultline_types::time::Instant;
 
-use super::data::{FaultBand, LinkEffect, NetworkFault, SiteLink, millis, seconds};
+use super::data::{FaultBand, LinkEffect, NetworkFault, SiteLink, StepBand, millis, seconds};
 
 /// Collects the fault bands.
 #[derive(Clone, Debug)]
@@ -37,7 +39,7 @@ impl Faults {
 
     pub(super) fn observe(&mut self, seen: &Observed) {
         match &seen.what {
-            Observation::FaultBegin { fault, name, text, scope } => {
+            Observation::FaultBegin { fault, name, text, scope } if !is_step(name) => {
                 let at = seconds(seen.at, self.start);
                 let band = FaultBand {
                     name: format!("{fault} {name}"),
@@ -74,6 +76,17 @@ impl Faults {
     pub(super) fn finish(self, end: Instant) -> Vec<FaultBand> {
         let end = seconds(end, self.start);
         self.bands.into_values().map(|band| if band.open { FaultBand { to: end, ..band } } else { band }).collect()
+    }
+}
+
+/// Describes an operator's step. `start` is the end of the warm-up.
+pub(super) fn step(step: &StepResult, start: Instant) -> StepBand {
+    StepBand {
+        name: format!("{} {}", step.id, step.kind),
+        text: crate::report::steps::description(step),
+        planned: step.planned.map(|at| seconds(at, start)),
+        ran: step.start.zip(step.duration).map(|(at, lasted)| (seconds(at, start), seconds(at + lasted, start))),
+        outcome: step.status(),
     }
 }
 

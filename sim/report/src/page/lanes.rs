@@ -55,6 +55,8 @@ struct Member {
     has_started: bool,
     is_up: bool,
     is_paused: bool,
+    /// Whether an operator has removed the broker, or given its id to another process.
+    is_retired: bool,
     /// Controller epoch, while it is the active controller.
     controls: Option<i32>,
     role: Option<(ZkRole, u32)>,
@@ -69,7 +71,7 @@ impl Member {
             return ("unstarted", String::new());
         }
         if !self.is_up {
-            return ("down", String::new());
+            return (if self.is_retired { "removed" } else { "down" }, String::new());
         }
         if self.is_paused {
             return ("paused", String::new());
@@ -146,6 +148,7 @@ impl Processes {
                 has_started: false,
                 is_up: false,
                 is_paused: false,
+                is_retired: false,
                 controls: None,
                 role: None,
                 quorum_role: None,
@@ -171,6 +174,13 @@ impl Processes {
                 (member.quorum_role, member.tasks) = (None, None);
                 member.count_leaders(at, 0);
                 member.session.set(at, "none", String::new());
+            }
+            Observation::BrokerRemoved => member.is_retired = true,
+            Observation::BrokerReplaced { broker } => {
+                let Some(old) = self.brokers.insert((member.cluster, *broker), who) else { return };
+                let old = &mut self.members[usize::from(old.0)];
+                old.is_retired = true;
+                return old.show(at);
             }
             Observation::Pause => member.is_paused = true,
             Observation::Resume => member.is_paused = false,

@@ -66,14 +66,16 @@ fn causes(page: &Page, run: &Run, begin: Instant) -> Vec<Cause> {
     links.map(cause).collect()
 }
 
-/// Returns the times around which messages are shown: start and end of each fault, and the first violation or loss.
+/// Returns the times around which messages are shown: start and end of each fault and step, and the first violation or loss.
 fn moments(plan: &Plan, page: &Page) -> Vec<Instant> {
     let start = Instant::ZERO + plan.scenario.phases.warm_up;
-    let faults = plan.schedule.faults.iter().flat_map(|timed| [start + timed.at, start + timed.last_event()]);
+    let faults = plan.schedule.faults.iter().filter(|timed| timed.fault.operation().is_none());
+    let faults = faults.flat_map(|timed| [start + timed.at, start + timed.last_event()]);
     let violation_at =
         page.broken.first().map(|violation_at| violation_at.at).or_else(|| page.causes.last().map(|cause| cause.to));
-    let violation_at = violation_at.map(|at| start + Span::from_ms((at.max(0.0) * 1_000.0) as u64));
-    faults.chain(violation_at).collect()
+    let steps = page.steps.iter().filter_map(|step| step.ran).flat_map(<[f64; 2]>::from);
+    let instant = |at: f64| start + Span::from_ms((at.max(0.0) * 1_000.0) as u64);
+    faults.chain(steps.chain(violation_at).map(instant)).collect()
 }
 
 /// Renders the page as one self-contained HTML file.

@@ -32,6 +32,8 @@ interface FaultBand extends Interval {
   network: NetworkFault | null;
 }
 
+interface StepBand { name: string; text: string; planned: number | null; ran: [from: number, to: number] | null; outcome: string }
+
 interface Curve { name: string; tone: string | null; values: (number | null)[] }
 interface Points { name: string; tone: string; values: [at: number, value: number][] }
 
@@ -57,6 +59,7 @@ interface Verdict {
 
 interface Run extends Interval {
   faults: FaultBand[];
+  steps: StepBand[];
   links: { from: string; to: string; delay_ms: number }[];
   lanes: Lane[];
   plots: Plot[];

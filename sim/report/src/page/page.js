@@ -7,6 +7,8 @@
   /** Times of violations; if only an expectation failed, the time of the loss that the causal chain ends in. */
   const turns = run.broken.length > 0 ? run.broken : run.causes.slice(-1).map((cause) => ({ at: cause.to }));
 
+  const disturbances = [...run.faults, ...run.steps.flatMap(({ ran }) => (ran ? [{ from: ran[0], to: ran[1] }] : []))];
+
   // ---- View
 
   /** Returns the time that the page opens at: the violation, or else the middle of the longest disruption. */
@@ -14,9 +16,9 @@
     // Just before the violation, since a run that stops there has no state after it.
     if (turns.length > 0) return Math.max(turns[0].at - 0.001, run.from);
     const stalls = run.lanes.flatMap((lane) => lane.states.filter((one) => ["unavailable", "degraded"].includes(one.state) || (lane.kind === "producer" && one.state === "down")));
-    const during = states.union(run.faults).flatMap((fault) =>
+    const during = states.union(disturbances).flatMap((fault) =>
       stalls.map((stall) => ({ from: Math.max(stall.from, fault.from), to: Math.min(stall.to, fault.to) })).filter((one) => one.from < one.to));
-    const [longest] = (during.length > 0 ? during : [...run.faults]).sort((a, b) => b.to - b.from - (a.to - a.from));
+    const [longest] = (during.length > 0 ? during : [...disturbances]).sort((a, b) => b.to - b.from - (a.to - a.from));
     return longest ? (longest.from + longest.to) / 2 : Math.min(0, run.to);
   };
   const view = { from: run.from, to: run.to, at: opening(), chosen: 0 };
@@ -61,14 +63,23 @@
     const same = run.faults.filter((other) => other.from === fault.from && other.to === fault.to);
     if (same[0] !== fault) continue;
     const more = same.length > 1 ? ` and ${same.length - 1} more` : "";
-    const bar = { from: fault.from, to: fault.to, labels: [`${fault.text}${more}`, `${fault.name}${more}`] };
+    const bar = { from: fault.from, to: fault.to, labels: [`${fault.text}${more}`, `${fault.name}${more}`], colour: "fault" };
     const row = faultRows.find(({ faults }) => faults.at(-1).to < bar.from);
     if (row) row.faults.push(bar); else faultRows.push({ faults: [bar] });
   }
+  /** Rows of the steps that ran. One operator's steps never overlap, so a run has a row per operated cluster at most. */
+  const stepRows = [];
+  for (const { name, text, ran, outcome } of run.steps.filter((step) => step.ran)) {
+    const hasFailed = ["failed", "timed out"].includes(outcome);
+    const bar = { from: ran[0], to: ran[1], labels: [`${text} (${outcome})`, name], colour: hasFailed ? "unavailable" : "step" };
+    const row = stepRows.find(({ faults }) => faults.at(-1).to <= bar.from);
+    if (row) row.faults.push(bar); else stepRows.push({ faults: [bar] });
+  }
+  const steps = stepRows.flatMap((row) => row.faults);
   const choose = () => {
     const words = by("filter").value.toLowerCase().split(/\s+/).filter(Boolean);
     const fits = (text) => words.every((word) => text.toLowerCase().includes(word));
-    rows = [{ site: "seconds", isAxis: true }, ...faultRows];
+    rows = [{ site: "seconds", isAxis: true }, ...faultRows, ...stepRows];
     const sites = [...new Set(run.lanes.map((lane) => lane.site))];
     for (const site of sites) {
       const own = run.lanes.map((lane, index) => ({ lane, index })).filter(({ lane }) =>
@@ -85,6 +96,7 @@
     view.chosen = Math.min(view.chosen, Math.max(rows.length - 1, 0));
     const label = (row) => {
       if (row.site) return { className: "heading", textContent: row.site };
+      if (row === stepRows[0]) return { textContent: "steps" };
       if (row.faults) return { textContent: row === faultRows[0] ? "faults" : "" };
       if (row.lane) return { textContent: row.lane.name, title: `${row.lane.name} on ${row.lane.host}` };
       return { textContent: row.partition.name, title: row.partition.name };
@@ -147,6 +159,7 @@
     }
     const faults = run.faults.filter((fault) => states.isActive(fault, view.at));
     parts.push(...faults.map((fault) => `${fault.name}: ${fault.text}`));
+    parts.push(...steps.filter((one) => one.from <= view.at && view.at < one.to).map(({ labels }) => `step: ${labels[0]}`));
     by("here").textContent = parts.join(" \u00b7 ");
   };
 
@@ -222,7 +235,7 @@
   }));
   oneStop(by("story"));
   // Skip the events of the warm-up.
-  const begin = run.faults.length > 0 ? Math.min(...run.faults.map((fault) => fault.from)) : run.from;
+  const begin = disturbances.length > 0 ? Math.min(...disturbances.map((one) => one.from)) : run.from;
   const firstEvent = by("story").children[run.story.findIndex((line) => line.at >= begin)];
   if (firstEvent) by("story").scrollTop = firstEvent.getBoundingClientRect().top - by("story").getBoundingClientRect().top;
   by("led").hidden = run.causes.length === 0;
@@ -238,6 +251,15 @@
       make("time", { textContent: `${moment(fault.from)} to ${fault.open ? "the end" : moment(fault.to)}` }), make("span", { textContent: fault.name }), make("span", { textContent: fault.text }))))
     : [make("li", { textContent: "None." })]));
   oneStop(by("faults"));
+  by("operator").hidden = run.steps.length === 0;
+  by("steps").append(...run.steps.map(({ name, text, planned, ran, outcome }) => {
+    const show = () => { if (ran) { look(ran[0] - 5, ran[1] + 5); moveCursor(ran[0]); } };
+    const due = planned === null || planned === ran?.[0] ? "" : ` (planned for ${moment(planned)})`;
+    return make("li", {}, make("button", { type: "button", onclick: show },
+      make("time", { textContent: ran ? `${moment(ran[0])} to ${moment(ran[1])}` : "" }), make("span", { textContent: name }),
+      make("span", { className: outcome === "done" ? "" : "unsuccessful", textContent: outcome }), make("span", { textContent: text + due })));
+  }));
+  oneStop(by("steps"));
   by("commands").append(...commands(run.commands));
 
   // ---- Buttons

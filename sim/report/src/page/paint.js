@@ -120,24 +120,24 @@ faultline.painter = (run, turns, canvas, ROW) => {
       bars(lane.states, y + 2, 13, fill, isGrave, (one) => (one.state === "following" ? "" : states.describe(one)));
       bars(lane.session, y + 14, 4, fill, isGrave);
     };
-    const drawPartition = ({ leaders: led, replicas }, y) => {
-      const isUnder = (one) => one.isr.length < replicas;
+    const drawPartition = ({ leaders: led }, y) => {
+      const isUnder = (one) => one.isr.length < one.replicas;
       bars(led, y + 2, 14, (one) => (one.leader ? shades.get(one.leader) : colour("down")), (one) => !one.leader,
         (one) => `${one.leader || "no leader"}, ISR ${one.isr.join(" ")}`);
       bars(led, y + 14, 3, (one) => (isUnder(one) ? colour("unavailable") : null), isUnder);
     };
 
-    /** Draws a row of faults. A label that does not fit into its bar goes beside it, if there is room. */
+    /** Draws a row of faults or steps. A label that does not fit into its bar goes beside it, if there is room. */
     const drawFaults = (faults, y) => faults.forEach((fault, index) => {
       if (fault.to < view.from || fault.from > view.to) return;
       const left = Math.max(x(fault.from), 0);
       const right = Math.max(Math.min(x(fault.to), width), left + 2);
-      pen.fillStyle = colour("fault");
+      pen.fillStyle = colour(fault.colour);
       pen.fillRect(left, y + 2, right - left, 14);
       const next = index + 1 < faults.length ? Math.min(x(faults[index + 1].from), width) : width;
       const fitting = (room) => fault.labels.find((label) => pen.measureText(label).width + 8 < room);
       const inside = fitting(right - left);
-      if (inside) pen.fillStyle = legibleOn(colour("fault"));
+      if (inside) pen.fillStyle = legibleOn(colour(fault.colour));
       pen.fillText(inside ?? fitting(next - right) ?? "", (inside ? left : right) + 4, y + ROW / 2 + 0.5);
     });
 

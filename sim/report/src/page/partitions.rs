@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use faultline_analysis::timeline::metadata::{Change, Metadata};
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_types::id::{BrokerId, ProcessId, TopicPartition};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
@@ -16,8 +18,8 @@ struct Partition {
     leader: Option<ProcessId>,
     epoch: i32,
     isr: Vec<BrokerId>,
-    /// Largest ISR so far. It is used as the replication factor, which differs between workload, internal and remote
-    /// topics.
+    /// The replication factor, which differs between workload, internal and remote topics. Until an operator's first
+    /// step it is the size of the largest ISR so far.
     replicas: usize,
 }
 
@@ -26,16 +28,22 @@ struct Partition {
 pub(super) struct Partitions {
     all: BTreeMap<TopicPartition, Partition>,
     start: Instant,
+    metadata: Metadata,
+    topics: TopicNames,
 }
 
 impl Partitions {
-    pub(super) fn new(start: Instant) -> Self {
-        Self { all: BTreeMap::new(), start }
+    pub(super) fn new(start: Instant, topics: TopicNames) -> Self {
+        Self { start, topics, ..Self::default() }
     }
 
     pub(super) fn observe(&mut self, seen: &Observed, name: impl Fn(ProcessId) -> String) {
         let (at, who) = (seen.at, seen.process);
+        for change in self.metadata.observe(seen) {
+            self.on_change(at, &change, &name);
+        }
         match &seen.what {
+            _ if self.metadata.is_obsolete(seen) => {}
             Observation::LeaderBegin { partition, leader_epoch, .. } => {
                 let isr = self.all.get(partition).map(|known| known.isr.clone()).unwrap_or_default();
                 self.change(at, *partition, (Some(who), *leader_epoch, isr), &name);
@@ -60,6 +68,27 @@ impl Partitions {
         }
     }
 
+    fn on_change(&mut self, at: Instant, change: &Change, name: &impl Fn(ProcessId) -> String) {
+        match change {
+            Change::Reassigned { partition, .. } => {
+                let factor = self.metadata.replication_factor(*partition);
+                if let Some((known, factor)) =
+                    self.all.get_mut(partition).zip(factor).filter(|(it, new)| it.replicas != *new)
+                {
+                    known.end(at, self.start, name);
+                    (known.since, known.replicas) = (at, factor);
+                }
+            }
+            Change::TopicDeleted(topic) => {
+                for (_, known) in self.all.iter_mut().filter(|(partition, _)| partition.topic == *topic) {
+                    known.end(at, self.start, name);
+                    *known = Partition { past: std::mem::take(&mut known.past), since: at, ..Partition::default() };
+                }
+            }
+            _ => {}
+        }
+    }
+
     fn change(
         &mut self,
         at: Instant,
@@ -74,22 +103,23 @@ impl Partitions {
             return;
         }
         known.end(at, start, name);
-        known.replicas = known.replicas.max(isr.len());
+        known.replicas = self.metadata.replication_factor(partition).unwrap_or(known.replicas.max(isr.len()));
         (known.since, known.leader, known.epoch, known.isr) = (at, leader, epoch, isr);
     }
 
     /// Counts the partitions that have an incomplete ISR or no leader.
     pub(super) fn under_replicated(&self) -> u64 {
-        let is_under = |known: &&Partition| known.leader.is_none() || known.isr.len() < known.replicas;
-        self.all.values().filter(is_under).count() as u64
+        let existing = self.all.iter().filter(|(partition, _)| !self.metadata.is_deleted(partition.topic));
+        existing.filter(|(_, known)| known.leader.is_none() || known.isr.len() < known.replicas).count() as u64
     }
 
     pub(super) fn finish(self, end: Instant, name: impl Fn(ProcessId) -> String) -> Vec<PartitionLane> {
         let start = self.start;
         let lane = |(partition, mut known): (TopicPartition, Partition)| {
             known.end(end, start, &name);
-            let replicas = u16::try_from(known.replicas).unwrap_or(u16::MAX);
-            PartitionLane { name: partition.to_string(), replicas, leaders: known.past }
+            let most = known.past.iter().map(|interval| interval.replicas).fold(known.replicas, usize::max);
+            let replicas = u16::try_from(most).unwrap_or(u16::MAX);
+            PartitionLane { name: self.topics.partition(partition), replicas, leaders: known.past }
         };
         self.all.into_iter().map(lane).collect()
     }
@@ -106,6 +136,7 @@ impl Partition {
             leader: self.leader.map(name),
             epoch: self.epoch,
             isr: self.isr.iter().map(|broker| broker.0).collect(),
+            replicas: self.replicas,
         });
     }
 }

@@ -6,6 +6,7 @@ faultline.states = (() => {
   /** @type {Record<string, {colour: string, label: string}>} States of processes and sessions. An empty label adds nothing to the detail. */
   const STATES = {
     unstarted: { colour: "unstarted", label: "not started" },
+    removed: { colour: "unstarted", label: "removed" },
     up: { colour: "up", label: "" },
     following: { colour: "up", label: "follower" },
     leading: { colour: "leading", label: "leader" },
@@ -23,7 +24,7 @@ faultline.states = (() => {
   const LEGEND = [
     ["up", "healthy"], ["leading", "quorum leader or active controller"], ["waiting", "electing or idle"],
     ["partial", "partial service"], ["unavailable", "no service"], ["paused", "paused"], ["down", "down"],
-    ["unstarted", "not started"], ["disconnected", "disconnected from ZooKeeper"], ["expired", "session expired or fenced"],
+    ["unstarted", "not started or removed"], ["disconnected", "disconnected from ZooKeeper"], ["expired", "session expired or fenced"],
   ];
 
   /**
@@ -73,6 +74,7 @@ faultline.states = (() => {
       const used = new Set(run.lanes.flatMap((lane) => [...lane.states, ...lane.session].map(colourOf)));
       const entries = LEGEND.filter(([colour]) => used.has(colour));
       if (run.faults.length > 0) entries.push(["fault", "fault"]);
+      if (run.steps.length > 0) entries.push(["step", "step"]);
       return entries.map(([colour, text]) => {
         const patch = make("i", { className: colour });
         patch.style.background = `var(--${colour})`;

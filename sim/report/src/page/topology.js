@@ -166,7 +166,7 @@ faultline.topology = (run) => {
    */
   const statusOf = (lane, state) => {
     const parts = [state.state === "controller" ? "active controller" : states.describe(state)];
-    if (lane.kind === "broker" && state.state !== "down" && state.state !== "unstarted") {
+    if (lane.kind === "broker" && !["down", "unstarted", "removed"].includes(state.state)) {
       const session = states.find(lane.session, shownAt);
       const count = lane.leader_counts[states.first(lane.leader_counts, ([at]) => at > shownAt) - 1]?.[1] ?? 0;
       parts.push(session ? states.describe(session) : "", `leads ${count} partition${count === 1 ? "" : "s"}`);

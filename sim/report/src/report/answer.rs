@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::ops::ControlFlow;
 
-use faultline_analysis::impact::{Cause, Impact, Recorder, Symptom};
+use faultline_analysis::impact::{Cause, CauseId, Impact, Recorder, Symptom};
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_run::run::{Finished, Run};
 use faultline_scenario::Scenario;
 use faultline_types::observation::Observed;
@@ -71,6 +72,8 @@ pub struct Answer {
     pub recovery: Option<Span>,
     /// The measurements.
     pub impact: Impact,
+    /// The scenario's names for topics. The effects and causes use them; the results of the invariants do not.
+    pub topics: TopicNames,
 }
 
 /// The main metrics of a run, small enough to keep for every seed of a campaign.
@@ -117,7 +120,8 @@ impl Answer {
     /// Builds the answer for a finished run of `scenario` that `recorder` has observed.
     pub fn new(scenario: &Scenario, finished: &Finished, recorder: Recorder) -> Self {
         let impact = recorder.finish(finished.outcome.ended, &finished.judgement, &finished.clusters);
-        let mut effects = violations::effects(finished);
+        let topics = TopicNames::of(scenario);
+        let mut effects = violations::effects(finished, &topics);
         effects.extend(effects::of(scenario, finished, &impact));
         effects.sort_by_key(|effect| std::cmp::Reverse(effect.status));
         let mut all = violations::causes(scenario, finished);
@@ -125,7 +129,8 @@ impl Answer {
         all.sort_by_key(|cause| cause.explains);
         let (mut causes, mut minor_causes): (Vec<_>, Vec<_>) = all.into_iter().partition(|it| is_main(it, &impact));
         let mut named = BTreeSet::new();
-        causes.retain(|cause| named.insert((cause.cluster, cause.id)));
+        // Each failed step has a cause of its own.
+        causes.retain(|cause| named.insert((cause.cluster, cause.id)) || cause.id == CauseId::StepFailed);
         minor_causes.retain(|cause| named.insert((cause.cluster, cause.id)));
         Self {
             status: effects[0].status,
@@ -135,6 +140,7 @@ impl Answer {
             not_simulated: not_simulated(scenario),
             recovery: finished.judgement.recovery,
             impact,
+            topics,
         }
     }
 
@@ -183,6 +189,11 @@ impl Answer {
     }
 }
 
+/// Returns whether a consumer waited on a stale follower for longer than an ordinary failover takes.
+pub(super) fn is_silent_stall(cause: &Cause) -> bool {
+    cause.id == CauseId::StaleFollower && cause.duration > MAX_PASSING_OUTAGE
+}
+
 fn is_main(cause: &Cause, impact: &Impact) -> bool {
     match cause.explains {
         Symptom::WriteOutage => {
@@ -190,10 +201,15 @@ fn is_main(cause: &Cause, impact: &Impact) -> bool {
                 || cause.duration > MAX_PASSING_OUTAGE
                 || impact.worst_stall().is_some_and(|stall| stall.causes.contains(&cause.id))
         }
+        Symptom::ConsumerDelay if is_silent_stall(cause) => true,
         // Consumers are always late during a write outage, so explain only a delay that clearly exceeds the outage.
         Symptom::ConsumerDelay => {
             cause.duration >= MIN_EXPLAINED_DELAY
                 && impact.consumer_delay() > impact.write_outage() + MIN_EXPLAINED_DELAY
+        }
+        // The cause of a failed step may already contain the same sentence.
+        Symptom::UnsettledPartitions => {
+            !impact.causes.iter().any(|it| it.id == CauseId::StepFailed && it.text.ends_with(&cause.text))
         }
         Symptom::MetadataStall => cause.duration >= MIN_EXPLAINED_DELAY.max(impact.write_outage() * 2),
         _ => true,

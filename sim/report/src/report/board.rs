@@ -5,6 +5,8 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use faultline_analysis::timeline::many;
+use faultline_analysis::timeline::metadata::is_step;
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::{Observer, Simulation, Unacknowledged};
 use faultline_scenario::deployment::Deployment;
@@ -19,7 +21,9 @@ const MAX_LINES: usize = 40;
 #[derive(Clone, Debug)]
 pub struct Board {
     deployment: Arc<Deployment>,
+    topics: TopicNames,
     faults: BTreeMap<FaultId, (Instant, Arc<str>)>,
+    steps: BTreeMap<FaultId, (Instant, Arc<str>)>,
     controllers: BTreeMap<ProcessId, i32>,
     newest_controller: i32,
     zookeepers: BTreeMap<ProcessId, Server>,
@@ -53,11 +57,13 @@ impl Observer for Board {
     fn observe(&mut self, seen: &Observed) {
         let who = seen.process;
         match &seen.what {
-            Observation::FaultBegin { fault, text, .. } => {
-                self.faults.insert(*fault, (seen.at, text.clone()));
+            Observation::FaultBegin { fault, name, text, .. } => {
+                let active = if is_step(name) { &mut self.steps } else { &mut self.faults };
+                active.insert(*fault, (seen.at, text.clone()));
             }
             Observation::FaultEnd { fault } => {
                 self.faults.remove(fault);
+                self.steps.remove(fault);
             }
             Observation::Down { .. } => self.on_down(who),
             Observation::Pause => {
@@ -89,7 +95,9 @@ impl Board {
     pub fn new(deployment: Arc<Deployment>) -> Self {
         Self {
             deployment,
+            topics: TopicNames::default(),
             faults: BTreeMap::new(),
+            steps: BTreeMap::new(),
             controllers: BTreeMap::new(),
             newest_controller: 0,
             zookeepers: BTreeMap::new(),
@@ -97,6 +105,12 @@ impl Board {
             partitions: BTreeMap::new(),
             paused: BTreeMap::new(),
         }
+    }
+
+    /// Supplies the names of topics.
+    #[must_use]
+    pub fn with_topics(self, topics: TopicNames) -> Self {
+        Self { topics, ..self }
     }
 
     fn on_down(&mut self, who: ProcessId) {
@@ -146,6 +160,12 @@ impl Board {
                 self.replica(*partition, who).leo = *leo;
                 self.partitions.entry(*partition).or_default().leaders.insert(*leader_epoch, who);
             }
+            Observation::LogDeleted { partition, .. } => {
+                if let Some(known) = self.partitions.get_mut(partition) {
+                    known.replicas.remove(&who);
+                }
+                self.partitions.retain(|id, known| id != partition || !known.replicas.is_empty());
+            }
             Observation::LeaderEnd { partition, leader_epoch } => {
                 if let Some(known) = self.partitions.get_mut(partition) {
                     known.leaders.remove(leader_epoch);
@@ -174,6 +194,9 @@ impl Board {
         }
         if self.faults.is_empty() {
             out.push_str("  fault        none\n");
+        }
+        for (step, (since, text)) in &self.steps {
+            let _ = writeln!(out, "  step         {step} since {}: {text}", moment(*since, start));
         }
         let controllers: Vec<_> =
             self.controllers.iter().map(|(who, epoch)| format!("{} (epoch {epoch})", name(*who))).collect();
@@ -224,7 +247,8 @@ impl Board {
                 state.replicas.iter().map(|(who, r)| format!("{} {}/{}", name(who), r.leo, r.high_watermark)).collect();
             let _ = writeln!(
                 out,
-                "  partition    {partition}: {leaders}, ISR {}; LEO/HW {}",
+                "  partition    {}: {leaders}, ISR {}; LEO/HW {}",
+                self.topics.partition(*partition),
                 isr.join(","),
                 replicas.join(", ")
             );

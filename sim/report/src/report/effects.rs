@@ -15,8 +15,9 @@ use faultline_scenario::schedule::Planned;
 use faultline_types::id::{ClusterId, ProcessId};
 use faultline_types::time::Span;
 
-use super::answer::{Effect, MAX_PASSING_OUTAGE, Status};
+use super::answer::{Effect, MAX_PASSING_OUTAGE, Status, is_silent_stall};
 use super::numbers::percent;
+use super::steps;
 
 /// Maximum number of names to list; longer lists become a count.
 const MAX_NAMES: usize = 3;
@@ -27,8 +28,12 @@ const FULLY_AVAILABLE: u64 = 999_900;
 pub(super) fn of(scenario: &Scenario, finished: &Finished, impact: &Impact) -> Vec<Effect> {
     let mut list = Effects { scenario, deployment: scenario.deployment(), impact, all: Vec::new() };
     list.data_loss();
+    list.all.extend(steps::problems(impact));
     if finished.judgement.recovery.is_none() {
         list.recovery(finished);
+    }
+    if !finished.judgement.ended_early {
+        list.all.extend(steps::leftovers(impact));
     }
     // On a slow link, writes trickle through without a long stall. Their latency is then a worse effect than the
     // outage.
@@ -119,7 +124,7 @@ impl Effects<'_> {
         alike.sort_by_key(|(_, (_, most))| std::cmp::Reverse(*most));
         let first = self.all.len() - usize::from(idle > Span::ZERO);
         for ((cluster, count, degrades, _), (producers, most)) in alike {
-            let all = self.scenario.seen_from(cluster).workload.all_partitions().count();
+            let all = impact.partitions.get(usize::from(cluster.0)).copied().unwrap_or(count);
             let partitions = match (count >= all, all) {
                 (true, 1) => "the only partition".to_owned(),
                 (true, _) => format!("any of {}", many(all as u64, "partition")),
@@ -165,8 +170,9 @@ impl Effects<'_> {
         let text =
             match during.filter(|_| self.impact.no_producer.is_empty() && self.impact.blocked_producers.is_empty()) {
                 Some(during) => format!(
-                    "{} of writes were acknowledged within 1 s during the faults, {} over the run",
+                    "{} of writes were acknowledged within 1 s during the {}, {} over the run",
                     percent(during.availability_ppm),
+                    self.impact.disturbances().1,
                     percent(overall)
                 ),
                 None => format!("{} of the workload's writes were acknowledged within 1 s", percent(overall)),
@@ -257,10 +263,12 @@ impl Effects<'_> {
         if let Some(stall) = impact.worst_read_stall() {
             let (reader, delay) = (stall.reader.name(&self.deployment), about(stall.delay));
             let effect = format!("{reader} was up to {delay} behind acknowledged writes");
-            self.add("consumer-delay", false, effect);
+            let is_silent = impact.causes.iter().any(is_silent_stall);
+            self.add("consumer-delay", is_silent, if is_silent { effect + ", without any error" } else { effect });
             // If consumer delay far exceeds the other effects, it is the worst effect of the run.
             if stall.delay > impact.write_outage().max(impact.longest_metadata_stall()) * 2
                 && impact.failed_rebalances == 0
+                && !is_silent
             {
                 self.all.rotate_right(1);
             }
@@ -302,10 +310,18 @@ impl Effects<'_> {
         } else if impact.write_outage() == Span::ZERO && impact.failed_sends() == 0 {
             self.add("no-outage", false, "no write stalled for 1 s or more".to_owned());
         }
-        if impact.summary.counts.sent > 0 && impact.lost_records() == 0 && !finished.judgement.ended_early {
+        // The records of a partition that a step left impaired may exist only on a broker that never returns.
+        let is_measured = !finished.judgement.ended_early && impact.impaired_partitions == 0;
+        if impact.summary.counts.sent > 0 && impact.lost_records() == 0 && is_measured {
             self.add("no-loss", false, "no acknowledged record was lost".to_owned());
         }
-        if let Some(text) = recovered(&finished.judgement, self.scenario.faults.iter().any(Planned::is_permanent)) {
+        if let Some(text) = steps::success(&impact.steps) {
+            self.add("steps-done", false, text);
+        }
+        let is_permanent = self.scenario.faults.iter().any(Planned::is_permanent);
+        let is_settled = impact.impaired_partitions + impact.open_reassignments == 0;
+        if let Some(text) = recovered(&finished.judgement, is_permanent, impact.disturbances().0).filter(|_| is_settled)
+        {
             self.add("recovered", false, text);
         }
     }
@@ -317,12 +333,12 @@ fn outage(length: Span) -> String {
     if is_just_above { length.to_string() } else { about(length) }
 }
 
-fn recovered(judgement: &CheckResults, is_permanent: bool) -> Option<String> {
+fn recovered(judgement: &CheckResults, is_permanent: bool, last: &str) -> Option<String> {
     judgement.recovered.healed?;
     Some(match judgement.recovery? {
-        took if is_permanent => format!("the remaining cluster was stable {} after the last fault", about(took)),
-        Span::ZERO => "the cluster had already recovered when the last fault ended".to_owned(),
-        took => format!("the cluster recovered {} after the last fault ended", about(took)),
+        took if is_permanent => format!("the remaining cluster was stable {} after the last {last}", about(took)),
+        Span::ZERO => format!("the cluster had already recovered when the last {last} ended"),
+        took => format!("the cluster recovered {} after the last {last} ended", about(took)),
     })
 }
 

@@ -4,6 +4,7 @@ use std::io::{self, Write};
 
 use faultline_analysis::timeline::figures::Summary;
 use faultline_analysis::timeline::names::Names;
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::mirrors::MirrorVerdict;
 use faultline_analysis::verdict::recovery::Recovery;
@@ -13,14 +14,15 @@ use faultline_run::run::Finished;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
+use faultline_types::id::{ClusterId, TopicPartition};
 use faultline_types::observation::{self, Observed};
 use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 use serde_json::json;
 
 use super::answer::Answer;
-use super::mirrors;
 use super::outcome::Report;
+use super::{mirrors, violations};
 
 /// Version of the line format.
 const FORMAT: u32 = 1;
@@ -29,6 +31,8 @@ const FORMAT: u32 = 1;
 pub struct JsonLines<W> {
     out: W,
     names: Names,
+    /// Cluster of each process.
+    clusters: Vec<ClusterId>,
     error: Option<io::Error>,
 }
 
@@ -37,12 +41,14 @@ struct Typed<'a, T> {
     r#type: &'static str,
     #[serde(flatten)]
     fields: &'a T,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    partition_name: Option<String>,
 }
 
 impl<W: Write> JsonLines<W> {
     /// Creates a writer.
     pub fn new(out: W) -> Self {
-        Self { out, names: Names::default(), error: None }
+        Self { out, names: Names::default(), clusters: Vec::new(), error: None }
     }
 
     /// Writes the `run` line. `warnings` are about the cluster's settings.
@@ -54,7 +60,8 @@ impl<W: Write> JsonLines<W> {
         schedule: &Schedule,
         warnings: &[String],
     ) {
-        self.names = Names::new(deployment.processes.iter().map(|process| process.name.clone()));
+        self.names = Names::of(deployment).with_topics(TopicNames::of(scenario));
+        self.clusters = deployment.processes.iter().map(|process| process.cluster).collect();
         let start = Instant::ZERO + scenario.phases.warm_up;
         let processes: Vec<_> = deployment
             .processes
@@ -69,10 +76,14 @@ impl<W: Write> JsonLines<W> {
             .iter()
             .map(|f| {
                 let duration = (!f.is_permanent()).then_some(f.duration);
-                json!({"fault": f.id, "at_ns": f.at, "for_ns": duration, "text": f.text(scenario)})
+                let mut entry = json!({"fault": f.id, "at_ns": f.at, "for_ns": duration, "text": f.text(scenario)});
+                if let Some(operation) = f.fault.operation() {
+                    entry["step"] = json!(operation.word());
+                }
+                entry
             })
             .collect();
-        self.line(&json!({
+        let mut line = json!({
             "type": "run",
             "format": FORMAT,
             "observations": observation::VERSION,
@@ -85,7 +96,12 @@ impl<W: Write> JsonLines<W> {
             "processes": processes,
             "schedule": faults,
             "warnings": warnings,
-        }));
+        });
+        if !self.names.topics().is_empty() {
+            let topic = |(cluster, topic, name)| json!({"cluster": cluster, "topic": topic, "name": name});
+            line["topics"] = self.names.topics().all().map(topic).collect();
+        }
+        self.line(&line);
     }
 
     /// Writes the `cluster` line for one of several clusters: its metrics and violated invariants.
@@ -106,12 +122,15 @@ impl<W: Write> JsonLines<W> {
     pub fn report(&mut self, finished: &Finished, report: &Report, replay: Option<&str>, exit: u8) {
         let impact = &report.answer.impact;
         report.timeline.iter().for_each(|line| self.typed("timeline", line));
-        impact.write_stalls.iter().for_each(|stall| self.typed("write_stall", stall));
-        impact.read_stalls.iter().for_each(|stall| self.typed("read_stall", stall));
+        for stall in &impact.write_stalls {
+            let cluster = self.clusters.get(usize::from(stall.producer.0)).copied().unwrap_or_default();
+            self.about("write_stall", stall, cluster, stall.partition);
+        }
+        impact.read_stalls.iter().for_each(|stall| self.about("read_stall", stall, stall.cluster, stall.partition));
         impact.blocked_producers.iter().for_each(|blocked| self.typed("blocked_producer", blocked));
         impact.client_downtime.iter().for_each(|period| self.typed("client_downtime", period));
-        impact.losses.iter().for_each(|loss| self.typed("loss", loss));
-        impact.skips.iter().for_each(|skip| self.typed("skip", skip));
+        impact.losses.iter().for_each(|loss| self.about("loss", loss, loss.cluster, loss.partition));
+        impact.skips.iter().for_each(|skip| self.about("skip", skip, skip.cluster, skip.partition));
         for (summary, (name, judgement)) in impact.clusters.iter().zip(&finished.clusters) {
             self.cluster(name, summary, judgement);
         }
@@ -122,7 +141,7 @@ impl<W: Write> JsonLines<W> {
 
     /// Writes the lines for invariants, expectations and metrics, and the final `end` line.
     pub fn end(&mut self, finished: &Finished, figures: &Summary, replay: Option<&str>, exit: u8) {
-        for report in &finished.judgement.reports {
+        for report in &violations::with_names(&finished.judgement.reports, self.names.topics()) {
             self.invariant(report);
         }
         for met in &finished.judgement.expectations {
@@ -187,7 +206,14 @@ impl<W: Write> JsonLines<W> {
     }
 
     fn typed(&mut self, r#type: &'static str, fields: &impl Serialize) {
-        self.line(&Typed { r#type, fields });
+        self.line(&Typed { r#type, fields, partition_name: None });
+    }
+
+    /// Writes a line about a partition, with the partition's name if topics are named.
+    fn about(&mut self, r#type: &'static str, fields: &impl Serialize, cluster: ClusterId, partition: TopicPartition) {
+        let topics = self.names.topics();
+        let partition_name = (!topics.is_empty()).then(|| topics.in_cluster(cluster).partition(partition));
+        self.line(&Typed { r#type, fields, partition_name });
     }
 
     fn line(&mut self, value: &impl Serialize) {
@@ -214,6 +240,10 @@ fn summary(answer: &Answer) -> serde_json::Value {
     line["metadata_stall_ns"] = json!(impact.longest_metadata_stall());
     line["failed_elections"] = json!(impact.failed_elections);
     line["failed_rebalances"] = json!(impact.failed_rebalances);
+    line["steps"] = json!(impact.steps);
+    line["failed_steps"] = json!(impact.failed_steps());
+    line["impaired_partitions"] = json!(impact.impaired_partitions);
+    line["open_reassignments"] = json!(impact.open_reassignments);
     line
 }
 

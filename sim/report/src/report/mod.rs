@@ -16,6 +16,7 @@ pub mod numbers;
 pub mod outcome;
 pub mod parts;
 pub mod plain;
+pub mod steps;
 pub mod text;
 pub mod verdict;
 pub mod violations;

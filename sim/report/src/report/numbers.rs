@@ -40,12 +40,13 @@ pub(super) fn metrics(
         }
     };
     let service = &judgement.service;
+    let (one, several) = impact.map_or(("fault", "faults"), |(impact, _)| impact.disturbances());
     // List the metrics of the whole run under a cluster only if the run has no other cluster.
     let whole = impact.map(|(impact, _)| impact).filter(|impact| impact.clusters.is_empty());
     if counts.sent > 0 {
         row("writes", writes(summary, impact.map_or(Span::ZERO, |(impact, _)| impact.longest_without_producer())));
         row("latency", latency(summary));
-        row("availability", phases(&summary.phases));
+        row("availability", phases(&summary.phases, several));
         row("total outage", total_outage(summary));
         row("error budget", whole.map_or_else(String::new, error_budget));
     }
@@ -66,7 +67,7 @@ pub(super) fn metrics(
     if counts.sent > 0 || summary.polled > 0 {
         row(
             "time to detect",
-            detected.map_or_else(String::new, |it| format!("{} from the first fault to the first reaction", about(it))),
+            detected.map_or_else(String::new, |it| format!("{} from the first {one} to the first reaction", about(it))),
         );
         let health = impact.and_then(|(impact, cluster)| impact.replication.get(cluster));
         row("replication", health.map_or_else(String::new, |health| replication(health, service)));
@@ -113,12 +114,13 @@ fn latency(summary: &Summary) -> String {
     format!("median {half}, 99th percentile {most}, 99.9th {nearly_all}, slowest {slowest}")
 }
 
-/// Formats availability and median latency before, during and after the faults.
-fn phases(phases: &[PhaseSummary]) -> String {
+/// Formats availability and median latency before, during and after the `disturbances`.
+fn phases(phases: &[PhaseSummary], disturbances: &str) -> String {
+    let before = format!("before the {disturbances}");
     let one = |one: &PhaseSummary| {
         let when = match one.phase {
             Phase::Before if phases.len() == 1 => "without faults",
-            Phase::Before => "before the faults",
+            Phase::Before => &before,
             Phase::During => "during",
             Phase::After => "after",
         };

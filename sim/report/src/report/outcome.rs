@@ -8,11 +8,11 @@ use faultline_analysis::timeline::per_cluster::RunTimeline;
 use faultline_engine::kernel::Observer;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
+use faultline_scenario::schedule::Schedule;
 use faultline_types::observation::Observed;
-use faultline_types::time::Instant;
 
 use super::answer::Answer;
-use super::{invariants, mirrors, numbers, text, verdict};
+use super::{invariants, mirrors, numbers, steps, text, verdict, violations};
 
 /// Collects the impact and the timeline of a run.
 #[derive(Clone, Debug)]
@@ -34,8 +34,13 @@ pub struct Report {
 impl Reporter {
     /// Creates a reporter for a run of `scenario`.
     pub fn new(scenario: &Scenario) -> Self {
-        let run_timeline = RunTimeline::starting_at(&scenario.deployment(), Instant::ZERO + scenario.phases.warm_up);
-        Self { scenario: scenario.clone(), run_timeline, recorder: Recorder::new(scenario) }
+        Self { scenario: scenario.clone(), run_timeline: RunTimeline::of(scenario), recorder: Recorder::new(scenario) }
+    }
+
+    /// Supplies the run's schedule; see [`Recorder::with_schedule`].
+    #[must_use]
+    pub fn with_schedule(self, schedule: &Schedule) -> Self {
+        Self { recorder: self.recorder.with_schedule(schedule), ..self }
     }
 
     /// Returns the report of the finished run.
@@ -57,9 +62,10 @@ impl Observer for Reporter {
 }
 
 impl Report {
-    /// Formats the timeline, metrics and invariants. `verbose` lists every invariant and expectation.
+    /// Formats the steps, timeline, metrics and invariants. `verbose` lists every invariant and expectation.
     pub fn details(&self, finished: &Finished, verbose: bool) -> String {
-        let (mut out, impact) = (text::timeline(&self.timeline, finished.start), &self.answer.impact);
+        let impact = &self.answer.impact;
+        let mut out = steps::table(&impact.steps, finished.start) + &text::timeline(&self.timeline, finished.start);
         if impact.clusters.is_empty() {
             out.push_str(&numbers::metrics("", &impact.summary, &finished.judgement, Some((impact, 0))));
         }
@@ -67,7 +73,7 @@ impl Report {
             out.push_str(&numbers::metrics(&format!(" of {name}"), summary, judgement, Some((impact, index))));
         }
         out.push_str(&mirrors::text(&finished.mirrors, finished.start));
-        let reports = &finished.judgement.reports;
+        let reports = &violations::with_names(&finished.judgement.reports, &self.answer.topics);
         let _ = match verbose {
             true => write!(out, "{}{}", invariants::table(reports), verdict::expectations(&finished.judgement)),
             false => write!(out, "{}{}", invariants::families(reports), invariants::permitted(reports)),

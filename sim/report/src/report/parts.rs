@@ -2,8 +2,9 @@
 
 use std::fmt::Write as _;
 
-use faultline_analysis::impact::Cause;
+use faultline_analysis::impact::{Cause, StepResult};
 use faultline_analysis::timeline::about;
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_scenario::schedule::{Schedule, Timed};
@@ -11,7 +12,7 @@ use faultline_types::time::{Instant, Span};
 use serde_json::{Value, json};
 
 use super::answer::{Answer, Status};
-use super::text::{fault, members};
+use super::text::{fault, members, moment};
 use super::{verdict, violations};
 use crate::plan::Plan;
 
@@ -28,22 +29,25 @@ impl Parts {
         let effects = answer.effects[1..].iter().map(|effect| effect.text.clone());
         let not_simulated = answer.not_simulated.iter().map(|gap| format!("not simulated: {gap}"));
         let observed = [verdict::headline(answer)].into_iter().chain(effects).chain(not_simulated).collect();
+        let plan = &Plan { schedule: as_run(&plan.schedule, &answer.impact.steps, finished.start), ..plan.clone() };
+        let observed = (observed, &answer.impact.steps[..]);
         Self::assemble(plan, finished, observed, &answer.causes, warnings, answer.status == Status::Pass)
     }
 
     /// Like [`Self::of`], with `sentences` in place of a measured impact.
     #[doc(hidden)]
     pub fn new(plan: &Plan, finished: &Finished, sentences: &[String], warnings: &[String]) -> Self {
-        let failures = violations::effects(finished).into_iter().map(|effect| effect.text);
+        let failures =
+            violations::effects(finished, &TopicNames::of(&plan.scenario)).into_iter().map(|effect| effect.text);
         let (observed, causes) =
             (failures.chain(sentences.to_vec()).collect(), violations::causes(&plan.scenario, finished));
-        Self::assemble(plan, finished, observed, &causes, warnings, finished.judgement.is_clean())
+        Self::assemble(plan, finished, (observed, &[]), &causes, warnings, finished.judgement.is_clean())
     }
 
     fn assemble(
         plan: &Plan,
         finished: &Finished,
-        mut observed: Vec<String>,
+        (mut observed, results): (Vec<String>, &[StepResult]),
         causes: &[Cause],
         warnings: &[String],
         passed: bool,
@@ -60,7 +64,7 @@ impl Parts {
         }));
         Self([
             ("scenario", what),
-            ("steps", steps(scenario, schedule)),
+            ("steps", steps(scenario, schedule, results, finished.start)),
             ("expected", expected(finished)),
             ("observed", observed),
             ("cause", cause(scenario, schedule, finished, causes)),
@@ -85,11 +89,25 @@ impl Parts {
     }
 }
 
-fn steps(scenario: &Scenario, schedule: &Schedule) -> Vec<String> {
-    if schedule.faults.is_empty() {
+/// Returns the schedule with the times at which the operator's steps ran, and without those that did not run.
+fn as_run(schedule: &Schedule, results: &[StepResult], start: Instant) -> Schedule {
+    let actual = |timed: &Timed| match results.iter().find(|step| step.id == timed.id) {
+        Some(step) => Some(Timed { at: step.start? - start, duration: step.duration?, ..timed.clone() }),
+        None => Some(timed.clone()),
+    };
+    Schedule { faults: schedule.faults.iter().filter_map(actual).collect() }
+}
+
+fn steps(scenario: &Scenario, schedule: &Schedule, results: &[StepResult], start: Instant) -> Vec<String> {
+    if schedule.faults.is_empty() && results.is_empty() {
         return vec!["no faults".to_owned()];
     }
-    schedule.faults.iter().map(|timed| fault(timed, scenario)).collect()
+    let result = |step: &StepResult| {
+        let at = step.start.map_or_else(String::new, |at| format!(" at {}", moment(at, start)));
+        format!("{}{at}, {}: {}", step.id, step.status(), super::steps::description(step))
+    };
+    let faults = schedule.faults.iter().filter(|timed| results.iter().all(|step| step.id != timed.id));
+    faults.map(|timed| fault(timed, scenario)).chain(results.iter().map(result)).collect()
 }
 
 fn expected(finished: &Finished) -> Vec<String> {
@@ -113,7 +131,8 @@ fn cause(scenario: &Scenario, schedule: &Schedule, finished: &Finished, causes: 
         };
         lines.push(format!("{}: {why}", met.name));
     }
-    let allowed = super::invariants::allowed(&finished.judgement.reports).into_iter();
+    let reports = violations::with_names(&finished.judgement.reports, &TopicNames::of(scenario));
+    let allowed = super::invariants::allowed(&reports).into_iter();
     lines.extend(allowed.map(|(reason, _)| format!("allowed by the configuration: {reason}")));
     if lines.is_empty() {
         lines.push("no outage, loss or violation to explain".to_owned());

@@ -7,14 +7,17 @@ use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::event::Event;
 use faultline_analysis::timeline::repeats::collapse_repeats;
 use faultline_analysis::timeline::{about, many};
+use faultline_analysis::verdict::checker;
 use faultline_record::record::Outcome;
 use faultline_run::run::Finished;
 use faultline_scenario::cluster::{Cluster, FIXED};
 use faultline_scenario::fault::Fault;
 use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_scenario::topology::{Link, Topology};
+use faultline_scenario::workload::{TopicSpec, Workload};
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::defect::Defects;
+use faultline_types::kafka::dynamic_config::MIN_ISR;
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
@@ -25,6 +28,9 @@ const MAX_LINES: usize = 400;
 
 /// Maximum number of known bugs to name; the rest are counted.
 const MAX_DEFECTS: usize = 3;
+
+/// Maximum number of named topics to list; the rest are counted.
+const MAX_TOPICS: usize = 8;
 
 /// Formats the scenario, its clusters and the fault schedule.
 pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String {
@@ -54,11 +60,12 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
             "start-up   servers start instantly, so restarts look cheaper than they are; set `supervisor.start_up`\n",
         );
     }
-    if schedule.faults.is_empty() {
+    if schedule.faults.iter().all(|timed| timed.fault.operation().is_some()) {
         out.push_str("schedule   no faults\n");
     }
     for timed in &schedule.faults {
-        let _ = writeln!(out, "schedule   {}", fault(timed, scenario));
+        let label = if timed.fault.operation().is_some() { "step" } else { "schedule" };
+        let _ = writeln!(out, "{label:<10} {}", fault(timed, scenario));
     }
     out
 }
@@ -94,8 +101,12 @@ pub fn members(cluster: &Cluster) -> String {
     let kafka = match cluster.kafka.brokers.len() {
         0 => "no Kafka".to_owned(),
         brokers => format!(
-            "{} ({})",
+            "{}{} ({})",
             many(brokers as u64, "broker"),
+            match brokers - cluster.kafka.initial_brokers().count() {
+                0 => String::new(),
+                standby => format!(" with {standby} on standby"),
+            },
             release("Kafka", &cluster.kafka.version, cluster.kafka.defects)
         ),
     };
@@ -139,21 +150,47 @@ fn release(of: &str, version: &str, defects: Defects) -> String {
     }
 }
 
+/// Counts a workload's topics and partitions: `2 topics x 3 partitions` if topics are alike, and
+/// otherwise `2 topics with 5 partitions in total`.
+fn topics(workload: &Workload) -> String {
+    let topics = many(workload.topics.into(), "topic");
+    match workload.all_topics().all(|topic| workload.partitions_of(topic) == workload.partitions) {
+        true => format!("{topics} x {}", many(workload.partitions.into(), "partition")),
+        false => format!("{topics} with {} in total", many(workload.partition_count().into(), "partition")),
+    }
+}
+
+/// Describes a named topic with its effective min ISR.
+fn topic(spec: &TopicSpec, cluster: &Cluster) -> String {
+    let (kafka, factor) = (&cluster.kafka, u32::from(spec.replication_factor));
+    let own = spec.properties.get(MIN_ISR).and_then(|value| value.trim().parse::<u32>().ok());
+    let min_isr =
+        own.map_or_else(|| kafka.min_isr(factor), |it| if kafka.has_strict_min_isr() { it.min(factor) } else { it });
+    format!("{}: {}, RF {factor}, min ISR {min_isr}", spec.name, many(spec.partitions.into(), "partition"))
+}
+
 fn workload(scenario: &Scenario) -> String {
     let mut out = String::new();
     let workload = &scenario.workload;
     if scenario.cluster.has_kafka() {
+        let replication = match workload.named_topics.is_empty() {
+            true => format!(", RF {}, min ISR {}", workload.replication_factor, checker::min_isr(scenario)),
+            false => String::new(),
+        };
         let _ = writeln!(
             out,
-            "workload   {} x {}, RF {}, min ISR {}, acks {}, {}/s of {} bytes",
-            many(workload.topics.into(), "topic"),
-            many(workload.partitions.into(), "partition"),
-            workload.replication_factor,
-            faultline_analysis::verdict::checker::min_isr(scenario),
-            faultline_analysis::verdict::checker::acks_word(scenario),
+            "workload   {}{replication}, acks {}, {}/s of {} bytes",
+            topics(workload),
+            checker::acks_word(scenario),
             many(workload.records_per_second.into(), "record"),
             workload.record_size,
         );
+        for spec in workload.named_topics.iter().take(MAX_TOPICS) {
+            let _ = writeln!(out, "topic      {}", topic(spec, &scenario.cluster));
+        }
+        if workload.named_topics.len() > MAX_TOPICS {
+            let _ = writeln!(out, "topic      and {} more", workload.named_topics.len() - MAX_TOPICS);
+        }
     }
     if let Some(bursts) = workload.bursts {
         let _ = writeln!(

@@ -2,6 +2,8 @@
 
 use std::fmt::Write as _;
 
+use faultline_analysis::impact::{Cause, CauseId};
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_analysis::timeline::{about, many};
 use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::expectations::Met;
@@ -10,7 +12,7 @@ use faultline_run::run::Finished;
 use faultline_scenario::expect::Severity;
 
 use super::answer::{Answer, Status};
-use super::violations;
+use super::{steps, violations};
 
 /// Maximum number of invariants to name.
 const MAX_NAMED: usize = 4;
@@ -30,7 +32,7 @@ pub fn text(answer: &Answer, judgement: &CheckResults, verbose: bool) -> String 
     let violated = violations::in_order(judgement);
     if let [(report, first), later @ ..] = &violated[..] {
         rows(&mut out, "Invariant", [format!("{} ({})", report.law.description(), report.source)]);
-        rows(&mut out, "State", [first.state.clone()]);
+        rows(&mut out, "State", [answer.topics.for_message(&first.what).translate(&first.state)]);
         if let Some((_, last)) = later.last() {
             let when = if last.at == first.at {
                 "at the same moment".to_owned()
@@ -52,7 +54,7 @@ pub fn text(answer: &Answer, judgement: &CheckResults, verbose: bool) -> String 
 pub fn causes(answer: &Answer, verbose: bool) -> String {
     let mut out = String::new();
     let all = answer.causes.iter().chain(&answer.minor_causes);
-    let shown: Vec<_> = if verbose { all.collect() } else { answer.causes.iter().take(MAX_CAUSES).collect() };
+    let shown: Vec<_> = if verbose { all.collect() } else { main_causes(answer).collect() };
     let hidden = answer.causes.len().saturating_sub(shown.len());
     shown.iter().for_each(|cause| rows(&mut out, "Cause", [cause.text.clone()]));
     rows(&mut out, "", (hidden > 0).then(|| format!("--verbose lists {}.", many(hidden as u64, "more cause"))));
@@ -62,6 +64,14 @@ pub fn causes(answer: &Answer, verbose: bool) -> String {
     }
     rows(&mut out, "Fix", fixes);
     out
+}
+
+/// Returns the first causes, and in any case those of the failed steps that the verdict names.
+fn main_causes(answer: &Answer) -> impl Iterator<Item = &Cause> {
+    let (mut of_steps, mut others) = (0..steps::MAX_FAILURES, 0..MAX_CAUSES);
+    let has_room =
+        move |cause: &&Cause| if cause.id == CauseId::StepFailed { of_steps.next() } else { others.next() }.is_some();
+    answer.causes.iter().filter(has_room)
 }
 
 /// Appends lines under one label.
@@ -99,7 +109,8 @@ fn named<'a>(reports: impl ExactSizeIterator<Item = &'a InvariantReport>) -> Str
 /// impact. Prefer [`text`].
 #[doc(hidden)]
 pub fn verdict(finished: &Finished, sentences: &[String]) -> String {
-    let failures = violations::effects(finished).into_iter().map(|effect| format!("{}\n", effect.text));
+    let failures =
+        violations::effects(finished, &TopicNames::default()).into_iter().map(|effect| format!("{}\n", effect.text));
     failures.chain(sentences.iter().map(|sentence| format!("  {sentence}\n"))).collect()
 }
 

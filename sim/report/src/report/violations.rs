@@ -1,6 +1,7 @@
 //! Violated invariants and expectations as effects, with their causes.
 
 use faultline_analysis::impact::{Cause, CauseId, Symptom};
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::expectations::Met;
 use faultline_invariants::{InvariantReport, Outcome, Violation};
@@ -28,6 +29,19 @@ pub(crate) fn in_order(judgement: &CheckResults) -> Vec<(&InvariantReport, &Viol
     violated
 }
 
+/// Returns the reports with the user's names for topics in their violations and notes.
+pub(crate) fn with_names(reports: &[InvariantReport], topics: &TopicNames) -> Vec<InvariantReport> {
+    let mut reports = reports.to_vec();
+    for report in &mut reports {
+        report.notes.iter_mut().for_each(|note| *note = topics.message(note));
+        if let Outcome::Broken(Violation { what, state, .. }) = &mut report.outcome {
+            let topics = topics.for_message(what);
+            (*what, *state) = (topics.translate(what), topics.translate(state));
+        }
+    }
+    reports
+}
+
 /// Formats `R-ACK-RULE violated at +7.006 s: ...`, with the time counted from `start`, the end of the warm-up.
 pub fn violated(invariant: &str, at: Instant, start: Instant, what: &str) -> String {
     match faultline_invariants::Invariant::named(invariant) {
@@ -39,12 +53,12 @@ pub fn violated(invariant: &str, at: Instant, start: Instant, what: &str) -> Str
 }
 
 /// Returns the first violation and every unmet expectation as effects.
-pub(super) fn effects(finished: &Finished) -> Vec<Effect> {
+pub(super) fn effects(finished: &Finished, topics: &TopicNames) -> Vec<Effect> {
     let judgement = &finished.judgement;
     let invariant = in_order(judgement).first().map(|(report, first)| Effect {
         id: "invariant",
         status: Status::Fail,
-        text: violated(report.name, first.at, finished.start, &first.what),
+        text: violated(report.name, first.at, finished.start, &topics.message(&first.what)),
     });
     let expectation = |met: &Met| {
         let (status, label) = match (met.fails(), met.known) {
@@ -76,6 +90,7 @@ pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
     let has_violated_liveness = in_order(judgement).iter().any(|(report, _)| is_liveness(report));
     if judgement.recovery.is_none() && !judgement.ended_early && !has_violated_liveness {
         let liveness: Vec<InvariantReport> = judgement.reports.iter().filter(is_liveness).cloned().collect();
+        let liveness = with_names(&liveness, &TopicNames::of(scenario));
         let text = match allowed(&liveness).first() {
             Some((reason, _)) => format!("The cluster cannot recover without an operator ({reason})."),
             None => "The cluster was not serving and fully replicated when the recovery phase ended.".to_owned(),

@@ -337,9 +337,13 @@ pub fn sides<M: Debug, T: Debug>(
     start: Instant,
     name: &impl Fn(ProcessId) -> String,
 ) -> String {
-    let names = Unconnected(name);
+    sides_with(difference, start, &Unconnected(name))
+}
+
+/// Like [`sides`], with the names of topics too.
+pub fn sides_with<M: Debug, T: Debug>(difference: &Difference<M, T>, start: Instant, names: &impl Names) -> String {
     let describe = |noted: &Option<TraceEntry<M, T>>| match noted {
-        Some(noted) => format!("{}  {}", moment(noted.at, start), words::noted(noted, &names)),
+        Some(noted) => format!("{}  {}", moment(noted.at, start), words::noted(noted, names)),
         None => "nothing more happens in this second".to_owned(),
     };
     let mut out =

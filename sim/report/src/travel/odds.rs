@@ -114,7 +114,7 @@ pub fn ask(record: &Record, effort: Effort, map: Map<'_>) -> Option<Odds> {
     let run = Run::new(record.scenario.clone(), record.seeds, &record.schedule);
     let (start, broken_at) = (run.start(), violation.at);
     let sampler = Sampler { seed: record.seeds.faults, law: &violation.law, futures: effort.futures, map };
-    let mut story = RunTimeline::new(run.deployment());
+    let mut story = RunTimeline::of(run.scenario());
     let mut known = Vec::new();
     let mut run = run;
     for at in moments(start, broken_at, effort.moments) {

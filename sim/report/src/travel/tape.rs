@@ -7,6 +7,7 @@
 
 use std::ops::ControlFlow;
 
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::trace::TraceEntry;
@@ -42,7 +43,7 @@ pub struct Head {
 impl Head {
     /// Creates a position at the start of a run.
     pub fn new(run: Run) -> Self {
-        let board = Board::new(run.deployment().clone());
+        let board = Board::new(run.deployment().clone()).with_topics(TopicNames::of(run.scenario()));
         Self { run, board, steps: 0 }
     }
 

@@ -2,6 +2,7 @@
 
 use std::fmt::Debug;
 
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_engine::kernel::trace::{TraceEntry, What};
 use faultline_run::run::Run;
 use faultline_types::id::{ConnId, ProcessId};
@@ -20,6 +21,11 @@ pub trait Names {
 
     /// Returns the peer of `process` on a connection, if it is still open.
     fn peer(&self, process: ProcessId, conn: ConnId) -> Option<ProcessId>;
+
+    /// Returns the names of topics in the cluster of `process`.
+    fn topics(&self, _process: ProcessId) -> TopicNames {
+        TopicNames::default()
+    }
 }
 
 impl Names for Run {
@@ -30,6 +36,11 @@ impl Names for Run {
     fn peer(&self, process: ProcessId, conn: ConnId) -> Option<ProcessId> {
         self.simulation().peer(process, conn)
     }
+
+    fn topics(&self, process: ProcessId) -> TopicNames {
+        TopicNames::of(self.scenario())
+            .in_cluster(self.deployment().process(process).map(|it| it.cluster).unwrap_or_default())
+    }
 }
 
 /// Formats an event after the name of its process: `<-` is an input, `->` an effect, and `!` an observation.
@@ -39,12 +50,15 @@ pub fn noted<M: Debug, T: Debug>(noted: &TraceEntry<M, T>, names: &impl Names) -
         let peer = names.peer(noted.process, *conn);
         peer.map_or_else(|| format!("connection {}", conn.0), |peer| names.process(peer))
     };
-    shortened(match &noted.what {
+    let line = match &noted.what {
         What::Input(input) => format!("{name} <- {}", describe_input(input, names, peer)),
         What::Effect(effect) => format!("{name} -> {}", describe_effect(effect, names, peer)),
         // Observations of faults and scrapers belong to no particular process.
         What::Observed(what) => format!("{name} !  {}", observation(what)),
-    })
+    };
+    // The descriptions of faults and steps already have the user's names.
+    let is_named = matches!(noted.what, What::Observed(Observation::FaultBegin { .. } | Observation::StepEnd { .. }));
+    shortened(if is_named { line } else { names.topics(noted.process).translate(&line) })
 }
 
 /// Returns the name of a message without its fields: `LeaderAndIsr request`.

@@ -1,0 +1,117 @@
+//! Conditions that an operator's step has created, and that block writes or replication.
+
+use faultline_types::id::{ProcessId, Topic, TopicPartition};
+
+use super::cause::CauseId;
+use super::operations::{StepName, Throttled};
+use super::state::State;
+use crate::timeline::size;
+
+/// A lasting effect of a step.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Obstacle {
+    TopicDeleted {
+        topic: Topic,
+        step: StepName,
+    },
+    /// A cancellation, or a new target, dropped the added replicas when no other replica was in sync.
+    IsrDeleted {
+        partition: TopicPartition,
+        step: StepName,
+    },
+    /// A change of `min.insync.replicas` cleared the eligible leader replicas of a leaderless partition.
+    EligibleCleared {
+        partition: TopicPartition,
+        replicas: Vec<ProcessId>,
+        step: StepName,
+    },
+    BrokerRemoved {
+        partition: TopicPartition,
+        broker: ProcessId,
+        step: StepName,
+    },
+    /// A second process has the broker's address, and cannot register while the first one runs.
+    DuplicateBroker {
+        broker: ProcessId,
+        second: ProcessId,
+        step: StepName,
+    },
+    Throttled {
+        partition: TopicPartition,
+        follower: ProcessId,
+        throttle: Throttled,
+    },
+}
+
+impl Obstacle {
+    pub(super) fn id(&self) -> CauseId {
+        match self {
+            Self::TopicDeleted { .. } => CauseId::TopicDeleted,
+            Self::IsrDeleted { .. } => CauseId::ReassignmentCancelled,
+            Self::EligibleCleared { .. } => CauseId::EligibleLeadersCleared,
+            Self::BrokerRemoved { .. } => CauseId::BrokerRemoved,
+            Self::DuplicateBroker { .. } => CauseId::DuplicateBroker,
+            Self::Throttled { .. } => CauseId::Throttle,
+        }
+    }
+
+    pub(super) fn text(&self, state: &State) -> String {
+        let name = |partition: &TopicPartition| state.topics.partition(*partition);
+        match self {
+            Self::TopicDeleted { topic, step } => {
+                format!("Topic {} was deleted by {step} while clients still used it.", state.topics.topic(*topic))
+            }
+            Self::IsrDeleted { partition, step } => format!(
+                "The only in-sync replicas of {} were those that a reassignment was adding, and {step} deleted them. In \
+                 ZooKeeper mode Kafka does not check the ISR before that.",
+                name(partition)
+            ),
+            Self::EligibleCleared { partition, replicas, step } => {
+                let replicas: Vec<&str> = replicas.iter().map(|replica| state.name(*replica)).collect();
+                format!(
+                    "{} had no leader when {step} changed min.insync.replicas, which clears the eligible leader replicas \
+                     ({}). No replica can then be elected cleanly, even after it has returned.",
+                    name(partition),
+                    replicas.join(", ")
+                )
+            }
+            Self::BrokerRemoved { partition, broker, step } => format!(
+                "{} was removed by {step} while it still had a replica of {}. Kafka does not move replicas by itself.",
+                state.name(*broker),
+                name(partition)
+            ),
+            Self::DuplicateBroker { broker, second, step } => format!(
+                "{} got the address of {} in {step}, but cannot register while that process is running.",
+                state.name(*second),
+                state.name(*broker)
+            ),
+            Self::Throttled { partition, follower, throttle: Throttled { rate, step } } => format!(
+                "The replication throttle of {}/s from {step} kept {} from catching up with {} and joining its ISR.",
+                size(*rate),
+                state.name(*follower),
+                name(partition)
+            ),
+        }
+    }
+
+    pub(super) fn fix(&self) -> &'static str {
+        match self {
+            Self::TopicDeleted { .. } => "Stop a topic's clients before deleting it.",
+            Self::IsrDeleted { .. } => {
+                "Cancel a reassignment only while an original replica is in the ISR (`kafka-topics --describe`)."
+            }
+            Self::EligibleCleared { .. } => {
+                "Change min.insync.replicas only while every partition has a leader. Afterwards, only an unclean election \
+                 brings the partition back."
+            }
+            Self::BrokerRemoved { .. } => {
+                "Move a broker's replicas away before removing it, as `decommission-broker` does."
+            }
+            Self::DuplicateBroker { .. } => "Stop a broker's old process before starting its replacement.",
+            Self::Throttled { .. } => {
+                "Keep the throttle above the write rate of the throttled partitions, and remove it after the move \
+                 (`verify-reassignment`)."
+            }
+        }
+    }
+}

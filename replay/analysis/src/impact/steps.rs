@@ -1,0 +1,219 @@
+//! The results of an operator's steps, and the causes of their failures.
+
+use std::sync::Arc;
+
+use faultline_scenario::Scenario;
+use faultline_scenario::schedule::Schedule;
+use faultline_types::id::{ClusterId, FaultId};
+use faultline_types::observation::{Observation, Observed, StepOutcome};
+use faultline_types::time::{Instant, Span};
+use serde::Serialize;
+
+use super::cause::{Cause, CauseId, Symptom};
+use super::diagnosis::Diagnosis;
+use super::operations::ROLLS;
+use super::state::State;
+use crate::timeline::metadata::is_step;
+
+/// An operator's step and its result.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct StepResult {
+    /// Its id in the schedule.
+    pub id: FaultId,
+    /// Its kind in scenario files, such as `reassign`. Like `text`, it is empty for a skipped step if the recorder was
+    /// not given the schedule.
+    pub kind: Arc<str>,
+    /// Its description.
+    pub text: Arc<str>,
+    /// Earliest start according to the schedule, if the recorder was given it.
+    pub planned: Option<Instant>,
+    /// Actual start; `None` if it did not run.
+    pub start: Option<Instant>,
+    /// Time for which it ran.
+    #[serde(rename = "duration_ns")]
+    pub duration: Option<Span>,
+    /// The outcome; `None` if the run stopped first.
+    pub outcome: Option<StepOutcome>,
+    /// The result or the error, as a phrase; may be empty.
+    pub detail: Arc<str>,
+}
+
+impl StepResult {
+    /// Returns whether the step failed or timed out.
+    pub fn has_failed(&self) -> bool {
+        matches!(self.outcome, Some(StepOutcome::Failed | StepOutcome::TimedOut))
+    }
+
+    /// Returns the outcome in words: `done`, `timed out`.
+    pub fn status(&self) -> &'static str {
+        match self.outcome {
+            Some(outcome) => outcome_words(outcome),
+            None if self.start.is_some() => "unfinished",
+            None => "not started",
+        }
+    }
+
+    /// Returns the name for use in a sentence: `step f3 (delete logs)`.
+    pub fn name(&self) -> String {
+        name(self.id, &self.text)
+    }
+}
+
+pub(crate) fn outcome_words(outcome: StepOutcome) -> &'static str {
+    match outcome {
+        StepOutcome::Done => "done",
+        StepOutcome::Failed => "failed",
+        StepOutcome::TimedOut => "timed out",
+        StepOutcome::Skipped => "skipped",
+    }
+}
+
+pub(super) fn name(id: FaultId, text: &str) -> String {
+    if text.is_empty() { format!("step {id}") } else { format!("step {id} ({text})") }
+}
+
+/// Follows the steps of all clusters.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Steps {
+    /// Each step with its cluster, if the schedule is known.
+    all: Vec<(StepResult, Option<ClusterId>)>,
+    /// Whether a fault other than a step has begun.
+    pub(super) has_faults: bool,
+}
+
+impl Steps {
+    pub(super) fn plan(&mut self, scenario: &Scenario, schedule: &Schedule) {
+        for timed in schedule.faults.iter().filter(|timed| timed.fault.operation().is_some()) {
+            let (kind, text) = (timed.fault.word().into(), timed.text(scenario).into());
+            let planned = Some(Instant::ZERO + scenario.phases.warm_up + timed.at);
+            self.all
+                .push((StepResult { id: timed.id, kind, text, planned, ..StepResult::default() }, Some(timed.cluster)));
+        }
+    }
+
+    /// Handles an observation. If a step has just failed, returns it with its cluster.
+    pub(super) fn observe(&mut self, seen: &Observed) -> Option<&(StepResult, Option<ClusterId>)> {
+        match &seen.what {
+            Observation::FaultBegin { fault, name, text, .. } if is_step(name) => {
+                let (step, _) = self.entry(*fault);
+                (step.kind, step.text, step.start) = (name.clone(), text.clone(), Some(seen.at));
+            }
+            Observation::FaultBegin { .. } => self.has_faults = true,
+            Observation::StepEnd { fault, outcome, detail } => {
+                let entry = self.entry(*fault);
+                let (step, _) = entry;
+                (step.outcome, step.detail) = (Some(*outcome), detail.clone());
+                step.duration = step.start.map(|start| seen.at - start);
+                return step.has_failed().then_some(entry);
+            }
+            _ => {}
+        }
+        None
+    }
+
+    fn entry(&mut self, id: FaultId) -> &mut (StepResult, Option<ClusterId>) {
+        let index = self.all.iter().position(|(step, _)| step.id == id).unwrap_or_else(|| {
+            self.all.push((StepResult { id, ..StepResult::default() }, None));
+            self.all.len() - 1
+        });
+        &mut self.all[index]
+    }
+
+    /// Returns the steps of a run that ends at `now`.
+    pub(super) fn finish(self, now: Instant) -> Vec<StepResult> {
+        let ended = |(step, _): (StepResult, _)| StepResult {
+            duration: step.duration.or(step.start.map(|start| now - start)),
+            ..step
+        };
+        self.all.into_iter().map(ended).collect()
+    }
+}
+
+/// Explains a step that has just failed or timed out, from the state of its cluster.
+pub(super) fn failure(step: &StepResult, state: &State) -> Cause {
+    let (why, fix) = match step.outcome {
+        Some(StepOutcome::TimedOut) => timeout(step, state),
+        _ => {
+            let (why, fix) = rejection(&step.kind);
+            let needs_replicas = matches!(&*step.kind, "elect-leaders" | "cancel-reassignment");
+            let reason = Diagnosis::new(state).replication().filter(|_| needs_replicas);
+            (reason.map_or_else(|| why.to_owned(), |reason| format!("{why} {}", reason.text(state))), fix.to_owned())
+        }
+    };
+    let text = format!("Step {} {}. {why}", step.id, step.status());
+    Cause::new(CauseId::StepFailed, Symptom::FailedStep, state.now, text).with_fix(fix)
+}
+
+/// Returns the reason why a step has timed out, and the remedy.
+fn timeout(step: &StepResult, state: &State) -> (String, String) {
+    let (diagnosis, id) = (Diagnosis::new(state), step.id);
+    let repeat = |what: &str| {
+        format!(
+            "Run step {id} once {what}, or give it a longer `timeout` if it has one. A request that timed out may still \
+             take effect, so check before repeating it."
+        )
+    };
+    if let Some(reason) = diagnosis.admin() {
+        return (reason.text(state), repeat("the admin client can reach a working metadata quorum"));
+    }
+    let reason = match &*step.kind {
+        "replace-broker" => diagnosis.duplicate_broker(),
+        "wait" | "verify-reassignment" | "decommission-broker" => diagnosis.replication(),
+        kind if ROLLS.contains(&kind) => diagnosis.replication(),
+        _ => None,
+    };
+    if let Some(reason) = reason {
+        return (reason.text(state), reason.fix(state).unwrap_or_else(|| repeat("that replica is back")));
+    }
+    match state.faults.values().next() {
+        Some(fault) => (format!("The fault \"{}\" was active then.", fault.text), repeat("that fault is over")),
+        None => ("No fault was active when it gave up.".to_owned(), repeat("the cluster has settled")),
+    }
+}
+
+/// Returns the conditions under which Kafka rejects a kind of step, and the remedy.
+fn rejection(kind: &str) -> (&'static str, &'static str) {
+    match kind {
+        "set-config" => (
+            "Kafka rejects a change to a topic that does not exist and, with eligible leader replicas, a \
+             min.insync.replicas for a single broker.",
+            "Set the property on an existing topic or as the cluster default.",
+        ),
+        "elect-leaders" => (
+            "A preferred election needs the first replica live and in the ISR, and an unclean election needs a live replica.",
+            "Bring the replicas back first; before a preferred election, add a `wait` until `no-under-replicated`.",
+        ),
+        "reassign" => (
+            "A reassignment needs an existing partition, and target brokers that are live (ZooKeeper mode) or registered \
+             (KRaft mode).",
+            "Start the target brokers first, or choose other replicas.",
+        ),
+        "cancel-reassignment" => (
+            "In KRaft mode a cancellation is refused if no original replica is in the ISR.",
+            "Wait until an original replica is in the ISR, or let the reassignment complete.",
+        ),
+        "decommission-broker" => (
+            "Each replica of the broker needs another live broker that does not have that partition yet.",
+            "Add a broker first, or lower the replication factor with a `reassign` step.",
+        ),
+        "add-partitions" => (
+            "New partitions need a higher count, enough live brokers and, in ZooKeeper mode, a topic that is not being \
+             reassigned.",
+            "Check the count, and add partitions while all brokers are live and no reassignment is in progress.",
+        ),
+        "create-topic" => (
+            "A topic needs enough live brokers and a free name. In ZooKeeper mode the name stays taken until every \
+             replica has confirmed the deletion.",
+            "Create the topic later, once every broker that held it is reachable.",
+        ),
+        "delete-topic" => ("Only an existing topic can be deleted.", "Remove the step, or create the topic first."),
+        "finalize-upgrade" => (
+            "Every registered broker and controller must support the new version, even one that is down.",
+            "Upgrade the remaining nodes or remove them, and finalize then.",
+        ),
+        _ => (
+            "The step does not apply to the cluster as it was then.",
+            "Check the order of the steps and their brokers.",
+        ),
+    }
+}

@@ -1,0 +1,271 @@
+//! The changes that an operator's steps make to the stored cluster metadata, in ZooKeeper mode and KRaft mode alike.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_scenario::operation::table::StepKind;
+use faultline_types::id::{BrokerId, ProcessId, Topic, TopicPartition, Zxid};
+use faultline_types::kafka::assignment::Assignment;
+use faultline_types::kafka::dynamic_config::{DynamicConfigs, Properties, PropertyChanges, Resource};
+use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
+use faultline_types::kafka::kraft::records::Record;
+use faultline_types::kafka::znode::{self, ConfigZnode, TopicZnode};
+use faultline_types::observation::{Observation, Observed, QuorumRole};
+use faultline_types::zk::protocol::TxnBody;
+use serde::Serialize;
+
+/// Returns whether the `name` of a `FaultBegin` is that of an operator's step.
+pub fn is_step(name: &str) -> bool {
+    StepKind::named(name).is_some()
+}
+
+/// A committed change.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "each variant's comment names its fields")]
+pub enum Change {
+    /// A reassignment of `partition` reached a `stage`, and its assignment went from `before` to `now`.
+    Reassigned { partition: TopicPartition, stage: Stage, before: Assignment, now: Assignment },
+    /// A partition was added to an existing topic.
+    PartitionAdded(TopicPartition),
+    /// A topic was deleted, or marked for deletion.
+    TopicDeleted(Topic),
+    /// A deleted topic was created again. Its offsets and leader epochs start at 0.
+    TopicRecreated(Topic),
+    /// The dynamic properties of `resource` had these `changes`.
+    Configured { resource: Resource, changes: PropertyChanges },
+    /// The controller forgot the `replicas` that it could have elected for a leaderless `partition` (KIP-966).
+    EligibleCleared { partition: TopicPartition, replicas: Vec<BrokerId> },
+    /// A level of `metadata.version` was finalised.
+    Finalized(MetadataVersion),
+}
+
+/// The progress of a reassignment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Stage {
+    /// It began, or got a new target.
+    Started,
+    /// The partition is on its target replicas.
+    Completed,
+    /// The partition is back on its original replicas.
+    Cancelled,
+}
+
+/// The stored assignments and dynamic configuration of one cluster.
+#[derive(Clone, Debug, Default)]
+pub struct Metadata {
+    /// Whether a step has begun. Earlier changes only set up the cluster.
+    is_operated: bool,
+    /// Every server reports each record or transaction, and only the first report counts.
+    next_offset: u64,
+    last_zxid: Zxid,
+    assignments: BTreeMap<TopicPartition, Assignment>,
+    configs: DynamicConfigs,
+    /// The replicas that may be elected for each leaderless partition although they are not in its ISR.
+    eligible: BTreeMap<TopicPartition, Vec<BrokerId>>,
+    deleted: BTreeSet<Topic>,
+    /// For each topic that has been deleted, the logs that belong to its new incarnation.
+    new_logs: BTreeMap<Topic, BTreeSet<(ProcessId, u16)>>,
+}
+
+impl Metadata {
+    /// Handles an observation and returns the changes that it commits. There are none before an operator's first step.
+    pub fn observe(&mut self, seen: &Observed) -> Vec<Change> {
+        let mut changes = Vec::new();
+        match &seen.what {
+            Observation::FaultBegin { name, .. } => self.is_operated |= is_step(name),
+            Observation::QuorumRole { role: QuorumRole::Leader, end, .. } => {
+                // A quorum that has lost its disks starts over at a lower offset.
+                self.next_offset = self.next_offset.min(*end);
+            }
+            Observation::MetadataCommitted { base_offset, records, .. } => {
+                let known = self.next_offset.saturating_sub(*base_offset) as usize;
+                self.next_offset = self.next_offset.max(base_offset + records.len() as u64);
+                self.on_records(records.get(known..).unwrap_or_default(), &mut changes);
+            }
+            Observation::ZkApply { txn, .. } if txn.zxid > self.last_zxid => {
+                self.last_zxid = txn.zxid;
+                self.on_transaction(&txn.body, &mut changes);
+            }
+            Observation::LogCreated { partition, .. } if !self.deleted.contains(&partition.topic) => {
+                if let Some(logs) = self.new_logs.get_mut(&partition.topic) {
+                    logs.insert((seen.process, partition.partition));
+                }
+            }
+            _ => {}
+        }
+        if self.is_operated { changes } else { Vec::new() }
+    }
+
+    /// Returns whether an observation reports the leadership of a deleted topic, from a broker that has yet to learn of
+    /// the deletion. Its epochs are not comparable with those of the topic's next incarnation.
+    pub fn is_obsolete(&self, seen: &Observed) -> bool {
+        let (Observation::LeaderBegin { partition, .. }
+        | Observation::LeaderEnd { partition, .. }
+        | Observation::IsrLocal { partition, .. }) = &seen.what
+        else {
+            return false;
+        };
+        self.new_logs.get(&partition.topic).is_some_and(|logs| !logs.contains(&(seen.process, partition.partition)))
+    }
+
+    /// Returns a partition's stored assignment, once a step has begun.
+    pub fn assignment(&self, partition: TopicPartition) -> Option<&Assignment> {
+        self.assignments.get(&partition).filter(|_| self.is_operated)
+    }
+
+    /// Returns the replication factor against which Kafka counts a partition as under-replicated, once a step has
+    /// begun. It excludes the replicas that a reassignment is adding (`OngoingReassignmentState.replicationFactor`).
+    pub fn replication_factor(&self, partition: TopicPartition) -> Option<usize> {
+        self.assignment(partition).map(|it| it.replicas.len().saturating_sub(it.adding.len()))
+    }
+
+    /// Returns whether a step has begun.
+    pub fn is_operated(&self) -> bool {
+        self.is_operated
+    }
+
+    /// Returns the stored dynamic configuration.
+    pub fn configs(&self) -> &DynamicConfigs {
+        &self.configs
+    }
+
+    /// Returns whether a topic is deleted now.
+    pub fn is_deleted(&self, topic: Topic) -> bool {
+        self.deleted.contains(&topic)
+    }
+
+    fn on_records(&mut self, records: &[Record], out: &mut Vec<Change>) {
+        let mut created = None;
+        for record in records {
+            match record {
+                Record::Topic(topic) => {
+                    created = Some(*topic);
+                    self.create(*topic, out);
+                }
+                Record::Partition { partition, replicas, .. } => {
+                    self.assign(
+                        *partition,
+                        Assignment::settled(replicas.clone()),
+                        created == Some(partition.topic),
+                        out,
+                    );
+                }
+                Record::Reassignment { partition, assignment, .. } => {
+                    self.assign(*partition, Assignment::clone(assignment), false, out);
+                }
+                Record::RemoveTopic(topic) => {
+                    self.configs.replace(Resource::Topic(*topic), Properties::new());
+                    self.delete(*topic, out);
+                }
+                Record::Config { resource, changes } => self.configure(*resource, changes.clone(), out),
+                Record::ClearEligible { topic } => {
+                    let cleared = self.eligible.extract_if(.., |id, _| topic.is_none_or(|topic| topic == id.topic));
+                    out.extend(cleared.map(|(partition, replicas)| Change::EligibleCleared { partition, replicas }));
+                }
+                Record::MetadataVersion(level) => out.push(Change::Finalized(*level)),
+                _ => {}
+            }
+            if let Record::PartitionChange { partition, state, eligible, last_known_leader }
+            | Record::Reassignment { partition, state, eligible, last_known_leader, .. } = record
+            {
+                self.eligible.remove(partition);
+                if state.leader.is_none() && (!eligible.is_empty() || last_known_leader.is_some()) {
+                    let replicas = if eligible.is_empty() { last_known_leader.as_slice() } else { eligible };
+                    self.eligible.insert(*partition, replicas.to_vec());
+                }
+            }
+        }
+    }
+
+    fn on_transaction(&mut self, body: &TxnBody, out: &mut Vec<Change>) {
+        let (path, data, is_new) = match body {
+            TxnBody::Create { path, data, .. } => (path, data, true),
+            TxnBody::SetData { path, data, .. } => (path, data, false),
+            TxnBody::Multi(bodies) => return bodies.iter().for_each(|body| self.on_transaction(body, out)),
+            TxnBody::Delete { path } => {
+                return znode::parse_config_path(path)
+                    .into_iter()
+                    .for_each(|it| self.configs.replace(it, Properties::new()));
+            }
+            _ => return,
+        };
+        if let Some(topic) = znode::parse_topic_path(path) {
+            if is_new {
+                self.create(topic, out);
+            }
+            for (partition, assignment) in znode::decode::<TopicZnode>(data).iter().flat_map(TopicZnode::assignments) {
+                self.assign(TopicPartition { topic, partition }, assignment, is_new, out);
+            }
+        } else if let Some(resource) = znode::parse_config_path(path) {
+            let new = znode::decode::<ConfigZnode>(data).map(|node| node.config).unwrap_or_default();
+            let changes = difference(properties(&self.configs, resource), Some(&new));
+            self.configure(resource, changes, out);
+        } else if let Some((znode::DELETE_TOPICS, name)) = path.rsplit_once('/')
+            && let Some(topic) = Topic::parse(name)
+        {
+            self.delete(topic, out);
+        }
+    }
+
+    fn configure(&mut self, resource: Resource, changes: PropertyChanges, out: &mut Vec<Change>) {
+        self.configs.alter(resource, &changes);
+        out.push(Change::Configured { resource, changes });
+    }
+
+    fn create(&mut self, topic: Topic, out: &mut Vec<Change>) {
+        if self.deleted.remove(&topic) {
+            self.assignments.retain(|partition, _| partition.topic != topic);
+            out.push(Change::TopicRecreated(topic));
+        }
+    }
+
+    fn delete(&mut self, topic: Topic, out: &mut Vec<Change>) {
+        if self.deleted.insert(topic) {
+            self.eligible.retain(|partition, _| partition.topic != topic);
+            self.new_logs.insert(topic, BTreeSet::new());
+            out.push(Change::TopicDeleted(topic));
+        }
+    }
+
+    fn assign(&mut self, partition: TopicPartition, now: Assignment, is_new_topic: bool, out: &mut Vec<Change>) {
+        match self.assignments.insert(partition, now.clone()) {
+            None if !is_new_topic => out.push(Change::PartitionAdded(partition)),
+            Some(before) if before != now => {
+                out.push(Change::Reassigned { partition, stage: stage(&before, &now), before, now });
+            }
+            _ => {}
+        }
+    }
+}
+
+fn stage(before: &Assignment, now: &Assignment) -> Stage {
+    let set = |ids: &[BrokerId]| ids.iter().copied().collect::<BTreeSet<_>>();
+    match now.is_moving() {
+        true => Stage::Started,
+        false if before.is_moving() && set(&now.replicas) == set(&before.original()) => Stage::Cancelled,
+        false => Stage::Completed,
+    }
+}
+
+/// Returns the properties that are set on exactly this resource.
+pub(super) fn properties(configs: &DynamicConfigs, resource: Resource) -> Option<&Properties> {
+    configs.iter().find(|(of, _)| *of == resource).map(|(_, properties)| properties)
+}
+
+/// Returns the changes that turn `old` into `new`.
+pub(super) fn difference(old: Option<&Properties>, new: Option<&Properties>) -> PropertyChanges {
+    let value = |of: Option<&Properties>, name: &String| of.and_then(|it| it.get(name)).cloned();
+    let names = old.into_iter().chain(new).flat_map(Properties::keys);
+    names.filter(|name| value(old, name) != value(new, name)).map(|name| (name.clone(), value(new, name))).collect()
+}
+
+#[test]
+fn a_return_to_the_original_replicas_is_a_cancellation() {
+    let ids = |ids: &[i32]| ids.iter().copied().map(BrokerId).collect::<Vec<_>>();
+    let (settled, moving) =
+        (|to: &[i32]| Assignment::settled(ids(to)), Assignment::moving(&ids(&[1, 2]), &ids(&[3, 2])));
+    assert_eq!(stage(&settled(&[1, 2]), &moving), Stage::Started);
+    assert_eq!(stage(&moving, &settled(&[3, 2])), Stage::Completed);
+    assert_eq!(stage(&moving, &settled(&[2, 1])), Stage::Cancelled);
+    assert_eq!(stage(&settled(&[1, 2]), &settled(&[2, 1])), Stage::Completed, "a new order needs no move");
+}

@@ -1,0 +1,165 @@
+//! The names under which users know topics.
+//!
+//! The models and the invariants number topics, and display them as `topic-0` and so on. Reports format a typed topic
+//! with [`TopicNames::topic`] or [`TopicNames::partition`]. Text that a model or an invariant has already formatted goes
+//! through [`TopicNames::translate`] exactly once. Text that a user wrote is never translated.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use faultline_scenario::Scenario;
+use faultline_types::id::{ClusterId, Topic, TopicPartition};
+
+/// The topic names of a scenario, seen from one of its clusters; cheap to share. The default has no names.
+#[derive(Clone, Debug, Default)]
+pub struct TopicNames {
+    /// `None` if no cluster names its topics.
+    table: Option<Arc<Table>>,
+    cluster: ClusterId,
+}
+
+#[derive(Debug)]
+struct Table {
+    /// The names in each cluster, by [`ClusterId`] and [`Topic`].
+    topics: Vec<Vec<String>>,
+    /// The names of clusters and mirrors, which prefix their messages, each with the cluster whose topics they mean.
+    origins: Vec<(String, ClusterId)>,
+    /// The names of groups, sites, hosts and clusters. These may look like a model's name for a topic.
+    reserved: BTreeSet<String>,
+}
+
+impl TopicNames {
+    /// Returns the names of a scenario's topics, seen from its current cluster.
+    pub fn of(scenario: &Scenario) -> Self {
+        if scenario.workload.named_topics.is_empty() && scenario.others.is_empty() {
+            return Self::default();
+        }
+        let clusters: Vec<Scenario> = scenario.cluster_ids().map(|id| scenario.seen_from(id)).collect();
+        let named = |one: &Scenario| one.workload.named_topics.iter().map(|topic| topic.name.clone()).collect();
+        let mut topics: Vec<Vec<String>> = clusters.iter().map(named).collect();
+        if topics.iter().all(Vec::is_empty) {
+            return Self::default();
+        }
+        for mirror in scenario.mirrors.iter().filter(|mirror| mirror.keeps_names()) {
+            let (from, to) = (usize::from(mirror.from.0), usize::from(mirror.to.0));
+            let copies: Vec<String> = topics[from].iter().skip(topics[to].len()).cloned().collect();
+            topics[to].extend(copies);
+        }
+        let mirrors = scenario.mirrors.iter().map(|mirror| (scenario.name_of_mirror(mirror), mirror.from));
+        let origins: Vec<_> =
+            clusters.iter().map(|it| (it.cluster_name.clone(), it.cluster_id)).chain(mirrors).collect();
+        let groups = clusters.iter().flat_map(|it| it.workload.groups()).map(|group| group.to_string());
+        let hosts = scenario.topology.hosts.iter().map(|host| host.name.clone());
+        let places = hosts.chain(scenario.topology.sites.iter().cloned());
+        let reserved = groups.chain(places).chain(origins.iter().map(|(name, _)| name.clone())).collect();
+        Self { table: Some(Arc::new(Table { topics, origins, reserved })), cluster: scenario.cluster_id }
+    }
+
+    /// Returns whether no topic has a name of its own.
+    pub fn is_empty(&self) -> bool {
+        self.table.is_none()
+    }
+
+    /// Returns the names as they apply in `cluster`.
+    #[must_use]
+    pub fn in_cluster(&self, cluster: ClusterId) -> Self {
+        Self { table: self.table.clone(), cluster }
+    }
+
+    /// Returns the names that apply to a violation or note, which starts with the name of its cluster or mirror if the
+    /// run has several clusters.
+    #[must_use]
+    pub fn for_message(&self, message: &str) -> Self {
+        let origin = message.split_once(": ").map(|(origin, _)| origin);
+        let mut origins = self.table.iter().flat_map(|table| &table.origins);
+        self.in_cluster(origins.find(|(name, _)| Some(name.as_str()) == origin).map_or(self.cluster, |(_, id)| *id))
+    }
+
+    /// Lists the named topics of all clusters.
+    pub fn all(&self) -> impl Iterator<Item = (ClusterId, Topic, &str)> {
+        let clusters = (0..).map(ClusterId).zip(self.table.iter().flat_map(|table| &table.topics));
+        clusters.flat_map(|(id, names)| (0..).map(Topic).zip(names).map(move |(topic, name)| (id, topic, &**name)))
+    }
+
+    /// Returns a topic's name: `orders`, or `A.orders` for a remote topic.
+    pub fn topic(&self, topic: Topic) -> String {
+        self.own_name(topic).unwrap_or_else(|| topic.name())
+    }
+
+    /// Returns a partition's name: `orders-3`.
+    pub fn partition(&self, partition: TopicPartition) -> String {
+        format!("{}-{}", self.topic(partition.topic), partition.partition)
+    }
+
+    /// Replaces the models' names of topics and partitions in `text`. It must not be applied to its own result, because
+    /// a user's topic may itself be called `topic-1`.
+    pub fn translate(&self, text: &str) -> String {
+        let Some(table) = &self.table else { return text.to_owned() };
+        let is_separator = |c: char| !c.is_alphanumeric() && !"._-".contains(c);
+        let mut out = String::with_capacity(text.len());
+        for piece in text.split_inclusive(is_separator) {
+            let word = piece.trim_end_matches(is_separator).trim_end_matches('.');
+            let name = self.own_name_for(word).filter(|_| !table.reserved.contains(word));
+            out.push_str(name.as_deref().unwrap_or(word));
+            out.push_str(&piece[word.len()..]);
+        }
+        out
+    }
+
+    /// Translates a violation or note; see [`Self::for_message`].
+    pub fn message(&self, message: &str) -> String {
+        self.for_message(message).translate(message)
+    }
+
+    fn own_name(&self, topic: Topic) -> Option<String> {
+        let cluster = usize::from(topic.source().unwrap_or(self.cluster).0);
+        let name = self.table.as_ref()?.topics.get(cluster)?.get(usize::from(topic.original().0))?;
+        Some(topic.name().split_once('.').map_or_else(|| name.clone(), |(alias, _)| format!("{alias}.{name}")))
+    }
+
+    fn own_name_for(&self, word: &str) -> Option<String> {
+        if let Some(topic) = Topic::parse(word) {
+            return self.own_name(topic);
+        }
+        let (topic, number) = word.rsplit_once('-')?;
+        Some(format!("{}-{}", self.own_name(Topic::parse(topic)?)?, number.parse::<u16>().ok()?))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn names() -> TopicNames {
+        let list = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
+        let table = Table {
+            topics: vec![list(&["topic-1", "orders", "logs"]), list(&["audit"])],
+            origins: vec![("west".to_owned(), ClusterId(0)), ("east".to_owned(), ClusterId(1))],
+            reserved: ["topic-2".to_owned()].into(),
+        };
+        TopicNames { table: Some(Arc::new(table)), cluster: ClusterId(0) }
+    }
+
+    #[test]
+    fn only_whole_names_of_topics_are_translated_and_only_once() {
+        let cases = [
+            ("lost in topic-1-3.", "lost in orders-3."),
+            ("topic-0-0, topic-1-0", "topic-1-0, orders-0"),
+            ("/brokers/topics/topic-1/partitions", "/brokers/topics/orders/partitions"),
+            ("group topic-2 skipped topic-2-0", "group topic-2 skipped logs-0"),
+            ("producer-topic-1-1 my.topic-1 topic-1x topic-9-0", "producer-topic-1-1 my.topic-1 topic-1x topic-9-0"),
+            ("__consumer_offsets-1 → topic-1…", "__consumer_offsets-1 → orders…"),
+        ];
+        for (text, expected) in cases {
+            assert_eq!(names().translate(text), expected);
+            assert_eq!(TopicNames::default().translate(text), text);
+        }
+    }
+
+    #[test]
+    fn a_remote_topic_has_the_name_from_its_source() {
+        assert_eq!(names().message("east: topic-0-1 and A.topic-1-0"), "east: audit-1 and A.orders-0");
+        let remote = Topic(0).mirrored_from(ClusterId(1)).unwrap();
+        assert_eq!(names().partition(TopicPartition { topic: remote, partition: 2 }), "B.audit-2");
+    }
+}

@@ -1,0 +1,278 @@
+//! Reports of runs with an operator's steps, named topics and follower fetching.
+
+use std::ops::ControlFlow;
+
+use models::time::Span;
+use replay::impact::{Cause, CauseId, Symptom};
+use scenarios::schedule::Schedule;
+use scenarios::{Scenario, Seeds};
+use serde_json::Value;
+use sim::page::Collector;
+use sim::report::answer::Status;
+use sim::report::json::JsonLines;
+use sim::report::outcome::{Report, Reporter};
+use sim::report::{text, verdict};
+use sim::run::{Finished, Run};
+
+const KRAFT: &str = include_str!("data/runbooks/kraft.yaml");
+const ZOOKEEPER: &str = include_str!("data/runbooks/zookeeper.yaml");
+
+const MAINTENANCE: (&str, &str) = (
+    KRAFT,
+    "  consumers: [{host: app, group: topic-0, options: {auto.offset.reset: earliest}}]
+schedule:
+  steps:
+    - {at: 5s, step: add-broker, broker: 4}
+    - {id: topic-0-0, step: reassign, topic: orders, partitions: 0, replicas: [4, 2, 3], throttle: 1MB/s}
+    - {step: verify-reassignment}
+    - {step: set-config, topic: topic-1, options: {min.insync.replicas: 1}}
+    - {step: decommission-broker, broker: 1}
+    - {step: add-partitions, topic: orders, count: 2}
+    - {step: replace-broker, broker: 2}
+    - {step: rolling-upgrade, version: 4.2.0}
+    - {step: finalize-upgrade}
+",
+);
+
+const TIMEOUT: (&str, &str) = (
+    KRAFT,
+    "  consumers: []
+schedule:
+  faults: [{at: 1s, for: 25s, fault: kill, process: broker3}]
+  steps:
+    - {at: 12s, step: wait, until: no-under-replicated, timeout: 5s}
+    - {step: delete-topic, topic: orders}
+",
+);
+
+const MANUAL_ELECTION: (&str, &str) = (
+    KRAFT,
+    "  consumers: []
+schedule:
+  faults:
+    - {at: 1s, for: 54s, fault: kill, process: [broker2, broker3]}
+    - {at: 45s, for: 40s, fault: kill, process: broker1}
+  steps:
+    - {at: 15s, step: set-config, options: {min.insync.replicas: 1}}
+    - {at: 65s, step: elect-leaders, type: unclean, topic: orders}
+",
+);
+
+const CLEARED_ELR: (&str, &str) = (
+    KRAFT,
+    "  consumers: []
+schedule:
+  faults: [{at: 1s, for: 30s, fault: cut, from: [k1, k2, k3], to: [c1], direction: both}]
+  steps:
+    - {at: 1s, step: add-broker, broker: 4}
+    - {at: 20s, step: set-config, topic: orders, options: {min.insync.replicas: 1}}
+",
+);
+
+const CANCELLATION: (&str, &str) = (
+    ZOOKEEPER,
+    "schedule:
+  faults:
+    - {at: 2s, for: 60s, fault: cut, from: [k3], to: [k1, k2], direction: both}
+    - {at: 10s, for: 60s, fault: kill, process: broker1}
+  steps:
+    - {at: 3s, step: reassign, topic: orders, partitions: 0, replicas: [2, 3]}
+    - {at: 45s, step: cancel-reassignment}
+",
+);
+
+const REMOVAL: (&str, &str) = (
+    ZOOKEEPER,
+    "schedule:
+  steps: [{at: 3s, step: remove-broker, broker: 3}]
+",
+);
+
+const THROTTLE: (&str, &str) = (
+    KRAFT,
+    "  consumers: []
+  record_size: 50kB
+schedule:
+  steps:
+    - {at: 1s, step: add-broker, broker: 4}
+    - {step: reassign, topic: orders, partitions: 0, replicas: [1, 2, 4], throttle: 1kB/s}
+    - {step: verify-reassignment, timeout: 20s}
+",
+);
+
+const RECREATION: (&str, &str) = (
+    KRAFT,
+    "  consumers: [{host: app, group: g, options: {auto.offset.reset: earliest}}]
+schedule:
+  steps:
+    - {at: 5s, step: delete-topic, topic: orders}
+    - {at: 45s, step: create-topic, topic: orders}
+",
+);
+
+const STALE_FOLLOWER: (&str, &str) = (
+    KRAFT,
+    "  consumers: [{host: app, options: {client.rack: r3}}]
+schedule:
+  faults: [{at: 5s, for: 60s, fault: cut, from: [k3], to: [k1, k2, c1], direction: both}]
+",
+);
+
+struct Ran {
+    scenario: Scenario,
+    schedule: Schedule,
+    finished: Finished,
+    report: Report,
+}
+
+fn parse((cluster, rest): (&str, &str)) -> Scenario {
+    Scenario::parse("runbook.yaml", &format!("{cluster}{rest}")).unwrap()
+}
+
+fn run(file: (&str, &str)) -> Ran {
+    let scenario = parse(file);
+    let schedule = Schedule::draw(&scenario, 0);
+    let mut reporter = Reporter::new(&scenario).with_schedule(&schedule);
+    let run = Run::new(scenario.clone(), 0, &schedule).beyond_violations();
+    let finished = run.finish(&mut reporter, &mut |_| ControlFlow::Continue(()));
+    Ran { report: reporter.finish(&finished), scenario, schedule, finished }
+}
+
+impl Ran {
+    fn text(&self) -> String {
+        verdict::text(&self.report.answer, &self.finished.judgement, false)
+            + &text::header(&self.scenario, 0.into(), &self.schedule)
+            + &self.report.details(&self.finished, false)
+    }
+
+    #[track_caller]
+    fn assert_prints(&self, phrases: &[&str]) {
+        let text = self.text();
+        phrases.iter().for_each(|phrase| assert!(text.contains(phrase), "no `{phrase}` in\n{text}"));
+    }
+
+    /// Returns a main cause, which must have a remedy.
+    #[track_caller]
+    fn cause(&self, id: CauseId) -> &Cause {
+        let cause = self.report.answer.causes.iter().find(|cause| cause.id == id && cause.fix.is_some());
+        cause.unwrap_or_else(|| panic!("no {id:?} in\n{}", self.text()))
+    }
+
+    fn json(&self, kind: &str) -> Value {
+        let mut out = Vec::new();
+        let mut lines = JsonLines::new(&mut out);
+        lines.run(&self.scenario, &self.scenario.deployment(), 0.into(), &self.schedule, &[]);
+        lines.report(&self.finished, &self.report, None, 0);
+        lines.finish().unwrap();
+        serde_json::Deserializer::from_slice(&out).into_iter::<Value>().flatten().find(|it| it["type"] == kind).unwrap()
+    }
+}
+
+#[test]
+fn the_report_shows_each_step_and_its_effects_under_the_users_names() {
+    let ran = run(MAINTENANCE);
+    ran.assert_prints(&[
+        "all 9 steps succeeded",
+        "workload   2 topics with 3 partitions in total",
+        "topic      topic-1: 2 partitions, RF 3, min ISR 2",
+        "f1 begins: topic-0-0: reassign orders-0",
+        "reassignment started for 1 partition (orders-0 from [1,2,3] to [4,2,3])",
+        "apply min.insync.replicas=1 for topic-1",
+        "broker1 deletes the log of",
+        "broker1 is removed from the cluster",
+        "orders gets 1 more partition",
+        "broker2-replacement starts as broker 2",
+        "broker3 now runs Kafka 4.2.0",
+        "metadata.version 4.2 is finalised",
+        "topic-0 has lost its coordinator",
+    ]);
+    assert_eq!(ran.report.answer.status, Status::Pass, "{}", ran.text());
+    assert!(ran.report.timeline.iter().all(|line| line.topic != "fault"));
+    assert_eq!(ran.report.answer.impact.partitions, [4]);
+    assert_eq!(ran.json("run")["topics"][1]["name"], "orders");
+}
+
+#[test]
+fn a_step_that_times_out_degrades_the_run_and_has_a_cause() {
+    let ran = run(TIMEOUT);
+    assert_eq!(ran.report.answer.status, Status::Degraded);
+    assert!(
+        ran.report.answer.headline().starts_with("step f1 (wait until no partition is under-replicated) timed out")
+    );
+    assert!(ran.cause(CauseId::StepFailed).text.ends_with("broker3, a replica of topic-1-0, was killed."));
+    ran.assert_prints(&["step f2 (delete orders) was skipped"]);
+    let summary = ran.json("summary");
+    let (waited, skipped) = (&summary["steps"][0], &summary["steps"][1]);
+    assert_eq!((&summary["failed_steps"], &waited["outcome"]), (&2.into(), &"timed_out".into()));
+    assert_eq!((&skipped["planned"], &skipped["start"]), (&waited["start"], &Value::Null));
+    assert!(ran.json("write_stall")["partition_name"].is_string());
+}
+
+#[test]
+fn an_expectation_fails_a_run_with_a_failed_step() {
+    let finished = crate::run(&parse((TIMEOUT.0, &format!("{}expect: {{failed_steps: 0}}", TIMEOUT.1))), 0);
+    assert_eq!(crate::failures(&finished), ["totals: failed_steps 0; measured 2 (over the run)"]);
+}
+
+#[test]
+fn the_page_shows_steps_apart_from_faults_for_as_long_as_they_ran() {
+    let scenario = parse(TIMEOUT);
+    let collector = Collector::new(&scenario, &scenario.deployment(), Seeds::from(0));
+    let mut collector = collector.with_schedule(&Schedule::draw(&scenario, 0));
+    let finished = crate::watch(&scenario, 0, |seen| sim::kernel::Observer::observe(&mut collector, seen));
+    let page = collector.finish(&finished);
+    assert_eq!((page.faults.len(), page.steps[1].outcome, page.steps[1].ran), (1, "skipped", None));
+    assert!(page.steps[0].ran.is_some_and(|(from, to)| from == 12.0 && to >= 17.0), "{:?}", page.steps);
+    let names: Vec<&str> = page.partitions.iter().map(|lane| &*lane.name).collect();
+    assert_eq!(names, ["topic-1-0", "topic-1-1", "orders-0"]);
+}
+
+#[test]
+fn a_loss_is_attributed_to_the_lowered_min_isr_and_the_manual_election() {
+    let ran = run(MANUAL_ELECTION);
+    assert!(ran.cause(CauseId::MinIsrLowered).text.contains("step f2"));
+    assert!(ran.cause(CauseId::ManualElection).text.contains("step f4"));
+    assert_eq!(ran.json("loss")["partition_name"], "orders-0");
+}
+
+#[test]
+fn a_loss_is_attributed_to_the_cancellation_that_deleted_the_isr() {
+    assert_eq!(run(CANCELLATION).cause(CauseId::ReassignmentCancelled).explains, Symptom::LostRecords);
+}
+
+#[test]
+fn an_outage_is_attributed_to_the_step_that_cleared_the_eligible_leaders() {
+    assert!(run(CLEARED_ELR).cause(CauseId::EligibleLeadersCleared).text.starts_with("orders-0 had no leader"));
+}
+
+#[test]
+fn a_removed_broker_that_still_had_replicas_is_named() {
+    let ran = run(REMOVAL);
+    assert!(ran.cause(CauseId::BrokerRemoved).text.starts_with("broker3 was removed by step f0"));
+    ran.assert_prints(&["Only 1 of 2 replicas was running, fewer than min.insync.replicas=2"]);
+    assert_eq!(ran.report.answer.impact.impaired_partitions, 2);
+    assert!(ran.report.answer.effects.iter().all(|effect| effect.id != "no-loss"));
+}
+
+#[test]
+fn a_throttle_that_keeps_a_reassignment_from_completing_is_named() {
+    let ran = run(THROTTLE);
+    assert!(ran.cause(CauseId::StepFailed).text.contains("throttle of 1.0 kB/s from step f1"));
+    assert_eq!(ran.report.answer.impact.open_reassignments, 1);
+}
+
+#[test]
+fn a_deleted_topic_stalls_its_writes_and_loses_nothing() {
+    let ran = run(RECREATION);
+    assert_eq!(ran.cause(CauseId::TopicDeleted).explains, Symptom::WriteOutage);
+    assert_eq!(ran.cause(CauseId::TopicRecreated).explains, Symptom::SkippedRecords);
+    assert_eq!(ran.report.answer.impact.lost_records(), 0);
+}
+
+#[test]
+fn a_consumer_that_stalls_on_a_cut_off_follower_degrades_the_run() {
+    let ran = run(STALE_FOLLOWER);
+    assert_eq!(ran.report.answer.status, Status::Degraded);
+    assert!(ran.report.answer.impact.consumer_delay() >= Span::from_secs(59));
+    assert!(ran.cause(CauseId::StaleFollower).text.contains("metadata.max.age.ms=300000"));
+}
