@@ -363,7 +363,7 @@ impl Permit {
             }
             Self::UnknownProducer => {
                 "known hazard: once a new partition has a record, it accepts any first sequence number from another \
-                 producer, so a batch can overtake earlier ones (KIP-360, KAFKA-15591)"
+                 producer, so that producer's retries can reorder or duplicate records (KIP-360, KAFKA-15591)"
             }
             Self::KnownBreach => "the scenario lists this as a known violation",
             Self::NoForceSync => "forceSync=no: ZooKeeper acknowledges transactions before fsync",

@@ -142,7 +142,9 @@ impl IsrMembers {
                 },
             );
         }
-        let gone = |id: BrokerId| views.roster.broker_number(id).and_then(|broker| self.gone_since[broker]);
+        // The store already has an unfencing from the same KRaft batch.
+        let unregistered = |id| views.roster.broker_number(id).filter(|it| views.store.broker_epoch(*it).is_none());
+        let gone = |id: BrokerId| self.gone_since[unregistered(id)?];
         let untold =
             |id: &BrokerId| gone(*id).is_some() && self.was_added_while_dead(partition, *id, before, now, views);
         let added_while_dead: Vec<BrokerId> = now.isr.iter().copied().filter(untold).collect();

@@ -143,7 +143,8 @@ impl Preconditions {
         self.partitions[partition].has_unknown_producer = true;
     }
 
-    /// Returns the reason, if any, that allows an idempotent producer's records to be reordered at `offset`.
+    /// Returns the reason, if any, that allows an idempotent producer's records to be reordered or duplicated at
+    /// `offset`.
     pub(crate) fn order(&self, partition: usize, offset: u64) -> Option<Permit> {
         let unknown = self.partitions[partition].has_unknown_producer.then_some(Permit::UnknownProducer);
         self.log(partition, offset).or(unknown)
