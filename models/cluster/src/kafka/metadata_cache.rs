@@ -73,6 +73,18 @@ impl MetadataCache {
         &self.deleted
     }
 
+    /// Returns whether the replica that `assigned` gives to `broker` is known to have been removed since, by a
+    /// reassignment or with its topic.
+    pub(crate) fn has_removed(&self, broker: BrokerId, assigned: &PartitionLeadership) -> bool {
+        let is_reassigned = |known: &PartitionLeadership| {
+            known.topic_id == assigned.topic_id
+                && known.state.leader_epoch > assigned.state.leader_epoch
+                && !known.replicas.contains(&broker)
+        };
+        self.deleted.contains(&(assigned.partition.topic, assigned.topic_id))
+            || self.partitions.get(assigned.partition).is_some_and(is_reassigned)
+    }
+
     /// Returns the live brokers and all partitions, for an admin client.
     pub(crate) fn describe(&self) -> AdminResponse {
         let partitions = self.partitions.values().cloned().collect();

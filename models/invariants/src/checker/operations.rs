@@ -242,6 +242,9 @@ impl InvariantChecker {
             Invariant::ReassignmentDone => completion.reassignment(views).and_then(Pending::excuse),
             Invariant::DeletionDone => completion.deletion(views).and_then(Pending::excuse),
             Invariant::ConfigConverges => views.store.has_unannounced_config().then_some(Permit::UnannouncedConfig),
+            Invariant::Consume | Invariant::GroupStable if self.operations.no_stray.has_stray_coordinator(views) => {
+                Some(Permit::MissedStopReplica)
+            }
             Invariant::Produce | Invariant::Consume | Invariant::GroupStable => {
                 has_unreachable_min_isr(views).then_some(Permit::MinIsrAboveReplicas)
             }

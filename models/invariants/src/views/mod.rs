@@ -124,9 +124,9 @@ impl Views<'_> {
             && self.store.is_membership_current(partition, broker)
     }
 
-    /// Returns whether no leader epoch later than `epoch` is stored for the partition.
+    /// Returns whether the partition still exists and no leader epoch later than `epoch` is stored for it.
     pub(crate) fn is_current(&self, partition: usize, epoch: i32) -> bool {
-        self.store.partition(partition).is_none_or(|state| state.leader_epoch <= epoch)
+        self.store.is_live(partition) && self.store.partition(partition).is_none_or(|state| state.leader_epoch <= epoch)
     }
 
     /// Returns the highest position that a consumer may have brought along from an earlier incarnation of a partition;

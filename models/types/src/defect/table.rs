@@ -219,8 +219,9 @@ defects! {
     /// state and serves it until that topic partition changes again. `ZkMetadataCache.updateMetadata` does not compare
     /// versions; affects all versions in ZooKeeper mode. Faultline's fix: drop a request with an older partition state
     /// than the cached one.
+    /// A late LeaderAndIsr request likewise creates a deleted replica again.
     LateUpdateMetadata = "X06", "late-update-metadata", Kafka {
-        ticket: "ZkMetadataCache.updateMetadata, no ticket", invariants: ["L-METADATA-CONVERGES"], fixed_in: "never",
+        ticket: "ZkMetadataCache.updateMetadata, no ticket", invariants: ["L-METADATA-CONVERGES", "O-NO-STRAY"], fixed_in: "never",
     }
     /// No ticket: `/controller` is deleted while a newly elected controller runs its failover. Creating the znode
     /// consumed the watch, which `processControllerChange` sets again only after the failover. The controller then

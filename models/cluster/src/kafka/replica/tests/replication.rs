@@ -253,6 +253,21 @@ fn a_log_of_an_earlier_topic_id_is_replaced_unless_the_known_bug_keeps_it() {
 }
 
 #[test]
+fn a_late_request_recreates_a_removed_replica_only_with_the_known_bug() {
+    for (defects, logs) in [(Defects::NONE, 0), (Defects::NONE.with(Defect::LateUpdateMetadata), 1)] {
+        let mut cluster = Cluster::with_defects(|_| {}, defects);
+        let moved = PartitionLeadership { replicas: [BrokerId(1)].into(), ..cluster.leadership(P0, 1, 6, &[1]) };
+        cluster.update_metadata(0, &ALL, vec![moved]);
+        let (controller, partitions) = (BrokerId(0), vec![cluster.leadership(P0, 0, 5, &[0])]);
+        let live_leaders = vec![controller];
+        let request =
+            LeaderAndIsrRequest { controller, controller_epoch: 1, broker_epoch: 0, live_leaders, partitions };
+        cluster.ask(0, Request::LeaderAndIsr(Arc::new(request)));
+        assert_eq!(cluster.harness.process(0).manager.partitions.len(), logs);
+    }
+}
+
+#[test]
 fn end_offsets_wait_for_the_epoch_start() {
     let mut cluster = Cluster::led_by_0(|_| {});
     cluster.produce(0, Acks::All, 2);
