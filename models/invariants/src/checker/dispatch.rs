@@ -328,8 +328,8 @@ impl InvariantChecker {
                 }
             }
             StoreEvent::PartitionAdded => {}
-            StoreEvent::Reassigned { partition, before, isr } => {
-                self.on_reassigned(*partition, (before, isr), at, process)
+            StoreEvent::Reassigned { partition, before, isrs } => {
+                self.on_reassigned(*partition, (before, isrs), at, process);
             }
             StoreEvent::PartitionDeleted { partition } => self.on_partition_deleted(*partition, at),
             StoreEvent::TopicId { topic, id, history } => {

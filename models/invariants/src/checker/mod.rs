@@ -235,17 +235,22 @@ impl InvariantChecker {
         check_log.set_waiver(self.waiver(now));
         let views = self.seen.views(now, OBSERVER);
         self.hw_in_log.clone().after_step(views, &mut check_log);
-        let mut read_to_end = false;
+        let (mut read_to_end, mut unreliable) = (false, None);
         for (partition, records) in self.records.iter().enumerate() {
             send_order::finish(partition, records, views, &mut check_log);
             if views.store.is_live(partition) {
                 lost_write::check(partition, records, views, &mut check_log);
-                read_to_end |= unseen::check(partition, records, views, &mut check_log);
+                match self.unreliable_final_read(partition, views) {
+                    Some(why) => unreliable = Some(why),
+                    None => read_to_end |= unseen::check(partition, records, views, &mut check_log),
+                }
                 ack_stable::finish(partition, records, views, &mut check_log);
             }
             write_resolved::finish(partition, records, views, &mut check_log);
         }
-        if !read_to_end && !self.records.is_empty() {
+        if let Some(why) = unreliable {
+            check_log.not_checked(Invariant::Unseen, why);
+        } else if !read_to_end && !self.records.is_empty() {
             check_log.not_checked(Invariant::Unseen, "no consumer read a partition to the end");
         }
         self.realtime_lag.finish(&mut check_log);

@@ -168,16 +168,16 @@ impl InvariantChecker {
         self.extend_deadline(at);
     }
 
-    /// Handles a partition's new assignment, given the previous one and the ISR at that time.
+    /// Handles a partition's new assignment, given the previous one and the ISR before and after.
     pub(super) fn on_reassigned(
         &mut self,
         partition: usize,
-        (before, isr): (&Assignment, &[BrokerId]),
+        (before, isrs): (&Assignment, &[Arc<[BrokerId]>; 2]),
         at: Instant,
         process: ProcessId,
     ) {
         let views = self.seen.views(at, process);
-        moves::check(partition, before, isr, views, &mut self.check_log);
+        moves::check(partition, before, isrs, views, &mut self.check_log);
         self.isr_full.on_partition_state(partition, views);
         self.operations.completion.on_reassigned(partition, at);
         self.operations.no_stray.on_change(partition, at);
@@ -235,6 +235,22 @@ impl InvariantChecker {
         waits.into_iter().flatten()
     }
 
+    /// Returns whether a stray leader can stall a group. As a coordinator it can store nothing, and never tells the
+    /// members to look for another one. As a data partition's leader it answers fetches without records.
+    fn stalls_on_stray_leader(&self, invariant: Invariant, views: Views<'_>) -> bool {
+        let mut stray = self.operations.no_stray.with_stray_leader(views);
+        stray.any(|partition| invariant == Invariant::Consume || views.roster.name(partition).topic.is_internal())
+    }
+
+    /// Returns why a consumer that has reached a partition's reported end may not have read all of it, if so.
+    pub(super) fn unreliable_final_read(&self, partition: usize, views: Views<'_>) -> Option<&'static str> {
+        if self.replacements.is_contested() {
+            return Some("two processes share a broker id, so consumers may not reach the leaders");
+        }
+        let is_stray = self.operations.no_stray.with_stray_leader(views).any(|other| other == partition);
+        is_stray.then_some("a leader that missed its removal still answers consumers")
+    }
+
     /// Returns the consequence of an operator's changes that excuses an unmet liveness invariant, if there is one.
     pub(super) fn excuse(&self, invariant: Invariant, views: Views<'_>) -> Option<Permit> {
         let completion = &self.operations.completion;
@@ -242,7 +258,7 @@ impl InvariantChecker {
             Invariant::ReassignmentDone => completion.reassignment(views).and_then(Pending::excuse),
             Invariant::DeletionDone => completion.deletion(views).and_then(Pending::excuse),
             Invariant::ConfigConverges => views.store.has_unannounced_config().then_some(Permit::UnannouncedConfig),
-            Invariant::Consume | Invariant::GroupStable if self.operations.no_stray.has_stray_coordinator(views) => {
+            Invariant::Consume | Invariant::GroupStable if self.stalls_on_stray_leader(invariant, views) => {
                 Some(Permit::MissedStopReplica)
             }
             Invariant::Produce | Invariant::Consume | Invariant::GroupStable => {

@@ -4,6 +4,8 @@
 //! The ISR is compared with its original members only. Added replicas that joined it earlier are no guarantee that the
 //! partition had before the reassignment.
 
+use std::sync::Arc;
+
 use faultline_types::id::BrokerId;
 use faultline_types::kafka::assignment::{Assignment, except};
 
@@ -13,17 +15,15 @@ use crate::views::Views;
 
 pub(crate) const SOURCE: &str = "KIP-455; KAFKA-14424, KAFKA-15665";
 
-/// Checks a new assignment, given the previous one and the ISR at that time.
+/// Checks a new assignment, given the previous one and the ISR before and after the change.
 pub(crate) fn check(
     partition: usize,
     before: &Assignment,
-    isr: &[BrokerId],
+    [isr, isr_after]: &[Arc<[BrokerId]>; 2],
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) {
-    let (Some(replicas), Some(state)) = (views.store.replicas(partition), views.store.partition(partition)) else {
-        return;
-    };
+    let Some(replicas) = views.store.replicas(partition) else { return };
     let removed = except(&before.replicas, replicas);
     if removed.is_empty() || !views.store.is_live(partition) {
         return;
@@ -32,11 +32,11 @@ pub(crate) fn check(
         check_log.record_violation(invariant, permit, views.at, views.process, || {
             let (name, removed) = (views.roster.name(partition), format::list(removed.iter()));
             let what = format!("a reassignment of {name} removed the replicas [{removed}] and left {consequence}");
-            let (replicas, isr) = (format::list(replicas), format::list(isr));
+            let (replicas, isr) = (format::list(replicas), format::list(isr.iter()));
             (what, format!("replicas [{replicas}], previous ISR [{isr}]; {}", views.partition_state(partition)))
         });
     };
-    let remaining = except(&state.isr, &removed);
+    let remaining = except(isr_after, &removed);
     let true_hw = views.logs.committed(partition).true_hw();
     let first_missing = |id: &BrokerId| {
         let broker = views.roster.broker_number(*id).filter(|broker| views.is_electable(partition, *broker))?;

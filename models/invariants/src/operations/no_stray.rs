@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_types::id::{BrokerId, Topic};
+use faultline_types::id::BrokerId;
 use faultline_types::time::Instant;
 
 use crate::check_log::{CheckLog, Invariant, Permit};
@@ -82,14 +82,12 @@ impl NoStray {
         }
     }
 
-    /// Returns whether a broker that missed the removal of its replica still acts as a group coordinator. It cannot
-    /// store anything, and never tells the members to look for another coordinator.
-    pub(crate) fn has_stray_coordinator(&self, views: Views<'_>) -> bool {
-        self.removed.keys().any(|&(partition, broker)| {
-            views.roster.name(partition).topic == Topic::CONSUMER_OFFSETS
-                && views.leaders.term(broker, partition).is_some()
-                && self.may_have_missed(partition, broker, views)
-        })
+    /// Iterates over the partitions that a broker still leads because it missed the removal of its replica.
+    pub(crate) fn with_stray_leader(&self, views: Views<'_>) -> impl Iterator<Item = usize> {
+        let is_stray = move |&&(partition, broker): &&(usize, usize)| {
+            views.leaders.term(broker, partition).is_some() && self.may_have_missed(partition, broker, views)
+        };
+        self.removed.keys().filter(is_stray).map(|(partition, _)| *partition)
     }
 
     /// Returns whether a broker may have missed the removal of its replica.

@@ -248,10 +248,13 @@ impl Records {
         entry.read
     }
 
-    /// Records that the leader of `epoch` acknowledged a value.
+    /// Records that the leader of `epoch` acknowledged a value. Once the producer has its acknowledgement, a later one
+    /// is for a duplicate that arrived late, and does not count.
     pub(crate) fn on_acknowledged(&mut self, value: ValueId, epoch: i32) {
-        let acked_in = &mut self.values.entry(value.0).acked_in;
-        *acked_in = (*acked_in).max(Some(epoch));
+        let entry = self.values.entry(value.0);
+        if entry.ack.is_none() {
+            entry.acked_in = entry.acked_in.max(Some(epoch));
+        }
     }
 
     /// Records an acknowledgement at the producer. Returns the value's history.

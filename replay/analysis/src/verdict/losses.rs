@@ -151,7 +151,7 @@ impl Losses {
                 if self.deletions.affects(partition.topic)
                     && !self.partitions.get(*partition).is_some_and(|known| known.may_hold(*value, *offset)) => {}
             Observation::LogDeleted { partition, .. } => {
-                self.partitions.get_or_default(*partition).on_deleted(seen.process)
+                self.partitions.get_or_default(*partition).on_deleted(seen.process);
             }
             Observation::Append { partition, base_offset, values, .. } => {
                 let Partition { logs, pool, .. } = self.partitions.get_or_default(*partition);

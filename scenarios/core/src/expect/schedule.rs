@@ -141,6 +141,10 @@ mod tests {
         let donor = Scenario::library("stretch-cluster").unwrap();
         for entry in crate::library::list().iter().chain(crate::library::defects()) {
             let scenario = entry.scenario().unwrap();
+            // This limit is an objective, which is meant to be kept.
+            if scenario.demonstrates.as_ref().is_some_and(|it| it.law == crate::scenario::Demonstration::STALE_READ) {
+                continue;
+            }
             let cut = scenario.only_all(Vec::new(), crate::wan::CUT_AT);
             for replaced in [cut, scenario.under_faults_of(&donor).unwrap().0] {
                 for expect in replaced.cluster_ids().map(|id| replaced.seen_from(id).expect) {

@@ -110,7 +110,11 @@ impl StoreView {
                     let moving = roster.partition(partition).and_then(|index| self.assignment(index));
                     completes = moving.is_some_and(|it| it.is_moving() && it.target() == assignment.replicas);
                     let assignment = Assignment::clone(assignment);
+                    let events = out.len();
                     self.take(at, StoreChange::Assignment { partition, assignment }, roster, out);
+                    if let [StoreEvent::Reassigned { isrs: [_, after], .. }] = &mut out[events..] {
+                        *after = Arc::clone(&state.isr);
+                    }
                 }
                 let events = out.len();
                 self.take(at, StoreChange::Partition { partition, state, reserve }, roster, out);

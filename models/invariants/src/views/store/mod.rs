@@ -69,8 +69,9 @@ pub(crate) enum StoreEvent {
     PartitionState { partition: usize, before: Option<LeaderAndIsr>, reserve: EligibleLeaders, now: LeaderAndIsr },
     /// The partition with the next index was added to the roster.
     PartitionAdded,
-    /// A partition's assignment changed. The other fields are from before the change.
-    Reassigned { partition: usize, before: Assignment, isr: Arc<[BrokerId]> },
+    /// A partition's assignment changed. `before` is the previous one, and `isrs` has the ISR before and after the
+    /// change. A later record of the same batch may change the ISR again.
+    Reassigned { partition: usize, before: Assignment, isrs: [Arc<[BrokerId]>; 2] },
     /// The deletion of a partition began. No guarantee applies to it from now on.
     PartitionDeleted { partition: usize },
     /// A topic got an id that it did not have just before.

@@ -173,7 +173,7 @@ impl StoreView {
         placement.former.extend(except(&before.replicas, &assignment.replicas).iter());
         placement.assignment = Some(assignment);
         let isr = self.partition(partition).map(|state| Arc::clone(&state.isr)).unwrap_or_default();
-        out.push(StoreEvent::Reassigned { partition, before, isr });
+        out.push(StoreEvent::Reassigned { partition, before, isrs: [Arc::clone(&isr), isr] });
     }
 
     /// Gives an index to a partition that was added to a checked topic, or whose topic was created again.

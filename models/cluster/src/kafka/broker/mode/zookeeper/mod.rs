@@ -305,7 +305,7 @@ impl Coordination for ZooKeeperMode {
                 self.on_connected(ctx);
             }
             ZkNotice::Answer(_, ZkAnswer::Watch(path, _)) if &*path == znode::CONFIG_CHANGES => {
-                self.configs.invalidate()
+                self.configs.invalidate();
             }
             ZkNotice::Disconnected => {}
             ZkNotice::Expired => self.on_expired(ctx, parts),
