@@ -21,6 +21,7 @@ mod mirrors;
 mod monitors;
 mod names;
 mod old_protocols;
+mod operations;
 mod own_test;
 mod page;
 mod permanent;

@@ -44,6 +44,10 @@ pub const SCENARIOS: &[(&str, &str)] = library![in "":
     "upgraded-quorum-without-volumes",
     "two-of-five-controllers-lost",
     "two-of-three-controllers-lost",
+    "upgrade-meets-zone-failure",
+    "lower-min-isr-after-site-loss",
+    "reassignment-over-flapping-wan",
+    "follower-fetching",
 ];
 
 /// Name and YAML text of each scenario that reproduces a known bug.

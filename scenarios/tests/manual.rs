@@ -3,18 +3,35 @@
 mod made;
 
 use scenarios::fault::{Hits, Kind, Param, Value};
+use scenarios::operation::table::StepKind;
 
-#[test]
-fn the_fault_table_matches_the_code() {
-    let code = |words: &[&str]| words.iter().map(|word| format!("`{word}`")).collect::<Vec<_>>().join(", ");
-    let param = |param: &Param| match param.value {
+fn code(words: &[&str]) -> String {
+    words.iter().map(|word| format!("`{word}`")).collect::<Vec<_>>().join(", ")
+}
+
+fn param(param: &Param) -> String {
+    match param.value {
         Value::Words(words) | Value::List(&Value::Words(words)) => format!("`{}` ({})", param.name, code(&words())),
         Value::Map(inner) => {
             let names: Vec<&str> = inner.iter().map(|param| param.name).collect();
             format!("`{}: {{{}}}`", param.name, names.join(", "))
         }
         _ => format!("`{}`", param.name),
-    };
+    }
+}
+
+#[test]
+fn the_step_table_matches_the_code() {
+    let mut table = "| step | fields | does |\n|---|---|---|\n".to_owned();
+    for kind in StepKind::ALL {
+        let fields: Vec<String> = kind.params.iter().map(param).collect();
+        table += &format!("| `{}` | {} | {} |\n", kind.word, fields.join(", "), kind.does);
+    }
+    made::assert_generated("reference/steps.md", "steps", &table);
+}
+
+#[test]
+fn the_fault_table_matches_the_code() {
     let mut table = "| fault | fields | does |\n|---|---|---|\n".to_owned();
     for kind in Kind::ALL {
         let aliases = if kind.aliases.is_empty() { String::new() } else { format!(" ({})", code(kind.aliases)) };

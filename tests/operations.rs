@@ -1,0 +1,321 @@
+//! Operators' steps in both modes: what each does to the cluster, and how it fails.
+
+use std::collections::BTreeMap;
+
+use models::id::{BrokerId, Topic, TopicPartition};
+use models::observation::{Observation, Observed, StepOutcome};
+use models::time::{Instant, Span};
+use scenarios::Scenario;
+use sim::run::Finished;
+
+use crate::{failures, scenario, watch};
+
+use StepOutcome::{Done, Failed, Skipped, TimedOut};
+
+const ZOOKEEPER: &str = "zookeeper: {servers: {1: c1, 2: c2, 3: c3}}\n  kafka:\n    version: 3.6.2";
+const KRAFT: &str = "kafka:\n    mode: kraft\n    version: 3.9.1\n    controllers: {101: c1, 102: c2, 103: c3}";
+const MODES: [&str; 2] = [ZOOKEEPER, KRAFT];
+const ORDERS: TopicPartition = TopicPartition { topic: Topic(0), partition: 0 };
+const LOGS: Topic = Topic(1);
+
+/// A finished run with its observations.
+struct Rehearsal {
+    scenario: Scenario,
+    finished: Finished,
+    seen: Vec<Observed>,
+}
+
+/// Runs steps and faults on four brokers and a spare one, and checks that no invariant is violated.
+fn rehearse(mode: &str, steps: &[&str], faults: &[&str]) -> Rehearsal {
+    let hosts = ["k1", "k2", "k3", "k4", "k5", "spare", "c1", "c2", "c3", "app"].map(|it| format!("{it}: {{site: a}}"));
+    let list = |items: &[&str]| items.iter().map(|item| format!("{{{item}}}")).collect::<Vec<_>>().join(", ");
+    let text = format!(
+        "topology: {{sites: [a], hosts: {{{}}}}}
+cluster:
+  {mode}
+    options: {{offsets.topic.num.partitions: 1}}
+    brokers: {{1: k1, 2: {{host: k2, replacement: spare}}, 3: k3, 4: k4, 5: {{host: k5, begins: by-hand}}}}
+workload:
+  topics:
+    - {{name: orders, assignment: [[1, 2, 3]], options: {{min.insync.replicas: 2}}}}
+    - {{name: logs, assignment: [[3, 4]]}}
+  records_per_second: 20
+  admin: app
+  producers: [{{host: app, options: {{acks: all, request.timeout.ms: 2000}}}}]
+  consumers: [{{host: app, group: g, options: {{auto.offset.reset: earliest}}}}]
+phases: {{faults: 70s}}
+schedule: {{steps: [{}], faults: [{}]}}",
+        hosts.join(", "),
+        list(steps),
+        list(faults)
+    );
+    observe(Scenario::parse("test.yaml", &text).unwrap_or_else(|errors| panic!("{}\n{text}", errors[0])))
+}
+
+fn observe(scenario: Scenario) -> Rehearsal {
+    let mut seen = Vec::new();
+    let finished = watch(&scenario, 1, |observed| seen.push(observed.clone()));
+    assert_eq!(failures(&finished), Vec::<String>::new(), "{}", scenario.to_yaml());
+    Rehearsal { scenario, finished, seen }
+}
+
+impl Rehearsal {
+    /// Returns the matching observations, with their times since the end of the warm-up.
+    fn all<T>(&self, select: impl Fn(&Observation) -> Option<T>) -> Vec<(Span, T)> {
+        let since = |at: Instant| at.max(self.finished.start) - self.finished.start;
+        self.seen.iter().filter_map(|it| Some((since(it.at), select(&it.what)?))).collect()
+    }
+
+    fn steps(&self) -> Vec<(Span, (StepOutcome, String))> {
+        self.all(|what| match what {
+            Observation::StepEnd { outcome, detail, .. } => Some((*outcome, detail.to_string())),
+            _ => None,
+        })
+    }
+
+    fn outcomes(&self) -> Vec<StepOutcome> {
+        self.steps().into_iter().map(|(_, (outcome, _))| outcome).collect()
+    }
+
+    /// Returns the whole seconds after which a step ended.
+    fn end_of(&self, step: usize) -> u64 {
+        self.steps()[step].0.as_ms() / 1000
+    }
+
+    fn final_isr(&self, of: TopicPartition) -> Vec<BrokerId> {
+        let isrs = self.all(|what| match what {
+            Observation::IsrLocal { partition, isr, .. } if *partition == of => Some(isr.to_vec()),
+            _ => None,
+        });
+        let mut isr = isrs.last().expect("the partition had a leader").1.clone();
+        isr.sort();
+        isr
+    }
+
+    /// Returns the names of the processes that reported a matching observation.
+    fn reporters(&self, matches: impl Fn(&Observation) -> bool) -> Vec<String> {
+        let deployment = self.scenario.deployment();
+        let name = |it: &Observed| deployment.name(it.process).to_owned();
+        self.seen.iter().filter(|it| matches(&it.what)).map(name).collect()
+    }
+
+    fn leaders(&self) -> Vec<String> {
+        self.reporters(|what| matches!(what, Observation::LeaderBegin { partition: ORDERS, .. }))
+    }
+
+    fn deleters(&self) -> Vec<String> {
+        self.reporters(|what| matches!(what, Observation::LogDeleted { partition: ORDERS, .. }))
+    }
+
+    /// Returns the times and offsets of the acknowledged writes to a partition.
+    fn writes(&self, to: TopicPartition) -> Vec<(Span, u64)> {
+        self.all(|what| match what {
+            Observation::SendOk { partition, offset, .. } if *partition == to => *offset,
+            _ => None,
+        })
+    }
+
+    fn writes_between(&self, from: u64, until: u64) -> usize {
+        let window = Span::from_secs(from)..Span::from_secs(until);
+        self.writes(ORDERS).iter().filter(|(at, _)| window.contains(at)).count()
+    }
+}
+
+fn ids<const N: usize>(ids: [u16; N]) -> Vec<BrokerId> {
+    ids.map(|id| BrokerId(id.into())).to_vec()
+}
+
+const MOVE: &str = "at: 30s, step: reassign, topic: orders, partitions: 0, replicas: [4, 2, 3]";
+const VERIFY: &str = "step: verify-reassignment";
+
+#[test]
+fn a_reassignment_moves_the_leader_and_deletes_the_old_replica() {
+    for mode in MODES {
+        let run = rehearse(mode, &[MOVE, VERIFY], &[]);
+        assert_eq!(run.outcomes(), [Done, Done]);
+        assert_eq!(run.final_isr(ORDERS), ids([2, 3, 4]));
+        assert_eq!(run.leaders().last().unwrap(), "broker4");
+        assert_eq!(run.deleters(), ["broker1"]);
+        assert!(run.end_of(1) < 35, "{mode}");
+    }
+}
+
+#[test]
+fn a_throttle_slows_a_reassignment_down() {
+    for mode in MODES {
+        // About 600 kB are stored, and 10 kB/s are added.
+        let run = rehearse(mode, &[&format!("{MOVE}, throttle: 25kB/s"), VERIFY], &[]);
+        assert_eq!(run.outcomes(), [Done, Done]);
+        assert!((38..120).contains(&run.end_of(1)), "{mode}: {} s", run.end_of(1));
+    }
+}
+
+#[test]
+fn a_reassignment_to_a_fenced_broker_ends_only_when_it_is_unfenced() {
+    let run = rehearse(KRAFT, &[MOVE, VERIFY], &["at: 5s, for: 55s, fault: cut, between: [k4, [c1, c2, c3]]"]);
+    assert_eq!(run.outcomes(), [Done, Done]);
+    assert!(run.end_of(0) < 32 && run.end_of(1) >= 60, "{:?}", run.steps());
+    assert_eq!(run.final_isr(ORDERS), ids([2, 3, 4]));
+}
+
+#[test]
+fn a_cancelled_reassignment_restores_the_old_replicas() {
+    for mode in MODES {
+        let steps = [&format!("{MOVE}, throttle: 1kB/s"), "at: 35s, step: cancel-reassignment", VERIFY];
+        let run = rehearse(mode, &steps, &["at: 29s, for: 15s, fault: cut, between: [k4, k1]"]);
+        assert_eq!(run.outcomes(), [Done, Done, Done]);
+        assert_eq!(run.steps()[1].1.1, "1 partition reverted");
+        assert_eq!((run.final_isr(ORDERS), run.deleters()), (ids([1, 2, 3]), vec!["broker4".to_owned()]));
+    }
+}
+
+#[test]
+fn lowering_min_isr_restores_writes_without_a_restart() {
+    for mode in MODES {
+        let steps = ["at: 40s, step: set-config, topic: orders, options: {min.insync.replicas: 1}"];
+        let run = rehearse(mode, &steps, &["at: 5s, for: 60s, fault: kill, process: [broker2, broker3]"]);
+        assert_eq!(run.writes_between(6, 40), 0, "{mode}");
+        assert!(run.writes_between(40, 45) > 0, "{mode}");
+    }
+}
+
+#[test]
+fn a_preferred_election_returns_the_leadership() {
+    for mode in MODES {
+        let steps = ["at: 40s, step: wait, until: no-under-replicated", "step: elect-leaders, type: preferred"];
+        let run = rehearse(mode, &steps, &["at: 5s, for: 25s, fault: kill, process: broker1"]);
+        assert_eq!(run.outcomes(), [Done, Done]);
+        let mut leaders = run.leaders();
+        leaders.dedup();
+        assert_eq!(leaders, ["broker1", "broker2", "broker1"], "{mode}");
+    }
+}
+
+#[test]
+fn an_unclean_election_loses_records_that_the_operator_gave_up() {
+    let faults =
+        ["at: 1s, for: 40s, fault: stop, process: broker4", "at: 20s, for: 90s, fault: kill, process: broker3"];
+    for mode in MODES {
+        let run = rehearse(mode, &["at: 60s, step: elect-leaders, type: unclean, topic: logs"], &faults);
+        assert_eq!(run.steps()[0].1, (Done, "1 partition got a new leader".to_owned()));
+        let writes = run.writes(TopicPartition { topic: LOGS, partition: 0 });
+        assert!(writes.windows(2).any(|pair| pair[1].1 < pair[0].1), "{mode}: no offset was reused");
+    }
+}
+
+#[test]
+fn a_broker_is_decommissioned_onto_one_that_was_added() {
+    for mode in MODES {
+        let steps = [
+            "at: 1s, step: add-broker, broker: 5",
+            "step: decommission-broker, broker: 4",
+            "step: decommission-broker, broker: 1",
+        ];
+        let run = rehearse(mode, &steps, &[]);
+        assert_eq!(run.outcomes(), [Done, Done, Done], "{:?}", run.steps());
+        assert_eq!(run.final_isr(ORDERS), ids([2, 3, 5]));
+        assert_eq!(run.reporters(|what| *what == Observation::BrokerRemoved), ["broker4", "broker1"]);
+    }
+}
+
+#[test]
+fn a_replacement_catches_up_under_the_same_id() {
+    for mode in MODES {
+        let run =
+            rehearse(mode, &["at: 5s, step: replace-broker, broker: 2", "step: wait, until: no-under-replicated"], &[]);
+        assert_eq!(run.outcomes(), [Done, Done], "{:?}", run.steps());
+        assert_eq!(run.final_isr(ORDERS), ids([1, 2, 3]));
+        let appenders = run.reporters(|what| matches!(what, Observation::Append { partition: ORDERS, .. }));
+        assert!(appenders.contains(&"broker2-replacement".to_owned()), "{mode}");
+    }
+}
+
+#[test]
+fn a_second_process_cannot_register_under_the_id_of_a_live_broker() {
+    for mode in MODES {
+        let run = rehearse(mode, &["at: 5s, step: replace-broker, broker: 2, keep_old: true, timeout: 40s"], &[]);
+        assert_eq!(run.outcomes(), [TimedOut], "{mode}: {:?}", run.steps());
+        let appenders = run.reporters(|what| matches!(what, Observation::Append { .. }));
+        assert!(!appenders.contains(&"broker2-replacement".to_owned()), "{mode}");
+    }
+}
+
+#[test]
+fn a_recreated_topic_starts_at_offset_zero() {
+    for mode in MODES {
+        let steps = ["at: 5s, step: delete-topic, topic: orders", "at: 15s, step: create-topic, topic: orders"];
+        let run = rehearse(mode, &steps, &[]);
+        assert_eq!(run.outcomes(), [Done, Done]);
+        assert_eq!(run.deleters().len(), 3);
+        let first = run.writes(ORDERS).into_iter().find(|(at, _)| *at > Span::from_secs(6));
+        assert_eq!(first.map(|(_, offset)| offset), Some(0), "{mode}");
+    }
+}
+
+#[test]
+fn a_rolling_upgrade_stops_one_broker_at_a_time() {
+    for (mode, version, nodes) in [(ZOOKEEPER, "3.9.1", 4), (KRAFT, "4.1.1", 7)] {
+        let upgrade = format!("at: 1s, step: rolling-upgrade, version: {version}");
+        let run = rehearse(mode, &[&upgrade, "step: finalize-upgrade"], &[]);
+        assert_eq!(run.outcomes(), [Done, Done], "{:?}", run.steps());
+        let mut upgraded =
+            run.reporters(|what| matches!(what, Observation::Reconfigured { version: new, .. } if **new == *version));
+        upgraded.sort();
+        upgraded.dedup();
+        assert_eq!(upgraded.len(), nodes);
+        let sizes = run.all(|what| match what {
+            Observation::IsrLocal { partition: ORDERS, isr, .. } => Some(isr.len()),
+            _ => None,
+        });
+        assert_eq!(sizes.iter().map(|(_, size)| *size).min(), Some(2), "{mode}");
+    }
+}
+
+#[test]
+fn an_upgrade_cannot_be_finalized_while_a_broker_is_old() {
+    for (mode, version, nodes) in [(ZOOKEEPER, "3.9.1", "1, 2, 3"), (KRAFT, "4.1.1", "101, 102, 103, 1, 2, 3")] {
+        let upgrade = format!("at: 1s, step: rolling-upgrade, version: {version}, nodes: [{nodes}]");
+        let run = rehearse(mode, &[&upgrade, "step: finalize-upgrade"], &[]);
+        assert_eq!(run.outcomes(), [Done, Failed], "{:?}", run.steps());
+    }
+}
+
+#[test]
+fn a_step_that_times_out_skips_the_rest_unless_it_may_fail() {
+    let set = "at: 5s, step: set-config, topic: orders, options: {retention.ms: 100000000}";
+    let isolated = ["at: 1s, for: 69s, fault: cut, from: app, direction: both"];
+    for mode in MODES {
+        let run = rehearse(mode, &[set, "step: wait, until: reachable"], &isolated);
+        assert_eq!((run.outcomes(), run.end_of(0)), (vec![TimedOut, Skipped], 65));
+        let run =
+            rehearse(mode, &[&format!("{set}, continue_on_error: true"), "step: wait, until: reachable"], &isolated);
+        assert_eq!(run.outcomes(), [TimedOut, Done]);
+    }
+}
+
+#[test]
+fn the_built_in_runbooks_complete() {
+    for name in ["upgrade-meets-zone-failure", "lower-min-isr-after-site-loss", "reassignment-over-flapping-wan"] {
+        let outcomes = observe(scenario(name)).outcomes();
+        assert!(outcomes.len() > 1 && outcomes.iter().all(|outcome| *outcome == Done), "{name}: {outcomes:?}");
+    }
+}
+
+#[test]
+fn a_consumer_on_a_cut_off_follower_stalls_silently() {
+    let run = observe(scenario("follower-fetching"));
+    let mut last_polls = BTreeMap::new();
+    for (at, replica) in run.all(|what| match what {
+        Observation::Poll { replica, values, .. } if !values.is_empty() => Some(*replica),
+        _ => None,
+    }) {
+        if at < Span::from_secs(130) {
+            last_polls.insert(replica, at.as_ms() / 1000);
+        }
+    }
+    // The partition lasts from 10 s to 130 s.
+    assert!(last_polls[&BrokerId(3)] <= 10 && last_polls[&BrokerId(1)] == 129, "{last_polls:?}");
+    let mut readers = run.reporters(|what| matches!(what, Observation::Poll { replica: BrokerId(3), .. }));
+    readers.retain(|name| name.starts_with("consumer"));
+    assert!(readers.iter().all(|name| name == "consumer-zone-c-1") && !readers.is_empty());
+}
