@@ -194,7 +194,7 @@ fn a_preferred_election_returns_the_leadership() {
 #[test]
 fn an_unclean_election_loses_records_that_the_operator_gave_up() {
     let faults =
-        ["at: 1s, for: 40s, fault: stop, process: broker4", "at: 20s, for: 90s, fault: kill, process: broker3"];
+        ["at: 1s, for: 40s, fault: stop, process: broker4", "at: 20s, for: 50s, fault: kill, process: broker3"];
     for mode in MODES {
         let run = rehearse(mode, &["at: 60s, step: elect-leaders, type: unclean, topic: logs"], &faults);
         assert_eq!(run.steps()[0].1, (Done, "1 partition got a new leader".to_owned()));
