@@ -33,7 +33,7 @@ fn rehearse(mode: &str, steps: &[&str], faults: &[&str]) -> Rehearsal {
         "topology: {{sites: [a], hosts: {{{}}}}}
 cluster:
   {mode}
-    options: {{offsets.topic.num.partitions: 1}}
+    options: {{offsets.topic.num.partitions: 1, replica.fetch.max.bytes: 20000}}
     brokers: {{1: k1, 2: {{host: k2, replacement: spare}}, 3: k3, 4: k4, 5: {{host: k5, begins: by-hand}}}}
 workload:
   topics:
@@ -144,7 +144,7 @@ fn a_reassignment_moves_the_leader_and_deletes_the_old_replica() {
 fn a_throttle_slows_a_reassignment_down() {
     for mode in MODES {
         // About 600 kB are stored, and 10 kB/s are added.
-        let run = rehearse(mode, &[&format!("{MOVE}, throttle: 25kB/s"), VERIFY], &[]);
+        let run = rehearse(mode, &[&format!("{MOVE}, throttle: 20kB/s"), VERIFY], &[]);
         assert_eq!(run.outcomes(), [Done, Done]);
         assert!((38..120).contains(&run.end_of(1)), "{mode}: {} s", run.end_of(1));
     }
