@@ -143,8 +143,8 @@ fn a_reassignment_moves_the_leader_and_deletes_the_old_replica() {
 #[test]
 fn a_throttle_slows_a_reassignment_down() {
     for mode in MODES {
-        // About 600 kB are stored, and 10 kB/s are added.
-        let run = rehearse(mode, &[&format!("{MOVE}, throttle: 20kB/s"), VERIFY], &[]);
+        // About 600 kB are stored and 10 kB/s are added. The two in-sync followers use half of the throttle.
+        let run = rehearse(mode, &[&format!("{MOVE}, throttle: 40kB/s"), VERIFY], &[]);
         assert_eq!(run.outcomes(), [Done, Done]);
         assert!((38..120).contains(&run.end_of(1)), "{mode}: {} s", run.end_of(1));
     }
