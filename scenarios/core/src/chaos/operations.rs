@@ -209,7 +209,8 @@ impl Draft<'_> {
     fn evacuate(&mut self, topic: Topic) {
         let factor = usize::from(self.scenario.workload.replication_factor_of(topic));
         let target = self.some_of(self.brokers(), factor.max(2));
-        let others = except(&self.brokers(), &target);
+        // Every partition that is not yet on the first target is then left with a new replica only.
+        let others = except(&self.brokers(), &target[..1]);
         let outage = Span::from_secs(self.random.within(20, 60));
         if self.random.chance(3, 4) {
             self.fault(outage + outage, Fault::Pause { process: ProcessSelector::Broker(target[target.len() - 1]) });
