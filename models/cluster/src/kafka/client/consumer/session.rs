@@ -54,7 +54,7 @@ enum RequestKind {
 pub(super) struct Lost {
     /// Partitions with a lookup or validation in flight.
     pub(super) asked: Vec<u32>,
-    /// Partitions of the fetch.
+    /// Partitions of the fetch, whether or not it had been sent.
     pub(super) fetched: Vec<u32>,
 }
 
@@ -251,7 +251,9 @@ impl Broker {
 
     /// Resets the session after a lost connection, and returns the partitions whose requests were in flight.
     pub(super) fn on_lost(&mut self) -> Lost {
-        let fetched = if self.fetch.take().is_some() { self.members.iter().copied().collect() } else { Vec::new() };
+        // A fetch that waits for the connection fails with it too (`ConsumerNetworkClient.checkDisconnects`).
+        let fetched = self.members.iter().copied().collect();
+        self.fetch = None;
         self.session.epoch = 0;
         self.look_up.correlation = None;
         self.validate.correlation = None;

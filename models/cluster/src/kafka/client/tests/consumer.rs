@@ -277,6 +277,21 @@ fn a_read_replica_is_left_after_an_error_a_disconnect_or_a_move_unless_the_bug_i
 }
 
 #[test]
+fn a_read_replica_that_refuses_connections_is_left() {
+    let mut config = ConsumerConfig::default();
+    config.set("auto.offset.reset", "earliest").expect("a valid option");
+    let mut harness = configured(1, config, Defects::NONE);
+    harness.crash(2, Loss::Memory);
+    harness.broker_mut(1).prefers = Some(BrokerId(2));
+    append(&mut harness, 1, P0, 0, &[10]);
+    harness.run_for(SECOND);
+    assert_eq!(read(&harness), []);
+    harness.broker_mut(1).prefers = None;
+    harness.run_for(SECOND * 5);
+    assert_eq!(read(&harness), [(0, 10)]);
+}
+
+#[test]
 fn a_new_leader_epoch_ends_the_preference_even_with_the_bug() {
     let mut harness = on_a_follower(300_000, Defects::NONE.with(Defect::ReadReplicaKept));
     harness.elect(Some(1), 1);
