@@ -120,7 +120,11 @@ impl Fetcher {
     pub(super) fn new(id: FetcherId, source: Address, shared: &Shared) -> Self {
         let socket_timeout = Span::from_ms(shared.config.replica_socket_timeout_ms.into());
         // `BrokerBlockingSender` has no reconnect backoff; the partitions are delayed instead.
-        let limits = ChannelLimits::of_blocking_thread(&shared.config, socket_timeout, Span::ZERO);
+        let mut limits = ChannelLimits::of_blocking_thread(&shared.config, socket_timeout, Span::ZERO);
+        if let Some(blocking) = limits.blocking.as_mut().filter(|_| shared.wakes_at_setup_timeout) {
+            // `awaitReady` sleeps no longer than `pollDelayMs`, so it notices the setup timeout at once.
+            blocking.request_timeout = Span::ZERO;
+        }
         Self {
             channel: Channel::new(ChannelId::Fetcher(id.0, id.1), Some(id.0), source, limits),
             rules: FetcherRules::of(shared),

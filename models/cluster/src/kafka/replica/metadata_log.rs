@@ -23,6 +23,7 @@ impl ReplicaManager {
     pub(crate) fn set_kraft_rules(&mut self, rules: Rules) {
         self.guard_high_watermark(rules.guards_high_watermark);
         self.shared.rejects_stale_fetches = rules.rejects_stale_fetches;
+        self.shared.wakes_at_setup_timeout = rules.wakes_at_setup_timeout;
     }
 
     /// Sets the broker epoch that fetches carry from now on (KIP-903).

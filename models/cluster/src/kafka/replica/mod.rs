@@ -173,6 +173,7 @@ impl ReplicaManager {
                 config,
                 has_strict_min_isr: release.is_some_and(KafkaRelease::has_strict_min_isr),
                 rejects_stale_fetches: false,
+                wakes_at_setup_timeout: false,
                 broker_epoch: None,
                 timer_phase: TimerPhase::FromStart,
             },

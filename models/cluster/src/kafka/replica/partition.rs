@@ -50,6 +50,8 @@ pub(super) struct Shared {
     pub(super) has_strict_min_isr: bool,
     /// Whether a fetch from an earlier incarnation of a follower is rejected.
     pub(super) rejects_stale_fetches: bool,
+    /// Whether a fetcher gives up a connection attempt at the setup timeout (KAFKA-17455).
+    pub(super) wakes_at_setup_timeout: bool,
     /// The epoch that this broker's fetches carry, in KRaft mode (KIP-903).
     pub(super) broker_epoch: Option<i64>,
     pub(super) timer_phase: TimerPhase,

@@ -161,6 +161,8 @@ pub struct Rules {
     pub guards_high_watermark: bool,
     /// A leader rejects a fetch from an earlier incarnation of a follower (`Replica.updateFetchStateOrThrow`).
     pub rejects_stale_fetches: bool,
+    /// A thread that waits for a connection wakes at the setup timeout, not at the request timeout (KAFKA-17455).
+    pub wakes_at_setup_timeout: bool,
     /// Brokers report failed log directories, and the controller moves leadership away from them (KIP-858).
     pub fails_over_log_dirs: bool,
     /// A broker shuts down if it cannot report a failed log directory within `log.dir.failure.timeout.ms` (KIP-858).
@@ -213,6 +215,7 @@ impl Rules {
             auto_join: release.has("4.2.0"),
             guards_high_watermark: release.has(STRICT_MIN_ISR),
             rejects_stale_fetches: release.has("3.7.0"),
+            wakes_at_setup_timeout: release.has("3.9.1"),
             fails_over_log_dirs: release.has("3.7.0"),
             log_dir_failure_deadline: release.has("3.8.0"),
             unclean_elections: release.has("3.9.0"),
