@@ -65,6 +65,14 @@ pub fn missing(scenario: &Scenario, deployment: &Deployment) -> Vec<String> {
     if scenario.workload.bursts.is_some() {
         missing.push("observers send at a constant rate; remove `bursts` and raise `records_per_second`".to_owned());
     }
+    let workload = &scenario.workload;
+    if workload.producers.iter().any(|entry| entry.keyless) {
+        missing.push("observers choose each record's partition; remove `keys: false`".to_owned());
+    }
+    let producers = workload.producers.iter().map(|entry| &entry.topics);
+    if producers.chain(workload.consumers.iter().map(|entry| &entry.topics)).any(|topics| !topics.is_empty()) {
+        missing.push("observers write and read all topics; remove `topics` from the clients".to_owned());
+    }
     for Process { name, kind, .. } in &deployment.processes {
         let is_unsupported = match kind {
             ProcessKind::Session { .. } | ProcessKind::Mirror { .. } => true,

@@ -30,7 +30,7 @@ fn of_cluster(workload: &Workload, seconds: u64, faults: u64) -> u64 {
         ms.saturating_mul(bursts.records_per_second.into()) / 1_000
     });
     let records = seconds.saturating_mul(workload.records_per_second.into()).saturating_add(in_bursts);
-    let partitions = u64::from(workload.topics) * u64::from(workload.partitions);
+    let partitions = u64::from(workload.partition_count());
     let replicas = partitions.saturating_mul(workload.replication_factor.into());
     let unpacked = records.min(partitions * PACKING_THRESHOLD as u64);
     // Packed records reuse the memory that packing frees.

@@ -1,6 +1,6 @@
 //! Parser for fault targets: routes, groups, hosts and processes.
 
-use faultline_types::id::{HostId, Port, Sid, TopicPartition};
+use faultline_types::id::{HostId, Port, Sid, Topic, TopicPartition};
 use faultline_types::ports::{CONTROLLER_PORT, KAFKA_PORT, ZK_CLIENT_PORT, ZK_ELECTION_PORT, ZK_QUORUM_PORT};
 
 use super::super::cluster;
@@ -274,7 +274,7 @@ impl Targets<'_> {
         let Some(text) = item.text("a process") else { return Vec::new() };
         let found = self.process_word(text).map(|process| vec![process]).or_else(|| self.group(text));
         found.unwrap_or_else(|| {
-            item.error(unknown("process", text, &self.process_words()));
+            item.error(self.unknown_process(text));
             Vec::new()
         })
     }
@@ -310,14 +310,15 @@ impl Targets<'_> {
         (partition.partition < workload.partitions_of(partition.topic)).then_some(partition)
     }
 
-    fn process_words(&self) -> Vec<&str> {
-        let roles = ["controller", "zk-leader", "leader-of topic-0-0"];
-        self.deployment.processes.iter().map(|process| process.name.as_str()).chain(roles).collect()
+    fn unknown_process(&self, text: &str) -> String {
+        let leader = format!("leader-of {}-0", self.scenario.workload.topic_name(Topic(0)));
+        let names = self.deployment.processes.iter().map(|process| process.name.as_str());
+        unknown("process", text, &names.chain(["controller", "zk-leader", &leader]).collect::<Vec<_>>())
     }
 
     fn unknown_place(&self, what: &str, text: &str, sites: bool) -> String {
         if let Some(process) = text.strip_prefix("host-of ") {
-            return unknown("process", process.trim(), &self.process_words());
+            return self.unknown_process(process.trim());
         }
         let topology = &self.scenario.topology;
         let sites = if sites { topology.sites.as_slice() } else { &[] };
