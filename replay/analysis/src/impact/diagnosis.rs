@@ -5,6 +5,7 @@ use std::sync::Arc;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::dynamic_config::Throttle;
 use faultline_types::time::{Instant, Span};
 
 use super::obstacle::Obstacle;
@@ -391,8 +392,20 @@ impl<'a> Diagnosis<'a> {
             Some((former, at)) if at >= since && !(state.reaches(producer, former) && self.has_session(former)) => {
                 Reason::StaleLeader { producer, former }
             }
-            _ => self.other(&involved),
+            _ => match self.throttled_member(id, partition).filter(|_| needs_all) {
+                Some(obstacle) => Reason::Operation(obstacle),
+                None => self.other(&involved),
+            },
         }
+    }
+
+    /// Returns a follower in the ISR whose fetches are throttled.
+    fn throttled_member(&self, id: TopicPartition, partition: &Partition) -> Option<Obstacle> {
+        partition.isr.iter().filter(|member| Some(**member) != partition.leader).find_map(|member| {
+            let throttle =
+                self.state.operations.side_throttle(Throttle::Follower, id, self.state.identity(*member)?)?;
+            Some(Obstacle::ThrottledInIsr { follower: *member, throttle })
+        })
     }
 
     /// Returns the reason why a consumer has not received an acknowledged record. It last fetched from `source`.

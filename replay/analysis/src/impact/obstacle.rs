@@ -41,6 +41,11 @@ pub(super) enum Obstacle {
         follower: ProcessId,
         throttle: Throttled,
     },
+    /// A follower in the ISR stops fetching while its own throttle is exceeded, unless it has no lag at all.
+    ThrottledInIsr {
+        follower: ProcessId,
+        throttle: Throttled,
+    },
 }
 
 impl Obstacle {
@@ -51,7 +56,7 @@ impl Obstacle {
             Self::EligibleCleared { .. } => CauseId::EligibleLeadersCleared,
             Self::BrokerRemoved { .. } => CauseId::BrokerRemoved,
             Self::DuplicateBroker { .. } => CauseId::DuplicateBroker,
-            Self::Throttled { .. } => CauseId::Throttle,
+            Self::Throttled { .. } | Self::ThrottledInIsr { .. } => CauseId::Throttle,
         }
     }
 
@@ -91,6 +96,12 @@ impl Obstacle {
                 state.name(*follower),
                 name(partition)
             ),
+            Self::ThrottledInIsr { follower, throttle: Throttled { rate, step } } => format!(
+                "{} was in the ISR, but the replication throttle of {}/s from {step} paused its fetches, and acks=all \
+                 writes waited for it.",
+                state.name(*follower),
+                size(*rate)
+            ),
         }
     }
 
@@ -112,6 +123,7 @@ impl Obstacle {
                 "Keep the throttle above the write rate of the throttled partitions, and remove it after the move \
                  (`verify-reassignment`)."
             }
+            Self::ThrottledInIsr { .. } => "Raise the throttle, or move fewer partitions at a time.",
         }
     }
 }

@@ -175,12 +175,20 @@ impl Operations {
         leader: (BrokerId, ProcessId),
         follower: (BrokerId, ProcessId),
     ) -> Option<Throttled> {
-        let throttle = |(side, (id, process)): (Throttle, (BrokerId, ProcessId))| {
-            let configs = self.applied.get(&process).filter(|configs| configs.is_throttled(side, partition, id))?;
-            let step = self.setter(side.rate_property(), partition.topic, Some(id));
-            Some(Throttled { rate: configs.throttle_rate(side, id)?, step: step.unwrap_or_else(|| self.latest(MOVES)) })
-        };
-        [(Throttle::Leader, leader), (Throttle::Follower, follower)].into_iter().filter_map(throttle).min()
+        let sides = [(Throttle::Leader, leader), (Throttle::Follower, follower)];
+        sides.into_iter().filter_map(|(side, broker)| self.side_throttle(side, partition, broker)).min()
+    }
+
+    /// Returns the throttle that a broker applies to one side of a partition's replication.
+    pub(super) fn side_throttle(
+        &self,
+        side: Throttle,
+        partition: TopicPartition,
+        (id, process): (BrokerId, ProcessId),
+    ) -> Option<Throttled> {
+        let configs = self.applied.get(&process).filter(|configs| configs.is_throttled(side, partition, id))?;
+        let step = self.setter(side.rate_property(), partition.topic, Some(id));
+        Some(Throttled { rate: configs.throttle_rate(side, id)?, step: step.unwrap_or_else(|| self.latest(MOVES)) })
     }
 }
 
