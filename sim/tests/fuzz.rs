@@ -432,3 +432,22 @@ fn a_hunt_reports_the_cpu_time_of_bugs_in_every_mode() {
     assert_eq!(summary["found"], 3);
     assert!((seconds(summary).powi(3) / defects.iter().map(seconds).product::<f64>() - 1.0).abs() < 1e-6);
 }
+
+#[test]
+fn a_kept_schedule_keeps_its_steps_and_gets_more_faults() {
+    let shown = |extra: &[&str]| {
+        let args = ["fuzz", "--scenario", "lower-min-isr-after-site-loss", "--seeds", "3..4", "--show"];
+        let output = Command::new(env!("CARGO_BIN_EXE_sim")).args(args).args(extra).output().expect("the binary runs");
+        let yaml = String::from_utf8(output.stdout).expect("output is UTF-8");
+        Scenario::parse("shown.yaml", &yaml).unwrap_or_else(|errors| panic!("{errors:?}\n{yaml}"))
+    };
+    let steps = |scenario: &Scenario| {
+        scenario.faults.iter().filter_map(|planned| planned.fault.operation().cloned()).collect::<Vec<_>>()
+    };
+    let own = Scenario::library("lower-min-isr-after-site-loss").unwrap();
+    let kept = shown(&["--keep-schedule"]);
+    assert_eq!(steps(&kept), steps(&own));
+    assert!(kept.faults.len() > own.faults.len());
+    assert_eq!(steps(&shown(&["--keep-configuration"])), []);
+    assert_ne!(steps(&shown(&["--keep-configuration", "--profile", "operations"])), []);
+}

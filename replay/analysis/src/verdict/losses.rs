@@ -34,8 +34,9 @@ pub struct Losses {
     faults: ActiveFaults<Instant>,
     /// The processes that are down, each with the time at which it went down.
     down: BTreeMap<ProcessId, Instant>,
-    /// Processes that were still down because of a fault at the final read.
+    /// Processes that were still down because of a fault at the final read, or that an operator removed.
     gone: BTreeSet<ProcessId>,
+    removed: BTreeSet<ProcessId>,
     deletions: Deletions,
 }
 
@@ -192,12 +193,13 @@ impl Losses {
                     known.read.extend((*base_offset..).zip(values.iter().copied()));
                 }
             }
+            Observation::BrokerRemoved => _ = self.removed.insert(seen.process),
             Observation::Up => _ = self.down.remove(&seen.process),
             Observation::FaultBegin { fault, .. } => self.faults.begin(*fault, seen.at),
             Observation::FaultEnd { fault } => _ = self.faults.end(*fault),
             Observation::LastRead => {
                 let held_down = self.down.iter().filter(|(_, at)| self.faults.values().any(|began| began <= at));
-                self.gone = held_down.map(|(process, _)| *process).collect();
+                self.gone = held_down.map(|(process, _)| process).chain(&self.removed).copied().collect();
             }
             Observation::SendOk { partition, value, offset, acks, .. } => {
                 let at = if self.omits_times { Instant::ZERO } else { seen.at };

@@ -195,10 +195,10 @@ impl Setting {
                 workload.named_topics.get_mut(*index).and_then(|topic| topic.properties.remove(name));
             }
             Self::Assignment(index) => {
-                workload.named_topics.get_mut(*index).into_iter().for_each(|it| it.assignment.clear())
+                workload.named_topics.get_mut(*index).into_iter().for_each(|it| it.assignment.clear());
             }
             Self::Replacement(index) => {
-                cluster.kafka.brokers.get_mut(*index).into_iter().for_each(|it| it.replacement = None)
+                cluster.kafka.brokers.get_mut(*index).into_iter().for_each(|it| it.replacement = None);
             }
         }
     }

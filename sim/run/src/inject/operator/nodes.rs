@@ -91,10 +91,10 @@ impl Nodes {
             let version = kafka.version.as_str().into();
             match sim.process_mut(process) {
                 Node::Broker(broker) => {
-                    broker.install(deploy::broker_spec(scenario, &kafka, deployment, node), version)
+                    broker.install(deploy::broker_spec(scenario, &kafka, deployment, node), version);
                 }
                 Node::Controller(it) => {
-                    it.install(deploy::controller_spec(scenario, &kafka, deployment, node), version)
+                    it.install(deploy::controller_spec(scenario, &kafka, deployment, node), version);
                 }
                 _ => unreachable!("a node is a broker or a controller"),
             }
