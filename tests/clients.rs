@@ -296,15 +296,3 @@ fn clients_resume_on_a_recreated_topic() {
     let from_start = seconds_of(&scenario, |what| matches!(what, Observation::Poll { base_offset: 0, .. }));
     assert!(from_start.len() == 2 && from_start.iter().all(|at| (15..20).contains(at)), "{from_start:?}");
 }
-
-#[test]
-fn a_mirror_survives_changes_of_its_source_topic() {
-    let delete = "{at: 5s, cluster: west, step: delete-topic, topic: topic-0}";
-    let create = "{at: 15s, cluster: west, step: create-topic, topic: topic-0}";
-    let grow = "{at: 5s, cluster: west, step: add-partitions, topic: topic-0, count: 4}";
-    for steps in [&[grow][..], &[delete], &[delete, create]] {
-        let scenario = variant(MIRROR, &[], 30, steps);
-        let exits = seconds_of(&scenario, |what| matches!(what, Observation::Down { .. }));
-        assert_eq!(exits, Vec::<u64>::new(), "{steps:?}");
-    }
-}

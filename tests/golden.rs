@@ -13,10 +13,10 @@ const GOLDEN: &[(&str, u64, u64, u64)] = &[
     ("wan-cut-zero-controllers", 1, 300, 0x5912_ee1e_1ba3_a0fb),
     ("one-way-wan-cut", 2, 300, 0x1f13_4c05_ab2d_11f5),
     ("three-zookeepers-2-1", 3, 300, 0x495d_7246_d6d5_a775),
-    ("kraft-stretch-cluster", 1, 300, 0x4022_3fbd_8d53_c74b),
+    ("kraft-stretch-cluster", 1, 300, 0xb1f1_74b0_4685_b861),
     ("dynamic-quorum-without-volumes", 1, 300, 0x4b02_4ed1_4181_df7e),
     ("consumer-group-wan-cut", 1, 300, 0x3dab_23b2_eb70_a911),
-    ("two-sites-witness", 1, 300, 0x5524_dfac_0ed9_4b41),
+    ("two-sites-witness", 1, 300, 0xc215_0f2c_0c03_91b3),
     ("mirror-wan-cut", 1, 300, 0xe0cc_8599_482d_3887),
     ("unclean-election-loss", 0, 300, 0xe35e_fd50_9026_193c),
 ];

@@ -154,6 +154,12 @@ fn every_invariant_is_exercised_by_the_library() {
         ("mirror-wan-cut", 0..1),
         ("kraft-stretch-cluster", 0..1),
         ("stretch-cluster", 0..12),
+        ("reassignment-over-flapping-wan", 0..1),
+        ("upgrade-meets-zone-failure", 0..1),
+        ("follower-fetching", 0..1),
+        ("read-replica-outside-isr", 0..1),
+        ("epoch-survives-topic", 0..1),
+        ("stray-blocks-new-topic", 0..1),
     ];
     for (name, seeds) in shown {
         let scenario = scenario(name);

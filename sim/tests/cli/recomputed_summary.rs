@@ -357,9 +357,10 @@ fn the_summary_of_every_built_in_scenario_follows_from_its_observations() {
     let mut summaries = Vec::new();
     for name in printed(folder.path(), &["scenarios", "list"]).lines().filter_map(|line| line.split(' ').next()) {
         let run = |flags: &[&str]| sim(folder.path(), &[&["run", name, "--format", "json"], flags].concat());
-        // A standby without producers refuses `--rate`, and a ZooKeeper ensemble refuses all of these flags.
+        // A standby without producers refuses `--rate`, a reassignment needs its partitions, and a ZooKeeper ensemble
+        // refuses all of these flags.
         let only_active = ["--topics", "1", "--partitions", "2", "--set", "active.rate=5"];
-        let mut attempts = [&SMALL, &only_active].into_iter().map(|flags| run(flags));
+        let mut attempts = [&SMALL[..], &only_active, &SMALL[4..]].into_iter().map(run);
         let output = attempts.find(|output| output.status.code() != Some(2));
         // An ensemble that never recovers would spend minutes of virtual time on elections.
         let output = output.unwrap_or_else(|| run(&["--set", "phases.quiet_limit=20s"]));
