@@ -11,8 +11,8 @@ use serde_json::{Value, json};
 const SECOND: u64 = 1_000_000_000;
 const SMALL: [&str; 6] = ["--topics", "1", "--partitions", "2", "--rate", "10"];
 /// Observations that the figures depend on. Others are skipped unparsed.
-const KINDS: &str = "send send_ok send_fail send_unknown append truncate log_loaded leader_begin poll first_position \
-                     position_reset subscribe up down pause resume active_controller fault_begin fault_end last_read";
+const KINDS: &str = "send send_ok send_fail send_unknown append truncate log_loaded log_deleted leader_begin poll \
+                     first_position position_reset subscribe up down pause resume active_controller fault_begin fault_end last_read";
 const FIGURES: [&str; 6] =
     ["write_outage_ns", "lost_records", "failed_sends", "duplicates", "skipped_records", "split_brain_ns"];
 
