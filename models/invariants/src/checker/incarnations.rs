@@ -2,7 +2,7 @@
 //!
 //! Observations name only the partition. A broker's observations belong to the incarnation of its log. An
 //! acknowledgement or a poll belongs to the incarnation in which the record was appended at that offset, because a
-//! broker that has missed the deletion goes on serving the old topic. Everything else belongs to the latest one.
+//! broker that has missed the deletion keeps serving the old topic. Everything else belongs to the latest one.
 
 use faultline_types::id::{ProcessId, TopicPartition, ValueId};
 use faultline_types::time::Instant;

@@ -150,7 +150,7 @@ pub(super) const CASES: &[Case] = &[
                 Observation::Append { partition: P, base_offset: 0, leader_epoch: 0, values, producer: None, role },
             );
         },
-        // Offsets and epochs start again, while the broker that missed the deletion goes on serving the old topic.
+        // Offsets and epochs start again, while the broker that missed the deletion keeps serving the old topic.
         |h| {
             assign(h, ALL, ALL);
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);

@@ -303,7 +303,7 @@ impl Partition {
         self.is_leader_deleted |= self.leader.is_some_and(|(_, leader)| leader == broker);
     }
 
-    /// Returns the newest leader's log. Until a deleted leader has a successor, the longest log stands in for it.
+    /// Returns the newest leader's log. Until a deleted leader has a successor, the longest log is used instead.
     fn leader_log(&self) -> Option<&PackedLog<ValueId>> {
         if self.is_leader_deleted {
             return self.logs.values().max_by_key(|log| log.len());

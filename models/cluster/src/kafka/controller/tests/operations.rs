@@ -42,7 +42,7 @@ impl Cluster {
         znode::decode::<TopicZnode>(data)?.partitions.remove(&0)
     }
 
-    /// Returns the brokers that were told to delete a log, each with the leader epoch in the request.
+    /// Returns the brokers that received a request to delete a log, each with its leader epoch.
     fn deletions(&self) -> Vec<(i32, i32)> {
         let deletion = |(_, to, request): &(i32, i32, Request)| match request {
             Request::StopReplica(stop) => stop.partitions.iter().find(|it| it.2).map(|(_, epoch, _)| (*to, *epoch)),
