@@ -276,3 +276,28 @@ fn a_consumer_that_stalls_on_a_cut_off_follower_degrades_the_run() {
     assert!(ran.report.answer.impact.consumer_delay() >= Span::from_secs(59));
     assert!(ran.cause(CauseId::StaleFollower).text.contains("metadata.max.age.ms=300000"));
 }
+
+#[test]
+fn a_throttle_that_delays_an_isr_member_is_named() {
+    let text = scenarios::library::find("reassignment-over-flapping-wan").unwrap().text;
+    let ran = run((text.split_once("\n  faults:").unwrap().0, "\n"));
+    assert_eq!(ran.cause(CauseId::Throttle).explains, Symptom::WriteOutage);
+    ran.assert_prints(&["Raise the throttle"]);
+}
+
+#[test]
+fn records_whose_only_replica_was_removed_are_lost() {
+    let steps = "schedule:
+  steps:
+    - {at: 3s, step: reassign, topic: orders, partitions: 0, replicas: [3]}
+    - {step: verify-reassignment}
+    - {step: remove-broker, broker: 3}
+";
+    let ran = run((ZOOKEEPER, steps));
+    let losses = &ran.report.answer.impact.losses;
+    assert!(
+        losses.iter().any(|loss| loss.records > 0 && loss.causes.contains(&CauseId::BrokerRemoved)),
+        "{}",
+        ran.text()
+    );
+}

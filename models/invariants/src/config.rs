@@ -142,8 +142,8 @@ pub struct CheckerConfig {
 }
 
 impl CheckerConfig {
-    /// Returns the initial min ISR of the partition with index `partition`, capped at the replication factor. Kafka applies
-    /// that cap since 3.7; scenarios for earlier versions may not set a higher min ISR.
+    /// Returns the initial min ISR of the partition with index `partition`, capped at the replication factor. Kafka
+    /// applies that cap since 3.7; scenarios for earlier versions may not set a higher min ISR.
     pub(super) fn min_isr_of(&self, partition: usize) -> u32 {
         self.min_isr.min(self.partitions[partition].replication_factor)
     }

@@ -11,6 +11,7 @@ use std::time::Duration;
 use clap::Args;
 use clap::builder::ArgPredicate;
 use faultline_analysis::impact::Cause;
+use faultline_analysis::timeline::topics::TopicNames;
 use faultline_analysis::timeline::{about, many};
 use faultline_campaigns::fuzz::case::Guarded;
 use faultline_campaigns::same_cause::SameCause;
@@ -347,7 +348,7 @@ fn path(file: &Path) -> String {
 fn head(given: &ShrinkInput, shrunk: &Shrunk, files: &Files) -> String {
     let mut out = format!("# Shrunk by `sim shrink` from {}.\n", given.what);
     let _ = writeln!(out, "# Violates {}:", when(&shrunk.broken, &shrunk.case.scenario));
-    for line in shrunk.broken.what.lines() {
+    for line in TopicNames::of(&shrunk.case.scenario).message(&shrunk.broken.what).lines() {
         let _ = writeln!(out, "#   {line}");
     }
     let _ = writeln!(out, "# To run it: sim run {} {}", quoted([path(&files.scenario)]), shrunk.case.seeds.flags());
@@ -440,11 +441,14 @@ impl ShrinkReport<'_> {
             };
             let _ = writeln!(out, "{name:<30}{before:>14}{after:>14}");
         }
-        out.push_str("\nfaults\n");
-        for fault in &schedule(&shrunk.case).faults {
+        let faults = schedule(&shrunk.case).faults;
+        let has_steps = faults.iter().any(|planned| planned.fault.operation().is_some());
+        out.push_str(if has_steps { "\nfaults and steps\n" } else { "\nfaults\n" });
+        for fault in &faults {
             let _ = writeln!(out, "  {}", text::fault(fault, after));
         }
         let RecordedViolation { law: invariant, at, what } = &shrunk.broken;
+        let what = &TopicNames::of(after).message(what);
         let _ = writeln!(out, "\nFAIL  {}", violated(invariant, *at, Instant::ZERO + after.phases.warm_up, what));
         faultline_report::report::verdict::rows(&mut out, "Cause", self.cause.iter().map(|cause| cause.text.clone()));
         for line in qualities(shrunk) {
@@ -471,7 +475,7 @@ impl ShrinkReport<'_> {
             "type": "shrunk",
             "law": shrunk.broken.law,
             "at_ns": shrunk.broken.at,
-            "what": shrunk.broken.what,
+            "what": TopicNames::of(&shrunk.case.scenario).message(&shrunk.broken.what),
             "cause": self.cause,
             "figures": figures,
             "runs": shrunk.runs,

@@ -273,7 +273,8 @@ impl Run {
         Instant::ZERO + self.scenario.phases.warm_up
     }
 
-    /// Returns the end of the fault phase, at which the recovery phase begins. It moves while an operator's steps run late.
+    /// Returns the end of the fault phase, at which the recovery phase begins. It moves while an operator's steps run
+    /// late.
     pub fn faults_end(&self) -> Instant {
         self.faults_end
     }

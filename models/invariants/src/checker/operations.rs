@@ -210,8 +210,8 @@ impl InvariantChecker {
         self.extend_deadline(at);
     }
 
-    /// Allows time for throttled replicas to catch up, and for clients to notice changed topics. Does nothing before the
-    /// recovery phase. A request that timed out can still be applied in that phase.
+    /// Allows time for throttled replicas to catch up, and for clients to notice changed topics. Does nothing before
+    /// the recovery phase. A request that timed out can still be applied in that phase.
     pub(super) fn extend_deadline(&mut self, now: Instant) {
         let Some(quiet) = self.deadline.quiet() else { return };
         let catch_up = throttle::catch_up_time(&self.produce, self.seen.views(now, OBSERVER));

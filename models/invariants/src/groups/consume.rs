@@ -1,5 +1,5 @@
-//! L-CONSUME: each group reads every partition of its topics at least up to the end offset that the partition had when the last fault
-//! ended.
+//! L-CONSUME: each group reads every partition of its topics at least up to the end offset that the partition had when
+//! the last fault ended.
 
 use std::collections::BTreeMap;
 

@@ -46,9 +46,12 @@ impl IsrFull {
     pub(crate) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let waiting = self.unmet_since.iter().enumerate();
         let (since, partition) = waiting.filter_map(|(partition, since)| Some(((*since)?, partition))).min()?;
-        let more = self.unmet() - 1;
+        let more = match self.unmet() - 1 {
+            0 => String::new(),
+            more => format!(" (and {more} more)"),
+        };
         let name = views.roster.name(partition);
         let state = views.partition_state(partition);
-        Some((since, format!("{name} (and {more} more) is under-replicated: {state}")))
+        Some((since, format!("{name}{more} is under-replicated: {state}")))
     }
 }

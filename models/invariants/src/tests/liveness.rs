@@ -54,7 +54,7 @@ const CASES: &[(Invariant, Script, &str)] = &[
         },
         "has not learned yet",
     ),
-    (Invariant::IsrFull, |h| h.state(Some(1), 0, &[1, 2]), "topic-0-0 (and 0 more)"),
+    (Invariant::IsrFull, |h| h.state(Some(1), 0, &[1, 2]), "topic-0-0 is under-replicated"),
     (Invariant::MetadataConverges, |h| h.store(Some(1), 0, &[1, 2, 3]), "broker 1 has stale metadata for topic-0-0"),
     (
         Invariant::MetadataConverges,

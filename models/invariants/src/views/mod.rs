@@ -113,8 +113,8 @@ impl Views<'_> {
         format::moment(at, self.roster.facts.start)
     }
 
-    /// Returns whether an ISR member can be elected: its topic exists, it is running, it knows its current registration, and its ISR
-    /// membership applies to that registration.
+    /// Returns whether an ISR member can be elected: its topic exists, it is running, it knows its current
+    /// registration, and its ISR membership applies to that registration.
     pub(crate) fn is_electable(&self, partition: usize, broker: usize) -> bool {
         let stored = self.store.broker_epoch(broker);
         self.processes.is_up(self.roster.brokers[broker].1)

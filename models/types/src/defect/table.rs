@@ -474,8 +474,8 @@ defects! {
     DuplicateAfterEpochBump = "X19", "duplicate-after-epoch-bump", Kafka {
         ticket: "TransactionManager.canRetry, no ticket", invariants: ["J-DUPLICATE"], fixed_in: "never", since: "2.5.0",
     }
-    /// KAFKA-15665, KRaft mode: a reassignment completes as soon as the added replicas are in the ISR. If it also lowers
-    /// the replication factor, the ISR can fall below `min.insync.replicas`.
+    /// KAFKA-15665, KRaft mode: a reassignment completes as soon as the added replicas are in the ISR. If it also
+    /// lowers the replication factor, the ISR can fall below `min.insync.replicas`.
     CompleteOnAddingOnly = "O01", "complete-on-adding-only", Kafka {
         ticket: "KAFKA-15665", invariants: ["O-MOVE-KEEPS-ISR"], fixed_in: "3.8.0", since: "2.8.0",
     }
@@ -529,7 +529,7 @@ defects! {
     /// KAFKA-14424, ZooKeeper mode: cancelling a reassignment deletes the added replicas even if they are the only ones
     /// in the ISR. In `KafkaController.maybeBuildReassignment`. Faultline's fix: refuse, as KRaft mode does.
     CancelDeletesInSync = "O12", "cancel-deletes-in-sync", Kafka {
-        ticket: "KAFKA-14424", invariants: ["O-MOVE-KEEPS-DATA"], fixed_in: "never", since: "2.4.0",
+        ticket: "KAFKA-14424", invariants: ["O-MOVE-KEEPS-DATA", "R-CANDIDATE-COMPLETE"], fixed_in: "never", since: "2.4.0",
     }
     /// No ticket, KRaft mode: any change of `min.insync.replicas` clears the eligible leader replicas, also of
     /// partitions without a leader. Those then need an unclean election. In `ConfigurationControlManager`. Faultline's

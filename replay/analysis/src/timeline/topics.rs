@@ -1,8 +1,8 @@
 //! The names under which users know topics.
 //!
 //! The models and the invariants number topics, and display them as `topic-0` and so on. Reports format a typed topic
-//! with [`TopicNames::topic`] or [`TopicNames::partition`]. Text that a model or an invariant has already formatted goes
-//! through [`TopicNames::translate`] exactly once. Text that a user wrote is never translated.
+//! with [`TopicNames::topic`] or [`TopicNames::partition`]. Text that a model or an invariant has already formatted
+//! goes through [`TopicNames::translate`] exactly once. Text that a user wrote is never translated.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

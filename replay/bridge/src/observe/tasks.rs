@@ -189,3 +189,15 @@ fn options(out: &mut String, options: &[(&'static str, String)]) -> std::fmt::Re
     options.iter().try_for_each(|(name, value)| write!(out, "\t:{name}={value}"))?;
     writeln!(out)
 }
+
+#[test]
+fn keyless_producers_and_clients_with_their_own_topics_cannot_be_observed() {
+    let text = "base: stretch-cluster
+workload:
+  producers: [{host: app.lon, keys: false}]
+  consumers: [{host: app.lon, topics: [topic-1]}]
+";
+    let scenario = Scenario::parse("x.yaml", text).expect("the scenario is valid");
+    let missing = missing(&scenario, &scenario.deployment());
+    assert!(matches!(&missing[..], [keys, topics] if keys.contains("`keys: false`") && topics.contains("`topics`")));
+}

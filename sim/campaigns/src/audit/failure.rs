@@ -144,7 +144,8 @@ pub fn standard(cluster: &Scenario, max_outage: Span) -> Vec<Failure> {
     all
 }
 
-/// Returns the cluster without its faults and expectations, and with a producer for each written topic in every site that has running brokers.
+/// Returns the cluster without its faults and expectations, and with a producer for each written topic in every site
+/// that has running brokers.
 pub fn without_faults(cluster: &Scenario) -> Scenario {
     let mut cluster = cluster.clone();
     (cluster.faults, cluster.chaos, cluster.demonstrates) = (Vec::new(), None, None);

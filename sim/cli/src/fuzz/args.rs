@@ -27,8 +27,9 @@ pub struct FuzzArgs {
     /// Stop after this time, such as `10m`. Runs in progress are completed.
     #[arg(long = "for", value_name = "SPAN")]
     pub time: Option<String>,
-    /// Kinds of fault to generate: `wan`, `disk`, `clock`, `flap` or `everything`. `operations` adds an operator's steps to
-    /// `everything`: reassignments, configuration changes, elections, rolling upgrades, and changes of brokers and topics.
+    /// Kinds of fault to generate: `wan`, `disk`, `clock`, `flap` or `everything`. `operations` adds an operator's
+    /// steps to `everything`: reassignments, configuration changes, elections, rolling upgrades, and changes of brokers
+    /// and topics.
     #[arg(long, default_value = "everything", value_name = "WORD")]
     pub profile: String,
     /// Search strategy. `guided` has shown no advantage, and remains for existing scripts and campaigns.

@@ -83,7 +83,8 @@ impl Collector {
     }
 
     /// Supplies the run's schedule, so that the topology can show the parameters of network faults: added delay, port
-    /// filters and the phases of a flapping link. Without it the topology knows only each fault's kind, and steps have no planned time.
+    /// filters and the phases of a flapping link. Without it the topology knows only each fault's kind, and steps have
+    /// no planned time.
     #[must_use]
     pub fn with_schedule(mut self, schedule: &Schedule) -> Self {
         self.faults.set_schedule(schedule);

@@ -66,7 +66,8 @@ fn causes(page: &Page, run: &Run, begin: Instant) -> Vec<Cause> {
     links.map(cause).collect()
 }
 
-/// Returns the times around which messages are shown: start and end of each fault and step, and the first violation or loss.
+/// Returns the times around which messages are shown: start and end of each fault and step, and the first violation or
+/// loss.
 fn moments(plan: &Plan, page: &Page) -> Vec<Instant> {
     let start = Instant::ZERO + plan.scenario.phases.warm_up;
     let faults = plan.schedule.faults.iter().filter(|timed| timed.fault.operation().is_none());

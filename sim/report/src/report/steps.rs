@@ -83,6 +83,10 @@ pub(super) fn leftovers(impact: &Impact) -> Vec<Effect> {
 pub(super) fn success(steps: &[StepResult]) -> Option<String> {
     let ends = steps.iter().filter_map(|step| Some(step.start? + step.duration?));
     let took = about(ends.max()? - steps.iter().filter_map(|step| step.start).min()?);
-    let subject = if steps.len() == 1 { "the only step".to_owned() } else { format!("all {} steps", steps.len()) };
+    let subject = match steps.len() {
+        1 => "the only step".to_owned(),
+        2 => "both steps".to_owned(),
+        count => format!("all {count} steps"),
+    };
     steps.iter().all(|step| step.outcome == Some(StepOutcome::Done)).then(|| format!("{subject} succeeded, in {took}"))
 }

@@ -30,8 +30,8 @@ impl ReplicaManager {
         let (mut leaders, mut followers) = (Vec::new(), Vec::new());
         for assigned in &request.partitions {
             let is_stray = self.partitions.get(assigned.partition).is_some_and(|it| it.topic_id != assigned.topic_id);
-            // A request on a closed connection can arrive after the StopReplica that followed it. Kafka then creates the
-            // log again, but never deletes another log for it.
+            // A request on a closed connection can arrive after the StopReplica that followed it. Kafka then creates
+            // the log again, but never deletes another log for it.
             let is_trusted = !is_stray && self.shared.defects.has(Defect::LateUpdateMetadata);
             if !is_trusted && cache.has_removed(me, assigned) {
                 results.push((assigned.partition, ErrorCode::StaleControllerEpoch));

@@ -15,7 +15,7 @@
 //! | `coordinator` | group coordinator appends and reads | `appendRecords`, `GroupMetadataManager` |
 //! | `fetch`, `session` | serving fetches | `fetchMessages`, `DelayedFetch`, `FetchSession` |
 //! | `selector` | preferred read replicas | `ReplicaSelector` |
-//! | `log_config`, `throttle` | dynamic configuration, replication quotas | `DynamicLogConfig`, `ReplicationQuotaManager` |
+//! | `log_config`, `throttle` | topic settings, quotas | `DynamicLogConfig`, `ReplicationQuotaManager` |
 //! | `deletion` | deletion of replicas | `LogManager.asyncDelete` |
 //! | `invariants` | internal assertions | |
 //! | `metrics` | gauges and meters | `ReplicaManager`, `ReplicaFetcherManager` |

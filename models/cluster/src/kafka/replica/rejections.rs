@@ -1,8 +1,8 @@
 //! Faultline's fix for [`Defect::DuplicateAfterEpochBump`](faultline_types::defect::Defect::DuplicateAfterEpochBump).
 //!
-//! A producer may resend a batch under a new epoch once it has been rejected as out of order. An earlier attempt of that
-//! batch, or of a later one, must therefore not be appended afterwards. Such an attempt can arrive only on a connection
-//! that is older than the one with the rejection.
+//! A producer may resend a batch under a new epoch once it has been rejected as out of order. An earlier attempt of
+//! that batch, or of a later one, must therefore not be appended afterwards. Such an attempt can arrive only on a
+//! connection that is older than the one with the rejection.
 
 use std::collections::BTreeMap;
 

@@ -91,8 +91,9 @@ impl Rig {
 /// Returns the workload and schedule of a reassignment, and the times of its repeated cancellations.
 ///
 /// Extra producers fill the partition first, so that it has about the lab's size when the lab's run ends. The
-/// topic `other` stands for the lab's other topics, through which each node already fetched from the others. The lab sent
-/// its requests straight to a healthy node, so the cut-off node refuses the admin client instead of letting it wait.
+/// topic `other` stands for the lab's other topics, through which each node already fetched from the others. The lab
+/// sent its requests straight to a healthy node, so the cut-off node refuses the admin client instead of letting it
+/// wait.
 fn reassignment(
     run: &OperationsRun,
     subject: &Move,

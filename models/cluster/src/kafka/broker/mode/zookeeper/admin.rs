@@ -143,7 +143,8 @@ fn writes(ctx: &mut Ctx<'_>, parts: &Parts, request: &AdminRequest, replies: &[Z
         AdminRequest::CreateTopics(topics) => {
             let (mut ops, mut creates, mut results) = (Vec::new(), Vec::new(), Vec::new());
             for (definition, replies) in topics.iter().zip(replies.chunks(3)) {
-                // A deletion marker that outlives the topic's znode would apply to the new topic (`validateTopicCreate`).
+                // A deletion marker that outlives the topic's znode would apply to the new topic
+                // (`validateTopicCreate`).
                 let created = match replies[0].result.is_ok() || replies[2].result.is_ok() {
                     true => Err(ErrorCode::TopicAlreadyExists),
                     false => create_topic(ctx, parts, definition),
