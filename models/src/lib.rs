@@ -7,6 +7,6 @@ pub use faultline_invariants as invariants;
 #[doc(hidden)]
 pub use faultline_invariants as laws;
 pub use faultline_types::{
-    by_conn, defect, fingerprint, id, numbered, observation, options, process, random, release, shared_log, shared_vec,
-    time,
+    application, by_conn, defect, fingerprint, id, numbered, observation, options, process, random, release,
+    shared_log, shared_vec, time,
 };

@@ -7,7 +7,7 @@ use faultline_types::process::{Context, Input, Loss, Process, TERMINATED};
 use faultline_types::random::Random;
 
 use crate::kafka::broker::Broker;
-use crate::kafka::client::{AdminClient, Consumer, Producer};
+use crate::kafka::client::{AdminClient, Consumer, Producer, Relay};
 use crate::kafka::connect::MirrorMaker;
 use crate::kafka::kraft::server::Controller;
 use crate::world::{Message, Timer};
@@ -38,6 +38,8 @@ pub enum Node {
     Session(SessionClient),
     /// A MirrorMaker 2 worker.
     MirrorMaker(Box<MirrorMaker>),
+    /// A real client.
+    Relay(Relay),
 }
 
 impl Process for Node {
@@ -60,6 +62,7 @@ impl Process for Node {
             Self::Admin(admin) => admin.on_input(input, ctx),
             Self::Session(session) => session.on_input(input, ctx),
             Self::MirrorMaker(worker) => worker.on_input(input, ctx),
+            Self::Relay(relay) => relay.on_input(input, ctx),
         }
     }
 
@@ -73,6 +76,10 @@ impl Process for Node {
             Self::Admin(admin) => admin.crash(loss, random),
             Self::Session(session) => session.crash(loss, random),
             Self::MirrorMaker(worker) => worker.crash(loss, random),
+            Self::Relay(relay) => {
+                relay.crash();
+                false
+            }
         }
     }
 

@@ -489,6 +489,15 @@ impl CheckLog {
         }
     }
 
+    /// Excludes the invariants that the traffic of real clients cannot show.
+    pub(super) fn for_real_clients(mut self) -> Self {
+        for invariant in Invariant::ALL {
+            let tally = &mut self.tallies[*invariant as usize];
+            tally.unobservable = tally.unobservable.or(invariant.hidden_in_real_clients());
+        }
+        self
+    }
+
     /// Adds `facts` to the invariant's number of checks.
     pub(super) fn record_checks(&mut self, invariant: Invariant, facts: u64) {
         self.tallies[invariant as usize].judged += facts;

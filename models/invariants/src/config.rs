@@ -137,6 +137,9 @@ pub struct CheckerConfig {
     pub known_breaches: Vec<Invariant>,
     /// The kinds of observation that are available.
     pub sight: Visibility,
+    /// Whether the clients are real. Then every topic that they create is checked, and invariants that depend on what
+    /// happens inside a client are not.
+    pub has_real_clients: bool,
     /// End of the warm-up. Coverage and controller counts start here.
     pub start: Instant,
 }

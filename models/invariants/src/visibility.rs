@@ -73,6 +73,25 @@ impl Invariant {
         }
     }
 
+    /// Returns why a real client's requests and responses do not suffice to check the invariant, if they do not.
+    pub(super) fn hidden_in_real_clients(self) -> Option<&'static str> {
+        Some(match self {
+            Self::LostWrite | Self::Unseen | Self::PollSkip | Self::NonmonotonicPoll | Self::ConsumeCount => {
+                "a real consumer may seek, and need not read every record"
+            }
+            Self::Duplicate | Self::NonmonotonicSend | Self::RealtimeOrder | Self::WriteResolved | Self::Produce => {
+                "the wire does not show when an application calls send(), or what its producer reports"
+            }
+            Self::RealtimeLag | Self::NoSilentSkip | Self::GroupNoLoss | Self::OverlapBound | Self::Consume => {
+                "the wire does not show which records an application has processed"
+            }
+            Self::Exclusive | Self::GroupStable | Self::MemberFencing => {
+                "real group members come and go, with their own assignors and timeouts"
+            }
+            _ => return None,
+        })
+    }
+
     /// Returns why the invariant cannot be checked with these observations, or `None` if it can.
     pub(super) fn unobservable(self, visibility: Visibility) -> Option<&'static str> {
         visibility.lacks(self.needs())

@@ -43,7 +43,8 @@ macro_rules! numbered {
 
 /// A message field that fingerprints leave out, so that replays recorded before the field existed still match. Its
 /// effects on later events are covered as usual.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[serde(transparent)]
 pub struct Unhashed<T>(pub T);
 
 impl<T> Hash for Unhashed<T> {

@@ -239,6 +239,9 @@ impl TopicId {
     /// The id of a topic's first incarnation.
     pub const FIRST: Self = Self(0);
 
+    /// Matches every incarnation, in a fetch that names its topics (before version 13).
+    pub const ANY: Self = Self(u32::MAX);
+
     /// Returns an id that differs from those that an operator's steps assign, which count up from 1.
     pub fn random(random: &mut crate::random::Random) -> Self {
         Self(random.word() as u32 | 1 << 31)

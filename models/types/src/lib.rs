@@ -4,6 +4,7 @@
 //! Start with [`process`], which defines a process as a state machine without I/O, then [`observation`], the events
 //! that processes expose to invariant checkers and reports.
 
+pub mod application;
 pub mod by_conn;
 pub mod defect;
 pub mod fingerprint;

@@ -1,5 +1,5 @@
 //! A scenario's processes in deployment order. For each cluster: ZooKeeper servers or controllers, brokers, the admin
-//! client, producers, consumers and ZooKeeper clients. MirrorMaker workers and replacement brokers come last. A
+//! client, producers, consumers and ZooKeeper clients. MirrorMaker workers, replacement brokers and real clients come last. A
 //! [`ProcessId`] is an index into this order.
 
 use std::collections::BTreeMap;
@@ -102,6 +102,8 @@ pub enum ProcessKind {
         /// `broker.id`.
         broker: BrokerId,
     },
+    /// A real client of `sim serve`, named `CLIENT_ID@SITE`.
+    Application,
 }
 
 impl Process {
@@ -136,6 +138,10 @@ impl Deployment {
         }
         deployment.add_mirrors(scenario);
         deployment.add_replacements(scenario);
+        for client in scenario.applications.iter().flat_map(|applications| &applications.clients) {
+            let name = format!("{}@{}", client.client_id, scenario.topology.site_name_of(client.host));
+            deployment.add(name, client.host, ProcessKind::Application);
+        }
         deployment
     }
 

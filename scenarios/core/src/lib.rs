@@ -8,6 +8,7 @@
 //! By design, this crate runs nothing and uses no floating point.
 
 pub mod advice;
+pub mod applications;
 pub mod build;
 pub mod chaos;
 pub mod choice;

@@ -1,5 +1,8 @@
 //! The scenario, which together with a seed defines a run.
 
+use std::sync::Arc;
+
+use faultline_types::application::Applications;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::ClusterId;
 use faultline_types::time::Span;
@@ -72,6 +75,9 @@ pub struct Scenario {
     /// Settings of the real system that runs ignore although they could change the result.
     #[serde(default)]
     pub not_simulated: Vec<NotSimulated>,
+    /// The real clients of a `sim serve` session. Only replay files have them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub applications: Option<Arc<Applications>>,
 }
 
 /// One of several clusters.

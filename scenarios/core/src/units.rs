@@ -131,7 +131,7 @@ pub(crate) fn parse_signed_span(text: &str) -> Option<i64> {
 }
 
 /// Reads a size in bytes.
-pub(crate) fn parse_size(text: &str) -> Option<u64> {
+pub fn parse_size(text: &str) -> Option<u64> {
     with_unit(text, SIZE_UNITS, SIZE_ALIASES).map(|(bytes, _)| bytes)
 }
 

@@ -91,6 +91,7 @@ impl ImportedCluster {
             cluster_name: String::new(),
             others: Vec::new(),
             mirrors: Vec::new(),
+            applications: None,
         };
         scenario.add_not_simulated(self.not_simulated.iter().map(|found| found.what.clone()));
         scenario

@@ -78,7 +78,7 @@ const BILLION: i64 = 1_000_000_000;
 
 /// Wall-clock time at the start of a run: 2026-01-01. Servers derive ids from the wall clock, so it starts far from
 /// zero and stays valid when it is set back.
-const WALL_ORIGIN_NS: u64 = 1_767_225_600 * BILLION as u64;
+pub const WALL_ORIGIN_NS: u64 = 1_767_225_600 * BILLION as u64;
 
 fn scale(value: u64, numerator: u64, denominator: u64) -> u64 {
     u64::try_from(u128::from(value) * u128::from(numerator) / u128::from(denominator)).unwrap_or(u64::MAX)

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use faultline_cluster::kafka::broker::{Broker, BrokerSpec};
 use faultline_cluster::kafka::client::{
-    AdminClient, AdminSpec, Consumer, ConsumerSpec, Partitioner, Producer, ProducerSpec, Subscribed,
+    AdminClient, AdminSpec, Consumer, ConsumerSpec, Partitioner, Producer, ProducerSpec, Relay, Subscribed,
 };
 use faultline_cluster::kafka::connect::{MirrorMaker, MirrorSpec};
 use faultline_cluster::kafka::kraft::raft::RaftSpec;
@@ -65,7 +65,10 @@ pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64
         _ => views[usize::from(process.cluster.0)].node(process),
     };
     let (parts, wholes): (Vec<ProcessId>, Vec<ProcessId>) = deployment.combined().unzip();
-    let processes = deployment.processes.iter().map(|process| ProcessSpec {
+    let (real, modelled): (Vec<_>, Vec<_>) =
+        deployment.processes.iter().partition(|it| it.kind == ProcessKind::Application);
+    let relays = real.into_iter().map(|process| relay(deployment, process.id, process.host, false));
+    let processes = modelled.into_iter().map(|process| ProcessSpec {
         stream: Some(named(&process.name)),
         process: node(process),
         host: process.host,
@@ -86,7 +89,20 @@ pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64
         loopback: scenario.topology.loopback.delay,
         tcp: tcp(&scenario.tcp),
         hosts: scenario.topology.hosts.iter().map(host).collect(),
-        processes: processes.collect(),
+        processes: processes.chain(relays).collect(),
+    }
+}
+
+/// Returns the process for a real client. It starts when the client sends its first request.
+pub(crate) fn relay(deployment: &Deployment, id: ProcessId, host: HostId, is_live: bool) -> ProcessSpec<Node> {
+    ProcessSpec {
+        // Not the client's name, which need not be unique.
+        stream: Some(named(&format!("relay {id}"))),
+        process: Node::Relay(Relay::new(Arc::new(deployment.broker_addresses()), is_live)),
+        host,
+        restart: RestartPolicy::Never,
+        start_at: Instant::MAX,
+        start_up: (Span::ZERO, Span::ZERO),
     }
 }
 
@@ -130,7 +146,7 @@ fn start_at(scenario: &Scenario, process: &Process, is_part: bool, seed: u64) ->
         | ProcessKind::Producer { .. }
         | ProcessKind::Consumer { .. }
         | ProcessKind::Session { .. } => CLIENTS_AFTER,
-        ProcessKind::Mirror { .. } => TRAFFIC_AFTER,
+        ProcessKind::Mirror { .. } | ProcessKind::Application => TRAFFIC_AFTER,
     };
     let at = Instant::ZERO + base + random.span(Span::ZERO, START_SPREAD);
     let (low, high) = scenario.start_up;
@@ -194,6 +210,7 @@ fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, proce
             Node::Consumer(if *closes { consumer.closing_on_sigterm() } else { consumer })
         }
         ProcessKind::Mirror { .. } => unreachable!("a MirrorMaker worker is built from both of its clusters"),
+        ProcessKind::Application => unreachable!("a real client gets a relay"),
         ProcessKind::Session { config } => Node::Session(SessionClient::new(SessionSpec {
             name: process.name.as_str().into(),
             servers: deployment.zookeeper_connect(&config.servers).into(),
@@ -263,7 +280,10 @@ fn server(scenario: &Scenario, deployment: &Deployment, host: HostId, sid: Sid) 
 
 fn broker(scenario: &Scenario, deployment: &Deployment, id: BrokerId) -> Broker {
     let mut broker = Broker::new(broker_spec(scenario, &scenario.cluster.kafka, deployment, id));
-    if scenario.workload.named_topics.iter().any(|topic| !topic.properties.is_empty()) {
+    // Real clients may create, configure and delete topics at any time.
+    if scenario.applications.is_some()
+        || scenario.workload.named_topics.iter().any(|topic| !topic.properties.is_empty())
+    {
         broker.expect_operations();
     }
     if scenario.phases.random_timers { broker.with_random_timer_phase() } else { broker }

@@ -3,6 +3,7 @@
 
 mod bursts;
 mod deploy;
+mod feeder;
 pub mod guard;
 mod inject;
 mod member;

@@ -167,6 +167,7 @@ impl MetadataCache {
                 leader_epoch: leadership.state.leader_epoch,
                 topic_id: leadership.topic_id,
                 replicas: Unhashed(Arc::clone(&leadership.replicas)),
+                isr: Unhashed(Arc::clone(&leadership.state.isr)),
             }
         };
         let mut partitions = Vec::new();

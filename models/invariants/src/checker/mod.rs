@@ -114,8 +114,9 @@ impl InvariantChecker {
         let roster = Arc::new(Roster::new(facts));
         let (brokers, servers) = (roster.brokers.len(), roster.servers.len());
         let partitions = roster.facts.partitions.len();
+        let check_log = CheckLog::new(&roster.facts.known_breaches, roster.facts.sight);
         Self {
-            check_log: CheckLog::new(&roster.facts.known_breaches, roster.facts.sight),
+            check_log: if roster.facts.has_real_clients { check_log.for_real_clients() } else { check_log },
             deadline: Deadline::default(),
             count: ControllerCount::new(roster.facts.start),
             coverage: Coverage::default(),

@@ -77,6 +77,7 @@ impl CommitDurable {
                     }
                 }
             }
+            Observation::GroupDeleted { group } => self.positions.retain(|(of, _), _| of != group),
             Observation::OffsetsServed { partition, leader_epoch, group, offsets } => {
                 for (of, served) in offsets.iter() {
                     if let Some(committed) = self.positions.get(&(group.clone(), *of)) {

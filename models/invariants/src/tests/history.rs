@@ -52,6 +52,7 @@ pub(crate) fn facts() -> CheckerConfig {
         known_breaches: Vec::new(),
         sight: Visibility::all(),
         start: Instant::ZERO,
+        has_real_clients: false,
     }
 }
 

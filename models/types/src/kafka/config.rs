@@ -320,6 +320,8 @@ pub enum Strategy {
     RoundRobin,
     /// `StickyAssignor`: an even distribution in which members keep their partitions where possible.
     Sticky,
+    /// A real client's protocol, which only the gateway knows by name.
+    External(u32),
 }
 
 impl Strategy {

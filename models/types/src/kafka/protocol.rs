@@ -45,8 +45,9 @@ pub struct Origin {
 }
 
 crate::numbered! {
-    /// A request. The fields follow the versions that inter-broker protocol 3.6 uses.
-    #[derive(Clone, Debug, PartialEq, Eq)]
+    /// A request. The fields follow the versions that inter-broker protocol 3.6 uses. Replay files store the requests of real
+    /// clients, so a field that is added to those needs a default.
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub enum Request {
         /// Append records.
         Produce(ProduceRequest) = 0,
@@ -75,12 +76,16 @@ crate::numbered! {
             timeout: Span,
         } = 7,
         /// Controller to broker: the leader and ISR of the broker's partitions.
+        #[serde(skip)]
         LeaderAndIsr(Arc<LeaderAndIsrRequest>) = 8,
         /// Controller to broker: the live brokers and partition states.
+        #[serde(skip)]
         UpdateMetadata(Arc<UpdateMetadataRequest>) = 9,
         /// Controller to broker: stop following.
+        #[serde(skip)]
         StopReplica(Arc<StopReplicaRequest>) = 10,
         /// Leader to controller: change these ISRs.
+        #[serde(skip)]
         AlterPartition(Arc<AlterPartitionRequest>) = 11,
         /// Broker to controller: move the broker's leaderships away before it stops.
         ControlledShutdown {
@@ -97,16 +102,21 @@ crate::numbered! {
             broker_epoch: i64,
         } = 13,
         /// A request to a node of the metadata quorum.
+        #[serde(skip)]
         Raft(Box<RaftRequest>) = 14,
         /// Broker to controller, in KRaft mode: register the broker.
+        #[serde(skip)]
         BrokerRegistration(BrokerRegistration) = 15,
         /// Broker to controller, in KRaft mode: keep the broker's session alive.
+        #[serde(skip)]
         BrokerHeartbeat(BrokerHeartbeat) = 16,
         /// Get the supported API versions. It is the first request on a client's connection, and on a connection to a
         /// controller.
         ApiVersions = 17,
         /// A request of an operator's tool.
         Admin(Arc<AdminRequest>) = 18,
+        /// ListOffsets by timestamp.
+        OffsetsForTimes(Vec<TimeQuery>) = 19,
     }
 }
 
@@ -165,6 +175,8 @@ crate::numbered! {
         ApiVersions = 17,
         /// To [`Request::Admin`].
         Admin(Box<AdminResponse>) = 18,
+        /// To [`Request::OffsetsForTimes`].
+        OffsetsForTimes(Vec<(TopicPartition, TimeAnswer)>) = 19,
     }
 }
 
@@ -228,6 +240,9 @@ pub enum ErrorCode {
     InconsistentTopicId,
     BrokerIdNotRegistered,
     UnsupportedVersion,
+    FencedInstanceId,
+    NonEmptyGroup,
+    GroupIdNotFound,
 }
 
 impl ErrorCode {
@@ -243,7 +258,7 @@ impl ErrorCode {
 }
 
 /// Records that are appended together. The leader assigns `base_offset` and `leader_epoch`.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RecordBatch {
     /// Offset of the first record; 0 until the leader has assigned it.
     pub base_offset: u64,
@@ -254,6 +269,7 @@ pub struct RecordBatch {
     /// Ids of the records, shared with the observations that refer to them.
     pub values: Arc<[ValueId]>,
     /// Record contents, one per value; only in internal topics.
+    #[serde(skip)]
     pub content: Option<Arc<[CoordinatorRecord]>>,
     /// Bytes of all records with the batch header.
     pub size: u32,
@@ -280,7 +296,7 @@ pub struct ProducerMark {
 }
 
 /// See [`Request::Produce`]. At most one batch per partition.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ProduceRequest {
     /// The required acknowledgements.
     pub acks: Acks,
@@ -313,7 +329,7 @@ pub struct CurrentLeader {
 }
 
 /// See [`Request::Fetch`].
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FetchRequest {
     /// The follower, or `None` for a consumer.
     pub replica: Option<BrokerId>,
@@ -337,7 +353,7 @@ pub struct FetchRequest {
 
 /// The incremental fetch session (KIP-227). Epoch 0 opens a session with the full list of partitions; the answer
 /// carries the session's id, and the next request has epoch 1.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FetchSession {
     /// Given by the broker; 0 for none.
     pub id: u32,
@@ -346,7 +362,7 @@ pub struct FetchSession {
 }
 
 /// One partition of a fetch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FetchPartition {
     /// The partition.
     pub partition: TopicPartition,
@@ -410,7 +426,7 @@ pub struct EpochEnd {
 }
 
 /// See [`Request::OffsetsForLeaderEpoch`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct EpochQuery {
     /// The partition.
     pub partition: TopicPartition,
@@ -432,7 +448,7 @@ pub struct EpochAnswer {
 }
 
 /// See [`Request::ListOffsets`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct OffsetQuery {
     /// The partition.
     pub partition: TopicPartition,
@@ -445,13 +461,27 @@ pub struct OffsetQuery {
 }
 
 /// Target of a ListOffsets query.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum OffsetSpec {
     /// The log's start.
     Earliest,
     /// The high watermark for consumers, the log end for followers.
     Latest,
 }
+
+/// See [`Request::OffsetsForTimes`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct TimeQuery {
+    /// The partition.
+    pub partition: TopicPartition,
+    /// The requester's current leader epoch.
+    pub current_leader_epoch: Option<i32>,
+    /// The earliest timestamp wanted.
+    pub timestamp: Instant,
+}
+
+/// The first committed batch whose timestamp is not before that of a [`TimeQuery`], if there is one.
+pub type TimeAnswer = Result<Option<Arc<RecordBatch>>, ErrorCode>;
 
 /// See [`Response::ListOffsets`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -494,6 +524,8 @@ pub struct PartitionMetadata {
     pub topic_id: TopicId,
     /// The assignment.
     pub replicas: Unhashed<Arc<[BrokerId]>>,
+    /// The in-sync replicas.
+    pub isr: Unhashed<Arc<[BrokerId]>>,
 }
 
 /// A partition's leader and ISR, as stored in its state znode.
@@ -640,6 +672,7 @@ impl Frame {
                 Request::Fetch(r) => 40 + 36 * r.partitions.len() as u32 + 8 * r.forgotten.len() as u32,
                 Request::OffsetsForLeaderEpoch(q) => 8 + 16 * q.len() as u32,
                 Request::ListOffsets(q) => 8 + 24 * q.len() as u32,
+                Request::OffsetsForTimes(q) => 8 + 24 * q.len() as u32,
                 Request::Metadata { topics, .. } => 8 + 24 * topics.as_ref().map_or(0, Vec::len) as u32,
                 Request::InitProducerId => 12,
                 Request::Group(r) => r.wire_size(),
@@ -659,6 +692,7 @@ impl Frame {
                 Response::Fetch(r) => 16 + r.partitions.iter().map(|p| 40 + batches(&p.records)).sum::<u32>(),
                 Response::OffsetsForLeaderEpoch(r) => 8 + 20 * r.len() as u32,
                 Response::ListOffsets(r) => 8 + 24 * r.len() as u32,
+                Response::OffsetsForTimes(r) => 8 + 24 * r.len() as u32,
                 Response::Metadata(r) => 24 + 24 * r.brokers.len() as u32 + 48 * r.partitions.len() as u32,
                 Response::InitProducerId(_) | Response::AllocateProducerIds(_) => 16,
                 Response::Group(r) => r.wire_size(),

@@ -27,8 +27,8 @@ use crate::zk::protocol::{Txn, ZkError};
 use families::observations;
 
 pub use parts::{
-    ControlRequestKind, DownCause, FaultScope, GroupState, QuorumRole, RemovalReason, ReplicaRole, ServedState,
-    StepOutcome, TruncateReason, ZkClientState, ZkRole,
+    ControlRequestKind, DownCause, FaultScope, FetchOutcome, GroupState, QuorumRole, RemovalReason, ReplicaRole,
+    ServedState, StepOutcome, TruncateReason, ZkClientState, ZkRole,
 };
 
 /// Version of the observation format.
@@ -788,6 +788,11 @@ observations! {
             /// The committed offsets; `None` for partitions without one.
             offsets: Arc<[(TopicPartition, Option<u64>)]>,
         } = 75,
+        /// A coordinator deleted a group with its offsets.
+        GroupDeleted {
+            /// The group.
+            group: Group,
+        } = 150,
     }
 
     /// Producers and consumers, apart from group membership.
@@ -885,6 +890,27 @@ observations! {
             /// The new position.
             to: u64,
         } = 79,
+        /// A real client sent a Fetch request.
+        FetchBegin {
+            /// The offset that it asks for in each partition.
+            positions: Arc<[(TopicPartition, u64)]>,
+        } = 151,
+        /// A real client's Fetch request ended. Its records have been reported as [`Observation::Poll`].
+        FetchEnd {
+            /// The broker that was asked.
+            replica: BrokerId,
+            /// The outcome for each partition.
+            outcomes: Arc<[(TopicPartition, FetchOutcome)]>,
+        } = 152,
+        /// A real client's request failed, for at least one partition.
+        RequestFailed {
+            /// The name of the API.
+            api: Arc<str>,
+            /// The error; `None` if the connection closed before an overdue response arrived.
+            error: Option<ErrorCode>,
+        } = 153,
+        /// The session of a real client ended.
+        ClientEnd = 154,
     }
 
     /// An operator's steps, and their effects on brokers and controllers.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::id::{BrokerId, HostId, ProcessId, TopicPartition};
+use crate::kafka::protocol::ErrorCode;
 
 /// A partition's state as a broker serves it, or as a controller knows it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -176,4 +177,16 @@ pub enum StepOutcome {
     TimedOut,
     /// The step did not run, because an earlier one did not succeed.
     Skipped,
+}
+
+/// The outcome of a real client's Fetch request for one partition.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum FetchOutcome {
+    /// The broker answered, possibly without records.
+    Answered,
+    /// The broker returned an error, or its response was overdue when the connection closed.
+    Failed(ErrorCode),
+    /// The connection closed before the response was due.
+    Cancelled,
 }

@@ -172,6 +172,8 @@ cause_ids! {
     TopicDeleted = "topic-deleted",
     /// A consumer missed the first records of a topic that steps had deleted and created again.
     TopicRecreated = "topic-recreated",
+    /// A real consumer committed an offset beyond the records that it had fetched.
+    CommitAhead = "commit-ahead",
 }
 
 impl Serialize for CauseId {

@@ -517,6 +517,6 @@ fn of_fault(fault: &ActiveFault) -> Reason {
 fn acks(state: &State, producer: ProcessId) -> Acks {
     match state.deployment.process(producer).map(|process| &process.kind) {
         Some(ProcessKind::Producer { config, .. }) => config.acks,
-        _ => Acks::All,
+        _ => state.real_acks.get(&producer).copied().unwrap_or(Acks::All),
     }
 }

@@ -3,6 +3,7 @@
 //! A [`Recorder`] reads observations only, so it serves simulated runs and real hosts alike. All figures count from the
 //! end of the warm-up. `docs/reference/verdicts.md` defines them for users.
 
+mod applications;
 mod blocked;
 mod cause;
 mod clients;
@@ -23,6 +24,7 @@ use faultline_types::observation::StepOutcome;
 use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
+pub use applications::{ClientImpact, OffsetRange, RequestErrors};
 pub use cause::{Cause, CauseId, Symptom};
 pub use recorder::Recorder;
 pub use steps::StepResult;
@@ -88,6 +90,8 @@ pub struct Impact {
     pub impaired_partitions: u64,
     /// Reassignments that were still in progress at the end of the run.
     pub open_reassignments: u64,
+    /// The real clients of a `sim serve` session, in order of appearance.
+    pub applications: Vec<ClientImpact>,
     /// Causes of all of the above, the most severe first.
     pub causes: Vec<Cause>,
 }

@@ -281,7 +281,7 @@ impl Cursor {
 }
 
 /// Explains a skip. `deleted_by` is the step that deleted an earlier incarnation of the topic.
-fn skip_cause(skip: &Skip, deleted_by: Option<&StepName>, state: &State) -> Cause {
+pub(super) fn skip_cause(skip: &Skip, deleted_by: Option<&StepName>, state: &State) -> Cause {
     let reader = skip.reader.name(&state.deployment);
     let (text, fix) = match (skip.cause, deleted_by) {
         (CauseId::TopicRecreated, Some(step)) => (
@@ -303,6 +303,14 @@ fn skip_cause(skip: &Skip, deleted_by: Option<&StepName>, state: &State) -> Caus
                 "An offset reset moved {reader} past unread records: it had no valid offset, and auto.offset.reset=latest."
             ),
             "Set auto.offset.reset=earliest in the consumers.",
+        ),
+        (CauseId::CommitAhead, _) => (
+            format!(
+                "A client of {reader} committed an offset of {} beyond the records that it had fetched. It sought \
+                 forward, started at the end of the log, or committed the wrong offset.",
+                state.topics.partition(skip.partition)
+            ),
+            "Commit only the offset after the last processed record, and set auto.offset.reset=earliest.",
         ),
         _ => (
             format!(

@@ -12,6 +12,7 @@ use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
+use super::applications::Applications;
 use super::blocked::Blocked;
 use super::cause::{Cause, CauseId, Symptom};
 use super::clients::Clients;
@@ -57,6 +58,8 @@ struct Cluster {
     samples: BTreeMap<(ProcessId, TopicPartition, Instant), Samples>,
     next_sample: Instant,
     reads: Reads,
+    /// Set if the clients are real.
+    applications: Option<Applications>,
     control: Control,
     losses: LossCauses,
     /// Moment, producer and error of the first failed send of each kind.
@@ -78,11 +81,12 @@ impl Recorder {
             Cluster {
                 id,
                 figures: Figures::new(start),
-                writes: Writes::new(start),
+                writes: Writes::for_scenario(scenario),
                 blocked: Blocked::default(),
                 samples: BTreeMap::new(),
                 next_sample: start,
                 reads: Reads::new(id, &state),
+                applications: scenario.applications.as_ref().map(|_| Applications::default()),
                 control: Control::default(),
                 losses: LossCauses::default(),
                 first_failures: Vec::new(),
@@ -154,12 +158,15 @@ impl Recorder {
             steps: self.steps.finish(now),
             impaired_partitions: 0,
             open_reassignments: 0,
+            applications: Vec::new(),
             causes: Vec::new(),
         };
         parts.into_iter().for_each(|cluster| cluster.finish(now, &mut impact));
         let unsent = unsent + impact.blocked_producers.iter().map(|blocked| blocked.unsent).sum::<u64>();
         let counts = &impact.summary.counts;
         impact.availability_ppm = (counts.acknowledged_promptly * 1_000_000).checked_div(counts.sent + unsent);
+        // The wire does not show how long a record waited inside a real client, so the share would look too good.
+        impact.availability_ppm.take_if(|_| !impact.applications.is_empty());
         impact.write_stalls.sort_by_key(|stall| stall.from);
         impact.read_stalls.sort_by_key(|stall| stall.from);
         impact.metadata_stalls.sort_by_key(|stall| stall.from);
@@ -215,6 +222,7 @@ impl Cluster {
         self.writes.observe(seen);
         self.blocked.observe(seen, &self.state);
         self.reads.observe(seen, &self.state);
+        self.applications.iter_mut().for_each(|applications| applications.observe(seen, &self.state));
         self.control.observe(seen, &self.state);
         match seen.what {
             Observation::SendFail { error, .. } | Observation::SendUnknown { error, .. }
@@ -247,6 +255,7 @@ impl Cluster {
         let control = &self.control;
         let is_rebalancing = |reader: &Reader| matches!(reader, Reader::Group(group) if control.is_rebalancing(group));
         self.reads.sample(&diagnosis, is_rebalancing, now);
+        self.applications.iter_mut().for_each(|applications| applications.sample(&diagnosis, now));
         self.control.sample(&diagnosis, now);
     }
 
@@ -263,6 +272,7 @@ impl Cluster {
         let mut causes = self.client_causes(impact, duplicates, now);
 
         let state = &self.state;
+        let partitions_written = self.writes.partitions();
         let mut stalls = self.writes.finish(now);
         let key = |stall: &super::WriteStall| (stall.producer, stall.partition, stall.from);
         let samples = stalls.iter().filter_map(|stall| self.samples.get(&key(stall)));
@@ -296,7 +306,15 @@ impl Cluster {
         impact.replication.push(state.replication(now));
         let workload = &state.scenario.workload;
         let written: BTreeSet<_> = workload.producers.iter().flat_map(|entry| workload.topics_of(entry)).collect();
-        impact.partitions.push(state.workload_partitions().filter(|id| written.contains(&id.topic)).count());
+        match self.applications {
+            Some(applications) => {
+                impact.partitions.push(partitions_written);
+                causes.extend(applications.finish(now, self.figures.losses(), state, impact));
+            }
+            None => {
+                impact.partitions.push(state.workload_partitions().filter(|id| written.contains(&id.topic)).count())
+            }
+        }
         causes.extend(unsettled(state, impact));
 
         let all = [self.failed_steps, causes, loss_causes, read_causes, coordination.causes].into_iter().flatten();

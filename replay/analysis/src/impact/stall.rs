@@ -182,7 +182,7 @@ impl Reason {
                 "ZooKeeper had no leader, or Kafka no controller, until an election completed.".to_owned()
             }
             Self::StaleLeader { producer, former } => format!(
-                "{} kept waiting for the former leader {} after the failover, until its request timed out (request.timeout.ms={}).",
+                "{} kept waiting for the former leader {} after the failover, until its request timed out (request.timeout.ms{}).",
                 name(producer),
                 name(former),
                 request_timeout(state, *producer)
@@ -371,10 +371,11 @@ fn session_timeout(state: &State) -> String {
     }
 }
 
-fn request_timeout(state: &State, producer: ProcessId) -> u32 {
+/// Returns `=VALUE`, or nothing for a real client, whose settings are unknown.
+fn request_timeout(state: &State, producer: ProcessId) -> String {
     match state.deployment.process(producer).map(|process| &process.kind) {
-        Some(ProcessKind::Producer { config, .. }) => config.request_timeout_ms,
-        _ => 0,
+        Some(ProcessKind::Producer { config, .. }) => format!("={}", config.request_timeout_ms),
+        _ => String::new(),
     }
 }
 

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_types::id::{BrokerId, HostId, ProcessId, Topic, TopicPartition};
+use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::{DownCause, FaultScope, Observation, Observed, ZkRole};
@@ -55,6 +56,8 @@ pub(super) struct State {
     pub(super) controller: Option<ProcessId>,
     controller_epoch: i32,
     pub(super) partitions: BTreeMap<TopicPartition, Partition>,
+    /// The `acks` of each real client's latest record.
+    pub(super) real_acks: BTreeMap<ProcessId, Acks>,
 }
 
 /// Reason why a process does not serve.
@@ -172,6 +175,7 @@ impl State {
             controller: None,
             controller_epoch: -1,
             partitions: BTreeMap::new(),
+            real_acks: BTreeMap::new(),
         }
     }
 
@@ -244,12 +248,18 @@ impl State {
                     known.rejects_timestamps_of.remove(&process);
                 }
             }
+            Observation::Send { acks, .. } if self.is_application(process) => _ = self.real_acks.insert(process, *acks),
             Observation::LogDirOffline { .. } => _ = self.failed_dirs.insert(process, seen.at),
             Observation::IsrLocal { partition, leader_epoch, isr, maximal_isr, .. } => {
                 self.on_isr(*partition, *leader_epoch, isr.len(), maximal_isr);
             }
             _ => {}
         }
+    }
+
+    /// Returns whether a process stands for a real client.
+    pub(super) fn is_application(&self, process: ProcessId) -> bool {
+        self.deployment.process(process).is_some_and(|it| matches!(it.kind, ProcessKind::Application))
     }
 
     /// `replica.lag.time.max.ms`.

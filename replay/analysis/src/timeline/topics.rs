@@ -31,11 +31,19 @@ struct Table {
 impl TopicNames {
     /// Returns the names of a scenario's topics, seen from its current cluster.
     pub fn of(scenario: &Scenario) -> Self {
-        if scenario.workload.named_topics.is_empty() && scenario.others.is_empty() {
+        if scenario.workload.named_topics.is_empty() && scenario.others.is_empty() && scenario.applications.is_none() {
             return Self::default();
         }
         let clusters: Vec<Scenario> = scenario.cluster_ids().map(|id| scenario.seen_from(id)).collect();
-        let named = |one: &Scenario| one.workload.named_topics.iter().map(|topic| topic.name.clone()).collect();
+        let named = |one: &Scenario| match &one.applications {
+            Some(real) => one
+                .workload
+                .all_topics()
+                .map(|it| one.workload.topic_name(it))
+                .chain(real.topics.iter().cloned())
+                .collect(),
+            None => one.workload.named_topics.iter().map(|topic| topic.name.clone()).collect(),
+        };
         let mut topics: Vec<Vec<String>> = clusters.iter().map(named).collect();
         if topics.iter().all(Vec::is_empty) {
             return Self::default();

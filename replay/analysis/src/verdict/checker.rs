@@ -332,7 +332,7 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
             ProcessKind::ZooKeeper { sid } => Kind::ZooKeeper(*sid),
             ProcessKind::Broker { broker } => Kind::Broker(*broker),
             ProcessKind::Controller { node } => Kind::Controller(*node),
-            ProcessKind::Admin => Kind::Admin,
+            ProcessKind::Admin | ProcessKind::Application => Kind::Admin,
             ProcessKind::Producer { .. } => Kind::Producer,
             ProcessKind::Consumer { .. } => Kind::Consumer,
             ProcessKind::Session { .. } => Kind::Session,
@@ -405,6 +405,7 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
         operations: operations(scenario),
         known_breaches: scenario.expect.known_breaches.clone(),
         sight: Visibility::all(),
+        has_real_clients: scenario.applications.is_some(),
         start,
     }
 }

@@ -247,11 +247,22 @@ impl Losses {
 
     /// Extra copies of records in the final logs of the partitions that producers wrote to.
     pub fn duplicates(&self) -> u64 {
+        self.duplicated().count() as u64
+    }
+
+    /// Iterates over the records that [`Self::duplicates`] counts, once for each extra copy.
+    pub(crate) fn duplicated(&self) -> impl Iterator<Item = ValueId> {
         let written = self.partitions.iter().filter(|(_, known)| !known.acknowledged.is_empty());
-        let extra = |(partition, _): (TopicPartition, _)| {
-            self.sorted_values(partition).windows(2).filter(|pair| pair[0] == pair[1]).count() as u64
-        };
-        written.map(extra).sum()
+        written.flat_map(|(partition, _)| {
+            let values = self.sorted_values(partition);
+            values.windows(2).filter(|pair| pair[0] == pair[1]).map(|pair| pair[0]).collect::<Vec<_>>()
+        })
+    }
+
+    /// Returns whether the final log of a partition has `value` at `offset`.
+    pub(crate) fn holds(&self, partition: TopicPartition, offset: u64, value: ValueId) -> bool {
+        let log = self.partitions.get(partition).and_then(|known| self.surviving_log(known));
+        log.is_some_and(|log| log.get(offset as usize) == Some(value))
     }
 
     /// Offsets and records of a partition's final log. If logs are not observed, it is rebuilt from reads and

@@ -58,6 +58,7 @@ fn read(item: &Item<'_>, file_name: &str) -> Scenario {
         rollback: Rollback::default(),
         demonstrates: fields.optional("demonstrates").and_then(|item| read_demonstration(&item)),
         not_simulated: fields.optional("not_simulated").map_or_else(Vec::new, |item| read_not_simulated(&item)),
+        applications: None,
     };
     let expectations = scenario.others.iter().map(|other| &other.expect).chain([&scenario.expect]);
     for gauge in expectations.flat_map(Expect::gauges) {

@@ -119,6 +119,12 @@ impl<P: Process> Simulation<P> {
         }
     }
 
+    /// Adds a process with the next id, which stays down until [`Simulation::start`]. The run is the same as if the
+    /// process had been in the specification. `seed` must be the seed of the other RNG streams.
+    pub fn add_process(&mut self, process: ProcessSpec<P>, seed: u64) {
+        self.slots.push(Slot::new(process, seed, ProcessId(self.slots.len() as u16)));
+    }
+
     /// Reseeds all RNG streams. Values already generated, for packets in flight, timers and clocks, are unchanged.
     pub fn rekey(&mut self, seed: u64) {
         self.slots.iter_mut().for_each(|slot| slot.rekey(seed));

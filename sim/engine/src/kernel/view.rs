@@ -1,6 +1,6 @@
 //! Read-only views of the kernel's state, for display.
 
-use faultline_types::id::{ConnId, ProcessId};
+use faultline_types::id::{ConnId, Port, ProcessId};
 use faultline_types::process::Process;
 use faultline_types::time::{Instant, Span};
 
@@ -38,6 +38,11 @@ impl<P: Process> Simulation<P> {
     /// Returns the bytes sent between sites, including headers and lost packets.
     pub fn bytes_between_sites(&self) -> u64 {
         self.network.between_sites()
+    }
+
+    /// Returns whether a process accepts connections on a port.
+    pub fn is_listening(&self, process: ProcessId, port: Port) -> bool {
+        self.slot(process).listening.contains(&port)
     }
 
     /// Returns the peer of the connection that `process` knows as `id`, or `None` once it is gone.

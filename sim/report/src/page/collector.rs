@@ -59,8 +59,10 @@ impl Collector {
         let topics = TopicNames::of(scenario);
         let part = |cluster: ClusterId| {
             let own = scenario.seen_from(cluster);
-            let producers = (deployment.processes.iter())
-                .filter(|process| process.cluster == cluster && matches!(process.kind, ProcessKind::Producer { .. }));
+            let producers = (deployment.processes.iter()).filter(|process| {
+                process.cluster == cluster
+                    && matches!(process.kind, ProcessKind::Producer { .. } | ProcessKind::Application)
+            });
             Part {
                 name: own.cluster_name,
                 partitions: Partitions::new(start, topics.in_cluster(cluster)),

@@ -127,7 +127,7 @@ impl Processes {
                 ProcessKind::Consumer { .. } => "consumer",
                 ProcessKind::Mirror { .. } => "mirror",
                 ProcessKind::Admin => "admin",
-                ProcessKind::Session { .. } => "client",
+                ProcessKind::Session { .. } | ProcessKind::Application => "client",
             };
             let lane = Lane {
                 name: process.name.clone(),

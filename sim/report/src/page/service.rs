@@ -29,7 +29,7 @@ impl Service {
     pub(super) fn new(deployment: &Deployment) -> Self {
         let (mut written, mut readers) = (BTreeMap::new(), BTreeMap::new());
         for process in &deployment.processes {
-            if let ProcessKind::Producer { .. } = process.kind {
+            if let ProcessKind::Producer { .. } | ProcessKind::Application = process.kind {
                 written.insert(process.id, BTreeSet::new());
             } else if let ProcessKind::Consumer { group, .. } = &process.kind {
                 let reader = group.clone().map_or(Reader::Consumer(process.id), Reader::Group);

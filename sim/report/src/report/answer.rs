@@ -228,6 +228,7 @@ fn with_cluster(cause: &Cause, scenario: &Scenario) -> Cause {
 /// Returns the scenario's settings and version-specific behaviours that are not simulated.
 pub fn not_simulated(scenario: &Scenario) -> Vec<String> {
     let mut all: Vec<String> = scenario.not_simulated().iter().map(ToString::to_string).collect();
+    all.extend(scenario.applications.iter().flat_map(|applications| applications.notes.iter().cloned()));
     let gaps = |one: Scenario| one.cluster.gaps_for(!one.workload.groups().is_empty() || !one.mirrors.is_empty());
     for gap in scenario.cluster_ids().flat_map(|id| gaps(scenario.seen_from(id))) {
         all.extend((!all.contains(&gap)).then_some(gap));

@@ -17,7 +17,7 @@ use faultline_types::time::Span;
 
 use super::answer::{Effect, MAX_PASSING_OUTAGE, Status, is_silent_stall};
 use super::numbers::percent;
-use super::steps;
+use super::{applications, steps};
 
 /// Maximum number of names to list; longer lists become a count.
 const MAX_NAMES: usize = 3;
@@ -57,6 +57,7 @@ pub(super) fn of(scenario: &Scenario, finished: &Finished, impact: &Impact) -> V
     }
     list.consumers();
     list.all.extend(finished.mirrors.iter().filter_map(mirror));
+    list.all.extend(applications::coverage(scenario));
     list.add_positive_results(finished);
     list.all
 }

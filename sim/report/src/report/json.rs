@@ -131,6 +131,7 @@ impl<W: Write> JsonLines<W> {
         impact.client_downtime.iter().for_each(|period| self.typed("client_downtime", period));
         impact.losses.iter().for_each(|loss| self.about("loss", loss, loss.cluster, loss.partition));
         impact.skips.iter().for_each(|skip| self.about("skip", skip, skip.cluster, skip.partition));
+        impact.applications.iter().for_each(|client| self.typed("client", client));
         for (summary, (name, judgement)) in impact.clusters.iter().zip(&finished.clusters) {
             self.cluster(name, summary, judgement);
         }
@@ -223,6 +224,15 @@ impl<W: Write> JsonLines<W> {
         let written = serde_json::to_writer(&mut self.out, value).map_err(io::Error::from);
         self.error = written.and_then(|()| self.out.write_all(b"\n")).err();
     }
+}
+
+/// Returns the verdict of a `sim serve` session: the fields of the `summary` line, the clients, and the fingerprint.
+pub fn session_verdict(finished: &Finished, answer: &Answer) -> serde_json::Value {
+    let mut verdict = summary(answer);
+    verdict["clients"] = json!(answer.impact.applications);
+    verdict["not_checked"] = json!(super::applications::NOT_CHECKED);
+    verdict["fingerprint"] = json!(format!("{:016x}", finished.outcome.fingerprint));
+    verdict
 }
 
 /// Returns the fields of the `summary` line.

@@ -2,6 +2,7 @@
 //! timeline. [`verdict`], [`text`], [`numbers`] and [`invariants`] render it as text, and [`json`] as JSON Lines.
 
 pub mod answer;
+pub mod applications;
 pub mod board;
 pub mod command;
 pub(crate) mod effects;

@@ -172,7 +172,9 @@ fn topic(spec: &TopicSpec, cluster: &Cluster) -> String {
 fn workload(scenario: &Scenario) -> String {
     let mut out = String::new();
     let workload = &scenario.workload;
-    if scenario.cluster.has_kafka() {
+    if let Some(applications) = &scenario.applications {
+        let _ = writeln!(out, "workload   {} of `sim serve`", many(applications.clients.len() as u64, "real client"));
+    } else if scenario.cluster.has_kafka() {
         let replication = match workload.named_topics.is_empty() {
             true => format!(", RF {}, min ISR {}", workload.replication_factor, checker::min_isr(scenario)),
             false => String::new(),

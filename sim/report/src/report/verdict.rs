@@ -12,7 +12,7 @@ use faultline_run::run::Finished;
 use faultline_scenario::expect::Severity;
 
 use super::answer::{Answer, Status};
-use super::{steps, violations};
+use super::{applications, steps, violations};
 
 /// Maximum number of invariants to name.
 const MAX_NAMED: usize = 4;
@@ -45,6 +45,7 @@ pub fn text(answer: &Answer, judgement: &CheckResults, verbose: bool) -> String 
     }
     rows(&mut out, "Impact", answer.effects[1..].iter().map(|effect| effect.text.clone()));
     out.push_str(&causes(answer, verbose));
+    out.push_str(&applications::text(&answer.impact, verbose));
     rows(&mut out, "Not simulated", answer.not_simulated.iter().cloned());
     rows(&mut out, "Checks", checks(judgement));
     out

@@ -200,6 +200,21 @@ impl Injector {
         }
     }
 
+    /// Adds a fault that begins in the future. It must not be an operator's step.
+    pub(crate) fn add(&mut self, fault: Timed) {
+        let index = self.faults.len();
+        self.steps.insert((self.start + fault.at, Step::Begin(index)), ());
+        self.steps.extend((!fault.is_permanent()).then(|| ((self.start + fault.end(), Step::End(index)), ())));
+        self.faults.push(fault);
+    }
+
+    /// Gives an active fault a shorter duration, which must end in the future.
+    pub(crate) fn shorten(&mut self, index: usize, duration: Span) {
+        self.faults[index].duration = duration;
+        self.steps.retain(|(_, step), ()| *step != Step::End(index));
+        self.steps.insert((self.start + self.faults[index].end(), Step::End(index)), ());
+    }
+
     /// Returns the time of the next step.
     pub(crate) fn next(&self) -> Option<Instant> {
         self.steps.first_key_value().map(|((at, _), ())| *at)

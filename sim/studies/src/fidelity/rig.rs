@@ -123,6 +123,7 @@ pub fn scenario(run: &LabRun, at: Span) -> Result<Scenario, String> {
         cluster_name: String::new(),
         others: Vec::new(),
         mirrors: Vec::new(),
+        applications: None,
     })
 }
 

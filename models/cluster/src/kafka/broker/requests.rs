@@ -40,6 +40,10 @@ impl Broker {
                 observe_ends(ctx, &queries, &response);
                 self.respond(ctx, origin, response);
             }
+            Request::OffsetsForTimes(queries) => {
+                let response = self.parts.replicas.offsets_for_times(&queries);
+                self.respond(ctx, origin, response);
+            }
             Request::Metadata { topics, allow_auto_topic_creation } => {
                 let answer = self.parts.cache.respond(topics.as_deref());
                 if allow_auto_topic_creation && self.parts.spec.config.auto_create_topics_enable {

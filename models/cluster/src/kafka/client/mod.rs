@@ -24,6 +24,7 @@ pub(super) mod metadata;
 pub(super) mod network;
 mod producer;
 pub(super) mod recovery;
+mod relay;
 #[cfg(test)]
 mod tests;
 mod zookeeper_shell;
@@ -32,6 +33,7 @@ pub use admin::{AdminClient, AdminSpec};
 pub use admin_call::API_TIMEOUT;
 pub use consumer::{Consumer, ConsumerSpec, Fetched, KafkaConsumer, Subscribed};
 pub use producer::{KafkaProducer, Partitioner, Producer, ProducerSpec, SendResult};
+pub use relay::Relay;
 
 /// Identifies a client within its process. Id 0 is not hashed, so it does not affect the fingerprint of a process with
 /// a single client.

@@ -301,7 +301,10 @@ impl CheckpointTask {
         let behind = |(partition, (copy, position)): (&TopicPartition, &(TopicPartition, Option<Position>))| {
             let checkpoint = self.last.get(&(group.clone(), *partition))?;
             let is_behind = position.is_none_or(|position| position.offset < checkpoint.downstream);
-            is_behind.then_some((*copy, Position { offset: checkpoint.downstream, leader_epoch: None }))
+            is_behind.then_some((
+                *copy,
+                Position { offset: checkpoint.downstream, leader_epoch: None, metadata: Default::default() },
+            ))
         };
         let offsets: Arc<[_]> = self.partitions.iter().zip(positions.iter()).filter_map(behind).collect();
         if !offsets.is_empty() {

@@ -318,7 +318,13 @@ impl WorkerGroup {
             session_timeout: MirrorConfig::ms(self.config.session_timeout_ms),
             rebalance_timeout,
             strategies: [PROTOCOL].into(),
-            subscription: Subscription { topics: Arc::default(), owned: to_partitions(&self.assigned_tasks) },
+            subscription: Subscription {
+                topics: Arc::default(),
+                owned: to_partitions(&self.assigned_tasks),
+                encoded: Default::default(),
+                instance: Default::default(),
+            },
+            is_direct: Default::default(),
         };
         let timeout = (rebalance_timeout + JOIN_LAPSE).max(REQUEST_TIMEOUT);
         let request = Request::Group(Box::new(GroupRequest::Join(join)));
@@ -395,7 +401,11 @@ impl WorkerGroup {
         if let Some(membership) = self.membership()
             && self.network.ready_on(ctx, from)
         {
-            let request = Request::Group(Box::new(GroupRequest::Sync(SyncGroup { membership, assignment })));
+            let request = Request::Group(Box::new(GroupRequest::Sync(SyncGroup {
+                membership,
+                assignment,
+                encoded: Default::default(),
+            })));
             self.stage = Stage::Syncing(self.network.send(ctx, from, request));
         }
     }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_types::application::Blob;
 use faultline_types::id::{Group, MemberId};
 use faultline_types::observation::{Observation, RemovalReason};
 use faultline_types::time::Span;
@@ -33,7 +34,13 @@ impl GroupCoordinator {
             return Err(refuse(ErrorCode::InvalidSessionTimeout));
         }
         let Some(id) = join.member else { return Err(self.admit(host.ctx, &join)) };
+        if join.is_direct.0 {
+            return self.join_directly(host, origin, id, &join).map_err(refuse);
+        }
         let group = self.groups.get_mut(&join.group).ok_or(refuse(ErrorCode::UnknownMemberId))?;
+        if group.fenced.contains(&id) {
+            return Err(refuse(ErrorCode::FencedInstanceId));
+        }
         if !group.supports(&join.strategies) {
             return Err(refuse(ErrorCode::InconsistentGroupProtocol));
         }
@@ -44,7 +51,9 @@ impl GroupCoordinator {
         }
         let leads = group.leader == Some(id);
         let member = group.members.get_mut(&id).ok_or(refuse(ErrorCode::UnknownMemberId))?;
-        let unchanged = member.strategies == join.strategies && member.subscription.topics == join.subscription.topics;
+        let unchanged = member.strategies == join.strategies
+            && member.subscription.topics == join.subscription.topics
+            && member.subscription.encoded == join.subscription.encoded;
         match group.phase {
             // The JoinGroup response was lost, so send it again.
             Phase::CompletingRebalance if unchanged => answer(host, group, id, origin),
@@ -112,8 +121,9 @@ impl GroupCoordinator {
     /// `onCompleteJoin`: removes the members that did not rejoin and starts the next generation.
     pub(super) fn complete_join(&mut self, host: &mut Host<'_, '_>, name: &Group) {
         let Some(group) = self.groups.get_mut(name) else { return };
-        let absent: Vec<_> =
-            group.members.iter().filter(|(_, m)| m.awaiting_join.is_none()).map(|(id, _)| *id).collect();
+        // A static member stays until its session expires.
+        let is_absent = |member: &Member| member.awaiting_join.is_none() && member.subscription.instance.is_none();
+        let absent: Vec<_> = group.members.iter().filter(|(_, m)| is_absent(m)).map(|(id, _)| *id).collect();
         for id in absent {
             group.remove(id);
             let reason = RemovalReason::NotRejoined;
@@ -124,19 +134,26 @@ impl GroupCoordinator {
                 clock: host.ctx.now,
             });
         }
+        // `maybeElectNewJoinedLeader`.
+        let has_joined = |id: &MemberId| group.members.get(id).is_some_and(|member| member.awaiting_join.is_some());
+        let leader = group.leader.filter(has_joined).or(group.members.keys().copied().find(has_joined));
+        if leader.is_none() && !group.members.is_empty() {
+            let until = host.ctx.now + group.rebalance_timeout().max(Span::from_ms(1));
+            group.phase = Phase::PreparingRebalance(JoinWait { until, extension: None });
+            return;
+        }
+        group.leader = leader;
         group.generation += 1;
         group.new_member_added = false;
         group.strategy = group.elect_strategy();
         if group.members.is_empty() {
             group.phase = Phase::Empty;
-            group.leader = None;
             observe_state(host.ctx, &self.config, name, group);
             let record = CoordinatorRecord::Generation(Arc::new(group.stored(name.clone(), &BTreeMap::new())));
             let partition = self.partition_of(name);
             self.appends.append(host, &self.config, partition, [record].into(), Pending::Nothing);
             return;
         }
-        group.leader = group.leader.or(group.members.keys().next().copied());
         group.phase = Phase::CompletingRebalance;
         group.sync_until = Some(host.ctx.now + group.rebalance_timeout());
         observe_state(host.ctx, &self.config, name, group);
@@ -152,7 +169,7 @@ impl GroupCoordinator {
 }
 
 impl Member {
-    fn update(&mut self, join: &JoinGroup) {
+    pub(super) fn update(&mut self, join: &JoinGroup) {
         self.session_timeout = join.session_timeout;
         self.rebalance_timeout = join.rebalance_timeout;
         self.strategies = Arc::clone(&join.strategies);
@@ -161,7 +178,7 @@ impl Member {
 }
 
 /// The member part of `addMemberAndRebalance`. The first member to join becomes the leader.
-fn add(ctx: &Ctx<'_>, group: &mut GroupMetadata, id: MemberId, origin: Origin, join: &JoinGroup) {
+pub(super) fn add(ctx: &Ctx<'_>, group: &mut GroupMetadata, id: MemberId, origin: Origin, join: &JoinGroup) {
     if matches!(group.phase, Phase::PreparingRebalance(_)) && group.generation == 0 {
         group.new_member_added = true;
     }
@@ -172,6 +189,7 @@ fn add(ctx: &Ctx<'_>, group: &mut GroupMetadata, id: MemberId, origin: Origin, j
         strategies: Arc::clone(&join.strategies),
         subscription: join.subscription.clone(),
         assignment: Arc::default(),
+        encoded_assignment: Blob::NONE,
         awaiting_join: Some(origin),
         awaiting_sync: None,
         is_new: true,

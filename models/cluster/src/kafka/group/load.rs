@@ -153,6 +153,7 @@ fn read(batches: &[Arc<RecordBatch>]) -> BTreeMap<Group, Found> {
                         found.offsets.remove(partition);
                     }
                 }
+                CoordinatorRecord::GroupTombstone(group) => _ = groups.remove(group),
                 CoordinatorRecord::Generation(stored) => {
                     groups.entry(stored.group.clone()).or_default().group = Some(Arc::clone(stored));
                 }

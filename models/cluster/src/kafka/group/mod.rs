@@ -6,14 +6,16 @@
 //! leadership, [`join`] and [`sync`] implement the rebalance, [`expiry`] handles timeouts, and [`offsets`] handles
 //! commits and fetches. Since 4.0 the protocol is the same, but writes follow the rules of [`runtime`].
 //!
-//! Not modelled: static membership, transactional commits, cooperative rebalancing, offset expiry, `group.max.size`.
+//! Not modelled: transactional commits, offset expiry, `group.max.size`.
 
+mod admin;
 mod expiry;
 mod join;
 mod load;
 mod offsets;
 mod runtime;
 mod state;
+mod static_members;
 mod sync;
 #[cfg(test)]
 mod tests;
@@ -176,6 +178,17 @@ impl GroupCoordinator {
             GroupRequest::FetchStable { group, partitions } => {
                 self.reply(host, origin, group, Reply::Fetch(partitions));
             }
+            GroupRequest::FetchAll(group) => {
+                let partitions = self.groups.get(&group).map(|known| known.offsets.keys().copied().collect());
+                self.reply(host, origin, group, Reply::Fetch(partitions.unwrap_or_default()));
+            }
+            GroupRequest::Describe(group) => {
+                host.respond(origin, GroupResponse::Describe(self.describe(group.as_ref())))
+            }
+            GroupRequest::Delete(group) => match self.delete(host, &group) {
+                Ok(()) => self.reply(host, origin, group, Reply::Delete),
+                Err(error) => host.respond(origin, GroupResponse::Delete(error)),
+            },
             GroupRequest::Commit(commit) => self.commit(host, origin, commit),
             GroupRequest::Fetch { group, partitions } => {
                 let answer = self.fetch(host, &group, &partitions);

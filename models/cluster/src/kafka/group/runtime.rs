@@ -23,6 +23,7 @@ use crate::kafka::protocol::{ErrorCode, Origin};
 pub(super) enum Reply {
     Heartbeat(ErrorCode),
     Leave,
+    Delete,
     Fetch(Arc<[TopicPartition]>),
 }
 
@@ -112,6 +113,7 @@ impl GroupCoordinator {
                 GroupResponse::Heartbeat(error)
             }
             (Reply::Leave, error) => GroupResponse::Leave(error),
+            (Reply::Delete, error) => GroupResponse::Delete(error),
             (Reply::Fetch(partitions), ErrorCode::None) => GroupResponse::Fetch(self.fetch(host, &group, &partitions)),
             (Reply::Fetch(_), error) => GroupResponse::Fetch(Err(error)),
         };

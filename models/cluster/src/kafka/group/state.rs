@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_types::application::Blob;
 use faultline_types::id::{Group, MemberId, TopicPartition};
 use faultline_types::observation::GroupState;
 use faultline_types::time::{Instant, Span};
 
-use super::messages::{Membership, Position, StoredGroup, StoredMember, Subscription};
+use super::messages::{GroupResponse, Membership, Position, StoredGroup, StoredMember, Subscription};
 use crate::kafka::config::Strategy;
 use crate::kafka::protocol::{ErrorCode, Origin};
 
@@ -40,6 +41,7 @@ pub(super) struct Member {
     pub(super) strategies: Arc<[Strategy]>,
     pub(super) subscription: Subscription,
     pub(super) assignment: Arc<[TopicPartition]>,
+    pub(super) encoded_assignment: Blob,
     pub(super) awaiting_join: Option<Origin>,
     pub(super) awaiting_sync: Option<Origin>,
     /// Its first join has not been answered.
@@ -54,6 +56,15 @@ impl Member {
     /// Renews the member's session.
     pub(super) fn renew_session(&mut self, now: Instant) {
         self.deadline = now + self.session_timeout;
+    }
+
+    /// Returns the successful response to the member's SyncGroup.
+    pub(super) fn synced_response(&self) -> GroupResponse {
+        let partitions = Arc::clone(&self.assignment);
+        match self.subscription.encoded.is_none() {
+            true => GroupResponse::Sync(Ok(partitions)),
+            false => GroupResponse::SyncEncoded { partitions, encoded: self.encoded_assignment },
+        }
     }
 
     /// `hasSatisfiedHeartbeat`: a member that is waiting for the coordinator does not need to send heartbeats.
@@ -80,6 +91,8 @@ pub(super) struct GroupMetadata {
     pub(super) members: BTreeMap<MemberId, Member>,
     /// Member ids issued but not yet used to rejoin, with their deadlines (KIP-394).
     pub(super) pending: BTreeMap<MemberId, Instant>,
+    /// Former ids of static members, whose instance has joined again.
+    pub(super) fenced: BTreeSet<MemberId>,
     /// The deadline for members to send SyncGroup (KAFKA-12890).
     pub(super) sync_until: Option<Instant>,
     /// A member arrived during the initial delay.
@@ -96,6 +109,7 @@ impl Default for GroupMetadata {
             leader: None,
             members: BTreeMap::new(),
             pending: BTreeMap::new(),
+            fenced: BTreeSet::new(),
             sync_until: None,
             new_member_added: false,
             offsets: BTreeMap::new(),
@@ -113,6 +127,7 @@ impl GroupMetadata {
             strategies: Arc::clone(&strategies),
             subscription: stored.subscription.clone(),
             assignment: Arc::clone(&stored.assignment),
+            encoded_assignment: stored.encoded_assignment,
             awaiting_join: None,
             awaiting_sync: None,
             is_new: false,
@@ -137,6 +152,7 @@ impl GroupMetadata {
             rebalance_timeout: member.rebalance_timeout,
             subscription: member.subscription.clone(),
             assignment: assignment.get(id).cloned().unwrap_or_default(),
+            encoded_assignment: member.encoded_assignment,
         };
         StoredGroup {
             group,
@@ -160,8 +176,11 @@ impl GroupMetadata {
     /// Validates the sender's member id and generation (`validateCurrentMember`).
     ///
     /// # Errors
-    /// `UnknownMemberId`, `IllegalGeneration`.
+    /// `FencedInstanceId`, `UnknownMemberId`, `IllegalGeneration`.
     pub(super) fn check(&self, membership: &Membership) -> Result<(), ErrorCode> {
+        if self.fenced.contains(&membership.member) {
+            return Err(ErrorCode::FencedInstanceId);
+        }
         if !self.members.contains_key(&membership.member) {
             return Err(ErrorCode::UnknownMemberId);
         }

@@ -19,7 +19,7 @@ impl GroupCoordinator {
     }
 
     fn try_sync(&mut self, host: &mut Host<'_, '_>, origin: Origin, sync: SyncGroup) -> Result<(), ErrorCode> {
-        let SyncGroup { membership, assignment } = sync;
+        let SyncGroup { membership, assignment, encoded } = sync;
         let (name, id) = (&membership.group, membership.member);
         // A rebalance in progress is lost with the previous coordinator, so the member must restart it.
         self.check(name).map_err(|error| match error {
@@ -37,13 +37,17 @@ impl GroupCoordinator {
             Phase::Stable => {
                 member.renew_session(host.ctx.now);
                 member.synced = true;
-                host.respond(origin, GroupResponse::Sync(Ok(Arc::clone(&member.assignment))));
+                host.respond(origin, member.synced_response());
                 Ok(())
             }
             Phase::CompletingRebalance => {
                 member.awaiting_sync = Some(origin);
                 member.synced = true;
                 if leads {
+                    let encoded: BTreeMap<_, _> = encoded.0.into_iter().collect();
+                    for (id, member) in &mut group.members {
+                        member.encoded_assignment = encoded.get(id).copied().unwrap_or_default();
+                    }
                     let assignments = assignment.iter().map(|(id, share)| (*id, Arc::clone(share))).collect();
                     let record = CoordinatorRecord::Generation(Arc::new(group.stored(name.clone(), &assignments)));
                     let generation = group.generation;
@@ -83,8 +87,9 @@ impl GroupCoordinator {
             member.assignment =
                 if error == ErrorCode::None { given.remove(id).unwrap_or_default() } else { Arc::default() };
             if let Some(origin) = member.awaiting_sync.take() {
-                let answer = if error == ErrorCode::None { Ok(Arc::clone(&member.assignment)) } else { Err(error) };
-                host.respond(origin, GroupResponse::Sync(answer));
+                let answer =
+                    if error == ErrorCode::None { member.synced_response() } else { GroupResponse::Sync(Err(error)) };
+                host.respond(origin, answer);
                 member.renew_session(host.ctx.now);
             }
         }

@@ -1,7 +1,7 @@
 //! Fetch handling for followers and consumers (`ReplicaManager.fetchMessages`, `DelayedFetch`).
 
 use faultline_types::defect::Defect;
-use faultline_types::id::{BrokerId, TopicPartition};
+use faultline_types::id::{BrokerId, TopicId, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
 use super::ReplicaManager;
@@ -182,7 +182,10 @@ impl ReplicaManager {
             return Read::failed(self.missing(tp, ErrorCode::NotLeaderOrFollower));
         };
         partition.watch(id, replica);
-        if partition.topic_id != known.fetch.topic_id && self.shared.fetches_by_id() {
+        if partition.topic_id != known.fetch.topic_id
+            && known.fetch.topic_id != TopicId::ANY
+            && self.shared.fetches_by_id()
+        {
             return Read::failed(ErrorCode::UnknownTopicId);
         }
         if let Some(rack) = self.shared.sessions.get(id).and_then(|session| session.rack.as_ref())

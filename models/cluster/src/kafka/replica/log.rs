@@ -212,6 +212,14 @@ impl Log {
         found
     }
 
+    /// Returns the first batch below the high watermark whose timestamp is not before `timestamp`.
+    pub(super) fn first_since(&self, timestamp: Instant) -> Option<Arc<RecordBatch>> {
+        let batches = &self.content.batches;
+        let mut headers = (self.index_of(self.log_start())..batches.end()).map(|index| batches.header(index));
+        let found = headers.find(|header| header.timestamp >= timestamp)?;
+        self.read(found.base_offset, self.high_watermark(), 0, true).pop()
+    }
+
     /// Returns whether any batch from `from` onwards ends at or before `end`.
     pub(super) fn has_batch(&self, from: u64, end: u64) -> bool {
         // The batch that contains `from` ends after it.

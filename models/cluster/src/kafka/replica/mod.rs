@@ -79,7 +79,7 @@ use super::config::BrokerConfig;
 use super::metadata_cache::MetadataCache;
 use super::protocol::{
     AlterPartitionItem, AlterPartitionResponse, EpochAnswer, EpochEnd, EpochQuery, ErrorCode, OffsetAnswer,
-    OffsetQuery, OffsetSpec, Response, UNDEFINED_EPOCH,
+    OffsetQuery, OffsetSpec, Response, TimeQuery, UNDEFINED_EPOCH,
 };
 use super::release::KafkaRelease;
 use super::timer_phase::TimerPhase;
@@ -259,6 +259,14 @@ impl ReplicaManager {
             OffsetAnswer { partition: query.partition, error, offset, leader_epoch }
         };
         Response::ListOffsets(queries.iter().map(answer).collect())
+    }
+
+    /// Handles ListOffsets by timestamp (`fetchOffsetByTimestamp`).
+    pub(in crate::kafka) fn offsets_for_times(&self, queries: &[TimeQuery]) -> Response {
+        let find = |query: &TimeQuery| {
+            Ok(self.led(query.partition, query.current_leader_epoch)?.log.first_since(query.timestamp))
+        };
+        Response::OffsetsForTimes(queries.iter().map(|query| (query.partition, find(query))).collect())
     }
 
     /// Returns the error for a missing replica (`getPartitionOrError`): a storage error if its directory has failed, or

@@ -184,12 +184,15 @@ impl StoreView {
         roster: &mut Arc<Roster>,
         out: &mut Vec<StoreEvent>,
     ) -> Option<usize> {
-        roster.partition(TopicPartition { partition: 0, ..name })?;
+        let checks_all = roster.facts.has_real_clients;
+        if !checks_all {
+            roster.partition(TopicPartition { partition: 0, ..name })?;
+        }
         let topic = self.topics.names.get(&name.topic).filter(|topic| topic.fate == Fate::Live)?;
         // Partitions that a topic has from the start are checked only if the configuration lists them.
         let previous = TopicPartition { partition: name.partition.saturating_sub(1), ..name };
         let is_unlisted = self.topics.creating.contains(&name.topic) || roster.partition(previous).is_none();
-        if is_unlisted && !topic.was_deleted {
+        if is_unlisted && !topic.was_deleted && !checks_all {
             return None;
         }
         let replication_factor = assignment.replicas.len() as u32;

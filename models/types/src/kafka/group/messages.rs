@@ -2,14 +2,19 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
+use crate::application::Blob;
+use crate::fingerprint::Unhashed;
 use crate::id::{BrokerId, Group, MemberId, Topic, TopicPartition};
 use crate::kafka::config::Strategy;
 use crate::kafka::protocol::ErrorCode;
+use crate::observation::GroupState;
 use crate::time::Span;
 
 crate::numbered! {
     /// A group protocol request. The fields follow the API versions of Kafka 3.6.
-    #[derive(Clone, Debug, PartialEq, Eq)]
+    #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub enum GroupRequest {
         /// Looks up the group's coordinator (`FindCoordinatorRequest`). Any broker can answer.
         FindCoordinator {
@@ -46,6 +51,12 @@ crate::numbered! {
             /// The partitions to look up.
             partitions: Arc<[TopicPartition]>,
         } = 7,
+        /// OffsetFetch for all partitions that have a committed offset.
+        FetchAll(Group) = 8,
+        /// Describes one group (`DescribeGroupsRequest`), or all groups of the broker (`ListGroupsRequest`).
+        Describe(Option<Group>) = 9,
+        /// Deletes an empty group (`DeleteGroupsRequest`).
+        Delete(Group) = 10,
     }
 }
 
@@ -67,11 +78,31 @@ crate::numbered! {
         Commit(ErrorCode) = 5,
         /// Response to [`GroupRequest::Fetch`]: the committed offsets, `None` for partitions without one.
         Fetch(Result<CommittedOffsets, ErrorCode>) = 6,
+        /// Successful response to a real client's [`GroupRequest::Sync`].
+        SyncEncoded {
+            /// The member's partitions, if the group uses the consumer protocol.
+            partitions: Arc<[TopicPartition]>,
+            /// The member's assignment as the leader encoded it.
+            encoded: Blob,
+        } = 7,
+        /// Response to [`GroupRequest::Describe`]. Unknown groups are left out.
+        Describe(Result<Arc<[DescribedGroup]>, ErrorCode>) = 8,
+        /// Response to [`GroupRequest::Delete`].
+        Delete(ErrorCode) = 9,
     }
 }
 
-/// The sender of a request and the generation it belongs to.
+/// A group as its coordinator describes it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct DescribedGroup {
+    /// Its state.
+    pub state: GroupState,
+    /// Its generation and members.
+    pub metadata: StoredGroup,
+}
+
+/// The sender of a request and the generation it belongs to.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Membership {
     /// The group.
     pub group: Group,
@@ -82,7 +113,7 @@ pub struct Membership {
 }
 
 /// The body of [`GroupRequest::Join`].
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct JoinGroup {
     /// The group.
     pub group: Group,
@@ -96,15 +127,22 @@ pub struct JoinGroup {
     pub strategies: Arc<[Strategy]>,
     /// The subscribed topics and previously owned partitions.
     pub subscription: Subscription,
+    /// Whether `member` is a new id that the coordinator accepts without a round trip, as it does for static members
+    /// and before version 4. The gateway generates the id in the coordinator's place.
+    pub is_direct: Unhashed<bool>,
 }
 
 /// The member metadata that the group leader uses for assignment.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Subscription {
     /// The subscribed topics.
     pub topics: Arc<[Topic]>,
     /// The partitions it owned in its last known generation, for [`Strategy::Sticky`].
     pub owned: Arc<[TopicPartition]>,
+    /// A real client's encoded metadata for each of its protocols.
+    pub encoded: Blob,
+    /// `group.instance.id` of a static member.
+    pub instance: Blob,
 }
 
 /// A successful JoinGroup response.
@@ -130,19 +168,21 @@ pub struct JoinRefused {
 }
 
 /// The body of [`GroupRequest::Sync`].
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SyncGroup {
     /// The sender.
     pub membership: Membership,
     /// The leader's assignment; empty for other members.
     pub assignment: Assignment,
+    /// The same as a real client encoded it.
+    pub encoded: Unhashed<Vec<(MemberId, Blob)>>,
 }
 
 /// The partitions assigned to each member.
 pub type Assignment = Arc<[(MemberId, Arc<[TopicPartition]>)]>;
 
 /// The body of [`GroupRequest::Commit`].
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct OffsetCommit {
     /// The sender.
     pub membership: Membership,
@@ -151,12 +191,14 @@ pub struct OffsetCommit {
 }
 
 /// A committed offset, or one to be committed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Position {
     /// The next offset to read.
     pub offset: u64,
     /// The leader epoch of the last record read, if there was one.
     pub leader_epoch: Option<i32>,
+    /// The commit's metadata string.
+    pub metadata: Blob,
 }
 
 /// A group's committed offsets; `None` for partitions without one.
@@ -184,6 +226,8 @@ crate::numbered! {
             /// The partition.
             partition: TopicPartition,
         } = 2,
+        /// The deletion of a group with all its offsets.
+        GroupTombstone(Group) = 3,
     }
 }
 
@@ -215,6 +259,8 @@ pub struct StoredMember {
     pub subscription: Subscription,
     /// Partitions assigned to this member.
     pub assignment: Arc<[TopicPartition]>,
+    /// The same as a real client encoded it.
+    pub encoded_assignment: Blob,
 }
 
 impl CoordinatorRecord {
@@ -222,7 +268,7 @@ impl CoordinatorRecord {
     pub fn size(&self) -> u32 {
         match self {
             Self::Offset { group, .. } => 70 + group.0.len() as u32,
-            Self::OffsetTombstone { group, .. } => 46 + group.0.len() as u32,
+            Self::OffsetTombstone { group, .. } | Self::GroupTombstone(group) => 46 + group.0.len() as u32,
             Self::Generation(stored) => {
                 let member = |member: &StoredMember| 120 + 8 * (member.assignment.len() + 2) as u32;
                 60 + stored.group.0.len() as u32 + stored.members.iter().map(member).sum::<u32>()
@@ -246,7 +292,7 @@ impl GroupRequest {
             Self::Sync(sync) => {
                 70 + sync.assignment.iter().map(|(_, partitions)| 50 + 6 * partitions.len() as u32).sum::<u32>()
             }
-            Self::Heartbeat(_) | Self::Leave { .. } => 60,
+            Self::Heartbeat(_) | Self::Leave { .. } | Self::FetchAll(_) | Self::Describe(_) | Self::Delete(_) => 60,
             Self::Commit(commit) => 70 + 20 * commit.offsets.len() as u32,
             Self::Fetch { partitions, .. } | Self::FetchStable { partitions, .. } => 30 + 6 * partitions.len() as u32,
         }
@@ -254,14 +300,33 @@ impl GroupRequest {
 }
 
 impl GroupResponse {
+    /// Returns the error, if the request failed.
+    pub fn error(&self) -> Option<ErrorCode> {
+        match self {
+            Self::Coordinator(Err(error))
+            | Self::Join(Err(JoinRefused { error, .. }))
+            | Self::Sync(Err(error))
+            | Self::Heartbeat(error)
+            | Self::Leave(error)
+            | Self::Commit(error)
+            | Self::Fetch(Err(error))
+            | Self::Describe(Err(error))
+            | Self::Delete(error) => Some(*error).filter(|error| *error != ErrorCode::None),
+            _ => None,
+        }
+    }
+
     /// Returns the approximate size of the body on the wire, in bytes.
     pub fn wire_size(&self) -> u32 {
         match self {
             Self::Coordinator(_) => 30,
             Self::Join(Ok(joined)) => 90 + joined.members.iter().map(|(_, s)| 50 + s.size()).sum::<u32>(),
             Self::Join(Err(_)) => 60,
-            Self::Sync(Ok(partitions)) => 30 + 6 * partitions.len() as u32,
-            Self::Sync(Err(_)) | Self::Heartbeat(_) | Self::Leave(_) => 10,
+            Self::Describe(Ok(groups)) => {
+                20 + groups.iter().map(|it| 60 + 120 * it.metadata.members.len() as u32).sum::<u32>()
+            }
+            Self::Sync(Ok(partitions)) | Self::SyncEncoded { partitions, .. } => 30 + 6 * partitions.len() as u32,
+            Self::Sync(Err(_)) | Self::Heartbeat(_) | Self::Leave(_) | Self::Describe(Err(_)) | Self::Delete(_) => 10,
             Self::Commit(_) => 30,
             Self::Fetch(Ok(positions)) => 20 + 24 * positions.len() as u32,
             Self::Fetch(Err(_)) => 12,

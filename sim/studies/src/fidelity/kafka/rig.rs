@@ -110,6 +110,7 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
         cluster_name: String::new(),
         others: Vec::new(),
         mirrors: Vec::new(),
+        applications: None,
     })
 }
 

@@ -17,7 +17,8 @@ pub(super) fn assign(
     let mut shares: BTreeMap<MemberId, Vec<TopicPartition>> = members.iter().map(|(id, _)| (*id, Vec::new())).collect();
     let readers = |topic: Topic| members.iter().filter(move |(_, s)| s.topics.contains(&topic)).map(|(id, _)| *id);
     match strategy {
-        Strategy::Range => {
+        // A modelled consumer never offers a real client's protocol, so its group cannot elect one.
+        Strategy::Range | Strategy::External(_) => {
             for run in partitions.chunk_by(|a, b| a.topic == b.topic) {
                 let readers: BTreeSet<_> = readers(run[0].topic).collect();
                 range(run, &readers, &mut shares);
@@ -140,8 +141,18 @@ fn members_get_only_partitions_of_their_own_topics() {
     let id = |(topic, partition): &(u16, u16)| TopicPartition { topic: Topic(*topic), partition: *partition };
     let partitions: Vec<_> = [(0, 0), (0, 1), (0, 2), (0, 3), (1, 0), (1, 1)].iter().map(id).collect();
     let check = |strategy, owned: &[(u16, u16)], expected: [&[(u16, u16)]; 2]| {
-        let both = Subscription { topics: [Topic(0), Topic(1)].into(), owned: owned.iter().map(id).collect() };
-        let first = Subscription { topics: [Topic(0)].into(), owned: Arc::default() };
+        let both = Subscription {
+            topics: [Topic(0), Topic(1)].into(),
+            owned: owned.iter().map(id).collect(),
+            encoded: Default::default(),
+            instance: Default::default(),
+        };
+        let first = Subscription {
+            topics: [Topic(0)].into(),
+            owned: Arc::default(),
+            encoded: Default::default(),
+            instance: Default::default(),
+        };
         let assignment = assign(strategy, &[(MemberId(1), both), (MemberId(2), first)], &partitions);
         let shares: Vec<BTreeSet<_>> = assignment.iter().map(|(_, share)| share.iter().copied().collect()).collect();
         assert_eq!(shares, expected.map(|share| share.iter().map(id).collect::<BTreeSet<_>>()), "{strategy:?}");
@@ -164,6 +175,8 @@ fn every_strategy_gives_each_partition_to_one_member() {
         let subscription = |owned: &[u16]| Subscription {
             topics: [Topic(0), Topic(1)].into(),
             owned: owned.iter().map(|p| TopicPartition { topic: Topic(0), partition: *p }).collect(),
+            encoded: Default::default(),
+            instance: Default::default(),
         };
         (1..).zip(owned).map(|(id, owned)| (MemberId(id), subscription(owned))).collect()
     };

@@ -56,7 +56,7 @@ impl KafkaConsumer {
                 continue;
             }
             match positions.get(id).copied().flatten() {
-                Some(Position { offset, leader_epoch }) => {
+                Some(Position { offset, leader_epoch, .. }) => {
                     state.seek(offset, leader_epoch);
                     // `seekUnvalidated`: the offset must be validated against the leader's log (KIP-320).
                     if leader_epoch.is_some() {

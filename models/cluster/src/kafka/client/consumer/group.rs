@@ -258,7 +258,11 @@ impl KafkaConsumer {
         if let Some(membership) = member.membership()
             && self.network.ready_on(ctx, channel)
         {
-            let request = Request::Group(Box::new(GroupRequest::Sync(SyncGroup { membership, assignment })));
+            let request = Request::Group(Box::new(GroupRequest::Sync(SyncGroup {
+                membership,
+                assignment,
+                encoded: Default::default(),
+            })));
             member.stage = Stage::Syncing(self.network.send(ctx, channel, request));
         }
     }
@@ -326,7 +330,7 @@ impl KafkaConsumer {
         let position = |id: &TopicPartition| {
             let state = &self.partitions[self.network.metadata.index(*id)? as usize];
             let offset = state.offset.filter(|_| matches!(state.phase, Phase::Fetch | Phase::Validate))?;
-            Some((*id, Position { offset, leader_epoch: state.offset_epoch }))
+            Some((*id, Position { offset, leader_epoch: state.offset_epoch, metadata: Default::default() }))
         };
         member.assigned.iter().filter_map(position).collect()
     }

@@ -122,7 +122,13 @@ impl Member {
             session_timeout: Span::from_ms(config.session_timeout_ms.into()),
             rebalance_timeout: Span::from_ms(config.max_poll_interval_ms.into()),
             strategies: Arc::clone(&config.partition_assignment_strategy.0),
-            subscription: Subscription { topics: Arc::clone(&self.topics), owned: Arc::clone(&self.owned) },
+            subscription: Subscription {
+                topics: Arc::clone(&self.topics),
+                owned: Arc::clone(&self.owned),
+                encoded: Default::default(),
+                instance: Default::default(),
+            },
+            is_direct: Default::default(),
         }
     }
 

@@ -144,6 +144,7 @@ impl FakeBroker {
                 leader_epoch,
                 replicas: Unhashed(self.replicas.as_slice().into()),
                 topic_id: self.topic_id,
+                isr: Default::default(),
             }
         });
         MetadataResponse {

@@ -15,6 +15,7 @@ fn response_with(leader: i32, leader_epoch: i32) -> MetadataResponse {
         leader_epoch,
         replicas: Default::default(),
         topic_id: Default::default(),
+        isr: Default::default(),
     };
     MetadataResponse {
         controller: None,

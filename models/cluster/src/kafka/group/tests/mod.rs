@@ -312,7 +312,12 @@ impl Cluster {
 
     /// Sends a JoinGroup directly, with a rebalance timeout of ten seconds.
     fn join(&mut self, member: Option<MemberId>) -> Option<GroupResponse> {
-        let subscription = Subscription { topics: [Topic(0)].into(), owned: Arc::default() };
+        let subscription = Subscription {
+            topics: [Topic(0)].into(),
+            owned: Arc::default(),
+            encoded: Default::default(),
+            instance: Default::default(),
+        };
         self.answer(
             0,
             GroupRequest::Join(JoinGroup {
@@ -322,6 +327,7 @@ impl Cluster {
                 rebalance_timeout: Span::from_secs(10),
                 strategies: [Strategy::Range].into(),
                 subscription,
+                is_direct: Default::default(),
             }),
         )
     }
@@ -453,10 +459,14 @@ fn requests_from_another_generation_change_nothing() {
     let membership = |member, generation| Membership { group: group(), member, generation };
     let assignment: Arc<[_]> = [(id, partitions())].into();
     let sync = |generation, assignment: &Arc<[_]>| {
-        GroupRequest::Sync(SyncGroup { membership: membership(id, generation), assignment: Arc::clone(assignment) })
+        GroupRequest::Sync(SyncGroup {
+            membership: membership(id, generation),
+            assignment: Arc::clone(assignment),
+            encoded: Default::default(),
+        })
     };
     let commit = |member, generation| {
-        let position = Position { offset: 7, leader_epoch: None };
+        let position = Position { offset: 7, leader_epoch: None, metadata: Default::default() };
         let offsets = [(partitions()[0], position)].into();
         GroupRequest::Commit(OffsetCommit { membership: membership(member, generation), offsets })
     };
@@ -534,7 +544,7 @@ fn since_4_0_responses_wait_behind_a_stalled_commit_which_takes_effect_after_its
     use ErrorCode::{CoordinatorNotAvailable, RequestTimedOut};
     use GroupResponse::{Commit, Fetch, Heartbeat};
 
-    let position = Position { offset: 7, leader_epoch: None };
+    let position = Position { offset: 7, leader_epoch: None, metadata: Default::default() };
     let served = |position| Fetch(Ok([(partitions()[0], position)].into()));
     // Responses within 6 s of a stalled commit, and the committed offset once the follower has caught up.
     let run = |runtime: bool| {
@@ -548,7 +558,10 @@ fn since_4_0_responses_wait_behind_a_stalled_commit_which_takes_effect_after_its
         cluster.run_secs(4);
         let membership = Membership { group: group(), member, generation: 1 };
         let assignment = [(member, partitions())].into();
-        cluster.answer(0, GroupRequest::Sync(SyncGroup { membership: membership.clone(), assignment }));
+        cluster.answer(
+            0,
+            GroupRequest::Sync(SyncGroup { membership: membership.clone(), assignment, encoded: Default::default() }),
+        );
         cluster.harness.hold(0, 1);
         let (first, offsets): (Arc<[_]>, _) = ([partitions()[0]].into(), [(partitions()[0], position)].into());
         let fetch = GroupRequest::Fetch { group: group(), partitions: Arc::clone(&first) };

@@ -99,7 +99,9 @@ fn the_offsets_of_a_deleted_topic_are_removed_for_later_coordinators_too() {
     cluster.elect(&BROKERS, &both[1..], 0, 1);
     let commit = |offset| {
         let membership = Membership { group: group(), member: MemberId(0), generation: -1 };
-        let offsets = both.map(|partition| (partition, Position { offset, leader_epoch: None })).into();
+        let offsets = both
+            .map(|partition| (partition, Position { offset, leader_epoch: None, metadata: Default::default() }))
+            .into();
         GroupRequest::Commit(OffsetCommit { membership, offsets })
     };
     cluster.answer(0, commit(5));

@@ -317,6 +317,7 @@ fn facts(servers: u16) -> CheckerConfig {
         known_breaches: Vec::new(),
         sight: faultline_invariants::Visibility::all(),
         start: Instant::ZERO,
+        has_real_clients: false,
     }
 }
 

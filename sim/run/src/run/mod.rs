@@ -7,6 +7,8 @@
 //!
 //! Permanent faults stay active to the end. Recovery and the final read then concern the surviving processes only.
 
+pub mod live;
+
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
@@ -26,6 +28,7 @@ use faultline_types::time::{Instant, Span};
 
 use crate::bursts::BurstSender;
 use crate::deploy;
+use crate::feeder::Feeder;
 use crate::inject::Injector;
 use crate::member::{Members, Verdicts};
 use crate::monitor::Monitors;
@@ -50,6 +53,7 @@ pub struct Run {
     injector: Injector,
     bursts: Vec<BurstSender>,
     monitors: Vec<Monitors>,
+    feeder: Option<Feeder>,
     clusters: Members,
     start_up_seed: u64,
     /// Seed with which the RNG streams are reseeded at the end of the warm-up.
@@ -163,6 +167,7 @@ impl Run {
         Self {
             sim,
             bursts: bursts(&clusters, schedule, start, start),
+            feeder: Feeder::new(&scenario, &deployment),
             clusters,
             scenario,
             deployment,
@@ -397,7 +402,7 @@ impl Run {
     fn due(&self) -> Instant {
         let fault = if self.phase == Phase::StartUp { None } else { self.injector.next() };
         let scrapes = self.monitors.iter().map(Monitors::next);
-        [Some(self.next_phase_check), fault]
+        [Some(self.next_phase_check), fault, self.feeder.as_ref().and_then(Feeder::next)]
             .into_iter()
             .chain(scrapes)
             .chain(self.bursts.iter().map(BurstSender::next))
@@ -408,6 +413,7 @@ impl Run {
     /// Executes the actions that are due now.
     fn act(&mut self, watcher: &mut dyn Observer, on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>) {
         self.inject();
+        self.feeder.iter_mut().for_each(|feeder| feeder.act(&mut self.sim));
         self.bursts.iter_mut().for_each(|bursts| bursts.act(&mut self.sim));
         self.monitors.iter_mut().for_each(|monitors| monitors.act(&mut self.sim));
         if self.now() >= self.next_checkpoint {

@@ -1,0 +1,231 @@
+//! Turns a real client's requests and responses into observations.
+//!
+//! A record counts as sent when it first appears in a Produce request. The gateway gives a retried record the id that
+//! it had before, and new records increasing ids.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use faultline_types::id::{BrokerId, TopicPartition, ValueId};
+use faultline_types::kafka::admin::AdminResponse;
+use faultline_types::observation::{FetchOutcome, Observation};
+use faultline_types::time::{Instant, Span};
+
+use crate::kafka::config::Acks;
+use crate::kafka::group::messages::{GroupRequest, GroupResponse, OffsetCommit};
+use crate::kafka::protocol::{
+    ErrorCode, FetchRequest, FetchResponse, ProduceRequest, ProduceResult, Request, Response,
+};
+use crate::world::Ctx;
+
+/// A request that is abandoned sooner than this is not a failure: clients close connections with requests in flight
+/// when they shut down.
+const PATIENCE: Span = Span::from_secs(1);
+
+/// The records of one client that have not been acknowledged.
+#[derive(Clone, Debug, Default, Hash)]
+pub(super) struct Wire {
+    newest: Option<ValueId>,
+    unacknowledged: BTreeMap<ValueId, Pending>,
+}
+
+#[derive(Clone, Copy, Debug, Hash)]
+struct Pending {
+    partition: TopicPartition,
+    since: Instant,
+    /// The error of the latest attempt.
+    error: Option<ErrorCode>,
+    /// Number of attempts that may have been appended.
+    open_attempts: u32,
+}
+
+impl Wire {
+    pub(super) fn on_request(&mut self, ctx: &mut Ctx<'_>, request: &Request) {
+        match request {
+            Request::Produce(produce) => self.on_produce(ctx, produce),
+            Request::Fetch(fetch) => {
+                let positions = fetch.partitions.iter().map(|it| (it.partition, it.fetch_offset)).collect();
+                ctx.observe(Observation::FetchBegin { positions });
+            }
+            Request::Group(request) => {
+                if let GroupRequest::Commit(commit) = &**request {
+                    let (group, generation) = (commit.membership.group.clone(), commit.membership.generation);
+                    ctx.observe(Observation::Commit { group, generation, offsets: offsets(commit) });
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn on_produce(&mut self, ctx: &mut Ctx<'_>, ProduceRequest { acks, batches, .. }: &ProduceRequest) {
+        for (partition, batch) in batches {
+            let (partition, acks, idempotent) = (*partition, *acks, batch.producer.is_some());
+            for &value in batch.values.iter() {
+                if Some(value) <= self.newest {
+                    self.unacknowledged.entry(value).and_modify(|pending| pending.open_attempts += 1);
+                    continue;
+                }
+                self.newest = Some(value);
+                // The wire does not show `max.in.flight.requests.per.connection`.
+                ctx.observe(Observation::Send { partition, value, acks, idempotent, max_in_flight: u32::MAX });
+                if acks == Acks::None {
+                    ctx.observe(Observation::SendOk { partition, value, offset: None, acks, latency: Span::ZERO });
+                } else {
+                    self.unacknowledged
+                        .insert(value, Pending { partition, since: ctx.now, error: None, open_attempts: 1 });
+                }
+            }
+        }
+    }
+
+    pub(super) fn on_response(&mut self, ctx: &mut Ctx<'_>, broker: BrokerId, request: &Request, response: &Response) {
+        match (request, response) {
+            (Request::Produce(produce), Response::Produce(results)) => {
+                results.iter().for_each(|result| self.on_result(ctx, produce, result));
+            }
+            (Request::Fetch(fetch), Response::Fetch(response)) => on_fetched(ctx, broker, fetch, response),
+            (Request::Group(request), Response::Group(response)) => on_group(ctx, request, response),
+            _ => {}
+        }
+        for error in
+            errors(response).into_iter().filter(|it| !matches!(it, ErrorCode::None | ErrorCode::MemberIdRequired))
+        {
+            ctx.observe(Observation::RequestFailed { api: api(request).into(), error: Some(error) });
+        }
+    }
+
+    fn on_result(&mut self, ctx: &mut Ctx<'_>, produce: &ProduceRequest, result: &ProduceResult) {
+        let ProduceResult { partition, error, base_offset, .. } = *result;
+        let Some((_, batch)) = produce.batches.iter().find(|(it, _)| *it == partition) else { return };
+        for (index, &value) in (0..).zip(batch.values.iter()) {
+            let Some(pending) = self.unacknowledged.get_mut(&value) else { continue };
+            if error == ErrorCode::None {
+                let (offset, latency) = (base_offset.map(|base| base + index), ctx.now - pending.since);
+                self.unacknowledged.remove(&value);
+                ctx.observe(Observation::SendOk { partition, value, offset, acks: produce.acks, latency });
+            } else {
+                pending.error = Some(error);
+                pending.open_attempts -= u32::from(base_offset.is_none() && error != ErrorCode::KafkaStorageError);
+            }
+        }
+    }
+
+    /// Handles a request whose connection has closed.
+    pub(super) fn on_unanswered(&mut self, ctx: &mut Ctx<'_>, replica: BrokerId, request: &Request, since: Instant) {
+        let long_poll = if let Request::Fetch(fetch) = request { fetch.max_wait } else { Span::ZERO };
+        let is_overdue = ctx.now - since >= PATIENCE + long_poll;
+        if let Request::Fetch(fetch) = request {
+            let outcome =
+                if is_overdue { FetchOutcome::Failed(ErrorCode::NetworkException) } else { FetchOutcome::Cancelled };
+            let outcomes = fetch.partitions.iter().map(|it| (it.partition, outcome)).collect();
+            ctx.observe(Observation::FetchEnd { replica, outcomes });
+        }
+        if is_overdue {
+            ctx.observe(Observation::RequestFailed { api: api(request).into(), error: None });
+        }
+    }
+
+    /// Ends the session. Only now is it certain that the client will not retry its unacknowledged records.
+    pub(super) fn end(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.observe(Observation::ClientEnd);
+        for (value, Pending { partition, since, error, open_attempts }) in std::mem::take(&mut self.unacknowledged) {
+            match error {
+                Some(error) if open_attempts == 0 => ctx.observe(Observation::SendFail { partition, value, error }),
+                None if ctx.now - since < PATIENCE => {}
+                _ => ctx.observe(Observation::SendUnknown {
+                    partition,
+                    value,
+                    error: error.unwrap_or(ErrorCode::RequestTimedOut),
+                }),
+            }
+        }
+    }
+}
+
+fn on_fetched(ctx: &mut Ctx<'_>, replica: BrokerId, request: &FetchRequest, response: &FetchResponse) {
+    let positions: BTreeMap<_, _> = request.partitions.iter().map(|it| (it.partition, it.fetch_offset)).collect();
+    let mut outcomes = Vec::new();
+    for fetched in &response.partitions {
+        let (partition, Some(&position)) = (fetched.partition, positions.get(&fetched.partition)) else { continue };
+        let error = fetched.error;
+        outcomes.push((
+            partition,
+            if error == ErrorCode::None { FetchOutcome::Answered } else { FetchOutcome::Failed(error) },
+        ));
+        for batch in &fetched.records {
+            // A fetch returns whole batches, and the client drops the records before its position.
+            let base_offset = batch.base_offset.max(position);
+            let values = match (base_offset - batch.base_offset) as usize {
+                0 => Arc::clone(&batch.values),
+                dropped => batch.values[dropped..].into(),
+            };
+            ctx.observe(Observation::Poll { partition, base_offset, values, replica });
+        }
+    }
+    ctx.observe(Observation::FetchEnd { replica, outcomes: outcomes.into() });
+}
+
+fn on_group(ctx: &mut Ctx<'_>, request: &GroupRequest, response: &GroupResponse) {
+    match (request, response) {
+        (GroupRequest::Commit(commit), GroupResponse::Commit(error)) => {
+            let (group, generation) = (commit.membership.group.clone(), commit.membership.generation);
+            ctx.observe(match *error {
+                ErrorCode::None => Observation::CommitOk { group, generation, offsets: offsets(commit) },
+                error => Observation::CommitFailed { group, generation, error },
+            });
+        }
+        (GroupRequest::Sync(sync), GroupResponse::SyncEncoded { partitions, .. }) => {
+            let (group, partitions) = (sync.membership.group.clone(), Arc::clone(partitions));
+            let (member, generation) = (sync.membership.member, sync.membership.generation);
+            ctx.observe(Observation::Assigned { group, member, generation, partitions });
+        }
+        _ => {}
+    }
+}
+
+fn offsets(commit: &OffsetCommit) -> Arc<[(TopicPartition, u64)]> {
+    commit.offsets.iter().map(|(partition, position)| (*partition, position.offset)).collect()
+}
+
+/// Returns the distinct error codes of a response. Those in metadata describe the cluster, not the request.
+fn errors(response: &Response) -> BTreeSet<ErrorCode> {
+    match response {
+        Response::Produce(results) => results.iter().map(|it| it.error).collect(),
+        Response::Fetch(fetched) => fetched.partitions.iter().map(|it| it.error).collect(),
+        Response::OffsetsForLeaderEpoch(answers) => answers.iter().map(|it| it.error).collect(),
+        Response::ListOffsets(answers) => answers.iter().map(|it| it.error).collect(),
+        Response::OffsetsForTimes(answers) => answers.iter().filter_map(|(_, it)| it.as_ref().err().copied()).collect(),
+        Response::InitProducerId(Err(error)) => [*error].into(),
+        Response::Group(response) => response.error().into_iter().collect(),
+        Response::Admin(response) => match &**response {
+            AdminResponse::Failed(error) => [*error].into(),
+            AdminResponse::Topics(results) => results.iter().map(|(_, error)| *error).collect(),
+            _ => BTreeSet::new(),
+        },
+        _ => BTreeSet::new(),
+    }
+}
+
+/// Returns the name of a request's API.
+fn api(request: &Request) -> &'static str {
+    match request {
+        Request::Produce(_) => "Produce",
+        Request::Fetch(_) => "Fetch",
+        Request::OffsetsForLeaderEpoch(_) => "OffsetForLeaderEpoch",
+        Request::ListOffsets(_) | Request::OffsetsForTimes(_) => "ListOffsets",
+        Request::Metadata { .. } => "Metadata",
+        Request::InitProducerId => "InitProducerId",
+        Request::ApiVersions => "ApiVersions",
+        Request::Group(request) => match **request {
+            GroupRequest::FindCoordinator { .. } => "FindCoordinator",
+            GroupRequest::Join(_) => "JoinGroup",
+            GroupRequest::Sync(_) => "SyncGroup",
+            GroupRequest::Heartbeat(_) => "Heartbeat",
+            GroupRequest::Leave { .. } => "LeaveGroup",
+            GroupRequest::Commit(_) => "OffsetCommit",
+            GroupRequest::Fetch { .. } | GroupRequest::FetchStable { .. } | GroupRequest::FetchAll(_) => "OffsetFetch",
+            GroupRequest::Describe(_) | GroupRequest::Delete(_) => "admin",
+        },
+        _ => "admin",
+    }
+}

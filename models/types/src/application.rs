@@ -1,0 +1,100 @@
+//! Input from real Kafka clients, which `sim serve` journals so that a session can be replayed without them.
+//!
+//! The journal holds decoded requests. Record payloads, group metadata and commit metadata stay in the gateway, and
+//! the models refer to them by [`ValueId`](crate::id::ValueId) and [`Blob`].
+
+use std::hash::{Hash, Hasher};
+
+use serde::{Deserialize, Serialize};
+
+use crate::id::{BrokerId, HostId};
+use crate::kafka::protocol::{Request, Response};
+use crate::process::CloseReason;
+use crate::time::Instant;
+
+/// Refers to bytes that only the gateway can read. Equal bytes have equal numbers.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct Blob(pub u32);
+
+impl Blob {
+    /// No bytes. Modelled clients use only this value, which does not affect fingerprints.
+    pub const NONE: Self = Self(0);
+
+    /// Returns whether this is [`Blob::NONE`].
+    pub fn is_none(self) -> bool {
+        self == Self::NONE
+    }
+}
+
+impl Hash for Blob {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        if !self.is_none() {
+            state.write_u32(self.0);
+        }
+    }
+}
+
+/// A real TCP connection to the gateway. Numbers are unique within a session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct Socket(pub u64);
+
+/// An action of a real client on one of its connections.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ClientInput {
+    /// It connected to a broker.
+    Open(Socket, BrokerId),
+    /// It sent a request. Responses arrive in the order of the requests.
+    Request(Socket, Request),
+    /// It closed the connection.
+    Close(Socket),
+}
+
+/// An event for a real client.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum ClientOutput {
+    /// The response to the connection's oldest unanswered request.
+    Response(Socket, Response),
+    /// The virtual connection has ended.
+    Closed(Socket, CloseReason),
+}
+
+/// An event that enters the simulation from outside.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Action {
+    /// Moves all wall clocks by this many nanoseconds, so that brokers agree with the timestamps of real records.
+    SetClocks(i64),
+    /// The client with this index in [`Applications::clients`] sends its first request.
+    Start(u16),
+    /// The client with this index acts.
+    Client(u16, ClientInput),
+    /// The session ends.
+    End,
+}
+
+/// All real connections from one site with one `client.id`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Client {
+    /// `client.id`, without control characters.
+    pub client_id: String,
+    /// The virtual host that it runs on.
+    pub host: HostId,
+}
+
+/// The real clients of a session and everything that they did.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Applications {
+    /// The clients, in order of appearance. They are the last processes of the deployment.
+    pub clients: Vec<Client>,
+    /// Topic names that clients used and the scenario lacks. They are numbered after the scenario's topics.
+    pub topics: Vec<String>,
+    /// Limits that the session reached, and features that clients asked for in vain.
+    pub notes: Vec<String>,
+    /// Number of scheduled faults and steps that had not begun when the session ended.
+    pub missed_faults: u32,
+    /// The actions, in strictly increasing time.
+    pub journal: Vec<(Instant, Action)>,
+}

@@ -1,0 +1,147 @@
+//! Read stalls of real consumers: the time for which a consumer asks for an acknowledged record without getting it.
+
+use std::collections::BTreeMap;
+
+use faultline_types::id::{ClusterId, ProcessId, TopicPartition, ValueId};
+use faultline_types::observation::{FetchOutcome, Observation, Observed};
+use faultline_types::time::Instant;
+
+use super::commits::Commits;
+use crate::impact::cause::{Cause, Symptom};
+use crate::impact::diagnosis::{Diagnosis, Source};
+use crate::impact::stall::{self, Samples};
+use crate::impact::state::State;
+use crate::impact::{ReadStall, Reader, STALL};
+use crate::verdict::losses::Losses;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Fetches {
+    acknowledged: Acknowledgements,
+    waits: BTreeMap<(TopicPartition, ProcessId), Wait>,
+    /// The broker that each consumer last asked for each partition.
+    sources: BTreeMap<(TopicPartition, ProcessId), Source>,
+    /// Each stall with the record that it waited for.
+    stalls: Vec<(ReadStall, (u64, ValueId), Samples)>,
+}
+
+/// Runs of records that were acknowledged together, by partition and first offset.
+#[derive(Clone, Debug, Default)]
+struct Acknowledgements(BTreeMap<(TopicPartition, u64), Run>);
+
+#[derive(Clone, Copy, Debug)]
+struct Run {
+    first: ValueId,
+    records: u64,
+    at: Instant,
+}
+
+/// A consumer's consecutive fetches at one offset.
+#[derive(Clone, Debug)]
+struct Wait {
+    offset: u64,
+    since: Instant,
+    /// The last time at which the consumer is known to have waited.
+    until: Instant,
+    /// Whether its last fetch got a normal response. A long gap after that is the application's own.
+    is_answered: bool,
+    samples: Samples,
+}
+
+impl Acknowledgements {
+    fn add(&mut self, partition: TopicPartition, offset: u64, value: ValueId, at: Instant) {
+        match self.0.range_mut((partition, 0)..=(partition, offset)).next_back() {
+            Some(((_, first), run))
+                if (run.at, first + run.records, run.first.0 + run.records) == (at, offset, value.0) =>
+            {
+                run.records += 1
+            }
+            _ => _ = self.0.insert((partition, offset), Run { first: value, records: 1, at }),
+        }
+    }
+
+    /// Returns the record that was acknowledged at an offset, and when.
+    fn get(&self, partition: TopicPartition, offset: u64) -> Option<(ValueId, Instant)> {
+        let ((_, first), run) = self.0.range((partition, 0)..=(partition, offset)).next_back()?;
+        (offset - first < run.records).then(|| (ValueId(run.first.0 + offset - first), run.at))
+    }
+}
+
+impl Fetches {
+    pub(super) fn observe(&mut self, seen: &Observed, state: &State, commits: &Commits) {
+        let (client, now) = (seen.process, seen.at);
+        match &seen.what {
+            Observation::SendOk { partition, value, offset: Some(offset), .. } => {
+                self.acknowledged.add(*partition, *offset, *value, now);
+            }
+            Observation::FetchBegin { positions } => {
+                for &(partition, offset) in positions.iter() {
+                    let is_over = |wait: &Wait| wait.offset != offset || wait.is_answered && now - wait.until >= STALL;
+                    if self.waits.get(&(partition, client)).is_some_and(is_over) {
+                        self.end((partition, client), None);
+                    }
+                    let new =
+                        || Wait { offset, since: now, until: now, is_answered: false, samples: Samples::default() };
+                    let wait = self.waits.entry((partition, client)).or_insert_with(new);
+                    (wait.until, wait.is_answered) = (now, false);
+                }
+            }
+            // Another member of the group may have taken over the partition.
+            Observation::Poll { partition, .. } => {
+                let waiting = self.waits.range((*partition, ProcessId(0))..=(*partition, ProcessId(u16::MAX)));
+                let is_served = |((_, other), wait): &(&(_, ProcessId), &Wait)| {
+                    *other == client || !wait.is_answered && commits.share_group(client, *other)
+                };
+                for key in waiting.filter(is_served).map(|(key, _)| *key).collect::<Vec<_>>() {
+                    self.end(key, Some(now));
+                }
+            }
+            Observation::FetchEnd { replica, outcomes } => {
+                for &(partition, outcome) in outcomes.iter() {
+                    let key = (partition, client);
+                    self.sources
+                        .extend(state.broker(*replica).map(|broker| (key, Source { broker, is_follower: false })));
+                    if outcome == FetchOutcome::Cancelled {
+                        self.end(key, None);
+                    } else if let Some(wait) = self.waits.get_mut(&key) {
+                        (wait.until, wait.is_answered) = (now, outcome == FetchOutcome::Answered);
+                    }
+                }
+            }
+            Observation::ClientEnd => {
+                for key in self.waits.keys().copied().filter(|(_, it)| *it == client).collect::<Vec<_>>() {
+                    self.end(key, None);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Ends a wait at `delivered`, or else when the consumer last asked.
+    fn end(&mut self, (partition, consumer): (TopicPartition, ProcessId), delivered: Option<Instant>) {
+        let Some(wait) = self.waits.remove(&(partition, consumer)) else { return };
+        let Some((value, acknowledged)) = self.acknowledged.get(partition, wait.offset) else { return };
+        let (from, until) = (wait.since.max(acknowledged), delivered.unwrap_or(wait.until));
+        if until >= from + STALL {
+            let (cluster, reader) = (ClusterId::default(), Reader::Consumer(consumer));
+            let stall = ReadStall { cluster, reader, consumer, partition, from, until, delay: until - from };
+            self.stalls.push((stall, (wait.offset, value), wait.samples));
+        }
+    }
+
+    pub(super) fn sample(&mut self, diagnosis: &Diagnosis, now: Instant) {
+        for (key @ (partition, consumer), wait) in &mut self.waits {
+            let acknowledged = self.acknowledged.get(*partition, wait.offset);
+            if acknowledged.is_some_and(|(_, at)| now - at.max(wait.since) >= stall::SAMPLE / 2) {
+                wait.samples.add([diagnosis.read(*consumer, self.sources.get(key).copied(), *partition, false)], now);
+            }
+        }
+    }
+
+    /// Returns the stalls and their causes. A wait for a record that was lost does not count.
+    pub(super) fn finish(&mut self, losses: &Losses, state: &State) -> (Vec<ReadStall>, Vec<Cause>) {
+        let mut stalls = std::mem::take(&mut self.stalls);
+        stalls.retain(|(stall, (offset, value), _)| losses.holds(stall.partition, *offset, *value));
+        let causes = stall::causes(stalls.iter().map(|(.., samples)| samples), Symptom::ConsumerDelay, state);
+        (stalls.into_iter().map(|(stall, ..)| stall).collect(), causes)
+    }
+}

@@ -1,0 +1,241 @@
+//! The impact on each real client of `sim serve`, as far as its requests and responses show it.
+//!
+//! Write stalls and losses are measured as for modelled producers. Reads are not: a real consumer may start late, pause
+//! or seek, so [`fetches`] counts a delay only while it asks for a record, and [`commits`] counts a record as skipped
+//! only once its group has committed past it.
+
+mod commits;
+mod fetches;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use faultline_types::id::{Group, ProcessId, TopicPartition, ValueId};
+use faultline_types::kafka::protocol::ErrorCode;
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::{Instant, Span};
+use serde::Serialize;
+
+use self::commits::Commits;
+use self::fetches::Fetches;
+use super::cause::{Cause, CauseId, Symptom};
+use super::diagnosis::Diagnosis;
+use super::state::State;
+use super::{Impact, Reader, reads};
+use crate::verdict::losses::Losses;
+
+/// The traffic of one real client, and its losses.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct ClientImpact {
+    /// Its process.
+    pub process: ProcessId,
+    /// Its `client.id`.
+    pub client_id: String,
+    /// Its site.
+    pub site: String,
+    /// Records that were acknowledged to it. With `acks=0`, records that it sent.
+    pub acknowledged: u64,
+    /// Records that it sent and that were never acknowledged.
+    pub unacknowledged: u64,
+    /// Acknowledged records that are gone.
+    pub lost: u64,
+    /// The offsets at which those were acknowledged. Records sent with `acks=0` have none.
+    pub lost_offsets: Vec<OffsetRange>,
+    /// Extra copies of its records in the final logs, written by retries.
+    pub duplicates: u64,
+    /// Its longest write stall.
+    #[serde(rename = "write_stall_ns")]
+    pub write_stall: Span,
+    /// Records in its fetch responses.
+    pub fetched: u64,
+    /// The longest time for which it asked for an acknowledged record without getting it.
+    #[serde(rename = "read_stall_ns")]
+    pub read_stall: Span,
+    /// The groups that it joined or committed for.
+    pub groups: BTreeSet<Group>,
+    /// Group generations in which it received an assignment, including the first.
+    pub rebalances: u64,
+    /// Successful offset commits.
+    pub commits: u64,
+    /// Records that its commits passed, and that no client of the group fetched.
+    pub committed_unread: u64,
+    /// Its failed requests, the most frequent first.
+    pub errors: Vec<RequestErrors>,
+}
+
+/// Consecutive offsets of a partition.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct OffsetRange {
+    /// The topic's name.
+    pub topic: String,
+    /// The partition.
+    pub partition: u16,
+    /// The first offset.
+    pub first: u64,
+    /// The last offset.
+    pub last: u64,
+}
+
+/// Requests of one API that failed in one way.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct RequestErrors {
+    /// The API's name.
+    pub api: Arc<str>,
+    /// The error's name; `None` if the requests got no response.
+    pub error: Option<String>,
+    /// Number of requests.
+    pub requests: u64,
+}
+
+/// Follows the real clients of a session.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Applications {
+    clients: BTreeMap<ProcessId, Tally>,
+    fetches: Fetches,
+    commits: Commits,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Tally {
+    impact: ClientImpact,
+    generations: BTreeSet<(Group, i32)>,
+    errors: BTreeMap<(Arc<str>, Option<ErrorCode>), u64>,
+    /// Ranges of the ids of its records.
+    sent: Vec<(ValueId, ValueId)>,
+    /// Whether it sent a record without idempotence.
+    lacks_idempotence: bool,
+    /// The first send that was never acknowledged.
+    first_failure: Option<ErrorCode>,
+}
+
+impl Applications {
+    pub(super) fn observe(&mut self, seen: &Observed, state: &State) {
+        self.fetches.observe(seen, state, &self.commits);
+        self.commits.observe(seen, state);
+        if !state.is_application(seen.process) {
+            return;
+        }
+        let Tally { impact, generations, errors, sent, lacks_idempotence, first_failure } =
+            self.clients.entry(seen.process).or_default();
+        match &seen.what {
+            Observation::Send { value, idempotent, .. } => {
+                *lacks_idempotence |= !idempotent;
+                match sent.last_mut() {
+                    Some((_, last)) if last.0 + 1 == value.0 => *last = *value,
+                    _ => sent.push((*value, *value)),
+                }
+            }
+            Observation::SendOk { .. } => impact.acknowledged += 1,
+            Observation::SendFail { error, .. } | Observation::SendUnknown { error, .. } => {
+                impact.unacknowledged += 1;
+                first_failure.get_or_insert(*error);
+            }
+            Observation::Poll { values, .. } => impact.fetched += values.len() as u64,
+            Observation::Assigned { group, generation, .. } => _ = generations.insert((group.clone(), *generation)),
+            Observation::CommitOk { .. } => impact.commits += 1,
+            Observation::RequestFailed { api, error } => *errors.entry((Arc::clone(api), *error)).or_default() += 1,
+            _ => {}
+        }
+    }
+
+    /// Diagnoses the fetches that are waiting.
+    pub(super) fn sample(&mut self, diagnosis: &Diagnosis, now: Instant) {
+        self.fetches.sample(diagnosis, now);
+    }
+
+    /// Adds the clients, read stalls and skips to `impact`, which must have the write stalls. Returns their causes.
+    pub(super) fn finish(mut self, now: Instant, losses: &Losses, state: &State, impact: &mut Impact) -> Vec<Cause> {
+        let (stalls, mut causes) = self.fetches.finish(losses, state);
+        let skips = self.commits.skips(losses);
+        let mut named = BTreeSet::new();
+        causes.extend(
+            skips.iter().filter(|(_, it)| named.insert(it.cause)).map(|(_, it)| reads::skip_cause(it, None, state)),
+        );
+        self.count_losses(losses, state);
+        let applications = state.scenario.applications.iter().flat_map(|it| &it.clients);
+        let processes = state.deployment.processes.iter().filter(|it| state.is_application(it.id));
+        for (client, process) in applications.zip(processes) {
+            let (id, tally) = (process.id, self.clients.remove(&process.id).unwrap_or_default());
+            causes.extend(tally.causes(&process.name, now));
+            let error = |((api, error), requests): ((Arc<str>, Option<ErrorCode>), u64)| RequestErrors {
+                api,
+                error: error.map(ErrorCode::name),
+                requests,
+            };
+            let mut errors: Vec<_> = tally.errors.into_iter().map(error).collect();
+            errors.sort_by_key(|it| std::cmp::Reverse(it.requests));
+            let writes = impact.write_stalls.iter().filter(|stall| stall.producer == id);
+            impact.applications.push(ClientImpact {
+                process: id,
+                client_id: client.client_id.clone(),
+                site: state.site(id).to_owned(),
+                write_stall: writes.map(|stall| stall.duration()).max().unwrap_or_default(),
+                read_stall: stalls.iter().filter(|it| it.consumer == id).map(|it| it.delay).max().unwrap_or_default(),
+                groups: self.commits.groups_of(id).cloned().collect(),
+                rebalances: tally.generations.len() as u64,
+                committed_unread: skips.iter().filter(|(by, _)| *by == id).map(|(_, skip)| skip.records).sum(),
+                errors,
+                ..tally.impact
+            });
+        }
+        impact.read_stalls.extend(stalls.into_iter().map(|mut stall| {
+            let mut groups = self.commits.groups_of(stall.consumer);
+            if let (Some(only), None) = (groups.next(), groups.next()) {
+                stall.reader = Reader::Group(only.clone());
+            }
+            stall
+        }));
+        impact.skips.extend(skips.into_iter().map(|(_, skip)| skip));
+        causes
+    }
+
+    /// Attributes lost and duplicated records to their producers.
+    fn count_losses(&mut self, losses: &Losses, state: &State) {
+        for (TopicPartition { topic, partition }, record) in losses.missing() {
+            let impact = &mut self.clients.entry(record.producer).or_default().impact;
+            impact.lost += 1;
+            let (topic, Some(offset)) = (state.topics.topic(topic), record.offset) else { continue };
+            match impact.lost_offsets.last_mut() {
+                Some(range) if (&range.topic, range.partition, range.last + 1) == (&topic, partition, offset) => {
+                    range.last = offset
+                }
+                _ => impact.lost_offsets.push(OffsetRange { topic, partition, first: offset, last: offset }),
+            }
+        }
+        for value in losses.duplicated() {
+            let has_sent = |tally: &&mut Tally| {
+                let range = tally.sent.get(tally.sent.partition_point(|(_, last)| *last < value));
+                range.is_some_and(|(first, _)| *first <= value)
+            };
+            self.clients.values_mut().filter(has_sent).for_each(|tally| tally.impact.duplicates += 1);
+        }
+    }
+}
+
+impl Tally {
+    fn causes(&self, name: &str, now: Instant) -> Vec<Cause> {
+        let mut causes = Vec::new();
+        if let Some(error) = self.first_failure {
+            let cause = |id, text| Cause::new(id, Symptom::FailedSends, now, text);
+            causes.push(match error {
+                ErrorCode::MessageTooLarge | ErrorCode::InvalidTimestamp => {
+                    cause(CauseId::SendError, format!("The leader rejected records of {name} with {}.", error.name()))
+                }
+                _ => cause(
+                    CauseId::DeliveryTimeout,
+                    format!("{name} stopped retrying before its records were acknowledged: it timed out, or the session ended."),
+                )
+                .with_fix(
+                    "Set delivery.timeout.ms (message.timeout.ms in librdkafka) above the longest stall, leave retries \
+                     unlimited, and flush the producer before exiting.",
+                ),
+            });
+        }
+        if self.impact.duplicates > 0 && self.lacks_idempotence {
+            let text = format!("{name} is not idempotent, and retried records that the leader had already appended.");
+            let cause = Cause::new(CauseId::NoIdempotence, Symptom::Duplicates, now, text);
+            causes.push(cause.with_fix("Set enable.idempotence=true and acks=all in the producers."));
+        }
+        causes
+    }
+}

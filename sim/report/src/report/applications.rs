@@ -1,0 +1,101 @@
+//! The part of a verdict that concerns the real clients of `sim serve`.
+
+use std::cmp::Reverse;
+
+use faultline_analysis::impact::{ClientImpact, Impact, OffsetRange, RequestErrors};
+use faultline_analysis::timeline::{about, grouped, many};
+use faultline_scenario::Scenario;
+use faultline_types::time::Span;
+
+use super::answer::{Effect, Status};
+use super::verdict::rows;
+
+/// Properties that requests and responses do not show.
+pub const NOT_CHECKED: [&str; 3] = [
+    "records that never left a client, and the time that they waited in its buffer or for a connection",
+    "whether the application processed the records that it fetched, or processed them twice",
+    "duplicates that the application itself sent again",
+];
+
+/// Maximum number of clients to print without `--verbose`.
+const MAX_CLIENTS: usize = 8;
+/// Maximum number of errors and offset ranges to print for a client without `--verbose`.
+const MAX_ITEMS: usize = 6;
+
+/// Returns the effects that limit what a session has tested.
+pub(super) fn coverage(scenario: &Scenario) -> Vec<Effect> {
+    let Some(applications) = &scenario.applications else { return Vec::new() };
+    let mut effects = Vec::new();
+    let mut add = |id, text| effects.push(Effect { id, status: Status::Degraded, text });
+    if applications.clients.is_empty() {
+        add("no-clients", "no client connected, so nothing was tested".to_owned());
+    } else if applications.missed_faults > 0 {
+        let (length, missed) =
+            (about(scenario.phases.faults), many(applications.missed_faults.into(), "scheduled fault"));
+        add("missed-faults", format!("the session ended after {length}, before {missed} had begun"));
+    }
+    effects
+}
+
+/// Formats one entry per real client, the most affected first. Returns nothing for a run without real clients.
+pub(super) fn text(impact: &Impact, verbose: bool) -> String {
+    let mut out = String::new();
+    let mut clients: Vec<&ClientImpact> = impact.applications.iter().collect();
+    clients.sort_by_key(|it| {
+        Reverse((
+            it.lost,
+            it.committed_unread,
+            it.unacknowledged,
+            it.write_stall.max(it.read_stall),
+            it.acknowledged + it.fetched,
+        ))
+    });
+    let shown = if verbose { clients.len() } else { MAX_CLIENTS.min(clients.len()) };
+    for client in &clients[..shown] {
+        let lost = list("lost: ", client.lost_offsets.iter().map(offsets), verbose);
+        let errors = list("failed requests: ", client.errors.iter().map(errors), verbose);
+        rows(&mut out, "Client", [summary(client)].into_iter().chain(lost).chain(errors));
+    }
+    let hidden = (clients.len() - shown) as u64;
+    rows(&mut out, "", (hidden > 0).then(|| format!("--verbose lists {}.", many(hidden, "more client"))));
+    rows(&mut out, "Not checked", NOT_CHECKED.map(str::to_owned).into_iter().filter(|_| shown > 0));
+    out
+}
+
+fn summary(client: &ClientImpact) -> String {
+    let count = |count: u64, noun: &str, what: &str| (count > 0).then(|| format!("{}{what}", many(count, noun)));
+    let stall =
+        |what: &str, length: Span| (length > Span::ZERO).then(|| format!("{what} stalled for up to {}", about(length)));
+    let parts = [
+        count(client.acknowledged, "record", " acknowledged"),
+        (client.lost > 0).then(|| format!("{} of them lost", grouped(client.lost))),
+        count(client.unacknowledged, "record", " never acknowledged"),
+        count(client.duplicates, "duplicate", " written"),
+        stall("writes", client.write_stall),
+        count(client.fetched, "record", " fetched"),
+        stall("reads", client.read_stall),
+        count(client.rebalances, "rebalance", ""),
+        count(client.commits, "commit", ""),
+        count(client.committed_unread, "unread record", " committed"),
+    ];
+    let parts: Vec<String> = parts.into_iter().flatten().collect();
+    let parts = if parts.is_empty() { "no records written or read".to_owned() } else { parts.join(", ") };
+    format!("{}@{}: {parts}", client.client_id, client.site)
+}
+
+fn offsets(OffsetRange { topic, partition, first, last }: &OffsetRange) -> String {
+    match first == last {
+        true => format!("{topic}-{partition} offset {first}"),
+        false => format!("{topic}-{partition} offsets {first} to {last}"),
+    }
+}
+
+fn errors(RequestErrors { api, error, requests }: &RequestErrors) -> String {
+    format!("{} {api} ({})", grouped(*requests), error.as_deref().unwrap_or("no response"))
+}
+
+fn list(label: &str, items: impl ExactSizeIterator<Item = String>, verbose: bool) -> Option<String> {
+    let (all, shown) = (items.len(), if verbose { usize::MAX } else { MAX_ITEMS });
+    let more = if all > shown { format!(", and {} more (--verbose)", all - shown) } else { String::new() };
+    (all > 0).then(|| format!("{label}{}{more}", items.take(shown).collect::<Vec<_>>().join(", ")))
+}
