@@ -29,6 +29,7 @@ use super::print::OutputFlags;
 use super::replay::ReplayArgs;
 use super::report::ReportArgs;
 use super::scenarios::ScenariosCommand;
+use super::serve::args::ServeArgs;
 use super::set::SetArgs;
 use super::shell::{CompletionsArgs, ManArgs};
 use super::shrink::ShrinkArgs;
@@ -64,6 +65,10 @@ pub enum Command {
     Audit(AuditArgs),
     /// Run a scenario once and report the verdict, the impact on clients, the causes and the timeline.
     Run(RunArgs),
+    /// Serve a simulated cluster to your own Kafka clients, put them through its faults, and report what they lost.
+    ///
+    /// Exit status: 0 PASS or DEGRADED, 1 FAIL, a missed CI gate or a failed command, 2 bad input, 3 internal error.
+    Serve(ServeArgs),
     /// Replay a recorded run and check that it matches the recording, or inspect its state at any point in time.
     Replay(ReplayArgs),
     /// Write a run as one HTML file: verdict, topology, swimlanes, charts and timeline.

@@ -87,7 +87,9 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     }
     let violation = finished.outcome.violation.as_ref();
     let invariant = violation.and_then(|violation| Some((Invariant::named(&violation.law)?, violation)));
-    if let Some((_, violation)) = invariant {
+    // Real clients would have reacted differently to any change, so their session cannot be run with one.
+    let is_changeable = plan.scenario.applications.is_none();
+    if let Some((_, violation)) = invariant.filter(|_| is_changeable) {
         confirm_defects(&plan, violation, &mut answer);
     }
     let mut out = output::report(Format::Text);
@@ -102,8 +104,13 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     if let Some(record) = affected.filter(|record| invariant.is_none() || record.fate() != "stalled") {
         write!(out, "{}", follow(&plan, record, &timeline))?;
     }
-    let (needed, interrupted) = needed(&plan, &|schedule| persists(&plan, schedule, violation, &answer), args.jobs)?;
-    write!(out, "{}", faults(&plan, &needed))?;
+    let (needed, interrupted) = match is_changeable {
+        true => needed(&plan, &|schedule| persists(&plan, schedule, violation, &answer), args.jobs)?,
+        false => (None, None),
+    };
+    if is_changeable {
+        write!(out, "{}", faults(&plan, &needed))?;
+    }
     if let Some(violation) = violation.filter(|_| invariant.is_some() || affected.is_none()) {
         let chain = if invariant.is_some() { chain(&plan, violation) } else { Vec::new() };
         write!(out, "{}", events(&plan, &needed, &chain, &timeline, violation))?;

@@ -74,6 +74,22 @@ pub(super) fn record(path: &Path) -> Result<Record, Failure> {
     })
 }
 
+/// Like [`record`], for commands that change the run.
+///
+/// # Errors
+/// The file cannot be read, or it holds a session of `sim serve`.
+pub(super) fn changeable_record(path: &Path) -> Result<Record, Failure> {
+    let record = record(path)?;
+    match record.scenario.applications {
+        None => Ok(record),
+        Some(_) => Err(Failure::Input(format!(
+            "{}: a session of `sim serve` can only be repeated exactly, because its requests depend on earlier responses; \
+             run the application again with other faults, or use `sim explain`",
+            path.display()
+        ))),
+    }
+}
+
 /// Returns the scenario, schedule and seed of a replay file, or of a scenario run with `seed`. The default seed is the
 /// first that reproduces the scenario's known bug.
 ///

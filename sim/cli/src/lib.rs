@@ -43,6 +43,7 @@ pub mod report;
 mod run;
 pub mod scenarios;
 mod scripts;
+mod serve;
 pub mod set;
 pub mod shell;
 pub mod shrink;
@@ -142,6 +143,7 @@ pub fn main() -> ExitCode {
         }
         Some(Command::Run(args)) => run::run(&args),
         Some(Command::Audit(args)) => audit::audit(&args),
+        Some(Command::Serve(args)) => serve::serve(&args),
         Some(Command::Replay(args)) => replay::replay(&args),
         Some(Command::Report(args)) => report::report(&args),
         Some(Command::Explain(args)) => explain::explain(&args),

@@ -47,7 +47,7 @@ const MAX_LINES: usize = 30;
 /// # Errors
 /// The file cannot be read, its run has no violation, or the output cannot be written.
 pub(super) fn odds(args: &OddsArgs) -> Result<Exit, Failure> {
-    let record = input::record(&args.file)?;
+    let record = input::changeable_record(&args.file)?;
     let runs = args.futures * (args.moments + u64::from(args.refine));
     let work = Work::new(runs, args.jobs)?;
     let effort = Effort { futures: args.futures, moments: args.moments, refinements: args.refine };

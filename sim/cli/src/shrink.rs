@@ -195,7 +195,7 @@ impl ShrinkInput {
             let what = "--duration, --topics, --partitions and --rate apply to a scenario, not to a replay file";
             return Err(Failure::Input(format!("{}: {what}", file.display())));
         }
-        let record = input::record(file)?;
+        let record = input::changeable_record(file)?;
         Ok(Self {
             case: Case::from(&record),
             what: format!("{} (seed {})", record.scenario.name, record.seeds),

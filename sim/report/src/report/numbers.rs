@@ -45,6 +45,9 @@ pub(super) fn metrics(
     let whole = impact.map(|(impact, _)| impact).filter(|impact| impact.clusters.is_empty());
     if counts.sent > 0 {
         row("writes", writes(summary, impact.map_or(Span::ZERO, |(impact, _)| impact.longest_without_producer())));
+    }
+    // The wire does not show how long a record waited inside a real client, so these would look too good.
+    if counts.sent > 0 && whole.is_none_or(|impact| impact.applications.is_empty()) {
         row("latency", latency(summary));
         row("availability", phases(&summary.phases, several));
         row("total outage", total_outage(summary));

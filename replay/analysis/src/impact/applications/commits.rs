@@ -75,7 +75,8 @@ impl Commits {
             }
             Observation::CommitOk { group, offsets, .. } => {
                 self.groups.entry(client).or_default().insert(group.clone());
-                for &(partition, offset) in offsets.iter() {
+                // A negative offset, which clients commit for "none", appears as a huge one.
+                for &(partition, offset) in offsets.iter().filter(|(_, offset)| offset.cast_signed() >= 0) {
                     let key = (group.clone(), partition);
                     // A client that has not fetched the partition sets the group's position on purpose.
                     let first = self

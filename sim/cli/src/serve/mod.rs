@@ -1,0 +1,229 @@
+//! `sim serve`: serves a simulated cluster to real Kafka clients.
+
+mod application;
+pub(crate) mod args;
+
+use std::io::Write;
+use std::path::Path;
+use std::process::ExitStatus;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use anyhow::anyhow;
+use faultline_gateway::net::{Addresses, Control, Options, Server};
+use faultline_gateway::timeline::Line;
+use faultline_gateway::verdict::Verdict;
+use faultline_record::file::{self, write_whole};
+use faultline_report::report::answer::Status;
+use faultline_report::report::command::command;
+use faultline_report::report::{text, verdict};
+use faultline_scenario::applications::Served;
+use faultline_scenario::nearest;
+use faultline_types::time::Instant;
+use serde_json::{Value, json};
+
+use self::application::Application;
+use self::args::ServeArgs;
+use super::args::Format;
+use super::{Exit, Failure, output, recording, signal};
+
+const DEFAULT_SCENARIO: &str = "kraft-stretch-cluster";
+
+/// Serves a session and prints its verdict.
+///
+/// # Errors
+/// The input is invalid, a port cannot be opened, or the command cannot be started.
+pub(super) fn serve(args: &ServeArgs) -> Result<Exit, Failure> {
+    let served = choose(args)?;
+    let site = site(args, &served)?;
+    let server = Server::bind(&served, options(args)?).map_err(|error| Failure::Input(error.to_string()))?;
+    let addresses = server.addresses().clone();
+    let mut console = Console { args, interrupted: signal::interruptible()?, application: None, error: None };
+    console.announce(&served, &addresses, site);
+    args.addresses.iter().try_for_each(|path| write_json(path, &json!(addresses)))?;
+    if let Some((program, arguments)) = args.command.split_first() {
+        console.application = Some(Application::start(program, arguments, &addresses, site)?);
+    }
+    let recording = server.run(&mut console)?;
+    console.error.map_or(Ok(()), Err)?;
+    let was_interrupted = console.interrupted.load(Ordering::Relaxed);
+    let status = console.application.map(Application::finish).transpose()?;
+    let verdict = Verdict::of(recording, args.seed, &args.gate.limits()).map_err(|error| anyhow!(error))?;
+    let exit = match (verdict.report.answer.status, status) {
+        // Ctrl-C is the normal end of a session without a command.
+        (_, Some(_)) if was_interrupted => Exit::Interrupted,
+        (Status::Fail, _) => Exit::Broken,
+        (_, Some(status)) if !status.success() => Exit::Broken,
+        _ => Exit::Clean,
+    };
+    report(args, &verdict, status, exit)
+}
+
+fn choose(args: &ServeArgs) -> Result<Served, Failure> {
+    let mut chosen =
+        args.cluster.choose_with_wan(args.scenario.as_deref(), DEFAULT_SCENARIO, args.cut.cut.is_some())?;
+    // Expectations are dropped in any case, so the cut's remark about them is not wanted.
+    let mut scenario = args.cut.apply(chosen.scenario, &mut Vec::new())?;
+    if args.no_faults {
+        (scenario.faults, scenario.chaos, scenario.rollback) = Default::default();
+    }
+    let served = scenario.for_applications(args.seed).map_err(Failure::Input)?;
+    chosen.remarks.extend(served.remarks.iter().cloned());
+    chosen.remarks.iter().filter(|_| !args.quiet).for_each(output::print_stderr);
+    Ok(served)
+}
+
+/// Returns the index of the command's site.
+fn site(args: &ServeArgs, served: &Served) -> Result<usize, Failure> {
+    let Some(wanted) = &args.site else { return Ok(0) };
+    let names: Vec<&str> = served.sites.iter().map(|(site, _)| served.scenario.topology.site_name(*site)).collect();
+    names.iter().position(|name| name == wanted).ok_or_else(|| {
+        let hint = nearest::hint(wanted, names.iter().copied());
+        Failure::Input(format!("--site {wanted}: there is no such site{hint}; the sites are {}", names.join(", ")))
+    })
+}
+
+fn options(args: &ServeArgs) -> Result<Options, Failure> {
+    if args.gate.min_availability.is_some() {
+        let why = "the wire does not show how long a record waited inside a real client; use --max-outage";
+        return Err(Failure::Input(format!("--min-availability: {why}")));
+    }
+    if args.bind.is_unspecified() && args.advertise.is_none() {
+        let why =
+            "clients cannot connect to this address; add --advertise with the name under which they reach this machine";
+        return Err(Failure::Input(format!("--bind {}: {why}", args.bind)));
+    }
+    // A session cannot be repeated, so find a wrong path before it begins.
+    for path in [&args.record, &args.result].into_iter().flatten() {
+        if path.is_dir() || path.parent().is_some_and(|parent| !parent.as_os_str().is_empty() && !parent.is_dir()) {
+            return Err(Failure::Input(format!("{}: expected a file in an existing directory", path.display())));
+        }
+    }
+    Ok(Options {
+        seed: args.seed,
+        bind: args.bind,
+        advertise: args.advertise.clone().unwrap_or_else(|| args.bind.to_string()),
+        first_port: args.port,
+        api_port: args.api_port.unwrap_or(0),
+        max_stored: args.max_stored,
+        limits: args.gate.limits(),
+    })
+}
+
+fn write_json(path: &Path, value: &Value) -> Result<(), Failure> {
+    write_whole(path, format!("{value:#}\n").as_bytes()).map_err(|error| Failure::Input(error.to_string()))
+}
+
+/// Returns `fields` as a line of JSON output.
+fn typed(kind: &str, fields: Value) -> Value {
+    let mut line = json!({"type": kind});
+    fields.as_object().into_iter().flatten().for_each(|(name, value)| line[name] = value.clone());
+    line
+}
+
+/// Prints the live output, and decides when the session ends.
+struct Console<'a> {
+    args: &'a ServeArgs,
+    interrupted: Arc<AtomicBool>,
+    application: Option<Application>,
+    error: Option<std::io::Error>,
+}
+
+impl Console<'_> {
+    /// Prints a line at once. A command keeps standard output for itself until the verdict.
+    fn print(&self, line: impl std::fmt::Display) {
+        if self.args.command.is_empty() {
+            let mut out = output::stdout();
+            // `Stdout` keeps its errors for the exit status.
+            let _ = writeln!(out, "{line}").and_then(|()| out.flush());
+        } else if !self.args.quiet {
+            output::print_stderr(line);
+        }
+    }
+
+    fn announce(&self, served: &Served, addresses: &Addresses, site: usize) {
+        if self.args.format == Format::Json {
+            return self.print(typed("addresses", json!(addresses)));
+        }
+        let Served { scenario, schedule, .. } = served;
+        self.print(format_args!("cluster    {}: {}", scenario.name, text::members(&scenario.cluster)));
+        for (index, one) in addresses.sites.iter().enumerate() {
+            let own = if index == site && !self.args.command.is_empty() { " (the command's site)" } else { "" };
+            self.print(format_args!("{:<10} bootstrap.servers={}{own}", one.site, one.bootstrap_servers));
+        }
+        self.print(format_args!("API        {} (POST /cut, POST /heal, GET /verdict)", addresses.api));
+        schedule
+            .faults
+            .iter()
+            .for_each(|fault| self.print(format_args!("schedule   {}", text::fault(fault, scenario))));
+        let end = if self.args.command.is_empty() { " Ctrl-C ends the session and prints the verdict." } else { "" };
+        self.print(format_args!("Times count from the first request.{end}\n"));
+    }
+}
+
+impl Control for Console<'_> {
+    fn show(&mut self, line: &Line) {
+        match self.args.format {
+            _ if self.args.quiet => {}
+            Format::Json => self.print(typed("live", json!(line))),
+            Format::Text => {
+                let at = text::moment(Instant::ZERO + line.after, Instant::ZERO);
+                self.print(format_args!("  {at:>10}  {:<10} {}", line.topic, line.text));
+            }
+        }
+    }
+
+    fn should_stop(&mut self) -> bool {
+        let is_interrupted = self.interrupted.load(Ordering::Relaxed);
+        let Some(application) = &mut self.application else { return is_interrupted };
+        // Keep serving while the command shuts down, so that it can flush its records and leave its group.
+        let terminated = if is_interrupted { application.terminate() } else { Ok(()) };
+        let status = terminated.and_then(|()| application.status());
+        status.map_err(|error| self.error = Some(error)).map_or(true, |status| status.is_some())
+    }
+}
+
+/// Prints the verdict and writes the files. `status` is that of the command.
+fn report(args: &ServeArgs, result: &Verdict, status: Option<ExitStatus>, exit: Exit) -> Result<Exit, Failure> {
+    let Verdict { finished, report, record } = result;
+    let is_notable = report.answer.status != Status::Pass && !report.answer.impact.applications.is_empty();
+    let path = args.record.clone().or_else(|| is_notable.then(|| recording::default_file_name(record)));
+    let saved = path.iter().try_for_each(|path| file::write(path, record));
+    let path = path.filter(|_| saved.is_ok()).map(|path| path.display().to_string());
+    let mut json = result.json();
+    (json["command_status"], json["replay"]) = (json!(status.and_then(|it| it.code())), json!(path));
+    let written = args.result.iter().try_for_each(|path| write_json(path, &json));
+    let saved = saved.map_err(|error| Failure::Input(format!("the replay file was not saved: {error}")));
+    let exit = exit.with_output_errors([saved, written].into_iter().filter_map(Result::err));
+
+    let mut out = output::report(args.format);
+    if args.format == Format::Json {
+        writeln!(out, "{}", typed("verdict", json))?;
+        return Ok(exit);
+    }
+    if !args.quiet {
+        writeln!(out)?;
+    }
+    if let Some(status) = status.filter(|status| !status.success()) {
+        writeln!(out, "FAIL  the command failed ({status}); the cluster's verdict follows")?;
+    }
+    write!(out, "{}", verdict::text(&report.answer, &finished.judgement, args.verbose))?;
+    if args.verbose {
+        write!(
+            out,
+            "\n{}{}",
+            text::header(&record.scenario, record.seeds, &record.schedule),
+            report.details(finished, true)
+        )?;
+    }
+    if let Some(file) = &path {
+        writeln!(out, "\nRecorded in {file}, fingerprint {:016x}", record.outcome.fingerprint)?;
+        write!(out, "{}", text::next_step("HTML report", &command(["report", file])))?;
+        write!(out, "{}", text::next_step("timeline", &command(["replay", file])))?;
+        if is_notable {
+            write!(out, "{}", text::next_step("trace the cause", &command(["explain", file])))?;
+        }
+    }
+    out.flush()?;
+    Ok(exit)
+}

@@ -1,0 +1,91 @@
+//! Fetch. The gateway grants no fetch session, as a broker with a full session cache does, so every fetch is complete.
+
+use std::collections::BTreeMap;
+
+use bytes::BytesMut;
+use faultline_types::id::{TopicId, TopicPartition};
+use faultline_types::kafka::config::Text;
+use faultline_types::kafka::protocol::{self as model, ErrorCode, FetchSession, FetchedPartition, Request, Response};
+use kafka_protocol::ResponseError;
+use kafka_protocol::messages::fetch_request::FetchPartition;
+use kafka_protocol::messages::fetch_response::{FetchableTopicResponse, PartitionData};
+use kafka_protocol::messages::{FetchRequest, FetchResponse};
+
+use super::{UNEXPECTED, epoch, millis};
+use crate::codec::errors::code;
+use crate::codec::{Call, Codec, Header};
+
+/// The default of the broker's `fetch.max.bytes`.
+const MAX_BYTES: i32 = 55 << 20;
+
+pub(super) fn fetch(codec: &mut Codec, header: &Header, request: FetchRequest) -> Call {
+    if request.session_epoch > 0 {
+        let error = ResponseError::FetchSessionIdNotFound.code();
+        return header.call(Vec::new(), move |_, _| FetchResponse::default().with_error_code(error));
+    }
+    let mut partitions = BTreeMap::new();
+    let mut topics = Vec::new();
+    for topic in request.topics {
+        let mut admit = |wanted: &FetchPartition| {
+            let partition = codec.topics.data_partition(&topic.topic, wanted.partition)?;
+            let fetch = model::FetchPartition {
+                partition,
+                current_leader_epoch: epoch(wanted.current_leader_epoch),
+                topic_id: TopicId::ANY,
+                fetch_offset: u64::try_from(wanted.fetch_offset).map_err(|_| ResponseError::OffsetOutOfRange)?,
+                last_fetched_epoch: None,
+                log_start_offset: 0,
+                max_bytes: wanted.partition_max_bytes.max(0) as u32,
+            };
+            partitions.insert(partition, fetch).map_or(Ok(partition), |_| Err(ResponseError::InvalidRequest))
+        };
+        let admitted: Vec<_> = topic.partitions.iter().map(|wanted| (wanted.partition, admit(wanted))).collect();
+        topics.push((topic.topic, admitted));
+    }
+    let fetch = model::FetchRequest {
+        replica: None,
+        replica_epoch: None,
+        max_wait: millis(request.max_wait_ms),
+        min_bytes: request.min_bytes.max(0) as u32,
+        max_bytes: request.max_bytes.clamp(0, MAX_BYTES) as u32,
+        session: FetchSession::default(),
+        rack: (!request.rack_id.is_empty()).then(|| Text(request.rack_id.to_string())),
+        partitions: partitions.into_values().collect(),
+        forgotten: Vec::new(),
+    };
+    header.call(vec![Request::Fetch(Box::new(fetch))], move |codec, mut responses| {
+        let fetched =
+            if let Some(Response::Fetch(response)) = responses.pop() { response.partitions } else { Vec::new() };
+        let fetched: BTreeMap<_, _> = fetched.into_iter().map(|it| (it.partition, it)).collect();
+        let partition = |(index, admitted): (i32, Result<TopicPartition, ResponseError>)| {
+            let failed = |error| PartitionData::default().with_error_code(error).with_high_watermark(-1);
+            let data = match admitted.map(|partition| fetched.get(&partition)) {
+                Ok(Some(fetched)) if fetched.error == ErrorCode::None => records(codec, fetched),
+                Ok(fetched) => failed(fetched.map_or(UNEXPECTED, |it| code(it.error))),
+                Err(error) => failed(error.code()),
+            };
+            data.with_partition_index(index)
+        };
+        let topic = |(name, partitions): (_, Vec<_>)| {
+            FetchableTopicResponse::default()
+                .with_topic(name)
+                .with_partitions(partitions.into_iter().map(partition).collect())
+        };
+        FetchResponse::default().with_responses(topics.into_iter().map(topic).collect())
+    })
+}
+
+fn records(codec: &Codec, fetched: &FetchedPartition) -> PartitionData {
+    let mut records = BytesMut::with_capacity(fetched.records.iter().map(|batch| batch.size as usize).sum());
+    // If retention has freed a batch meanwhile, the client's next fetch gets OFFSET_OUT_OF_RANGE.
+    let batches =
+        fetched.records.iter().map_while(|stored| Some((stored, codec.store.get(fetched.partition, stored)?)));
+    batches.for_each(|(stored, batch)| batch.write(stored, &mut records));
+    // Without transactions, the last stable offset is the high watermark.
+    PartitionData::default()
+        .with_high_watermark(fetched.high_watermark.cast_signed())
+        .with_last_stable_offset(fetched.high_watermark.cast_signed())
+        .with_log_start_offset(fetched.log_start_offset.cast_signed())
+        .with_preferred_read_replica(fetched.preferred_read_replica.map_or(-1, |id| id.0).into())
+        .with_records(Some(records.freeze()))
+}

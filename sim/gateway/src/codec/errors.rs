@@ -1,0 +1,31 @@
+//! The protocol's numbers for the models' error codes.
+
+use faultline_types::kafka::protocol::ErrorCode;
+use kafka_protocol::ResponseError;
+
+macro_rules! same_names {
+    ($error:expr; $($name:ident)*) => {
+        match $error {
+            ErrorCode::None => 0,
+            $(ErrorCode::$name => ResponseError::$name.code(),)*
+        }
+    };
+}
+
+/// Returns the number of an error.
+pub(super) fn code(error: ErrorCode) -> i16 {
+    same_names! { error;
+        UnknownServerError OffsetOutOfRange UnknownTopicOrPartition LeaderNotAvailable NotLeaderOrFollower
+        RequestTimedOut ReplicaNotAvailable MessageTooLarge StaleControllerEpoch NetworkException
+        CoordinatorLoadInProgress CoordinatorNotAvailable NotCoordinator IllegalGeneration InconsistentGroupProtocol
+        UnknownMemberId InvalidSessionTimeout RebalanceInProgress MemberIdRequired NotEnoughReplicas
+        NotEnoughReplicasAfterAppend TopicAlreadyExists InvalidReplicationFactor NotController InvalidRequest
+        OutOfOrderSequenceNumber DuplicateSequenceNumber InvalidProducerEpoch OperationNotAttempted KafkaStorageError
+        UnknownProducerId FetchSessionIdNotFound InvalidFetchSessionEpoch FencedLeaderEpoch UnknownLeaderEpoch
+        StaleBrokerEpoch OffsetNotAvailable InvalidUpdateVersion IneligibleReplica DuplicateBrokerRegistration
+        InvalidVoterKey InvalidTimestamp InvalidPartitions InvalidReplicaAssignment InvalidConfig ReassignmentInProgress
+        NoReassignmentInProgress ElectionNotNeeded PreferredLeaderNotAvailable EligibleLeadersNotAvailable
+        NewLeaderElected UnknownTopicId InconsistentTopicId BrokerIdNotRegistered UnsupportedVersion FencedInstanceId
+        NonEmptyGroup GroupIdNotFound
+    }
+}

@@ -1,0 +1,299 @@
+//! Translates between Kafka's wire protocol and the models' messages, without I/O.
+//!
+//! [`Codec::decode`] turns a frame into a [`Call`]: the requests for the simulated broker, and a function that encodes
+//! its responses. Every answered call makes at least one round trip, so even what the codec answers by itself is delayed
+//! by the virtual network and stays in order.
+
+mod api;
+mod batch;
+mod errors;
+mod names;
+mod retries;
+mod shape;
+mod store;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::sync::Arc;
+
+use bytes::{BufMut, Bytes, BytesMut};
+use faultline_scenario::Scenario;
+use faultline_types::id::{BrokerId, ProcessId, Topic};
+use faultline_types::kafka::config::BrokerConfig;
+use faultline_types::kafka::dynamic_config::{DynamicConfigs, Properties};
+use faultline_types::kafka::protocol::{Request, Response};
+use faultline_types::observation::{Observation, Observed};
+use faultline_types::time::Instant;
+use kafka_protocol::messages::{ApiKey, RequestHeader, ResponseHeader};
+use kafka_protocol::protocol::{Decodable, Encodable, HeaderVersion};
+
+use self::names::Topics;
+use self::retries::{Attempt, Retries};
+use self::shape::{APIS, Reader};
+use self::store::Store;
+
+/// Maximum number of distinct notes. Their text can contain names that a client chose.
+const MAX_NOTES: usize = 50;
+
+/// The reason why a frame closes its connection.
+#[derive(Debug, thiserror::Error)]
+pub enum BadFrame {
+    /// It has no complete request header.
+    #[error("the frame is too short for a request header")]
+    NoHeader,
+    /// An API or version that was not advertised.
+    #[error("API key {0} version {1} is not supported")]
+    Unsupported(i16, i16),
+    /// A length or count exceeds the frame.
+    #[error("the {0:?} request (version {1}) is truncated or has a wrong length")]
+    Truncated(ApiKey, i16),
+    /// It has too many array elements.
+    #[error("the {0:?} request has more than {1} array elements")]
+    TooManyElements(ApiKey, usize),
+    /// `kafka-protocol` could not decode the request or encode its response.
+    #[error("{0}")]
+    Protocol(String),
+}
+
+/// The addresses under which clients reach the brokers.
+#[derive(Clone, Debug, Default)]
+pub struct Endpoints {
+    /// The advertised host.
+    pub host: String,
+    /// For each site with clients, the port of each broker.
+    pub ports: Vec<BTreeMap<BrokerId, u16>>,
+}
+
+/// The sender and the receiver of a request.
+#[derive(Clone, Copy, Debug)]
+pub struct Caller {
+    /// The client's index.
+    pub client: u16,
+    /// Its site, as an index into [`Endpoints::ports`].
+    pub site: usize,
+    /// The broker that it is connected to.
+    pub broker: BrokerId,
+}
+
+type Respond = Box<dyn FnOnce(&mut Codec, Vec<Response>) -> Result<Bytes, BadFrame>>;
+
+/// A decoded request.
+pub struct Call {
+    /// The requests to send to the broker, in order.
+    pub requests: Vec<Request>,
+    /// `None` for `acks=0`.
+    respond: Option<Respond>,
+    /// The batches of a Produce request.
+    attempts: Vec<Attempt>,
+}
+
+impl fmt::Debug for Call {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Call").field("requests", &self.requests).finish_non_exhaustive()
+    }
+}
+
+impl Call {
+    /// Returns whether the client expects a response.
+    pub fn is_answered(&self) -> bool {
+        self.respond.is_some()
+    }
+}
+
+/// A request's header, and its caller.
+#[derive(Clone, Debug)]
+struct Header {
+    caller: Caller,
+    client_id: String,
+    version: i16,
+    correlation: i32,
+}
+
+impl Header {
+    /// Creates a call whose response `respond` builds from the broker's responses to `requests`.
+    fn call<R: Encodable + HeaderVersion>(
+        &self,
+        mut requests: Vec<Request>,
+        respond: impl FnOnce(&mut Codec, Vec<Response>) -> R + 'static,
+    ) -> Call {
+        let (version, correlation, wanted) = (self.version, self.correlation, requests.len());
+        requests.extend((wanted == 0).then_some(Request::ApiVersions));
+        let respond = move |codec: &mut Codec, mut responses: Vec<Response>| {
+            responses.truncate(wanted);
+            let mut frame = BytesMut::new();
+            frame.put_i32(0);
+            let header = ResponseHeader::default().with_correlation_id(correlation);
+            let encoded = header.encode(&mut frame, R::header_version(version));
+            encoded.and_then(|()| respond(codec, responses).encode(&mut frame, version)).map_err(protocol_error)?;
+            let length = (frame.len() - 4) as i32;
+            frame[..4].copy_from_slice(&length.to_be_bytes());
+            Ok(frame.freeze())
+        };
+        Call { requests, respond: Some(Box::new(respond)), attempts: Vec::new() }
+    }
+}
+
+fn protocol_error(error: impl fmt::Display) -> BadFrame {
+    BadFrame::Protocol(error.to_string())
+}
+
+/// The state that the models leave to the gateway: names, payloads and addresses.
+#[derive(Debug)]
+pub struct Codec {
+    endpoints: Endpoints,
+    /// Each broker's `server.properties`, and the dynamic configuration that it has applied.
+    brokers: BTreeMap<BrokerId, (Arc<BrokerConfig>, Arc<DynamicConfigs>)>,
+    /// The broker that each process runs.
+    processes: BTreeMap<ProcessId, BrokerId>,
+    topics: Topics,
+    /// Topic properties that are stored and described, but not simulated.
+    ignored_properties: BTreeMap<Topic, Properties>,
+    /// Partitions that clients have asked for, by topic.
+    partitions: BTreeMap<Topic, u32>,
+    /// The last topic id that was assigned; 0 until a topic has been deleted.
+    last_topic_id: u32,
+    groups: api::groups::Groups,
+    store: Store,
+    retries: Retries,
+    max_stored: u64,
+    notes: Vec<String>,
+    /// Virtual time, and the wall clock at that time.
+    now: Instant,
+    wall: Instant,
+}
+
+impl Codec {
+    /// Creates a codec for the cluster of `scenario` that stores at most `max_stored` bytes of records and metadata.
+    pub fn new(scenario: &Scenario, endpoints: Endpoints, max_stored: u64) -> Self {
+        let (deployment, brokers) = (scenario.deployment(), &scenario.cluster.kafka.brokers);
+        let processes =
+            |id| [deployment.broker(id), deployment.replacement(id)].into_iter().flatten().map(move |it| (it, id));
+        Self {
+            endpoints,
+            brokers: brokers.iter().map(|it| (it.id, (Arc::new(it.config.clone()), Arc::default()))).collect(),
+            processes: brokers.iter().flat_map(|broker| processes(broker.id)).collect(),
+            topics: Topics::new(&scenario.workload),
+            ignored_properties: BTreeMap::new(),
+            partitions: BTreeMap::new(),
+            last_topic_id: 0,
+            groups: api::groups::Groups::default(),
+            store: Store::default(),
+            retries: Retries::default(),
+            max_stored,
+            notes: Vec::new(),
+            now: Instant::ZERO,
+            wall: Instant::ZERO,
+        }
+    }
+
+    /// Sets the virtual time, and the wall clock in nanoseconds since 1970.
+    pub fn set_time(&mut self, now: Instant, wall: Instant) {
+        (self.now, self.wall) = (now, wall);
+    }
+
+    /// Returns the `client.id` in a frame's header.
+    ///
+    /// # Errors
+    /// The frame is too short.
+    pub fn client_id(frame: &[u8]) -> Result<String, BadFrame> {
+        let mut reader = Reader(frame);
+        let id = reader.take(8).and_then(|_| reader.text()).ok_or(BadFrame::NoHeader)?;
+        Ok(String::from_utf8_lossy(id).into_owned())
+    }
+
+    /// Decodes a frame without its length prefix.
+    ///
+    /// # Errors
+    /// The frame is malformed, or its API is not supported. The caller should close the connection, as Kafka does.
+    pub fn decode(&mut self, caller: Caller, mut frame: Bytes) -> Result<Call, BadFrame> {
+        let mut reader = Reader(&frame);
+        let mut start = || Some((reader.short()?, reader.short()?, reader.int()?));
+        let (key, version, correlation) = start().ok_or(BadFrame::NoHeader)?;
+        let header = Header { caller, client_id: Self::client_id(&frame)?, version, correlation };
+        let api = match APIS.iter().find(|api| api.key as i16 == key) {
+            Some(api) if api.key == ApiKey::ApiVersions && version > *api.versions.end() => {
+                return Ok(api::cluster::unsupported_api_versions(header));
+            }
+            // Kafka 4 also advertises the versions of Produce that it no longer serves.
+            Some(api) if api.versions.contains(&version) && (api.key != ApiKey::Produce || version >= 3) => api,
+            _ => return Err(BadFrame::Unsupported(key, version)),
+        };
+        api.check(&frame, version)?;
+        RequestHeader::decode(&mut frame, api.key.request_header_version(version)).map_err(protocol_error)?;
+        tracing::trace!(client = header.client_id, broker = %caller.broker, api = ?api.key, version, "request");
+        api::dispatch(self, api.key, &header, frame)
+    }
+
+    /// Encodes the response to a call, with its length prefix. `responses` answer [`Call::requests`].
+    ///
+    /// # Errors
+    /// The response cannot be encoded in the request's version, or the call has none.
+    pub fn respond(&mut self, call: Call, responses: Vec<Response>) -> Result<Bytes, BadFrame> {
+        let respond = call.respond.ok_or_else(|| protocol_error("a request with acks=0 has no response"))?;
+        respond(self, responses)
+    }
+
+    /// Drops a call whose connection has closed.
+    pub fn abandon(&mut self, call: &Call) {
+        call.attempts.iter().for_each(|attempt| self.retries.on_failed(attempt, self.now));
+    }
+
+    /// Follows the brokers' logs and configuration.
+    pub fn observe(&mut self, seen: &Observed) {
+        self.store.observe(seen);
+        let broker = self.processes.get(&seen.process).and_then(|id| self.brokers.get_mut(id));
+        match (&seen.what, broker) {
+            (Observation::ConfigsApplied { configs }, Some((_, dynamic))) => *dynamic = Arc::clone(configs),
+            (Observation::Reconfigured { config, .. }, Some((file, _))) => *file = Arc::clone(config),
+            _ => {}
+        }
+    }
+
+    /// Returns the bytes of records, group metadata and commit metadata that are stored.
+    pub fn stored_bytes(&self) -> u64 {
+        self.store.bytes() + self.groups.bytes()
+    }
+
+    /// Returns whether `bytes` more may be stored, and adds a note if not.
+    fn has_room(&mut self, bytes: usize) -> bool {
+        let has_room = self.stored_bytes() + bytes as u64 <= self.max_stored;
+        if !has_room {
+            let limit = faultline_scenario::units::show_size(self.max_stored);
+            self.note(format!("requests failed with UNKNOWN_SERVER_ERROR because {limit} were stored; raise --max-stored, or lower retention"));
+        }
+        has_room
+    }
+
+    /// Records a limit that was reached, or a feature that a client asked for in vain.
+    pub fn note(&mut self, text: String) {
+        let text = if self.notes.len() < MAX_NOTES { text } else { "further notes were left out".to_owned() };
+        if !self.notes.contains(&text) {
+            self.notes.push(text);
+        }
+    }
+
+    /// Returns the notes, oldest first.
+    pub fn notes(&self) -> &[String] {
+        &self.notes
+    }
+
+    /// Returns the name of a topic.
+    pub fn topic_name(&self, topic: Topic) -> String {
+        self.topics.name(topic)
+    }
+
+    /// Returns the topic names that the scenario lacks, in the order of their numbers.
+    pub fn added_topics(&self) -> &[String] {
+        self.topics.added()
+    }
+
+    /// Returns a broker's configuration with its dynamic properties.
+    fn config(&self, broker: BrokerId) -> BrokerConfig {
+        self.brokers.get(&broker).map(|(file, dynamic)| dynamic.of_broker(broker, file)).unwrap_or_default()
+    }
+}
+
+/// Returns the APIs that the gateway advertises, each with its lowest and highest version.
+pub fn advertised() -> BTreeSet<(i16, i16, i16)> {
+    APIS.iter().map(|api| (api.key as i16, *api.versions.start(), *api.versions.end())).collect()
+}

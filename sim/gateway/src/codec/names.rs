@@ -1,0 +1,99 @@
+//! The numbers by which the models know topics, and bytes that they need not read.
+
+use std::collections::BTreeMap;
+
+use faultline_scenario::workload::Workload;
+use faultline_types::application::Blob;
+use faultline_types::id::{Topic, TopicPartition};
+use kafka_protocol::ResponseError;
+
+/// The names of the scenario's topics and of those that clients have asked to create.
+#[derive(Debug)]
+pub(super) struct Topics {
+    names: Vec<String>,
+    numbers: BTreeMap<String, Topic>,
+    /// Number of the scenario's topics.
+    initial: usize,
+}
+
+impl Topics {
+    pub(super) fn new(workload: &Workload) -> Self {
+        let names: Vec<String> = workload.all_topics().map(|topic| workload.topic_name(topic)).collect();
+        let internal = (Topic::CONSUMER_OFFSETS.name(), Topic::CONSUMER_OFFSETS);
+        let numbers = names.iter().cloned().zip(workload.all_topics()).chain([internal]).collect();
+        Self { initial: names.len(), names, numbers }
+    }
+
+    pub(super) fn get(&self, name: &str) -> Option<Topic> {
+        self.numbers.get(name).copied()
+    }
+
+    /// Returns a partition of a known topic. Whether it exists is for a broker to say.
+    pub(super) fn partition(&self, name: &str, index: i32) -> Result<TopicPartition, ResponseError> {
+        let found = self.get(name).zip(u16::try_from(index).ok());
+        found
+            .map(|(topic, partition)| TopicPartition { topic, partition })
+            .ok_or(ResponseError::UnknownTopicOrPartition)
+    }
+
+    /// Like [`Self::partition`], for reading or writing records. The models keep internal topics in another form.
+    pub(super) fn data_partition(&self, name: &str, index: i32) -> Result<TopicPartition, ResponseError> {
+        self.partition(name, index)
+            .and_then(|it| if it.topic.is_internal() { Err(ResponseError::InvalidTopicException) } else { Ok(it) })
+    }
+
+    /// Returns the number of a valid name, assigning one if needed; `None` if there are too many.
+    pub(super) fn register(&mut self, name: &str) -> Option<Topic> {
+        self.get(name).or_else(|| {
+            let topic = Some(Topic(self.names.len() as u16)).filter(|topic| topic.0 < Topic::MOST)?;
+            self.names.push(name.to_owned());
+            self.numbers.insert(name.to_owned(), topic);
+            Some(topic)
+        })
+    }
+
+    pub(super) fn name(&self, topic: Topic) -> String {
+        self.names.get(usize::from(topic.0)).cloned().unwrap_or_else(|| topic.name())
+    }
+
+    /// Returns the names that the scenario lacks, in the order of their numbers.
+    pub(super) fn added(&self) -> &[String] {
+        &self.names[self.initial..]
+    }
+}
+
+/// Returns whether Kafka accepts a topic name (`Topic.validate`).
+pub(super) fn is_valid(name: &str) -> bool {
+    let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+    (1..=249).contains(&name.len()) && name != "." && name != ".." && name.bytes().all(is_legal)
+}
+
+/// Numbers distinct values from 1.
+#[derive(Debug)]
+pub(super) struct Blobs<T> {
+    values: Vec<T>,
+    numbers: BTreeMap<T, Blob>,
+    /// Total size of the values.
+    pub(super) bytes: u64,
+}
+
+impl<T> Default for Blobs<T> {
+    fn default() -> Self {
+        Self { values: Vec::new(), numbers: BTreeMap::new(), bytes: 0 }
+    }
+}
+
+impl<T: Clone + Ord> Blobs<T> {
+    /// Returns the number of a value that takes `bytes` of memory.
+    pub(super) fn insert(&mut self, value: T, bytes: usize) -> Blob {
+        *self.numbers.entry(value).or_insert_with_key(|value| {
+            self.bytes += bytes as u64;
+            self.values.push(value.clone());
+            Blob(self.values.len() as u32)
+        })
+    }
+
+    pub(super) fn get(&self, blob: Blob) -> Option<&T> {
+        self.values.get((blob.0 as usize).checked_sub(1)?)
+    }
+}

@@ -1,0 +1,205 @@
+//! The supported APIs, and the layout of their requests.
+//!
+//! `kafka-protocol` allocates arrays and strings by the count on the wire, so a frame of a few bytes could ask for
+//! gigabytes. [`Api::check`] first walks the frame without allocating, which proves that every count is real.
+
+use std::ops::RangeInclusive;
+
+use kafka_protocol::messages::ApiKey;
+
+use self::Field::{Array, Bytes, Fixed, In, Text};
+use super::BadFrame;
+
+/// Maximum number of array elements and tagged fields in one request. A decoded element takes up to 150 bytes.
+const MAX_ELEMENTS: usize = 250_000;
+
+/// A field of a request.
+#[derive(Debug)]
+enum Field {
+    /// This many bytes.
+    Fixed(usize),
+    Text,
+    Bytes,
+    /// An array. In a flexible version, its elements end with tagged fields unless they are plain strings.
+    Array(&'static [Field]),
+    /// A field that only these versions have.
+    In(RangeInclusive<i16>, &'static Field),
+}
+
+/// An API that the gateway advertises.
+#[derive(Debug)]
+pub(super) struct Api {
+    pub(super) key: ApiKey,
+    pub(super) versions: RangeInclusive<i16>,
+    fields: &'static [Field],
+}
+
+const INTS: Field = Array(&[Fixed(4)]);
+const NAMES: Field = Array(&[Text]);
+
+/// Versions stop before topic ids and batched lookups. Metadata needs version 9: below it, Java and librdkafka ignore
+/// leader epochs. Produce is advertised from version 0, as Kafka 4 does, or librdkafka would not compress.
+#[rustfmt::skip]
+pub(super) const APIS: &[Api] = &[
+    Api { key: ApiKey::Produce, versions: 0..=8, fields: &[Text, Fixed(6), Array(&[Text, Array(&[Fixed(4), Bytes])])] },
+    Api { key: ApiKey::Fetch, versions: 4..=11, fields: &[
+        Fixed(17), In(7..=11, &Fixed(8)),
+        Array(&[Text, Array(&[Fixed(16), In(5..=11, &Fixed(8)), In(9..=11, &Fixed(4))])]),
+        In(7..=11, &Array(&[Text, INTS])), In(11..=11, &Text),
+    ] },
+    Api { key: ApiKey::ListOffsets, versions: 1..=5, fields: &[
+        Fixed(4), In(2..=5, &Fixed(1)), Array(&[Text, Array(&[Fixed(12), In(4..=5, &Fixed(4))])]),
+    ] },
+    Api { key: ApiKey::Metadata, versions: 0..=9, fields: &[
+        Array(&[Text, Fixed(0)]), In(4..=9, &Fixed(1)), In(8..=9, &Fixed(2)),
+    ] },
+    Api { key: ApiKey::OffsetCommit, versions: 2..=7, fields: &[
+        Text, Fixed(4), Text, In(7..=7, &Text), In(2..=4, &Fixed(8)),
+        Array(&[Text, Array(&[Fixed(12), In(6..=7, &Fixed(4)), Text])]),
+    ] },
+    Api { key: ApiKey::OffsetFetch, versions: 1..=5, fields: &[Text, Array(&[Text, INTS])] },
+    Api { key: ApiKey::FindCoordinator, versions: 0..=2, fields: &[Text, In(1..=2, &Fixed(1))] },
+    Api { key: ApiKey::JoinGroup, versions: 0..=5, fields: &[
+        Text, Fixed(4), In(1..=5, &Fixed(4)), Text, In(5..=5, &Text), Text, Array(&[Text, Bytes]),
+    ] },
+    Api { key: ApiKey::Heartbeat, versions: 0..=3, fields: &[Text, Fixed(4), Text, In(3..=3, &Text)] },
+    Api { key: ApiKey::LeaveGroup, versions: 0..=3, fields: &[Text, In(0..=2, &Text), In(3..=3, &Array(&[Text, Text]))] },
+    Api { key: ApiKey::SyncGroup, versions: 0..=3, fields: &[Text, Fixed(4), Text, In(3..=3, &Text), Array(&[Text, Bytes])] },
+    Api { key: ApiKey::DescribeGroups, versions: 0..=4, fields: &[NAMES, In(3..=4, &Fixed(1))] },
+    Api { key: ApiKey::ListGroups, versions: 0..=4, fields: &[In(4..=4, &NAMES)] },
+    Api { key: ApiKey::ApiVersions, versions: 0..=4, fields: &[In(3..=4, &Text), In(3..=4, &Text)] },
+    Api { key: ApiKey::CreateTopics, versions: 2..=4, fields: &[
+        Array(&[Text, Fixed(6), Array(&[Fixed(4), INTS]), Array(&[Text, Text])]), Fixed(5),
+    ] },
+    Api { key: ApiKey::DeleteTopics, versions: 1..=3, fields: &[NAMES, Fixed(4)] },
+    Api { key: ApiKey::InitProducerId, versions: 0..=1, fields: &[Text, Fixed(4)] },
+    Api { key: ApiKey::OffsetForLeaderEpoch, versions: 2..=3, fields: &[In(3..=3, &Fixed(4)), Array(&[Text, Array(&[Fixed(12)])])] },
+    Api { key: ApiKey::DescribeConfigs, versions: 1..=3, fields: &[Array(&[Fixed(1), Text, NAMES]), Fixed(1), In(3..=3, &Fixed(1))] },
+    Api { key: ApiKey::CreatePartitions, versions: 0..=1, fields: &[Array(&[Text, Fixed(4), Array(&[INTS])]), Fixed(5)] },
+    Api { key: ApiKey::DeleteGroups, versions: 0..=1, fields: &[NAMES] },
+    Api { key: ApiKey::IncrementalAlterConfigs, versions: 0..=0, fields: &[
+        Array(&[Fixed(1), Text, Array(&[Text, Fixed(1), Text])]), Fixed(1),
+    ] },
+    Api { key: ApiKey::DescribeCluster, versions: 0..=0, fields: &[Fixed(1)] },
+];
+
+impl Api {
+    /// Checks that `frame` holds a header and a complete request of this API. Like Kafka, it allows trailing bytes.
+    pub(super) fn check(&self, frame: &[u8], version: i16) -> Result<(), BadFrame> {
+        let is_flexible = self.key.request_header_version(version) >= 2;
+        let mut walk = Walk { reader: Reader(frame), version, is_flexible, elements: 0 };
+        let walked = walk.header().and_then(|()| walk.fields(self.fields)).and_then(|()| walk.tags());
+        match walked {
+            Some(()) => Ok(()),
+            None if walk.elements > MAX_ELEMENTS => Err(BadFrame::TooManyElements(self.key, MAX_ELEMENTS)),
+            None => Err(BadFrame::Truncated(self.key, version)),
+        }
+    }
+}
+
+struct Walk<'a> {
+    reader: Reader<'a>,
+    version: i16,
+    is_flexible: bool,
+    elements: usize,
+}
+
+impl Walk<'_> {
+    fn header(&mut self) -> Option<()> {
+        self.reader.take(8)?;
+        self.reader.text()?;
+        self.tags()
+    }
+
+    fn fields(&mut self, fields: &[Field]) -> Option<()> {
+        fields.iter().try_for_each(|field| self.field(field))
+    }
+
+    fn field(&mut self, field: &Field) -> Option<()> {
+        match field {
+            Fixed(bytes) => self.reader.take(*bytes).map(drop),
+            Text if !self.is_flexible => self.reader.text().map(drop),
+            Text | Bytes => self.length().and_then(|bytes| self.reader.take(bytes)).map(drop),
+            Array(element) => (0..self.length()?).try_for_each(|_| {
+                self.count()?;
+                self.fields(element)?;
+                if matches!(element, [Text]) { Some(()) } else { self.tags() }
+            }),
+            In(versions, field) if versions.contains(&self.version) => self.field(field),
+            In(..) => Some(()),
+        }
+    }
+
+    /// Reads a length; that of a null value is 0.
+    fn length(&mut self) -> Option<usize> {
+        match self.is_flexible {
+            true => Some(self.reader.length_varint()?.saturating_sub(1)),
+            false => Some(self.reader.int()?.max(0) as usize),
+        }
+    }
+
+    fn tags(&mut self) -> Option<()> {
+        for _ in 0..if self.is_flexible { self.reader.length_varint()? } else { 0 } {
+            self.count()?;
+            self.reader.length_varint()?;
+            let bytes = self.reader.length_varint()?;
+            self.reader.take(bytes)?;
+        }
+        Some(())
+    }
+
+    fn count(&mut self) -> Option<()> {
+        self.elements += 1;
+        (self.elements <= MAX_ELEMENTS).then_some(())
+    }
+}
+
+/// Reads big-endian values from untrusted bytes. Each method returns `None` if the bytes run out.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Reader<'a>(pub(super) &'a [u8]);
+
+impl<'a> Reader<'a> {
+    pub(super) fn take(&mut self, bytes: usize) -> Option<&'a [u8]> {
+        self.0.split_off(..bytes)
+    }
+
+    pub(super) fn short(&mut self) -> Option<i16> {
+        Some(i16::from_be_bytes(self.take(2)?.try_into().ok()?))
+    }
+
+    pub(super) fn int(&mut self) -> Option<i32> {
+        Some(i32::from_be_bytes(self.take(4)?.try_into().ok()?))
+    }
+
+    pub(super) fn long(&mut self) -> Option<i64> {
+        Some(i64::from_be_bytes(self.take(8)?.try_into().ok()?))
+    }
+
+    /// Reads a string with a 16-bit length; a null string is empty.
+    pub(super) fn text(&mut self) -> Option<&'a [u8]> {
+        let bytes = self.short()?.max(0);
+        self.take(bytes as usize)
+    }
+
+    /// Reads an unsigned varint of at most `max_bytes`.
+    fn varint(&mut self, max_bytes: u32) -> Option<u64> {
+        let mut value = 0;
+        for index in 0..max_bytes {
+            let byte = self.take(1)?[0];
+            value |= u64::from(byte & 0x7f) << (7 * index);
+            if byte < 0x80 {
+                return Some(value);
+            }
+        }
+        None
+    }
+
+    fn length_varint(&mut self) -> Option<usize> {
+        u32::try_from(self.varint(5)?).ok().map(|length| length as usize)
+    }
+
+    /// Reads a zigzag varint, as records use.
+    pub(super) fn signed_varint(&mut self) -> Option<i64> {
+        self.varint(10).map(|value| (value >> 1).cast_signed() ^ -(value & 1).cast_signed())
+    }
+}

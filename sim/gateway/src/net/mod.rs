@@ -1,0 +1,303 @@
+//! The sockets of a session, and the loop that keeps virtual time in step with real time. Everything runs on one
+//! thread, except for replays that the API asks for.
+#![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "real clients live in real time")]
+
+mod api;
+pub(crate) mod connection;
+mod listener;
+
+use std::collections::BTreeMap;
+use std::io;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, SystemTime};
+
+use bytes::Bytes;
+use faultline_analysis::timeline::about;
+use faultline_report::report::limits::Limits;
+use faultline_run::run::live::{Reachability, Recording};
+use faultline_scenario::applications::Served;
+use faultline_types::application::Socket;
+use faultline_types::id::BrokerId;
+use faultline_types::time::{self as virtual_time, Span};
+use serde::Serialize;
+use tokio::sync::{mpsc, watch};
+use tokio::time::Instant;
+
+use crate::codec::Endpoints;
+use crate::session::{Outgoing, Session};
+use crate::timeline::Line;
+
+/// Interval at which [`Control::should_stop`] is polled.
+const POLL: Duration = Duration::from_millis(20);
+/// Time for which the session goes on after a stop, to read the last frames and send the last responses.
+const LINGER: Duration = Duration::from_millis(50);
+/// Maximum number of events that wait for the session, and that it handles before it writes responses.
+const QUEUE: usize = 256;
+/// The verdict notes a simulation that fell this far behind real time, since clients saw delays that no fault caused.
+const NOTABLE_LAG: Span = Span::from_secs(2);
+
+/// Settings of a [`Server`].
+#[derive(Clone, Debug)]
+pub struct Options {
+    /// Seed of the run.
+    pub seed: u64,
+    /// The address of the Kafka ports. The API is always on 127.0.0.1.
+    pub bind: IpAddr,
+    /// The host that metadata responses name.
+    pub advertise: String,
+    /// The first Kafka port, which the others follow by site and broker. `None` lets the system choose them.
+    pub first_port: Option<u16>,
+    /// The API's port; 0 lets the system choose.
+    pub api_port: u16,
+    /// Maximum bytes of records and metadata to store.
+    pub max_stored: u64,
+    /// The limits that the API's verdict applies.
+    pub limits: Limits,
+}
+
+/// The addresses of a server.
+#[derive(Clone, Debug, Serialize)]
+pub struct Addresses {
+    /// The API's URL.
+    pub api: String,
+    /// The addresses for each site.
+    pub sites: Vec<SiteAddresses>,
+}
+
+/// The addresses through which clients in one site reach the cluster.
+#[derive(Clone, Debug, Serialize)]
+pub struct SiteAddresses {
+    /// The site's name.
+    pub site: String,
+    /// The value for `bootstrap.servers`.
+    pub bootstrap_servers: String,
+    /// Each broker's address.
+    pub brokers: BTreeMap<BrokerId, String>,
+}
+
+/// The owner of a running server.
+pub trait Control {
+    /// Shows a line of the live timeline.
+    fn show(&mut self, line: &Line);
+    /// Returns whether the session is to end.
+    fn should_stop(&mut self) -> bool;
+}
+
+enum Event {
+    Opened {
+        socket: Socket,
+        site: usize,
+        broker: BrokerId,
+        out: mpsc::UnboundedSender<Outgoing>,
+    },
+    Frame {
+        socket: Socket,
+        frame: Bytes,
+    },
+    /// `invalid` says what was wrong with the connection's input, if anything.
+    Closed {
+        socket: Socket,
+        invalid: Option<String>,
+    },
+    ListenerFailed(io::Error),
+    Api {
+        begins: bool,
+        action: Box<dyn FnOnce(&mut Session) + Send>,
+    },
+    Stop,
+}
+
+/// A simulated cluster that has finished its warm-up, and whose ports are open.
+#[derive(Debug)]
+pub struct Server {
+    session: Session,
+    listeners: Vec<(usize, BrokerId, TcpListener)>,
+    api: TcpListener,
+    addresses: Addresses,
+    options: Options,
+}
+
+impl Server {
+    /// Opens the ports and starts the cluster.
+    ///
+    /// # Errors
+    /// A port cannot be opened. The error names its address.
+    pub fn bind(served: &Served, options: Options) -> io::Result<Self> {
+        let listen = |ip, port| {
+            let address = SocketAddr::new(ip, port);
+            listener::listen(address)
+                .map_err(|error| io::Error::new(error.kind(), format!("cannot listen on {address}: {error}")))
+        };
+        let api = listen(Ipv4Addr::LOCALHOST.into(), options.api_port)?;
+        let (mut listeners, mut ports, mut sites) = (Vec::new(), Vec::new(), Vec::new());
+        for (index, (site, _)) in served.sites.iter().enumerate() {
+            let mut own = BTreeMap::new();
+            for broker in &served.scenario.cluster.kafka.brokers {
+                let port =
+                    options.first_port.map_or(Ok(0), |first| u16::try_from(usize::from(first) + listeners.len()));
+                let listener =
+                    listen(options.bind, port.map_err(|_| io::Error::other("the ports would exceed 65535"))?)?;
+                own.insert(broker.id, listener.local_addr()?.port());
+                listeners.push((index, broker.id, listener));
+            }
+            let host = if options.advertise.contains(':') {
+                format!("[{}]", options.advertise)
+            } else {
+                options.advertise.clone()
+            };
+            let brokers: BTreeMap<_, _> = own.iter().map(|(id, port)| (*id, format!("{host}:{port}"))).collect();
+            let initial: Vec<&str> =
+                served.scenario.cluster.kafka.initial_brokers().map(|it| brokers[&it.id].as_str()).collect();
+            let site = served.scenario.topology.site_name(*site).to_owned();
+            sites.push(SiteAddresses { site, bootstrap_servers: initial.join(","), brokers });
+            ports.push(own);
+        }
+        let endpoints = Endpoints { host: options.advertise.clone(), ports };
+        let addresses = Addresses { api: format!("http://{}", api.local_addr()?), sites };
+        Ok(Self {
+            session: Session::new(served, options.seed, endpoints, options.max_stored),
+            listeners,
+            api,
+            addresses,
+            options,
+        })
+    }
+
+    /// Returns the addresses.
+    pub fn addresses(&self) -> &Addresses {
+        &self.addresses
+    }
+
+    /// Serves until `control` or the API stops it, and returns the session. Time stands still until the first request.
+    ///
+    /// # Errors
+    /// The runtime cannot be started.
+    pub fn run(self, control: &mut dyn Control) -> io::Result<Recording> {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+        let recording = runtime.block_on(self.serve(control));
+        // Do not wait for a replay whose requester is gone.
+        runtime.shutdown_background();
+        recording
+    }
+
+    async fn serve(self, control: &mut dyn Control) -> io::Result<Recording> {
+        let Self { session, listeners, api, addresses, options: Options { seed, limits, .. } } = self;
+        let (events, mut received) = mpsc::channel(QUEUE);
+        let (last_socket, mut ports) = (Arc::new(AtomicU64::new(0)), Vec::new());
+        for (site, broker, listener) in listeners {
+            let (state, follower) = watch::channel(session.reachability(site, broker));
+            let (events, last_socket) = (events.clone(), Arc::clone(&last_socket));
+            tokio::spawn(listener::run(listener, follower, move |accepted| match accepted {
+                Ok(stream) => {
+                    let socket = Socket(last_socket.fetch_add(1, Ordering::Relaxed));
+                    tokio::spawn(connection::run(stream, socket, (site, broker), events.clone()));
+                }
+                // If the queue is full, the listener's next attempt reports the error.
+                Err(error) => drop(events.try_send(Event::ListenerFailed(error))),
+            }));
+            ports.push((site, broker, state));
+        }
+        let addresses = serde_json::to_value(addresses)?;
+        tokio::spawn(
+            Arc::new(api::Api { events, addresses, seed, limits }).run(tokio::net::TcpListener::from_std(api)?),
+        );
+
+        let mut pump = Pump { session, ports, connections: BTreeMap::new(), began: None, ends: None, lag: Span::ZERO };
+        let (mut batch, mut next_poll) = (Vec::new(), Instant::now());
+        while pump.ends.is_none_or(|ends| Instant::now() < ends) {
+            tokio::select! {
+                _ = received.recv_many(&mut batch, QUEUE) => {}
+                () = tokio::time::sleep_until(pump.next_event().map_or(next_poll, |next| next.min(next_poll))) => {}
+            }
+            pump.advance();
+            batch.drain(..).for_each(|event| pump.handle(event));
+            pump.flush();
+            pump.session.take_lines().iter().for_each(|line| control.show(line));
+            if Instant::now() >= next_poll {
+                next_poll = Instant::now() + POLL;
+                if control.should_stop() || pump.session.is_full() {
+                    pump.handle(Event::Stop);
+                }
+            }
+            tokio::task::yield_now().await;
+        }
+        if pump.lag >= NOTABLE_LAG {
+            pump.session.note(format!("the simulation fell up to {} behind real time, which clients saw as a pause; use a release build or less load", about(pump.lag)));
+        }
+        Ok(pump.session.recording())
+    }
+}
+
+/// Moves events between the sockets and the session.
+struct Pump {
+    session: Session,
+    ports: Vec<(usize, BrokerId, watch::Sender<Reachability>)>,
+    connections: BTreeMap<Socket, mpsc::UnboundedSender<Outgoing>>,
+    began: Option<Instant>,
+    ends: Option<Instant>,
+    /// The longest time by which an event ran late.
+    lag: Span,
+}
+
+impl Pump {
+    fn next_event(&self) -> Option<Instant> {
+        Some(self.began? + Duration::from_nanos(self.session.next_event().as_ns()))
+    }
+
+    fn advance(&mut self) {
+        if let Some(began) = self.began {
+            let elapsed = Span::from_ns(began.elapsed().as_nanos() as u64);
+            self.lag = self.lag.max(elapsed.saturating_sub(self.session.next_event()));
+            self.session.advance_to(elapsed);
+        }
+    }
+
+    fn begin(&mut self) {
+        if self.began.is_none() {
+            self.began = Some(Instant::now());
+            let wall = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
+            self.session.begin(virtual_time::Instant::from_ns(wall.as_nanos() as u64));
+        }
+    }
+
+    fn handle(&mut self, event: Event) {
+        match event {
+            Event::Opened { socket, site, broker, out } => {
+                self.connections.insert(socket, out);
+                self.session.open(socket, site, broker);
+            }
+            Event::Frame { socket, frame } => {
+                self.begin();
+                self.session.on_frame(socket, frame);
+            }
+            Event::Closed { socket, invalid } => {
+                self.connections.remove(&socket);
+                match invalid {
+                    Some(why) => self.session.reject(socket, &why),
+                    None => self.session.close(socket),
+                }
+            }
+            Event::ListenerFailed(error) => self.session.note(format!("a port could not accept connections: {error}")),
+            Event::Api { begins, action } => {
+                if begins {
+                    self.begin();
+                }
+                action(&mut self.session);
+            }
+            Event::Stop => _ = self.ends.get_or_insert(Instant::now() + LINGER),
+        }
+    }
+
+    fn flush(&mut self) {
+        for (site, broker, port) in &self.ports {
+            let now = self.session.reachability(*site, *broker);
+            port.send_if_modified(|state| std::mem::replace(state, now) != now);
+        }
+        for (socket, outgoing) in self.session.take_outgoing() {
+            // If the connection's task has ended, its `Closed` event is on its way.
+            let _ = self.connections.get(&socket).map(|out| out.send(outgoing));
+        }
+    }
+}

@@ -1,0 +1,316 @@
+//! A live run with its real connections, without I/O. The caller supplies frames and the time.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use bytes::Bytes;
+use faultline_run::run::live::{LiveRun, Reachability, Recording};
+use faultline_scenario::Scenario;
+use faultline_scenario::applications::Served;
+use faultline_scenario::schedule::Timed;
+use faultline_types::application::{Client, ClientInput, ClientOutput, Socket};
+use faultline_types::id::{BrokerId, FaultId, HostId, Topic};
+use faultline_types::kafka::protocol::Response;
+use faultline_types::observation::Observed;
+use faultline_types::process::CloseReason;
+use faultline_types::time::{Instant, Span};
+use serde_json::{Value, json};
+
+use crate::codec::{BadFrame, Call, Caller, Codec, Endpoints};
+use crate::faults;
+use crate::timeline::{Line, Timeline, printable};
+
+/// Maximum number of pairs of site and `client.id`. Further clients share one entry per site.
+const MAX_CLIENTS: usize = 1_000;
+/// Maximum number of characters of a `client.id` that are kept.
+const MAX_CLIENT_ID: usize = 100;
+/// Maximum length of the journal, at which a session ends. An entry takes about 200 bytes.
+const MAX_JOURNAL: usize = 5_000_000;
+
+/// An event for a real connection.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Outgoing {
+    /// The response to its oldest request, with the length prefix. It is empty for `acks=0`.
+    Response(Bytes),
+    /// Close it with FIN.
+    Close,
+    /// Close it with RST.
+    Reset,
+}
+
+/// A simulated cluster and the real connections to it.
+#[derive(Debug)]
+pub struct Session {
+    live: LiveRun,
+    watchers: Watchers,
+    seed: u64,
+    /// The name of each site with clients, and their host.
+    sites: Vec<(String, HostId)>,
+    clients: BTreeMap<(usize, String), u16>,
+    connections: BTreeMap<Socket, Connection>,
+    outgoing: Vec<(Socket, Outgoing)>,
+    /// The wall clock at the end of the warm-up; `None` until the session has begun.
+    origin: Option<Instant>,
+    reported_notes: usize,
+}
+
+#[derive(Debug)]
+struct Watchers {
+    codec: Codec,
+    timeline: Timeline,
+}
+
+impl Watchers {
+    fn observer(&mut self) -> impl FnMut(&Observed) {
+        |seen| {
+            self.codec.observe(seen);
+            self.timeline.observe(seen);
+        }
+    }
+}
+
+#[derive(Debug)]
+struct Connection {
+    site: usize,
+    broker: BrokerId,
+    /// Its client, which the first request names. The virtual connection exists only from then on.
+    client: Option<u16>,
+    /// Unanswered calls, each with its number of requests.
+    calls: VecDeque<(Call, usize)>,
+    /// The responses for the oldest call so far.
+    responses: Vec<Response>,
+}
+
+impl Session {
+    /// Starts the cluster and runs its warm-up. `endpoints` has one entry for each of [`Served::sites`].
+    pub fn new(served: &Served, seed: u64, endpoints: Endpoints, max_stored: u64) -> Self {
+        let scenario = &served.scenario;
+        let timeline = Timeline::new(scenario.deployment(), Instant::ZERO + scenario.phases.warm_up);
+        let mut watchers = Watchers { codec: Codec::new(scenario, endpoints, max_stored), timeline };
+        let live = LiveRun::new(scenario, seed, served.schedule.clone(), &mut watchers.observer());
+        let sites =
+            served.sites.iter().map(|(site, host)| (scenario.topology.site_name(*site).to_owned(), *host)).collect();
+        let (clients, connections, outgoing) = Default::default();
+        Self { live, watchers, seed, sites, clients, connections, outgoing, origin: None, reported_notes: 0 }
+    }
+
+    /// Begins the schedule, unless it has begun. `wall` is the real time in nanoseconds since 1970.
+    pub fn begin(&mut self, wall: Instant) {
+        if self.origin.is_none() {
+            self.origin = Some(wall);
+            self.live.set_clocks(wall, &mut self.watchers.observer());
+            self.advance_to(Span::ZERO);
+        }
+    }
+
+    /// Returns the time since the session began.
+    pub fn elapsed(&self) -> Span {
+        self.live.run().now() - self.live.run().start()
+    }
+
+    /// Runs all events until `elapsed` after the session began.
+    pub fn advance_to(&mut self, elapsed: Span) {
+        self.live.advance_to(self.live.run().start() + elapsed, &mut self.watchers.observer());
+        self.watchers.codec.set_time(self.live.run().now(), self.origin.unwrap_or_default() + self.elapsed());
+        self.deliver();
+    }
+
+    /// Returns the time of the next event, since the session began.
+    pub fn next_event(&self) -> Span {
+        self.live.next_event_at() - self.live.run().start()
+    }
+
+    /// Returns whether the journal has reached its limit, and adds a note if so. The session must then end.
+    pub fn is_full(&mut self) -> bool {
+        let is_full = self.live.applications().journal.len() >= MAX_JOURNAL;
+        if is_full {
+            self.note(format!("the session was ended at its limit of {MAX_JOURNAL} requests"));
+        }
+        is_full
+    }
+
+    /// Adds a note to the timeline and the verdict.
+    pub fn note(&mut self, text: String) {
+        self.watchers.codec.note(text);
+    }
+
+    /// Returns what a connection attempt from the site with this index would meet now.
+    pub fn reachability(&self, site: usize, broker: BrokerId) -> Reachability {
+        self.live.reachability(self.sites[site].1, broker)
+    }
+
+    /// Registers a connection from the site with this index.
+    pub fn open(&mut self, socket: Socket, site: usize, broker: BrokerId) {
+        self.connections
+            .insert(socket, Connection { site, broker, client: None, calls: VecDeque::new(), responses: Vec::new() });
+    }
+
+    /// Handles a frame without its length prefix. A bad frame closes its connection.
+    pub fn on_frame(&mut self, socket: Socket, frame: Bytes) {
+        if let Err(error) = self.try_frame(socket, frame) {
+            self.reject(socket, &error.to_string());
+        }
+        self.deliver();
+    }
+
+    fn try_frame(&mut self, socket: Socket, frame: Bytes) -> Result<(), BadFrame> {
+        if let Some(&Connection { site, broker, client: None, .. }) = self.connections.get(&socket) {
+            let client = self.client(site, &Codec::client_id(&frame)?);
+            self.connections.entry(socket).and_modify(|connection| connection.client = Some(client));
+            self.live.submit(client, ClientInput::Open(socket, broker), &mut self.watchers.observer());
+            self.deliver();
+        }
+        let Some(connection) = self.connections.get_mut(&socket) else { return Ok(()) };
+        let Connection { site, broker, client: Some(client), .. } = *connection else { return Ok(()) };
+        let mut call = self.watchers.codec.decode(Caller { client, site, broker }, frame)?;
+        let requests = std::mem::take(&mut call.requests);
+        match call.is_answered() {
+            true => connection.calls.push_back((call, requests.len())),
+            false => self.outgoing.push((socket, Outgoing::Response(Bytes::new()))),
+        }
+        for request in requests {
+            self.live.submit(client, ClientInput::Request(socket, request), &mut self.watchers.observer());
+        }
+        Ok(())
+    }
+
+    /// Returns the index of a client, adding it if it is new.
+    fn client(&mut self, site: usize, client_id: &str) -> u16 {
+        let mut name: String =
+            printable(if client_id.is_empty() { "unnamed" } else { client_id }).chars().take(MAX_CLIENT_ID).collect();
+        if self.clients.len() >= MAX_CLIENTS && !self.clients.contains_key(&(site, name.clone())) {
+            self.note(format!("clients after the first {MAX_CLIENTS} are reported together, as `others`"));
+            name = "others".to_owned();
+        }
+        let (site_name, host) = &self.sites[site];
+        *self.clients.entry((site, name)).or_insert_with_key(|(_, name)| {
+            self.watchers.timeline.add(self.live.run().now(), "client", &format!("{name} connects from {site_name}"));
+            self.live.add_client(Client { client_id: name.clone(), host: *host }, &mut self.watchers.observer())
+        })
+    }
+
+    /// Closes a connection that sent something invalid.
+    pub fn reject(&mut self, socket: Socket, why: &str) {
+        if let Some(Connection { site, broker, .. }) = self.connections.get(&socket) {
+            let text = format!("closed a connection from {} to broker {broker}: {why}", self.sites[*site].0);
+            self.watchers.timeline.add(self.live.run().now(), "client", &text);
+            self.outgoing.push((socket, Outgoing::Close));
+        }
+        self.close(socket);
+    }
+
+    /// Handles the end of a real connection.
+    pub fn close(&mut self, socket: Socket) {
+        if let Some(client) = self.remove(socket) {
+            self.live.submit(client, ClientInput::Close(socket), &mut self.watchers.observer());
+        }
+    }
+
+    /// Forgets a connection, and returns its client.
+    fn remove(&mut self, socket: Socket) -> Option<u16> {
+        let connection = self.connections.remove(&socket)?;
+        connection.calls.iter().for_each(|(call, _)| self.watchers.codec.abandon(call));
+        connection.client
+    }
+
+    /// Encodes the responses that have arrived.
+    fn deliver(&mut self) {
+        for output in self.live.take_output() {
+            match output {
+                ClientOutput::Response(socket, response) => {
+                    let Some(Connection { calls, responses, .. }) = self.connections.get_mut(&socket) else { continue };
+                    responses.push(response);
+                    let Some((call, _)) = calls.pop_front_if(|(_, wanted)| responses.len() == *wanted) else {
+                        continue;
+                    };
+                    match self.watchers.codec.respond(call, std::mem::take(responses)) {
+                        Ok(frame) => self.outgoing.push((socket, Outgoing::Response(frame))),
+                        Err(error) => self.reject(socket, &format!("its response cannot be encoded: {error}")),
+                    }
+                }
+                ClientOutput::Closed(socket, reason) => {
+                    self.remove(socket);
+                    self.outgoing
+                        .push((socket, if reason == CloseReason::Eof { Outgoing::Close } else { Outgoing::Reset }));
+                }
+            }
+        }
+    }
+
+    /// Removes and returns the events for the real connections, in order.
+    pub fn take_outgoing(&mut self) -> Vec<(Socket, Outgoing)> {
+        std::mem::take(&mut self.outgoing)
+    }
+
+    /// Removes and returns the new lines of the timeline.
+    pub fn take_lines(&mut self) -> Vec<Line> {
+        let (Watchers { codec, timeline }, now) = (&mut self.watchers, self.live.run().now());
+        codec.notes()[self.reported_notes..]
+            .iter()
+            .for_each(|note| timeline.add(now, "note", &format!("not simulated: {note}")));
+        self.reported_notes = codec.notes().len();
+        timeline.take(now)
+    }
+
+    fn scenario(&self) -> &Scenario {
+        self.live.run().scenario()
+    }
+
+    /// Partitions `site` from the other sites, or all sites from each other, for `duration` or until [`Self::heal`].
+    ///
+    /// # Errors
+    /// There is no such site, or the duration is invalid.
+    pub fn cut(&mut self, site: Option<&str>, duration: Option<&str>) -> Result<Vec<FaultId>, String> {
+        faults::cut(self.scenario(), site, duration).map(|faults| self.inject(faults))
+    }
+
+    /// Begins a fault, given in JSON as a scenario file would list it.
+    ///
+    /// # Errors
+    /// The fault is invalid.
+    pub fn fault(&mut self, json: &[u8]) -> Result<Vec<FaultId>, String> {
+        let count = usize::from(self.scenario().workload.topics) + self.watchers.codec.added_topics().len();
+        let mut topics: Vec<_> =
+            (0..count as u16).map(|topic| (self.watchers.codec.topic_name(Topic(topic)), 0)).collect();
+        for (id, _) in self.watchers.timeline.leaders() {
+            topics
+                .get_mut(usize::from(id.topic.0))
+                .into_iter()
+                .for_each(|(_, partitions)| *partitions = id.partition + 1);
+        }
+        let seed = self.seed.wrapping_add(self.live.schedule().faults.len() as u64);
+        faults::parse(self.scenario(), topics, json, seed).map(|faults| self.inject(faults))
+    }
+
+    fn inject(&mut self, faults: Vec<Timed>) -> Vec<FaultId> {
+        let ids = faults.into_iter().map(|fault| self.live.add_fault(fault, &mut self.watchers.observer())).collect();
+        self.deliver();
+        ids
+    }
+
+    /// Ends all active faults, and returns their ids.
+    pub fn heal(&mut self) -> Vec<FaultId> {
+        self.live.heal(&mut self.watchers.observer())
+    }
+
+    /// Describes the session: its time, active faults, stored bytes and partition leaders.
+    pub fn status(&self) -> Value {
+        let fault = |it: &Timed| json!({"fault": it.id, "text": it.text(self.scenario()), "since_ns": it.at});
+        let mut leaders = json!({});
+        for (id, leader) in self.watchers.timeline.leaders().filter(|(id, _)| !id.topic.is_internal()) {
+            leaders[format!("{}-{}", self.watchers.codec.topic_name(id.topic), id.partition)] = json!(leader);
+        }
+        json!({
+            "elapsed_ns": self.elapsed(),
+            "faults": self.live.active_faults().map(fault).collect::<Vec<_>>(),
+            "connections": self.connections.len(),
+            "stored_bytes": self.watchers.codec.stored_bytes(),
+            "leaders": leaders,
+        })
+    }
+
+    /// Returns the session as if it ended now.
+    pub fn recording(&self) -> Recording {
+        let codec = &self.watchers.codec;
+        self.live.recording(codec.added_topics().to_vec(), codec.notes().to_vec())
+    }
+}

@@ -1,0 +1,57 @@
+//! The verdict of a session, which comes from replaying it with all checkers. The replay goes on after the session's
+//! end until the cluster has recovered, so that it sees every loss.
+
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+use faultline_record::record::Record;
+use faultline_report::plan::Plan;
+use faultline_report::report::json::session_verdict;
+use faultline_report::report::limits::Limits;
+use faultline_report::report::outcome::{Report, Reporter};
+use faultline_run::run::Finished;
+use faultline_run::run::live::Recording;
+use faultline_types::time::Instant;
+
+/// The result of a session.
+#[derive(Debug)]
+pub struct Verdict {
+    /// The results of the invariants.
+    pub finished: Finished,
+    /// The answer and the timeline.
+    pub report: Report,
+    /// The content of its replay file.
+    pub record: Record,
+}
+
+/// A replay that differs from the live session, which is a bug in Faultline.
+#[derive(Clone, Copy, Debug, thiserror::Error)]
+#[error("the replay of the session diverged from the live run at {0}")]
+pub struct Diverged(Instant);
+
+impl Verdict {
+    /// Replays a session that ran with `seed`, and applies `limits`.
+    ///
+    /// # Errors
+    /// The replay diverged from the live run.
+    pub fn of(recording: Recording, seed: u64, limits: &Limits) -> Result<Self, Diverged> {
+        let plan = Plan { scenario: Arc::new(recording.scenario), seeds: seed.into(), schedule: recording.schedule };
+        let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
+        let mut checkpoints = Vec::new();
+        let finished = plan.begin().beyond_violations().finish(&mut reporter, &mut |checkpoint| {
+            checkpoints.push(checkpoint);
+            ControlFlow::Continue(())
+        });
+        if let Some((live, _)) = recording.checkpoints.iter().zip(&checkpoints).find(|(live, again)| live != again) {
+            return Err(Diverged(live.at));
+        }
+        let mut report = reporter.finish(&finished);
+        report.answer.enforce(limits);
+        Ok(Self { record: plan.record(&finished, checkpoints), finished, report })
+    }
+
+    /// Returns the verdict as the HTTP API does.
+    pub fn json(&self) -> serde_json::Value {
+        session_verdict(&self.finished, &self.report.answer)
+    }
+}
