@@ -11,6 +11,7 @@
 //! | `forks` | `w1-forks` | [`w1`] at 200 s: a clone, and a clone that runs for 100 virtual ms | a fork |
 //! | `forks` | `stretch-cluster-forks` | the same for that scenario, with 100 and with 10 partitions | a fork |
 //! | `travel` | `five-minutes` | jumps within a recorded run of `stretch-cluster`, and clones of it | |
+//! | `serve` | | 20,000 records/s through `sim serve`, over 200 connections, for 30 s | |
 //!
 //! In `w1-30s`, our engine runs over datagrams and over streams, and turmoil over UDP.
 //!

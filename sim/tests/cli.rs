@@ -30,6 +30,9 @@ mod answer;
 #[path = "cli/recomputed_summary.rs"]
 mod recomputed_summary;
 
+#[path = "cli/serve.rs"]
+mod serve;
+
 fn sim(folder: &Path, args: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(folder).args(args).output().expect("the binary runs")
 }

@@ -98,3 +98,12 @@ pub struct Applications {
     /// The actions, in strictly increasing time.
     pub journal: Vec<(Instant, Action)>,
 }
+
+impl Applications {
+    /// Returns whether a client used a group coordinator.
+    pub fn has_groups(&self) -> bool {
+        self.journal
+            .iter()
+            .any(|(_, action)| matches!(action, Action::Client(_, ClientInput::Request(_, Request::Group(_)))))
+    }
+}

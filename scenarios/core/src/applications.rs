@@ -50,6 +50,7 @@ impl Scenario {
         let workload = &mut scenario.workload;
         (workload.producers, workload.consumers, workload.sessions) = Default::default();
         (workload.bursts, workload.stands_by, workload.auto_create_topics) = (None, false, false);
+        workload.records_per_second = 0;
         scenario.expect = Expect { known_breaches: self.expect.known_breaches.clone(), ..Expect::default() };
         scenario.rollback.restart.retain(is_kept);
         scenario.demonstrates = None;

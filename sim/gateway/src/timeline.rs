@@ -1,5 +1,6 @@
 //! The live timeline: the few events that a user watching a session needs. The report has the complete one.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use faultline_analysis::timeline::many;
@@ -9,7 +10,7 @@ use faultline_types::observation::{DownCause, GroupState, Observation, Observed,
 use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
-/// Leader changes within this time are reported on one line.
+/// A broker's changes of leadership or of ISRs within this time are reported on one line.
 const MERGE: Span = Span::from_ms(200);
 
 /// A line of the live timeline.
@@ -32,8 +33,9 @@ pub(crate) struct Timeline {
     faults: BTreeMap<FaultId, String>,
     /// The leader of each partition's highest epoch.
     leaders: BTreeMap<TopicPartition, (i32, ProcessId)>,
-    /// Unreported takeovers by new leader: the time of the first, and their number.
-    takeovers: BTreeMap<ProcessId, (Instant, u64)>,
+    isr_sizes: BTreeMap<TopicPartition, usize>,
+    /// Unreported changes by broker, topic and verb: the time of the first, and their number.
+    changes: BTreeMap<(ProcessId, &'static str, &'static str), (Instant, u64)>,
     generations: BTreeMap<Group, i32>,
 }
 
@@ -44,8 +46,8 @@ pub(crate) fn printable(text: &str) -> String {
 
 impl Timeline {
     pub(crate) fn new(deployment: Deployment, start: Instant) -> Self {
-        let (faults, leaders, takeovers, generations) = Default::default();
-        Self { deployment, start, lines: Vec::new(), faults, leaders, takeovers, generations }
+        let (faults, leaders, isr_sizes, changes, generations) = Default::default();
+        Self { deployment, start, lines: Vec::new(), faults, leaders, isr_sizes, changes, generations }
     }
 
     pub(crate) fn add(&mut self, at: Instant, topic: &'static str, text: &str) {
@@ -94,6 +96,13 @@ impl Timeline {
             (Observation::LeaderBegin { partition, leader_epoch, .. }, _) => {
                 return self.on_leader(seen, *partition, *leader_epoch);
             }
+            (Observation::IsrLocal { partition, isr, .. }, _) => {
+                return match self.isr_sizes.insert(*partition, isr.len()).map(|before| isr.len().cmp(&before)) {
+                    Some(Ordering::Less) => self.count(seen, "isr", "shrinks the ISR of"),
+                    Some(Ordering::Greater) => self.count(seen, "isr", "expands the ISR of"),
+                    _ => {}
+                };
+            }
             (Observation::LogDeleted { partition, .. }, _) => {
                 return self.leaders.retain(|of, (_, leader)| (of, *leader) != (partition, seen.process));
             }
@@ -105,19 +114,19 @@ impl Timeline {
     fn on_leader(&mut self, seen: &Observed, partition: TopicPartition, epoch: i32) {
         let known = self.leaders.entry(partition).or_insert((epoch, seen.process));
         if epoch > known.0 && std::mem::replace(known, (epoch, seen.process)).1 != seen.process {
-            self.takeovers.entry(seen.process).or_insert((seen.at, 0)).1 += 1;
+            self.count(seen, "leaders", "takes over");
         }
+    }
+
+    fn count(&mut self, seen: &Observed, topic: &'static str, verb: &'static str) {
+        self.changes.entry((seen.process, topic, verb)).or_insert((seen.at, 0)).1 += 1;
     }
 
     /// Removes and returns the lines up to `now`.
     pub(crate) fn take(&mut self, now: Instant) -> Vec<Line> {
-        let due: Vec<_> = self.takeovers.extract_if(.., |_, (since, _)| now - *since >= MERGE).collect();
-        for (leader, (at, count)) in due {
-            self.add(
-                at,
-                "leaders",
-                &format!("{} takes over {}", self.deployment.name(leader), many(count, "partition")),
-            );
+        let due: Vec<_> = self.changes.extract_if(.., |_, (since, _)| now - *since >= MERGE).collect();
+        for ((leader, topic, verb), (at, count)) in due {
+            self.add(at, topic, &format!("{} {verb} {}", self.deployment.name(leader), many(count, "partition")));
         }
         std::mem::take(&mut self.lines)
     }

@@ -104,7 +104,7 @@ const ZOOKEEPER: &[(&str, &str)] = &[
     ("3.7.1", "3.8.4"),
 ];
 
-/// Known differences between the model and some versions.
+/// Known differences between the modelled clients and those of some versions.
 pub(super) const GAPS: &[Gap] = &[
     Gap::Before(
         "2.1.0",
@@ -114,9 +114,16 @@ pub(super) const GAPS: &[Gap] = &[
     Gap::Since("4.0.0", "a client accepts older leader epochs after a rebootstrap (KIP-1102)"),
 ];
 
+const MEMBER_BACKOFF: Gap = Gap::Since("3.7.0", "group members retry with exponential backoff (KIP-580)");
+
+/// Returns whether `text` ends with a difference in the modelled clients, which does not concern real ones.
+pub fn is_client_gap(text: &str) -> bool {
+    GAPS.iter().chain([&MEMBER_BACKOFF]).any(|(Gap::Before(_, what) | Gap::Since(_, what))| text.ends_with(what))
+}
+
 /// Known differences that affect only consumer groups.
 pub(super) const GROUP_GAPS: &[Gap] = &[
-    Gap::Since("3.7.0", "group members retry with exponential backoff (KIP-580)"),
+    MEMBER_BACKOFF,
     Gap::Since("4.0.0", "the group coordinator batches its writes, and joins and loads wait for them (KIP-848)"),
 ];
 

@@ -295,6 +295,11 @@ impl Reason {
             Self::OfflineFollower { .. } => {
                 "Lower replica.lag.time.max.ms, or stop a broker when its disk fails.".to_owned()
             }
+            Self::StaleLeader { producer, .. } if state.is_application(*producer) => {
+                "Lower the producer's request timeout: request.timeout.ms in Java, socket.timeout.ms in librdkafka, \
+                 requestTimeout in KafkaJS, RequestTimeoutOverhead in franz-go, Net.ReadTimeout in sarama."
+                    .to_owned()
+            }
             Self::StaleLeader { .. } => "Lower the producers' request.timeout.ms.".to_owned(),
             Self::StaleFollower { .. } => {
                 "Lower metadata.max.age.ms in the consumers, which bounds the stall, or remove client.rack. Alert on \

@@ -12,11 +12,14 @@ use crate::cluster::ClusterArgs;
 use crate::cut::CutArgs;
 use crate::gate::GateArgs;
 
+const CUT: &str = "Replace the scenario's faults with a network partition of this duration, such as `40s` or `forever`. It \
+                   starts 10s after the first request. Without `--cut-site`, every site is partitioned from every other";
 const NETWORK: &str = "Addresses";
 
 /// Arguments of `sim serve`.
 #[derive(Debug, Args)]
 #[command(mut_arg("min_availability", |arg| arg.hide(true)))]
+#[command(mut_arg("cut", |arg| arg.help(CUT)))]
 pub struct ServeArgs {
     /// A built-in scenario or a scenario file, for its cluster, topics and faults. Its simulated clients do not run.
     /// Default: `kraft-stretch-cluster`.

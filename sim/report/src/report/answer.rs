@@ -8,6 +8,7 @@ use faultline_analysis::impact::{Cause, CauseId, Impact, Recorder, Symptom};
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_run::run::{Finished, Run};
 use faultline_scenario::Scenario;
+use faultline_types::kafka::release::is_client_gap;
 use faultline_types::observation::Observed;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
@@ -229,7 +230,10 @@ fn with_cluster(cause: &Cause, scenario: &Scenario) -> Cause {
 pub fn not_simulated(scenario: &Scenario) -> Vec<String> {
     let mut all: Vec<String> = scenario.not_simulated().iter().map(ToString::to_string).collect();
     all.extend(scenario.applications.iter().flat_map(|applications| applications.notes.iter().cloned()));
-    let gaps = |one: Scenario| one.cluster.gaps_for(!one.workload.groups().is_empty() || !one.mirrors.is_empty());
+    let gaps = |one: Scenario| match &one.applications {
+        Some(real) => one.cluster.gaps_for(real.has_groups()).into_iter().filter(|gap| !is_client_gap(gap)).collect(),
+        None => one.cluster.gaps_for(!one.workload.groups().is_empty() || !one.mirrors.is_empty()),
+    };
     for gap in scenario.cluster_ids().flat_map(|id| gaps(scenario.seen_from(id))) {
         all.extend((!all.contains(&gap)).then_some(gap));
     }

@@ -14,7 +14,7 @@ use super::verdict::rows;
 pub const NOT_CHECKED: [&str; 3] = [
     "records that never left a client, and the time that they waited in its buffer or for a connection",
     "whether the application processed the records that it fetched, or processed them twice",
-    "duplicates that the application itself sent again",
+    "duplicates that the application sent again, or that a client retried while its first request was still open",
 ];
 
 /// Maximum number of clients to print without `--verbose`.

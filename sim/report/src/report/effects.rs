@@ -221,7 +221,13 @@ impl Effects<'_> {
                 None => "fencing of the stale one could not be checked",
             };
             let length = about(self.impact.split_brain);
-            self.add("split-brain", true, format!("split brain: two controllers were active for {length}; {fenced}"));
+            // The verdict on real clients is about them, and a fenced controller does not affect them.
+            let degrades = self.scenario.applications.is_none() || self.impact.stale_controller_fenced != Some(true);
+            self.add(
+                "split-brain",
+                degrades,
+                format!("split brain: two controllers were active for {length}; {fenced}"),
+            );
         }
     }
 

@@ -77,9 +77,9 @@ fn main_causes(answer: &Answer) -> impl Iterator<Item = &Cause> {
 
 /// Appends lines under one label.
 pub fn rows(out: &mut String, label: &str, lines: impl IntoIterator<Item = String>) {
+    let width = LABEL.max(label.len() + 1);
     for (index, line) in lines.into_iter().enumerate() {
         let label = if index == 0 { label } else { "" };
-        let width = if label.len() < LABEL { LABEL } else { label.len() + 1 };
         let _ = writeln!(out, "  {label:<width$} {line}");
     }
 }

@@ -24,6 +24,14 @@ use super::state::State;
 use super::{Impact, Reader, reads};
 use crate::verdict::losses::Losses;
 
+/// Errors that a healthy cluster returns while a group or a producer starts. They count only from the first fault on.
+const ROUTINE: [ErrorCode; 4] = [
+    ErrorCode::CoordinatorNotAvailable,
+    ErrorCode::CoordinatorLoadInProgress,
+    ErrorCode::NotCoordinator,
+    ErrorCode::RebalanceInProgress,
+];
+
 /// The traffic of one real client, and its losses.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ClientImpact {
@@ -133,6 +141,8 @@ impl Applications {
             Observation::Poll { values, .. } => impact.fetched += values.len() as u64,
             Observation::Assigned { group, generation, .. } => _ = generations.insert((group.clone(), *generation)),
             Observation::CommitOk { .. } => impact.commits += 1,
+            Observation::RequestFailed { error: Some(error), .. }
+                if state.last_fault.is_none() && ROUTINE.contains(error) => {}
             Observation::RequestFailed { api, error } => *errors.entry((Arc::clone(api), *error)).or_default() += 1,
             _ => {}
         }

@@ -72,6 +72,14 @@ pub(super) fn split(
     Ok((simulated, ignored))
 }
 
+/// Fills in `log.retention.ms` and `log.roll.ms`, which topics inherit, from their synonyms in larger units.
+fn in_milliseconds(mut config: BrokerConfig) -> BrokerConfig {
+    let minutes = config.log_retention_minutes.unwrap_or(config.log_retention_hours * 60);
+    config.log_retention_ms.get_or_insert((minutes * 60_000).max(-1));
+    config.log_roll_ms.get_or_insert(u64::from(config.log_roll_hours) * 3_600_000);
+    config
+}
+
 impl Codec {
     /// Applies changes to the properties of a topic that are not simulated.
     pub(super) fn ignore_properties(&mut self, topic: Topic, changes: &PropertyChanges) {
@@ -95,7 +103,7 @@ impl Codec {
     fn properties(&self, asked: BrokerId, resource: Resource) -> BTreeMap<String, (String, Source)> {
         let broker = if let Resource::Broker(broker) = resource { broker } else { asked };
         let Some((_, dynamic)) = self.brokers.get(&broker) else { return BTreeMap::new() };
-        let defaults = BrokerConfig::default().values();
+        let defaults = in_milliseconds(BrokerConfig::default()).values();
         let source = |name: &'static str, value: &String| match (
             dynamic.get(Resource::Broker(broker), name),
             dynamic.get(Resource::Cluster, name),
@@ -105,7 +113,7 @@ impl Codec {
             (None, None) if defaults.contains(&(name, value.clone())) => Source::Default,
             (None, None) => Source::File,
         };
-        let values = self.config(broker).values().into_iter().filter(|(_, value)| !value.is_empty());
+        let values = in_milliseconds(self.config(broker)).values().into_iter().filter(|(_, value)| !value.is_empty());
         let mut of_broker: BTreeMap<_, _> =
             values.map(|(name, value)| (name.to_owned(), (value.clone(), source(name, &value)))).collect();
         let (mut properties, own) = match resource {

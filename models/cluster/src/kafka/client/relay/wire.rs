@@ -47,12 +47,16 @@ impl Wire {
                 let positions = fetch.partitions.iter().map(|it| (it.partition, it.fetch_offset)).collect();
                 ctx.observe(Observation::FetchBegin { positions });
             }
-            Request::Group(request) => {
-                if let GroupRequest::Commit(commit) = &**request {
+            Request::Group(request) => match &**request {
+                GroupRequest::Join(join) => {
+                    ctx.observe(Observation::Subscribe { group: join.group.clone(), topics: Arc::default() });
+                }
+                GroupRequest::Commit(commit) => {
                     let (group, generation) = (commit.membership.group.clone(), commit.membership.generation);
                     ctx.observe(Observation::Commit { group, generation, offsets: offsets(commit) });
                 }
-            }
+                _ => {}
+            },
             _ => {}
         }
     }

@@ -1,0 +1,211 @@
+//! Writing and reading records, and the verdict on them.
+
+use faultline_record::player;
+use faultline_report::report::answer::Status;
+use faultline_run::run::Simulator;
+use faultline_run::run::live::Reachability;
+use faultline_types::id::BrokerId;
+use kafka_protocol::ResponseError;
+use kafka_protocol::messages::{FetchRequest, InitProducerIdRequest};
+
+use super::requests::{Compression, batch, batch_with, commit, fetch, list_offsets, produce};
+use super::{FRANKFURT, KRAFT, LONDON, MODES, NOW_MS, Rig, assert_prints, text};
+
+/// A leader in Frankfurt, which the cut separates from the KRaft quorum's majority.
+const REPLICAS: &[i32] = &[3, 1, 2, 4];
+
+#[test]
+fn batches_come_back_intact_and_are_found_by_timestamp_in_every_codec() {
+    for mode in MODES {
+        let mut rig = Rig::new(mode);
+        let leader = rig.create(LONDON, REPLICAS, &[]);
+        for (index, compression) in (0..).zip(Compression::ALL) {
+            let (offset, first_ms) = (3 * index, NOW_MS + 10 * index);
+            let sent = batch_with(&["a", "b", "c"], compression, first_ms, None);
+            assert_eq!(rig.write(leader, -1, sent.clone()), (0, offset));
+            // A fetch inside a batch returns all of it.
+            let read = rig.read(leader, offset + 1);
+            let records = read.records.unwrap();
+            assert_eq!((&records[..8], &records[12..16]), (&offset.to_be_bytes()[..], &[0; 4][..]));
+            assert_eq!((&records[16..], read.last_stable_offset), (&sent[16..], offset + 3));
+            let found = &rig.call(leader, 5, &list_offsets(first_ms + 1)).topics[0].partitions[0];
+            assert_eq!((found.offset, found.timestamp), (offset + 1, first_ms + 1), "{compression:?}");
+        }
+        assert_eq!(rig.call(leader, 5, &list_offsets(NOW_MS + 1_000)).topics[0].partitions[0].offset, -1);
+        assert_prints(&rig.verdict(), &["PASS", "app@london: 18 records acknowledged, 12 records fetched"]);
+    }
+}
+
+#[test]
+fn log_append_time_replaces_the_timestamp_and_keeps_the_checksum_valid() {
+    let mut rig = Rig::new(KRAFT);
+    let leader = rig.create(LONDON, REPLICAS, &[("message.timestamp.type", "LogAppendTime")]);
+    rig.write(leader, -1, batch_with(&["a"], Compression::None, 5, None));
+    let mut records = rig.read(leader, 0).records.unwrap();
+    let appended = i64::from_be_bytes(records[35..43].try_into().unwrap());
+    assert!((NOW_MS..NOW_MS + 5_000).contains(&appended), "{appended}");
+    let checked = kafka_protocol::records::RecordBatchDecoder::decode_batch_info(&mut records).unwrap();
+    assert_eq!(checked[0].timestamp_type, kafka_protocol::records::TimestampType::LogAppend);
+}
+
+/// Writes one record, cuts the sites apart, and writes three more to the isolated leader.
+fn write_into_a_cut(acks: i16) -> (Rig, (i16, i64)) {
+    let mut rig = Rig::new(KRAFT);
+    let leader = rig.create(FRANKFURT, REPLICAS, &[]);
+    rig.write(leader, acks, batch(&["before"]));
+    rig.sleep(1);
+    rig.session.cut(None, None).unwrap();
+    let result = rig.write(leader, acks, batch(&["a", "b", "c"]));
+    rig.sleep(40);
+    assert_eq!(rig.session.heal().len(), 1);
+    rig.sleep(1);
+    (rig, result)
+}
+
+#[test]
+fn acks_1_loses_records_at_an_isolated_leader_and_the_verdict_names_them() {
+    let (rig, result) = write_into_a_cut(1);
+    let verdict = rig.verdict();
+    assert_eq!((result, verdict.report.answer.status), ((0, 1), Status::Degraded));
+    assert_prints(&verdict, &["3 acknowledged records lost", "lost: orders-0 offsets 1 to 3", "Set acks=all"]);
+    assert_eq!(verdict.json()["clients"][0]["lost"], 3);
+    let Ok(replayed) = player::replay(&verdict.record, &Simulator);
+    assert!(matches!(replayed, player::Verdict::Same { outcome, .. } if outcome == verdict.finished.outcome));
+}
+
+#[test]
+fn acks_all_loses_nothing_and_the_stall_has_a_cause() {
+    let (rig, result) = write_into_a_cut(-1);
+    assert_eq!(result, (ResponseError::RequestTimedOut.code(), -1));
+    let phrases = [
+        "no acknowledged record was lost",
+        "3 records never acknowledged, writes stalled for up to 43 s",
+        "1 Produce (REQUEST_TIMED_OUT)",
+        "majority",
+        "delivery.timeout.ms",
+    ];
+    assert_prints(&rig.verdict(), &phrases);
+}
+
+#[test]
+fn a_regrouped_retry_is_a_duplicate_and_not_a_failed_send() {
+    let mut rig = Rig::new(KRAFT);
+    let first = rig.create(LONDON, REPLICAS, &[]);
+    rig.write(first, -1, batch(&["opening"]));
+    rig.send(first, 8, &produce(-1, batch_with(&["a", "b"], Compression::Lz4, NOW_MS, None)));
+    rig.session.close(first);
+    rig.sleep(1);
+    let second = rig.connect(LONDON, 3);
+    assert_eq!(rig.write(second, -1, batch(&["a", "b", "c"])), (0, 3));
+    // The same content after an acknowledgement is a new record.
+    rig.write(second, -1, batch(&["a"]));
+    let verdict = rig.verdict();
+    assert_prints(&verdict, &["5 records acknowledged, 2 duplicates written", "Set enable.idempotence=true"]);
+    assert_eq!(verdict.report.answer.impact.failed_sends(), 0);
+}
+
+#[test]
+fn an_idempotent_retry_is_the_same_record_even_after_its_acknowledgement() {
+    let mut rig = Rig::new(KRAFT);
+    let leader = rig.create(LONDON, REPLICAS, &[]);
+    let request = InitProducerIdRequest::default().with_transactional_id(None);
+    let id = (0..10).find_map(|_| Some(rig.call(leader, 1, &request).producer_id.0).filter(|id| *id >= 0)).unwrap();
+    for first_ms in [NOW_MS, NOW_MS, NOW_MS + 7] {
+        assert_eq!(rig.write(leader, -1, batch_with(&["a", "b"], Compression::None, first_ms, Some((id, 0)))), (0, 0));
+    }
+    let verdict = rig.verdict();
+    assert_prints(&verdict, &["PASS", "app@london: 2 records acknowledged\n", "no acknowledged record was lost"]);
+}
+
+#[test]
+fn a_consumer_stalls_only_while_it_asks_for_a_record() {
+    let mut rig = Rig::new(KRAFT);
+    let producer = rig.create(LONDON, &[1, 2], &[]);
+    let consumer = rig.connect(FRANKFURT, 1);
+    rig.write(producer, -1, batch(&["read late"]));
+    rig.sleep(20);
+    rig.read(consumer, 0);
+    assert_eq!(rig.verdict().json()["consumer_delay_ns"], 0);
+    rig.session.cut(Some("frankfurt"), Some("5s")).unwrap();
+    rig.write(producer, -1, batch(&["behind the cut"]));
+    rig.send(consumer, 11, &fetch(1));
+    rig.response::<FetchRequest>(consumer, 11);
+    // TCP retransmits with backoff, so the response comes well after the cut has ended.
+    let verdict = rig.verdict();
+    let stall = verdict.report.answer.impact.applications[1].read_stall.as_ms();
+    assert!((6_000..8_000).contains(&stall), "{}", text(&verdict));
+    assert_prints(&verdict, &["app@frankfurt could not reach broker1"]);
+}
+
+#[test]
+fn a_commit_past_unread_records_is_reported_and_an_administrators_is_not() {
+    let mut rig = Rig::new(KRAFT);
+    let leader = rig.create(LONDON, REPLICAS, &[]);
+    let (_, coordinator) = rig.coordinator(1);
+    rig.write(leader, -1, batch(&["a", "b"]));
+    rig.call(coordinator, 7, &commit(1, ""));
+    assert_eq!(rig.verdict().report.answer.status, Status::Pass);
+    rig.read(leader, 1);
+    rig.write(leader, -1, batch(&["c", "d", "e"]));
+    rig.call(coordinator, 7, &commit(5, ""));
+    assert_prints(
+        &rig.verdict(),
+        &["DEGRADED  group billing skipped 3 records", "3 unread records committed", "Commit only the offset"],
+    );
+}
+
+#[test]
+fn writes_fail_at_the_storage_limit_until_retention_frees_their_bytes() {
+    let limit = 2 * batch(&["a"]).len() as u64;
+    let mut rig = Rig::with(KRAFT, "schedule: {faults: [], chaos: }", limit);
+    let leader = rig.create(LONDON, REPLICAS, &[("retention.ms", "1000")]);
+    let results = ["a", "b", "c"].map(|value| rig.write(leader, -1, batch(&[value])).0);
+    assert_eq!(results, [0, 0, ResponseError::UnknownServerError.code()]);
+    rig.sleep(700);
+    assert_eq!(rig.session.status()["stored_bytes"], 0);
+    assert_eq!(rig.read(leader, 0).error_code, ResponseError::OffsetOutOfRange.code());
+    assert_eq!(rig.write(leader, -1, batch(&["d"])), (0, 2));
+    assert_prints(&rig.verdict(), &["raise --max-stored", "no acknowledged record was lost"]);
+}
+
+#[test]
+fn a_port_is_silent_behind_a_cut_and_refuses_while_its_broker_is_down() {
+    let mut rig = Rig::new(KRAFT);
+    let socket = rig.create(LONDON, &[1, 2], &[]);
+    rig.write(socket, -1, batch(&["a"]));
+    rig.session.cut(Some("frankfurt"), None).unwrap();
+    rig.session.fault(br#"{"fault": "kill", "process": "leader-of orders-0"}"#).unwrap();
+    let states = |rig: &Rig| [1, 2, 3].map(|broker| rig.session.reachability(LONDON, BrokerId(broker)));
+    assert_eq!(states(&rig), [Reachability::Refused, Reachability::Open, Reachability::Silent]);
+    assert!(matches!(rig.receive(socket), Some(crate::session::Outgoing::Close)));
+    assert_eq!(rig.session.heal().len(), 2);
+    rig.sleep(15);
+    assert_eq!(states(&rig), [Reachability::Open; 3]);
+    assert!(rig.verdict().finished.judgement.is_clean());
+}
+
+#[test]
+fn an_invalid_fault_is_refused_with_what_would_be_valid() {
+    let mut rig = Rig::new(KRAFT);
+    let table: [(&[u8], &str); 4] = [
+        (b"kill broker1", "expected a JSON object such as"),
+        (br#"{"fault": "kill", "process": "broker9"}"#, "did you mean `broker1`?"),
+        (br#"{"fault": "kill", "process": "broker1", "at": "5s"}"#, "leave out `at`"),
+        (br#"{"fault": "kil"}"#, "did you mean `kill`?"),
+    ];
+    for (body, expected) in table {
+        let error = rig.session.fault(body).unwrap_err();
+        assert!(error.contains(expected), "{error}");
+    }
+    assert!(rig.session.cut(Some("paris"), None).unwrap_err().ends_with("the sites are london, frankfurt"));
+    assert!(rig.session.cut(None, Some("0s")).is_err());
+    assert_eq!(rig.session.status()["faults"], serde_json::json!([]));
+}
+
+#[test]
+fn a_session_that_missed_its_faults_or_had_no_client_does_not_pass() {
+    let mut rig = Rig::with(KRAFT, "", u64::MAX);
+    assert_prints(&rig.verdict(), &["DEGRADED  no client connected"]);
+    rig.create(LONDON, REPLICAS, &[]);
+    assert_prints(&rig.verdict(), &["DEGRADED  the session ended after 1.", "before 1 scheduled fault had begun"]);
+}

@@ -1,0 +1,211 @@
+//! `sim serve` over real sockets on loopback. `tests/clients` has the runs with real Kafka clients.
+
+use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
+use std::net::{SocketAddr, TcpStream};
+use std::path::Path;
+use std::process::{Child, ChildStdout, Command, Stdio};
+use std::time::Duration;
+
+use serde_json::Value;
+
+use super::{errors, folder, sim, text};
+
+/// ApiVersions version 0 with correlation id 7 and the client id `<b>`.
+const API_VERSIONS: &[u8] = b"\0\0\0\x0d\0\x12\0\0\0\0\0\x07\0\x03<b>";
+const PATIENCE: Duration = Duration::from_secs(60);
+
+struct Server {
+    child: Child,
+    output: BufReader<ChildStdout>,
+    addresses: Value,
+}
+
+impl Server {
+    fn start(folder: &Path, flags: &[&str]) -> Self {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+        command.current_dir(folder).args(["serve", "--no-faults", "--format", "json"]).args(flags);
+        let mut child = command.stdout(Stdio::piped()).spawn().unwrap();
+        let (mut output, mut line) = (BufReader::new(child.stdout.take().unwrap()), String::new());
+        output.read_line(&mut line).unwrap();
+        Self { child, output, addresses: serde_json::from_str(&line).unwrap() }
+    }
+
+    /// Returns the address of a broker for clients in London.
+    fn broker(&self, id: &str) -> SocketAddr {
+        self.addresses["sites"][0]["brokers"][id].as_str().unwrap().parse().unwrap()
+    }
+
+    /// Sends an HTTP request with additional header lines, and returns the status and the body.
+    fn request(&self, line: &str, headers: &str, body: &str) -> (u16, Value) {
+        let address = self.addresses["api"].as_str().unwrap().strip_prefix("http://").unwrap();
+        let host = if headers.contains("Host") { String::new() } else { format!("Host: {address}\r\n") };
+        let mut stream = TcpStream::connect(address).unwrap();
+        let length = body.len();
+        write!(stream, "{line} HTTP/1.1\r\n{host}{headers}Connection: close\r\nContent-Length: {length}\r\n\r\n{body}")
+            .unwrap();
+        let response = std::io::read_to_string(stream).unwrap();
+        (response[9..12].parse().unwrap(), serde_json::from_str(response.split_once("\r\n\r\n").unwrap().1).unwrap())
+    }
+
+    /// Waits until the API answers again, by which time the ports have followed an earlier request.
+    fn ok(&self, line: &str, body: &str) -> Value {
+        let (status, answer) = self.request(line, "", body);
+        assert_eq!((status, self.request("GET /status", "", "").0), (200, 200), "{answer}");
+        answer
+    }
+
+    /// Ends the session, and returns the exit status and the remaining lines.
+    fn stop(mut self) -> (Option<i32>, Vec<Value>) {
+        self.request("POST /stop", "", "");
+        let lines = (&mut self.output).lines().map(|line| serde_json::from_str(&line.unwrap()).unwrap()).collect();
+        (self.child.wait().unwrap().code(), lines)
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        // It has exited already, unless the test has failed.
+        let _ = self.child.kill().and_then(|()| self.child.wait());
+    }
+}
+
+fn connect(address: SocketAddr) -> TcpStream {
+    let stream = TcpStream::connect_timeout(&address, PATIENCE).unwrap();
+    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream
+}
+
+#[track_caller]
+fn assert_answers(mut stream: &TcpStream) {
+    stream.write_all(API_VERSIONS).unwrap();
+    let mut length = [0; 4];
+    stream.read_exact(&mut length).unwrap();
+    let mut response = vec![0; u32::from_be_bytes(length) as usize];
+    stream.read_exact(&mut response).unwrap();
+    assert_eq!(response[..6], [0, 0, 0, 7, 0, 0]);
+}
+
+#[test]
+fn a_session_follows_the_api_and_its_recording_replays_but_does_not_shrink() {
+    let folder = folder();
+    let server = Server::start(folder.path(), &["--record", "session.flt", "--addresses", "addresses.json"]);
+    let written: Value = serde_json::from_slice(&std::fs::read(folder.path().join("addresses.json")).unwrap()).unwrap();
+    assert_eq!(written["sites"], server.addresses["sites"]);
+    assert_answers(&connect(server.broker("3")));
+
+    server.ok("POST /cut?site=frankfurt", "");
+    server.ok("POST /faults", r#"{"fault": "kill", "process": "broker1"}"#);
+    let attempt = |id| {
+        TcpStream::connect_timeout(&server.broker(id), Duration::from_millis(500)).map(drop).map_err(|it| it.kind())
+    };
+    assert_eq!(attempt("1"), Err(ErrorKind::ConnectionRefused));
+    if cfg!(target_os = "linux") {
+        assert_eq!(attempt("3"), Err(ErrorKind::TimedOut));
+    }
+    assert_answers(&connect(server.broker("2")));
+    assert_eq!(server.ok("POST /heal", "")["faults"], serde_json::json!([0, 1]));
+    assert_answers(&connect(server.broker("3")));
+    assert_eq!(server.ok("GET /verdict", "")["clients"][0]["client_id"], "<b>");
+
+    let (status, lines) = server.stop();
+    let verdict = lines.last().unwrap();
+    assert_eq!((status, &verdict["type"], &verdict["replay"]), (Some(0), &"verdict".into(), &"session.flt".into()));
+    assert!(lines.iter().any(|line| line["text"] == "f0 begins: cut frankfurt <-> london"), "{lines:?}");
+    let replay = sim(folder.path(), &["replay", "session.flt"]);
+    assert!(
+        text(&replay).contains(&format!("fingerprint {} over", verdict["fingerprint"].as_str().unwrap())),
+        "{}",
+        text(&replay)
+    );
+    assert!(sim(folder.path(), &["replay", "session.flt", "--at", "0.1s"]).status.success());
+    assert!(sim(folder.path(), &["report", "session.flt", "-o", "page.html"]).status.success());
+    assert!(!std::fs::read_to_string(folder.path().join("page.html")).unwrap().contains("<b>@"));
+    for command in ["shrink", "odds"] {
+        let refused = sim(folder.path(), &[command, "session.flt"]);
+        assert!(refused.status.code() == Some(2) && errors(&refused).contains("depend on earlier responses"));
+    }
+}
+
+#[test]
+fn a_bad_frame_closes_only_its_own_connection() {
+    let folder = folder();
+    let server = Server::start(folder.path(), &[]);
+    let bystander = connect(server.broker("1"));
+    assert_answers(&bystander);
+    let table: [(&[u8], &str); 5] = [
+        (b"\x7f\xff\xff\xff", "outside the limit"),
+        (b"\x16\x03\x01\x02", "looks like TLS"),
+        (b"\x06\0\0\0half", "in the middle of a frame"),
+        (b"\0\0\0\x0e\0\x03\0\x01\0\0\0\x07\0\0\x7f\xff\xff\xff", "Metadata request (version 1) is truncated"),
+        (b"\0\0\0\x0a\0\x11\0\x01\0\0\0\x07\0\0", "API key 17 version 1 is not supported"),
+    ];
+    for (bytes, why) in table {
+        let mut stream = connect(server.broker("1"));
+        stream.write_all(bytes).unwrap();
+        if why.contains("middle") {
+            stream.shutdown(std::net::Shutdown::Write).unwrap();
+        }
+        assert_eq!(stream.read(&mut [0]).unwrap(), 0, "{why}");
+        assert_answers(&bystander);
+    }
+    let (status, lines) = server.stop();
+    assert_eq!(status, Some(0));
+    for (_, why) in table {
+        assert!(
+            lines.iter().any(|line| line["text"].as_str().is_some_and(|text| text.contains(why))),
+            "{why}: {lines:?}"
+        );
+    }
+}
+
+#[test]
+fn the_api_refuses_web_pages_and_misplaced_arguments() {
+    let folder = folder();
+    let server = Server::start(folder.path(), &[]);
+    for headers in [
+        "Origin: https://example.com\r\n",
+        "Origin: null\r\n",
+        "Sec-Fetch-Site: cross-site\r\n",
+        "Host: example.com\r\n",
+    ] {
+        assert_eq!(server.request("POST /cut", headers, "").0, 403, "{headers}");
+    }
+    let table = [("GET /cut", "", 404), ("POST /cut?sight=london", "", 400), ("POST /cut", r#"{"for": "1s"}"#, 400)];
+    for (line, body, status) in table {
+        assert_eq!(server.request(line, "", body).0, status, "{line}");
+    }
+    assert_eq!(server.ok("GET /status", "")["faults"], serde_json::json!([]));
+}
+
+#[cfg(unix)]
+#[test]
+fn a_command_gets_its_sites_addresses_and_its_failure_fails_the_session() {
+    let folder = folder();
+    let script = r#"test "$KAFKA_BOOTSTRAP_SERVERS" = "$KAFKA_BOOTSTRAP_SERVERS_FRANKFURT" && echo "$FAULTLINE_API""#;
+    let run = |site, gate| sim(folder.path(), &["serve", "--site", site, "--fail-on", gate, "--", "sh", "-c", script]);
+    let passed = run("frankfurt", "fail");
+    assert!(passed.status.success() && text(&passed).starts_with("http://127.0.0.1:"), "{}", errors(&passed));
+    assert!(text(&passed).contains("DEGRADED  no client connected"));
+    assert_eq!(run("frankfurt", "degraded").status.code(), Some(1));
+    let failed = run("london", "fail");
+    assert!(failed.status.code() == Some(1) && text(&failed).contains("FAIL  the command failed (exit status: 1)"));
+}
+
+#[test]
+fn bad_arguments_are_refused_before_anything_is_served() {
+    let folder = folder();
+    let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = taken.local_addr().unwrap().port().to_string();
+    let table: [(&[&str], &str); 6] = [
+        (&["--site", "londn"], "did you mean `london`?"),
+        (&["--bind", "0.0.0.0"], "add --advertise"),
+        (&["--port", &port], "cannot listen on 127.0.0.1:"),
+        (&["--record", "missing/session.flt"], "expected a file in an existing directory"),
+        (&["dr-active-passive"], "several clusters"),
+        (&["--", "./no-such-program"], "cannot start ./no-such-program"),
+    ];
+    for (flags, expected) in table {
+        let refused = sim(folder.path(), &[&["serve"], flags].concat());
+        assert!(refused.status.code() == Some(2) && errors(&refused).contains(expected), "{}", errors(&refused));
+    }
+}
