@@ -1,6 +1,6 @@
 //! K-COMMITTED-STABLE, K-LEADER-COMPLETE, K-HW-MONOTONIC and K-NO-TRUNC-BELOW-HW: all voters' logs agree below their
-//! high watermarks, and committed metadata never changes. A new leader has all committed metadata, and continues
-//! committing from its end.
+//! high watermarks, and committed metadata never changes. A new leader has all metadata committed up to its epoch, and
+//! continues committing from its end.
 
 use std::collections::BTreeMap;
 
@@ -28,8 +28,8 @@ pub(super) struct Committed {
     digests: BTreeMap<u64, u64>,
     /// The highest high watermark of any leader.
     end: u64,
-    /// The latest epoch in which a leader has committed.
-    epoch: i32,
+    /// The highest high watermark of each epoch in which a leader has committed.
+    epoch_ends: BTreeMap<i32, u64>,
 }
 
 impl Committed {
@@ -63,16 +63,26 @@ impl Committed {
         self.logs.insert(voter, Log { digests: BTreeMap::from([(end, digest)]), compared: 0 });
     }
 
-    /// Checks a voter that becomes leader in `epoch` with a log up to `end`.
-    pub(super) fn on_leader(&self, (epoch, end): (i32, u64), views: Views<'_>, check_log: &mut CheckLog) {
+    /// Checks a voter that becomes leader in `epoch` with a log up to `end`. A candidate with a slow disk can win after
+    /// its successor has committed, and need not have those records (Raft, Leader Completeness). That applies only
+    /// if it `is_first` to lead the epoch: a voter that resumes an epoch has won no election (KAFKA-10527).
+    pub(super) fn on_leader(
+        &self,
+        (epoch, end): (i32, u64),
+        is_first: bool,
+        views: Views<'_>,
+        check_log: &mut CheckLog,
+    ) {
         check_log.record_checks(Invariant::MetadataComplete, 1);
-        if end < self.end {
+        let last_epoch = if is_first { epoch } else { i32::MAX };
+        let committed = self.epoch_ends.range(..=last_epoch).map(|(_, end)| *end).max().unwrap_or(0);
+        if end < committed {
             check_log.record_violation(Invariant::MetadataComplete, None, views.at, views.process, || {
                 let what = format!(
                     "{} leads the metadata quorum in epoch {epoch}, but its log ends at offset {end}",
                     views.who()
                 );
-                (what, format!("metadata is committed up to offset {}", self.end))
+                (what, format!("metadata is committed up to offset {committed}"))
             });
         }
     }
@@ -100,8 +110,9 @@ impl Committed {
     ) {
         if let Some(epoch) = leads {
             check_log.record_checks(Invariant::MetadataMonotonic, 1);
-            self.epoch = self.epoch.max(epoch);
-            if value < self.end && epoch == self.epoch {
+            let epoch_end = self.epoch_ends.entry(epoch).or_default();
+            *epoch_end = value.max(*epoch_end);
+            if value < self.end && self.epoch_ends.keys().next_back() == Some(&epoch) {
                 check_log.record_violation(Invariant::MetadataMonotonic, None, views.at, views.process, || {
                     let what = format!("{} moved the metadata high watermark back to {value}", views.who());
                     (what, format!("metadata was committed up to offset {}", self.end))

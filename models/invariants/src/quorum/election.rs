@@ -25,6 +25,10 @@ impl Elections {
         self.votes.retain(|(of, _), _| *of != voter);
     }
 
+    pub(super) fn has_leader(&self, epoch: i32) -> bool {
+        self.leaders.contains_key(&epoch)
+    }
+
     pub(super) fn is_led_by_another(&self, epoch: i32, voter: ProcessId) -> bool {
         self.leaders.get(&epoch).is_some_and(|leader| *leader != voter)
     }

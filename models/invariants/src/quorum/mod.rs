@@ -84,8 +84,9 @@ impl QuorumInvariants {
             Observation::QuorumRole { role, epoch, end, .. } => {
                 self.committed.on_end(views.process, end);
                 if role == QuorumRole::Leader {
+                    let is_first = !self.elections.has_leader(epoch);
                     self.elections.on_leader(epoch, views, check_log);
-                    self.committed.on_leader((epoch, end), views, check_log);
+                    self.committed.on_leader((epoch, end), is_first, views, check_log);
                 }
             }
             Observation::QuorumVote { epoch, candidate } => {

@@ -29,7 +29,20 @@ fn append(h: &mut History, voters: &[u16], end: u64, digest: u64) {
 }
 
 fn commit(h: &mut History, voter: u16, value: u64, leads: bool) {
-    h.see(voter, Observation::QuorumHighWatermark { value, epoch: 1, leads });
+    commit_in(h, 1, voter, value, leads);
+}
+
+fn commit_in(h: &mut History, epoch: i32, voter: u16, value: u64, leads: bool) {
+    h.see(voter, Observation::QuorumHighWatermark { value, epoch, leads });
+}
+
+/// Epochs 1 and 3 commit one record each. Then voter 2 wins epoch 2 with a log up to `end`.
+fn win_after_successor(h: &mut History, end: u64) {
+    append(h, &[0, 1], 1, 7);
+    commit(h, 0, 1, true);
+    append(h, &[0, 1], 2, 9);
+    commit_in(h, 3, 1, 2, true);
+    role(h, 2, QuorumRole::Leader, 2, end);
 }
 
 /// Each invariant, with a violating history and a similar legal one.
@@ -93,6 +106,21 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         },
     ),
     (
+        // A late leader needs the commits of earlier epochs, but not those of its successor.
+        Invariant::MetadataComplete,
+        |h| win_after_successor(h, 0),
+        |h| win_after_successor(h, 1),
+    ),
+    (
+        // A voter that resumes its old epoch is not a late leader.
+        Invariant::MetadataComplete,
+        |h| {
+            win_after_successor(h, 1);
+            role(h, 2, QuorumRole::Leader, 2, 1);
+        },
+        |h| win_after_successor(h, 1),
+    ),
+    (
         Invariant::MetadataMonotonic,
         |h| {
             append(h, &[0, 1], 1, 7);
@@ -104,7 +132,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| {
             append(h, &[0, 1], 1, 7);
             append(h, &[0, 1], 2, 9);
-            h.see(0, Observation::QuorumHighWatermark { value: 2, epoch: 2, leads: true });
+            commit_in(h, 2, 0, 2, true);
             commit(h, 1, 1, false);
             commit(h, 2, 1, true);
         },
