@@ -14,25 +14,36 @@ impl InvariantChecker {
             self.quorum.on_voter_change(change, end);
             return self.check_log.set_leaderless(self.quorum.is_lost());
         }
-        let Observation::MetadataCommitted { base_offset, epoch, records } = &observed.what else {
-            if let Some(end) = self.quorum.forgets(&observed.what, process) {
-                self.quorum.on_forgotten(end);
-                self.seen.store.rewind_to(end);
-                self.check_log.on_forgotten(LostTransactions::Kafkas);
-                (0..self.seen.roster.facts.partitions.len())
-                    .for_each(|partition| self.seen.preconditions.on_forgotten(partition));
+        if let Observation::MetadataCommitted { base_offset, epoch, records } = &observed.what {
+            return self.on_metadata_committed(*base_offset, *epoch, records, observed);
+        }
+        if let Some(end) = self.quorum.forgets(&observed.what, process) {
+            self.quorum.on_forgotten(end);
+            self.seen.store.rewind_to(end);
+            self.check_log.on_forgotten(LostTransactions::Kafkas);
+            (0..self.seen.roster.facts.partitions.len())
+                .for_each(|partition| self.seen.preconditions.on_forgotten(partition));
+        }
+        self.quorum.observe(&observed.what, self.seen.views(at, process), &mut self.check_log);
+        // Brokers can act on records as soon as the leader's high watermark covers them.
+        if let Observation::QuorumHighWatermark { batches, .. } = &observed.what {
+            for batch in &batches.0 {
+                self.on_metadata_committed(batch.base_offset, batch.epoch, &batch.records, observed);
             }
-            return self.quorum.observe(&observed.what, self.seen.views(at, process), &mut self.check_log);
-        };
+        }
+    }
+
+    /// Applies a committed batch, unless it has been reported before.
+    fn on_metadata_committed(&mut self, base_offset: u64, epoch: i32, records: &[Record], observed: &Observed) {
         if records.iter().any(Record::is_control) {
-            self.quorum.on_committed(*base_offset, records);
+            self.quorum.on_committed(base_offset, records);
             self.check_log.set_leaderless(self.quorum.is_lost());
         }
         let mut events = std::mem::take(&mut self.events);
-        self.seen.store.apply_records(*base_offset, *epoch, records, &mut self.seen.roster, &mut events);
+        self.seen.store.apply_records(base_offset, epoch, records, &mut self.seen.roster, &mut events);
         // A batch is atomic, and may both register a broker and make it a leader. Handle partition states first.
         events.sort_by_key(|event| !matches!(event, StoreEvent::PartitionState { .. }));
-        self.on_store_events(&mut events, at, process);
+        self.on_store_events(&mut events, observed.at, observed.process);
         self.events = events;
     }
 }

@@ -102,7 +102,7 @@ impl QuorumInvariants {
             Observation::QuorumTruncate { to, high_watermark, .. } => {
                 self.committed.on_truncate((to, high_watermark), views, check_log);
             }
-            Observation::QuorumHighWatermark { value, leads, epoch } => {
+            Observation::QuorumHighWatermark { value, leads, epoch, .. } => {
                 self.committed.on_high_watermark(value, leads.then_some(epoch), views, check_log);
             }
             _ => {}

@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
+use faultline_types::fingerprint::Unhashed;
 use faultline_types::id::{BrokerId, ProcessId, ValueId};
-use faultline_types::kafka::kraft::records::Record;
+use faultline_types::kafka::kraft::records::{Batch, Record};
 use faultline_types::kafka::kraft::voters::{Directory, Replica, VoterChange, VoterChangeEnd, Voters};
 use faultline_types::kafka::protocol::LeaderAndIsr;
+use faultline_types::kafka::znode;
 use faultline_types::observation::{DownCause, Observation, Observed, QuorumRole, ReplicaRole};
 use faultline_types::time::{Instant, Span};
 
@@ -33,7 +35,7 @@ fn commit(h: &mut History, voter: u16, value: u64, leads: bool) {
 }
 
 fn commit_in(h: &mut History, epoch: i32, voter: u16, value: u64, leads: bool) {
-    h.see(voter, Observation::QuorumHighWatermark { value, epoch, leads });
+    h.see(voter, Observation::QuorumHighWatermark { value, epoch, leads, batches: Unhashed::default() });
 }
 
 /// Epochs 1 and 3 commit one record each. Then voter 2 wins epoch 2 with a log up to `end`.
@@ -43,6 +45,19 @@ fn win_after_successor(h: &mut History, end: u64) {
     append(h, &[0, 1], 2, 9);
     commit_in(h, 3, 1, 2, true);
     role(h, 2, QuorumRole::Leader, 2, end);
+}
+
+/// Broker 1 stops waiting for broker 3. No controller has reported the record that removes broker 3 from the ISR, but
+/// the quorum leader's high watermark may cover it.
+fn shrink_isr(h: &mut History, is_committed: bool) {
+    if is_committed {
+        let (leader, isr) = (Some(BrokerId(1)), znode::brokers(&[1, 2]));
+        let state = Arc::new(LeaderAndIsr { leader, leader_epoch: 0, isr, partition_epoch: 1, recovering: false });
+        let record = Record::PartitionChange { partition: P, state, eligible: [].into(), last_known_leader: None };
+        let batches = Unhashed(vec![Arc::new(Batch::new(0, 1, vec![record]))]);
+        h.see(0, Observation::QuorumHighWatermark { value: 1, epoch: 1, leads: true, batches });
+    }
+    h.isr(1, 0, &[1, 2], &[1, 2]);
 }
 
 /// Each invariant, with a violating history and a similar legal one.
@@ -137,6 +152,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             commit(h, 2, 1, true);
         },
     ),
+    (Invariant::QuorumSuperset, |h| shrink_isr(h, false), |h| shrink_isr(h, true)),
     (
         Invariant::MetadataTruncation,
         |h| h.see(2, Observation::QuorumTruncate { from: 3, to: 1, high_watermark: 2 }),

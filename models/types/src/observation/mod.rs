@@ -11,13 +11,14 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::fingerprint::Unhashed;
 use crate::id::{
     BrokerId, FaultId, Group, MemberId, ProcessId, SessionId, Topic, TopicId, TopicPartition, ValueId, Zxid,
 };
 use crate::kafka::admin::AdminRequest;
 use crate::kafka::config::{Acks, BrokerConfig};
 use crate::kafka::dynamic_config::DynamicConfigs;
-use crate::kafka::kraft::records::Record;
+use crate::kafka::kraft::records::{Batch, Record};
 use crate::kafka::kraft::voters::{VoterChange, VoterChangeEnd};
 use crate::kafka::metrics::Metric;
 use crate::kafka::protocol::{ErrorCode, ProducerMark};
@@ -402,6 +403,11 @@ observations! {
             epoch: i32,
             /// Whether it leads.
             leads: bool,
+            /// The batches that a leader commits with this value; empty on a follower. Brokers can fetch and apply them
+            /// before any controller reports [`Observation::MetadataCommitted`]. Not serialised, since that observation
+            /// repeats them.
+            #[serde(skip)]
+            batches: Unhashed<Vec<Arc<Batch>>>,
         } = 91,
         /// A controller started on an empty replacement disk.
         QuorumDiskReplaced {

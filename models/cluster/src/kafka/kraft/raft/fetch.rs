@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
+use faultline_types::fingerprint::Unhashed;
 use faultline_types::observation::Observation;
 use faultline_types::time::Instant;
 
-use super::Raft;
 use super::role::Role;
+use super::{Raft, RaftEvent};
 use crate::kafka::kraft::messages::{RaftAnswer, RaftRequest, RaftResponse};
 use crate::kafka::kraft::records::{Batch, Record};
 use crate::kafka::kraft::voters::Replica;
@@ -128,13 +129,19 @@ impl Raft {
     pub(super) fn raise_high_watermark(&mut self, ctx: &mut Ctx<'_>, value: Option<u64>) {
         let Some(value) = value.filter(|value| self.high_watermark.is_none_or(|known| *value > known)) else { return };
         self.high_watermark = Some(value);
+        let queued = self.events.len();
+        self.deliver();
         if self.is_controller() {
             let leads = matches!(self.role, Role::Leader(_));
-            ctx.observe(Observation::QuorumHighWatermark { value, epoch: self.disk.election.epoch, leads });
+            let batches = self.events.range(queued..).filter_map(|event| match event {
+                RaftEvent::Commit(batch) if leads => Some(Arc::clone(batch)),
+                _ => None,
+            });
+            let (epoch, batches) = (self.disk.election.epoch, Unhashed(batches.collect()));
+            ctx.observe(Observation::QuorumHighWatermark { value, epoch, leads, batches });
         }
         self.complete_change(ctx);
         self.complete_upgrade(ctx);
-        self.deliver();
         if self.spec.rules.wake_on_high_watermark {
             self.wake_fetches(ctx, |waiting| waiting.fetch.high_watermark < Some(value));
         }

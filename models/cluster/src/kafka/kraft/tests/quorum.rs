@@ -206,7 +206,9 @@ impl Agreement {
                 assert!(to >= high_watermark, "{process} truncates committed records");
                 self.logs.entry(process).or_default().split_off(&(to + 1));
             }
-            Observation::QuorumHighWatermark { value, .. } => {
+            Observation::QuorumHighWatermark { value, leads, ref batches, .. } => {
+                let reported = batches.0.last().map(|batch| batch.next_offset());
+                assert_eq!(reported, leads.then_some(value), "a leader reports the batches that it commits");
                 for (end, digest) in self.logs.entry(process).or_default().range(..=value) {
                     let known = *self.committed.entry(*end).or_insert(*digest);
                     assert_eq!(known, *digest, "{process} has committed something else below {end}");
