@@ -15,6 +15,7 @@ impl InvariantChecker {
     pub fn producers_stop(&mut self, now: Instant) {
         self.produce.producers_stop(now);
         self.service.producers_stop(now);
+        self.operations.final_read_begins();
     }
 
     /// Marks the end of the last fault and the start of the recovery phase.
@@ -82,7 +83,7 @@ impl InvariantChecker {
         }
         for Unmet { law: invariant, what, since } in unmet(waits) {
             check_log.waited(invariant, now - since.max(quiet));
-            if is_early && !is_overdue {
+            if !is_overdue && (is_early || self.operations.follows_late_change(since)) {
                 check_log.not_checked(invariant, "the run ended before the recovery deadline");
                 continue;
             }

@@ -35,6 +35,22 @@ pub(super) struct Operations {
     is_throttled: bool,
     /// Whether clients have to notice that partitions were added or deleted.
     has_changed_topics: bool,
+    /// Whether the final read has begun.
+    is_final_read: bool,
+    /// Time of the first change that was applied during the final read.
+    late_change: Option<Instant>,
+}
+
+impl Operations {
+    pub(super) fn final_read_begins(&mut self) {
+        self.is_final_read = true;
+    }
+
+    /// Returns whether a condition that has been unmet since the time `since` may be due to a change that was applied
+    /// during the final read. That phase has its own time limit, and does not wait for the extended deadline.
+    pub(super) fn follows_late_change(&self, since: Instant) -> bool {
+        self.late_change.is_some_and(|at| at <= since)
+    }
 }
 
 impl InvariantChecker {
@@ -161,6 +177,7 @@ impl InvariantChecker {
         self.isr_full.add_partition();
         self.produce.add_partition();
         self.groups.add_partition();
+        self.groups.on_partition_changed(self.seen.roster.name(partition), at);
         self.isr_full.on_partition_state(partition, self.seen.views(at, OBSERVER));
         self.operations.no_stray.on_change(partition, at);
         self.operations.has_changed_topics = true;
@@ -197,6 +214,7 @@ impl InvariantChecker {
         }
         ack_stable::finish(partition, &self.records[partition], views, &mut self.check_log);
         self.isr_full.on_partition_state(partition, views);
+        self.groups.on_partition_changed(views.roster.name(partition), at);
         self.service.on_deleted(partition, at);
         self.service.on_store(views.store.summary(), at);
         self.operations.completion.on_deleted(partition, at);
@@ -214,6 +232,9 @@ impl InvariantChecker {
     /// the recovery phase. A request that timed out can still be applied in that phase.
     pub(super) fn extend_deadline(&mut self, now: Instant) {
         let Some(quiet) = self.deadline.quiet() else { return };
+        if self.operations.is_final_read {
+            self.operations.late_change.get_or_insert(now);
+        }
         let catch_up = throttle::catch_up_time(&self.produce, self.seen.views(now, OBSERVER));
         self.operations.is_throttled = catch_up.is_none();
         let max_age = self.seen.roster.facts.operations.metadata_max_age;

@@ -20,6 +20,8 @@ pub(super) struct GroupStable {
     groups: BTreeMap<(Group, ProcessId), GroupView>,
     offsets_partitions: BTreeMap<TopicPartition, Coordinators>,
     assignments: BTreeMap<ProcessId, MemberAssignment>,
+    /// The time at which each partition was last added or deleted.
+    changed: BTreeMap<TopicPartition, Instant>,
 }
 
 /// The brokers that have an offsets partition loaded.
@@ -82,6 +84,11 @@ impl GroupStable {
             Observation::Revoked { .. } => self.lose(views.process, views.at),
             _ => {}
         }
+    }
+
+    /// Records that a partition was added or deleted.
+    pub(super) fn on_partition_changed(&mut self, partition: TopicPartition, at: Instant) {
+        self.changed.insert(partition, at);
     }
 
     /// Records a new leader of an offsets partition.
@@ -163,12 +170,13 @@ impl GroupStable {
                         .partition(**name)
                         .is_some_and(|it| !views.store.is_live(it) && !views.store.is_deleting(it))
                 };
+                let since = |partition| self.changed.get(partition).map_or(seen.since, |at| seen.since.max(*at));
                 if let Some(deleted) = given.iter().find(is_deleted) {
-                    return Some((seen.since, format!("{deleted} is deleted but still assigned in group {group}")));
+                    return Some((since(deleted), format!("{deleted} is deleted but still assigned in group {group}")));
                 }
                 let all = views.store.live_partitions().filter(|index| subscriptions.includes(group, *index, views));
                 let orphan = all.map(|index| views.roster.name(index)).find(|partition| !given.contains(partition))?;
-                Some((seen.since, format!("{orphan} is not assigned to any member of group {group}")))
+                Some((since(&orphan), format!("{orphan} is not assigned to any member of group {group}")))
             })
             .min()
     }

@@ -87,6 +87,11 @@ impl GroupInvariants {
         self.consume.add_partition();
     }
 
+    /// Records that a partition was added or deleted.
+    pub(super) fn on_partition_changed(&mut self, partition: TopicPartition, at: Instant) {
+        self.group_stable.on_partition_changed(partition, at);
+    }
+
     /// Returns the group of a consumer.
     pub(super) fn group_of(&self, process: ProcessId) -> Option<&Group> {
         self.groups.get(usize::from(process.0))?.as_ref()

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use faultline_types::id::{Group, MemberId, ProcessId, Topic, TopicPartition};
+use faultline_types::id::{Group, MemberId, ProcessId, Topic, TopicId, TopicPartition};
+use faultline_types::kafka::assignment::Assignment;
+use faultline_types::kafka::znode::{self, TopicZnode};
 use faultline_types::observation::{GroupState, Observation, RemovalReason};
 use faultline_types::time::{Instant, Span};
 
@@ -432,6 +434,40 @@ const WAITS: &[(Invariant, Script, &str)] = &[
 
 /// The liveness invariants tested below.
 pub(super) const LIVENESS: &[Invariant] = &[Invariant::GroupStable, Invariant::Consume];
+
+fn store_partitions(h: &mut History, count: usize) {
+    let assignments = vec![Assignment::settled(znode::brokers(&[1, 2, 3])); count];
+    h.put(&znode::topic_path(P.topic), &znode::encode(&TopicZnode::new(TopicId::FIRST, assignments)));
+}
+
+#[test]
+fn a_group_has_until_the_deadline_to_follow_a_topic_that_changes_during_the_final_read() {
+    let changes: [Script; 2] = [|h| h.delete(&znode::topic_path(P.topic)), |h| store_partitions(h, 2)];
+    for change in changes {
+        let mut h = healed();
+        store_partitions(&mut h, 1);
+        h.pass(30);
+        let final_read = h.now();
+        h.checker.producers_stop(final_read);
+        change(&mut h);
+        let unmet = h.checker.unmet(h.now());
+        assert!(unmet.iter().any(|it| it.law == Invariant::GroupStable && it.since > final_read), "{unmet:#?}");
+        let outcome = |at| h.checker.finish(at).swap_remove(Invariant::GroupStable as usize).outcome;
+        assert!(!matches!(outcome(h.now()), Outcome::Broken(_)));
+        let deadline = h.checker.deadline().expect("the recovery phase has begun");
+        assert!(matches!(outcome(deadline + Span::from_secs(1)), Outcome::Broken(_)));
+    }
+}
+
+#[test]
+fn a_change_during_the_final_read_does_not_excuse_a_group_that_was_already_unstable() {
+    let mut h = healed();
+    store_partitions(&mut h, 1);
+    h.checker.producers_stop(h.now());
+    h.group_state(1, GroupState::PreparingRebalance, 1);
+    store_partitions(&mut h, 2);
+    assert!(matches!(h.checker.finish(h.now())[Invariant::GroupStable as usize].outcome, Outcome::Broken(_)));
+}
 
 #[test]
 fn groups_are_waited_for() {
