@@ -115,7 +115,7 @@ impl InvariantChecker {
             self.rebase(broker, partition, leader_epoch);
         }
         let before = self.seen.logs.committed(partition).true_hw();
-        if self.seen.logs.commit(broker, partition, value) {
+        if self.seen.logs.commit(broker, partition, leader_epoch, value) {
             let views = self.seen.views(at, process);
             candidate_complete::check_all(partition, views, &mut self.check_log);
             let range = (before, views.logs.committed(partition).true_hw());
@@ -215,9 +215,11 @@ impl InvariantChecker {
 
     fn on_truncate(&mut self, broker: usize, partition: usize, observed: &Observed) {
         let (at, process) = (observed.at, observed.process);
-        let Observation::Truncate { from, to, high_watermark, role, reason, .. } = observed.what else { return };
+        let Observation::Truncate { from, to, high_watermark, leader_epoch, role, reason, .. } = observed.what else {
+            return;
+        };
         let views = self.seen.views(at, process);
-        trunc_below_hw::check(partition, broker, (from, to), reason, views, &mut self.check_log);
+        trunc_below_hw::check(partition, broker, (from, to), (leader_epoch, reason), views, &mut self.check_log);
         append_only::on_truncate(partition, (from, to), (role, reason), views, &mut self.check_log);
         no_full_truncation::on_truncate(partition, (from, to), reason, views, &mut self.check_log);
         match reason {

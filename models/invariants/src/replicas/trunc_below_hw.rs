@@ -1,5 +1,8 @@
 //! R-TRUNC-BELOW-HW: a truncation never removes a committed record, and never goes below a high watermark that the same
 //! incarnation of the replica has learned. A deposed leader may truncate its divergent tail even below `TrueHW`.
+//!
+//! A replica that has missed later elections may follow a deposed leader, which need not have the records that its
+//! successors committed. Such a replica is outside the ISR, or else R-CANDIDATE-COMPLETE reports the truncation.
 
 use faultline_types::observation::TruncateReason;
 
@@ -13,7 +16,7 @@ pub(crate) fn check(
     partition: usize,
     broker: usize,
     (from, to): (u64, u64),
-    reason: TruncateReason,
+    (leader_epoch, reason): (i32, TruncateReason),
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) {
@@ -25,8 +28,11 @@ pub(crate) fn check(
     check_log.record_checks(Invariant::TruncBelowHw, 1);
     let replica = views.logs.replica(broker, partition);
     let committed = views.logs.committed(partition);
-    let removes_committed = to < committed.true_hw()
-        && replica.digest(to + 1).is_some_and(|digest| committed.digest(to + 1) == Some(digest));
+    // No leader dictates a truncation to the replica's own high watermark.
+    let true_hw =
+        if reason == TruncateReason::HighWatermark { committed.true_hw() } else { committed.true_hw_of(leader_epoch) };
+    let removes_committed =
+        to < true_hw && replica.digest(to + 1).is_some_and(|digest| committed.digest(to + 1) == Some(digest));
     if !removes_committed && to >= replica.high_watermark {
         return;
     }

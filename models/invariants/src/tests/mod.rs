@@ -64,6 +64,19 @@ fn unexpected_result(
 const REPORTED: &[Invariant] =
     &[Invariant::RealtimeLag, Invariant::ConsumeCount, Invariant::ViewStaleness, Invariant::OverlapBound];
 
+/// Broker 3 has two records, of which epoch 0 commits the first and epoch 2 the second. It then truncates as a follower
+/// of epoch 1.
+fn follow_deposed_leader(h: &mut History, to: u64) {
+    [1, 2, 3].into_iter().for_each(|broker| h.append(broker, 0, 0, &[1]));
+    h.high_watermark(&[1], 0, 1);
+    [1, 3].into_iter().for_each(|broker| h.append(broker, 1, 0, &[2]));
+    h.state(Some(2), 1, &[1, 2, 3]);
+    h.state(Some(1), 2, &[1]);
+    h.begin(1, 2);
+    h.high_watermark(&[1], 2, 2);
+    h.truncate(3, (2, to), 1, TruncateReason::DivergingEpoch);
+}
+
 type Script = fn(&mut History);
 
 /// An invariant, a history that violates it, and a similar legal one.
@@ -254,6 +267,12 @@ const CASES: &[Case] = &[
             h.write(&[2, 3], 0, 1, &[3, 4]);
             h.truncate(1, (2, 0), 1, TruncateReason::DivergingEpoch);
         },
+    ),
+    (
+        // A follower of a deposed leader may lose only the records that a later epoch has committed.
+        Invariant::TruncBelowHw,
+        |h| follow_deposed_leader(h, 0),
+        |h| follow_deposed_leader(h, 1),
     ),
     (
         // A replica truncates below its own high watermark. That is a violation even if its records were not committed.

@@ -127,6 +127,8 @@ pub(crate) struct Committed {
     entries: PackedLog<Entry>,
     /// Storage that the committed log shares with the replicas.
     pool: ChunkPool<Entry>,
+    /// Each leader epoch that advanced `TrueHW` with the first offset that it committed, in the order of the log.
+    epochs: Arc<Vec<(i32, u64)>>,
     /// The oldest epoch whose high watermarks count. Older ones are ignored, because an allowed loss replaced the
     /// committed log.
     floor_epoch: i32,
@@ -140,6 +142,11 @@ impl Committed {
     /// Returns `TrueHW`, the end offset of the committed log.
     pub(crate) fn true_hw(&self) -> u64 {
         self.entries.len() as u64
+    }
+
+    /// Returns the end offset of the records that were committed in `leader_epoch` or before.
+    pub(crate) fn true_hw_of(&self, leader_epoch: i32) -> u64 {
+        self.epochs.iter().find(|(epoch, _)| *epoch > leader_epoch).map_or(self.true_hw(), |(_, start)| *start)
     }
 
     /// Returns the highest `TrueHW` so far, which no consumer's position exceeds.
@@ -267,12 +274,15 @@ impl LogView {
     }
 
     /// Commits a leader's records below its high watermark `value`. Returns whether `TrueHW` advanced.
-    pub(crate) fn commit(&mut self, broker: usize, partition: usize, value: u64) -> bool {
+    pub(crate) fn commit(&mut self, broker: usize, partition: usize, leader_epoch: i32, value: u64) -> bool {
         let replica = &self.replicas[partition * self.brokers + broker];
         let committed = &mut self.committed[partition];
         let (from, to) = (committed.true_hw(), value.min(replica.leo()));
         if to <= from || replica.opaque || from < replica.start {
             return false;
+        }
+        if committed.epochs.last().is_none_or(|(epoch, _)| *epoch < leader_epoch) {
+            Arc::make_mut(&mut committed.epochs).push((leader_epoch, from));
         }
         for offset in from..to {
             if let Some(entry) = replica.entries.get((offset - replica.start) as usize) {
@@ -299,6 +309,7 @@ impl LogView {
         let divergence_offset = self.divergence_offset(broker, partition);
         self.committed[partition].rebased_from = self.committed[partition].highest();
         self.committed[partition].entries.truncate(divergence_offset as usize);
+        Arc::make_mut(&mut self.committed[partition].epochs).retain(|(_, start)| *start < divergence_offset);
         self.committed[partition].floor_epoch = leader_epoch;
         for index in partition * self.brokers..(partition + 1) * self.brokers {
             let replica = &mut self.replicas[index];
