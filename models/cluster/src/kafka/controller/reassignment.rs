@@ -2,7 +2,8 @@
 //! controller resumes from the topic's znode.
 //!
 //! One step differs from Kafka in order: the leader learns the final replicas after the removed ones have left the
-//! stored ISR, not before (KAFKA-9672).
+//! stored ISR, not before (KAFKA-9672). A leader that writes the ISR itself can add one of them again in between, so
+//! the write that starts the new leader epoch drops them too.
 
 use std::sync::Arc;
 
@@ -192,10 +193,18 @@ impl KafkaController {
     ) -> Result<(), Failure> {
         let state = results.first().and_then(|result| writable_state(result, self.context.epoch));
         let state = state.ok_or(Failure::Other)?;
-        let state = LeaderAndIsr { leader_epoch: state.leader_epoch + 1, ..state };
+        let state = LeaderAndIsr { leader_epoch: state.leader_epoch + 1, isr: self.assigned_isr(id, &state), ..state };
         let write = write_state(id, &state, self.context.epoch);
         self.submit_fenced(io, vec![write], Continuation::EpochBumpWritten { partition: id, state });
         Ok(())
+    }
+
+    /// Returns the ISR without former replicas. The leader and the last members stay.
+    fn assigned_isr(&self, id: TopicPartition, state: &LeaderAndIsr) -> Arc<[BrokerId]> {
+        let replicas = self.context.partition(id).map_or(&state.isr, |info| &info.replicas);
+        let stays = |broker: &BrokerId| replicas.contains(broker) || state.leader == Some(*broker);
+        let isr: Arc<[BrokerId]> = state.isr.iter().copied().filter(stays).collect();
+        if isr.is_empty() { Arc::clone(&state.isr) } else { isr }
     }
 
     pub(super) fn on_epoch_bump_written(

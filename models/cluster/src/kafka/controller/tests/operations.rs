@@ -8,7 +8,8 @@ use faultline_types::kafka::admin::{AdminRequest, AdminResponse};
 
 use super::cluster::{Cluster, tp};
 use crate::kafka::config::BrokerConfig;
-use crate::kafka::protocol::{ErrorCode, Origin, Request, Response};
+use crate::kafka::controller::failover::state_data;
+use crate::kafka::protocol::{ErrorCode, LeaderAndIsr, Origin, Request, Response};
 use crate::kafka::znode::{self, TopicZnode};
 
 impl Cluster {
@@ -70,6 +71,28 @@ fn a_new_controller_completes_a_reassignment_once_all_targets_are_in_sync() {
         (leader, isr, cluster.replicas(), cluster.deletions()),
         (3, vec![3, 4], Some(vec![3, 4]), vec![(2, epoch)])
     );
+}
+
+#[test]
+fn a_removed_replica_leaves_the_isr_whenever_the_leader_adds_it_in_the_old_epoch() {
+    for steps in 0.. {
+        let mut cluster = cluster(&[2, 3], Defects::NONE);
+        cluster.reassign(Some(&[2, 4]));
+        let (_, epoch, ..) = cluster.state(0);
+        cluster.alter(1, 1, cluster.alter_request(0, &[2, 4]));
+        cluster.step_until(1, |cluster| cluster.state(0).2 == [2, 4]);
+        (0..steps).for_each(|_| assert!(cluster.step(1)));
+        let state = cluster.leader_and_isr(0);
+        if state.leader_epoch > epoch {
+            return assert!(steps > 1);
+        }
+        // Before protocol 2.7-IV2, the leader writes to ZooKeeper itself.
+        let expanded = LeaderAndIsr { isr: znode::brokers(&[2, 4, 3]), ..state };
+        cluster.store.put(&znode::partition_state_path(tp(0)), &state_data(&expanded, 1));
+        cluster.run();
+        let (_, epoch, isr, _) = cluster.state(0);
+        assert_eq!((isr, cluster.deletions()), (vec![2, 4], vec![(3, epoch)]), "after {steps} steps");
+    }
 }
 
 #[test]
