@@ -1,7 +1,7 @@
 //! Topic deletion (`TopicDeletionManager`). Brokers stop serving the topic at once, but its znodes, and with them its
 //! name, stay until every replica has confirmed. One unreachable broker or a reassignment delays that indefinitely.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 
 use faultline_types::id::{BrokerId, Topic, TopicPartition};
 use faultline_types::kafka::admin::AdminResponse;
@@ -110,20 +110,41 @@ impl KafkaController {
 
     /// `completeDeleteTopic`.
     fn complete_deletions(&mut self, io: &mut Io<'_, '_>) {
-        let (mut topics, mut paths) = (Vec::new(), Vec::new());
+        let (mut topics, mut rounds) = (Vec::new(), <[Vec<Path>; ROUNDS]>::default());
         for (topic, deletion) in &self.context.deletions {
             if let Deletion::Started { partitions, pending } = deletion
                 && pending.is_empty()
             {
                 topics.push(*topic);
-                paths.extend(znodes_of(*topic, *partitions));
+                rounds.iter_mut().zip(znodes_of(*topic, *partitions)).for_each(|(round, paths)| round.extend(paths));
             }
         }
-        let deletes = paths.into_iter().map(|path| Op::Delete { path, version: ANY_VERSION }).collect();
-        self.submit_fenced(io, deletes, Continuation::TopicsDeleted(topics));
+        self.delete_znodes(io, topics, rounds.into_iter().filter(|round| !round.is_empty()).collect());
     }
 
-    pub(super) fn on_topics_deleted(&mut self, io: &mut Io<'_, '_>, topics: &[Topic]) {
+    fn delete_znodes(&mut self, io: &mut Io<'_, '_>, topics: Vec<Topic>, mut rounds: VecDeque<Vec<Path>>) {
+        let Some(paths) = rounds.pop_front() else { return self.on_topics_deleted(io, &topics) };
+        let deletes = paths.into_iter().map(|path| Op::Delete { path, version: ANY_VERSION }).collect();
+        self.submit_fenced(io, deletes, Continuation::TopicZnodesDeleted { topics, rounds });
+    }
+
+    /// Starts the next round. As in `KafkaZkClient.deleteRecursive`, any error except a missing znode ends the attempt.
+    pub(super) fn on_topic_znodes_deleted(
+        &mut self,
+        io: &mut Io<'_, '_>,
+        topics: Vec<Topic>,
+        rounds: VecDeque<Vec<Path>>,
+        results: &Results,
+    ) -> Result<(), Failure> {
+        let mut errors = results.iter().filter_map(|result| result.as_ref().err());
+        if let Some(error) = errors.find(|error| **error != ZkError::NoNode) {
+            return Err(Failure::Keeper(*error));
+        }
+        self.delete_znodes(io, topics, rounds);
+        Ok(())
+    }
+
+    fn on_topics_deleted(&mut self, io: &mut Io<'_, '_>, topics: &[Topic]) {
         for topic in topics {
             self.context.deletions.remove(topic);
             self.context.topics.remove(topic);
@@ -136,15 +157,19 @@ impl KafkaController {
     }
 }
 
-/// Returns the znodes of a topic in the order of their deletion. The topic's own znode and the deletion marker go last,
-/// so that a new controller can finish the job.
-fn znodes_of(topic: Topic, partitions: u16) -> Vec<Path> {
+/// Number of round trips in which a topic's znodes are deleted.
+const ROUNDS: usize = 5;
+
+/// Returns the znodes of a topic, grouped by the round in which they are deleted. Requests that are resent after a lost
+/// connection run after the rest of their batch, so a znode never shares a round with its parent. The deletion marker
+/// goes last, so that a new controller can finish the job.
+fn znodes_of(topic: Topic, partitions: u16) -> [Vec<Path>; ROUNDS] {
     let parent = format!("{}/partitions", znode::topic_path(topic));
-    let of_partition = |partition| {
-        [znode::partition_state_path(TopicPartition { topic, partition }), format!("{parent}/{partition}").into()]
-    };
-    let mut paths: Vec<Path> = (0..partitions).flat_map(of_partition).collect();
-    let config = znode::config_path(Resource::Topic(topic));
-    paths.extend([parent.into(), config, znode::topic_path(topic), znode::deletion_path(topic)]);
-    paths
+    [
+        (0..partitions).map(|partition| znode::partition_state_path(TopicPartition { topic, partition })).collect(),
+        (0..partitions).map(|partition| format!("{parent}/{partition}").into()).collect(),
+        vec![parent.into(), znode::config_path(Resource::Topic(topic))],
+        vec![znode::topic_path(topic)],
+        vec![znode::deletion_path(topic)],
+    ]
 }

@@ -168,7 +168,9 @@ impl KafkaController {
                 self.on_epoch_bump_written(io, partition, state, &outcome?)
             }
             Continuation::DeletionMarked { origin, topic } => self.on_deletion_marked(origin, topic, &outcome?),
-            Continuation::TopicsDeleted(topics) => outcome.map(|_| self.on_topics_deleted(io, &topics)),
+            Continuation::TopicZnodesDeleted { topics, rounds } => {
+                self.on_topic_znodes_deleted(io, topics, rounds, &outcome?)
+            }
             Continuation::ProducerIdBlockRead { origin, broker } => {
                 self.on_producer_id_block_read(io, origin, broker, &outcome?)
             }

@@ -236,7 +236,11 @@ pub(super) enum Continuation {
         origin: Origin,
         topic: Topic,
     },
-    TopicsDeleted(Vec<Topic>),
+    /// One round of deleting the znodes of `topics`. `rounds` has the remaining ones.
+    TopicZnodesDeleted {
+        topics: Vec<Topic>,
+        rounds: VecDeque<Vec<Path>>,
+    },
 }
 
 /// An exception handler.

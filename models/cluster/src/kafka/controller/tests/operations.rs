@@ -6,7 +6,7 @@ use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{ConnId, Topic};
 use faultline_types::kafka::admin::{AdminRequest, AdminResponse};
 
-use super::cluster::{Cluster, tp};
+use super::cluster::{Asked, Cluster, tp};
 use crate::kafka::config::BrokerConfig;
 use crate::kafka::controller::failover::state_data;
 use crate::kafka::protocol::{ErrorCode, LeaderAndIsr, Origin, Request, Response};
@@ -138,4 +138,19 @@ fn a_deletion_waits_for_a_reassignment_and_for_every_replica() {
     degraded.register(3);
     degraded.run();
     assert_eq!(degraded.replicas(), None);
+}
+
+#[test]
+fn a_deletion_removes_every_znode_in_whatever_order_a_batch_is_applied() {
+    let mut cluster = Cluster::settled(4, &[&[2], &[3]], &BrokerConfig::default(), Defects::NONE);
+    let (origin, request) = (Origin { conn: ConnId(1_000_001), correlation: 0 }, AdminRequest::DeleteTopic(Topic(0)));
+    cluster.with(1, |controller, io| controller.on_admin(io, origin, Arc::new(request), Vec::new()));
+    while cluster.step(1) {
+        // After a lost connection, the first requests of a batch are resent last.
+        if let Some((_, Asked::Ops(ops))) = cluster.nodes.get_mut(&1).and_then(|node| node.zk.pending.front_mut()) {
+            ops.rotate_left(1);
+        }
+    }
+    let left: Vec<_> = cluster.store.nodes.keys().filter(|path| path.contains("topic-0")).collect();
+    assert!(left.is_empty(), "{left:?}");
 }

@@ -96,6 +96,9 @@ impl Store {
             }
             Op::Delete { path, version } => {
                 self.check(path, *version)?;
+                if self.nodes.keys().any(|node| node.rsplit_once('/').is_some_and(|(parent, _)| parent == &**path)) {
+                    return Err(ZkError::NotEmpty);
+                }
                 self.nodes.remove(path);
                 self.fire_data(path, WatchKind::Deleted);
                 let parent = path.rsplit_once('/').map_or("", |(parent, _)| parent).into();
