@@ -84,8 +84,9 @@ impl QuorumInvariants {
             Observation::QuorumRole { role, epoch, end, .. } => {
                 self.committed.on_end(views.process, end);
                 if role == QuorumRole::Leader {
+                    let is_first = !self.elections.has_leader(epoch);
                     self.elections.on_leader(epoch, views, check_log);
-                    self.committed.on_leader((epoch, end), views, check_log);
+                    self.committed.on_leader((epoch, end), is_first, views, check_log);
                 }
             }
             Observation::QuorumVote { epoch, candidate } => {
@@ -101,7 +102,7 @@ impl QuorumInvariants {
             Observation::QuorumTruncate { to, high_watermark, .. } => {
                 self.committed.on_truncate((to, high_watermark), views, check_log);
             }
-            Observation::QuorumHighWatermark { value, leads, epoch } => {
+            Observation::QuorumHighWatermark { value, leads, epoch, .. } => {
                 self.committed.on_high_watermark(value, leads.then_some(epoch), views, check_log);
             }
             _ => {}

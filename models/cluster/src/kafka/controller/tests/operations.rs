@@ -6,9 +6,10 @@ use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{ConnId, Topic};
 use faultline_types::kafka::admin::{AdminRequest, AdminResponse};
 
-use super::cluster::{Cluster, tp};
+use super::cluster::{Asked, Cluster, tp};
 use crate::kafka::config::BrokerConfig;
-use crate::kafka::protocol::{ErrorCode, Origin, Request, Response};
+use crate::kafka::controller::failover::state_data;
+use crate::kafka::protocol::{ErrorCode, LeaderAndIsr, Origin, Request, Response};
 use crate::kafka::znode::{self, TopicZnode};
 
 impl Cluster {
@@ -73,6 +74,28 @@ fn a_new_controller_completes_a_reassignment_once_all_targets_are_in_sync() {
 }
 
 #[test]
+fn a_removed_replica_leaves_the_isr_whenever_the_leader_adds_it_in_the_old_epoch() {
+    for steps in 0.. {
+        let mut cluster = cluster(&[2, 3], Defects::NONE);
+        cluster.reassign(Some(&[2, 4]));
+        let (_, epoch, ..) = cluster.state(0);
+        cluster.alter(1, 1, cluster.alter_request(0, &[2, 4]));
+        cluster.step_until(1, |cluster| cluster.state(0).2 == [2, 4]);
+        (0..steps).for_each(|_| assert!(cluster.step(1)));
+        let state = cluster.leader_and_isr(0);
+        if state.leader_epoch > epoch {
+            return assert!(steps > 1);
+        }
+        // Before protocol 2.7-IV2, the leader writes to ZooKeeper itself.
+        let expanded = LeaderAndIsr { isr: znode::brokers(&[2, 4, 3]), ..state };
+        cluster.store.put(&znode::partition_state_path(tp(0)), &state_data(&expanded, 1));
+        cluster.run();
+        let (_, epoch, isr, _) = cluster.state(0);
+        assert_eq!((isr, cluster.deletions()), (vec![2, 4], vec![(3, epoch)]), "after {steps} steps");
+    }
+}
+
+#[test]
 fn a_cancellation_deletes_a_lagging_replica_in_the_epoch_that_it_already_has() {
     let mut cluster = cluster(&[2], Defects::NONE);
     cluster.reassign(Some(&[3]));
@@ -115,4 +138,19 @@ fn a_deletion_waits_for_a_reassignment_and_for_every_replica() {
     degraded.register(3);
     degraded.run();
     assert_eq!(degraded.replicas(), None);
+}
+
+#[test]
+fn a_deletion_removes_every_znode_in_whatever_order_a_batch_is_applied() {
+    let mut cluster = Cluster::settled(4, &[&[2], &[3]], &BrokerConfig::default(), Defects::NONE);
+    let (origin, request) = (Origin { conn: ConnId(1_000_001), correlation: 0 }, AdminRequest::DeleteTopic(Topic(0)));
+    cluster.with(1, |controller, io| controller.on_admin(io, origin, Arc::new(request), Vec::new()));
+    while cluster.step(1) {
+        // After a lost connection, the first requests of a batch are resent last.
+        if let Some((_, Asked::Ops(ops))) = cluster.nodes.get_mut(&1).and_then(|node| node.zk.pending.front_mut()) {
+            ops.rotate_left(1);
+        }
+    }
+    let left: Vec<_> = cluster.store.nodes.keys().filter(|path| path.contains("topic-0")).collect();
+    assert!(left.is_empty(), "{left:?}");
 }
