@@ -7,7 +7,7 @@ use std::hash::{Hash, Hasher};
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{BrokerId, HostId};
+use crate::id::{BrokerId, HostId, TopicPartition};
 use crate::kafka::protocol::{Request, Response};
 use crate::process::CloseReason;
 use crate::time::Instant;
@@ -95,8 +95,24 @@ pub struct Applications {
     pub notes: Vec<String>,
     /// Number of scheduled faults and steps that had not begun when the session ended.
     pub missed_faults: u32,
+    /// The times at which records waited inside clients. They affect the verdict, but not the run.
+    pub backlogs: Vec<Backlog>,
     /// The actions, in strictly increasing time.
     pub journal: Vec<(Instant, Action)>,
+}
+
+/// A time during which a client held records for a partition, for example because it could not connect to the leader.
+/// It is inferred from record timestamps, which producers set when the application calls `send()`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Backlog {
+    /// The client's index in [`Applications::clients`].
+    pub client: u16,
+    /// The partition.
+    pub partition: TopicPartition,
+    /// When the first record was created.
+    pub from: Instant,
+    /// When the last record was sent.
+    pub until: Instant,
 }
 
 impl Applications {

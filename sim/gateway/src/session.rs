@@ -311,6 +311,6 @@ impl Session {
     /// Returns the session as if it ended now.
     pub fn recording(&self) -> Recording {
         let codec = &self.watchers.codec;
-        self.live.recording(codec.added_topics().to_vec(), codec.notes().to_vec())
+        self.live.recording(codec.added_topics().to_vec(), codec.notes().to_vec(), codec.backlogs())
     }
 }

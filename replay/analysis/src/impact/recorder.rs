@@ -247,6 +247,7 @@ impl Cluster {
 
     fn sample(&mut self, now: Instant) {
         self.state.now = now;
+        self.writes.advance(now);
         let diagnosis = Diagnosis::new(&self.state);
         for (producer, partition, since) in self.writes.open().filter(|(.., since)| now - *since >= SAMPLE / 2) {
             let samples = self.samples.entry((producer, partition, since)).or_default();

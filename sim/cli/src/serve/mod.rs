@@ -39,8 +39,8 @@ pub(super) fn serve(args: &ServeArgs) -> Result<Exit, Failure> {
     let server = Server::bind(&served, options(args)?).map_err(|error| Failure::Input(error.to_string()))?;
     let addresses = server.addresses().clone();
     let mut console = Console { args, interrupted: signal::interruptible()?, application: None, error: None };
-    console.announce(&served, &addresses, site);
     args.addresses.iter().try_for_each(|path| write_json(path, &json!(addresses)))?;
+    console.announce(&served, &addresses, site);
     if let Some((program, arguments)) = args.command.split_first() {
         console.application = Some(Application::start(program, arguments, &addresses, site)?);
     }
@@ -53,6 +53,7 @@ pub(super) fn serve(args: &ServeArgs) -> Result<Exit, Failure> {
         // Ctrl-C is the normal end of a session without a command.
         (_, Some(_)) if was_interrupted => Exit::Interrupted,
         (Status::Fail, _) => Exit::Broken,
+        (Status::Degraded, _) if args.gate.limits().fail_on_degraded => Exit::Broken,
         (_, Some(status)) if !status.success() => Exit::Broken,
         _ => Exit::Clean,
     };

@@ -9,7 +9,7 @@ use std::io::Read;
 use bytes::{BufMut, Bytes, BytesMut};
 use faultline_types::id::ProducerId;
 use faultline_types::kafka::protocol::{ProducerMark, RecordBatch};
-use faultline_types::time::Instant;
+use faultline_types::time::{Instant, Span};
 use kafka_protocol::ResponseError;
 
 use super::shape::Reader;
@@ -96,6 +96,11 @@ impl Batch {
     /// Returns its size in bytes.
     pub(super) fn size(&self) -> usize {
         self.bytes.len()
+    }
+
+    /// Returns the time from its first record's timestamp to the wall clock `now`; zero if that is in the future.
+    pub(super) fn age(&self, now: Instant) -> Span {
+        now - instant(self.first_timestamp).min(now)
     }
 
     /// Appends the batch to `out` as the log holds it: with the offset, leader epoch and timestamp of `stored`.

@@ -5,6 +5,7 @@
 //! by the virtual network and stays in order.
 
 mod api;
+mod backlogs;
 mod batch;
 mod errors;
 mod names;
@@ -18,6 +19,7 @@ use std::sync::Arc;
 
 use bytes::{BufMut, Bytes, BytesMut};
 use faultline_scenario::Scenario;
+use faultline_types::application::Backlog;
 use faultline_types::id::{BrokerId, ProcessId, Topic};
 use faultline_types::kafka::config::BrokerConfig;
 use faultline_types::kafka::dynamic_config::{DynamicConfigs, Properties};
@@ -27,6 +29,7 @@ use faultline_types::time::Instant;
 use kafka_protocol::messages::{ApiKey, RequestHeader, ResponseHeader};
 use kafka_protocol::protocol::{Decodable, Encodable, HeaderVersion};
 
+use self::backlogs::Backlogs;
 use self::names::Topics;
 use self::retries::{Attempt, Retries};
 use self::shape::{APIS, Reader};
@@ -155,6 +158,7 @@ pub struct Codec {
     groups: api::groups::Groups,
     store: Store,
     retries: Retries,
+    backlogs: Backlogs,
     max_stored: u64,
     notes: Vec<String>,
     /// Virtual time, and the wall clock at that time.
@@ -179,6 +183,7 @@ impl Codec {
             groups: api::groups::Groups::default(),
             store: Store::default(),
             retries: Retries::default(),
+            backlogs: Backlogs::new(Instant::ZERO + scenario.phases.warm_up),
             max_stored,
             notes: Vec::new(),
             now: Instant::ZERO,
@@ -189,6 +194,11 @@ impl Codec {
     /// Sets the virtual time, and the wall clock in nanoseconds since 1970.
     pub fn set_time(&mut self, now: Instant, wall: Instant) {
         (self.now, self.wall) = (now, wall);
+    }
+
+    /// Returns the times at which records waited inside their clients.
+    pub fn backlogs(&self) -> Vec<Backlog> {
+        self.backlogs.to_vec()
     }
 
     /// Returns the `client.id` in a frame's header.

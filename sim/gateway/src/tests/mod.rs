@@ -55,7 +55,7 @@ fn decode<R: Request>(mut frame: Bytes, version: i16) -> R::Response {
 
 impl Rig {
     fn new(base: &str) -> Self {
-        Self::with(base, "schedule: {faults: [], chaos: }", u64::MAX)
+        Self::with(base, "schedule: {faults: []}", u64::MAX)
     }
 
     /// Starts a cluster with one small topic. `more` is added to its scenario file.

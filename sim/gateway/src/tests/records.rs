@@ -2,14 +2,17 @@
 
 use faultline_record::player;
 use faultline_report::report::answer::Status;
+use faultline_report::report::limits::Limits;
 use faultline_run::run::Simulator;
 use faultline_run::run::live::Reachability;
 use faultline_types::id::BrokerId;
+use faultline_types::time::Span;
 use kafka_protocol::ResponseError;
-use kafka_protocol::messages::{FetchRequest, InitProducerIdRequest};
+use kafka_protocol::messages::{FetchRequest, InitProducerIdRequest, ProduceRequest};
 
-use super::requests::{Compression, batch, batch_with, commit, fetch, list_offsets, produce};
+use super::requests::{Compression, TOPIC, batch, batch_with, commit, fetch, list_offsets, metadata, produce};
 use super::{FRANKFURT, KRAFT, LONDON, MODES, NOW_MS, Rig, assert_prints, text};
+use crate::verdict::Verdict;
 
 /// A leader in Frankfurt, which the cut separates from the KRaft quorum's majority.
 const REPLICAS: &[i32] = &[3, 1, 2, 4];
@@ -68,7 +71,7 @@ fn acks_1_loses_records_at_an_isolated_leader_and_the_verdict_names_them() {
     let verdict = rig.verdict();
     assert_eq!((result, verdict.report.answer.status), ((0, 1), Status::Degraded));
     assert_prints(&verdict, &["3 acknowledged records lost", "lost: orders-0 offsets 1 to 3", "Set acks=all"]);
-    assert_eq!(verdict.json()["clients"][0]["lost"], 3);
+    assert_eq!(verdict.json()["clients"][1]["lost"], 3);
     let Ok(replayed) = player::replay(&verdict.record, &Simulator);
     assert!(matches!(replayed, player::Verdict::Same { outcome, .. } if outcome == verdict.finished.outcome));
 }
@@ -81,7 +84,7 @@ fn acks_all_loses_nothing_and_the_stall_has_a_cause() {
         "no acknowledged record was lost",
         "3 records never acknowledged, writes stalled for up to 43 s",
         "1 Produce (REQUEST_TIMED_OUT)",
-        "majority",
+        "minority side",
         "delivery.timeout.ms",
     ];
     assert_prints(&rig.verdict(), &phrases);
@@ -100,7 +103,7 @@ fn a_regrouped_retry_is_a_duplicate_and_not_a_failed_send() {
     // The same content after an acknowledgement is a new record.
     rig.write(second, -1, batch(&["a"]));
     let verdict = rig.verdict();
-    assert_prints(&verdict, &["5 records acknowledged, 2 duplicates written", "Set enable.idempotence=true"]);
+    assert_prints(&verdict, &["5 records acknowledged, at least 2 duplicates written", "is not idempotent"]);
     assert_eq!(verdict.report.answer.impact.failed_sends(), 0);
 }
 
@@ -157,7 +160,7 @@ fn a_commit_past_unread_records_is_reported_and_an_administrators_is_not() {
 #[test]
 fn writes_fail_at_the_storage_limit_until_retention_frees_their_bytes() {
     let limit = 2 * batch(&["a"]).len() as u64;
-    let mut rig = Rig::with(KRAFT, "schedule: {faults: [], chaos: }", limit);
+    let mut rig = Rig::with(KRAFT, "schedule: {faults: []}", limit);
     let leader = rig.create(LONDON, REPLICAS, &[("retention.ms", "1000")]);
     let results = ["a", "b", "c"].map(|value| rig.write(leader, -1, batch(&[value])).0);
     assert_eq!(results, [0, 0, ResponseError::UnknownServerError.code()]);
@@ -208,4 +211,53 @@ fn a_session_that_missed_its_faults_or_had_no_client_does_not_pass() {
     assert_prints(&rig.verdict(), &["DEGRADED  no client connected"]);
     rig.create(LONDON, REPLICAS, &[]);
     assert_prints(&rig.verdict(), &["DEGRADED  the session ended after 1.", "before 1 scheduled fault had begun"]);
+}
+
+#[test]
+fn record_timestamps_reveal_the_stall_of_a_producer_that_could_not_connect() {
+    // The second record is created 2 s after the kill, or carries an event time from before the session.
+    for (is_event_time, expected) in
+        [(false, "app@london could not write to the only partition for 10 s"), (true, "no write")]
+    {
+        let mut rig = Rig::new(KRAFT);
+        let socket = rig.create(LONDON, &[1, 2, 3], &[]);
+        rig.write(socket, -1, batch(&["a"]));
+        rig.session.fault(br#"{"fault": "kill", "process": "broker1"}"#).unwrap();
+        rig.sleep(2);
+        let created = NOW_MS + if is_event_time { -5_000 } else { rig.session.elapsed().as_ms() as i64 };
+        rig.sleep(10);
+        let socket = rig.connect(LONDON, 2);
+        rig.write(socket, -1, batch_with(&["b"], Compression::None, created, None));
+        let result = rig.verdict();
+        assert_prints(&result, &[expected, "2 records acknowledged"]);
+        assert_eq!(text(&result).contains("Leader broker1 was killed"), !is_event_time);
+    }
+}
+
+#[test]
+fn a_healthy_cluster_shows_no_stall_for_rejected_abandoned_or_overtaken_records() {
+    let mut rig = Rig::new(KRAFT);
+    let socket = rig.create(LONDON, REPLICAS, &[("max.message.bytes", "100")]);
+    let idle = |rig: &mut Rig| {
+        rig.sleep(40);
+        rig.call(socket, 9, &metadata(TOPIC));
+    };
+    rig.write(socket, -1, batch(&["too large"; 10]));
+    idle(&mut rig);
+    // A second producer with the same client.id gets its acknowledgement first.
+    let other = rig.connect(LONDON, 1);
+    rig.send(socket, 8, &produce(-1, batch(&["slow"])));
+    rig.write(other, 1, batch(&["fast"]));
+    rig.response::<ProduceRequest>(socket, 8);
+    idle(&mut rig);
+    rig.send(other, 8, &produce(-1, batch(&["abandoned"])));
+    rig.session.close(other);
+    idle(&mut rig);
+    let limits = Limits { max_outage: Some(Span::from_secs(2)), ..Limits::default() };
+    let result = Verdict::of(rig.session.recording(), 0, &limits).unwrap();
+    assert_eq!(
+        (result.report.answer.status, result.report.answer.impact.write_outage()),
+        (Status::Degraded, Span::ZERO)
+    );
+    assert_prints(&result, &["MESSAGE_TOO_LARGE", "NETWORK_EXCEPTION"]);
 }

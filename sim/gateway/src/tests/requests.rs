@@ -97,8 +97,9 @@ pub(super) fn batch_with(
     [&[0; 8], &length[..], &[0xff; 4], &[2], &crc32c::crc32c(&body).to_be_bytes(), &body].concat().into()
 }
 
+/// Encodes values with timestamps from before the session, which say nothing about a wait in the producer.
 pub(super) fn batch(values: &[&str]) -> Bytes {
-    batch_with(values, Compression::None, NOW_MS, None)
+    batch_with(values, Compression::None, NOW_MS - 1_000, None)
 }
 
 pub(super) fn produce(acks: i16, batch: Bytes) -> ProduceRequest {

@@ -156,7 +156,12 @@ impl Answer {
 
     /// Fails the run for each limit that it exceeds.
     pub fn enforce(&mut self, limits: &Limits) {
-        let exceeded = limits.exceeded(&self.metrics());
+        let mut metrics = self.metrics();
+        // Real clients have no availability figure, but their stalls and losses are measured.
+        if self.impact.summary.counts.sent > 0 && limits.min_availability_ppm.is_none() {
+            metrics.availability_ppm.get_or_insert(0);
+        }
+        let exceeded = limits.exceeded(&metrics);
         let failed = self.effects.partition_point(|effect| effect.status == Status::Fail);
         let effect = |(_, text)| Effect { id: "limit", status: Status::Fail, text };
         self.effects.splice(failed..failed, exceeded.into_iter().map(effect));

@@ -12,7 +12,7 @@ use super::verdict::rows;
 
 /// Properties that requests and responses do not show.
 pub const NOT_CHECKED: [&str; 3] = [
-    "records that never left a client, and the time that they waited in its buffer or for a connection",
+    "records that never left a client, for example because they expired while it could not connect",
     "whether the application processed the records that it fetched, or processed them twice",
     "duplicates that the application sent again, or that a client retried while its first request was still open",
 ];
@@ -70,7 +70,7 @@ fn summary(client: &ClientImpact) -> String {
         count(client.acknowledged, "record", " acknowledged"),
         (client.lost > 0).then(|| format!("{} of them lost", grouped(client.lost))),
         count(client.unacknowledged, "record", " never acknowledged"),
-        count(client.duplicates, "duplicate", " written"),
+        count(client.duplicates, "duplicate", " written").map(|it| format!("at least {it}")),
         stall("writes", client.write_stall),
         count(client.fetched, "record", " fetched"),
         stall("reads", client.read_stall),

@@ -315,7 +315,9 @@ impl Effects<'_> {
             };
             self.add("no-records", false, text);
         } else if impact.write_outage() == Span::ZERO && impact.failed_sends() == 0 {
-            self.add("no-outage", false, "no write stalled for 1 s or more".to_owned());
+            // A record that never left a real client is unknown here.
+            let seen = if impact.applications.is_empty() { "" } else { " that reached a broker" };
+            self.add("no-outage", false, format!("no write{seen} stalled for 1 s or more"));
         }
         // The records of a partition that a step left impaired may exist only on a broker that never returns.
         let is_measured = !finished.judgement.ended_early && impact.impaired_partitions == 0;

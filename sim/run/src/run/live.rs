@@ -12,7 +12,7 @@ use faultline_engine::kernel::Observer;
 use faultline_record::record::Checkpoint;
 use faultline_scenario::Scenario;
 use faultline_scenario::schedule::{Schedule, Timed};
-use faultline_types::application::{Action, Applications, Client, ClientInput, ClientOutput};
+use faultline_types::application::{Action, Applications, Backlog, Client, ClientInput, ClientOutput};
 use faultline_types::id::{BrokerId, FaultId, HostId, ProcessId};
 use faultline_types::ports::KAFKA_PORT;
 use faultline_types::time::{Instant, Span};
@@ -192,7 +192,7 @@ impl LiveRun {
 
     /// Returns the session as if it ended now: temporary faults end, and faults that have not begun are dropped.
     /// `topics` and `notes` complete the [`Applications`].
-    pub fn recording(&self, topics: Vec<String>, notes: Vec<String>) -> Recording {
+    pub fn recording(&self, topics: Vec<String>, notes: Vec<String>, backlogs: Vec<Backlog>) -> Recording {
         let (end, elapsed) = (self.run.now() + TICK, self.run.now() - self.run.start());
         let (mut faults, missed): (Vec<Timed>, Vec<Timed>) =
             self.schedule.faults.iter().cloned().partition(|fault| fault.at <= elapsed && elapsed > Span::ZERO);
@@ -202,7 +202,7 @@ impl LiveRun {
         faults.sort_by_key(|fault| fault.at);
         let schedule = Schedule { faults };
         let mut applications =
-            Applications { topics, notes, missed_faults: missed.len() as u32, ..self.applications.clone() };
+            Applications { topics, notes, backlogs, missed_faults: missed.len() as u32, ..self.applications.clone() };
         applications.journal.push((end, Action::End));
         let mut scenario = schedule.written_into(&self.run.scenario);
         (scenario.phases.faults, scenario.applications) = (elapsed + TICK, Some(Arc::new(applications)));

@@ -70,6 +70,7 @@ impl Admitted {
             return Err(ResponseError::InvalidRequest);
         }
         self.records += batch.records;
+        codec.backlogs.add(client, partition, batch.age(codec.wall), codec.now);
         let attempt = codec.retries.identify(client, partition, batch, codec.now);
         codec.store.insert(partition, &attempt.values, &attempt.batch, codec.now);
         self.attempts.push(attempt);

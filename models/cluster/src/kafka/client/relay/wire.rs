@@ -126,6 +126,10 @@ impl Wire {
         }
         if is_overdue {
             ctx.observe(Observation::RequestFailed { api: api(request).into(), error: None });
+        } else if let Request::Produce(produce) = request {
+            for value in produce.batches.iter().flat_map(|(_, batch)| batch.values.iter()) {
+                self.unacknowledged.entry(*value).and_modify(|it| it.error = Some(ErrorCode::NetworkException));
+            }
         }
     }
 
@@ -135,7 +139,7 @@ impl Wire {
         for (value, Pending { partition, since, error, open_attempts }) in std::mem::take(&mut self.unacknowledged) {
             match error {
                 Some(error) if open_attempts == 0 => ctx.observe(Observation::SendFail { partition, value, error }),
-                None if ctx.now - since < PATIENCE => {}
+                None | Some(ErrorCode::NetworkException) if ctx.now - since < PATIENCE => {}
                 _ => ctx.observe(Observation::SendUnknown {
                     partition,
                     value,

@@ -1,13 +1,15 @@
 //! Write stalls per producer and partition.
 
+mod real;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_scenario::Scenario;
-use faultline_types::application::Action;
-use faultline_types::id::{ProcessId, TopicPartition, ValueId};
+use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
+use self::real::RealProducers;
 use super::{STALL, WriteStall};
 
 /// Follows every producer's wait for every partition.
@@ -24,24 +26,10 @@ pub(crate) struct Writes {
     real: Option<RealProducers>,
 }
 
-/// A real producer gives up on a record without a sign on the wire, and may then stay idle or exit. Its wait counts
-/// only while a fault is active or the producer still acts.
-#[derive(Clone, Debug, Default)]
-struct RealProducers {
-    /// The time of each client's last request or close.
-    last_input: BTreeMap<ProcessId, Instant>,
-    /// The newest record of any producer.
-    newest: ValueId,
-    /// The end of the latest fault, with the newest record at that time.
-    calm: (Instant, ValueId),
-    active_faults: u32,
-}
-
 #[derive(Clone, Copy, Debug, Default)]
 struct Wait {
     /// Number of records whose send has not completed.
     pending: u64,
-    newest: ValueId,
     /// Start of the wait. A failed send does not end it: the producer still cannot write.
     since: Option<Instant>,
     /// Whether the wait is due only to the producer being blocked in `send()`.
@@ -64,52 +52,23 @@ impl Writes {
 
     /// Creates a tracker for a run of `scenario`.
     pub(crate) fn for_scenario(scenario: &Scenario) -> Self {
-        let real = scenario.applications.as_ref().map(|applications| {
-            let first = (scenario.deployment().processes.len() - applications.clients.len()) as u16;
-            let inputs = applications.journal.iter().filter_map(|(at, action)| match action {
-                Action::Client(client, _) => Some((ProcessId(first + client), *at)),
-                _ => None,
-            });
-            RealProducers { last_input: inputs.collect(), ..RealProducers::default() }
-        });
+        let real = RealProducers::of(scenario);
         Self { real, ..Self::new(Instant::ZERO + scenario.phases.warm_up) }
     }
 
-    /// Adjusts the waits of real producers before an observation is handled as usual.
-    fn observe_real(&mut self, seen: &Observed) {
-        let (producer, Some(real)) = (seen.process, &mut self.real) else { return };
-        match seen.what {
-            Observation::Send { value, .. } => real.newest = value,
-            Observation::FaultBegin { .. } => real.active_faults += 1,
-            Observation::FaultEnd { .. } => {
-                (real.calm, real.active_faults) = ((seen.at, real.newest), real.active_faults.saturating_sub(1))
-            }
-            Observation::SendOk { partition, value, .. } => {
-                let wait = self.waits.entry((producer, partition)).or_default();
-                // Older records have been given up, or will be reported when they are retried.
-                wait.pending = 1 + u64::from(wait.newest > value);
-                if real.active_faults == 0 && value > real.calm.1 && wait.since.is_some_and(|since| since < real.calm.0)
-                {
-                    self.stalls.extend(stall((producer, partition), wait.since.take(), real.calm.0, false));
-                }
-            }
-            Observation::ClientEnd => {
-                let last_input = real.last_input.get(&producer).copied().unwrap_or_default();
-                let until = if real.active_faults > 0 { seen.at } else { last_input.max(real.calm.0) };
-                self.interrupt(until, |process| process == producer);
-            }
-            _ => {}
-        }
+    /// Begins the waits that start without an observation, up to `now`.
+    pub(crate) fn advance(&mut self, now: Instant) {
+        self.real.iter_mut().for_each(|real| real.advance(&mut self.waits, now));
     }
 
     pub(crate) fn observe(&mut self, seen: &Observed) {
-        self.observe_real(seen);
+        self.real.iter_mut().for_each(|real| real.observe(seen, &mut self.waits, &mut self.stalls));
         let (producer, now) = (seen.process, seen.at.max(self.start));
         match seen.what {
             _ if self.stopped => {}
-            Observation::Send { partition, value, .. } => {
+            Observation::Send { partition, .. } => {
                 let wait = self.waits.entry((producer, partition)).or_default();
-                (wait.pending, wait.newest) = (wait.pending + 1, value);
+                wait.pending += 1;
                 wait.since.get_or_insert(now);
                 wait.held_up = false;
             }
