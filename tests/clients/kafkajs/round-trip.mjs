@@ -16,6 +16,7 @@ const sent = codecs.length * perCodec;
 
 const acknowledged = new Set();
 const read = new Set();
+const positions = new Set();
 const nextOffsets = new Map();
 const corrupt = [];
 
@@ -57,6 +58,7 @@ async function eachMessage({ partition, message: { key, value, headers, offset }
   // KafkaJS would retry if this handler threw.
   if (`${value}` !== expected.value || `${headers.codec}` !== expected.headers.codec) corrupt.push(`${key}`);
   read.add(`${key}`);
+  positions.add(`${partition}:${offset}`);
   nextOffsets.set(partition, Number(offset) + 1);
 }
 
@@ -81,4 +83,7 @@ assert.deepEqual(corrupt, [], "corrupt records");
 assert.equal(unread().length, 0, `${unread().length} acknowledged records not read`);
 assert.deepEqual(new Map(partitions.map(({ partition, offset }) => [partition, Number(offset)])), nextOffsets);
 assert.ok(acknowledged.has(`${sent - 1}`), "the last record was not acknowledged");
-console.log(JSON.stringify({ sent, acknowledged: acknowledged.size }));
+// KafkaJS retries a timed-out request without closing the connection, and ignores a late acknowledgement of the first
+// attempt. Each of those leaves a second copy of the record in the log.
+const ignored = positions.size - read.size;
+console.log(JSON.stringify({ sent, acknowledged: acknowledged.size, max_ignored_acks: ignored }));
