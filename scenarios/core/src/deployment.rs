@@ -1,6 +1,6 @@
 //! A scenario's processes in deployment order. For each cluster: ZooKeeper servers or controllers, brokers, the admin
-//! client, producers, consumers and ZooKeeper clients. MirrorMaker workers, replacement brokers and real clients come last. A
-//! [`ProcessId`] is an index into this order.
+//! client, producers, consumers and ZooKeeper clients. MirrorMaker workers, replacement brokers and real clients come
+//! last. A [`ProcessId`] is an index into this order.
 
 use std::collections::BTreeMap;
 

@@ -161,7 +161,7 @@ impl Session {
         }
         let Some(connection) = self.connections.get_mut(&socket) else { return Ok(()) };
         let Connection { site, broker, client: Some(client), .. } = *connection else { return Ok(()) };
-        let mut call = self.watchers.codec.decode(Caller { client, site, broker }, frame)?;
+        let mut call = self.watchers.codec.decode(Caller { client, site, socket, broker }, frame)?;
         let requests = std::mem::take(&mut call.requests);
         match call.is_answered() {
             true => connection.calls.push_back((call, requests.len())),

@@ -1,7 +1,7 @@
 //! The live timeline: the few events that a user watching a session needs. The report has the complete one.
 
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_analysis::timeline::many;
 use faultline_scenario::deployment::Deployment;
@@ -10,8 +10,8 @@ use faultline_types::observation::{DownCause, GroupState, Observation, Observed,
 use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
-/// A broker's changes of leadership or of ISRs within this time are reported on one line.
-const MERGE: Span = Span::from_ms(200);
+/// Changes of one kind within this time are reported on one line.
+const MERGE: Span = Span::from_ms(500);
 
 /// A line of the live timeline.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -33,10 +33,18 @@ pub(crate) struct Timeline {
     faults: BTreeMap<FaultId, String>,
     /// The leader of each partition's highest epoch.
     leaders: BTreeMap<TopicPartition, (i32, ProcessId)>,
-    isr_sizes: BTreeMap<TopicPartition, usize>,
-    /// Unreported changes by broker, topic and verb: the time of the first, and their number.
-    changes: BTreeMap<(ProcessId, &'static str, &'static str), (Instant, u64)>,
+    /// The size of each ISR, with the leader epoch.
+    isr_sizes: BTreeMap<TopicPartition, (i32, usize)>,
+    /// Unreported changes: the time of the first, and the partitions.
+    changes: BTreeMap<Change, (Instant, BTreeSet<TopicPartition>)>,
     generations: BTreeMap<Group, i32>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Change {
+    Leader(ProcessId),
+    IsrShrinks,
+    IsrExpands,
 }
 
 /// Replaces control characters, so that a client's text cannot drive a terminal.
@@ -96,12 +104,8 @@ impl Timeline {
             (Observation::LeaderBegin { partition, leader_epoch, .. }, _) => {
                 return self.on_leader(seen, *partition, *leader_epoch);
             }
-            (Observation::IsrLocal { partition, isr, .. }, _) => {
-                return match self.isr_sizes.insert(*partition, isr.len()).map(|before| isr.len().cmp(&before)) {
-                    Some(Ordering::Less) => self.count(seen, "isr", "shrinks the ISR of"),
-                    Some(Ordering::Greater) => self.count(seen, "isr", "expands the ISR of"),
-                    _ => {}
-                };
+            (Observation::IsrLocal { partition, leader_epoch, isr, .. }, _) => {
+                return self.on_isr(seen.at, *partition, *leader_epoch, isr.len());
             }
             (Observation::LogDeleted { partition, .. }, _) => {
                 return self.leaders.retain(|of, (_, leader)| (of, *leader) != (partition, seen.process));
@@ -114,19 +118,36 @@ impl Timeline {
     fn on_leader(&mut self, seen: &Observed, partition: TopicPartition, epoch: i32) {
         let known = self.leaders.entry(partition).or_insert((epoch, seen.process));
         if epoch > known.0 && std::mem::replace(known, (epoch, seen.process)).1 != seen.process {
-            self.count(seen, "leaders", "takes over");
+            self.count(seen.at, Change::Leader(seen.process), partition);
         }
     }
 
-    fn count(&mut self, seen: &Observed, topic: &'static str, verb: &'static str) {
-        self.changes.entry((seen.process, topic, verb)).or_insert((seen.at, 0)).1 += 1;
+    fn on_isr(&mut self, at: Instant, partition: TopicPartition, epoch: i32, size: usize) {
+        let known = self.isr_sizes.entry(partition).or_insert((epoch, size));
+        // A stale leader's ISR is not the partition's.
+        match (epoch >= known.0).then(|| size.cmp(&std::mem::replace(known, (epoch, size)).1)) {
+            Some(Ordering::Less) => self.count(at, Change::IsrShrinks, partition),
+            Some(Ordering::Greater) => self.count(at, Change::IsrExpands, partition),
+            _ => {}
+        }
+    }
+
+    fn count(&mut self, at: Instant, change: Change, partition: TopicPartition) {
+        self.changes.entry(change).or_insert((at, BTreeSet::new())).1.insert(partition);
     }
 
     /// Removes and returns the lines up to `now`.
     pub(crate) fn take(&mut self, now: Instant) -> Vec<Line> {
         let due: Vec<_> = self.changes.extract_if(.., |_, (since, _)| now - *since >= MERGE).collect();
-        for ((leader, topic, verb), (at, count)) in due {
-            self.add(at, topic, &format!("{} {verb} {}", self.deployment.name(leader), many(count, "partition")));
+        for (change, (at, partitions)) in due {
+            let partitions = many(partitions.len() as u64, "partition");
+            match change {
+                Change::Leader(id) => {
+                    self.add(at, "leaders", &format!("{} takes over {partitions}", self.deployment.name(id)))
+                }
+                Change::IsrShrinks => self.add(at, "isr", &format!("the ISR shrinks in {partitions}")),
+                Change::IsrExpands => self.add(at, "isr", &format!("the ISR expands in {partitions}")),
+            }
         }
         std::mem::take(&mut self.lines)
     }

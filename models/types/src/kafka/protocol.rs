@@ -45,8 +45,8 @@ pub struct Origin {
 }
 
 crate::numbered! {
-    /// A request. The fields follow the versions that inter-broker protocol 3.6 uses. Replay files store the requests of real
-    /// clients, so a field that is added to those needs a default.
+    /// A request. The fields follow the versions that inter-broker protocol 3.6 uses. Replay files store the requests
+    /// of real clients, so a field that is added to those needs a default.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub enum Request {
         /// Append records.

@@ -1,8 +1,8 @@
 //! Translates between Kafka's wire protocol and the models' messages, without I/O.
 //!
 //! [`Codec::decode`] turns a frame into a [`Call`]: the requests for the simulated broker, and a function that encodes
-//! its responses. Every answered call makes at least one round trip, so even what the codec answers by itself is delayed
-//! by the virtual network and stays in order.
+//! its responses. Every answered call makes at least one round trip, so even what the codec answers by itself is
+//! delayed by the virtual network and stays in order.
 
 mod api;
 mod backlogs;
@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 use bytes::{BufMut, Bytes, BytesMut};
 use faultline_scenario::Scenario;
-use faultline_types::application::Backlog;
+use faultline_types::application::{Backlog, Socket};
 use faultline_types::id::{BrokerId, ProcessId, Topic};
 use faultline_types::kafka::config::BrokerConfig;
 use faultline_types::kafka::dynamic_config::{DynamicConfigs, Properties};
@@ -74,6 +74,8 @@ pub struct Caller {
     pub client: u16,
     /// Its site, as an index into [`Endpoints::ports`].
     pub site: usize,
+    /// Its connection.
+    pub socket: Socket,
     /// The broker that it is connected to.
     pub broker: BrokerId,
 }
@@ -245,7 +247,7 @@ impl Codec {
 
     /// Drops a call whose connection has closed.
     pub fn abandon(&mut self, call: &Call) {
-        call.attempts.iter().for_each(|attempt| self.retries.on_failed(attempt, self.now));
+        call.attempts.iter().for_each(|attempt| self.retries.on_ended(attempt, true, self.now));
     }
 
     /// Follows the brokers' logs and configuration.

@@ -1,29 +1,34 @@
 //! Gives each record an id, and a retried record the id that it had before. Without this, every retry would look like
 //! one failed send and one new record, and duplicates would go unnoticed.
 //!
-//! An idempotent batch is a retry if its producer id, epoch, sequence and records repeat. Any other record is one if the
-//! same client has an unacknowledged record with the same content for the partition. Records are compared one by one,
-//! because librdkafka regroups them.
+//! An idempotent batch is a retry if its producer id, epoch, sequence and records repeat. Any other record is one if
+//! the same client has an unacknowledged record with the same content for the partition. Records are compared one by
+//! one, because librdkafka regroups them.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use faultline_types::application::Socket;
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::{ProducerId, TopicPartition, ValueId};
 use faultline_types::time::{Instant, Span};
 
-use super::batch::Batch;
+use super::Caller;
+use super::batch::{Batch, Record};
 
 /// Number of batches per producer and partition that a leader recognises as duplicates (KIP-98).
 const DUPLICATE_WINDOW: usize = 5;
 /// Time after which a client is taken to have given up on a record. librdkafka's default is 5 minutes.
 const RETRY_LIFETIME: Span = Span::from_secs(15 * 60);
+/// Time without a response after which a client may have given up on a request.
+const OVERDUE: Span = Span::from_secs(1);
 
 /// A batch with the ids of its records.
 #[derive(Clone, Debug)]
 pub(super) struct Attempt {
     /// The client's index.
     pub(super) client: u16,
+    socket: Socket,
     pub(super) partition: TopicPartition,
     pub(super) batch: Batch,
     pub(super) values: Arc<[ValueId]>,
@@ -33,41 +38,62 @@ pub(super) struct Attempt {
 pub(super) struct Retries {
     last: u64,
     recent: BTreeMap<(ProducerId, TopicPartition), VecDeque<Attempt>>,
-    failed: BTreeMap<(u16, TopicPartition), Failed>,
+    /// By client and partition: the records whose last attempt failed, and the time of the latest failure.
+    failed: BTreeMap<(u16, TopicPartition), (Records, Instant)>,
+    /// Unanswered attempts without idempotence.
+    open: BTreeMap<(u16, TopicPartition, Socket), Open>,
 }
 
-/// The records of one client and partition whose last attempt failed, by the hash of their content.
+/// Record ids by hash.
 #[derive(Debug, Default)]
-struct Failed {
-    records: BTreeMap<u64, VecDeque<ValueId>>,
-    latest: Instant,
+struct Records(BTreeMap<u64, VecDeque<ValueId>>);
+
+/// The unanswered attempts for one partition on one connection.
+#[derive(Debug, Default)]
+struct Open {
+    /// The records of the oldest attempts, unless they have been retried. They are hashed only if there may be a retry.
+    overdue: Records,
+    /// The other attempts, with their times.
+    recent: VecDeque<(Instant, Attempt)>,
 }
 
 impl Retries {
     /// Returns the batch with the ids of its records.
-    pub(super) fn identify(&mut self, client: u16, partition: TopicPartition, batch: Batch, now: Instant) -> Attempt {
-        if self
-            .failed
-            .get(&(client, partition))
-            .is_some_and(|it| it.records.is_empty() || now - it.latest > RETRY_LIFETIME)
-        {
-            self.failed.remove(&(client, partition));
+    pub(super) fn identify(
+        &mut self,
+        caller: Caller,
+        partition: TopicPartition,
+        batch: Batch,
+        now: Instant,
+    ) -> Attempt {
+        let Caller { client, socket, .. } = caller;
+        let mut earlier = vec![None; batch.records];
+        let is_over = |(records, latest): &(Records, Instant)| records.0.is_empty() || now - *latest > RETRY_LIFETIME;
+        match self.failed.get_mut(&(client, partition)) {
+            Some(failed) if is_over(failed) => _ = self.failed.remove(&(client, partition)),
+            Some((failed, _)) => failed.claim(&mut earlier, &hashes(&batch, batch.producer.is_some())),
+            None => {}
         }
-        let failed = self.failed.get_mut(&(client, partition));
-        let earlier: Vec<Option<ValueId>> = match failed.and_then(|failed| Some((failed, hashes(&batch)?))) {
-            Some((failed, hashes)) => hashes.into_iter().map(|hash| failed.take(hash)).collect(),
-            None => vec![None; batch.records],
-        };
+        let connections = self.open.range_mut((client, partition, Socket(0))..);
+        let connections = connections.take_while(|(key, _)| (key.0, key.1) == (client, partition));
+        for (_, open) in connections.filter(|(key, _)| key.2 != socket && batch.producer.is_none()) {
+            while let Some((_, attempt)) = open.recent.pop_front_if(|(since, _)| now - *since >= OVERDUE) {
+                open.overdue.extend(hashes(&attempt.batch, true).into_iter().zip(attempt.values.iter().copied()));
+            }
+            if !open.overdue.0.is_empty() {
+                open.overdue.claim(&mut earlier, &hashes(&batch, true));
+            }
+        }
         let recent = batch.producer.map(|mark| self.recent.entry((mark.id, partition)).or_default());
         if let Some(known) = recent.iter().flat_map(|it| it.iter()).find(|known| is_same(&known.batch, &batch)) {
-            return Attempt { client, partition, batch, values: Arc::clone(&known.values) };
+            return Attempt { client, socket, partition, batch, values: Arc::clone(&known.values) };
         }
         let mut new_id = || {
             self.last += 1;
             ValueId(self.last)
         };
         let values = earlier.into_iter().map(|value| value.unwrap_or_else(&mut new_id)).collect();
-        let attempt = Attempt { client, partition, batch, values };
+        let attempt = Attempt { client, socket, partition, batch, values };
         if let Some(recent) = recent {
             // Batches that were rejected do not move the leader's window, so keep more than it does.
             recent.truncate(4 * DUPLICATE_WINDOW);
@@ -76,24 +102,58 @@ impl Retries {
         attempt
     }
 
-    /// Notes that an attempt got an error or no response, so that the client may send its records again.
-    pub(super) fn on_failed(&mut self, attempt: &Attempt, now: Instant) {
-        let failed = self.failed.entry((attempt.client, attempt.partition)).or_default();
-        failed.latest = now;
-        for (hash, value) in hashes(&attempt.batch).into_iter().flatten().zip(attempt.values.iter()) {
-            failed.records.entry(hash).or_default().push_back(*value);
+    /// Notes that an attempt awaits a response.
+    pub(super) fn on_sent(&mut self, attempt: &Attempt, now: Instant) {
+        if attempt.batch.producer.is_none() {
+            let open = self.open.entry((attempt.client, attempt.partition, attempt.socket)).or_default();
+            open.recent.push_back((now, attempt.clone()));
+        }
+    }
+
+    /// Notes the end of an attempt. If it got an error or no response, the client may send its records again.
+    pub(super) fn on_ended(&mut self, attempt: &Attempt, has_failed: bool, now: Instant) {
+        let Attempt { client, socket, partition, batch, values } = attempt;
+        let mut retried = BTreeSet::new();
+        if batch.producer.is_none() {
+            let key = (*client, *partition, *socket);
+            let open = self.open.entry(key).or_default();
+            if open.recent.pop_front_if(|(_, oldest)| Arc::ptr_eq(&oldest.values, values)).is_none() {
+                let records = hashes(batch, true).into_iter().zip(values.iter().copied());
+                retried.extend(
+                    records.filter(|(hash, value)| open.overdue.take(*hash, Some(*value)).is_none()).map(|it| it.1),
+                );
+            }
+            if open.recent.is_empty() && open.overdue.0.is_empty() {
+                self.open.remove(&key);
+            }
+        }
+        if has_failed {
+            let (failed, latest) = self.failed.entry((*client, *partition)).or_default();
+            *latest = now;
+            let records = hashes(batch, batch.producer.is_some()).into_iter().zip(values.iter().copied());
+            failed.extend(records.filter(|(_, value)| !retried.contains(value)));
         }
     }
 }
 
-impl Failed {
-    fn take(&mut self, hash: u64) -> Option<ValueId> {
-        let values = self.records.get_mut(&hash)?;
-        let value = values.pop_front();
+impl Records {
+    fn extend(&mut self, records: impl Iterator<Item = (u64, ValueId)>) {
+        records.for_each(|(hash, value)| self.0.entry(hash).or_default().push_back(value));
+    }
+
+    /// Removes the oldest record with this hash. If `wanted` is set, that record must have this id.
+    fn take(&mut self, hash: u64, wanted: Option<ValueId>) -> Option<ValueId> {
+        let values = self.0.get_mut(&hash)?;
+        let value = values.pop_front_if(|value| wanted.is_none_or(|wanted| *value == wanted));
         if values.is_empty() {
-            self.records.remove(&hash);
+            self.0.remove(&hash);
         }
         value
+    }
+
+    /// Fills the gaps in `ids` with the records that have the corresponding `hashes`.
+    fn claim(&mut self, ids: &mut [Option<ValueId>], hashes: &[u64]) {
+        ids.iter_mut().zip(hashes).filter(|(id, _)| id.is_none()).for_each(|(id, hash)| *id = self.take(*hash, None));
     }
 }
 
@@ -104,8 +164,9 @@ fn is_same(known: &Batch, batch: &Batch) -> bool {
         && (known.crc == batch.crc || contents(known) == contents(batch))
 }
 
-/// Hashes each record. An idempotent producer's timestamps count too: mistaking its new record for a retry would report
-/// a duplicate that violates an invariant.
-fn hashes(batch: &Batch) -> Option<Vec<u64>> {
-    batch.map_records(|record| Fingerprint::of(&(record.content, batch.producer.map(|_| record.timestamp))))
+/// Hashes each record; nothing if the batch cannot be decompressed. An idempotent producer's timestamps must count:
+/// mistaking its new record for a retry would report a duplicate that violates an invariant.
+fn hashes(batch: &Batch, with_timestamp: bool) -> Vec<u64> {
+    let hash = |record: Record<'_>| Fingerprint::of(&(record.content, with_timestamp.then_some(record.timestamp)));
+    batch.map_records(hash).unwrap_or_default()
 }

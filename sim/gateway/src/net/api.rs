@@ -128,8 +128,8 @@ fn ended() -> Failure {
     (StatusCode::SERVICE_UNAVAILABLE, "the session has ended".to_owned())
 }
 
-/// Rejects requests that a web page made. Browsers add `Origin` to every POST and `Sec-Fetch-Site` to every request, and
-/// a page cannot remove them. A page that reaches loopback by DNS rebinding has its own name in `Host`.
+/// Rejects requests that a web page made. Browsers add `Origin` to every POST and `Sec-Fetch-Site` to every request,
+/// and a page cannot remove them. A page that reaches loopback by DNS rebinding has its own name in `Host`.
 fn check_sender(headers: &HeaderMap) -> Result<(), &'static str> {
     // `none` means that the user typed the address.
     if headers.contains_key(ORIGIN) || headers.get("sec-fetch-site").is_some_and(|site| site != "none") {

@@ -9,7 +9,7 @@ use faultline_types::id::BrokerId;
 use socket2::SockRef;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
-use tokio::sync::{Semaphore, mpsc};
+use tokio::sync::{Semaphore, SemaphorePermit, mpsc};
 use tokio::time::timeout;
 
 use super::Event;
@@ -19,8 +19,11 @@ use crate::session::Outgoing;
 const MAX_FRAME: usize = 100 << 20;
 /// Time within which a frame must make progress once it has begun.
 const FRAME_TIMEOUT: Duration = Duration::from_secs(30);
-/// Maximum number of unanswered requests. Beyond it the gateway stops reading, so that the client's send buffer fills.
-const MAX_IN_FLIGHT: usize = 64;
+/// Maximum size of a connection's unanswered requests, as Linux's largest send buffer (`tcp_wmem`). Beyond it the
+/// gateway stops reading, so that the client's own buffer fills.
+const MAX_IN_FLIGHT: u32 = 4 << 20;
+/// Minimum share of [`MAX_IN_FLIGHT`] that a request takes.
+const MIN_COST: u32 = 1 << 10;
 /// A frame's buffer grows by at most this much ahead of its bytes, whatever its length prefix claims.
 const CHUNK: usize = 1 << 20;
 
@@ -35,11 +38,12 @@ pub(super) async fn run(
     if stream.set_nodelay(true).is_err() || events.send(Event::Opened { socket, site, broker, out }).await.is_err() {
         return;
     }
-    let in_flight = Semaphore::new(MAX_IN_FLIGHT);
+    let in_flight = Semaphore::new(MAX_IN_FLIGHT as usize);
+    let (unanswered, answered) = mpsc::unbounded_channel();
     let (reader, writer) = stream.split();
     let ended = tokio::select! {
-        read = read_frames(BufReader::new(reader), socket, &in_flight, &events) => read.map(|()| Outgoing::Close),
-        written = write_frames(writer, outgoing, &in_flight) => written,
+        read = read_frames(BufReader::new(reader), socket, &in_flight, unanswered, &events) => read.map(|()| Outgoing::Close),
+        written = write_frames(writer, outgoing, answered) => written,
     };
     let invalid = match ended {
         Ok(Outgoing::Reset) => SockRef::from(&stream).set_linger(Some(Duration::ZERO)).err().and(None),
@@ -54,15 +58,17 @@ pub(super) async fn run(
     let _ = events.send(Event::Closed { socket, invalid }).await;
 }
 
-async fn read_frames(
+async fn read_frames<'a>(
     mut reader: impl AsyncRead + Unpin,
     socket: Socket,
-    in_flight: &Semaphore,
+    in_flight: &'a Semaphore,
+    unanswered: mpsc::UnboundedSender<SemaphorePermit<'a>>,
     events: &mpsc::Sender<Event>,
 ) -> io::Result<()> {
     while let Some(frame) = read_frame(&mut reader).await? {
-        in_flight.acquire().await.map_err(io::Error::other)?.forget();
-        if events.send(Event::Frame { socket, frame }).await.is_err() {
+        let cost = (frame.len() as u32).clamp(MIN_COST, MAX_IN_FLIGHT);
+        let permit = in_flight.acquire_many(cost).await.map_err(io::Error::other)?;
+        if unanswered.send(permit).is_err() || events.send(Event::Frame { socket, frame }).await.is_err() {
             break;
         }
     }
@@ -114,13 +120,13 @@ fn invalid(why: String) -> io::Error {
 async fn write_frames(
     mut writer: impl AsyncWrite + Unpin,
     mut outgoing: mpsc::UnboundedReceiver<Outgoing>,
-    in_flight: &Semaphore,
+    mut permits: mpsc::UnboundedReceiver<SemaphorePermit<'_>>,
 ) -> io::Result<Outgoing> {
     loop {
         match outgoing.recv().await.unwrap_or(Outgoing::Close) {
             Outgoing::Response(frame) => writer.write_all(&frame).await?,
             end => return Ok(end),
         }
-        in_flight.add_permits(1);
+        drop(permits.recv().await);
     }
 }

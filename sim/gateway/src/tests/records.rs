@@ -261,3 +261,22 @@ fn a_healthy_cluster_shows_no_stall_for_rejected_abandoned_or_overtaken_records(
     );
     assert_prints(&result, &["MESSAGE_TOO_LARGE", "NETWORK_EXCEPTION"]);
 }
+
+#[test]
+fn a_retry_on_another_connection_is_recognised_before_the_first_one_closes() {
+    let mut rig = Rig::new(KRAFT);
+    let stale = rig.create(LONDON, REPLICAS, &[]);
+    rig.write(stale, -1, batch(&["before"]));
+    rig.session.cut(None, None).unwrap();
+    rig.send(stale, 8, &produce(-1, batch(&["a", "b"])));
+    rig.sleep(20);
+    let successor = rig.connect(LONDON, 1);
+    assert_eq!(rig.write(successor, -1, batch(&["a", "b"])).0, 0);
+    rig.session.close(stale);
+    // The first attempt's end must not make a later record look like a retry.
+    rig.write(successor, -1, batch(&["a"]));
+    let verdict = rig.verdict();
+    assert_prints(&verdict, &["app@london: 4 records acknowledged, writes stalled for up to 20 s"]);
+    let lines: Vec<_> = rig.session.take_lines().into_iter().map(|line| line.text).collect();
+    assert!(lines.iter().any(|line| line.starts_with("the ISR shrinks in")), "{lines:?}");
+}

@@ -15,7 +15,7 @@ use super::{Refusal, UNEXPECTED, millis};
 use crate::codec::batch::Batch;
 use crate::codec::errors::code;
 use crate::codec::retries::Attempt;
-use crate::codec::{Call, Codec, Header};
+use crate::codec::{Call, Caller, Codec, Header};
 
 /// Maximum number of records in one request. A compressed batch can claim any count, and each record takes memory.
 const MAX_RECORDS: usize = 500_000;
@@ -53,7 +53,7 @@ impl Admitted {
     fn add(
         &mut self,
         codec: &mut Codec,
-        client: u16,
+        caller: Caller,
         topic: &str,
         data: PartitionProduceData,
     ) -> Result<TopicPartition, ResponseError> {
@@ -70,8 +70,8 @@ impl Admitted {
             return Err(ResponseError::InvalidRequest);
         }
         self.records += batch.records;
-        codec.backlogs.add(client, partition, batch.age(codec.wall), codec.now);
-        let attempt = codec.retries.identify(client, partition, batch, codec.now);
+        codec.backlogs.add(caller.client, partition, batch.age(codec.wall), codec.now);
+        let attempt = codec.retries.identify(caller, partition, batch, codec.now);
         codec.store.insert(partition, &attempt.values, &attempt.batch, codec.now);
         self.attempts.push(attempt);
         Ok(partition)
@@ -87,7 +87,7 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
     let mut topics = Vec::new();
     for topic in request.topic_data {
         let admit = |data: PartitionProduceData| match acks {
-            Some(_) => (data.index, admitted.add(codec, header.caller.client, &topic.name, data)),
+            Some(_) => (data.index, admitted.add(codec, header.caller, &topic.name, data)),
             None => (data.index, Err(ResponseError::InvalidRequiredAcks)),
         };
         let partitions: Vec<_> = topic.partition_data.into_iter().map(admit).collect();
@@ -102,15 +102,15 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
     if acks == Some(Acks::None) {
         return Call { requests: requests.into_iter().collect(), respond: None, attempts };
     }
+    attempts.iter().for_each(|attempt| codec.retries.on_sent(attempt, codec.now));
     let sent = attempts.clone();
     let call = header.call(requests.into_iter().collect(), move |codec, mut responses| {
         let results = if let Some(Response::Produce(results)) = responses.pop() { results } else { Vec::new() };
         let results: BTreeMap<_, _> = results.into_iter().map(|result| (result.partition, result)).collect();
         for attempt in &sent {
             codec.store.on_answered(attempt.partition, &attempt.values);
-            if results.get(&attempt.partition).is_none_or(|result| result.error != ErrorCode::None) {
-                codec.retries.on_failed(attempt, codec.now);
-            }
+            let has_failed = results.get(&attempt.partition).is_none_or(|result| result.error != ErrorCode::None);
+            codec.retries.on_ended(attempt, has_failed, codec.now);
         }
         let partition = |(index, admitted): (i32, Result<TopicPartition, ResponseError>)| {
             let (error, offset) = match admitted.map(|partition| results.get(&partition)) {
