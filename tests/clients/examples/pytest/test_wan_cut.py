@@ -21,7 +21,9 @@ def write(producer: Producer, order: str) -> None:
 
 
 def test_no_acknowledged_order_is_lost_in_a_wan_cut() -> None:
-    producer = Producer({"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "acks": "all"})
+    # With the defaults, librdkafka waits up to 60 s for each unreachable broker that it tries.
+    timeouts = {"socket.timeout.ms": 5000, "socket.connection.setup.timeout.ms": 5000}
+    producer = Producer({"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "acks": "all", **timeouts})
 
     write(producer, "before the cut")
     faultline("POST", "/cut?site=frankfurt")
