@@ -191,3 +191,18 @@ fn completions_and_man_pages_cover_the_commands() {
     assert!(page.contains("keep\\-going"), "{page}");
     assert_eq!(sim(&["man", "pages/sim-run.1/below"]).0, Some(2), "a file cannot contain a directory");
 }
+
+#[test]
+fn the_guides_tests_are_the_examples_that_run() {
+    let read = |path: &str| fs::read_to_string(root().join(path)).expect("the file is text");
+    let guide = read("docs/guides/applications.md");
+    let examples = [
+        ("python", "pytest/test_wan_cut.py"),
+        ("java", "junit/src/test/java/WanCutTest.java"),
+        ("go", "go/wan_cut_test.go"),
+    ];
+    for (language, path) in examples {
+        let shown = blocks(&guide, language).next().expect("the guide has a test in this language");
+        assert!(read(&format!("tests/clients/examples/{path}")).contains(shown), "the guide differs from {path}");
+    }
+}

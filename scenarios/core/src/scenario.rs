@@ -76,7 +76,7 @@ pub struct Scenario {
     #[serde(default)]
     pub not_simulated: Vec<NotSimulated>,
     /// The real clients of a `sim serve` session. Only replay files have them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     pub applications: Option<Arc<Applications>>,
 }
 

@@ -67,7 +67,8 @@ pub enum Command {
     Run(RunArgs),
     /// Serve a simulated cluster to your own Kafka clients, put them through its faults, and report what they lost.
     ///
-    /// Exit status: 0 PASS or DEGRADED, 1 FAIL, a missed CI gate or a failed command, 2 bad input, 3 internal error.
+    /// Exit status: 0 PASS or DEGRADED, 1 FAIL, a missed CI gate or a failed command, 2 bad input, 3 internal error,
+    /// 130 or 143 if a signal interrupted the command.
     Serve(ServeArgs),
     /// Replay a recorded run and check that it matches the recording, or inspect its state at any point in time.
     Replay(ReplayArgs),

@@ -143,12 +143,15 @@ impl Timeline {
             let partitions = many(partitions.len() as u64, "partition");
             match change {
                 Change::Leader(id) => {
-                    self.add(at, "leaders", &format!("{} takes over {partitions}", self.deployment.name(id)))
+                    self.add(at, "leaders", &format!("{} takes over {partitions}", self.deployment.name(id)));
                 }
                 Change::IsrShrinks => self.add(at, "isr", &format!("the ISR shrinks in {partitions}")),
                 Change::IsrExpands => self.add(at, "isr", &format!("the ISR expands in {partitions}")),
             }
         }
-        std::mem::take(&mut self.lines)
+        // Later lines wait for the changes that are still being counted, so that the output stays in order.
+        let pending = self.changes.values().map(|(since, _)| since.since(self.start)).min();
+        self.lines.sort_by_key(|line| line.after);
+        self.lines.extract_if(.., |line| pending.is_none_or(|pending| line.after <= pending)).collect()
     }
 }

@@ -67,9 +67,9 @@ impl Feeder {
                         unreachable!("clients are the last processes")
                     };
                     if is_up {
-                        relay.submit(input)
+                        relay.submit(input);
                     } else {
-                        relay.refuse(&input)
+                        relay.refuse(&input);
                     }
                     sim.signal(id, WAKE);
                 }

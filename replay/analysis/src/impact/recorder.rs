@@ -313,7 +313,7 @@ impl Cluster {
                 causes.extend(applications.finish(now, self.figures.losses(), state, impact));
             }
             None => {
-                impact.partitions.push(state.workload_partitions().filter(|id| written.contains(&id.topic)).count())
+                impact.partitions.push(state.workload_partitions().filter(|id| written.contains(&id.topic)).count());
             }
         }
         causes.extend(unsettled(state, impact));

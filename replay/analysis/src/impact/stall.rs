@@ -181,6 +181,11 @@ impl Reason {
             Self::Election => {
                 "ZooKeeper had no leader, or Kafka no controller, until an election completed.".to_owned()
             }
+            Self::StaleLeader { producer, former } if state.is_application(*producer) => format!(
+                "{} kept waiting for the former leader {} after the failover, until it answered or the request timed out.",
+                name(producer),
+                name(former)
+            ),
             Self::StaleLeader { producer, former } => format!(
                 "{} kept waiting for the former leader {} after the failover, until its request timed out (request.timeout.ms{}).",
                 name(producer),

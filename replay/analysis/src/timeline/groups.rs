@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use faultline_types::id::{Group, ProcessId, Topic, TopicPartition};
-use faultline_types::observation::{GroupState, Observation, Observed};
+use faultline_types::observation::{GroupState, Observation, Observed, TruncateReason};
 use faultline_types::time::{Instant, Span};
 
 use super::builder::{Entry, Line, OUTAGE, lines};
@@ -74,6 +74,11 @@ impl GroupTimeline {
             Observation::SendOk { partition, offset: Some(offset), .. } => {
                 let end = self.ends.entry(*partition).or_default();
                 *end = (*end).max(offset + 1);
+            }
+            // A group cannot catch up with acknowledged records that are lost.
+            Observation::Truncate { partition, from, to, reason, .. } if *reason != TruncateReason::Recovery => {
+                let ends = self.looks.iter_mut().chain([&mut self.ends]).filter_map(|ends| ends.get_mut(partition));
+                ends.filter(|end| **end <= *from).for_each(|end| *end = (*end).min(*to));
             }
             Observation::Poll { partition, base_offset, values, .. } => {
                 self.reads(who, *partition, base_offset + values.len() as u64);
@@ -308,5 +313,19 @@ mod tests {
             reported[0].starts_with("readers falls behind, by up to ")
                 && reported[1].starts_with("readers has caught up")
         );
+
+        let (role, reason) = (faultline_types::observation::ReplicaRole::Follower, TruncateReason::DivergingEpoch);
+        let lost = Observation::Truncate {
+            partition: PARTITION,
+            from: 21,
+            to: 11,
+            high_watermark: 11,
+            leader_epoch: 1,
+            role,
+            reason,
+        };
+        let read_all = [subscribe(), written(1), read(1, 10), written(2), (3, BROKER, lost)];
+        let idle = (4..20).map(|second| (second, READER, subscribe().2));
+        assert_eq!(timeline_of(read_all.into_iter().chain(idle)), Vec::<String>::new(), "lost records are no lag");
     }
 }

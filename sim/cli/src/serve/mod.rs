@@ -205,7 +205,7 @@ fn report(args: &ServeArgs, result: &Verdict, status: Option<ExitStatus>, exit: 
     if !args.quiet {
         writeln!(out)?;
     }
-    if let Some(status) = status.filter(|status| !status.success()) {
+    if let Some(status) = status.filter(|status| !status.success() && !matches!(exit, Exit::Interrupted)) {
         writeln!(out, "FAIL  the command failed ({status}); the cluster's verdict follows")?;
     }
     write!(out, "{}", verdict::text(&report.answer, &finished.judgement, args.verbose))?;

@@ -1,6 +1,6 @@
 //! The sockets of a session, and the loop that keeps virtual time in step with real time. Everything runs on one
 //! thread, except for replays that the API asks for.
-#![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "real clients live in real time")]
+#![expect(clippy::disallowed_types, reason = "real clients live in real time")]
 
 mod api;
 pub(crate) mod connection;

@@ -211,6 +211,8 @@ fn a_session_that_missed_its_faults_or_had_no_client_does_not_pass() {
     assert_prints(&rig.verdict(), &["DEGRADED  no client connected"]);
     rig.create(LONDON, REPLICAS, &[]);
     assert_prints(&rig.verdict(), &["DEGRADED  the session ended after 1.", "before 1 scheduled fault had begun"]);
+    let gated = Verdict::of(rig.session.recording(), 0, &Limits { max_lost: Some(0), ..Limits::default() }).unwrap();
+    assert_prints(&gated, &["FAIL  the session ended before its first fault"]);
 }
 
 #[test]
@@ -279,4 +281,27 @@ fn a_retry_on_another_connection_is_recognised_before_the_first_one_closes() {
     assert_prints(&verdict, &["app@london: 4 records acknowledged, writes stalled for up to 20 s"]);
     let lines: Vec<_> = rig.session.take_lines().into_iter().map(|line| line.text).collect();
     assert!(lines.iter().any(|line| line.starts_with("the ISR shrinks in")), "{lines:?}");
+}
+
+#[test]
+fn a_consumer_that_is_blocked_in_a_commit_stalls_although_it_does_not_fetch() {
+    let mut rig = Rig::new(KRAFT);
+    let producer = rig.create(LONDON, &[1, 2], &[]);
+    let consumer = rig.connect(FRANKFURT, 1);
+    rig.write(producer, -1, batch(&["first"]));
+    rig.read(consumer, 0);
+    rig.session.cut(Some("frankfurt"), Some("20s")).unwrap();
+    rig.send(consumer, 7, &commit(1, ""));
+    rig.write(producer, -1, batch(&["behind the cut"]));
+    rig.sleep(15);
+    rig.session.close(consumer);
+    rig.sleep(10);
+    let consumer = rig.connect(FRANKFURT, 1);
+    rig.read(consumer, 1);
+    rig.send(producer, 8, &produce(0, batch(&["unconfirmed"])));
+    rig.sleep(1);
+    assert_prints(
+        &rig.verdict(),
+        &["reads stalled for up to 25 s", "2 records acknowledged, 1 record sent with acks=0"],
+    );
 }

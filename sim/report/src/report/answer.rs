@@ -161,7 +161,11 @@ impl Answer {
         if self.impact.summary.counts.sent > 0 && limits.min_availability_ppm.is_none() {
             metrics.availability_ppm.get_or_insert(0);
         }
-        let exceeded = limits.exceeded(&metrics);
+        let mut exceeded = limits.exceeded(&metrics);
+        let has_missed_all = !self.impact.has_faults && self.effects.iter().any(|it| it.id == "missed-faults");
+        if has_missed_all && exceeded.is_empty() && (limits.max_lost.is_some() || limits.max_outage.is_some()) {
+            exceeded.push(("", "the session ended before its first fault, so the limits were not tested".to_owned()));
+        }
         let failed = self.effects.partition_point(|effect| effect.status == Status::Fail);
         let effect = |(_, text)| Effect { id: "limit", status: Status::Fail, text };
         self.effects.splice(failed..failed, exceeded.into_iter().map(effect));

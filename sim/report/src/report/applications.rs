@@ -67,7 +67,8 @@ fn summary(client: &ClientImpact) -> String {
     let stall =
         |what: &str, length: Span| (length > Span::ZERO).then(|| format!("{what} stalled for up to {}", about(length)));
     let parts = [
-        count(client.acknowledged, "record", " acknowledged"),
+        count(client.acknowledged - client.without_acks, "record", " acknowledged"),
+        count(client.without_acks, "record", " sent with acks=0"),
         (client.lost > 0).then(|| format!("{} of them lost", grouped(client.lost))),
         count(client.unacknowledged, "record", " never acknowledged"),
         count(client.duplicates, "duplicate", " written").map(|it| format!("at least {it}")),

@@ -183,7 +183,7 @@ impl GroupCoordinator {
                 self.reply(host, origin, group, Reply::Fetch(partitions.unwrap_or_default()));
             }
             GroupRequest::Describe(group) => {
-                host.respond(origin, GroupResponse::Describe(self.describe(group.as_ref())))
+                host.respond(origin, GroupResponse::Describe(self.describe(group.as_ref())));
             }
             GroupRequest::Delete(group) => match self.delete(host, &group) {
                 Ok(()) => self.reply(host, origin, group, Reply::Delete),

@@ -1,8 +1,10 @@
 //! Read stalls of real consumers: the time for which a consumer asks for an acknowledged record without getting it.
+//! A consumer that does not fetch because a fault blocks its other requests, such as a commit, counts as asking.
 
 use std::collections::BTreeMap;
 
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition, ValueId};
+use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::{FetchOutcome, Observation, Observed};
 use faultline_types::time::Instant;
 
@@ -20,6 +22,8 @@ pub(super) struct Fetches {
     waits: BTreeMap<(TopicPartition, ProcessId), Wait>,
     /// The broker that each consumer last asked for each partition.
     sources: BTreeMap<(TopicPartition, ProcessId), Source>,
+    /// The start of the latest fault.
+    disturbed: Option<Instant>,
     /// Each stall with the record that it waited for.
     stalls: Vec<(ReadStall, (u64, ValueId), Samples)>,
 }
@@ -47,13 +51,19 @@ struct Wait {
     samples: Samples,
 }
 
+impl Wait {
+    fn new(offset: u64, now: Instant) -> Self {
+        Self { offset, since: now, until: now, is_answered: true, samples: Samples::default() }
+    }
+}
+
 impl Acknowledgements {
     fn add(&mut self, partition: TopicPartition, offset: u64, value: ValueId, at: Instant) {
         match self.0.range_mut((partition, 0)..=(partition, offset)).next_back() {
             Some(((_, first), run))
                 if (run.at, first + run.records, run.first.0 + run.records) == (at, offset, value.0) =>
             {
-                run.records += 1
+                run.records += 1;
             }
             _ => _ = self.0.insert((partition, offset), Run { first: value, records: 1, at }),
         }
@@ -79,20 +89,30 @@ impl Fetches {
                     if self.waits.get(&(partition, client)).is_some_and(is_over) {
                         self.end((partition, client), None);
                     }
-                    let new =
-                        || Wait { offset, since: now, until: now, is_answered: false, samples: Samples::default() };
-                    let wait = self.waits.entry((partition, client)).or_insert_with(new);
+                    let wait = self.waits.entry((partition, client)).or_insert_with(|| Wait::new(offset, now));
                     (wait.until, wait.is_answered) = (now, false);
                 }
             }
             // Another member of the group may have taken over the partition.
-            Observation::Poll { partition, .. } => {
+            Observation::Poll { partition, base_offset, values, .. } => {
                 let waiting = self.waits.range((*partition, ProcessId(0))..=(*partition, ProcessId(u16::MAX)));
                 let is_served = |((_, other), wait): &(&(_, ProcessId), &Wait)| {
                     *other == client || !wait.is_answered && commits.share_group(client, *other)
                 };
                 for key in waiting.filter(is_served).map(|(key, _)| *key).collect::<Vec<_>>() {
                     self.end(key, Some(now));
+                }
+                self.waits.insert((*partition, client), Wait::new(base_offset + values.len() as u64, now));
+            }
+            Observation::FaultBegin { .. } => self.disturbed = Some(now),
+            Observation::RequestFailed { api, error } if *error != Some(ErrorCode::RebalanceInProgress) => {
+                let is_coordinators = matches!(&**api, "OffsetCommit" | "Heartbeat" | "JoinGroup" | "SyncGroup");
+                let Some(disturbed) = self.disturbed.filter(|_| is_coordinators) else { return };
+                for (_, wait) in self.waits.iter_mut().filter(|((_, it), _)| *it == client) {
+                    if std::mem::take(&mut wait.is_answered) && now - wait.until >= STALL {
+                        wait.since = wait.until.max(disturbed);
+                    }
+                    wait.until = now;
                 }
             }
             Observation::FetchEnd { replica, outcomes } => {

@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_types::id::{Group, ProcessId, TopicPartition, ValueId};
+use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -43,6 +44,8 @@ pub struct ClientImpact {
     pub site: String,
     /// Records that were acknowledged to it. With `acks=0`, records that it sent.
     pub acknowledged: u64,
+    /// Those of them that it sent with `acks=0`.
+    pub without_acks: u64,
     /// Records that it sent and that were never acknowledged.
     pub unacknowledged: u64,
     /// Acknowledged records that are gone.
@@ -133,7 +136,10 @@ impl Applications {
                     _ => sent.push((*value, *value)),
                 }
             }
-            Observation::SendOk { .. } => impact.acknowledged += 1,
+            Observation::SendOk { acks, .. } => {
+                impact.acknowledged += 1;
+                impact.without_acks += u64::from(*acks == Acks::None);
+            }
             Observation::SendFail { error, .. } | Observation::SendUnknown { error, .. } => {
                 impact.unacknowledged += 1;
                 first_failure.get_or_insert(*error);
@@ -207,7 +213,7 @@ impl Applications {
             let (topic, Some(offset)) = (state.topics.topic(topic), record.offset) else { continue };
             match impact.lost_offsets.last_mut() {
                 Some(range) if (&range.topic, range.partition, range.last + 1) == (&topic, partition, offset) => {
-                    range.last = offset
+                    range.last = offset;
                 }
                 _ => impact.lost_offsets.push(OffsetRange { topic, partition, first: offset, last: offset }),
             }
