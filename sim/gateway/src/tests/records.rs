@@ -209,7 +209,8 @@ fn an_invalid_fault_is_refused_with_what_would_be_valid() {
 fn a_session_that_missed_its_faults_or_had_no_client_does_not_pass() {
     let mut rig = Rig::with(KRAFT, "", u64::MAX);
     assert_prints(&rig.verdict(), &["DEGRADED  no client connected"]);
-    rig.create(LONDON, REPLICAS, &[]);
+    let leader = rig.create(LONDON, REPLICAS, &[]);
+    rig.write(leader, -1, batch(&["a"]));
     assert_prints(&rig.verdict(), &["DEGRADED  the session ended after 1.", "before 1 scheduled fault had begun"]);
     let gated = Verdict::of(rig.session.recording(), 0, &Limits { max_lost: Some(0), ..Limits::default() }).unwrap();
     assert_prints(&gated, &["FAIL  the session ended before its first fault"]);
