@@ -14,7 +14,7 @@ use super::verdict::rows;
 pub const NOT_CHECKED: [&str; 3] = [
     "records that never left a client, for example because they expired while it could not connect",
     "whether the application processed the records that it fetched, or processed them twice",
-    "duplicates that the application sent again, or that a client retried while its first request was still open",
+    "duplicates that the application sent again, or that a client retried because an acknowledgement came too late",
 ];
 
 /// Maximum number of clients to print without `--verbose`.

@@ -131,7 +131,6 @@ impl<W: Write> JsonLines<W> {
         impact.client_downtime.iter().for_each(|period| self.typed("client_downtime", period));
         impact.losses.iter().for_each(|loss| self.about("loss", loss, loss.cluster, loss.partition));
         impact.skips.iter().for_each(|skip| self.about("skip", skip, skip.cluster, skip.partition));
-        impact.applications.iter().for_each(|client| self.typed("client", client));
         for (summary, (name, judgement)) in impact.clusters.iter().zip(&finished.clusters) {
             self.cluster(name, summary, judgement);
         }
