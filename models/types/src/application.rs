@@ -91,7 +91,7 @@ pub struct Applications {
     pub clients: Vec<Client>,
     /// Topic names that clients used and the scenario lacks. They are numbered after the scenario's topics.
     pub topics: Vec<String>,
-    /// Limits that the session reached, and features that clients asked for in vain.
+    /// Limits that the session reached, and unsupported features that clients asked for.
     pub notes: Vec<String>,
     /// Number of scheduled faults and steps that had not begun when the session ended.
     pub missed_faults: u32,

@@ -1,4 +1,4 @@
-//! The verdict of a session, which comes from replaying it with all checkers. The replay goes on after the session's
+//! The verdict of a session, which comes from replaying it with all checkers. The replay continues after the session's
 //! end until the cluster has recovered, so that it sees every loss.
 
 use std::ops::ControlFlow;

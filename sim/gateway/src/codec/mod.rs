@@ -276,7 +276,7 @@ impl Codec {
         has_room
     }
 
-    /// Records a limit that was reached, or a feature that a client asked for in vain.
+    /// Records a limit that was reached, or an unsupported feature that a client asked for.
     pub fn note(&mut self, text: String) {
         let text = if self.notes.len() < MAX_NOTES { text } else { "further notes were left out".to_owned() };
         if !self.notes.contains(&text) {

@@ -110,7 +110,7 @@ impl Api {
         answer.await.map_err(|_| ended())
     }
 
-    /// Replays the session so far on another thread, while it goes on.
+    /// Replays the session so far on another thread, while the session continues.
     async fn verdict(&self) -> Result<Value, Failure> {
         let (recording, seed, limits) = (self.ask(false, |session| session.recording()).await?, self.seed, self.limits);
         let replayed =

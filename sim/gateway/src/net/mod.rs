@@ -31,7 +31,7 @@ use crate::timeline::Line;
 
 /// Interval at which [`Control::should_stop`] is polled.
 const POLL: Duration = Duration::from_millis(20);
-/// Time for which the session goes on after a stop, to read the last frames and send the last responses.
+/// Time for which the session continues after a stop, to read the last frames and send the last responses.
 const LINGER: Duration = Duration::from_millis(50);
 /// Maximum number of events that wait for the session, and that it handles before it writes responses.
 const QUEUE: usize = 256;
@@ -170,7 +170,7 @@ impl Server {
         &self.addresses
     }
 
-    /// Serves until `control` or the API stops it, and returns the session. Time stands still until the first request.
+    /// Serves until `control` or the API stops it, and returns the session. Time is paused until the first request.
     ///
     /// # Errors
     /// The runtime cannot be started.
