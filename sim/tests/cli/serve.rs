@@ -119,6 +119,8 @@ fn a_session_follows_the_api_and_its_recording_replays_but_does_not_shrink() {
     );
     assert!(sim(folder.path(), &["replay", "session.flt", "--at", "0.1s"]).status.success());
     assert!(sim(folder.path(), &["report", "session.flt", "-o", "page.html"]).status.success());
+    let page = std::fs::read_to_string(folder.path().join("page.html")).unwrap();
+    assert!(page.contains("@london: no records written or read") && page.contains("Not checked"));
     assert!(!std::fs::read_to_string(folder.path().join("page.html")).unwrap().contains("<b>@"));
     for command in ["shrink", "odds"] {
         let refused = sim(folder.path(), &[command, "session.flt"]);

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::data::{ViolationMarker, seconds};
 use crate::report::answer::{Answer, Effect, Status};
-use crate::report::verdict;
+use crate::report::{applications, verdict};
 
 /// Verdict of a run, with its effects and causes.
 #[derive(Clone, Debug, Serialize)]
@@ -62,11 +62,14 @@ impl Header {
             }
         }
         let row = |label, items| Row { label, collapsed: false, items };
+        let clients = applications::entries(&answer.impact, true).into_iter().map(|lines| plain(lines.join("; ")));
         let rows = [
             row("Invariant", violations.iter().take(1).map(invariant).collect()),
             row("Impact", answer.effects.iter().skip(1).map(effect).collect()),
             row("Cause", answer.causes.iter().map(cause).collect()),
             row("Fix", fixes.into_iter().cloned().map(plain).collect()),
+            Row { collapsed: clients.len() > applications::MAX_CLIENTS, ..row("Clients", clients.collect()) },
+            row("Not checked", applications::not_checked(&answer.impact).map(plain).collect()),
             row("Not simulated", answer.not_simulated.iter().cloned().map(plain).collect()),
             row("Checks", verdict::checks(judgement).into_iter().map(plain).collect()),
             Row { collapsed: true, ..row("Later violations", violations.iter().skip(1).map(invariant).collect()) },

@@ -18,7 +18,7 @@ pub const NOT_CHECKED: [&str; 3] = [
 ];
 
 /// Maximum number of clients to print without `--verbose`.
-const MAX_CLIENTS: usize = 8;
+pub(crate) const MAX_CLIENTS: usize = 8;
 /// Maximum number of errors and offset ranges to print for a client without `--verbose`.
 const MAX_ITEMS: usize = 6;
 
@@ -37,29 +37,35 @@ pub(super) fn coverage(scenario: &Scenario) -> Vec<Effect> {
     effects
 }
 
-/// Formats one entry per real client, the most affected first. Returns nothing for a run without real clients.
+/// Formats one entry per real client. Returns nothing for a run without real clients.
 pub(super) fn text(impact: &Impact, verbose: bool) -> String {
-    let mut out = String::new();
+    let (mut out, clients) = (String::new(), entries(impact, verbose));
+    let shown = if verbose { clients.len() } else { MAX_CLIENTS.min(clients.len()) };
+    let hidden = (clients.len() - shown) as u64;
+    clients.into_iter().take(shown).for_each(|lines| rows(&mut out, "Client", lines));
+    rows(&mut out, "", (hidden > 0).then(|| format!("--verbose lists {}.", many(hidden, "more client"))));
+    rows(&mut out, "Not checked", not_checked(impact));
+    out
+}
+
+/// Returns the lines about each real client, the most affected client first.
+pub(crate) fn entries(impact: &Impact, verbose: bool) -> Vec<Vec<String>> {
     let mut clients: Vec<&ClientImpact> = impact.applications.iter().collect();
     clients.sort_by_key(|it| {
-        Reverse((
-            it.lost,
-            it.committed_unread,
-            it.unacknowledged,
-            it.write_stall.max(it.read_stall),
-            it.acknowledged + it.fetched,
-        ))
+        let stall = it.write_stall.max(it.read_stall);
+        Reverse((it.lost, it.committed_unread, it.unacknowledged, stall, it.acknowledged + it.fetched))
     });
-    let shown = if verbose { clients.len() } else { MAX_CLIENTS.min(clients.len()) };
-    for client in &clients[..shown] {
+    let lines = |client: &ClientImpact| {
         let lost = list("lost: ", client.lost_offsets.iter().map(offsets), verbose);
         let errors = list("failed requests: ", client.errors.iter().map(errors), verbose);
-        rows(&mut out, "Client", [summary(client)].into_iter().chain(lost).chain(errors));
-    }
-    let hidden = (clients.len() - shown) as u64;
-    rows(&mut out, "", (hidden > 0).then(|| format!("--verbose lists {}.", many(hidden, "more client"))));
-    rows(&mut out, "Not checked", NOT_CHECKED.map(str::to_owned).into_iter().filter(|_| shown > 0));
-    out
+        [summary(client)].into_iter().chain(lost).chain(errors).collect()
+    };
+    clients.into_iter().map(lines).collect()
+}
+
+/// Returns [`NOT_CHECKED`] if the run has real clients.
+pub(crate) fn not_checked(impact: &Impact) -> impl Iterator<Item = String> {
+    NOT_CHECKED.map(str::to_owned).into_iter().filter(|_| !impact.applications.is_empty())
 }
 
 fn summary(client: &ClientImpact) -> String {
