@@ -87,3 +87,5 @@ assert.ok(acknowledged.has(`${sent - 1}`), "the last record was not acknowledged
 // attempt. Each of those leaves a second copy of the record in the log.
 const ignored = positions.size - read.size;
 console.log(JSON.stringify({ sent, acknowledged: acknowledged.size, max_ignored_acks: ignored }));
+// After many concurrent retries, KafkaJS can keep the process alive although every client has disconnected.
+process.exit(0);
