@@ -4,6 +4,7 @@
 //! [`world`] the enums of all messages and timers. The two systems share those closed enums, which is why they share a
 //! crate.
 
+pub mod guest;
 pub mod kafka;
 pub mod node;
 #[cfg(test)]

@@ -6,6 +6,7 @@ use faultline_types::fingerprint::Fingerprint;
 use faultline_types::process::{Context, Input, Loss, Process, TERMINATED};
 use faultline_types::random::Random;
 
+use crate::guest::Guest;
 use crate::kafka::broker::Broker;
 use crate::kafka::client::{AdminClient, Consumer, Producer, Relay};
 use crate::kafka::connect::MirrorMaker;
@@ -40,6 +41,8 @@ pub enum Node {
     MirrorMaker(Box<MirrorMaker>),
     /// A real client.
     Relay(Relay),
+    /// A user's own program.
+    Guest(Guest),
 }
 
 impl Process for Node {
@@ -50,7 +53,7 @@ impl Process for Node {
         // Only brokers, controllers, consumers and Connect workers shut down gracefully. `QuorumPeerMain` has no
         // shutdown hook, and a producer does not flush its records on SIGTERM: the kernel closes their sockets.
         let has_work = matches!(self, Self::Broker(_) | Self::Controller(_) | Self::Consumer(_) | Self::MirrorMaker(_));
-        if matches!(input, Input::Terminate) && !has_work {
+        if matches!(input, Input::Terminate) && !has_work && !matches!(self, Self::Guest(_)) {
             return ctx.exit(TERMINATED);
         }
         match self {
@@ -63,6 +66,7 @@ impl Process for Node {
             Self::Session(session) => session.on_input(input, ctx),
             Self::MirrorMaker(worker) => worker.on_input(input, ctx),
             Self::Relay(relay) => relay.on_input(input, ctx),
+            Self::Guest(guest) => guest.on_input(input, ctx),
         }
     }
 
@@ -76,6 +80,7 @@ impl Process for Node {
             Self::Admin(admin) => admin.crash(loss, random),
             Self::Session(session) => session.crash(loss, random),
             Self::MirrorMaker(worker) => worker.crash(loss, random),
+            Self::Guest(guest) => guest.crash(loss, random),
             Self::Relay(relay) => {
                 relay.crash();
                 false
@@ -87,7 +92,7 @@ impl Process for Node {
         match timer {
             Timer::ZkServer(timer) => timer.is_read_timeout(),
             Timer::ZkClient(timer) => timer.kind == ZkClientTimerKind::Wake,
-            Timer::SessionClient | Timer::Kafka(_) => false,
+            Timer::SessionClient | Timer::Kafka(_) | Timer::Guest(_) => false,
         }
     }
 

@@ -3,7 +3,10 @@
 use std::hash::Hash;
 
 use faultline_types::fingerprint::Fingerprint;
+use faultline_types::guest::Packet;
+use faultline_types::id::Port;
 
+use crate::guest::GuestTimer;
 use crate::kafka::{self, protocol::Frame};
 use crate::zk::{
     client::ZkClientTimer,
@@ -30,6 +33,8 @@ faultline_types::numbered! {
         Election(ElectionPacket) = 2,
         /// Between Kafka processes.
         Kafka(Frame) = 3,
+        /// Between guests.
+        Guest(Packet) = 4,
     }
 }
 
@@ -45,6 +50,8 @@ faultline_types::numbered! {
         SessionClient = 2,
         /// A Kafka process's timer.
         Kafka(kafka::Timer) = 3,
+        /// A guest's timer.
+        Guest(GuestTimer) = 4,
     }
 }
 
@@ -55,6 +62,7 @@ impl Payload for Message {
             Self::Quorum(packet) => packet.wire_size(),
             Self::Election(packet) => packet.wire_size(),
             Self::Kafka(frame) => frame.wire_size(),
+            Self::Guest(packet) => packet.size(),
         }
     }
 
@@ -62,8 +70,17 @@ impl Payload for Message {
     fn written_ahead(&self) -> u32 {
         match self {
             Self::Election(ElectionPacket::Notification(_)) => 4,
-            Self::Zk(_) | Self::Quorum(_) | Self::Election(_) | Self::Kafka(_) => 0,
+            Self::Zk(_) | Self::Quorum(_) | Self::Election(_) | Self::Kafka(_) | Self::Guest(_) => 0,
         }
+    }
+
+    fn is_header(&self) -> bool {
+        matches!(self, Self::Guest(Packet::Addresses(_) | Packet::Window(_) | Packet::Fin | Packet::Reset))
+    }
+
+    fn ports(&self) -> Option<(Port, Port)> {
+        let Self::Guest(Packet::Datagram { addresses, .. }) = self else { return None };
+        Some((Port(addresses[0].1), Port(addresses[1].1)))
     }
 
     fn fold(&self, into: &mut Fingerprint) {

@@ -8,6 +8,7 @@ pub mod application;
 pub mod by_conn;
 pub mod defect;
 pub mod fingerprint;
+pub mod guest;
 pub mod id;
 pub mod kafka;
 pub mod observation;

@@ -51,6 +51,15 @@ pub trait Payload: Clone + Debug {
     fn written_ahead(&self) -> u32 {
         0
     }
+    /// Returns whether the message stands for TCP header fields instead of data. It then does not reset a connection
+    /// that the receiver has closed.
+    fn is_header(&self) -> bool {
+        false
+    }
+    /// Returns the source and destination port of a datagram, for rules that filter by port.
+    fn ports(&self) -> Option<(Port, Port)> {
+        None
+    }
     /// Folds the content into the fingerprint.
     fn fold(&self, into: &mut Fingerprint);
 }

@@ -8,6 +8,7 @@ use faultline_types::random::{Purpose, Random};
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
+use crate::deployment::ProcessKind;
 use crate::fault::{Fault, HostSelector, Mode, Place, ProcessSelector, Route};
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
@@ -137,13 +138,24 @@ impl Shape {
     }
 }
 
+/// Maximum number of guests' roles among which `primaries` chooses. A subset is a bit mask.
+const MAX_PRIMARIES: usize = 32;
+
 /// A non-empty subset of the roles whose loss hurts most.
 fn primaries(scenario: &Scenario, random: &mut Random) -> Vec<Place> {
     let cluster = &scenario.cluster;
     let mut roles = Vec::new();
     roles.extend(cluster.has_kafka().then_some(ProcessSelector::Controller));
     roles.extend(cluster.kafka.quorum.is_none().then_some(ProcessSelector::ZooKeeperLeader));
-    let subset = random.within(1, (1 << roles.len()) - 1);
+    if !scenario.guests.is_empty() {
+        let (guests, announced) = scenario.guest_targets();
+        roles.retain(|_| scenario.has_cluster());
+        roles.extend(announced.into_iter().take(MAX_PRIMARIES));
+        if roles.is_empty() {
+            roles.extend(guests.first());
+        }
+    }
+    let subset = random.within(roles.len().min(1) as u64, (1 << roles.len()) - 1);
     let chosen = roles.into_iter().enumerate().filter(|(index, _)| subset >> index & 1 == 1);
     chosen.map(|(_, role)| Place::Host(HostSelector::Of(role))).collect()
 }
@@ -162,10 +174,11 @@ impl<T: Clone> AnyOf<T> {
 /// Base of the RNG streams for choices, separate from those of generated faults.
 const CHOICE_STREAMS: u64 = 1 << 32;
 
-/// The hosts of the cluster's brokers, controllers and ZooKeeper servers, ascending.
+/// The hosts of the cluster's brokers, controllers and ZooKeeper servers, and of guests other than clients, ascending.
 pub(crate) fn server_hosts(scenario: &Scenario) -> Vec<HostId> {
     let deployment = scenario.deployment();
-    let servers = deployment.own().filter(|process| process.is_server());
+    let is_guest_server = |kind: &ProcessKind| matches!(kind, ProcessKind::Guest(guest) if !guest.is_client);
+    let servers = deployment.own().filter(|process| process.is_server() || is_guest_server(&process.kind));
     let mut hosts: Vec<HostId> = servers.map(|process| process.host).collect();
     hosts.sort_unstable();
     hosts.dedup();

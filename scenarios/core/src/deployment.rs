@@ -1,6 +1,6 @@
 //! A scenario's processes in deployment order. For each cluster: ZooKeeper servers or controllers, brokers, the admin
-//! client, producers, consumers and ZooKeeper clients. MirrorMaker workers, replacement brokers and real clients come
-//! last. A [`ProcessId`] is an index into this order.
+//! client, producers, consumers and ZooKeeper clients. MirrorMaker workers, replacement brokers, guests and real
+//! clients come last. A [`ProcessId`] is an index into this order.
 
 use std::collections::BTreeMap;
 
@@ -10,6 +10,7 @@ use faultline_types::ports::{CONTROLLER_PORT, KAFKA_PORT, ZK_CLIENT_PORT};
 
 use crate::cluster::{Broker, Controller};
 use crate::fault::ProcessSelector;
+use crate::guest::Guest;
 use crate::scenario::Scenario;
 use crate::workload::SessionConfig;
 
@@ -104,6 +105,8 @@ pub enum ProcessKind {
     },
     /// A real client of `sim serve`, named `CLIENT_ID@SITE`.
     Application,
+    /// A user's own program.
+    Guest(Guest),
 }
 
 impl Process {
@@ -138,6 +141,9 @@ impl Deployment {
         }
         deployment.add_mirrors(scenario);
         deployment.add_replacements(scenario);
+        for guest in &scenario.guests.processes {
+            deployment.add(guest.name.clone(), guest.host, ProcessKind::Guest(guest.clone()));
+        }
         for client in scenario.applications.iter().flat_map(|applications| &applications.clients) {
             let name = format!("{}@{}", client.client_id, scenario.topology.site_name_of(client.host));
             deployment.add(name, client.host, ProcessKind::Application);
@@ -340,6 +346,22 @@ impl Deployment {
             ProcessKind::ZooKeeper { sid } => Some((sid, process.id)),
             _ => None,
         })
+    }
+
+    /// Iterates over the guests.
+    pub fn guests(&self) -> impl Iterator<Item = (ProcessId, &Guest)> {
+        self.processes.iter().filter_map(|process| match &process.kind {
+            ProcessKind::Guest(guest) => Some((process.id, guest)),
+            _ => None,
+        })
+    }
+
+    /// Returns the roles that guests may announce, sorted. [`ProcessSelector::Role`] is an index into them.
+    pub fn roles(&self) -> Vec<&str> {
+        let mut roles: Vec<&str> = self.guests().flat_map(|(_, guest)| &guest.roles).map(String::as_str).collect();
+        roles.sort_unstable();
+        roles.dedup();
+        roles
     }
 
     /// The processes on a host.

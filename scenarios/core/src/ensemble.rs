@@ -42,7 +42,7 @@ impl Scenario {
             ProcessSelector::ZooKeeper(_) | ProcessSelector::ZooKeeperLeader => true,
             ProcessSelector::Controller => self.cluster.kafka.quorum.is_some(),
             ProcessSelector::Process(_) => self.ensemble().iter().any(|member| member.process == process),
-            ProcessSelector::Broker(_) | ProcessSelector::LeaderOf(_) => false,
+            ProcessSelector::Broker(_) | ProcessSelector::LeaderOf(_) | ProcessSelector::Role(_) => false,
         }
     }
 }

@@ -18,6 +18,7 @@ pub mod encoding;
 mod ensemble;
 pub mod expect;
 pub mod fault;
+pub mod guest;
 mod join;
 pub mod library;
 pub mod librdkafka;

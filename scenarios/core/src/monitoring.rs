@@ -39,6 +39,7 @@ impl Scenario {
             })
         };
         match &self.monitoring.hosts {
+            _ if !self.has_cluster() => Vec::new(),
             Some(hosts) => hosts.iter().map(|host| (topology.hosts[usize::from(host.0)].site, *host)).collect(),
             None => {
                 let first = |site| topology.hosts_of(site).find(|host| !busy(host)).map(|host| (site, host));

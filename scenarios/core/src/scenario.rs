@@ -13,6 +13,7 @@ use crate::cluster::Cluster;
 use crate::deployment::Deployment;
 use crate::expect::Expect;
 use crate::fault::ProcessSelector;
+use crate::guest::Guests;
 use crate::mirror::Mirror;
 use crate::monitoring::Monitoring;
 use crate::schedule::Planned;
@@ -78,6 +79,9 @@ pub struct Scenario {
     /// The real clients of a `sim serve` session. Only replay files have them.
     #[serde(default)]
     pub applications: Option<Arc<Applications>>,
+    /// Users' own programs.
+    #[serde(default)]
+    pub guests: Guests,
 }
 
 /// One of several clusters.

@@ -92,6 +92,7 @@ impl ImportedCluster {
             others: Vec::new(),
             mirrors: Vec::new(),
             applications: None,
+            guests: Default::default(),
         };
         scenario.add_not_simulated(self.not_simulated.iter().map(|found| found.what.clone()));
         scenario

@@ -57,6 +57,9 @@ pub enum CheckError {
     /// The scenario is invalid.
     #[error(transparent)]
     Scenario(#[from] BuildError),
+    /// The program of a guest is not available, or a setting is invalid.
+    #[error("{0}")]
+    Guests(String),
     /// The seed range is empty, so a passing test would prove nothing.
     #[error("the seed range {}..{} is empty", .0.start, .0.end)]
     NoSeeds(Range<u64>),
@@ -161,12 +164,14 @@ impl Check {
     /// The scenario is invalid, or the seed range is empty.
     pub fn run(self) -> Result<Option<Failure>, CheckError> {
         let scenario = self.scenario?;
+        faultline_run::guests::check(&scenario).map_err(CheckError::Guests)?;
         if self.seeds.is_empty() {
             return Err(CheckError::NoSeeds(self.seeds));
         }
         let jobs = self.jobs.unwrap_or_else(|| thread::available_parallelism().map_or(1, usize::from));
         let seed = first_failure(&scenario, self.seeds, jobs);
-        Ok(seed.and_then(|seed| failure(scenario, seed, &self.folder.unwrap_or_else(default_output_dir))))
+        let folder = self.folder.unwrap_or_else(default_output_dir);
+        Ok(seed.and_then(|seed| failure(&Plan::new(scenario, Seeds::from(seed)), &folder, COMMANDS)))
     }
 
     /// Executes the runs and asserts that all pass.
@@ -192,7 +197,8 @@ impl Check {
 }
 
 /// Returns the smallest failing seed. Seeds start in order, so every seed below a failure is always tried.
-fn first_failure(scenario: &Arc<Scenario>, seeds: Range<u64>, jobs: usize) -> Option<u64> {
+#[doc(hidden)]
+pub fn first_failure(scenario: &Arc<Scenario>, seeds: Range<u64>, jobs: usize) -> Option<u64> {
     let stop_at = AtomicU64::new(seeds.end);
     let fails = |seed: &u64| {
         let run = Plan::new(Arc::clone(scenario), Seeds::from(*seed)).begin();
@@ -208,10 +214,15 @@ fn first_failure(scenario: &Arc<Scenario>, seeds: Range<u64>, jobs: usize) -> Op
     })
 }
 
-/// Repeats a failing run with a collector attached, and writes its replay file and HTML report.
-fn failure(scenario: Arc<Scenario>, seed: u64, folder: &Path) -> Option<Failure> {
-    let plan = Plan::new(scenario, Seeds::from(seed));
-    let run = plan.begin();
+/// The commands of `sim` that an HTML report suggests for its replay file, each after its purpose.
+const COMMANDS: &[(&str, &str)] =
+    &[("Replay the run", "replay"), ("Explain the failure", "explain"), ("Shrink it to a minimal failure", "shrink")];
+
+/// Repeats a failing run with a collector attached, and writes its replay file and HTML report. Returns `None` if the
+/// run passes.
+#[doc(hidden)]
+pub fn failure(plan: &Plan, folder: &Path, commands: &[(&'static str, &str)]) -> Option<Failure> {
+    let (run, seed) = (plan.begin(), plan.seeds.faults);
     let mut collector = Collector::new(&plan.scenario, run.deployment(), plan.seeds);
     let mut checkpoints = Vec::new();
     let finished = run.finish(&mut collector, &mut |checkpoint| {
@@ -230,14 +241,8 @@ fn failure(scenario: Arc<Scenario>, seed: u64, folder: &Path) -> Option<Failure>
     let _ = std::fs::create_dir_all(folder);
     let record = plan.record(&finished, checkpoints);
     let flt = file("flt").display().to_string();
-    let page = Page {
-        commands: vec![
-            Command { what: "Replay the run", text: format!("sim {}", quoted(["replay", &flt])) },
-            Command { what: "Explain the failure", text: format!("sim {}", quoted(["explain", &flt])) },
-            Command { what: "Shrink it to a minimal failure", text: format!("sim {}", quoted(["shrink", &flt])) },
-        ],
-        ..page::add_details(page, &plan, plan.begin())
-    };
+    let command = |&(what, word): &(_, &str)| Command { what, text: format!("sim {}", quoted([word, &flt])) };
+    let page = Page { commands: commands.iter().map(command).collect(), ..page::add_details(page, plan, plan.begin()) };
     Some(Failure {
         scenario: name.clone(),
         seed,
@@ -250,7 +255,8 @@ fn failure(scenario: Arc<Scenario>, seed: u64, folder: &Path) -> Option<Failure>
 
 /// Returns `faultline` in the running test's target directory, which cargo marks with `CACHEDIR.TAG`, or else the
 /// current directory.
-fn default_output_dir() -> PathBuf {
+#[doc(hidden)]
+pub fn default_output_dir() -> PathBuf {
     let program = env::current_exe().unwrap_or_default();
     let target = program.ancestors().find(|folder| folder.join("CACHEDIR.TAG").is_file());
     target.map(|target| target.join("faultline")).unwrap_or_default()

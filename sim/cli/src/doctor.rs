@@ -2,9 +2,8 @@
 
 use std::io::Write;
 
-use faultline_report::report::board::moment;
 use faultline_report::report::text;
-use faultline_report::travel::doctor::{self, Diagnosis};
+use faultline_report::travel::doctor;
 use faultline_run::run::Run;
 use faultline_types::time::Instant;
 use serde_json::json;
@@ -23,7 +22,7 @@ pub(super) fn check(plan: &Plan, flags: &RunFlags, out: &mut impl Write) -> Resu
         out.flush()?;
     }
     let make = || Run::new(plan.scenario.clone(), plan.seeds, &plan.schedule);
-    let (same, words) = examine(&make, Instant::MAX);
+    let (same, words) = doctor::check_run(&make, Instant::MAX);
     match flags.output.format {
         Format::Json => {
             let difference = (!same).then_some(&words);
@@ -34,31 +33,4 @@ pub(super) fn check(plan: &Plan, flags: &RunFlags, out: &mut impl Write) -> Resu
     }
     out.flush()?;
     Ok(if same { Exit::Clean } else { Exit::Internal })
-}
-
-/// Runs twice and returns whether the runs are identical, with a description of the result.
-pub(super) fn examine(make: &(impl Fn() -> Run + Sync), limit: Instant) -> (bool, String) {
-    let run = make();
-    match doctor::examine(make, limit) {
-        Diagnosis::Deterministic { compared, fingerprint } => (
-            true,
-            format!(
-                "deterministic: two runs agree in {compared} inputs, effects and observations, fingerprint \
-                 {fingerprint:016x}\n"
-            ),
-        ),
-        Diagnosis::Parted(difference) => {
-            (false, doctor::text(&difference, run.start(), |id| run.deployment().name(id).to_owned()))
-        }
-        Diagnosis::Remembers { process, until } => {
-            let (who, at) = (run.deployment().name(process), moment(until, run.start()));
-            (
-                false,
-                format!(
-                    "NOT DETERMINISTIC: by {at}, the internal state of {who} differs between two runs with \
-                     identical events\n"
-                ),
-            )
-        }
-    }
 }

@@ -38,7 +38,13 @@ pub(super) fn scenario(name_or_path: &str) -> Result<Scenario, Failure> {
 /// The file is unreadable or invalid.
 pub(super) fn scenario_file(path: &Path) -> Result<Scenario, Failure> {
     let text = read(path)?;
-    base::parse(path, &text).map_err(|errors| list(&errors))
+    let scenario = base::parse(path, &text).map_err(|errors| list(&errors))?;
+    check_guests(path, &scenario).map(|()| scenario)
+}
+
+/// Checks that this executable contains the programs of the scenario's guests.
+fn check_guests(path: &Path, scenario: &Scenario) -> Result<(), Failure> {
+    faultline_run::guests::check(scenario).map_err(|why| Failure::Input(format!("{}: {why}", path.display())))
 }
 
 /// Loads the scenario `name_or_path`, renames it to `name`, and overrides its Kafka version.
@@ -66,12 +72,13 @@ pub(super) fn scenario_in_release(name_or_path: &str, name: &str, release: &str)
 /// # Errors
 /// The file cannot be read. For a scenario file, the message explains how to record it.
 pub(super) fn record(path: &Path) -> Result<Record, Failure> {
-    faultline_record::file::read(path).map_err(|error| {
+    let record = faultline_record::file::read(path).map_err(|error| {
         let is_scenario = path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
         let run = quoted(["run".as_ref(), path.as_os_str()].map(|word| word.to_string_lossy()));
         let hint = if is_scenario { format!("; `sim {run} --record FILE` records a scenario") } else { String::new() };
         Failure::Input(format!("{error}{hint}"))
-    })
+    })?;
+    check_guests(path, &record.scenario).map(|()| record)
 }
 
 /// Like [`record`], for commands that change the run.

@@ -23,7 +23,7 @@ use faultline_types::time::Instant;
 use serde_json::json;
 
 use super::args::Format;
-use super::{Exit, Failure, doctor, input, output, travel};
+use super::{Exit, Failure, input, output, travel};
 
 /// Arguments of `sim replay`.
 #[derive(Debug, Args)]
@@ -188,7 +188,7 @@ fn difference(file: &str, record: &Record, divergence: &Divergence) -> String {
     // The recording has no events to compare with, so run twice to look for non-determinism.
     let make = || Run::new(record.scenario.clone(), record.seeds, &record.schedule);
     let parted = divergence.found.or(divergence.recorded).map_or(Instant::MAX, |checkpoint| checkpoint.at);
-    let (same, words) = doctor::examine(&make, parted);
+    let (same, words) = faultline_report::travel::doctor::check_run(&make, parted);
     if same {
         out.push_str(
             "The build has the same name, and two runs of it are identical up to that point, so the recording \

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use faultline_cluster::guest::Guest;
 use faultline_cluster::kafka::broker::{Broker, BrokerSpec};
 use faultline_cluster::kafka::client::{
     AdminClient, AdminSpec, Consumer, ConsumerSpec, Partitioner, Producer, ProducerSpec, Relay, Subscribed,
@@ -48,6 +49,8 @@ const BROKERS_AFTER: Span = Span::from_secs(2);
 const CLIENTS_AFTER: Span = Span::from_secs(6);
 /// Time at which the topics exist, so that producers, consumers and MirrorMaker workers begin.
 const TRAFFIC_AFTER: Span = Span::from_secs(10);
+/// Start delay of a guest that is a client, so that the other guests already listen.
+const GUEST_CLIENTS_AFTER: Span = Span::from_secs(1);
 
 /// Returns the simulation of a scenario before its first event.
 pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64) -> SimulationSpec<Node> {
@@ -147,6 +150,11 @@ fn start_at(scenario: &Scenario, process: &Process, is_part: bool, seed: u64) ->
         | ProcessKind::Consumer { .. }
         | ProcessKind::Session { .. } => CLIENTS_AFTER,
         ProcessKind::Mirror { .. } | ProcessKind::Application => TRAFFIC_AFTER,
+        ProcessKind::Guest(guest) => {
+            let Some(delay) = guest.start else { return Instant::MAX };
+            let cluster = if scenario.cluster.has_kafka() { TRAFFIC_AFTER } else { Span::ZERO };
+            cluster + delay + if guest.is_client { GUEST_CLIENTS_AFTER + scenario.start_up.1 } else { Span::ZERO }
+        }
     };
     let at = Instant::ZERO + base + random.span(Span::ZERO, START_SPREAD);
     let (low, high) = scenario.start_up;
@@ -211,6 +219,7 @@ fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addresses, proce
         }
         ProcessKind::Mirror { .. } => unreachable!("a MirrorMaker worker is built from both of its clusters"),
         ProcessKind::Application => unreachable!("a real client gets a relay"),
+        ProcessKind::Guest(_) => Node::Guest(Guest::new(process.id)),
         ProcessKind::Session { config } => Node::Session(SessionClient::new(SessionSpec {
             name: process.name.as_str().into(),
             servers: deployment.zookeeper_connect(&config.servers).into(),
@@ -281,9 +290,7 @@ fn server(scenario: &Scenario, deployment: &Deployment, host: HostId, sid: Sid) 
 fn broker(scenario: &Scenario, deployment: &Deployment, id: BrokerId) -> Broker {
     let mut broker = Broker::new(broker_spec(scenario, &scenario.cluster.kafka, deployment, id));
     // Real clients may create, configure and delete topics at any time.
-    if scenario.applications.is_some()
-        || scenario.workload.named_topics.iter().any(|topic| !topic.properties.is_empty())
-    {
+    if scenario.has_real_clients() || scenario.workload.named_topics.iter().any(|topic| !topic.properties.is_empty()) {
         broker.expect_operations();
     }
     if scenario.phases.random_timers { broker.with_random_timer_phase() } else { broker }

@@ -35,7 +35,7 @@ impl std::fmt::Display for Panicked {
 }
 
 thread_local! {
-    /// Whether this thread's panics are being caught, and the last panic that was caught.
+    /// Whether this thread's panics are being caught, and the first panic that was caught.
     static CAUGHT: RefCell<(bool, Option<Panicked>)> = const { RefCell::new((false, None)) };
 }
 
@@ -69,7 +69,8 @@ fn install() {
                     let text = payload.downcast_ref::<&str>().map(|text| (*text).to_owned());
                     let message = text.or_else(|| payload.downcast_ref::<String>().cloned()).unwrap_or_default();
                     let place = info.location().map(ToString::to_string).unwrap_or_default();
-                    *caught = Some(Panicked { message, place });
+                    // Keep the first panic, because tokio follows that of a task with one of its own.
+                    caught.get_or_insert(Panicked { message, place });
                 }
                 *guarded
             });

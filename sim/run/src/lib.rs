@@ -5,6 +5,7 @@ mod bursts;
 mod deploy;
 mod feeder;
 pub mod guard;
+pub mod guests;
 mod inject;
 mod member;
 mod monitor;

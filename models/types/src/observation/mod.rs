@@ -984,6 +984,15 @@ observations! {
         } = 140,
     }
 
+    /// Users' own programs.
+    Guest {
+        /// A guest reported something about itself.
+        Guest {
+            /// The report.
+            report: Box<crate::guest::Report>,
+        } = 160,
+    }
+
     /// MirrorMaker 2 workers, apart from the events of their embedded clients.
     Mirror {
         /// A task started mirroring a source partition.

@@ -148,6 +148,8 @@ cause_ids! {
     KnownDefect = "known-defect",
     /// An invariant violation without a known bug.
     Violation = "violation",
+    /// The faults that coincide with a guest's violation or outage.
+    GuestFaults = "guest-faults",
     /// The cluster needs an operator.
     NotRecovered = "not-recovered",
     /// A consumer fetched from a follower that had stopped replicating (KIP-392).

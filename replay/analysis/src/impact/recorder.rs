@@ -86,7 +86,7 @@ impl Recorder {
                 samples: BTreeMap::new(),
                 next_sample: start,
                 reads: Reads::new(id, &state),
-                applications: scenario.applications.as_ref().map(|_| Applications::default()),
+                applications: scenario.has_real_clients().then(Applications::default),
                 control: Control::default(),
                 losses: LossCauses::default(),
                 first_failures: Vec::new(),

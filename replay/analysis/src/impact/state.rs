@@ -259,7 +259,9 @@ impl State {
 
     /// Returns whether a process stands for a real client.
     pub(super) fn is_application(&self, process: ProcessId) -> bool {
-        self.deployment.process(process).is_some_and(|it| matches!(it.kind, ProcessKind::Application))
+        self.deployment
+            .process(process)
+            .is_some_and(|it| matches!(it.kind, ProcessKind::Application | ProcessKind::Guest(_)))
     }
 
     /// `replica.lag.time.max.ms`.

@@ -19,6 +19,7 @@ use super::errors::Errors;
 use super::event::{Event, Missing, PartitionChange, ProcessChange};
 use super::faults::ActiveFaults;
 use super::groups::GroupTimeline;
+use super::guests::GuestLines;
 use super::metadata::{Change, Metadata, is_step};
 use super::names::Names;
 use super::operations::OperationTimeline;
@@ -85,6 +86,7 @@ pub struct Timeline {
     writes: Writes,
     losses: Losses,
     consumers: GroupTimeline,
+    guests: GuestLines,
     sessions: SessionFigures,
     metadata: Metadata,
     operations: OperationTimeline,
@@ -135,6 +137,7 @@ impl Timeline {
     pub fn starting_at(names: Names, start: Instant) -> Self {
         Self {
             consumers: GroupTimeline::new(names.clone()),
+            guests: GuestLines::default(),
             names,
             entries: Vec::new(),
             open: BTreeMap::new(),
@@ -201,6 +204,7 @@ impl Timeline {
                 self.metadata_end = self.metadata_end.min(*end);
             }
             Observation::MetadataCommitted { base_offset, records, .. } => self.on_metadata(at, *base_offset, records),
+            Observation::Guest { report } if self.guests.shows(process, report) => self.show(seen),
             what if has_own_line(what) => self.show(seen),
             _ => self.observe_data(seen),
         }

@@ -5,6 +5,7 @@ pub mod errors;
 pub mod event;
 pub mod figures;
 pub mod groups;
+pub mod guests;
 pub mod metadata;
 pub mod mirrors;
 pub mod names;

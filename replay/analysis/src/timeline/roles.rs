@@ -1,9 +1,11 @@
 //! Tracks which process has each role.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::fault::{HostSelector, ProcessSelector};
+use faultline_types::guest::Report;
 use faultline_types::id::{BrokerId, HostId, ProcessId, TopicId, TopicPartition};
 use faultline_types::observation::{Observation, Observed, ZkRole};
 
@@ -17,6 +19,8 @@ pub struct Roles {
     recreated: BTreeSet<(TopicPartition, TopicId)>,
     /// The processes that have replaced brokers.
     replacements: BTreeMap<BrokerId, ProcessId>,
+    /// The guests' current claims to roles, as role, epoch and guest, the latest last.
+    claims: Vec<(Arc<str>, u64, ProcessId)>,
 }
 
 impl Roles {
@@ -43,17 +47,32 @@ impl Roles {
                 self.leaders.remove(&partition);
             }
             Observation::BrokerReplaced { broker } => _ = self.replacements.insert(broker, seen.process),
+            Observation::Guest { ref report } => match &**report {
+                Report::RoleBegin { name, epoch } => {
+                    self.claims.retain(|(role, _, guest)| (role, *guest) != (name, seen.process));
+                    self.claims.push((Arc::clone(name), *epoch, seen.process));
+                }
+                Report::RoleEnd { name } => {
+                    self.claims.retain(|(role, _, guest)| (role, *guest) != (name, seen.process))
+                }
+                Report::Returned { .. } => self.claims.retain(|(.., guest)| *guest != seen.process),
+                _ => {}
+            },
+            Observation::Down { .. } => self.claims.retain(|(.., guest)| *guest != seen.process),
             _ => {}
         }
     }
 
-    /// Assigns a role, overriding all observations. Does nothing if the selector is not a role.
+    /// Assigns a role, overriding all observations. Does nothing if the selector is not a built-in role.
     pub fn assign(&mut self, role: ProcessSelector, process: ProcessId) {
         match role {
             ProcessSelector::Controller => self.controller = Some((i32::MAX, process)),
             ProcessSelector::ZooKeeperLeader => self.zookeeper_leader = Some((u32::MAX, process)),
             ProcessSelector::LeaderOf(partition) => _ = self.leaders.insert(partition, (i32::MAX, process)),
-            ProcessSelector::Process(_) | ProcessSelector::Broker(_) | ProcessSelector::ZooKeeper(_) => {}
+            ProcessSelector::Process(_)
+            | ProcessSelector::Broker(_)
+            | ProcessSelector::ZooKeeper(_)
+            | ProcessSelector::Role(_) => {}
         }
     }
 
@@ -66,6 +85,11 @@ impl Roles {
             ProcessSelector::LeaderOf(partition) => self.leaders.get(&partition).map(|(_, process)| *process),
             ProcessSelector::Broker(broker) if self.replacements.contains_key(&broker) => {
                 self.replacements.get(&broker).copied()
+            }
+            ProcessSelector::Role(index) => {
+                let name = *deployment.roles().get(usize::from(index))?;
+                let claims = self.claims.iter().filter(|(role, ..)| **role == *name);
+                claims.max_by_key(|(_, epoch, _)| *epoch).map(|(.., guest)| *guest)
             }
             fixed => fixed.fixed(deployment),
         }

@@ -8,6 +8,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::cluster::Broker;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::expect::Gauge;
+use faultline_scenario::guest::MetricCheck;
 use faultline_scenario::mirror::Mirror;
 use faultline_scenario::operation::Operation;
 use faultline_scenario::scenario::Demonstration;
@@ -20,6 +21,7 @@ use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
 use crate::verdict::expectations::{Met, Meter, SurvivorAdjustment};
+use crate::verdict::guests::GuestResults;
 use crate::verdict::permanent::{self, PermanentFaults};
 use crate::verdict::recovery::{Recovery, Watch};
 
@@ -42,6 +44,10 @@ pub struct RunChecker {
     permanent: PermanentFaults,
     /// Each broker with the ZooKeeper servers that it can connect to.
     connect_strings: Vec<(ProcessId, Vec<ProcessId>)>,
+    /// The reports of the guests, if there are any, and the expectations on them.
+    guests: Option<(GuestResults, Vec<MetricCheck>)>,
+    /// Whether there are servers for the built-in invariants to check.
+    has_cluster: bool,
 }
 
 /// The results of a run's invariants and expectations.
@@ -71,15 +77,24 @@ pub struct CheckResults {
     pub coverage: Coverage,
     /// Service metrics.
     pub service: ServiceLevels,
+    /// The reports of the guests, if there are any. Their expectations are in `expectations`.
+    pub guests: Option<GuestResults>,
 }
 
 impl CheckResults {
-    /// Returns the violated invariants, by id.
+    /// Returns the violated built-in invariants, by id.
     pub fn broken(&self) -> impl Iterator<Item = (&'static str, &Violation)> {
         self.reports.iter().filter_map(|report| match &report.outcome {
             Outcome::Broken(violation) => Some((report.law.name(), violation)),
             _ => None,
         })
+    }
+
+    /// Returns the id, time and description of every violation, including those that guests reported.
+    pub fn violations(&self) -> impl Iterator<Item = (&str, Instant, &str)> {
+        let built_in = self.broken().map(|(id, violation)| (id, violation.at, violation.what.as_str()));
+        let of_guests = self.guests.iter().flat_map(|guests| &guests.violations);
+        of_guests.map(|it| (it.id.as_str(), it.at, it.what.as_str())).chain(built_in)
     }
 
     /// Returns whether the run shows what a scenario's `demonstrates` claims.
@@ -92,14 +107,14 @@ impl CheckResults {
 
     /// Returns whether no invariant was violated and no critical expectation failed.
     pub fn is_clean(&self) -> bool {
-        self.broken().next().is_none() && !self.expectations.iter().any(Met::fails)
+        self.violations().next().is_none() && !self.expectations.iter().any(Met::fails)
     }
 
     /// Returns the id, time and description of the first violation, or else of the first failed expectation. A failed
     /// expectation gets the time `ended`.
     pub fn first_broken(&self, ended: Instant) -> Option<(String, Instant, String)> {
-        if let Some((name, violation)) = self.broken().min_by_key(|(_, violation)| violation.at) {
-            return Some((name.to_owned(), violation.at, violation.what.clone()));
+        if let Some((id, at, what)) = self.violations().min_by_key(|(_, at, _)| *at) {
+            return Some((id.to_owned(), at, what.to_owned()));
         }
         self.expectations.iter().find(|met| met.fails()).map(|met| (met.name.clone(), ended, met.what.clone()))
     }
@@ -131,6 +146,8 @@ impl RunChecker {
             acknowledged: ByPartition::default(),
             permanent: PermanentFaults::new(deployment, |process| process.cluster == deployment.cluster),
             connect_strings: permanent::connect_strings(scenario, deployment),
+            guests: GuestResults::new(deployment, start).map(|results| (results, scenario.expect.guests.clone())),
+            has_cluster: scenario.has_cluster() || scenario.guests.is_empty(),
         }
     }
 
@@ -187,6 +204,13 @@ impl RunChecker {
 
     /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
+        if let Some((guests, _)) = &mut self.guests {
+            guests.observe(seen);
+            if !self.has_cluster {
+                self.recovery.observe(&seen.what, seen.at);
+                return;
+            }
+        }
         self.checker.observe(seen);
         if self.recovery.observe(&seen.what, seen.at) {
             self.look_for_recovery(seen.at);
@@ -229,7 +253,7 @@ impl RunChecker {
 
     /// Checks whether the cluster has recovered, if no fault is active. Call about once a second.
     pub fn look_for_recovery(&mut self, now: Instant) {
-        if self.recovery.is_waiting() {
+        if self.has_cluster && self.recovery.is_waiting() {
             self.recovery.look(now, &self.checker.unmet(now));
         }
     }
@@ -242,6 +266,9 @@ impl RunChecker {
     /// Checks the liveness invariants. Returns true if all have held for long enough, or the deadline has passed.
     pub fn is_settled(&mut self, now: Instant) -> bool {
         let Some(quiet) = self.quiet else { return false };
+        if !self.has_cluster {
+            return now - quiet >= self.hold;
+        }
         let unmet = self.checker.unmet(now);
         self.recovery.look(now, &unmet);
         if unmet.is_empty() {
@@ -263,12 +290,18 @@ impl RunChecker {
 
     /// The conditions that liveness invariants are currently waiting for.
     pub fn waits(&mut self, now: Instant) -> Vec<Unmet> {
-        self.checker.unmet(now)
+        if self.has_cluster { self.checker.unmet(now) } else { Vec::new() }
+    }
+
+    /// Returns whether a guest that is a client has started and not returned.
+    pub fn has_running_client(&self) -> bool {
+        self.guests.as_ref().is_some_and(|(guests, _)| guests.has_running_client())
     }
 
     /// Returns whether an invariant has been violated.
     pub fn is_broken(&self) -> bool {
         self.checker.first_violation().is_some()
+            || self.guests.as_ref().is_some_and(|(guests, _)| !guests.violations.is_empty())
     }
 
     /// The offset after a partition's last acknowledged record.
@@ -278,20 +311,32 @@ impl RunChecker {
 
     /// Returns the results. If `ended_early`, the run was aborted and eventual properties are not checked.
     pub fn finish(mut self, now: Instant, ended_early: bool) -> CheckResults {
-        let recovered = self.recovery.finish(!ended_early);
+        let mut recovered = self.recovery.finish(!ended_early);
         let (whole, _) = self.checker.controller_count().times(now);
         let controllers = self.checker.controller_count().sum();
         let store = *self.checker.store_summary();
         self.meter.set_survivors(self.gauges_of_survivors(&store));
         let coverage = self.checker.coverage();
         let service = self.checker.service_levels(now);
-        let reports = if ended_early { self.checker.break_off(now) } else { self.checker.finish(now) };
+        let reports = match ended_early {
+            _ if !self.has_cluster => Vec::new(),
+            true => self.checker.break_off(now),
+            false => self.checker.finish(now),
+        };
         let sessions_expired = self.meter.sessions_expired(&store);
-        let expectations = match ended_early {
+        let mut expectations = match ended_early {
             true => Vec::new(),
             false => self.meter.finish(now, controllers, &store, recovered.took, &service),
         };
+        if let Some((guests, checks)) = &mut self.guests {
+            guests.close(now);
+            expectations.extend(checks.iter().filter(|_| !ended_early).map(|check| guests.evaluate(check)));
+            if !self.has_cluster && !ended_early {
+                recovered.took = guests.recovery(recovered.healed.unwrap_or(now));
+            }
+        }
         CheckResults {
+            guests: self.guests.map(|(guests, _)| guests),
             reports,
             expectations,
             sessions_expired,
@@ -332,7 +377,7 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
             ProcessKind::ZooKeeper { sid } => Kind::ZooKeeper(*sid),
             ProcessKind::Broker { broker } => Kind::Broker(*broker),
             ProcessKind::Controller { node } => Kind::Controller(*node),
-            ProcessKind::Admin | ProcessKind::Application => Kind::Admin,
+            ProcessKind::Admin | ProcessKind::Application | ProcessKind::Guest(_) => Kind::Admin,
             ProcessKind::Producer { .. } => Kind::Producer,
             ProcessKind::Consumer { .. } => Kind::Consumer,
             ProcessKind::Session { .. } => Kind::Session,
@@ -342,7 +387,7 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
         host: process.host,
         wanted: process.cluster == deployment.cluster
             && match process.kind {
-                ProcessKind::Mirror { .. } | ProcessKind::Replacement { .. } => false,
+                ProcessKind::Mirror { .. } | ProcessKind::Replacement { .. } | ProcessKind::Guest(_) => false,
                 ProcessKind::Broker { broker } => scenario.cluster.kafka.broker(broker).is_none_or(|it| !it.stands_by),
                 _ => true,
             },
@@ -405,7 +450,7 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
         operations: operations(scenario),
         known_breaches: scenario.expect.known_breaches.clone(),
         sight: Visibility::all(),
-        has_real_clients: scenario.applications.is_some(),
+        has_real_clients: scenario.has_real_clients(),
         start,
     }
 }

@@ -6,6 +6,7 @@ mod checks;
 pub mod combined;
 mod deletions;
 pub mod expectations;
+pub mod guests;
 pub mod losses;
 pub mod mirrors;
 mod permanent;

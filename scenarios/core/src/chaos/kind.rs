@@ -11,6 +11,8 @@ use crate::scenario::Scenario;
 pub enum Needs {
     /// Servers of any kind, which every scenario has.
     Servers,
+    /// ZooKeeper servers or KRaft controllers, which a scenario with guests may lack.
+    Ensemble,
     /// Two sites.
     Sites,
     /// Brokers.
@@ -190,9 +192,9 @@ kinds! {
     /// Compound fault: leaders change while a broker keeps its session but misses the elections.
     DeafBroker = "deaf-broker" needs Kafka: Stories 10;
     /// Compound fault: a ZooKeeper server or controller catches up over a degraded link after an outage.
-    RoughSync = "rough-sync" needs Servers: Stories 10;
+    RoughSync = "rough-sync" needs Ensemble: Stories 10;
     /// Compound fault: a server loses power while catching up on a slow disk after an outage.
-    DarkReturn = "dark-return" needs Servers: Stories 10;
+    DarkReturn = "dark-return" needs Ensemble: Stories 10;
     /// A broker or ZooKeeper server restarts with an empty disk.
     LoseDisk = "lose-disk" needs Disks: Disk 1;
     /// A MirrorMaker worker is killed.
@@ -221,7 +223,8 @@ impl ChaosKind {
 
 impl Needs {
     /// Descriptions of the prerequisites, for messages.
-    pub(crate) const WORDS: [&str; 7] = [
+    pub(crate) const WORDS: [&str; 8] = [
+        "a cluster",
         "two sites",
         "brokers",
         "ZooKeeper",
@@ -233,10 +236,11 @@ impl Needs {
 
     /// Returns a description of the prerequisite if the scenario does not meet it.
     pub(crate) fn missing(self, scenario: &Scenario) -> Option<&'static str> {
-        let [sites, brokers, zookeeper, mirror, disks, voters, upgrade] = Self::WORDS;
+        let [cluster, sites, brokers, zookeeper, mirror, disks, voters, upgrade] = Self::WORDS;
         let kafka = &scenario.cluster.kafka;
         match self {
             Self::Servers => None,
+            Self::Ensemble => (!scenario.has_cluster()).then_some(cluster),
             Self::Sites => (scenario.topology.sites.len() < 2).then_some(sites),
             Self::Kafka | Self::ZooKeeper if !scenario.cluster.has_kafka() => Some(brokers),
             Self::Kafka => None,

@@ -83,6 +83,20 @@ const AFTERMATH: Span = Span::from_secs(20);
 const CLOSE: (Span, Span) = (Span::from_ms(5), Span::from_secs(30));
 
 impl ChaosProfile {
+    /// Returns the profile that `chaos: default` stands for. Guests also meet resets, link failures, restarts and clock
+    /// faults, which ordinary services often mishandle, and need not span two sites.
+    pub(crate) fn default_for(scenario: &Scenario) -> Self {
+        use ChaosKind::{ClockDrift, ClockJump, HostDelay, HostFlap, HostReset, LinkDown, PairCut, Restart, Split};
+        let default = Self::default();
+        if scenario.guests.is_empty() {
+            return default;
+        }
+        let more = [(PairCut, 8), (Split, 6), (LinkDown, 8), (HostDelay, 6), (HostFlap, 4), (HostReset, 4)];
+        let more = more.into_iter().chain([(Restart, 4), (ClockJump, 2), (ClockDrift, 2)]);
+        let weights: Weights = default.weights.iter().chain(more).collect();
+        Self { weights: weights.only(|kind| kind.is_possible(scenario)), ..default }
+    }
+
     /// Generates the faults and steps for `seed`. Fault `n` depends only on `seed`, `n` and the timing of fault 1.
     pub fn draw(&self, scenario: &Scenario, seed: u64) -> Vec<Planned> {
         let count =
@@ -118,8 +132,8 @@ impl ChaosProfile {
             self.weights.iter().map(|(kind, weight)| (kind, u64::from(weight))).unzip();
         let kind = kinds[random.weighted(&weights)];
         let mut faults = self.generate_kind(kind, scenario, &targeting, (at, duration), &mut random);
-        // A single broker has no peer, and a scenario file cannot express a route from a host to itself.
-        if scenario.cluster.kafka.brokers.len() == 1 {
+        // A single server has no peer, and a scenario file cannot express a route from a host to itself.
+        if scenario.cluster.kafka.brokers.len() == 1 || !scenario.guests.is_empty() {
             let deployment = scenario.deployment();
             faults.retain(|it| !it.fault.route().is_some_and(|route| route.is_self_route(scenario, &deployment)));
         }

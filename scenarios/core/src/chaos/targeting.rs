@@ -42,6 +42,9 @@ impl<'a> Targeting<'a> {
         if !self.victims.is_empty() {
             return *random.pick(&self.victims);
         }
+        if let Some(guest) = guest(self.scenario, random) {
+            return guest;
+        }
         let (brokers, ensemble) = (ids(self.scenario), self.scenario.ensemble());
         match random.weighted(&[35, 35, 15, 15]) {
             0 => self.busiest(random),
@@ -53,7 +56,10 @@ impl<'a> Targeting<'a> {
 
     /// Picks a broker, by role or by id with equal probability.
     pub(super) fn broker(&self, random: &mut Random) -> ProcessSelector {
-        let is_broker = |victim: &&ProcessSelector| !self.scenario.is_in_ensemble(**victim);
+        let (guests, roles) = self.scenario.guest_targets();
+        let is_broker = |victim: &&ProcessSelector| {
+            !self.scenario.is_in_ensemble(**victim) && !guests.contains(victim) && !roles.contains(victim)
+        };
         let victims: Vec<ProcessSelector> = self.victims.iter().filter(is_broker).copied().collect();
         if !victims.is_empty() {
             return *random.pick(&victims);
@@ -86,8 +92,21 @@ fn ids(scenario: &Scenario) -> Vec<BrokerId> {
     scenario.cluster.kafka.brokers.iter().map(|broker| broker.id).collect()
 }
 
+/// Picks a guest, by role or by name with equal probability. Next to a cluster, guests get a third of the faults.
+fn guest(scenario: &Scenario, random: &mut Random) -> Option<ProcessSelector> {
+    let (guests, roles) = scenario.guest_targets();
+    if guests.is_empty() || scenario.has_cluster() && random.chance(2, 3) {
+        return None;
+    }
+    let by_role = !roles.is_empty() && random.chance(1, 2);
+    Some(*random.pick(if by_role { &roles } else { &guests }))
+}
+
 /// Picks a victim. Targeting a partition leader is more useful than a broker id, because leadership moves.
 fn victim(scenario: &Scenario, random: &mut Random) -> ProcessSelector {
+    if let Some(guest) = guest(scenario, random) {
+        return guest;
+    }
     let (brokers, ensemble) = (ids(scenario), scenario.ensemble());
     let partitions: Vec<_> = scenario.workload.all_partitions().collect();
     match random.weighted(&[25, 35, 15, 15, 10]) {

@@ -191,7 +191,7 @@ fn few_compound_faults_are_cut_off_by_the_end_of_the_phase() {
 
 #[test]
 fn without_zookeeper_controllers_are_hit() {
-    use crate::fault::ProcessSelector::{Broker, Controller, LeaderOf, Process, ZooKeeper, ZooKeeperLeader};
+    use crate::fault::ProcessSelector::{Broker, Controller, LeaderOf, Process, Role, ZooKeeper, ZooKeeperLeader};
     let scenario = library::find("kraft-stretch-cluster").unwrap().scenario().unwrap();
     let controllers: Vec<_> = scenario.deployment().controllers().map(|(_, process)| process).collect();
     let weights = super::ChaosKind::ALL.iter().filter(|kind| kind.is_possible(&scenario)).map(|kind| (*kind, 1));
@@ -215,7 +215,7 @@ fn without_zookeeper_controllers_are_hit() {
                     }
                     Controller => active += 1,
                     Broker(_) | LeaderOf(_) => brokers += 1,
-                    ZooKeeper(_) | ZooKeeperLeader => panic!("{kind} of a ZooKeeper server"),
+                    ZooKeeper(_) | ZooKeeperLeader | Role(_) => panic!("{kind} of a ZooKeeper server or a guest"),
                 }
             }
         }

@@ -35,6 +35,9 @@ pub struct Expect {
     /// Checks with a time window, a tolerance and a severity.
     #[serde(default)]
     pub checks: Vec<Check>,
+    /// Bounds on the metrics that guests report.
+    #[serde(default)]
+    pub guests: Vec<crate::guest::MetricCheck>,
 }
 
 impl Expect {

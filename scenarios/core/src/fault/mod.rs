@@ -80,6 +80,8 @@ pub enum ProcessSelector {
     ZooKeeperLeader,
     /// The broker that leads a partition in its highest leader epoch.
     LeaderOf(TopicPartition),
+    /// The guest with the best claim to a role, given as an index into [`Deployment::roles`].
+    Role(u16),
 }
 
 impl Route {
@@ -174,7 +176,7 @@ impl ProcessSelector {
             Self::Process(process) => Some(process),
             Self::Broker(broker) => deployment.broker(broker),
             Self::ZooKeeper(sid) => deployment.zookeeper(sid),
-            Self::Controller | Self::ZooKeeperLeader | Self::LeaderOf(_) => None,
+            Self::Controller | Self::ZooKeeperLeader | Self::LeaderOf(_) | Self::Role(_) => None,
         }
     }
 }

@@ -540,7 +540,7 @@ faults! {
         rounds: [],
         drawn: [LoseDisk, ReplaceController],
         "lose-disk" () Restart
-            "Kills a broker, controller or ZooKeeper server and restarts it with its old id and an empty disk, \
+            "Kills a broker, controller, ZooKeeper server or guest and restarts it with its old id and an empty disk, \
              like a pod without its volume. An empty ZooKeeper server or controller still votes, so it can help \
              elect a leader that lacks committed data. With `initial_controllers`, an empty controller has no \
              vote"

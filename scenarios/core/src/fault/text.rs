@@ -142,6 +142,7 @@ impl Names<'_> {
             ProcessSelector::Process(process) => return self.deployment.name(process).to_owned(),
             ProcessSelector::Broker(broker) => format!("broker{broker}"),
             ProcessSelector::ZooKeeper(sid) => format!("zk{sid}"),
+            ProcessSelector::Role(role) => (*self.deployment.roles().get(usize::from(role)).unwrap_or(&"?")).to_owned(),
             ProcessSelector::Controller => "controller".to_owned(),
             ProcessSelector::ZooKeeperLeader => "zk-leader".to_owned(),
             ProcessSelector::LeaderOf(partition) => {

@@ -58,7 +58,7 @@ impl Scenario {
     /// strings, the rollback and monitors; a fault with no target left is removed. If too few brokers remain, the
     /// replication factor and `min.insync.replicas` are lowered together.
     ///
-    /// Returns `None` if a cluster would have no metadata server or lose all its brokers. The result may still be
+    /// Returns `None` if a cluster would have no metadata server or lose all its brokers, or a guest would be removed. The result may still be
     /// invalid in other ways.
     #[must_use]
     pub fn without(&self, removal: &Removal) -> Option<Self> {
@@ -74,6 +74,10 @@ impl Scenario {
         });
         let all = of(scenario.cluster_id).filter(|_| alive)?;
         scenario.mirrors = all.mirrors(&self.mirrors, &deployment);
+        // Guests stay: their code names its peers, so the run would fail for a different reason without one.
+        for (guest, (id, _)) in scenario.guests.processes.iter_mut().zip(deployment.guests()) {
+            guest.host = all.process(ProcessSelector::Process(id)).and(all.host(guest.host))?;
+        }
         all.renumber_topology(&mut scenario);
         scenario.faults.retain_mut(|planned| of(planned.cluster).is_some_and(|moves| planned.fault.relocate(moves)));
         scenario.rollback.restart = scenario.rollback.restart.iter().filter_map(|p| all.process(*p)).collect();
@@ -216,7 +220,7 @@ impl Renumbering {
                 quorum.bootstrap.take_if(|bootstrap| bootstrap.is_empty());
                 !quorum.controllers.is_empty() && quorum.initial.as_ref().is_none_or(|initial| !initial.is_empty())
             }
-            None => !scenario.cluster.zookeeper.servers.is_empty(),
+            None => scenario.cluster.zookeeper.servers.is_empty() == before.zookeeper.servers.is_empty(),
         };
         if !keeps_metadata || scenario.cluster.has_kafka() != before.has_kafka() {
             return None;
@@ -365,9 +369,10 @@ impl Renumbering {
             }
             ProcessSelector::Broker(broker) => self.brokers.get(&broker).copied().map(ProcessSelector::Broker),
             ProcessSelector::ZooKeeper(sid) => self.servers.get(&sid).copied().map(ProcessSelector::ZooKeeper),
-            ProcessSelector::Controller | ProcessSelector::ZooKeeperLeader | ProcessSelector::LeaderOf(_) => {
-                Some(selector)
-            }
+            ProcessSelector::Controller
+            | ProcessSelector::ZooKeeperLeader
+            | ProcessSelector::LeaderOf(_)
+            | ProcessSelector::Role(_) => Some(selector),
         }
     }
 

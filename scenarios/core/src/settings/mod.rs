@@ -13,6 +13,7 @@
 
 mod differences;
 mod general;
+mod guests;
 mod layout;
 mod options;
 mod topics;
@@ -105,6 +106,7 @@ impl Scenario {
         }
         values
             .extend(general::values(SHARED_FIELDS, self).chain(options::of_mirrors(self)).chain(layout::shared(self)));
+        values.extend(guests::values(self));
         values
     }
 
@@ -116,6 +118,7 @@ impl Scenario {
     fn apply(&self, key: &str, value: &str) -> Result<Self, Refusal> {
         let mut changed = self.clone();
         let shared = general::set(SHARED_FIELDS, &mut changed, key, value);
+        let shared = or_else(shared, || guests::set(&mut changed, key, value));
         match or_else(shared, || layout::set(&mut changed, key, value)) {
             Err(Refusal::Unknown) => {}
             result => return result.map(|()| changed),

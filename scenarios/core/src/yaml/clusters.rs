@@ -19,6 +19,11 @@ pub(super) fn read(fields: &mut Fields<'_>, topology: &Topology) -> Vec<NamedClu
     let (cluster, several, workload) =
         (fields.optional("cluster"), fields.optional("clusters"), fields.optional("workload"));
     let expect = fields.optional("expect").map_or_else(Expect::default, |item| expect::read(&item, topology));
+    if cluster.is_none() && several.is_none() && fields.item().node.get("guests").is_some() {
+        workload.inspect(|item| item.error("`workload` needs a `cluster`"));
+        let (cluster, workload) = (cluster::no_cluster(), workload::no_workload());
+        return vec![NamedCluster { id: ClusterId(0), name: String::new(), cluster, workload, expect }];
+    }
     let Some(several) = several else {
         let cluster = cluster.map(|item| cluster::read(&item, topology)).unwrap_or_else(|| {
             fields.missing("cluster");

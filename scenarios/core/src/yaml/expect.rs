@@ -5,6 +5,7 @@ use faultline_types::kafka::metrics::Metric;
 use faultline_types::time::Span;
 
 use super::fields::{Fields, Item, unknown};
+use super::guests::metric_check;
 use crate::expect::{Bound, Check, Expect, Gauge, Level, Measure, Severity, Total, Unit};
 use crate::topology::Topology;
 use crate::units;
@@ -19,6 +20,7 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Expect {
         at_end: gauges(&mut fields, "at_end", topology),
         totals: Vec::new(),
         checks: fields.optional("checks").map(|item| checks(&item, topology)).unwrap_or_default(),
+        guests: fields.optional("guests").iter().flat_map(Item::list).filter_map(|it| metric_check(&it)).collect(),
     };
     for (word, total) in Total::WORDS {
         let bound = fields.optional(word).and_then(|item| read_bound(&item, total.unit()));
@@ -146,7 +148,7 @@ fn read_each(item: &Item<'_>, of: &str, what: &str, words: &[(&str, Gauge)], int
 }
 
 /// Reads a bound: `3`, `<= 3`, `>= 3` or `1..3`.
-fn read_bound(item: &Item<'_>, unit: Unit) -> Option<Bound> {
+pub(super) fn read_bound(item: &Item<'_>, unit: Unit) -> Option<Bound> {
     let values = match unit {
         Unit::Count => "whole numbers",
         Unit::Span => "durations with units",

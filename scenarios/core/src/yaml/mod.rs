@@ -9,6 +9,7 @@ mod clusters;
 mod expect;
 mod faults;
 mod fields;
+mod guests;
 mod mirrors;
 pub mod name;
 pub mod node;
@@ -100,6 +101,8 @@ impl std::error::Error for ScenarioError {}
 
 #[cfg(test)]
 mod fault_tests;
+#[cfg(test)]
+mod guest_tests;
 #[cfg(test)]
 mod release_tests;
 #[cfg(test)]

@@ -6,7 +6,7 @@ use faultline_types::time::Span;
 use super::base::{self, Find};
 use super::faults::Targets;
 use super::fields::{Fields, Item};
-use super::{ScenarioError, cluster, clusters, mirrors, name, node, topology};
+use super::{ScenarioError, cluster, clusters, guests, mirrors, name, node, topology};
 use crate::expect::{Expect, Gauge};
 use crate::monitoring::Monitoring;
 use crate::scenario::{Demonstration, Phases, Restart, Rollback, Scenario, Tcp};
@@ -59,6 +59,7 @@ fn read(item: &Item<'_>, file_name: &str) -> Scenario {
         demonstrates: fields.optional("demonstrates").and_then(|item| read_demonstration(&item)),
         not_simulated: fields.optional("not_simulated").map_or_else(Vec::new, |item| read_not_simulated(&item)),
         applications: None,
+        guests: Default::default(),
     };
     let expectations = scenario.others.iter().map(|other| &other.expect).chain([&scenario.expect]);
     for gauge in expectations.flat_map(Expect::gauges) {
@@ -76,10 +77,12 @@ fn read(item: &Item<'_>, file_name: &str) -> Scenario {
     let workers = scenario.mirrors.iter().map(|mirror| mirror.workers.len());
     let processes =
         clusters::processes(&scenario.cluster, &scenario.workload) + others.sum::<usize>() + workers.sum::<usize>();
+    let processes = processes + item.node.get("guests").map_or(0, |guests| guests.entries().len());
     if processes > MAX_PROCESSES {
         item.error(format!("{processes} processes; the limit is {MAX_PROCESSES}"));
         return scenario;
     }
+    scenario.guests = guests::read(&mut fields, &scenario);
     let targets = Targets::new(&scenario);
     let (faults, chaos) = fields.optional("schedule").map_or_else(Default::default, |item| targets.schedule(&item));
     let rollback = fields.optional("rollback").map_or_else(Rollback::default, |item| targets.rollback(&item));

@@ -224,6 +224,12 @@ impl<P: Process> Simulation<P> {
         self.network.add_rule(rule)
     }
 
+    /// Gives the packets from one host to another a direct link, instead of their route over the sites. Only the
+    /// profile's delay, jitter and loss apply.
+    pub fn set_link(&mut self, from: HostId, to: HostId, profile: &crate::net::topology::LinkProfile) {
+        self.network.set_link(from, to, profile);
+    }
+
     /// Returns whether no network partition blocks packets from one host to another.
     pub fn is_open(&self, from: HostId, to: HostId) -> bool {
         self.network.is_open(from, to)

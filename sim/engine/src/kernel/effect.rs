@@ -78,7 +78,10 @@ impl<P: Process> Simulation<P> {
         let (from_host, to_host) = (self.slot(me).host, self.slot(to).host);
         let bytes = message.wire_size().saturating_add(IP_UDP_HEADERS);
         let flow = u64::from(me.0) << 16 | u64::from(to.0);
-        let header = || Header { bytes, src: None, dst: None, flow, opens: false };
+        let header = || {
+            let (src, dst) = message.ports().unzip();
+            Header { bytes, src, dst, flow, opens: false }
+        };
         let fate = self.network.transit(self.now, (from_host, to_host), bytes, header);
         if let Some(at) = fate.copy {
             self.schedule_copy(at, me, to, &message);

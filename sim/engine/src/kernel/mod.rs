@@ -125,6 +125,16 @@ impl<P: Process> Simulation<P> {
         self.slots.push(Slot::new(process, seed, ProcessId(self.slots.len() as u16)));
     }
 
+    /// Adds hosts with the next ids. Their `site` is ignored: they have no route to other hosts until
+    /// [`Simulation::set_link`] gives them one. `seed` must be the seed of the other RNG streams.
+    pub fn add_hosts(&mut self, hosts: &[HostSpec], seed: u64) {
+        for host in hosts {
+            let id = HostId(self.hosts.len() as u16);
+            self.hosts.push(Host::new(host, crate::net::tcp::TcpConfig::default(), seed, id));
+        }
+        self.network.grow(self.hosts.iter().map(|host| host.stream).collect());
+    }
+
     /// Reseeds all RNG streams. Values already generated, for packets in flight, timers and clocks, are unchanged.
     pub fn rekey(&mut self, seed: u64) {
         self.slots.iter_mut().for_each(|slot| slot.rekey(seed));

@@ -1,6 +1,6 @@
 //! The receiving side of TCP streams: reordering, the receive buffer of a paused process, and ACKs.
 
-use faultline_types::process::{CloseReason, Input, Process};
+use faultline_types::process::{CloseReason, Input, Payload, Process};
 use faultline_types::time::Span;
 
 use super::Simulation;
@@ -106,7 +106,12 @@ impl<P: Process> Simulation<P> {
             return self.send_ack(conn, side, AckInfo::Nothing, true);
         }
         let first = sequence.max(half.received);
-        if orphaned && matches!(half.segment(first).body, Body::Message(_) | Body::Ahead) {
+        let is_data = |body: &Body<P::Message>| match body {
+            Body::Message(message) => !message.is_header(),
+            Body::Ahead => true,
+            Body::Fin | Body::Taken => false,
+        };
+        if orphaned && is_data(&half.segment(first).body) {
             // Reset the connection, because the data will never be read (`TCPAbortOnData`).
             self.send_reset(conn, receiver);
             return self.forget_end(conn, receiver);

@@ -7,6 +7,7 @@
 
 mod congestion;
 pub(crate) mod connection;
+mod growth;
 pub mod netem;
 pub mod resolver;
 pub mod rule;
@@ -73,6 +74,23 @@ struct Pair {
 }
 
 impl Pair {
+    fn new(route: u32, routes: &[Option<Route>], crosses_sites: bool) -> Self {
+        let known = routes[route as usize].as_ref();
+        let mut pair = Self {
+            route,
+            is_plain: false,
+            latency: known.map_or(Latency::fixed(Span::MAX), |route| route.latency),
+            crosses_sites,
+            cuts: u32::from(known.is_none()),
+            filters: Vec::new(),
+            netems: Vec::new(),
+            base: None,
+            disturbed: None,
+        };
+        pair.refresh(routes);
+        pair
+    }
+
     /// Recomputes `is_plain`.
     fn refresh(&mut self, routes: &[Option<Route>]) {
         let has_rules = self.cuts > 0 || !self.filters.is_empty() || !self.netems.is_empty();
@@ -96,7 +114,10 @@ pub(crate) struct Network {
     /// Key of the RNG streams of each host's links.
     streams: Arc<[u64]>,
     /// The routes between sites, followed by the route from a host to itself.
+    /// Routes that were added later come last.
     routes: Arc<[Option<Route>]>,
+    /// Index of the route from a host to itself.
+    loopback: u32,
     lines: Vec<Line>,
     shapers: Vec<Shaper>,
     pairs: Vec<Pair>,
@@ -116,27 +137,17 @@ impl Network {
             for (to, to_site) in sites.iter().enumerate() {
                 let between = usize::from(*from_site) * width + usize::from(*to_site);
                 let route = if from == to { routes.len() - 1 } else { between };
-                let mut pair = Pair {
-                    route: route as u32,
-                    is_plain: false,
-                    latency: routes[route].as_ref().map_or(Latency::fixed(Span::MAX), |route| route.latency),
-                    crosses_sites: from_site != to_site,
-                    cuts: u32::from(routes[route].is_none()),
-                    filters: Vec::new(),
-                    netems: Vec::new(),
-                    base: None,
-                    disturbed: None,
-                };
-                pair.refresh(&routes);
-                pairs.push(pair);
+                pairs.push(Pair::new(route as u32, &routes, from_site != to_site));
             }
         }
+        let loopback = routes.len() as u32 - 1;
         let (routes, hosts) = (routes.into(), sites.len());
         Self {
             seed,
             hosts,
             streams,
             routes,
+            loopback,
             lines,
             shapers,
             pairs,

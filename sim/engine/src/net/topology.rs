@@ -50,7 +50,7 @@ pub struct Site {
 pub type SiteGraph = StableDiGraph<Site, LinkProfile>;
 
 /// The combined delay, jitter and loss of a route's links.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Latency {
     pub(crate) delay: Span,
     pub(crate) jitter: Span,
@@ -66,7 +66,7 @@ impl Latency {
 }
 
 /// The route from one site to another, with the combined properties of its links.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Route {
     pub(crate) latency: Latency,
     /// Bandwidth-limited links on the route, as indices into the network's list of [`Line`]s.
@@ -158,7 +158,7 @@ pub(crate) fn ways(graph: &SiteGraph, hosts: usize) -> Routing {
     Routing { routes, lines, shapers }
 }
 
-fn inside(profile: &LinkProfile, shaper: Option<u32>) -> Route {
+pub(super) fn inside(profile: &LinkProfile, shaper: Option<u32>) -> Route {
     Route {
         latency: Latency { delay: profile.delay, jitter: profile.jitter, survival: survival(profile.loss) },
         lines: Vec::new(),

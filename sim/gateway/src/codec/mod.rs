@@ -146,6 +146,8 @@ fn protocol_error(error: impl fmt::Display) -> BadFrame {
 #[derive(Debug)]
 pub struct Codec {
     endpoints: Endpoints,
+    /// Addresses that are the same from every site. They take precedence over `endpoints`.
+    addresses: BTreeMap<BrokerId, (String, u16)>,
     /// Each broker's `server.properties`, and the dynamic configuration that it has applied.
     brokers: BTreeMap<BrokerId, (Arc<BrokerConfig>, Arc<DynamicConfigs>)>,
     /// The broker that each process runs.
@@ -176,6 +178,7 @@ impl Codec {
             |id| [deployment.broker(id), deployment.replacement(id)].into_iter().flatten().map(move |it| (it, id));
         Self {
             endpoints,
+            addresses: BTreeMap::new(),
             brokers: brokers.iter().map(|it| (it.id, (Arc::new(it.config.clone()), Arc::default()))).collect(),
             processes: brokers.iter().flat_map(|broker| processes(broker.id)).collect(),
             topics: Topics::new(&scenario.workload),
@@ -191,6 +194,12 @@ impl Codec {
             now: Instant::ZERO,
             wall: Instant::ZERO,
         }
+    }
+
+    /// Creates a codec for guests, which reach each broker under its own name and port in `addresses`. It needs no
+    /// observations, and therefore keeps all records and does not see dynamic configuration.
+    pub fn for_guests(scenario: &Scenario, addresses: BTreeMap<BrokerId, (String, u16)>, max_stored: u64) -> Self {
+        Self { addresses, store: Store::unobserved(), ..Self::new(scenario, Endpoints::default(), max_stored) }
     }
 
     /// Sets the virtual time, and the wall clock in nanoseconds since 1970.

@@ -24,6 +24,8 @@ fn key(values: &[ValueId]) -> Key {
 pub(super) struct Store {
     partitions: BTreeMap<TopicPartition, Partition>,
     bytes: u64,
+    /// Whether the store does not see the logs, so that any batch may be in one.
+    keeps_all: bool,
 }
 
 #[derive(Debug, Default)]
@@ -45,6 +47,11 @@ struct Entry {
 }
 
 impl Store {
+    /// Creates a store that gets no observations, and never frees a batch.
+    pub(super) fn unobserved() -> Self {
+        Self { keeps_all: true, ..Self::default() }
+    }
+
     /// Returns the total size of the stored batches.
     pub(super) fn bytes(&self) -> u64 {
         self.bytes
@@ -65,7 +72,7 @@ impl Store {
         let Some(batches) = self.partitions.get_mut(&partition).map(|it| &mut it.batches) else { return };
         let Some(entry) = batches.get_mut(&key(values)) else { return };
         entry.in_flight = entry.in_flight.saturating_sub(1);
-        if entry.in_flight == 0 && entry.end.is_none() {
+        if entry.in_flight == 0 && entry.end.is_none() && !self.keeps_all {
             self.bytes -= entry.size();
             batches.remove(&key(values));
         }

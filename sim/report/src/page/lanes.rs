@@ -127,7 +127,7 @@ impl Processes {
                 ProcessKind::Consumer { .. } => "consumer",
                 ProcessKind::Mirror { .. } => "mirror",
                 ProcessKind::Admin => "admin",
-                ProcessKind::Session { .. } | ProcessKind::Application => "client",
+                ProcessKind::Session { .. } | ProcessKind::Application | ProcessKind::Guest(_) => "client",
             };
             let lane = Lane {
                 name: process.name.clone(),

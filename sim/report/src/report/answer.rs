@@ -126,7 +126,7 @@ impl Answer {
         effects.extend(effects::of(scenario, finished, &impact));
         effects.sort_by_key(|effect| std::cmp::Reverse(effect.status));
         let mut all = violations::causes(scenario, finished);
-        all.extend(impact.causes.iter().map(|cause| with_cluster(cause, scenario)));
+        all.extend(impact.causes.iter().filter(|_| scenario.has_cluster()).map(|cause| with_cluster(cause, scenario)));
         all.sort_by_key(|cause| cause.explains);
         let (mut causes, mut minor_causes): (Vec<_>, Vec<_>) = all.into_iter().partition(|it| is_main(it, &impact));
         let mut named = BTreeSet::new();
@@ -240,6 +240,10 @@ pub fn not_simulated(scenario: &Scenario) -> Vec<String> {
     let mut all: Vec<String> = scenario.not_simulated().iter().map(ToString::to_string).collect();
     all.extend(scenario.applications.iter().flat_map(|applications| applications.notes.iter().cloned()));
     let gaps = |one: Scenario| match &one.applications {
+        None if !one.has_cluster() => Vec::new(),
+        None if one.has_real_clients() => {
+            one.cluster.gaps_for(false).into_iter().filter(|it| !is_client_gap(it)).collect()
+        }
         Some(real) => one.cluster.gaps_for(real.has_groups()).into_iter().filter(|gap| !is_client_gap(gap)).collect(),
         None => one.cluster.gaps_for(!one.workload.groups().is_empty() || !one.mirrors.is_empty()),
     };

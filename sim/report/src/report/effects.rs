@@ -17,7 +17,7 @@ use faultline_types::time::Span;
 
 use super::answer::{Effect, MAX_PASSING_OUTAGE, Status, is_silent_stall};
 use super::numbers::percent;
-use super::{applications, steps};
+use super::{applications, guests, steps};
 
 /// Maximum number of names to list; longer lists become a count.
 const MAX_NAMES: usize = 3;
@@ -26,7 +26,15 @@ const FULLY_AVAILABLE: u64 = 999_900;
 
 /// Returns all effects on clients. There is at least one.
 pub(super) fn of(scenario: &Scenario, finished: &Finished, impact: &Impact) -> Vec<Effect> {
+    let of_guests = finished.judgement.guests.as_ref().map(|it| guests::effects(it, &finished.judgement));
     let mut list = Effects { scenario, deployment: scenario.deployment(), impact, all: Vec::new() };
+    if let Some(effects) = of_guests.as_ref().filter(|_| !scenario.has_cluster()) {
+        list.all.clone_from(effects);
+        if finished.judgement.ended_early {
+            list.recovery(finished);
+        }
+        return list.all;
+    }
     list.data_loss();
     list.all.extend(steps::problems(impact));
     if finished.judgement.recovery.is_none() {
@@ -58,6 +66,7 @@ pub(super) fn of(scenario: &Scenario, finished: &Finished, impact: &Impact) -> V
     list.consumers();
     list.all.extend(finished.mirrors.iter().filter_map(mirror));
     list.all.extend(applications::coverage(scenario));
+    list.all.extend(of_guests.into_iter().flatten());
     list.add_positive_results(finished);
     list.all
 }
@@ -222,7 +231,7 @@ impl Effects<'_> {
             };
             let length = about(self.impact.split_brain);
             // The verdict on real clients is about them, and a fenced controller does not affect them.
-            let degrades = self.scenario.applications.is_none() || self.impact.stale_controller_fenced != Some(true);
+            let degrades = !self.scenario.has_real_clients() || self.impact.stale_controller_fenced != Some(true);
             self.add(
                 "split-brain",
                 degrades,

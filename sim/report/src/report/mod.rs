@@ -9,6 +9,7 @@ pub(crate) mod effects;
 pub mod findings;
 #[doc(hidden)]
 pub mod glance;
+pub mod guests;
 pub mod invariants;
 pub mod json;
 pub mod limits;

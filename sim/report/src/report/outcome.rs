@@ -12,7 +12,7 @@ use faultline_scenario::schedule::Schedule;
 use faultline_types::observation::Observed;
 
 use super::answer::Answer;
-use super::{invariants, mirrors, numbers, steps, text, verdict, violations};
+use super::{guests, invariants, mirrors, numbers, steps, text, verdict, violations};
 
 /// Collects the impact and the timeline of a run.
 #[derive(Clone, Debug)]
@@ -66,6 +66,12 @@ impl Report {
     pub fn details(&self, finished: &Finished, verbose: bool) -> String {
         let impact = &self.answer.impact;
         let mut out = steps::table(&impact.steps, finished.start) + &text::timeline(&self.timeline, finished.start);
+        if let Some(guests) = &finished.judgement.guests {
+            out.push_str(&guests::table(guests));
+            if finished.judgement.reports.is_empty() {
+                return out + &verdict::expectations(&finished.judgement);
+            }
+        }
         if impact.clusters.is_empty() {
             out.push_str(&numbers::metrics("", &impact.summary, &finished.judgement, Some((impact, 0))));
         }

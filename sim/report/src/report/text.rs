@@ -39,12 +39,15 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
     for line in scenario.description.lines() {
         let _ = writeln!(out, "           {line}");
     }
-    if scenario.cluster_name.is_empty() {
+    if !scenario.has_cluster() {
+        let _ = writeln!(out, "sites      {}", scenario.topology.sites.join(", "));
+    } else if scenario.cluster_name.is_empty() {
         out.push_str(&cluster(scenario, &format!(", sites {}", scenario.topology.sites.join(", "))));
     } else {
         let _ = writeln!(out, "sites      {}", scenario.topology.sites.join(", "));
         scenario.cluster_ids().for_each(|id| out.push_str(&cluster(&scenario.seen_from(id), "")));
     }
+    out.push_str(&super::guests::header(scenario));
     out.push_str(&links(&scenario.topology));
     let (warm_up, faults) = (about(scenario.phases.warm_up), about(scenario.phases.faults));
     let _ = writeln!(out, "phases     {warm_up} of warm-up, {faults} of faults, then recovery and a final read");
@@ -174,6 +177,8 @@ fn workload(scenario: &Scenario) -> String {
     let workload = &scenario.workload;
     if let Some(applications) = &scenario.applications {
         let _ = writeln!(out, "workload   {} of `sim serve`", many(applications.clients.len() as u64, "real client"));
+    } else if scenario.has_real_clients() {
+        let _ = writeln!(out, "workload   {}, written and read by the guests", topics(workload));
     } else if scenario.cluster.has_kafka() {
         let replication = match workload.named_topics.is_empty() {
             true => format!(", RF {}, min ISR {}", workload.replication_factor, checker::min_isr(scenario)),

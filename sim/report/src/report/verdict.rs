@@ -88,6 +88,7 @@ pub fn rows(out: &mut String, label: &str, lines: impl IntoIterator<Item = Strin
 pub(crate) fn checks(judgement: &CheckResults) -> Vec<String> {
     let reports = || judgement.reports.iter();
     let passed = reports().filter(|it| it.outcome == Outcome::Held && it.permitted == 0).count();
+    let passed = passed + judgement.guests.as_ref().map_or(0, |guests| guests.passed.len());
     let mut counts = vec![format!("{} passed", many(passed as u64, "invariant"))];
     let unchecked = reports().filter(|it| matches!(it.outcome, Outcome::NotJudged(_))).count();
     counts.extend((unchecked > 0).then(|| format!("{unchecked} could not be checked")));

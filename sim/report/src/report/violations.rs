@@ -46,6 +46,9 @@ pub(crate) fn with_names(reports: &[InvariantReport], topics: &TopicNames) -> Ve
 pub fn violated(invariant: &str, at: Instant, start: Instant, what: &str) -> String {
     match faultline_invariants::Invariant::named(invariant) {
         Some(invariant) => format!("{} violated at {} s: {what}", invariant.label(), moment(at, start)),
+        None if invariant.starts_with(faultline_types::guest::INVARIANT_PREFIX) => {
+            format!("{invariant} violated at {} s: {what}", moment(at, start))
+        }
         None if invariant.starts_with("--") => what.to_owned(),
         None if invariant == faultline_run::guard::PANIC => format!("{invariant} at {} s: {what}", moment(at, start)),
         None => format!("expectation not met: {what}"),
@@ -69,7 +72,16 @@ pub(super) fn effects(finished: &Finished, topics: &TopicNames) -> Vec<Effect> {
         };
         Effect { id: "expectation", status, text: format!("{label}: {}", met.what) }
     };
-    invariant.into_iter().chain(judgement.expectations.iter().filter(|met| !met.met).map(expectation)).collect()
+    let of_guests = judgement.guests.iter().flat_map(|guests| &guests.violations).map(|it| Effect {
+        id: "invariant",
+        status: Status::Fail,
+        text: violated(&it.id, it.at, finished.start, &it.what),
+    });
+    invariant
+        .into_iter()
+        .chain(of_guests)
+        .chain(judgement.expectations.iter().filter(|met| !met.met).map(expectation))
+        .collect()
 }
 
 /// Returns the causes of the first violation and of a failure to recover.
@@ -86,9 +98,10 @@ pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
             Cause::new(CauseId::Violation, Symptom::Violation, at, text)
         }));
     }
+    causes.extend(judgement.guests.as_ref().and_then(|guests| super::guests::cause(guests, judgement)));
     let is_liveness = |report: &&InvariantReport| report.longest_wait.is_some();
     let has_violated_liveness = in_order(judgement).iter().any(|(report, _)| is_liveness(report));
-    if judgement.recovery.is_none() && !judgement.ended_early && !has_violated_liveness {
+    if judgement.recovery.is_none() && !judgement.ended_early && !has_violated_liveness && scenario.has_cluster() {
         let liveness: Vec<InvariantReport> = judgement.reports.iter().filter(is_liveness).cloned().collect();
         let liveness = with_names(&liveness, &TopicNames::of(scenario));
         let text = match allowed(&liveness).first() {

@@ -313,22 +313,69 @@ impl<F: Fn(ProcessId) -> String> Names for Unconnected<F> {
     }
 }
 
+/// The usual causes of nondeterminism in a guest, each with its remedy.
+const GUEST_SUSPECTS: [&str; 5] = [
+    "hash order: iteration over a HashMap or HashSet; use BTreeMap or a fixed hasher",
+    "the wall clock: SystemTime::now or std::time::Instant; use since_epoch() and tokio::time::Instant",
+    "randomness from the system: rand::rng(), UUIDs, futures::select!; seed it from random(), and use tokio::select!",
+    "threads: std::thread, spawn_blocking or tokio::fs",
+    "statics, which outlive a restart and are shared by all guests and runs; use with_shared()",
+];
+
+/// Runs twice and returns whether the runs are identical, with a description of the result.
+pub fn check_run(make: &(impl Fn() -> Run + Sync), limit: Instant) -> (bool, String) {
+    let run = make();
+    let name = |id| run.deployment().name(id).to_owned();
+    match examine(make, limit) {
+        Diagnosis::Deterministic { compared, fingerprint } => (
+            true,
+            format!(
+                "deterministic: two runs agree in {compared} inputs, effects and observations, fingerprint \
+                 {fingerprint:016x}\n"
+            ),
+        ),
+        Diagnosis::Parted(difference) if run.deployment().guests().any(|(id, _)| Some(id) == difference.process()) => {
+            (false, describe(&difference, run.start(), name, &GUEST_SUSPECTS))
+        }
+        Diagnosis::Parted(difference) => (false, text(&difference, run.start(), name)),
+        Diagnosis::Remembers { process, until } => {
+            let (who, at) = (name(process), moment(until, run.start()));
+            let text = format!("the internal state of {who} differs between two runs with identical events");
+            (false, format!("NOT DETERMINISTIC: by {at}, {text}\n"))
+        }
+    }
+}
+
+/// Describes a run with guests that failed once, although two repetitions were identical and passed.
+pub fn passed_when_repeated() -> String {
+    format!("NOT DETERMINISTIC: the run failed, and passed when it was repeated\n{}", suspects(&GUEST_SUSPECTS))
+}
+
+fn suspects(all: &[&str]) -> String {
+    let line = |(place, suspect)| format!("  {}  {suspect}\n", if place == 0 { "suspect  " } else { "         " });
+    all.iter().enumerate().map(line).collect()
+}
+
 /// Describes a difference. `name` returns the name of a process.
 pub fn text<M: Debug, T: Debug>(
     difference: &Difference<M, T>,
     start: Instant,
     name: impl Fn(ProcessId) -> String,
 ) -> String {
+    describe(difference, start, name, &difference.suspects())
+}
+
+fn describe<M: Debug, T: Debug>(
+    difference: &Difference<M, T>,
+    start: Instant,
+    name: impl Fn(ProcessId) -> String,
+    causes: &[&str],
+) -> String {
     let who = difference.process().map_or_else(|| "no process".to_owned(), &name);
     let at = difference.at().map_or_else(|| "the end of a second".to_owned(), |at| moment(at, start));
     let agreed = difference.agreed;
-    let mut out =
-        format!("NOT DETERMINISTIC: two runs diverge at {at}, in {who} (identical events before: {agreed})\n");
-    out += &sides(difference, start, &name);
-    for (place, suspect) in difference.suspects().iter().enumerate() {
-        out += &format!("  {}  {suspect}\n", if place == 0 { "suspect  " } else { "         " });
-    }
-    out
+    let head = format!("NOT DETERMINISTIC: two runs diverge at {at}, in {who} (identical events before: {agreed})\n");
+    head + &sides(difference, start, &name) + &suspects(causes)
 }
 
 /// Describes the event of each run at the divergence, one line each.

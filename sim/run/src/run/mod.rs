@@ -22,6 +22,7 @@ use faultline_scenario::deployment::{Deployment, Process};
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::swarm::Case;
 use faultline_scenario::{Scenario, Seeds};
+use faultline_types::guest;
 use faultline_types::id::ProcessId;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -29,6 +30,7 @@ use faultline_types::time::{Instant, Span};
 use crate::bursts::BurstSender;
 use crate::deploy;
 use crate::feeder::Feeder;
+use crate::guests::WithGuests;
 use crate::inject::Injector;
 use crate::member::{Members, Verdicts};
 use crate::monitor::Monitors;
@@ -49,7 +51,7 @@ const PROCESS_BYTES: u64 = 16_384;
 pub struct Run {
     scenario: Arc<Scenario>,
     deployment: Arc<Deployment>,
-    sim: Simulation<Node>,
+    sim: WithGuests,
     injector: Injector,
     bursts: Vec<BurstSender>,
     monitors: Vec<Monitors>,
@@ -165,7 +167,7 @@ impl Run {
         let mut sim = Simulation::new(deploy::simulation(&scenario, &deployment, seeds.start_up));
         deployment.combined().for_each(|(broker, controller)| sim.join(broker, controller));
         Self {
-            sim,
+            sim: WithGuests::new(sim, &scenario, &deployment, seeds),
             bursts: bursts(&clusters, schedule, start, start),
             feeder: Feeder::new(&scenario, &deployment),
             clusters,
@@ -309,7 +311,7 @@ impl Run {
         self.clusters.is_broken()
     }
 
-    /// Returns the underlying simulation.
+    /// Returns the underlying simulation. Guests run only in clones of the whole run, not in clones of this part.
     pub fn simulation(&self) -> &Simulation<Node> {
         &self.sim
     }
@@ -479,6 +481,7 @@ impl Run {
                         || self.has_read_all()
                             && !self.clusters.waits_since(deadline - FINAL_READ_TIMEOUT, self.now()) =>
                 {
+                    self.sim.end();
                     self.phase = Phase::Over { early: false };
                 }
                 Phase::Quiet | Phase::LastRead { .. } => self.next_phase_check = self.now() + CHECKPOINT_INTERVAL,
@@ -496,12 +499,14 @@ impl Run {
         }
         (self.phase, self.next_phase_check) = (Phase::Faults, self.faults_end);
         self.inject();
+        self.sim.enter_phase(guest::Phase::Faults);
     }
 
     fn begin_recovery_phase(&mut self) {
         let now = self.now();
         self.roll_back();
         self.clusters.recovery_begins(now);
+        self.sim.enter_phase(guest::Phase::Recovery);
         (self.phase, self.next_phase_check) = (Phase::Quiet, now + CHECKPOINT_INTERVAL);
     }
 
@@ -532,12 +537,14 @@ impl Run {
                 _ => {}
             }
         }
+        self.sim.enter_phase(guest::Phase::Final);
         // Check immediately whether the phase is over, since there may be nothing to wait for.
         self.phase = Phase::LastRead { deadline: now + FINAL_READ_TIMEOUT };
     }
 
     fn has_read_all(&self) -> bool {
-        self.writers_drained() && self.consumers_caught_up() && self.clusters.have_mirrored_all()
+        let has_client = self.clusters.all().iter().any(|cluster| cluster.run_checker.has_running_client());
+        !has_client && self.writers_drained() && self.consumers_caught_up() && self.clusters.have_mirrored_all()
     }
 
     fn survivors(&self) -> impl Iterator<Item = &Process> {

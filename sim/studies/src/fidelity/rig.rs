@@ -124,6 +124,7 @@ pub fn scenario(run: &LabRun, at: Span) -> Result<Scenario, String> {
         others: Vec::new(),
         mirrors: Vec::new(),
         applications: None,
+        guests: Default::default(),
     })
 }
 

@@ -491,7 +491,7 @@ impl Server {
                 }
             }
             // Kafka requests are not valid on these ports.
-            Message::Kafka(_) => ctx.close(conn),
+            Message::Kafka(_) | Message::Guest(_) => ctx.close(conn),
         }
     }
 

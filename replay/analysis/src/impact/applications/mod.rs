@@ -10,6 +10,7 @@ mod fetches;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::{Group, ProcessId, TopicPartition, ValueId};
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::protocol::ErrorCode;
@@ -168,9 +169,14 @@ impl Applications {
             skips.iter().filter(|(_, it)| named.insert(it.cause)).map(|(_, it)| reads::skip_cause(it, None, state)),
         );
         self.count_losses(losses, state);
-        let applications = state.scenario.applications.iter().flat_map(|it| &it.clients);
+        let served = state.scenario.applications.iter().flat_map(|it| &it.clients).map(|it| &it.client_id);
+        let client_ids = state.scenario.guests.processes.iter().map(|guest| &guest.name).chain(served);
         let processes = state.deployment.processes.iter().filter(|it| state.is_application(it.id));
-        for (client, process) in applications.zip(processes) {
+        for (client_id, process) in client_ids.zip(processes) {
+            // Most guests never connect to a broker.
+            if matches!(process.kind, ProcessKind::Guest(_)) && !self.clients.contains_key(&process.id) {
+                continue;
+            }
             let (id, tally) = (process.id, self.clients.remove(&process.id).unwrap_or_default());
             causes.extend(tally.causes(&process.name, now));
             let error = |((api, error), requests): ((Arc<str>, Option<ErrorCode>), u64)| RequestErrors {
@@ -183,7 +189,7 @@ impl Applications {
             let writes = impact.write_stalls.iter().filter(|stall| stall.producer == id);
             impact.applications.push(ClientImpact {
                 process: id,
-                client_id: client.client_id.clone(),
+                client_id: client_id.clone(),
                 site: state.site(id).to_owned(),
                 write_stall: writes.map(|stall| stall.duration()).max().unwrap_or_default(),
                 read_stall: stalls.iter().filter(|it| it.consumer == id).map(|it| it.delay).max().unwrap_or_default(),

@@ -48,7 +48,7 @@ struct Progress {
 impl RealProducers {
     /// Returns `None` if the scenario's clients are modelled.
     pub(super) fn of(scenario: &Scenario) -> Option<Self> {
-        let applications = scenario.applications.as_ref()?;
+        let Some(applications) = &scenario.applications else { return scenario.has_real_clients().then(Self::default) };
         let first = (scenario.deployment().processes.len() - applications.clients.len()) as u16;
         let process = |client| ProcessId(first.saturating_add(client));
         let inputs = applications.journal.iter().filter_map(|(at, action)| match action {
@@ -109,7 +109,7 @@ impl RealProducers {
                 stalls.extend(stall(key, wait.since.take_if(|since| is_fresh && *since < calm), calm, false));
             }
             Observation::ClientEnd => {
-                let last_input = self.last_input.get(&producer).copied().unwrap_or_default();
+                let last_input = self.last_input.get(&producer).copied().unwrap_or(now);
                 let until = if self.active_faults > 0 { now } else { last_input.max(self.calm.0) };
                 for (key, wait) in waits.iter_mut().filter(|(key, _)| key.0 == producer) {
                     stalls.extend(self.end_if_abandoned(*key, wait, now));

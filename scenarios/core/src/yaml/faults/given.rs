@@ -9,7 +9,7 @@ use super::super::topology::{
 };
 use super::Targets;
 use crate::choice::Choice;
-use crate::deployment::Process;
+use crate::deployment::{Process, ProcessKind};
 use crate::fault::{DiskOps, DnsAnswer, Errno, Fault, HostSelector, Mode, Place, ProcessSelector, Route};
 use crate::netem::{Correlated, Loss, Netem, Slot};
 use crate::operation::DEFAULT_GRACE;
@@ -77,12 +77,14 @@ impl<'t, 'f> Given<'t, 'f> {
         self.targets.ensemble(self.fields)
     }
 
-    /// Returns the target process, which must be a broker, controller or ZooKeeper server.
+    /// Returns the target process, which must have a disk: a broker, controller, ZooKeeper server or guest.
     pub(crate) fn server(&self) -> ProcessSelector {
+        let has_disk = |process: &Process| process.is_server() || matches!(process.kind, ProcessKind::Guest { .. });
         if let ProcessSelector::Process(id) = self.process
-            && !self.targets.deployment.process(id).is_some_and(Process::is_server)
+            && !self.targets.deployment.process(id).is_some_and(has_disk)
         {
-            self.fields.item().error("the target of `lose-disk` must be a broker, controller or ZooKeeper server");
+            let message = "the target of `lose-disk` must be a broker, controller, ZooKeeper server or guest";
+            self.fields.item().error(message);
         }
         self.process
     }

@@ -63,7 +63,7 @@ impl<'a> Targets<'a> {
     }
 
     fn chaos(&self, item: &Item<'_>) -> ChaosProfile {
-        let default = ChaosProfile::default();
+        let default = ChaosProfile::default_for(self.scenario);
         if matches!(&item.node.value, Value::Scalar(text) if text == "default") {
             self.check_weights(item, &default);
             return default;
@@ -111,6 +111,9 @@ impl<'a> Targets<'a> {
     fn check_weights(&self, item: &Item<'_>, profile: &ChaosProfile) {
         if profile.operations.1 > 0 && !self.scenario.cluster.has_kafka() {
             item.error("`operations` need Kafka brokers");
+        }
+        if !self.scenario.has_cluster() && self.scenario.guests.processes.iter().all(|guest| guest.is_client) {
+            return item.error("generated faults need a server, or a guest that is not a client");
         }
         if profile.weights.is_empty() {
             item.error("all weights are 0; at least one kind must be possible");

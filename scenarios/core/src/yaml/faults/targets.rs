@@ -100,6 +100,10 @@ impl Targets<'_> {
         let port = |item: Item<'_>| {
             let text = item.text("a port")?;
             let known = PORTS.iter().find(|(port, name)| *name == text || port.to_string() == text);
+            // Guests can listen on any port.
+            if let Some(port) = text.parse().ok().filter(|_| !self.scenario.guests.is_empty()) {
+                return Some(Port(port));
+            }
             if known.is_none() {
                 let names = PORTS.iter().map(|(_, name)| *name);
                 let valid: Vec<&str> = words.iter().map(String::as_str).chain(names).collect();
@@ -245,8 +249,14 @@ impl Targets<'_> {
         Vec::new()
     }
 
-    /// Resolves `brokers`, `controllers` or `zookeepers`. A site or host with the same name takes precedence.
+    /// Resolves `brokers`, `controllers`, `zookeepers`, `guests` (without clients) or the name of a guests' program. A
+    /// site or host with the same name takes precedence.
     fn group(&self, text: &str) -> Option<Vec<ProcessSelector>> {
+        let guests = self.deployment.guests().filter(|(_, it)| it.program == text || text == "guests" && !it.is_client);
+        let guests: Vec<ProcessSelector> = guests.map(|(id, _)| ProcessSelector::Process(id)).collect();
+        if !guests.is_empty() {
+            return Some(guests);
+        }
         let is_meant = |process: &&Process| match process.kind {
             ProcessKind::Broker { .. } => text == "brokers",
             ProcessKind::Controller { .. } => text == "controllers",
@@ -288,7 +298,11 @@ impl Targets<'_> {
     fn process_word(&self, text: &str) -> Option<ProcessSelector> {
         let own = text.strip_prefix(&self.scenario.cluster_name).and_then(|rest| rest.strip_prefix('.'));
         let text = own.filter(|rest| is_role(rest)).unwrap_or(text);
+        if let Some(role) = self.deployment.roles().iter().position(|role| *role == text) {
+            return Some(ProcessSelector::Role(role as u16));
+        }
         match text {
+            "controller" | "zk-leader" if !self.scenario.has_cluster() && !self.scenario.guests.is_empty() => None,
             "controller" => Some(ProcessSelector::Controller),
             "zk-leader" => Some(ProcessSelector::ZooKeeperLeader),
             _ => match text.strip_prefix("leader-of ") {
@@ -313,7 +327,8 @@ impl Targets<'_> {
     fn unknown_process(&self, text: &str) -> String {
         let leader = format!("leader-of {}-0", self.scenario.workload.topic_name(Topic(0)));
         let names = self.deployment.processes.iter().map(|process| process.name.as_str());
-        unknown("process", text, &names.chain(["controller", "zk-leader", &leader]).collect::<Vec<_>>())
+        let built_in = ["controller", "zk-leader", &leader].into_iter().filter(|_| self.scenario.has_cluster());
+        unknown("process", text, &names.chain(self.deployment.roles()).chain(built_in).collect::<Vec<_>>())
     }
 
     fn unknown_place(&self, what: &str, text: &str, sites: bool) -> String {

@@ -1,6 +1,7 @@
 //! Prints a scenario as a file that parses back to the same scenario. Default values are omitted.
 
 pub(crate) mod faults;
+mod guests;
 mod mirrors;
 pub(crate) mod steps;
 
@@ -37,10 +38,10 @@ pub(crate) fn write(scenario: &Scenario) -> String {
         }
     });
     out.map("topology", |out| topology(out, &scenario.topology));
-    if scenario.cluster_name.is_empty() {
+    if scenario.cluster_name.is_empty() && (scenario.has_cluster() || scenario.guests.is_empty()) {
         out.map("cluster", |out| cluster(out, &scenario.cluster, &scenario.topology));
         out.map("workload", |out| all_clients(out, scenario));
-    } else {
+    } else if !scenario.cluster_name.is_empty() {
         out.map("clusters", |out| {
             for one in scenario.cluster_ids().map(|id| scenario.seen_from(id)) {
                 out.map(&one.cluster_name, |out| {
@@ -52,6 +53,7 @@ pub(crate) fn write(scenario: &Scenario) -> String {
         });
     }
     mirrors(&mut out, scenario);
+    guests::guests(&mut out, scenario);
     let restart = match scenario.supervisor {
         Restart::After(span) => show_span(span),
         Restart::Never => "never".to_owned(),
@@ -548,6 +550,7 @@ fn expect(out: &mut Text, expect: &Expect, topology: &Topology) {
     for (total, value) in &expect.totals {
         out.field(total, bound(*value, total.unit()));
     }
+    guests::checks(out, &expect.guests);
     out.map("checks", |out| {
         for check in &expect.checks {
             out.line(format_args!("- {}", inline(&fields_of(check, bound(check.bound, check.what.unit()), topology))));

@@ -46,7 +46,8 @@ impl Codec {
         let port =
             self.endpoints.ports.get(site).and_then(|ports| ports.get(&broker)).map_or(-1, |port| i32::from(*port));
         let rack = self.brokers.get(&broker).and_then(|(config, _)| config.rack.as_ref());
-        (text(&self.endpoints.host), port, rack.map(|rack| text(&rack.0)))
+        let (host, port) = self.addresses.get(&broker).map_or((&self.endpoints.host, port), |it| (&it.0, it.1.into()));
+        (text(host), port, rack.map(|rack| text(&rack.0)))
     }
 }
 

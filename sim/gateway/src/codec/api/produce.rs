@@ -6,6 +6,7 @@ use std::sync::Arc;
 use faultline_types::id::TopicPartition;
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::protocol::{self as model, ErrorCode, RecordBatch, Request, Response};
+use faultline_types::time::Span;
 use kafka_protocol::ResponseError;
 use kafka_protocol::messages::produce_request::PartitionProduceData;
 use kafka_protocol::messages::produce_response::{PartitionProduceResponse, TopicProduceResponse};
@@ -94,7 +95,8 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
         topics.push((topic.name, partitions));
     }
     let attempts = admitted.attempts;
-    let batches: Vec<_> = attempts.iter().map(|attempt| (attempt.partition, Arc::new(model_batch(attempt)))).collect();
+    let batches: Vec<_> =
+        attempts.iter().map(|attempt| (attempt.partition, Arc::new(model_batch(codec, attempt)))).collect();
     let timeout = millis(request.timeout_ms);
     let requests = acks
         .filter(|_| !batches.is_empty())
@@ -135,7 +137,9 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
     Call { attempts, ..call }
 }
 
-fn model_batch(Attempt { batch, values, .. }: &Attempt) -> RecordBatch {
+fn model_batch(codec: &Codec, Attempt { batch, values, .. }: &Attempt) -> RecordBatch {
+    // Client libraries read the real clock, which is later than any run's. Its value would break a guest's determinism.
+    let is_real_time = !codec.addresses.is_empty() && batch.timestamp > codec.wall + Span::from_secs(24 * 3_600);
     RecordBatch {
         base_offset: 0,
         leader_epoch: -1,
@@ -143,6 +147,6 @@ fn model_batch(Attempt { batch, values, .. }: &Attempt) -> RecordBatch {
         values: Arc::clone(values),
         content: None,
         size: batch.size() as u32,
-        timestamp: batch.timestamp,
+        timestamp: if is_real_time { codec.wall } else { batch.timestamp },
     }
 }

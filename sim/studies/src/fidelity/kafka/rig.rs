@@ -111,6 +111,7 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
         others: Vec::new(),
         mirrors: Vec::new(),
         applications: None,
+        guests: Default::default(),
     })
 }
 

@@ -68,7 +68,8 @@ impl Relay {
         self.output.iter_mut().zip([event]).for_each(|(output, event)| output.push(event));
     }
 
-    pub(crate) fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
+    /// Handles an input from the kernel.
+    pub fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
         match input {
             In::Timer { .. } => match self.input.take() {
                 Some(input) => self.execute(ctx, input),
@@ -94,7 +95,8 @@ impl Relay {
         }
     }
 
-    fn execute(&mut self, ctx: &mut Ctx<'_>, input: ClientInput) {
+    /// Executes an input of the real client at once.
+    pub fn execute(&mut self, ctx: &mut Ctx<'_>, input: ClientInput) {
         match input {
             ClientInput::Open(socket, broker) => {
                 let Some(address) = self.brokers.get(&broker) else { return self.refuse(&input) };
@@ -134,7 +136,8 @@ impl Relay {
         Some(socket)
     }
 
-    fn end(&mut self, ctx: &mut Ctx<'_>) {
+    /// Closes all connections, and reports the records that were never acknowledged.
+    pub fn end(&mut self, ctx: &mut Ctx<'_>) {
         for socket in self.sockets.keys().copied().collect::<Vec<_>>() {
             self.execute(ctx, ClientInput::Close(socket));
         }
@@ -142,7 +145,7 @@ impl Relay {
     }
 
     /// Resets all connections, because the virtual host has lost power. The real client keeps its state.
-    pub(crate) fn crash(&mut self) {
+    pub fn crash(&mut self) {
         self.connections.clear();
         for socket in std::mem::take(&mut self.sockets).into_keys() {
             self.emit(ClientOutput::Closed(socket, CloseReason::Reset));

@@ -1,0 +1,130 @@
+//! Connects a scenario's guests to their code, which `faultline-guest` supplies.
+
+use std::fmt::Debug;
+use std::ops::{Deref, DerefMut};
+use std::sync::{Arc, OnceLock};
+
+use faultline_cluster::guest::{Backend, GuestTimer};
+use faultline_cluster::node::Node;
+use faultline_cluster::world::Timer;
+use faultline_engine::kernel::Simulation;
+use faultline_scenario::deployment::Deployment;
+use faultline_scenario::guest::Code;
+use faultline_scenario::{Scenario, Seeds};
+use faultline_types::guest::Phase;
+use faultline_types::id::ProcessId;
+
+/// The programs that guests can run.
+pub trait Launcher: Debug + Send + Sync {
+    /// Returns the names of the programs.
+    fn programs(&self) -> Vec<String>;
+
+    /// Creates the backend of one run, before any guest has started.
+    fn launch(&self, scenario: &Arc<Scenario>, seeds: Seeds) -> Arc<dyn Backend>;
+}
+
+/// The launcher for scenarios that carry none. A command line reads its scenarios from files, which hold no code.
+static INSTALLED: OnceLock<Arc<dyn Launcher>> = OnceLock::new();
+
+/// Makes `launcher` the default for this process. Returns false if there already is one.
+#[must_use]
+pub fn install(launcher: Arc<dyn Launcher>) -> bool {
+    INSTALLED.set(launcher).is_ok()
+}
+
+/// Returns whether this process has a default launcher.
+pub fn is_installed() -> bool {
+    INSTALLED.get().is_some()
+}
+
+/// Makes the guests of `scenario`, and of its clones, run the programs of `launcher`.
+pub fn attach(scenario: &mut Scenario, launcher: Arc<dyn Launcher>) {
+    scenario.guests.code = Code(Some(Arc::new(launcher)));
+}
+
+fn launcher(scenario: &Scenario) -> Option<&Arc<dyn Launcher>> {
+    scenario.guests.code.0.as_ref().and_then(|code| code.downcast_ref()).or(INSTALLED.get())
+}
+
+/// Checks that the program of every guest is available.
+///
+/// # Errors
+/// The message names the first missing program, and the available ones.
+pub fn check(scenario: &Scenario) -> Result<(), String> {
+    let known = launcher(scenario).map(|launcher| launcher.programs());
+    let is_known = |program: &String| known.as_ref().is_some_and(|known| known.contains(program));
+    let Some(guest) = scenario.guests.processes.iter().find(|guest| !is_known(&guest.program)) else { return Ok(()) };
+    Err(match known {
+        Some(known) => format!(
+            "guest `{}` runs the program `{}`, which is not registered; registered: {}",
+            guest.name,
+            guest.program,
+            known.join(", ")
+        ),
+        None => format!(
+            "`{}` has guests, and this executable does not contain their code; use the test or binary that registers \
+             the program `{}` (see docs/guides/guests.md)",
+            scenario.name, guest.program
+        ),
+    })
+}
+
+/// A simulation with the backend of its guests. A clone gets its own copy of the backend.
+#[derive(Debug)]
+pub(crate) struct WithGuests {
+    sim: Simulation<Node>,
+    guests: Vec<ProcessId>,
+    backend: Option<Arc<dyn Backend>>,
+}
+
+impl WithGuests {
+    pub(crate) fn new(sim: Simulation<Node>, scenario: &Arc<Scenario>, deployment: &Deployment, seeds: Seeds) -> Self {
+        let guests: Vec<ProcessId> = deployment.guests().map(|(id, _)| id).collect();
+        let launcher = launcher(scenario).filter(|_| !guests.is_empty() && check(scenario).is_ok());
+        Self::attached(sim, guests, launcher.map(|launcher| launcher.launch(scenario, seeds)))
+    }
+
+    fn attached(mut sim: Simulation<Node>, guests: Vec<ProcessId>, backend: Option<Arc<dyn Backend>>) -> Self {
+        for id in &guests {
+            if let (Node::Guest(guest), Some(backend)) = (sim.process_mut(*id), &backend) {
+                guest.attach(Arc::clone(backend));
+            }
+        }
+        Self { sim, guests, backend }
+    }
+
+    /// Announces a phase to the guests. One that is paused or down learns it with its next input.
+    pub(crate) fn enter_phase(&mut self, phase: Phase) {
+        for id in &self.guests {
+            if let Node::Guest(guest) = self.sim.process_mut(*id) {
+                guest.set_phase(phase);
+            }
+            self.sim.signal(*id, Timer::Guest(GuestTimer::Wake));
+        }
+    }
+
+    /// Lets the guests report what they have left unfinished.
+    pub(crate) fn end(&mut self) {
+        self.guests.iter().for_each(|id| self.sim.signal(*id, Timer::Guest(GuestTimer::End)));
+    }
+}
+
+impl Clone for WithGuests {
+    fn clone(&self) -> Self {
+        Self::attached(self.sim.clone(), self.guests.clone(), self.backend.as_ref().map(|backend| backend.fork()))
+    }
+}
+
+impl Deref for WithGuests {
+    type Target = Simulation<Node>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.sim
+    }
+}
+
+impl DerefMut for WithGuests {
+    fn deref_mut(&mut self) -> &mut Self::Target {
+        &mut self.sim
+    }
+}
