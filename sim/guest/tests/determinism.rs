@@ -125,3 +125,25 @@ fn a_snapshot_that_cannot_be_restored_fails_its_run() {
     let outcome = finish(Run::start_up(guests.attach(scenario("a: {}", "")), 0).fork(1, &Default::default()));
     assert_eq!(outcome.violation.unwrap().law, "guest.not-reproducible");
 }
+
+#[test]
+fn the_order_in_which_tokio_drops_tasks_does_not_change_a_run() {
+    let crowd = || async {
+        let mut streams = tokio::task::JoinSet::new();
+        for index in 0..7 {
+            let stream = guest::net::TcpStream::connect("a:80").await?;
+            streams
+                .spawn(async move { stream.readable().await.map(|()| guest::event(format_args!("closed {index}"))) });
+        }
+        streams.join_all().await.into_iter().try_for_each(|closed| Ok(closed?))
+    };
+    let guests = Guests::new().host("a", backend).client("user", crowd);
+    let fingerprints = [1, 2, 3, 5].map(|skipped_task_ids| {
+        let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
+        (0..skipped_task_ids).for_each(|_| drop(runtime.spawn(async {})));
+        let ran = run(&guests, scenario(GUESTS, "schedule: {faults: [{at: 1s, for: 5s, fault: stop, process: a}]}"), 0);
+        assert_eq!(ran.times("closed").len(), 7);
+        ran.finished.outcome.fingerprint
+    });
+    assert_eq!(fingerprints, [fingerprints[0]; 4]);
+}

@@ -130,8 +130,7 @@ fn sigterm_lets_a_guest_finish_and_a_kill_discards_what_destructors_write() {
         (vec![11_000], vec![30_000])
     );
     assert_eq!(run(&guests, scenario("a: {}", &fault("fault: kill, process: a")), 0).times("found []").len(), 2);
-    let faults =
-        "schedule: {faults: [{at: 1s, fault: restart, process: a, grace: 5s}, {at: 20s, for: 5s, fault: lose-disk, process: a}]}";
+    let faults = "schedule: {faults: [{at: 1s, fault: restart, process: a, grace: 5s}, {at: 20s, for: 5s, fault: lose-disk, process: a}]}";
     let emptied = run(&guests, scenario("a: {}", faults), 0);
     assert_eq!((emptied.times(r#"found ["clean"]"#).len(), emptied.times("found []")[1]), (1, 25_000));
 }

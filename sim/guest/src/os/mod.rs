@@ -251,8 +251,12 @@ impl Os {
         self.calls >= MAX_CALLS
     }
 
-    /// Fails unless the current guest is `owner`.
+    /// Fails unless the current guest is `owner`, and alive.
     pub(crate) fn check_owner(&mut self, owner: Owner) -> io::Result<()> {
+        // tokio drops tasks in an order that depends on their process-wide ids, so `release` closes the sockets instead.
+        if self.me().life.is_dying {
+            return Err(ErrorKind::NotConnected.into());
+        }
         let why =
             "the socket belongs to another guest, incarnation or run; do not share sockets or keep them in statics";
         if self.me().life.owner == owner { Ok(()) } else { Err(io::Error::new(ErrorKind::NotConnected, why)) }
