@@ -10,7 +10,7 @@ use tokio::time::{sleep, timeout};
 use crate::{run, scenario};
 
 const SECOND: Duration = Duration::from_secs(1);
-const PAIR: &str = "a: {program: server, roles: [leader]}, b: {program: server, roles: [leader], options: {epoch: 2}}, \
+pub(crate) const PAIR: &str = "a: {program: server, roles: [leader]}, b: {program: server, roles: [leader], options: {epoch: 2}}, \
                     user: {client: true}";
 
 /// Claims leadership with its configured epoch, and echoes datagrams.
@@ -34,11 +34,11 @@ async fn pinger() -> Result {
     Ok(())
 }
 
-fn pair() -> Guests {
+pub(crate) fn pair() -> Guests {
     Guests::new().host("server", server).client("user", pinger)
 }
 
-fn fault(text: &str) -> String {
+pub(crate) fn fault(text: &str) -> String {
     format!("schedule: {{faults: [{{at: 10s, for: 20s, {text}}}]}}\n")
 }
 

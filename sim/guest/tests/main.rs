@@ -4,6 +4,7 @@ mod determinism;
 mod faults;
 mod findings;
 mod kafka;
+mod page;
 mod same_as_turmoil;
 mod sockets;
 

@@ -16,6 +16,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::data::{Page, SiteLink, TimelineRow, ViolationMarker, seconds};
 use super::faults::{self, Faults};
+use super::guests::{self, Failures};
 use super::header::Header;
 use super::lanes::Processes;
 use super::messages::Messages;
@@ -49,6 +50,9 @@ pub struct Collector {
     links: Vec<SiteLink>,
     mirrors: Mirrors,
     service: Service,
+    failures: Failures,
+    /// Whether guests run without brokers, so that the charts of a cluster would be empty.
+    has_only_guests: bool,
     reporter: Reporter,
 }
 
@@ -80,6 +84,8 @@ impl Collector {
             links: faults::site_links(&scenario.topology),
             mirrors: Mirrors::new(deployment),
             service: Service::new(deployment),
+            failures: Failures::default(),
+            has_only_guests: !scenario.guests.is_empty() && !scenario.cluster.has_kafka(),
             reporter: Reporter::new(scenario),
         }
     }
@@ -111,8 +117,9 @@ impl Collector {
         let Report { answer, timeline } = self.reporter.finish(finished);
         let to = seconds(end, start);
         let broken = violations(&finished.judgement, &answer.topics, start);
-        let (mut partitions, mut plots) = (Vec::new(), Vec::new());
-        for part in self.parts.into_all() {
+        let mut partitions = Vec::new();
+        let mut plots = finished.judgement.guests.as_ref().map_or_else(Vec::new, |it| guests::plots(it, start));
+        for part in self.parts.into_all().into_iter().filter(|_| !self.has_only_guests) {
             let of = if part.name.is_empty() { String::new() } else { format!(" of {}", part.name) };
             let lanes = part.partitions.finish(end, |process| self.names.process(process));
             partitions.extend(lanes.into_iter().map(|mut lane| {
@@ -126,6 +133,7 @@ impl Collector {
         let mut lanes = self.processes.finish(end, start);
         self.mirrors.mark(&mut lanes, &finished.mirrors, start, end);
         self.service.mark(&mut lanes, &answer.impact, start, end);
+        self.failures.mark(&mut lanes, start, end);
         let line = |line: faultline_analysis::timeline::builder::Line| TimelineRow {
             at: seconds(line.at, start),
             topic: line.topic,
@@ -162,7 +170,16 @@ fn violations(judgement: &CheckResults, topics: &TopicNames, start: Instant) -> 
         at: seconds(violation.at, start),
         what: topics.message(&violation.what),
     };
-    crate::report::violations::in_order(judgement).into_iter().map(marker).collect()
+    let of_guests = judgement.guests.iter().flat_map(|guests| &guests.violations).map(|it| ViolationMarker {
+        law: it.id.clone(),
+        says: it.what.clone(),
+        at: seconds(it.at, start),
+        what: it.what.clone(),
+    });
+    let mut all: Vec<_> =
+        of_guests.chain(crate::report::violations::in_order(judgement).into_iter().map(marker)).collect();
+    all.sort_by(|a, b| a.at.total_cmp(&b.at));
+    all
 }
 
 impl Observer for Collector {
@@ -172,6 +189,7 @@ impl Observer for Collector {
         self.faults.observe(seen);
         self.mirrors.observe(seen);
         self.service.observe(seen);
+        self.failures.observe(seen);
         self.processes.observe(seen);
         let names = &self.names;
         self.parts.show(seen, |part, seen| {

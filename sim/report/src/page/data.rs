@@ -142,7 +142,7 @@ pub struct Lane {
     pub host_id: u16,
     /// Site of the host.
     pub site: String,
-    /// `zookeeper`, `controller`, `broker`, `producer`, `consumer`, `mirror`, `admin` or `client`.
+    /// `zookeeper`, `controller`, `broker`, `producer`, `consumer`, `mirror`, `admin`, `guest` or `client`.
     pub kind: &'static str,
     /// State over time, without gaps. For a running client, the state shows whether its writes or reads are stalled.
     pub states: Vec<StateInterval>,

@@ -1,10 +1,12 @@
 //! State and role of each process over time.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use faultline_analysis::timeline::many;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, ProcessKind};
+use faultline_types::guest::Report;
 use faultline_types::id::{BrokerId, ClusterId, ProcessId};
 use faultline_types::kafka::kraft::records::Record;
 use faultline_types::kafka::metrics::Metric;
@@ -63,6 +65,10 @@ struct Member {
     quorum_role: Option<QuorumRole>,
     /// Number of MirrorMaker tasks, and whether further tasks are withheld.
     tasks: Option<(u16, bool)>,
+    /// The roles that a guest claims, each with its epoch.
+    claims: BTreeMap<Arc<str>, u64>,
+    /// Whether a guest's program has returned.
+    has_returned: bool,
 }
 
 impl Member {
@@ -75,6 +81,14 @@ impl Member {
         }
         if self.is_paused {
             return ("paused", String::new());
+        }
+        if self.has_returned {
+            return ("returned", String::new());
+        }
+        if !self.claims.is_empty() {
+            let claims: Vec<String> =
+                self.claims.iter().map(|(role, epoch)| format!("{role}, epoch {epoch}")).collect();
+            return ("role", claims.join("; "));
         }
         match (self.lane.kind, self.role, self.tasks) {
             ("zookeeper", Some((ZkRole::Leading, epoch)), _) => ("leading", format!("epoch {epoch}")),
@@ -119,7 +133,7 @@ impl Processes {
     pub(super) fn new(scenario: &Scenario, deployment: &Deployment) -> Self {
         let member = |process: &faultline_scenario::deployment::Process| {
             let host = &scenario.topology.hosts[usize::from(process.host.0)];
-            let kind = match process.kind {
+            let kind = match &process.kind {
                 ProcessKind::Broker { .. } | ProcessKind::Replacement { .. } => "broker",
                 ProcessKind::Controller { .. } => "controller",
                 ProcessKind::ZooKeeper { .. } => "zookeeper",
@@ -127,6 +141,7 @@ impl Processes {
                 ProcessKind::Consumer { .. } => "consumer",
                 ProcessKind::Mirror { .. } => "mirror",
                 ProcessKind::Admin => "admin",
+                ProcessKind::Guest(guest) if !guest.is_client => "guest",
                 ProcessKind::Session { .. } | ProcessKind::Application | ProcessKind::Guest(_) => "client",
             };
             let lane = Lane {
@@ -153,6 +168,8 @@ impl Processes {
                 role: None,
                 quorum_role: None,
                 tasks: None,
+                claims: BTreeMap::new(),
+                has_returned: false,
             }
         };
         let brokers = deployment.processes.iter().filter_map(|process| match process.kind {
@@ -171,7 +188,7 @@ impl Processes {
             Observation::Up => (member.has_started, member.is_up) = (true, true),
             Observation::Down { .. } => {
                 (member.is_up, member.is_paused, member.controls, member.role) = (false, false, None, None);
-                (member.quorum_role, member.tasks) = (None, None);
+                (member.quorum_role, member.tasks, member.claims, member.has_returned) = Default::default();
                 member.count_leaders(at, 0);
                 member.session.set(at, "none", String::new());
             }
@@ -212,6 +229,12 @@ impl Processes {
                 return member.session.set(at, word, String::new());
             }
             Observation::MirrorTasks { tasks, held_back, .. } => member.tasks = Some((*tasks, held_back.is_some())),
+            Observation::Guest { report } => match &**report {
+                Report::RoleBegin { name, epoch } => _ = member.claims.insert(Arc::clone(name), *epoch),
+                Report::RoleEnd { name } => _ = member.claims.remove(name),
+                Report::Returned { .. } => member.has_returned = true,
+                _ => return,
+            },
             _ => return,
         }
         member.show(at);

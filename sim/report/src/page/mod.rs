@@ -8,6 +8,7 @@ mod collector;
 mod data;
 pub mod export;
 mod faults;
+mod guests;
 mod header;
 mod kraft_metrics;
 mod lanes;

@@ -271,6 +271,7 @@
   if (run.broken.length === 0) by("breach").textContent = "Go to data loss";
   by("breach").onclick = () => goTo(first.at);
   by("filter").oninput = choose;
+  by("partitions").parentElement.hidden = run.partitions.length === 0;
   by("partitions").onchange = choose;
   by("clients").onchange = choose;
   // The canvas is narrower than the page while the lanes have a scroll bar.

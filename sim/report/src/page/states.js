@@ -7,6 +7,8 @@ faultline.states = (() => {
   const STATES = {
     unstarted: { colour: "unstarted", label: "not started" },
     removed: { colour: "unstarted", label: "removed" },
+    returned: { colour: "unstarted", label: "finished" },
+    role: { colour: "leading", label: "" },
     up: { colour: "up", label: "" },
     following: { colour: "up", label: "follower" },
     leading: { colour: "leading", label: "leader" },
@@ -72,7 +74,10 @@ faultline.states = (() => {
 
     legend(run) {
       const used = new Set(run.lanes.flatMap((lane) => [...lane.states, ...lane.session].map(colourOf)));
-      const entries = LEGEND.filter(([colour]) => used.has(colour));
+      /** @type {Record<string, string>} */
+      const forGuests = { leading: "leader or other role", unavailable: "operations fail", unstarted: "not started or finished" };
+      const hasGuests = run.lanes.some((lane) => lane.kind === "guest" || lane.states.some(({ state }) => state === "returned"));
+      const entries = LEGEND.filter(([colour]) => used.has(colour)).map(([colour, text]) => [colour, (hasGuests && forGuests[colour]) || text]);
       if (run.faults.length > 0) entries.push(["fault", "fault"]);
       if (run.steps.length > 0) entries.push(["step", "step"]);
       return entries.map(([colour, text]) => {

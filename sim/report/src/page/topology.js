@@ -12,7 +12,7 @@ faultline.topology = (run) => {
   const MOST_HOST_LINES = 12;
   /** Pixels between the two directions of a link, and between links that pass below the cards. */
   const [LANE, LEVEL] = [10, 40];
-  const TIERS = [["zookeeper", "controller"], ["broker"], ["mirror", "producer", "consumer", "client"]];
+  const TIERS = [["zookeeper", "controller"], ["broker"], ["guest"], ["mirror", "producer", "consumer", "client"]];
 
   const lanes = run.lanes.filter((lane) => lane.kind !== "admin");
   const sites = [...new Set(lanes.map((lane) => lane.site))];
