@@ -68,6 +68,12 @@ fn the_library_without_default_features_builds_no_importer_bridge_or_template_en
     assert!(optional.iter().all(|name| all.iter().any(|it| it == name)), "a crate was renamed: {all:?}");
 }
 
+/// They would lengthen the first build, and `cargo install --git` does not enable tokio's unstable API.
+#[test]
+fn sim_builds_neither_guests_nor_their_libraries() {
+    assert_independent("sim", &["--all-features"], &["faultline-guest", "axum", "tonic", "openraft", "turmoil"]);
+}
+
 #[test]
 fn the_deterministic_core_uses_no_logging_and_no_threads() {
     for name in ["types", "cluster", "invariants", "scenario", "analysis", "engine", "run"] {

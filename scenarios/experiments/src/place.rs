@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use faultline_scenario::choice::{AnyOf, Choice};
 use faultline_scenario::fault::{Fault, HostSelector, Place, Route};
+use faultline_scenario::guest::MetricCheck;
 use faultline_scenario::netem::Netem;
 use faultline_scenario::scenario::Scenario;
 use faultline_scenario::schedule::Planned;
@@ -135,10 +136,14 @@ fn describe_step(step: &Step, faults: &[&Planned], scenario: &Scenario) -> Optio
     };
     let texts: Vec<String> = faults.iter().map(text).collect();
     let does = if texts.is_empty() { step.words.clone() } else { texts.join("; ") };
+    let is_its_metric = |check: &MetricCheck| step.words.strip_prefix("probe ") == Some(&check.metric);
     let text = match &step.verdict {
         Verdict::Aside => return None,
         Verdict::Taken => format!("imported: {does}"),
         Verdict::Differs(how) => format!("approximated: {does} ({how})"),
+        Verdict::Refused(_) if scenario.expect.guests.iter().any(is_its_metric) => {
+            format!("approximated: {} (its result is that of the guests' operation with this name)", step.words)
+        }
         Verdict::Refused(why) => format!("skipped: {} ({why})", step.words),
     };
     Some(Line { line: step.line, text, is_taken: step.verdict == Verdict::Taken })

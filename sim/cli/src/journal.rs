@@ -91,7 +91,8 @@ impl Journal {
             // The experiment's assertions were imported as the scenario's checks, in the same order.
             let expectations = &finished.judgement.expectations;
             let met = answers[moment].and_then(|check| expectations.iter().find(|met| met.check == Some(check)));
-            let held = met.filter(|met| met.known).map(|met| met.met);
+            let by_guests = met.is_none().then(|| guests_result(finished, probe, moment, at)).flatten();
+            let held = met.filter(|met| met.known).map(|met| met.met).or(by_guests);
             // A failed probe fails the hypothesis. A probe with an unknown result leaves the hypothesis undecided.
             all = if held == Some(false) || all == Some(false) { Some(false) } else { all.and(held) };
             let mut run = run(&Activity { at, until: at, ..probe.clone() }, finished.start);
@@ -99,9 +100,28 @@ impl Journal {
             if let Some(met) = met {
                 run["output"] = json!(met.what);
             }
+            if let Some(ok) = by_guests {
+                run["status"] = json!("succeeded");
+                run["output"] =
+                    json!(if ok { "the guests' operation succeeded" } else { "the guests' operation failed" });
+            }
             probes.push(run);
         }
         (all, json!({"steady_state_met": all, "probes": probes}))
+    }
+}
+
+/// Returns the result of the guests' operation that has the probe's name: the last one before the method, all during
+/// it, or the first one after it. The method ends `end` after the warm-up.
+fn guests_result(finished: &Finished, probe: &Activity, moment: usize, end: Span) -> Held {
+    let name = probe.json["name"].as_str()?;
+    let (_, series) = finished.judgement.guests.as_ref()?.operations().find(|(metric, _)| &***metric == name)?;
+    let (start, end) = (finished.start, finished.start + end);
+    let mut samples = series.samples.iter();
+    match moment {
+        0 => samples.take_while(|it| it.at <= start).last().map(|it| it.ok),
+        1 => samples.filter(|it| (start..=end).contains(&it.at)).map(|it| it.ok).reduce(|a, b| a && b),
+        _ => samples.find(|it| it.at > start && it.at >= end).map(|it| it.ok),
     }
 }
 

@@ -3,6 +3,7 @@
 mod determinism;
 mod faults;
 mod findings;
+mod guide;
 mod kafka;
 mod page;
 mod same_as_turmoil;

@@ -4,18 +4,20 @@ use faultline_types::defect::Defect;
 use faultline_types::id::{HostId, Topic};
 
 use super::{Refusal, general, summarize};
-use crate::netem::Netem;
+use crate::netem::{Correlated, Loss, Netem};
 use crate::scenario::Scenario;
 use crate::topology::{Clock, Disk, Host, Link, Topology};
-use crate::units::{show_signed_span, show_size, show_span};
+use crate::units::{self, show_signed_span, show_size, show_span};
 use crate::workload::ClientGroup;
 use crate::yaml::{unknown, written};
 
 pub(super) const KNOWN_BUGS: &str = "known.bugs";
 const WAN: &str = "wan";
+const WAN_LOSS: &str = "wan.loss";
+const LAN_LOSS: &str = "lan.loss";
 const SITE: &str = "site.";
 
-/// Sets `wan`, `wan.SITE.SITE` or `site.HOST`.
+/// Sets `wan`, `wan.SITE.SITE`, `wan.loss`, `lan.loss` or `site.HOST`.
 pub(super) fn set(scenario: &mut Scenario, key: &str, value: &str) -> Result<(), Refusal> {
     let topology = &mut scenario.topology;
     if let Some(name) = key.strip_prefix(SITE) {
@@ -26,15 +28,25 @@ pub(super) fn set(scenario: &mut Scenario, key: &str, value: &str) -> Result<(),
         topology.hosts[usize::from(host.0)].site = site;
         return Ok(());
     }
+    let loss = || {
+        let share = units::parse_share(value).ok_or_else(|| Refusal::expected(units::SHARE))?;
+        Ok(Loss::Random(Correlated::independent(share)))
+    };
+    match key {
+        WAN | WAN_LOSS if topology.links.is_empty() => {
+            return Err(Refusal::NotApplicable("the scenario has only one site".to_owned()));
+        }
+        WAN_LOSS => return loss().map(|loss| topology.links.iter_mut().for_each(|link| link.netem.loss = loss)),
+        LAN_LOSS => return loss().map(|loss| topology.lan.loss = loss),
+        _ => {}
+    }
     let is_meant = |link: &Link| {
         let reverse = Link { from: link.to, to: link.from, netem: Netem::default() };
         key == WAN || key == link_key(topology, link) || key == link_key(topology, &reverse)
     };
     let meant: Vec<usize> = (0..topology.links.len()).filter(|index| is_meant(&topology.links[*index])).collect();
-    match (meant.is_empty(), key) {
-        (true, WAN) => return Err(Refusal::NotApplicable("the scenario has only one site".to_owned())),
-        (true, _) => return Err(Refusal::Unknown),
-        (false, _) => {}
+    if meant.is_empty() {
+        return Err(Refusal::Unknown);
     }
     let delay = general::span(value)?;
     meant.into_iter().for_each(|index| topology.links[index].netem.delay = delay);
@@ -46,7 +58,7 @@ pub(super) fn keys(scenario: &Scenario) -> Vec<String> {
     let topology = &scenario.topology;
     let links = topology.links.iter().map(|link| link_key(topology, link));
     let hosts = topology.hosts.iter().map(|host| format!("{SITE}{}", host.name));
-    links.chain(hosts).chain([WAN.to_owned()]).collect()
+    links.chain(hosts).chain([WAN, WAN_LOSS, LAN_LOSS].map(str::to_owned)).collect()
 }
 
 fn link_key(topology: &Topology, link: &Link) -> String {

@@ -116,3 +116,11 @@ fn differences_name_what_confounds_a_comparison_of_modes() {
     assert_eq!([values("acks"), values("snapCount"), values("broker.session.timeout.ms")], [None, None, None]);
     assert_eq!(super::differences(&[&scenario("three-zones"), &scenario("three-zones")]), []);
 }
+
+#[test]
+fn loss_applies_between_sites_or_within_them() {
+    for (key, changed) in [("wan.loss", "layout.links="), ("lan.loss", "layout.lan=")] {
+        let changes = changes("stretch-cluster", &[(key, "2.5%")]);
+        assert!(matches!(&changes[..], [one] if one.starts_with(changed) && one.contains("loss 2.5%")), "{changes:?}");
+    }
+}

@@ -22,6 +22,7 @@ schedule:
     - {at: 1s, for: 1s, fault: kill, process: leader}
     - {at: 2s, for: 1s, fault: pause, process: {any: 1, of: [store]}}
     - {at: 3s, for: 1s, fault: cut, from: host-of backup, ports: [8080]}
+    - {at: 4s, for: 1s, fault: link-down, host: host-of store}
 expect:
   guests:
     - {name: up time, metric: put, success: '>= 99.5%', from: 1s, until: 1m, severity: warning}

@@ -76,7 +76,9 @@ impl<'a> TargetResolver<'a> {
     /// Returns all valid `--target` values.
     pub(super) fn words(&self) -> Vec<&str> {
         let topology = &self.scenario.topology;
-        let servers = self.deployment.own().filter(|process| process.is_server()).map(|process| process.name.as_str());
+        let servers = self.deployment.own().filter(|process| is_service(process)).map(|process| process.name.as_str());
+        let programs = self.deployment.guests().map(|(_, guest)| guest.program.as_str());
+        let servers = servers.chain(programs).chain(self.deployment.roles());
         let places =
             topology.hosts.iter().map(|host| host.name.as_str()).chain(topology.sites.iter().map(String::as_str));
         servers.chain(places).chain(["brokers", "zookeepers", "controller", "zk-leader", NO_TARGET]).collect()
@@ -176,10 +178,21 @@ impl<'a> TargetResolver<'a> {
                         }
                     })
                     .map(|selector| Found::Processes(vec![selector]))
+                    .or_else(|| self.guests(word))
                     .or_else(|| topology.host(word).map(|host| Found::Hosts(vec![host])))
                     .or_else(|| topology.site(word).map(Found::Site)),
             },
         }
+    }
+
+    /// Resolves a role that guests announce, or a program that they run.
+    fn guests(&self, word: &str) -> Option<Found> {
+        if let Some(role) = self.deployment.roles().iter().position(|role| *role == word) {
+            return Some(Found::Role(ProcessSelector::Role(role.try_into().ok()?)));
+        }
+        let guests = self.deployment.guests().filter(|(_, guest)| guest.program == word);
+        let guests: Vec<_> = guests.map(|(id, _)| ProcessSelector::Process(id)).collect();
+        (!guests.is_empty()).then_some(Found::Processes(guests))
     }
 
     fn answered(&self, name: &str, answer: &str) -> Result<Found, Question> {
@@ -272,7 +285,7 @@ impl<'a> TargetResolver<'a> {
             |process: &Process| is(process, Kind::Controller) && self.deployment.combined_peer(process.id).is_some();
         self.deployment
             .own()
-            .filter(|process| process.is_server() && !is_twin(process))
+            .filter(|process| is_service(process) && !is_twin(process))
             .map(Process::selector)
             .collect()
     }
@@ -280,7 +293,7 @@ impl<'a> TargetResolver<'a> {
     /// Returns the servers that a result covers.
     fn servers(&self, found: &Found) -> Vec<ProcessSelector> {
         let on = |hosts: &[HostId]| {
-            let servers = self.deployment.own().filter(|process| process.is_server() && hosts.contains(&process.host));
+            let servers = self.deployment.own().filter(|process| is_service(process) && hosts.contains(&process.host));
             servers.map(Process::selector).collect()
         };
         match found {
@@ -303,6 +316,11 @@ impl<'a> TargetResolver<'a> {
             }
         }
         let Some(program) = &whom.program else { return Ok(processes) };
+        if let Some(found) = self.guests(program).filter(|_| !self.answers.contains_key(program)) {
+            // A command without a host of its own runs where the program does.
+            let is_anywhere = whom.names.iter().all(|name| name == HERE && !self.answers.contains_key(HERE));
+            return Ok(self.servers(&found).into_iter().filter(|it| is_anywhere || processes.contains(it)).collect());
+        }
         let kind = match (kind_of(program), self.answers.get(program)) {
             (_, Some(answer)) if answer == NO_TARGET => return Ok(Vec::new()),
             (_, Some(answer)) => return Ok(self.servers(&self.answered(program, answer)?)),
@@ -373,6 +391,11 @@ fn address(text: &str) -> Option<u32> {
     Some(u32::from_be_bytes(parts.try_into().ok()?))
 }
 
+/// Returns whether an experiment that names a host, a site or nothing affects the process.
+fn is_service(process: &Process) -> bool {
+    process.is_server() || matches!(&process.kind, ProcessKind::Guest(guest) if !guest.is_client)
+}
+
 fn is(process: &Process, kind: Kind) -> bool {
     match process.kind {
         ProcessKind::Broker { .. } => kind == Kind::Broker,
@@ -436,4 +459,17 @@ fn controller_selects_dedicated_controllers() {
     assert_eq!(found("kraft-stretch-cluster", "strimzi.io/cluster=kafka-cluster").unwrap(), all);
     assert_eq!(found("stretch-cluster", "kafka-controller-2").unwrap(), "broker2");
     assert_eq!(found("stretch-cluster", "controller").unwrap(), "Controller");
+}
+
+#[test]
+fn guests_are_found_by_name_program_role_and_host() {
+    let text = "name: test\ntopology: {sites: [dc], hosts: {a: {site: dc}, b: {site: dc}}}\nguests:\n  \
+                one: {host: a, program: data, roles: [leader]}\n  two: {host: b, program: data}\n  \
+                user: {host: b, client: true}\n";
+    let (scenario, answers) = (Scenario::parse("test", text).unwrap(), BTreeMap::new());
+    let resolver = TargetResolver::new(&scenario, &answers);
+    let found = |name: &str| resolver.processes(&TargetSelector::named(name)).unwrap();
+    let [one, two] = ["one", "two"].map(|name| ProcessSelector::Process(resolver.deployment.named(name).unwrap()));
+    assert_eq!(["one", "data", "b", "dc"].map(found), [vec![one], vec![one, two], vec![two], vec![one, two]]);
+    assert_eq!(found("leader"), [ProcessSelector::Role(0)]);
 }

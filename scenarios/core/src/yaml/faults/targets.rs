@@ -212,7 +212,7 @@ impl Targets<'_> {
         if let Some(site) = self.scenario.topology.site(text) {
             return all(self.scenario.topology.hosts_of(site).collect());
         }
-        if let Some(group) = self.group(text) {
+        if let Some(group) = self.group(without_host_of(text)) {
             let mut hosts: Vec<HostId> =
                 group.iter().filter_map(|p| HostSelector::Of(*p).fixed(&self.deployment)).collect();
             hosts.sort_unstable();
@@ -242,7 +242,7 @@ impl Targets<'_> {
         if let Some(site) = self.scenario.topology.site(text) {
             return vec![Place::Site(site)];
         }
-        if self.host_word(text).is_some() || self.group(text).is_some() {
+        if self.host_word(text).is_some() || self.group(without_host_of(text)).is_some() {
             return self.hosts(item).into_iter().map(Place::Host).collect();
         }
         item.error(self.unknown_place("place", text, true));
@@ -344,4 +344,9 @@ impl Targets<'_> {
         }
         unknown(what, text, &words)
     }
+}
+
+/// A group stands for its hosts wherever hosts are expected, so `host-of` adds nothing to it.
+fn without_host_of(text: &str) -> &str {
+    text.strip_prefix("host-of ").map_or(text, str::trim)
 }
