@@ -1,2 +1,5 @@
-//! Example.
-fn main() {}
+//! The `sim` command line with this example's programs.
+
+fn main() -> std::process::ExitCode {
+    example_services::guests().main()
+}
