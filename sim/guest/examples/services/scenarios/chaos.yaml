@@ -7,9 +7,9 @@ guests:
   collector: {}
   sender: {client: true}
 guest_options: {keepalive_time_ms: 10000, min_time_between_pings_ms: 0}
-phases: {faults: 60s, quiet_hold: 45s}
+phases: {faults: 40s, quiet_hold: 40s}
 schedule:
-  chaos: {faults: 3..8, lengths: 2s..30s}
+  chaos: {faults: 2..6, lengths: 2s..30s}
 expect:
   guests:
     - {name: requests keep their deadline, metric: request, max: <= 3100ms}

@@ -39,9 +39,9 @@ pub(crate) async fn run() -> Result {
 
 /// Renews the lease until SIGTERM, and then tries once to revoke it.
 async fn hold_lease(registry: String) {
-    let (client, url) = (Client::new(), format!("http://{registry}/instances/{}", guest::name()));
+    let (client, path) = (Client::new(&registry), format!("/instances/{}", guest::name()));
     let send = async |method| {
-        if !matches!(timeout(REGISTRY_TIMEOUT, client.send(method, &url)).await, Ok(Ok(_))) {
+        if !matches!(timeout(REGISTRY_TIMEOUT, client.send(method, &path)).await, Ok(Ok(_))) {
             guest::count("backend.registry_errors");
         }
     };

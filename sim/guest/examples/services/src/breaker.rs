@@ -6,7 +6,7 @@ use faultline_guest as guest;
 use tokio::time::Instant;
 
 /// Number of consecutive failures that opens the breaker.
-const FAILURE_THRESHOLD: u32 = 3;
+pub(crate) const FAILURE_THRESHOLD: u32 = 3;
 /// Time from opening until the next trial request.
 const COOLDOWN: Duration = Duration::from_secs(5);
 

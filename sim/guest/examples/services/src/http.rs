@@ -10,22 +10,29 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::client::legacy;
-use hyper_util::rt::{TokioExecutor, TokioIo};
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 
-/// A client with a connection pool and no timeout.
+/// A client for one host, with a connection pool and no timeout.
+///
+/// hyper-util keeps the connections to several hosts in a `HashMap`, and would close them in a random order.
 #[derive(Clone)]
-pub(crate) struct Client(legacy::Client<Connector, Empty<Bytes>>);
+pub(crate) struct Client {
+    host: String,
+    pool: legacy::Client<Connector, Empty<Bytes>>,
+}
 
 impl Client {
-    pub(crate) fn new() -> Self {
-        // Idle connections would expire on the real clock or, with a `pool_timer`, in the order of a `HashMap`.
-        Self(legacy::Client::builder(TokioExecutor::new()).pool_idle_timeout(None).build(Connector))
+    pub(crate) fn new(host: &str) -> Self {
+        // Without a timer, the pool measures idle time on the real clock.
+        let pool = legacy::Client::builder(TokioExecutor::new()).pool_timer(TokioTimer::new()).build(Connector);
+        Self { host: host.to_owned(), pool }
     }
 
     /// Returns the body of the response. Any status but 2xx is an error.
-    pub(crate) async fn send(&self, method: Method, url: &str) -> io::Result<String> {
-        let request = Request::builder().method(method).uri(url).body(Empty::new()).map_err(io::Error::other)?;
-        let response = self.0.request(request).await.map_err(|error| io::Error::other(format!("{url}: {error}")))?;
+    pub(crate) async fn send(&self, method: Method, path: &str) -> io::Result<String> {
+        let url = format!("http://{}{path}", self.host);
+        let request = Request::builder().method(method).uri(&url).body(Empty::new()).map_err(io::Error::other)?;
+        let response = self.pool.request(request).await.map_err(|error| io::Error::other(format!("{url}: {error}")))?;
         if !response.status().is_success() {
             return Err(io::Error::other(format!("{url}: {}", response.status())));
         }
