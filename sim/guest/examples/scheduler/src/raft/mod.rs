@@ -25,7 +25,7 @@ type StorageResult<T> = Result<T, openraft::StorageError<u64>>;
 /// Starts this master's node. Returns it with the table, which follows the committed log.
 pub(crate) async fn start() -> guest::Result<(Raft, watch::Receiver<Table>)> {
     // openraft draws its election timeout once, from `rand::thread_rng`, which the seed does not control. A range with
-    // a single value leaves the choice to `guest::random`. Its clock and its `select!` are tokio's, so they need nothing.
+    // a single value leaves the choice to `guest::random`.
     let election_timeout = 1_000 + guest::random() % 500;
     let config = Config {
         election_timeout_min: election_timeout,
