@@ -1,7 +1,7 @@
 //! A producer and a consumer that use the Kafka client [samsa](https://docs.rs/samsa) against simulated brokers.
 //!
 //! samsa iterates over hash maps of topics and of partition leaders. With one partition each of them has one entry, so
-//! their random order cannot affect a run.
+//! their random order cannot affect a run. Likewise, its map of connections holds at most one open socket.
 
 mod connection;
 mod consumer;
