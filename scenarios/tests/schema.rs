@@ -25,6 +25,20 @@ schedule:
     - {step: set-config, topic: orders, options: {unclean.leader.election.enable: true}}
     - {step: reassign, plan: {partitions: [{topic: orders, partition: 0, replicas: [9, 2]}]}, throttle: 1MB/s}
 ";
+const GUESTS: &str = "name: guests
+topology: {sites: [dc], hosts: {a: {site: dc}, b: {site: dc}}}
+guests:
+  a: {program: store, roles: [leader], start: 2s, options: {priority: 2}}
+  b: {}
+  spare: {host: b, program: store, start: standby}
+  user: {host: b, client: true}
+guest_options: {bug: false, timeout: 3s}
+expect:
+  guests:
+    - {name: uptime, metric: put, success: 99%..100%, from: 1s, until: 1m, severity: warning}
+    - {metric: leader, value: 1, for: 5s}
+    - {metric: leader, value: 1, at: end}
+";
 
 fn tree(text: &str) -> Node {
     yaml::read("scenario", "test", text, |item| item.node.clone()).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
@@ -84,7 +98,8 @@ fn files_that_the_parser_accepts_match_the_schema() {
     assert!(manual.len() >= 2, "{manual:?}");
     let library = library::list().iter().chain(library::defects());
     let written: Vec<String> = library.clone().map(|entry| entry.scenario().unwrap().to_yaml()).collect();
-    let all = library.map(|entry| entry.text).chain([WORDS, OPTIONS, RUNBOOK]);
+    let all = library.map(|entry| entry.text).chain([WORDS, OPTIONS, RUNBOOK, GUESTS]);
+    assert_eq!(Scenario::parse("guests.yaml", GUESTS).err(), None);
     assert_eq!(Scenario::parse("runbook.yaml", RUNBOOK).err(), None);
     for text in all.chain(manual.iter().chain(&written).map(String::as_str)) {
         assert_eq!(errors(text), Vec::<String>::new(), "{text}");
@@ -96,6 +111,9 @@ fn malformed_files_are_rejected_by_parser_and_schema() {
     for wrong in [
         "description: a scenario without hosts",
         "name: x\nbase: stretch-cluster\ntoplogy: {}",
+        &GUESTS.replace("standby", "later"),
+        &GUESTS.replace("value: 1, at", "at"),
+        &GUESTS.replace("value: 1, at", "value: 1, count: 1, at"),
         "name: x\nbase: stretch-cluster\nworkload: {record_size: 4}",
         "name: x\nbase: stretch-cluster\nworkload: {skew: 0.5}",
         "name: x\nbase: stretch-cluster\nworkload: {topics: many}",
@@ -182,7 +200,7 @@ fn with_odd_field(node: &Node, path: &[String]) -> Node {
 fn the_schema_knows_the_fields_that_the_reader_knows() {
     let schema = scenarios::schema::schema();
     let (mut compared, mut different) = (0, Vec::new());
-    for text in [WORDS, library::find("mirror-wan-cut").unwrap().text] {
+    for text in [WORDS, GUESTS, library::find("mirror-wan-cut").unwrap().text] {
         let (file, lines) = (tree(text), text.lines().collect::<Vec<_>>());
         let mut all = Vec::new();
         maps(&file, &[], &mut all);

@@ -171,7 +171,9 @@ impl Check {
         let jobs = self.jobs.unwrap_or_else(|| thread::available_parallelism().map_or(1, usize::from));
         let seed = first_failure(&scenario, self.seeds, jobs);
         let folder = self.folder.unwrap_or_else(default_output_dir);
-        Ok(seed.and_then(|seed| failure(&Plan::new(scenario, Seeds::from(seed)), &folder, COMMANDS)))
+        // `sim` cannot run guests.
+        let commands = if scenario.guests.is_empty() { COMMANDS } else { &[] };
+        Ok(seed.and_then(|seed| failure(&Plan::new(scenario, Seeds::from(seed)), &folder, commands)))
     }
 
     /// Executes the runs and asserts that all pass.

@@ -2,8 +2,10 @@
 
 use faultline_analysis::verdict::checker::CheckResults;
 use faultline_report::report::answer::{Answer, Metrics};
+use faultline_report::report::guest_metrics::{Field, GuestMetrics};
 use faultline_run::run::Run;
 use faultline_scenario::Scenario;
+use faultline_scenario::expect::Unit;
 use faultline_scenario::schedule::Schedule;
 use faultline_types::random::{Purpose, Random};
 use faultline_types::time::Span;
@@ -66,14 +68,17 @@ const METRICS: [Metric; 17] = [
         .in_json("brokers taken for dead"),
     metric("not_recovered", "did not recover (share of runs)", |run, _| f64::from(u8::from(run.recovery.is_none()))),
     metric("violated", "violated an invariant (share of runs)", |_, judgement| {
-        f64::from(u8::from(judgement.broken().next().is_some()))
+        f64::from(u8::from(judgement.violations().next().is_some()))
     })
     .in_json("broke a law (share of runs)"),
 ];
 
-/// The value of each metric in one run.
+/// The metrics that also apply without a cluster.
+const GENERAL: [&str; 2] = ["not_recovered", "violated"];
+
+/// The value of each metric in one run, and the metrics of its guests.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Numbers([f64; METRICS.len()]);
+pub struct Numbers([f64; METRICS.len()], Option<GuestMetrics>);
 
 /// Comparison of one metric between two scenarios.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -86,6 +91,9 @@ pub struct Difference {
     /// Display name with its unit.
     #[serde(skip)]
     pub label: &'static str,
+    /// The guests' metric that `id` is a statistic of; `None` for a built-in metric.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guest_metric: Option<String>,
     /// Mean of the first scenario.
     pub first: f64,
     /// Mean of the second scenario.
@@ -112,11 +120,21 @@ impl Numbers {
     pub fn with_metrics(scenario: &Scenario, seed: u64) -> (Self, Metrics) {
         let run = Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed)).beyond_violations();
         let (finished, answer) = Answer::of_run(run);
-        (Self(METRICS.map(|metric| (metric.value)(&answer, &finished.judgement))), answer.metrics())
+        let metrics = answer.metrics();
+        let value = |metric: Metric| match metrics.has_cluster() || GENERAL.contains(&metric.id) {
+            true => (metric.value)(&answer, &finished.judgement),
+            false => 0.0,
+        };
+        (Self(METRICS.map(value), metrics.guests.clone()), metrics)
     }
 }
 
 impl Difference {
+    /// Returns the heading of its row in a table.
+    pub fn title(&self) -> String {
+        self.guest_metric.as_ref().map_or_else(|| self.label.to_owned(), |metric| format!("{metric} {}", self.label))
+    }
+
     /// Returns whether enough seeds ran for a confidence interval.
     pub fn has_interval(&self) -> bool {
         self.seeds >= MIN_SEEDS
@@ -132,13 +150,44 @@ impl Difference {
 pub fn differences(pairs: &[(Numbers, Numbers)]) -> Vec<Difference> {
     let of = |index: usize| {
         let values: Vec<(f64, f64)> = pairs.iter().map(|(first, second)| (first.0[index], second.0[index])).collect();
-        let any = values.iter().any(|(first, second)| (*first, *second) != (0.0, 0.0));
-        any.then(|| difference(index, &values))
+        let Metric { id, label, metric, .. } = METRICS[index];
+        Some(Difference { metric, ..difference((id, label), index, &values)? })
     };
-    (0..METRICS.len()).filter_map(of).collect()
+    let guests = pairs.iter().flat_map(|(first, second)| first.1.iter().chain(&second.1));
+    let of_guests = GuestMetrics::main_fields(guests).into_iter().filter_map(|it| guest_difference(pairs, it));
+    of_guests.chain((0..METRICS.len()).filter_map(of)).collect()
 }
 
-fn difference(index: usize, values: &[(f64, f64)]) -> Difference {
+/// Compares a statistic of a guests' metric, over the seeds in which both runs measured it.
+fn guest_difference(pairs: &[(Numbers, Numbers)], (metric, field): (&str, Field)) -> Option<Difference> {
+    let names = match field {
+        Field::Count => ("guest_count", "count"),
+        Field::Failures => ("guest_failures", "failures"),
+        Field::SuccessPpm => ("guest_success", "success (%)"),
+        Field::OutageNs => ("guest_outage", "outage (s)"),
+        Field::P50Ns => ("guest_p50", "p50 (ms)"),
+        Field::P99Ns => ("guest_p99", "p99 (ms)"),
+        Field::MaxNs => ("guest_max", "max (ms)"),
+        Field::Lowest => ("guest_lowest", "lowest value"),
+        Field::Highest => ("guest_highest", "highest value"),
+    };
+    let per_unit = match field.unit() {
+        Unit::Count => 1.0,
+        Unit::Share => 1e4,
+        Unit::Span if field == Field::OutageNs => 1e9,
+        Unit::Span => 1e6,
+    };
+    let value = |run: &Numbers| Some(run.1.as_ref()?.value(metric, field)? as f64 / per_unit);
+    let values: Vec<(f64, f64)> = pairs.iter().filter_map(|(first, second)| value(first).zip(value(second))).collect();
+    let difference = difference(names, METRICS.len() + field as usize, &values)?;
+    Some(Difference { guest_metric: Some(metric.to_owned()), ..difference })
+}
+
+/// Compares paired values; `None` if all are 0. `index` selects the random stream for resampling.
+fn difference((id, label): (&'static str, &'static str), index: usize, values: &[(f64, f64)]) -> Option<Difference> {
+    if values.iter().all(|pair| *pair == (0.0, 0.0)) {
+        return None;
+    }
     let mean = |values: &mut dyn Iterator<Item = f64>, count: usize| values.sum::<f64>() / count.max(1) as f64;
     let more: Vec<f64> = values.iter().map(|(first, second)| second - first).collect();
     // Percentile bootstrap over the paired differences.
@@ -147,22 +196,23 @@ fn difference(index: usize, values: &[(f64, f64)]) -> Difference {
         (0..ROUNDS).map(|_| mean(&mut more.iter().map(|_| *random.pick(&more)), more.len())).collect();
     means.sort_by(f64::total_cmp);
     let at = |share: f64| means[((means.len() - 1) as f64 * share).round() as usize];
-    Difference {
-        id: METRICS[index].id,
-        metric: METRICS[index].metric,
-        label: METRICS[index].label,
+    Some(Difference {
+        id,
+        metric: label,
+        label,
+        guest_metric: None,
         seeds: values.len(),
         first: mean(&mut values.iter().map(|(first, _)| *first), values.len()),
         second: mean(&mut values.iter().map(|(_, second)| *second), values.len()),
         more: mean(&mut more.iter().copied(), more.len()),
         interval: (at(0.025), at(0.975)),
-    }
+    })
 }
 
 #[test]
 fn a_difference_is_sure_if_it_is_there_with_nearly_every_seed() {
     let pair = |first: f64, second: f64| {
-        let numbers = |value| Numbers(std::array::from_fn(|index| if index == 0 { value } else { 0.0 }));
+        let numbers = |value| Numbers(std::array::from_fn(|index| if index == 0 { value } else { 0.0 }), None);
         (numbers(first), numbers(second))
     };
     let of = |more: fn(u32) -> f64| -> Difference {

@@ -89,6 +89,6 @@ pub(super) fn watch(scenario: &Scenario, seed: u64, watcher: &mut impl FnMut(&Ob
 }
 
 /// Returns the id and description of each invariant that a run violated.
-pub(super) fn broken(finished: &Finished) -> impl Iterator<Item = (&'static str, &str)> {
-    finished.judgement.broken().map(|(invariant, violation)| (invariant, violation.what.as_str()))
+pub(super) fn broken(finished: &Finished) -> impl Iterator<Item = (&str, &str)> {
+    finished.judgement.violations().map(|(invariant, _, what)| (invariant, what))
 }

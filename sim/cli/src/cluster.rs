@@ -162,11 +162,16 @@ impl ClusterArgs {
                 let what = "applies only to your own cluster; pass its files with --cluster or --server-properties";
                 return Err(Failure::Input(format!("{} {what}", words[usize::from(named.is_some())])));
             }
+            if named.is_none() {
+                crate::guests::allow_default()?;
+            }
             let (scenario, words) = (input::scenario(name)?, vec![name.to_owned()]);
             return Ok(Chosen::new(scenario, words, Vec::new(), None));
         };
         if let Some(name) = named {
-            let (under, more) = scenario.under_faults_of(&input::scenario(name)?).map_err(Failure::Input)?;
+            let source = input::scenario(name)?;
+            crate::guests::refuse(&source, "--cluster", "`import` the files, and use the result as its `base`")?;
+            let (under, more) = scenario.under_faults_of(&source).map_err(Failure::Input)?;
             scenario = under;
             remarks.extend(more);
         }

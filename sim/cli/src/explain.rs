@@ -15,7 +15,7 @@ use faultline_analysis::timeline::topics::TopicNames;
 use faultline_invariants::Invariant;
 use faultline_record::record::RecordedViolation;
 use faultline_report::report::answer::{Answer, Status};
-use faultline_report::report::command::command;
+use faultline_report::report::command::{command, name};
 use faultline_report::report::outcome::{Report, Reporter};
 use faultline_report::report::text::{self, moment};
 use faultline_report::report::{verdict, violations};
@@ -24,6 +24,7 @@ use faultline_run::run::Run;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::defect::Defect;
+use faultline_types::guest::INVARIANT_PREFIX;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
 
@@ -35,7 +36,7 @@ use super::cut::CutArgs;
 use super::plan::{self, Plan};
 use super::repeat::RepeatCommand;
 use super::set::SetArgs;
-use super::{Exit, Failure, defects, output, print};
+use super::{Exit, Failure, defects, guests, output, print};
 
 /// Maximum number of faults to remove one by one. For longer schedules, use `sim shrink`.
 const MAX_FAULTS: usize = 64;
@@ -85,6 +86,10 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
             plan.seeds
         )));
     }
+    if let Some(difference) = guests::difference(&plan.scenario, &|| plan.begin(), &finished.outcome) {
+        write!(output::stdout(), "{difference}")?;
+        return Ok(Exit::Internal);
+    }
     let violation = finished.outcome.violation.as_ref();
     let invariant = violation.and_then(|violation| Some((Invariant::named(&violation.law)?, violation)));
     // Real clients would have reacted differently to any change, so their session cannot be run with one.
@@ -101,7 +106,8 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     write!(out, "{head}")?;
     // Explaining a stall that merely accompanies a violation would distract from the violation.
     let affected = Affected::worst(&answer.impact, &plan.scenario.deployment());
-    if let Some(record) = affected.filter(|record| invariant.is_none() || record.fate() != "stalled") {
+    let is_violated = invariant.is_some() || violation.is_some_and(|it| it.law.starts_with(INVARIANT_PREFIX));
+    if let Some(record) = affected.filter(|record| !is_violated || record.fate() != "stalled") {
         write!(out, "{}", follow(&plan, record, &timeline))?;
     }
     let (needed, interrupted) = match is_changeable {
@@ -111,7 +117,7 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     if is_changeable {
         write!(out, "{}", faults(&plan, &needed))?;
     }
-    if let Some(violation) = violation.filter(|_| invariant.is_some() || affected.is_none()) {
+    if let Some(violation) = violation.filter(|_| is_violated || affected.is_none()) {
         let chain = if invariant.is_some() { chain(&plan, violation) } else { Vec::new() };
         write!(out, "{}", events(&plan, &needed, &chain, &timeline, violation))?;
     }
@@ -272,7 +278,7 @@ fn faults(plan: &Plan, needed: &Option<Needed>) -> String {
     let what = if has_steps { "faults and steps" } else { "faults" };
     let mut out = format!("\nNecessary {what}\n");
     let Some(needed) = needed else {
-        let _ = writeln!(out, "  {} {what}; `sim shrink` finds the fewest", plan.schedule.faults.len());
+        let _ = writeln!(out, "  {} {what}; `{} shrink` finds the fewest", plan.schedule.faults.len(), name());
         return out;
     };
     if plan.schedule.faults.is_empty() {

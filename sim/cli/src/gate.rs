@@ -2,8 +2,10 @@
 
 use clap::{Args, Command, FromArgMatches, ValueEnum};
 use faultline_report::report::limits::Limits;
+use faultline_scenario::Scenario;
 use faultline_types::time::Span;
 
+use super::Failure;
 use super::changes::length;
 
 /// Limits on the impact of each run.
@@ -14,13 +16,14 @@ pub struct GateArgs {
     #[arg(long, value_enum, value_name = "VERDICT")]
     pub fail_on: Option<FailOn>,
     /// Maximum write outage, such as `30s`: the time for which any one producer is unable to write to any one
-    /// partition.
+    /// partition. It also limits the outage of every operation that guests measure.
     #[arg(long, value_name = "SPAN", value_parser = span)]
     pub max_outage: Option<Span>,
     /// Maximum number of acknowledged records that may be lost.
     #[arg(long, value_name = "N")]
     pub max_lost: Option<u64>,
-    /// Minimum share of records that must be acknowledged within 1 s, such as `99%` or `99.95%`.
+    /// Minimum share of records that must be acknowledged within 1 s, such as `99%` or `99.95%`. With guests: the share
+    /// of each of their operations that must succeed.
     #[arg(long, value_name = "PERCENT", value_parser = percentage)]
     pub min_availability: Option<u64>,
 }
@@ -39,6 +42,19 @@ impl GateArgs {
     pub(super) fn parse(words: &[String]) -> Result<Self, clap::Error> {
         let command = Self::augment_args(Command::new("sim").no_binary_name(true));
         Self::from_arg_matches(&command.try_get_matches_from(words)?)
+    }
+
+    /// Rejects a gate that no run of the scenario could meet.
+    ///
+    /// # Errors
+    /// `--max-lost` was given for guests without Kafka.
+    pub(super) fn check(&self, scenario: &Scenario) -> Result<(), Failure> {
+        if self.max_lost.is_none() || scenario.guests.is_empty() || scenario.cluster.has_kafka() {
+            return Ok(());
+        }
+        let what =
+            "counts Kafka records, and this scenario has no Kafka cluster; check for lost data with an invariant";
+        Err(Failure::Input(format!("--max-lost {what}")))
     }
 
     pub(super) fn limits(&self) -> Limits {

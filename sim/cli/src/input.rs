@@ -8,7 +8,7 @@ use std::sync::{Mutex, PoisonError};
 
 use faultline_record::base;
 use faultline_record::record::Record;
-use faultline_report::report::command::{command, quoted};
+use faultline_report::report::command::{command, name, quoted};
 use faultline_scenario::encoding::{self, EncodingError};
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, ScenarioError};
@@ -75,7 +75,9 @@ pub(super) fn record(path: &Path) -> Result<Record, Failure> {
     let record = faultline_record::file::read(path).map_err(|error| {
         let is_scenario = path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
         let run = quoted(["run".as_ref(), path.as_os_str()].map(|word| word.to_string_lossy()));
-        let hint = if is_scenario { format!("; `sim {run} --record FILE` records a scenario") } else { String::new() };
+        let sim = name();
+        let hint =
+            if is_scenario { format!("; `{sim} {run} --record FILE` records a scenario") } else { String::new() };
         Failure::Input(format!("{error}{hint}"))
     })?;
     check_guests(path, &record.scenario).map(|()| record)

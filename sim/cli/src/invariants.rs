@@ -90,6 +90,11 @@ fn explain(out: &mut impl Write, name: &str) -> Result<Exit, Failure> {
         writeln!(out, "{name} is not checked. It would need {needs}.")?;
         return Ok(Exit::Clean);
     }
+    if name.to_lowercase().starts_with(faultline_types::guest::INVARIANT_PREFIX) {
+        let what =
+            "the invariants of guests are defined by their code; docs/reference/guests.md lists the built-in ones";
+        return Err(Failure::Input(what.to_owned()));
+    }
     let Some(invariant) = Invariant::named(name) else {
         let near = hint(name, Invariant::ALL.iter().map(|invariant| invariant.label()));
         return Err(Failure::Input(format!("unknown invariant `{name}`{near}; `sim invariants` lists them all")));

@@ -21,6 +21,7 @@ pub mod export;
 pub mod fidelity;
 mod fuzz;
 pub mod gate;
+mod guests;
 pub mod hunt;
 pub mod import;
 mod input;
@@ -57,7 +58,7 @@ mod wrap;
 
 use std::process::ExitCode;
 
-use clap::Parser;
+use clap::{CommandFactory, FromArgMatches, Parser};
 
 use args::{Cli, Command, RunArgs};
 use cluster::ClusterArgs;
@@ -131,9 +132,17 @@ impl From<std::io::Error> for Failure {
     }
 }
 
+fn parse() -> Cli {
+    if !faultline_run::guests::is_installed() {
+        return Cli::parse();
+    }
+    let mut command = guests::with_help(Cli::command());
+    Cli::from_arg_matches(&command.get_matches_mut()).unwrap_or_else(|error| error.format(&mut command).exit())
+}
+
 /// Parses the command line, runs the command, and reports errors on standard error.
 pub fn main() -> ExitCode {
-    let cli = Cli::parse();
+    let cli = parse();
     logging::init();
     let carried_out = std::panic::catch_unwind(|| match cli.command {
         None => {

@@ -39,7 +39,10 @@ pub(super) fn merge(args: &MergeArgs) -> Result<Exit, Failure> {
     let out = args.outputs.out.as_deref().ok_or_else(|| Failure::Input("`sim merge` needs --out DIR".to_owned()))?;
     let shards = Shards::read(&args.directories)?;
     let spec = shards.spec().clone();
-    let base = spec.swarm().map_err(Failure::Input)?.base;
+    let base = spec.base().map_err(Failure::Input)?;
+    // The report suggests commands of this executable.
+    faultline_run::guests::check(&base).map_err(Failure::Input)?;
+    args.gate.check(&base)?;
     let (repeat, limits) = command(&shards, args.gate.limits())?;
     if limits.is_any() {
         shards.iter().try_for_each(check_measured)?;

@@ -6,13 +6,16 @@ use std::path::PathBuf;
 
 use clap::Args;
 use faultline_report::report::board::moment;
+use faultline_report::report::command::name;
 use faultline_report::report::text;
 use faultline_report::travel::odds::{self, Effort, Jump, Odds, Point};
+use faultline_run::run::Run;
+use faultline_types::observation::Observed;
 use serde_json::json;
 
 use super::args::Format;
 use super::campaign::Work;
-use super::{Exit, Failure, input, output};
+use super::{Exit, Failure, guests, input, output, print};
 
 /// Arguments of `sim odds`.
 #[derive(Debug, Args)]
@@ -48,6 +51,14 @@ const MAX_LINES: usize = 30;
 /// The file cannot be read, its run has no violation, or the output cannot be written.
 pub(super) fn odds(args: &OddsArgs) -> Result<Exit, Failure> {
     let record = input::changeable_record(&args.file)?;
+    let make = || Run::new(record.scenario.clone(), record.seeds, &record.schedule);
+    if !record.scenario.guests.is_empty() {
+        let (now, _) = print::finish(make(), &mut |_: &Observed| {});
+        if let Some(difference) = guests::difference(&record.scenario, &make, &now.outcome) {
+            output::print_stderr(difference.trim_end());
+            return Ok(Exit::Internal);
+        }
+    }
     let runs = args.futures * (args.moments + u64::from(args.refine));
     let work = Work::new(runs, args.jobs)?;
     let effort = Effort { futures: args.futures, moments: args.moments, refinements: args.refine };
@@ -59,8 +70,8 @@ pub(super) fn odds(args: &OddsArgs) -> Result<Exit, Failure> {
     let interrupted = work.end();
     let Some(odds) = answer else {
         let file = args.file.display();
-        let what = "the recorded run violated no invariant or expectation; `sim odds` needs a failing run";
-        return Err(Failure::Input(format!("{file}: {what}")));
+        let what = "the recorded run violated no invariant or expectation";
+        return Err(Failure::Input(format!("{file}: {what}; `{} odds` needs a failing run", name())));
     };
     match args.format {
         Format::Json => json(&odds, &mut out)?,
@@ -140,7 +151,13 @@ fn describe_jump(jump: &Jump, odds: &Odds) -> String {
         let _ = writeln!(out, "  {:>14}  {:<10} {}", show(line.at), line.topic, line.text);
     }
     match jump.story.len() {
-        0 => out.push_str("  the timeline has no entry in this interval; `sim replay FILE --step` shows every event\n"),
+        0 => {
+            let sim = name();
+            let _ = writeln!(
+                out,
+                "  the timeline has no entry in this interval; `{sim} replay FILE --step` shows every event"
+            );
+        }
         all if all > MAX_LINES => {
             let _ = writeln!(out, "  and {} more", all - MAX_LINES);
         }

@@ -18,7 +18,7 @@ use super::args::{Format, RunFlags};
 use super::plan::Plan;
 use super::progress_line::ProgressLine;
 use super::repeat::RepeatCommand;
-use super::{Exit, Failure, advice, recording};
+use super::{Exit, Failure, advice, guests, recording};
 
 /// Output flags of a run.
 #[derive(Clone, Debug, Args)]
@@ -45,7 +45,7 @@ pub(super) struct Ended {
 }
 
 /// Runs the plan and prints its report as text. Prints `notes` (remarks about the input files) after the verdict.
-/// `again` is the command line shown for repeating the run.
+/// `again` is the command line shown for repeating the run. Returns `None` if the run failed and is not deterministic.
 ///
 /// # Errors
 /// The output cannot be written.
@@ -55,9 +55,16 @@ pub(super) fn print_text(
     notes: &str,
     flags: &RunFlags,
     out: &mut impl Write,
-) -> Result<Ended, Failure> {
+) -> Result<Option<Ended>, Failure> {
     let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
     let (finished, checkpoints) = finish(begin(plan, flags), &mut reporter);
+    if let Some(difference) = difference(plan, flags, &finished) {
+        let seeds = plan.seeds.flags();
+        write!(out, "{difference}\nWhat next\n")?;
+        write!(out, "{}", text::next_step("check a fix", &again.with_determinism_check(&seeds)))?;
+        out.flush()?;
+        return Ok(None);
+    }
     let kept = recording::keep(plan, flags.record.as_deref(), &finished, checkpoints);
     let mut report = reporter.finish(&finished);
     let gate = enforce(&mut report.answer, flags);
@@ -83,14 +90,14 @@ pub(super) fn print_text(
         }
     }
     out.flush()?;
-    Ok(Ended { exit: gate(recording::exit(&finished, kept)), answer: report.answer, finished })
+    Ok(Some(Ended { exit: gate(recording::exit(&finished, kept)), answer: report.answer, finished }))
 }
 
-/// Runs the plan and prints its report as JSON Lines.
+/// Runs the plan and prints its report as JSON Lines. Returns `None` if the run failed and is not deterministic.
 ///
 /// # Errors
 /// The output cannot be written.
-pub(super) fn print_json(plan: &Plan, flags: &RunFlags, out: impl Write) -> Result<Ended, Failure> {
+pub(super) fn print_json(plan: &Plan, flags: &RunFlags, out: impl Write) -> Result<Option<Ended>, Failure> {
     let run = begin(plan, flags);
     let mut lines = JsonLines::new(out);
     lines.run(&plan.scenario, run.deployment(), plan.seeds, &plan.schedule, &advice::warnings(&plan.scenario));
@@ -101,6 +108,11 @@ pub(super) fn print_json(plan: &Plan, flags: &RunFlags, out: impl Write) -> Resu
         }
         reporter.observe(seen);
     });
+    if let Some(difference) = difference(plan, flags, &finished) {
+        lines.not_reproducible(&finished, &difference, Exit::Internal as u8);
+        lines.finish()?;
+        return Ok(None);
+    }
     let mut report = reporter.finish(&finished);
     let gate = enforce(&mut report.answer, flags);
     let kept = recording::keep(plan, flags.record.as_deref(), &finished, checkpoints);
@@ -108,7 +120,7 @@ pub(super) fn print_json(plan: &Plan, flags: &RunFlags, out: impl Write) -> Resu
     let exit = gate(recording::exit(&finished, kept));
     lines.report(&finished, &report, file.as_deref(), exit as u8);
     lines.finish()?;
-    Ok(Ended { exit, answer: report.answer, finished })
+    Ok(Some(Ended { exit, answer: report.answer, finished }))
 }
 
 /// Applies the CI gates to `answer`, and returns a function that applies them to the exit status.
@@ -117,6 +129,12 @@ fn enforce(answer: &mut Answer, flags: &RunFlags) -> impl Fn(Exit) -> Exit + use
     let fails = limits.first_failure(&answer.metrics()).is_some();
     answer.enforce(&limits);
     move |exit| if fails { Exit::Broken } else { exit }
+}
+
+/// Repeats a failed run with guests, and describes the difference if there is one.
+fn difference(plan: &Plan, flags: &RunFlags, finished: &Finished) -> Option<String> {
+    finished.outcome.violation.as_ref()?;
+    guests::difference(&plan.scenario, &|| begin(plan, flags), &finished.outcome)
 }
 
 fn begin(plan: &Plan, flags: &RunFlags) -> Run {

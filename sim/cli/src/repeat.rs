@@ -100,6 +100,13 @@ impl RepeatCommand {
         (others, gates)
     }
 
+    /// Formats `sim run --check-determinism` for the same run, with the given seed flags.
+    pub(super) fn with_determinism_check(&self, seeds: &str) -> String {
+        let Self(mut words) = self.as_command("run");
+        words.retain(|word| word != "--keep-going");
+        Self(words).with(&format!("{seeds} --check-determinism"))
+    }
+
     /// Formats the command with the given seed flags.
     pub(super) fn with(&self, seeds: &str) -> String {
         format!("{} {seeds}{}", command(&self.0), source(&self.0))

@@ -171,7 +171,8 @@ fn difference(file: &str, record: &Record, divergence: &Divergence) -> String {
         show(&divergence.found)
     );
     let build = faultline_report::build_identity();
-    if record.build != build {
+    let has_guests = !record.scenario.guests.is_empty();
+    if record.build != build && !has_guests {
         out.push_str(&format!(
             "The models have changed: the run was recorded by {}, and this is {build}. The scenario is the \
              same, but this build runs it differently.\n",
@@ -189,7 +190,13 @@ fn difference(file: &str, record: &Record, divergence: &Divergence) -> String {
     let make = || Run::new(record.scenario.clone(), record.seeds, &record.schedule);
     let parted = divergence.found.or(divergence.recorded).map_or(Instant::MAX, |checkpoint| checkpoint.at);
     let (same, words) = faultline_report::travel::doctor::check_run(&make, parted);
-    if same {
+    if same && has_guests {
+        let or_build = if record.build == build { String::new() } else { format!(", or Faultline has (now {build})") };
+        out.push_str(&format!(
+            "Two runs of this executable are identical up to that point, so the guests' code has changed since the \
+             recording{or_build}.\n"
+        ));
+    } else if same {
         out.push_str(
             "The build has the same name, and two runs of it are identical up to that point, so the recording \
              was made from different sources with the same version.\n",

@@ -89,6 +89,10 @@ pub(super) fn report(args: &ReportArgs) -> Result<Exit, Failure> {
         Some(file) => recorded(args, Path::new(file))?,
         None => planned(args)?,
     };
+    if args.kind == Kind::Openmetrics && !plan.scenario.has_cluster() {
+        let what = "exports the metrics of a cluster, and this scenario has none";
+        return Err(Failure::Input(format!("--as openmetrics {what}")));
+    }
     let begin = || if args.keep_going { plan.begin().beyond_violations() } else { plan.begin() };
     let run = begin();
     let mut collector = Collector::new(&plan.scenario, run.deployment(), plan.seeds).with_schedule(&plan.schedule);

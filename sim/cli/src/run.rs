@@ -33,6 +33,7 @@ pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
     }
     plan::change(&mut scenario, &args.flags.changes)?;
     plan::check_memory(&scenario, 1, 1)?;
+    args.flags.gate.check(&scenario)?;
     if args.flags.output.format == Format::Text && !args.flags.output.quiet {
         advice::print_remarks(&scenario, &chosen.remarks, &mut notes)?;
     }
@@ -42,7 +43,7 @@ pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
         out.write_all(&notes)?;
         return doctor::check(&plan, &args.flags, &mut out);
     }
-    let Ended { exit, finished, answer } = match args.flags.output.format {
+    let ended = match args.flags.output.format {
         Format::Text => print::print_text(
             &plan,
             &RepeatCommand::run(&chosen.words),
@@ -52,6 +53,7 @@ pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
         )?,
         Format::Json => print::print_json(&plan, &args.flags, out)?,
     };
+    let Some(Ended { exit, finished, answer }) = ended else { return Ok(Exit::Internal) };
     let journal = journal.map_or(Ok(()), |journal| journal.write(&finished));
     let result = args.flags.result.as_deref().map_or(Ok(()), |path| {
         let parts = Parts::of(&plan, &finished, &answer, &advice::warnings(&plan.scenario));

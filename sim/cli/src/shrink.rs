@@ -19,11 +19,11 @@ use faultline_record::file::{FileError, write_whole};
 use faultline_record::record::{Record, RecordedViolation};
 use faultline_record::shrink::{Budget, Case, Shrunk, Size, Target, Watcher};
 use faultline_record::subject::Subject;
-use faultline_report::report::command::{command, quoted};
+use faultline_report::report::command::{command, name, quoted};
 use faultline_report::report::text::{self, moment};
 use faultline_report::report::violations::{known_defect, violated};
 use faultline_run::guard::PANIC;
-use faultline_run::run::Simulator;
+use faultline_run::run::{Run, Simulator};
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::units::show_span;
 use faultline_scenario::{Scenario, Seeds};
@@ -35,7 +35,7 @@ use super::args::Format;
 use super::changes::{Changes, length};
 use super::plan::{self, Plan};
 use super::stopwatch::Stopwatch;
-use super::{Exit, Failure, campaign, input, output};
+use super::{Exit, Failure, campaign, guests, input, output};
 
 /// Arguments of `sim shrink`.
 #[derive(Debug, Args)]
@@ -105,6 +105,14 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
     }
     let Ok(outcome) =
         SUBJECT.run(&given.case.scenario, given.case.seeds, &schedule(&given.case), &mut |_| ControlFlow::Continue(()));
+    let make = || Run::new(given.case.scenario.clone(), given.case.seeds, &schedule(&given.case));
+    let has_panicked = outcome.violation.as_ref().is_some_and(|broken| broken.law == PANIC);
+    if let Some(difference) =
+        (!has_panicked).then(|| guests::difference(&given.case.scenario, &make, &outcome)).flatten()
+    {
+        output::print_stderr(difference.trim_end());
+        return Ok(Exit::Internal);
+    }
     let broken = outcome.violation;
     let is_meant = |broken: &&RecordedViolation| given.law.as_ref().is_none_or(|invariant| broken.law == *invariant);
     let Some(broken) = broken.as_ref().filter(is_meant) else {
@@ -125,7 +133,7 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
         true => SameCause::default(),
         false => SameCause::of(&case.scenario, case.seeds, &schedule(case), broken),
     });
-    let progress = Progress::new(&given.what, &when(broken, &case.scenario));
+    let progress = Progress::new(&given.what, &when(broken, &case.scenario), !case.scenario.guests.is_empty());
     let shrunk = faultline_record::shrink::shrink(&given.case, &target, &subject, &limits, &progress);
     progress.bar.finish_and_clear();
     let is_interrupted = stop.load(Ordering::Relaxed);
@@ -256,18 +264,19 @@ fn schedule(case: &Case) -> Schedule {
 struct Progress {
     bar: ProgressBar,
     is_terminal: bool,
+    has_guests: bool,
     pass: Mutex<String>,
 }
 
 impl Progress {
-    fn new(what: &str, violation: &str) -> Self {
+    fn new(what: &str, violation: &str, has_guests: bool) -> Self {
         let is_terminal = io::stderr().is_terminal();
         let bar = if is_terminal { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
         if let Ok(style) = ProgressStyle::with_template("{spinner} {elapsed} {pos} runs ({per_sec}) {msg}") {
             bar.set_style(style);
         }
         bar.enable_steady_tick(Duration::from_millis(100));
-        let progress = Self { bar, is_terminal, pass: Mutex::default() };
+        let progress = Self { bar, is_terminal, has_guests, pass: Mutex::default() };
         progress.line(&format!("shrinking  {what}: {violation}"));
         progress
     }
@@ -287,15 +296,13 @@ impl Watcher for Progress {
     }
 
     fn found(&self, pass: &str, size: &Size, runs: u64) {
-        let line = format!(
-            "{runs:>5} runs  {pass:<24} {}, {}, {}, {}, {}/s, {}",
-            many(size.faults as u64, "fault"),
-            many(size.hosts as u64, "host"),
-            many(size.clients as u64, "client"),
-            many(size.partitions as u64, "partition"),
-            many(size.records_per_second as u64, "record"),
-            about(size.phase)
-        );
+        let mut sizes = vec![many(size.faults as u64, "fault"), many(size.hosts as u64, "host")];
+        if !self.has_guests {
+            sizes.push(many(size.clients as u64, "client"));
+            sizes.push(many(size.partitions as u64, "partition"));
+            sizes.push(many(size.records_per_second as u64, "record") + "/s");
+        }
+        let line = format!("{runs:>5} runs  {pass:<24} {}, {}", sizes.join(", "), about(size.phase));
         self.bar.set_message(line.clone());
         let mut last = self.pass.lock().unwrap_or_else(PoisonError::into_inner);
         if *last != pass {
@@ -328,6 +335,10 @@ fn write_files(given: &ShrinkInput, shrunk: &Shrunk, out: &Path) -> Result<Files
     });
     let violation = outcome.violation.as_ref();
     if violation != Some(&shrunk.broken) {
+        let make = || Run::new(scenario.clone(), seeds, &schedule);
+        if let Some(difference) = guests::difference(&scenario, &make, &outcome) {
+            return Err(Failure::Internal(anyhow::anyhow!(difference)));
+        }
         let error = anyhow::anyhow!("the smallest case ended differently when repeated: {violation:?}");
         return Err(Failure::Internal(error));
     }
@@ -351,7 +362,8 @@ fn head(given: &ShrinkInput, shrunk: &Shrunk, files: &Files) -> String {
     for line in TopicNames::of(&shrunk.case.scenario).message(&shrunk.broken.what).lines() {
         let _ = writeln!(out, "#   {line}");
     }
-    let _ = writeln!(out, "# To run it: sim run {} {}", quoted([path(&files.scenario)]), shrunk.case.seeds.flags());
+    let _ =
+        writeln!(out, "# To run it: {} run {} {}", name(), quoted([path(&files.scenario)]), shrunk.case.seeds.flags());
     for line in qualities(shrunk) {
         let _ = writeln!(out, "# {line}");
     }
@@ -360,8 +372,14 @@ fn head(given: &ShrinkInput, shrunk: &Shrunk, files: &Files) -> String {
 
 /// Describes the minimality and robustness of the result, one line each.
 fn qualities(shrunk: &Shrunk) -> Vec<String> {
-    let mut lines = Vec::new();
+    // Guests are never removed, and no simulated client can be added to them.
+    let (mut lines, has_guests) = (Vec::new(), !shrunk.case.scenario.guests.is_empty());
     lines.push(match shrunk.minimal {
+        Some(minimal) if has_guests => match minimal.faults {
+            0 => "1-minimal: this failure needs no fault".to_owned(),
+            1 => "1-minimal: without the fault, this failure is gone".to_owned(),
+            faults => format!("1-minimal: without any one of {faults} faults, this failure is gone"),
+        },
         Some(minimal) => format!(
             "1-minimal: without any one of {}, {} and {}, this failure is gone{}",
             many(minimal.faults as u64, "fault"),
@@ -375,7 +393,9 @@ fn qualities(shrunk: &Shrunk) -> Vec<String> {
         let (hits, seeds) = robustness.seeds;
         let word = if robustness.stands { "robust" } else { "fragile" };
         let stands = if robustness.stands { "still fails" } else { "passes" };
-        lines.push(format!("{word}: {stands} with an extra idle client; fails with {hits} of {seeds} other seeds"));
+        let with_client =
+            if has_guests { String::new() } else { format!("{word}: {stands} with an extra idle client; ") };
+        lines.push(format!("{with_client}fails with {hits} of {seeds} other seeds"));
     }
     if shrunk.cut {
         lines.push("stopped early: a larger budget may give a smaller case".to_owned());
@@ -405,23 +425,28 @@ impl ShrinkReport<'_> {
             true => ("controllers", figure(|size| size.controllers.to_string())),
             false => ("ZooKeeper servers", figure(|size| size.zookeepers.to_string())),
         };
-        vec![
+        let scenario = &self.given.case.scenario;
+        let mut all = vec![
             ("faults", figure(|size| size.faults.to_string())),
             (TOTAL_FAULT_TIME, figure(|size| show_span(size.faulty))),
             ("fault phase", figure(|size| show_span(size.phase))),
             ("hosts", figure(|size| size.hosts.to_string())),
-            ("brokers", figure(|size| size.brokers.to_string())),
-            ensemble,
-            ("clients", figure(|size| size.clients.to_string())),
-            ("partitions", figure(|size| size.partitions.to_string())),
-            ("replicas", figure(|size| size.replicas.to_string())),
-            ("records/s", figure(|size| size.records_per_second.to_string())),
-            (CHANGED_SETTINGS, figure(|size| size.settings.to_string())),
-            (
-                "virtual time until it breaks",
-                [&self.shrunk.original, &self.shrunk.broken].map(|broken| broken.at.to_string()),
-            ),
-        ]
+        ];
+        if scenario.has_cluster() {
+            all.extend([
+                ("brokers", figure(|size| size.brokers.to_string())),
+                ensemble,
+                ("clients", figure(|size| size.clients.to_string())),
+                ("partitions", figure(|size| size.partitions.to_string())),
+                ("replicas", figure(|size| size.replicas.to_string())),
+                ("records/s", figure(|size| size.records_per_second.to_string())),
+                (CHANGED_SETTINGS, figure(|size| size.settings.to_string())),
+            ]);
+        }
+        all.retain(|(name, _)| scenario.guests.is_empty() || !matches!(*name, "clients" | "records/s"));
+        let broken = [&self.shrunk.original, &self.shrunk.broken];
+        all.push(("virtual time until it breaks", broken.map(|broken| broken.at.to_string())));
+        all
     }
 
     fn text(&self) -> String {
@@ -482,7 +507,7 @@ impl ShrinkReport<'_> {
             "wasted": shrunk.wasted,
             "seconds": self.took.as_secs_f64(),
             "one_minimal": shrunk.minimal.is_some(),
-            "robust": shrunk.robustness.map(|robustness| robustness.stands),
+            "robust": shrunk.robustness.filter(|_| shrunk.case.scenario.guests.is_empty()).map(|robustness| robustness.stands),
             "other_seeds": shrunk.robustness.map(|robustness| [robustness.seeds.0, robustness.seeds.1]),
             "cut": shrunk.cut,
             "record": files.record.display().to_string(),

@@ -1,5 +1,6 @@
 //! `sim survey`: a seed sweep of one scenario with its own faults and expectations.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::ops::ControlFlow;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -14,6 +15,7 @@ use faultline_record::record::Checkpoint;
 use faultline_run::run::{Finished, Run};
 use faultline_scenario::Scenario;
 use faultline_scenario::swarm::{Case, Configuration, Profile};
+use faultline_types::guest::INVARIANT_PREFIX;
 
 use super::changes::{Changes, seeds};
 use super::cluster::ClusterArgs;
@@ -87,6 +89,8 @@ pub(super) struct SweepRunner {
     /// For each invariant, in table order: its id, the number of checks, and the violations that the configuration
     /// allows.
     judged: Mutex<Vec<(&'static str, u64, u64)>>,
+    /// For each invariant of the guests: the number of runs in which it passed, and in which it was violated.
+    of_guests: Mutex<BTreeMap<String, (u64, u64)>>,
 }
 
 impl Runner for SweepRunner {
@@ -113,6 +117,11 @@ impl Runner for SweepRunner {
             total.1 += report.judged;
             total.2 += report.permitted;
         }
+        if let Some(guests) = &finished.judgement.guests {
+            let mut totals = self.of_guests.lock().unwrap_or_else(PoisonError::into_inner);
+            guests.passed.iter().for_each(|name| totals.entry(format!("{INVARIANT_PREFIX}{name}")).or_default().0 += 1);
+            guests.violations.iter().for_each(|violation| totals.entry(violation.id.clone()).or_default().1 += 1);
+        }
         finished
     }
 }
@@ -121,12 +130,19 @@ impl SweepRunner {
     /// Formats the totals; empty if an earlier survey had already run all seeds.
     fn text(self) -> String {
         let all = self.judged.into_inner().unwrap_or_else(PoisonError::into_inner);
-        if all.is_empty() {
-            return String::new();
+        let mut out = String::new();
+        if !all.is_empty() {
+            out.push_str("\ninvariants: checks, and violations that the configuration allows\n");
         }
-        let mut out = String::from("\ninvariants: checks, and violations that the configuration allows\n");
         for (name, judged, permitted) in all {
             let _ = writeln!(out, "  {name:<26} {judged:>12} {permitted:>8}");
+        }
+        let of_guests = self.of_guests.into_inner().unwrap_or_else(PoisonError::into_inner);
+        if !of_guests.is_empty() {
+            out.push_str("\ninvariants of the guests: runs that passed, and runs that violated them\n");
+        }
+        for (id, (passed, violated)) in of_guests {
+            let _ = writeln!(out, "  {id:<26} {passed:>12} {violated:>8}");
         }
         out
     }
@@ -143,6 +159,7 @@ pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
     chosen.remarks.iter().for_each(output::print_stderr);
     let again = RepeatCommand::run(&chosen.words);
     plan::change(&mut scenario, &args.changes)?;
+    args.gate.check(&scenario)?;
     let jobs = threads::threads(args.jobs);
     plan::check_memory(&scenario, args.seeds.1 - args.seeds.0, jobs)?;
     let spec = Spec {
@@ -158,7 +175,7 @@ pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
     };
     check_shard(&spec)?;
     let swarm = spec.swarm().map_err(Failure::Input)?;
-    let surveyor = Measured { inner: SweepRunner { queue: args.queue, judged: Mutex::default() }, enabled: true };
+    let surveyor = Measured { inner: SweepRunner { queue: args.queue, ..SweepRunner::default() }, enabled: true };
     let job = JobPlan::new(&args.kubernetes, &spec, &scenario, surveyor.enabled, None)?;
     if let Some(job) = job.as_ref().filter(|_| args.kubernetes.print_job) {
         return kubernetes::print_job(job);

@@ -2,8 +2,10 @@
 
 use std::cmp::Reverse;
 
+use faultline_analysis::impact::CauseId;
 use faultline_report::page::sheet::Tone;
 use faultline_report::report::answer::{Metrics, NamedCause, Status};
+use faultline_report::report::guest_metrics::{Field, GuestMetrics};
 use faultline_types::time::Span;
 
 /// The main metrics of each run, with its seed.
@@ -21,7 +23,7 @@ pub(super) fn tone(status: Status) -> Tone {
 
 /// Returns a key that orders runs from best to worst.
 pub(super) fn severity(run: &Metrics) -> (Status, u64, Span) {
-    (run.status, run.lost_records, run.write_outage_ns)
+    (run.status, run.lost_records, run.outage())
 }
 
 impl Tally {
@@ -42,6 +44,18 @@ impl Tally {
     /// Returns the largest value of a metric.
     pub(super) fn max<T: Ord + Default>(&self, figure: impl Fn(&Metrics) -> T) -> T {
         self.0.iter().map(|(_, run)| figure(run)).max().unwrap_or_default()
+    }
+
+    /// Returns the metrics of the guests in each run.
+    pub(super) fn guests(&self) -> impl Iterator<Item = &GuestMetrics> {
+        self.0.iter().filter_map(|(_, run)| run.guests.as_ref())
+    }
+
+    /// Formats the worst value of a statistic of the guests, or `-` if no run measured it.
+    pub(super) fn worst_of_guests(&self, metric: &str, field: Field) -> String {
+        let values = self.guests().filter_map(|run| run.value(metric, field));
+        let worst = if field.is_higher_worse() { values.max() } else { values.min() };
+        worst.map_or_else(|| "-".to_owned(), |value| field.show(value))
     }
 
     /// Returns the number of runs for which `holds` is true.
@@ -86,7 +100,9 @@ impl Tally {
 
     /// Formats each cause, with its share of the runs unless it occurred in all.
     pub(super) fn cause_lines(&self) -> Vec<String> {
-        let line = |(cause, runs): (&NamedCause, u64)| match runs == self.runs() {
+        // The cause of the guests' result names the faults of one run.
+        let is_of_one = |cause: &NamedCause| cause.id == CauseId::GuestFaults.word();
+        let line = |(cause, runs): (&NamedCause, u64)| match runs == self.runs() || is_of_one(cause) {
             true => cause.text.clone(),
             false => format!("{} ({runs} of {} runs)", cause.text, self.runs()),
         };

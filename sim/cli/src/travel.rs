@@ -60,10 +60,10 @@ impl<'a> Check<'a> {
     /// Returns the exit status, and prints a warning if the run diverged from the recording.
     fn verdict(&self, out: &mut impl Write, start: Instant) -> io::Result<Exit> {
         if let Some(at) = self.wrong {
-            let at = moment(at, start);
+            let (at, sim) = (moment(at, start), faultline_report::report::command::name());
             writeln!(
                 out,
-                "\nThis is not the recorded run: it diverges before {at}. Run `sim replay FILE` for details."
+                "\nThis is not the recorded run: it diverges before {at}. Run `{sim} replay FILE` for details."
             )?;
             return Ok(Exit::Internal);
         }
@@ -125,7 +125,8 @@ fn phase(run: &Run) -> &'static str {
         Phase::StartUp => "warm-up",
         Phase::Faults => "fault phase",
         Phase::Quiet => "recovery phase",
-        Phase::LastRead { .. } => "final read",
+        Phase::LastRead { .. } if run.scenario().guests.is_empty() => "final read",
+        Phase::LastRead { .. } => "final phase",
         Phase::Over { .. } => "the run is over",
     }
 }

@@ -21,6 +21,7 @@ use serde_json::{Map, Value as Json, json};
 use crate::chaos::ChaosKind;
 use crate::expect::{Gauge, Level, Severity, Total};
 use crate::fault::{Kind, Value};
+use crate::guest::Statistic;
 use crate::library;
 use values::{bound, choice, each, list, object, property, range, span, text, whole, yes_or_no};
 
@@ -34,6 +35,8 @@ pub fn schema() -> Json {
         ("cluster", object([("zookeeper", definition("zookeeper")), ("kafka", definition("kafka"))])),
         ("clusters", each(one_of_several())),
         ("workload", definition("workload")),
+        ("guests", each(guest())),
+        ("guest_options", guest_options()),
         ("expect", definition("expect")),
         ("mirrors", list(mirror())),
         ("monitoring", object([("interval", span()), ("timeout", span()), ("hosts", list(text("A host")))])),
@@ -259,6 +262,37 @@ fn topic() -> Json {
     topic
 }
 
+fn guest() -> Json {
+    object([
+        ("host", text("A host; by default the one with the guest's name")),
+        ("program", text("The name under which its code is registered; by default the guest's name")),
+        ("client", yes_or_no()),
+        ("roles", list(text("A role that it may announce"))),
+        ("start", json!({"anyOf": [choice(["standby"]), span()]})),
+        ("options", guest_options()),
+    ])
+}
+
+fn guest_options() -> Json {
+    each(json!({"type": ["string", "number", "boolean", "null"]}))
+}
+
+/// Returns the schema of an expectation on a metric of the guests.
+fn metric_check() -> Json {
+    let statistics = Statistic::WORDS.iter().map(|(word, statistic)| (*word, bound(statistic.unit())));
+    let own = [
+        ("name", text("The name of the expectation")),
+        ("metric", text("A metric or a role that guests report")),
+        ("at", json!({"anyOf": [choice(["end"]), span()]})),
+        ("severity", choice(Severity::WORDS.iter().map(|(word, _)| *word))),
+    ];
+    let mut check = object(own.into_iter().chain(statistics).chain(["from", "until", "for"].map(|it| (it, span()))));
+    check["required"] = json!(["metric"]);
+    check["oneOf"] = Statistic::WORDS.iter().map(|(word, _)| json!({"required": [word]})).collect();
+    // `null` would match every alternative of `oneOf`. It removes the inherited expectations.
+    json!({"anyOf": [check, {"type": "null"}]})
+}
+
 fn mirror() -> Json {
     object([
         ("from", text("A cluster")),
@@ -286,8 +320,12 @@ fn expect() -> Json {
     let own = [("name", text("The name of the check")), ("severity", severities)];
     let check = object(gauges.iter().cloned().chain(levels).chain(totals.iter().cloned()).chain(when).chain(own));
     let moments = ["steady_state", "throughout", "at_end"].map(|moment| (moment, object(gauges.iter().cloned())));
-    let others =
-        [("permitted_losses", whole()), ("known_breaches", list(choice(invariants()))), ("checks", list(check))];
+    let others = [
+        ("permitted_losses", whole()),
+        ("known_breaches", list(choice(invariants()))),
+        ("checks", list(check)),
+        ("guests", list(metric_check())),
+    ];
     object(moments.into_iter().chain(totals).chain(others))
 }
 

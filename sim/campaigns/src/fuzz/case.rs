@@ -8,6 +8,7 @@ use faultline_record::record::{Checkpoint, Outcome, Record};
 use faultline_record::subject::Subject;
 use faultline_report::report::answer::Metrics;
 use faultline_report::report::limits::Limits;
+use faultline_report::travel::doctor;
 use faultline_run::guard::{Panicked, guard};
 use faultline_run::run::{Finished, Run};
 use faultline_scenario::schedule::Schedule;
@@ -46,6 +47,9 @@ impl CaseResult {
         }
     }
 }
+
+/// The failure of a case whose guests behaved differently when it was repeated.
+pub const NOT_REPRODUCIBLE: &str = "guest.not-reproducible";
 
 /// The failure of a case.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -136,7 +140,7 @@ impl Runner for Forks {
     }
 }
 
-/// Runs case `number`. A failure comes with its recording.
+/// Runs case `number`. A failure comes with its recording, unless it is [`NOT_REPRODUCIBLE`].
 pub fn run<R: Runner>(
     runner: &R,
     world: &R::World,
@@ -167,6 +171,16 @@ pub fn run<R: Runner>(
         faults: case.schedule.faults.len(),
         replay: None,
     });
+    let is_suspect = failure.is_some() && finished.is_ok() && !case.scenario.guests.is_empty();
+    let make = || Run::new(case.scenario.clone(), case.seeds, &case.schedule);
+    let difference = is_suspect.then(|| doctor::confirm(&make, &outcome)).flatten();
+    let failure = failure.map(|failure| match &difference {
+        Some(difference) => {
+            let (law, what) = (NOT_REPRODUCIBLE.to_owned(), difference.trim_end().to_owned());
+            Failure { law, what, signature: String::new(), ..failure }
+        }
+        None => failure,
+    });
     let result = CaseResult {
         seed: number,
         fingerprint: outcome.fingerprint,
@@ -176,7 +190,7 @@ pub fn run<R: Runner>(
         failure,
         metrics: finished.ok().and_then(|(_, metrics)| metrics).map(Box::new),
     };
-    let record = result.failure.is_some().then(|| {
+    let record = (result.failure.is_some() && difference.is_none()).then(|| {
         Box::new(Record {
             build: faultline_report::build_identity(),
             scenario: (*case.scenario).clone(),

@@ -44,9 +44,21 @@ impl Spec {
     /// # Errors
     /// The stored scenario is no longer valid.
     pub fn swarm(&self) -> Result<Swarm, String> {
-        let base = Scenario::parse("the campaign's scenario", &self.scenario)
-            .map_err(|errors| errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))?;
+        let mut base = self.base()?;
+        if self.configuration != Configuration::AsWritten {
+            // Like the totals and checks of a cluster, these hold only for the scenario's own faults.
+            base.expect.guests.clear();
+        }
         Ok(Swarm { base, profile: self.profile, configuration: self.configuration })
+    }
+
+    /// Returns the base scenario, with all of its expectations.
+    ///
+    /// # Errors
+    /// The stored scenario is no longer valid.
+    pub fn base(&self) -> Result<Scenario, String> {
+        Scenario::parse("the campaign's scenario", &self.scenario)
+            .map_err(|errors| errors.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))
     }
 
     /// Returns whether the campaign runs a seed. Seeds of one configuration stay in one shard, so that its warm-up runs

@@ -50,6 +50,7 @@ impl From<OverArg> for Transport {
 /// There is no such scenario, or the output cannot be written.
 pub(super) fn inventory(args: &InventoryArgs) -> Result<Exit, Failure> {
     let scenario = input::scenario(&args.scenario)?;
+    crate::guests::refuse(&scenario, "bridge", "they exist only in the simulation")?;
     write!(output::stdout(), "{}", draft(&scenario, args.over.into()))?;
     Ok(Exit::Clean)
 }

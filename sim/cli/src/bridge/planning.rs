@@ -49,6 +49,7 @@ impl PlanArgs {
         // reproduces a known bug.
         let inventory = inventory(&self.inventory)?;
         let (scenario, schedule, seed) = input::schedule(&self.what, self.seed, &self.set)?;
+        crate::guests::refuse(&scenario, "bridge", "they exist only in the simulation")?;
         refuse_operations(&scenario, &schedule).map_err(|why| Failure::Input(format!("{}: {why}", self.what)))?;
         Ok(PlanInputs { scenario, schedule, seed, inventory })
     }

@@ -17,12 +17,15 @@ pub(super) fn html(comparison: &Comparison) -> String {
         vec![format!("{status}  {passed} of {} variants pass on {}", outcomes.len(), many(comparison.seeds, "seed"))];
     verdict.extend(comparison.schedule().into_iter().map(|fault| format!("Schedule: {fault}")));
     verdict.extend(comparison.caveats());
-    let mut parts = vec![summary(outcomes)];
+    let mut parts = vec![summary(comparison)];
+    parts.extend(guests(comparison));
     parts.extend((!comparison.settings.is_empty()).then(|| settings(comparison)));
     parts.push(causes(outcomes));
-    parts.push(dots(outcomes, "Write outage of each run", DotUnit::Seconds, 1, |run| {
-        run.write_outage_ns.as_ns() as f64 / 1e9
-    }));
+    if comparison.has_cluster() {
+        parts.push(dots(outcomes, "Write outage of each run", DotUnit::Seconds, 1, |run| {
+            run.write_outage_ns.as_ns() as f64 / 1e9
+        }));
+    }
     if outcomes.iter().any(|outcome| outcome.tally.max(|run| run.lost_records) > 0) {
         parts.push(dots(outcomes, "Acknowledged records lost in each run", DotUnit::Records, 2, |run| {
             run.lost_records as f64
@@ -50,15 +53,22 @@ fn row(name: &str, texts: impl IntoIterator<Item = String>) -> Row {
     Row { name: name.to_owned(), about: String::new(), cells }
 }
 
-fn summary(outcomes: &[Outcome]) -> Part {
+fn summary(comparison: &Comparison) -> Part {
     let of = |outcome: &Outcome| {
-        let mut row = Row { about: outcome.variant.about.clone(), ..row(&outcome.variant.name, outcome.summary()) };
+        let cells = comparison.columns(outcome.summary());
+        let mut row = Row { about: outcome.variant.about.clone(), ..row(&outcome.variant.name, cells) };
         row.cells[0].tone = outcome.tally.status().map(tally::tone).unwrap_or_default();
         row.cells[0].runs = outcome.tally.tones();
         row
     };
-    let (title, head) = ("Results (worst seed)".to_owned(), SUMMARY.map(str::to_owned).to_vec());
-    Part::Grid(Grid { title, corner: "variant", head, rows: outcomes.iter().map(of).collect() })
+    let (title, head) = ("Results (worst seed)".to_owned(), comparison.columns(SUMMARY.map(str::to_owned)));
+    Part::Grid(Grid { title, corner: "variant", head, rows: comparison.outcomes.iter().map(of).collect() })
+}
+
+fn guests(comparison: &Comparison) -> Option<Part> {
+    let rows: Vec<Row> = comparison.guest_rows().into_iter().map(|(label, values)| row(&label, values)).collect();
+    let title = "Metrics of the guests (worst seed)".to_owned();
+    (!rows.is_empty()).then(|| Part::Grid(Grid { title, corner: "metric", head: comparison.names(), rows }))
 }
 
 fn settings(comparison: &Comparison) -> Part {
@@ -66,7 +76,7 @@ fn settings(comparison: &Comparison) -> Part {
         .settings
         .iter()
         .map(|it| row(&it.key, it.values.iter().map(|it| it.as_deref().unwrap_or("-").to_owned())));
-    let head = comparison.outcomes.iter().map(|outcome| outcome.variant.name.clone()).collect();
+    let head = comparison.names();
     Part::Grid(Grid { title: "Settings that differ".to_owned(), corner: "setting", head, rows: rows.collect() })
 }
 
@@ -95,6 +105,6 @@ fn differences(first: &Outcome, other: &Outcome) -> Part {
         title: format!("Means of {} compared with {}", other.variant.name, first.variant.name),
         corner: "metric",
         head: results::headings(first, other),
-        rows: other.differences.iter().map(|it| row(it.label, results::cells(it))).collect(),
+        rows: other.differences.iter().map(|it| row(&it.title(), results::cells(it))).collect(),
     })
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use faultline_analysis::timeline::{about, grouped};
 use faultline_campaigns::compare::{self, Difference, Numbers};
 use faultline_report::report::answer::{self, Metrics, Status};
+use faultline_report::report::guest_metrics::GuestMetrics;
 use faultline_report::report::text;
 use faultline_scenario::schedule::{Planned, Schedule};
 use faultline_scenario::settings;
@@ -57,6 +58,35 @@ impl Comparison {
         (!by_seed.is_empty()).then_some(Self { outcomes, settings, seeds: by_seed.len() as u64 })
     }
 
+    /// Returns whether any variant has a cluster.
+    pub(super) fn has_cluster(&self) -> bool {
+        self.outcomes.iter().any(|outcome| outcome.variant.scenario.has_cluster())
+    }
+
+    /// Returns those of the cells for [`SUMMARY`] that apply: without a cluster, only the status and the recovery.
+    pub(super) fn columns(&self, all: [String; SUMMARY.len()]) -> Vec<String> {
+        if self.has_cluster() {
+            return all.into();
+        }
+        let [status, .., recovery] = all;
+        vec![status, recovery]
+    }
+
+    /// Returns each main statistic of the guests with its worst value in each variant.
+    pub(super) fn guest_rows(&self) -> Vec<(String, Vec<String>)> {
+        let fields = GuestMetrics::main_fields(self.outcomes.iter().flat_map(|outcome| outcome.tally.guests()));
+        let values = |metric, field| self.outcomes.iter().map(|it| it.tally.worst_of_guests(metric, field)).collect();
+        fields
+            .into_iter()
+            .map(|(metric, field)| (format!("{metric} {}", field.label()), values(metric, field)))
+            .collect()
+    }
+
+    /// Returns the names of the variants.
+    pub(super) fn names(&self) -> Vec<String> {
+        self.outcomes.iter().map(|outcome| outcome.variant.name.clone()).collect()
+    }
+
     /// Describes the faults that all variants run under, one line each.
     pub(super) fn schedule(&self) -> Vec<String> {
         let scenario = &self.outcomes[0].variant.scenario;
@@ -105,7 +135,7 @@ impl Comparison {
                 "statuses": {"pass": count(Status::Pass), "degraded": count(Status::Degraded), "fail": count(Status::Fail)},
                 "causes": causes.collect::<Vec<_>>(),
                 "worst_seed": tally.worst().map(|(seed, _)| seed),
-                "worst": tally.worst().map(|(_, run)| run),
+                "worst": tally.worst().map(|(_, run)| run.json()),
                 "not_simulated": answer::not_simulated(&variant.scenario),
             }));
         }

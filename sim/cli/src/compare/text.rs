@@ -14,21 +14,29 @@ const MAX_VALUE_WIDTH: usize = 40;
 pub(super) fn write(comparison: &Comparison, out: &mut impl Write) -> io::Result<()> {
     let outcomes = &comparison.outcomes;
     let is_one_cluster = outcomes.iter().all(|it| it.variant.about == outcomes[0].variant.about);
+    let (subject, units) = match comparison.has_cluster() {
+        true => ("cluster", "; lost, failed, duplicated and skipped count records"),
+        false => ("scenario", ""),
+    };
     for outcome in &outcomes[..if is_one_cluster { 1 } else { outcomes.len() }] {
-        let name = if is_one_cluster { "cluster" } else { &outcome.variant.name };
+        let name = if is_one_cluster { subject } else { &outcome.variant.name };
         writeln!(out, "{name:<10} {}", outcome.variant.about)?;
     }
     comparison.schedule().iter().try_for_each(|fault| writeln!(out, "schedule   {fault}"))?;
     settings(comparison, out)?;
 
-    writeln!(
-        out,
-        "\nResults (worst of {}; lost, failed, duplicated and skipped count records)",
-        many(comparison.seeds, "seed")
-    )?;
-    let rows = outcomes.iter().map(|it| row(&it.variant.name, it.summary()));
-    table(&[row("", SUMMARY.map(str::to_owned))].into_iter().chain(rows).collect::<Vec<_>>(), 2, out)?;
+    let seeds = many(comparison.seeds, "seed");
+    writeln!(out, "\nResults (worst of {seeds}{units})")?;
+    let rows = outcomes.iter().map(|it| row(&it.variant.name, comparison.columns(it.summary())));
+    let head = row("", comparison.columns(SUMMARY.map(str::to_owned)));
+    table(&[head].into_iter().chain(rows).collect::<Vec<_>>(), 2, out)?;
     comparison.caveats().iter().try_for_each(|caveat| writeln!(out, "  {caveat}"))?;
+
+    let of_guests: Vec<_> = comparison.guest_rows().into_iter().map(|(label, values)| row(&label, values)).collect();
+    if !of_guests.is_empty() {
+        writeln!(out, "\nMetrics of the guests (worst of {seeds})")?;
+        table(&[vec![row("", comparison.names())], of_guests].concat(), 1, out)?;
+    }
 
     for outcome in outcomes {
         let Some((seed, worst)) = outcome.tally.worst() else { continue };
@@ -39,7 +47,7 @@ pub(super) fn write(comparison: &Comparison, out: &mut impl Write) -> io::Result
 
     for outcome in outcomes.iter().filter(|outcome| !outcome.differences.is_empty()) {
         writeln!(out, "\nMeans of {} compared with {}", outcome.variant.name, outcomes[0].variant.name)?;
-        let rows = outcome.differences.iter().map(|it| row(it.label, results::cells(it)));
+        let rows = outcome.differences.iter().map(|it| row(&it.title(), results::cells(it)));
         table(
             &[row("", results::headings(&outcomes[0], outcome))].into_iter().chain(rows).collect::<Vec<_>>(),
             1,
@@ -57,7 +65,7 @@ fn settings(comparison: &Comparison, out: &mut impl Write) -> io::Result<()> {
         return writeln!(out, "\nSettings that differ: none");
     }
     writeln!(out, "\nSettings that differ")?;
-    let names: Vec<String> = comparison.outcomes.iter().map(|outcome| outcome.variant.name.clone()).collect();
+    let names = comparison.names();
     let rows = comparison
         .settings
         .iter()

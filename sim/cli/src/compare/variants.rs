@@ -1,7 +1,7 @@
 //! The scenarios that `sim compare` runs: one or two named scenarios, each combined with every value of `--vary`.
 
 use faultline_import::{AnyKafka, Version};
-use faultline_report::report::text::members;
+use faultline_report::report::text::processes;
 use faultline_scenario::Scenario;
 use faultline_scenario::expect::Expect;
 
@@ -74,7 +74,7 @@ pub(super) fn all(args: &CompareArgs) -> Result<(Vec<Variant>, Vec<String>), Fai
             }
             let borrows_faults = label == "second" && args.cut.cut.is_none();
             if borrows_faults {
-                let (under, more) = scenario.under_faults_of(&variants[0].scenario).map_err(Failure::Input)?;
+                let (under, more) = under_faults_of(scenario, &variants[0].scenario)?;
                 scenario = under;
                 own.extend(more);
             }
@@ -90,8 +90,7 @@ pub(super) fn all(args: &CompareArgs) -> Result<(Vec<Variant>, Vec<String>), Fai
             let settings = pairs.iter().map(|(key, value)| format!("{key}={value}"));
             let name: Vec<String> =
                 args.second.as_ref().map(|_| label.to_owned()).into_iter().chain(settings).collect();
-            let clusters: Vec<String> =
-                scenario.cluster_ids().map(|id| members(&scenario.seen_from(id).cluster)).collect();
+            let clusters: Vec<String> = scenario.cluster_ids().map(|id| processes(&scenario.seen_from(id))).collect();
             let about = format!("{}: {}", origin.unwrap_or("your cluster"), clusters.join("; "));
             let again =
                 (!borrows_faults).then(|| RepeatCommand::run(&[words, vec!["--keep-going".to_owned()]].concat()));
@@ -109,9 +108,38 @@ pub(super) fn all(args: &CompareArgs) -> Result<(Vec<Variant>, Vec<String>), Fai
     Ok((variants, remarks))
 }
 
+/// Returns `second` with the faults of `first`, and remarks about those that do not fit.
+fn under_faults_of(mut second: Scenario, first: &Scenario) -> Result<(Scenario, Vec<String>), Failure> {
+    if first.guests.is_empty() && second.guests.is_empty() {
+        return second.under_faults_of(first).map_err(Failure::Input);
+    }
+    // Faults refer to their targets by position, and nothing tells which of other guests would correspond to them.
+    let targets = |scenario: &Scenario| {
+        let deployment = scenario.deployment();
+        let hosts: Vec<String> = scenario.topology.hosts.iter().map(|host| host.name.clone()).collect();
+        let processes: Vec<String> = deployment.processes.iter().map(|process| process.name.clone()).collect();
+        let roles: Vec<String> = deployment.roles().into_iter().map(String::from).collect();
+        (scenario.topology.sites.clone(), hosts, processes, roles)
+    };
+    if targets(first) != targets(&second) {
+        return Err(Failure::Input(format!(
+            "the faults of `{}` cannot be applied to `{}`: with guests, both need the same sites, hosts, processes and \
+             roles, in the same order; --cut applies one partition to any two scenarios",
+            first.name, second.name
+        )));
+    }
+    let Scenario { faults, chaos, rollback, .. } = first.clone();
+    (second.faults, second.chaos, second.rollback, second.phases.faults) =
+        (faults, chaos, rollback, first.phases.faults);
+    Ok((second, Vec::new()))
+}
+
 fn check(args: &CompareArgs) -> Result<(), Failure> {
     let has_files = args.cluster.has_files();
-    let why = if args.first.is_none() && !has_files || args.second.is_none() && args.vary.is_empty() {
+    let is_incomplete = args.first.is_none() && !has_files || args.second.is_none() && args.vary.is_empty();
+    let why = if is_incomplete && faultline_run::guests::is_installed() {
+        "expected two scenario files, or one with --vary, such as `--vary guest.timeout=1s,5s`"
+    } else if is_incomplete {
         "expected two scenarios, or one scenario or --cluster FILES with --vary: `sim compare three-zones --vary acks=1,all`"
     } else if has_files && args.second.is_some() {
         "--cluster replaces the cluster of both scenarios; use --vary, or `sim import` the files and name the result"

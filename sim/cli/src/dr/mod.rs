@@ -146,6 +146,7 @@ fn strategies(args: &DrArgs) -> Result<Vec<(Strategy, Scenario)>, Failure> {
         return wanted.into_iter().map(|it| Ok((it, args.cluster.apply_to_default(it.scenario())?))).collect();
     }
     let chosen = args.cluster.choose(args.scenario.as_deref(), "")?;
+    crate::guests::refuse(&chosen.scenario, "dr", "it fails simulated clients over between clusters")?;
     chosen.remarks.iter().for_each(output::print_stderr);
     let (mut fitting, mut others) = (Vec::new(), Vec::new());
     for strategy in wanted {

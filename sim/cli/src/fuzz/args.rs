@@ -13,8 +13,11 @@ use super::super::kubernetes::args::KubernetesArgs;
 /// Arguments of `sim fuzz`.
 #[derive(Debug, Args)]
 pub struct FuzzArgs {
+    /// The same as `--scenario`.
+    #[arg(value_name = "SCENARIO", conflicts_with = "scenario")]
+    pub named: Option<String>,
     /// Built-in scenario or scenario file from which cluster configurations are generated. Default: `stretch-cluster`
-    /// with up to 120 s of faults, 10 partitions and 100 records/s.
+    /// with up to 120 s of faults, 10 partitions and 100 records/s. A scenario with guests keeps its configuration.
     #[arg(long, value_name = "NAME|FILE")]
     pub scenario: Option<String>,
     /// Configuration files of the user's own cluster.
@@ -71,6 +74,13 @@ pub struct FuzzArgs {
     /// Running on Kubernetes.
     #[command(flatten)]
     pub kubernetes: KubernetesArgs,
+}
+
+impl FuzzArgs {
+    /// Returns the scenario, given with or without its flag.
+    pub(super) fn scenario(&self) -> Option<&str> {
+        self.scenario.as_deref().or(self.named.as_deref())
+    }
 }
 
 /// Outputs of a campaign in addition to its report.

@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use faultline_analysis::impact::CauseId;
 use faultline_analysis::timeline::{about, grouped, many};
-use faultline_campaigns::fuzz::case::CaseResult;
+use faultline_campaigns::fuzz::case::{CaseResult, NOT_REPRODUCIBLE};
 use faultline_campaigns::fuzz::measured::{Spread, causes};
 use faultline_report::page::sheet::{Cell, Grid, Part, Row};
 use faultline_report::report::answer::{Metrics, Status};
+use faultline_report::report::guest_metrics::{Field, GuestMetrics};
 use faultline_report::report::numbers::percent;
 use faultline_report::report::verdict::rows;
 use faultline_types::time::Span;
@@ -29,13 +31,17 @@ struct Metric {
 }
 
 const AVAILABILITY: &str = "availability_ppm";
+/// The only row that also applies without a cluster.
+const RECOVERY: &str = "recovery_ns";
+/// Minimum width of the table's labels.
+const LABEL: usize = 18;
 
 #[rustfmt::skip]
 const METRICS: [Metric; 9] = [
     Metric { field: "write_outage_ns", label: "write outage", of: |it| Some(it.write_outage_ns.as_ns()), show: time, always: true },
     Metric { field: "lost_records", label: "lost records", of: |it| Some(it.lost_records), show: grouped, always: true },
     Metric { field: "failed_sends", label: "failed sends", of: |it| Some(it.failed_sends), show: grouped, always: true },
-    Metric { field: "recovery_ns", label: "recovery time", of: |it| Some(it.recovery_ns.map_or(NEVER, Span::as_ns)), show: time, always: true },
+    Metric { field: RECOVERY, label: "recovery time", of: |it| Some(it.recovery_ns.map_or(NEVER, Span::as_ns)), show: time, always: true },
     Metric { field: AVAILABILITY, label: "acked within 1 s", of: |it| it.availability_ppm, show: percent, always: true },
     Metric { field: "skipped_records", label: "skipped records", of: |it| Some(it.skipped_records), show: grouped, always: false },
     Metric { field: "duplicates", label: "duplicates", of: |it| Some(it.duplicates), show: grouped, always: false },
@@ -84,38 +90,66 @@ impl<'a> Impacts<'a> {
                 "No invariant was violated in {all}. Impact on clients was not measured; `--fail-on degraded` does that."
             );
         };
-        let badness = |it: &Metrics| (it.lost_records, it.skipped_records, !it.recovered, it.write_outage_ns);
-        let runs = || self.results.values().filter(|result| status(result) == Some(worst));
-        let example = runs().rev().max_by_key(|result| result.metrics.as_deref().map(badness));
-        let example = example.map_or_else(String::new, |result| {
-            let failure = result
-                .failure
-                .as_ref()
-                .map(|it| if it.law.starts_with("--") { it.what.clone() } else { format!("{}: {}", it.law, it.what) });
+        let runs = self.results.values().filter(|result| status(result) == Some(worst)).count();
+        let example = self.worst().map_or_else(String::new, |result| {
+            let failure = result.failure.as_ref().map(|it| match it.law.as_str() {
+                // The list of failures has the details.
+                NOT_REPRODUCIBLE => it.what.lines().next().unwrap_or_default().to_owned(),
+                gate if gate.starts_with("--") => it.what.clone(),
+                invariant => format!("{invariant}: {}", it.what),
+            });
             let text = failure.or_else(|| Some(result.metrics.as_ref()?.headline.clone())).unwrap_or_default();
             format!("; worst is seed {}: {text}", result.seed)
         });
-        format!("{worst}  {} of {all}{example}", runs().count())
+        format!("{worst}  {runs} of {all}{example}")
+    }
+
+    /// Returns the worst run; on a tie, the one with the smallest seed.
+    fn worst(&self) -> Option<&'a CaseResult> {
+        let badness = |it: &Metrics| (it.lost_records, it.skipped_records, !it.recovered, it.outage());
+        self.results.values().rev().max_by_key(|result| (status(result), result.metrics.as_deref().map(badness)))
+    }
+
+    fn guests(&self) -> impl Iterator<Item = (u64, &'a GuestMetrics)> {
+        self.measured().filter_map(|(seed, run)| Some((seed, run.guests.as_ref()?)))
+    }
+
+    /// Returns the spread of a statistic over the runs that measured it.
+    fn guest_spread(&self, metric: &str, field: Field) -> Option<Spread> {
+        let values = self.guests().filter_map(|(seed, run)| Some((seed, run.value(metric, field)?)));
+        Spread::of(values, field.is_higher_worse())
+    }
+
+    /// Formats the faults that coincide with the guests' result in the worst run. They differ between seeds, so they
+    /// cannot be counted like other causes.
+    fn guest_cause(&self) -> Option<String> {
+        let worst = self.worst().filter(|it| it.failure.as_ref().is_none_or(|it| it.law != NOT_REPRODUCIBLE))?;
+        let cause = worst.metrics.as_ref()?.causes.iter().find(|cause| cause.id == CauseId::GuestFaults.word())?;
+        Some(format!("(seed {}) {}", worst.seed, cause.text))
     }
 
     fn spreads(&self) -> impl Iterator<Item = (&'static Metric, Spread)> {
         METRICS.iter().filter_map(|metric| {
-            let values = self.measured().filter_map(|(seed, run)| Some((seed, (metric.of)(run)?)));
+            let runs = self.measured().filter(|(_, run)| run.has_cluster() || metric.field == RECOVERY);
+            let values = runs.filter_map(|(seed, run)| Some((seed, (metric.of)(run)?)));
             Some((metric, Spread::of(values, metric.field != AVAILABILITY)?))
         })
     }
 
     /// Returns one row per metric: its label, then minimum, median, maximum and worst seed.
-    fn table(&self) -> Vec<(&'static str, [String; 4])> {
-        let shown = self.spreads().filter(|(metric, spread)| metric.always || spread.max > 0);
-        let row = |(metric, spread): (&Metric, Spread)| {
-            let [min, median, max] = [spread.min, spread.median, spread.max].map(metric.show);
-            (
-                metric.label,
-                [min, median, max, if spread.max == 0 { "-".to_owned() } else { spread.worst_seed.to_string() }],
-            )
+    fn table(&self) -> Vec<(String, [String; 4])> {
+        let cells = |spread: Spread, show: &dyn Fn(u64) -> String, has_worst: bool| {
+            let [min, median, max] = [spread.min, spread.median, spread.max].map(show);
+            [min, median, max, if has_worst { spread.worst_seed.to_string() } else { "-".to_owned() }]
         };
-        shown.map(row).collect()
+        let guest_row = |(metric, field): (&str, Field)| {
+            let spread = self.guest_spread(metric, field)?;
+            Some((format!("{metric} {}", field.label()), cells(spread, &|it| field.show(it), spread.min < spread.max)))
+        };
+        let of_guests = GuestMetrics::main_fields(self.guests().map(|(_, run)| run)).into_iter().filter_map(guest_row);
+        let shown = self.spreads().filter(|(metric, spread)| metric.always || spread.max > 0);
+        let row = |(it, spread): (&Metric, Spread)| (it.label.to_owned(), cells(spread, &it.show, spread.max > 0));
+        of_guests.chain(shown.map(row)).collect()
     }
 
     /// Formats the headline, the causes and the table.
@@ -128,25 +162,28 @@ impl<'a> Impacts<'a> {
             let old = if old > 0 { format!(", {old} stored without their impact") } else { String::new() };
             rows(&mut out, "Verdicts", [format!("{pass} PASS, {degraded} DEGRADED, {fail} FAIL{old}")]);
         }
-        let causes = causes(self.measured().map(|(_, run)| run));
+        rows(&mut out, "Cause", self.guest_cause());
+        let mut causes = causes(self.measured().map(|(_, run)| run));
+        causes.retain(|(id, ..)| *id != CauseId::GuestFaults.word());
         for (_, runs, text) in causes.iter().take(MAX_CAUSES) {
             rows(&mut out, "Cause", [format!("({}) {text}", many(*runs, self.one))]);
         }
         let more = causes.len().saturating_sub(MAX_CAUSES) as u64;
         rows(&mut out, "", (more > 0).then(|| format!("--json lists {}.", many(more, "rarer cause"))));
         rows(&mut out, "Not simulated", self.not_simulated.iter().cloned());
-        let head = (!table.is_empty()).then(|| ("", HEAD.map(str::to_owned)));
+        let head = (!table.is_empty()).then(|| (String::new(), HEAD.map(str::to_owned)));
         out.push_str(if table.is_empty() { "" } else { "\n" });
+        let width = table.iter().map(|(label, _)| label.chars().count()).fold(LABEL, usize::max);
         for (label, [min, median, max, seed]) in head.into_iter().chain(table) {
-            let _ = writeln!(out, "  {label:<18}{min:>12}{median:>12}{max:>12}{seed:>12}");
+            let _ = writeln!(out, "  {label:<width$}{min:>12}{median:>12}{max:>12}{seed:>12}");
         }
         out
     }
 
     /// Returns the table for the HTML report; `None` if nothing was measured.
     pub(super) fn part(&self) -> Option<Part> {
-        let row = |(name, cells): (&str, [String; 4])| Row {
-            name: name.to_owned(),
+        let row = |(name, cells): (String, [String; 4])| Row {
+            name,
             about: String::new(),
             cells: cells.into_iter().map(|text| Cell { text, ..Cell::default() }).collect(),
         };
@@ -166,6 +203,11 @@ impl<'a> Impacts<'a> {
         for (metric, Spread { min, median, max, worst_seed }) in self.spreads() {
             let [min, median, max] = [min, median, max].map(|value| Some(value).filter(|value| *value != NEVER));
             value[metric.field] = json!({"min": min, "median": median, "max": max, "worst_seed": worst_seed});
+        }
+        for (metric, field) in GuestMetrics::fields(self.guests().map(|(_, run)| run)) {
+            if let Value::String(key) = json!(field) {
+                value["guests"][metric][key] = json!(self.guest_spread(metric, field));
+            }
         }
         value
     }

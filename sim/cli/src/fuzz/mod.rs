@@ -20,6 +20,7 @@ use faultline_campaigns::fuzz::measured::Measured;
 use faultline_campaigns::fuzz::shards;
 use faultline_campaigns::fuzz::spec::{Spec, Strategy};
 use faultline_campaigns::fuzz::store::read_spec;
+use faultline_report::report::command;
 use faultline_scenario::Scenario;
 use faultline_scenario::swarm::{Configuration, Profile, Swarm};
 use faultline_types::defect::{Defect, System};
@@ -29,7 +30,7 @@ use self::repeat::Repeat;
 use self::session::Session;
 use super::changes::{Changes, length};
 use super::kubernetes::{self, plan::JobPlan};
-use super::{Exit, Failure, campaign as threads, input, output, plan};
+use super::{Exit, Failure, campaign as threads, guests, input, output, plan};
 
 pub(super) const DEFAULT_SCENARIO: &str = "stretch-cluster";
 /// Seed range used if neither `--seeds` nor `--for` is given.
@@ -46,17 +47,20 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
         spec.configuration = Configuration::Drawn;
     }
     let swarm = spec.swarm().map_err(Failure::Input)?;
+    let unchecked = unchecked(&spec.base().map_err(Failure::Input)?, spec.configuration);
     if args.show {
         return show(&spec, &swarm);
     }
     let time = args.time.as_deref().map(time).transpose()?;
     let limits = args.gate.limits();
-    let runner = Measured { inner: Forks, enabled: limits.is_any() };
+    args.gate.check(&swarm.base)?;
+    // The metrics of guests are collected in any case.
+    let runner = Measured { inner: Forks, enabled: limits.is_any() || !swarm.base.guests.is_empty() };
     let job = JobPlan::new(&args.kubernetes, &spec, &swarm.base, runner.enabled, time)?;
     if let Some(job) = job.as_ref().filter(|_| args.kubernetes.print_job) {
         return kubernetes::print_job(job);
     }
-    let repeat = Repeat::new(&spec, is_steady_resumed);
+    let repeat = Repeat::new(args, &spec, is_steady_resumed);
     let session = RefCell::new(Session::new(&args.outputs, &spec, &swarm.base, time, limits, repeat)?);
     let stop = threads::interruptible()?;
     let done: Vec<u64> = session.borrow().done();
@@ -83,7 +87,7 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     };
     // An interrupt may arrive after the last progress event.
     let ran = ran.and_then(|()| session.borrow_mut().on_progress(CampaignEvent::Tick, &stop));
-    session.into_inner().finish(ran, &args.outputs, &spec, &unchecked(&swarm.base, spec.configuration))
+    session.into_inner().finish(ran, &args.outputs, &spec, &unchecked)
 }
 
 /// Returns a note on the scenario's steps and expectations that a campaign leaves out; empty if there are none.
@@ -97,7 +101,12 @@ pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> St
         let expect = scenario.seen_from(id).expect;
         let losses = expect.permitted_losses.is_some() && configuration.is_generated();
         let at_end = expect.at_end.len() - kept.seen_from(id).expect.at_end.len();
-        expect.throughout.len() + expect.totals.len() + expect.checks.len() + at_end + usize::from(losses)
+        expect.throughout.len()
+            + expect.totals.len()
+            + expect.checks.len()
+            + expect.guests.len()
+            + at_end
+            + usize::from(losses)
     };
     let steps = match scenario.faults.iter().filter(|planned| planned.fault.operation().is_some()).count() {
         count @ 1.. if configuration != Configuration::KeptSchedule => format!(
@@ -106,11 +115,13 @@ pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> St
         ),
         _ => String::new(),
     };
+    let max_lost = if scenario.guests.is_empty() || scenario.cluster.has_kafka() { ", --max-lost" } else { "" };
+    let sim = command::name();
     match scenario.cluster_ids().map(count).sum::<usize>() {
         0 => steps,
         count => format!(
-            "{steps}\nNot checked: {} of the scenario, written for its own faults. `sim survey` checks them; here use --max-outage, \
-             --max-lost or --min-availability.\n",
+            "{steps}\nNot checked: {} of the scenario, written for its own faults. `{sim} survey` checks them; here use \
+             --max-outage{max_lost} or --min-availability.\n",
             faultline_analysis::timeline::many(count as u64, "expectation")
         ),
     }
@@ -119,14 +130,15 @@ pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> St
 /// Builds the campaign specification from the flags.
 fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
     let own_files = args.cluster.is_given();
-    let scenario = if args.scenario.is_none() && !args.cluster.has_files() {
+    let scenario = if args.scenario().is_none() && !args.cluster.has_files() {
+        guests::allow_default()?;
         args.cluster.apply_to_default(base(None, &args.defect, &args.changes)?)?
     } else if own_files {
-        let chosen = args.cluster.choose(args.scenario.as_deref(), DEFAULT_SCENARIO)?;
+        let chosen = args.cluster.choose(args.scenario(), DEFAULT_SCENARIO)?;
         chosen.remarks.iter().for_each(output::print_stderr);
         changed(chosen.scenario, &args.defect, &args.changes)?
     } else {
-        base(args.scenario.as_deref(), &args.defect, &args.changes)?
+        base(args.scenario(), &args.defect, &args.changes)?
     };
     if args.strategy == StrategyArg::Guided && args.shard.1 > 1 {
         let why = "guided search learns from all of its cases; give each machine different `--seeds` instead";
@@ -135,6 +147,12 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
     let profile = Profile::parse(&args.profile).map_err(|error| Failure::Input(format!("--profile: {error}")))?;
     if args.strategy == StrategyArg::Guided && (args.keep_schedule || profile == Profile::Operations) {
         return Err(Failure::Input("--strategy guided cannot mutate an operator's steps; use `random`".to_owned()));
+    }
+    if args.strategy == StrategyArg::Guided {
+        guests::refuse(&scenario, "--strategy guided", "it is guided by the states of a cluster; use `random`")?;
+    }
+    if profile == Profile::Operations && !scenario.cluster.has_kafka() {
+        guests::refuse(&scenario, "--profile operations", "its steps need a Kafka cluster")?;
     }
     if args.keep_schedule && scenario.faults.is_empty() {
         let why = "has no `schedule.steps` or `schedule.faults` to keep; pass a runbook with --scenario";
@@ -153,8 +171,8 @@ fn spec(args: &FuzzArgs) -> Result<Spec, Failure> {
         name: scenario.name.clone(),
         scenario: scenario.to_yaml(),
         profile,
-        // Do not generate configurations if the user passed a cluster or settings, which they would replace.
-        configuration: match args.keep_configuration || own_files {
+        // Do not generate configurations if the user passed a cluster, settings or guests, which they would replace.
+        configuration: match args.keep_configuration || own_files || !scenario.guests.is_empty() {
             _ if args.keep_schedule => Configuration::KeptSchedule,
             true => Configuration::Kept,
             false => generated(args.steady, &args.changes),
@@ -262,10 +280,13 @@ fn switch_on(scenario: &mut Scenario, words: &[String]) -> Result<(), Failure> {
     for word in words {
         let defect = defect(word)?;
         *scenario = scenario.try_in_each_cluster(|scenario| {
-            let cluster = &mut scenario.cluster;
+            let (has_cluster, cluster) = (scenario.has_cluster(), &mut scenario.cluster);
             match defect.facts().system {
                 System::Kafka if !cluster.has_kafka() => {
                     return Err(Failure::Input(format!("--defect {word}: this scenario has no Kafka cluster")));
+                }
+                System::ZooKeeper if !has_cluster => {
+                    return Err(Failure::Input(format!("--defect {word}: this scenario has no cluster")));
                 }
                 System::Kafka => cluster.kafka.defects = cluster.kafka.defects.with(defect),
                 System::ZooKeeper => cluster.zookeeper.defects = cluster.zookeeper.defects.with(defect),
@@ -287,7 +308,7 @@ fn show(spec: &Spec, swarm: &Swarm) -> Result<Exit, Failure> {
     let case = swarm.case(spec.from);
     let mut out = output::stdout();
     writeln!(out, "# Seed {} of {} and profile `{}`.", spec.from, spec.name, spec.profile.word())?;
-    writeln!(out, "# Run it with `sim run FILE {}`.", case.seeds.flags())?;
+    writeln!(out, "# Run it with `{} run FILE {}`.", command::name(), case.seeds.flags())?;
     write!(out, "{}", case.schedule.written_into(&case.scenario).to_yaml())?;
     Ok(Exit::Clean)
 }

@@ -40,18 +40,18 @@ pub(super) fn html(
         parts: impacts
             .part()
             .into_iter()
-            .chain([
-                Part::Cases(Cases {
-                    one,
-                    ran: seed_ranges(results.keys().copied()),
-                    failed: failed(results, summary),
-                    failures,
-                }),
+            .chain([Part::Cases(Cases {
+                one,
+                ran: seed_ranges(results.keys().copied()),
+                failed: failed(results, summary),
+                failures,
+            })])
+            .chain((!summary.reached.is_empty()).then(|| {
                 Part::Bars(Bars {
                     title: format!("Share of {cases} that reached each state"),
                     bars: summary.reached.iter().map(share).collect(),
-                }),
-            ])
+                })
+            }))
             .collect(),
         commands: Vec::new(),
     })

@@ -32,11 +32,12 @@ pub(crate) enum Repeat {
 impl Repeat {
     /// Creates the template for a campaign, without the flags that select seeds, outputs or machines.
     /// `adds_steady` is true if the steady load comes from a resumed campaign and not from the command line.
-    pub(super) fn new(spec: &Spec, adds_steady: bool) -> Self {
+    pub(super) fn new(args: &FuzzArgs, spec: &Spec, adds_steady: bool) -> Self {
         let all_but = ["seeds", "time", "jobs", "shard", "out", "junit", "json", "annotate", "show"];
         let kubernetes = repeat::ids::<KubernetesArgs>();
         let all_but: Vec<&str> = all_but.into_iter().chain(kubernetes.iter().map(String::as_str)).collect();
-        let mut words = [vec!["fuzz".to_owned()], repeat::options::<FuzzArgs>(&all_but)].concat();
+        let mut words = vec!["fuzz".to_owned()];
+        words.extend(args.named.iter().cloned().chain(repeat::options::<FuzzArgs>(&all_but)));
         words.extend(adds_steady.then(|| "--steady".to_owned()));
         Self::Campaign {
             again: RepeatCommand::new(words),

@@ -80,7 +80,9 @@ pub(super) fn text(
             speed.per_second(speed.inputs)
         );
     }
-    let _ = writeln!(out, "\nshare of {cases} with");
+    if !summary.reached.is_empty() {
+        let _ = writeln!(out, "\nshare of {cases} with");
+    }
     for (word, count) in &summary.reached {
         let permille = count * 1000 / summary.cases.max(1);
         // The keys are stored in campaign files, so two keep their former names there.

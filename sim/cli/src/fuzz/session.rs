@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use faultline_campaigns::fuzz::campaign::CampaignEvent;
-use faultline_campaigns::fuzz::case::CaseResult;
+use faultline_campaigns::fuzz::case::{CaseResult, NOT_REPRODUCIBLE};
 use faultline_campaigns::fuzz::guided::Admitted;
 use faultline_campaigns::fuzz::guided::corpus::Corpus;
 use faultline_campaigns::fuzz::spec::Spec;
@@ -54,6 +54,8 @@ pub(crate) struct Session {
     limits: Limits,
     /// Known bugs that are enabled.
     defects: Defects,
+    /// Whether the coverage states apply, which are those of a cluster.
+    has_coverage: bool,
 }
 
 impl Session {
@@ -113,6 +115,7 @@ impl Session {
             not_simulated: answer::not_simulated(base),
             limits,
             defects: base.defects(),
+            has_coverage: base.has_cluster(),
         })
     }
 
@@ -221,7 +224,10 @@ impl Session {
     fn report(mut self, outputs: &Outputs, spec: &Spec, more: &str) -> Result<Exit, Failure> {
         let mut missing = self.write_kept_recordings();
         let repeat = &self.repeat;
-        let summary = Summary::of(&self.results);
+        let mut summary = Summary::of(&self.results);
+        if !self.has_coverage {
+            summary.reached.clear();
+        }
         let speed = Speed { cases: self.ran.0, inputs: self.ran.1, elapsed: self.stopwatch.elapsed() };
         let folder = self.store.as_ref().map(Store::folder);
         let mut out = output::report(Format::Text);
@@ -266,6 +272,7 @@ impl Session {
             return Err(Failure::Input("no schedule was run; allow more time with --for".to_owned()));
         }
         let verdict = match (summary.panics, summary.failures) {
+            _ if summary.groups.iter().any(|group| group.law == NOT_REPRODUCIBLE) => Exit::Internal,
             (0, 0) => Exit::Clean,
             (0, _) => Exit::Broken,
             _ => Exit::Internal,

@@ -84,6 +84,7 @@ impl<'a> BugSearch<'a> {
             Some(name) => fuzz::base(Some(name), &bugs, changes)?,
             None => fuzz::small(input::scenario(home(defect))?.repaired(), &bugs, changes)?,
         })?;
+        crate::guests::refuse(&scenario, "defects hunt", "it generates clusters and clients; use `fuzz --defect`")?;
         plan::check_memory(&scenario, self.args.within, self.jobs)?;
         tolerate_implied_violations(defect, &mut scenario.expect.known_breaches);
         let spec = Spec {

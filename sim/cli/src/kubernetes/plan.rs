@@ -55,6 +55,11 @@ impl<'a> JobPlan<'a> {
         time: Option<Duration>,
     ) -> Result<Option<Self>, Failure> {
         let Some(image) = args.image.as_deref().filter(|_| args.kubernetes) else { return Ok(None) };
+        crate::guests::refuse(
+            base,
+            "--kubernetes",
+            "its pods run `sim`, which lacks their code; use --shard and `merge`",
+        )?;
         let Some(to) = spec.to.filter(|_| time.is_none()) else {
             let why = "a retried shard must run the same seeds; give a range with --seeds instead";
             return Err(Failure::Input(format!("--for cannot be used with --kubernetes: {why}")));

@@ -63,6 +63,7 @@ pub(super) fn outcomes(args: &OutcomesArgs) -> Result<Exit, Failure> {
     let duration = args.cut.as_deref().map(duration).transpose()?;
     let mut out = output::stdout();
     let mut chosen = args.cluster.choose_with_wan(args.scenario.as_deref(), ARTICLE, true)?;
+    crate::guests::refuse(&chosen.scenario, "outcomes", "its table is about simulated producers; use `survey --cut`")?;
     if chosen.scenario.faults.iter().any(|planned| planned.fault.operation().is_some()) {
         chosen.remarks.push("skipped: the operator's steps; `sim run --cut` runs them under a cut".to_owned());
     }

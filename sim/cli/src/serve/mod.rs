@@ -63,6 +63,7 @@ pub(super) fn serve(args: &ServeArgs) -> Result<Exit, Failure> {
 fn choose(args: &ServeArgs) -> Result<Served, Failure> {
     let mut chosen =
         args.cluster.choose_with_wan(args.scenario.as_deref(), DEFAULT_SCENARIO, args.cut.cut.is_some())?;
+    crate::guests::refuse(&chosen.scenario, "serve", "its clients run outside the simulation; use `run`")?;
     // Expectations are dropped in any case, so the cut's remark about them is not wanted.
     let mut scenario = args.cut.apply(chosen.scenario, &mut Vec::new())?;
     if args.no_faults {

@@ -12,7 +12,9 @@ use faultline_types::kafka::release::is_client_gap;
 use faultline_types::observation::Observed;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 
+use super::guest_metrics::{Field, GuestMetrics};
 use super::limits::Limits;
 use super::{effects, violations};
 
@@ -75,6 +77,8 @@ pub struct Answer {
     pub impact: Impact,
     /// The scenario's names for topics. The effects and causes use them; the results of the invariants do not.
     pub topics: TopicNames,
+    /// The metrics of the guests, if there are any.
+    pub guests: Option<GuestMetrics>,
 }
 
 /// The main metrics of a run, small enough to keep for every seed of a campaign.
@@ -106,6 +110,39 @@ pub struct Metrics {
     pub consumer_delay_ns: Span,
     /// The main causes.
     pub causes: Vec<NamedCause>,
+    /// The metrics of the guests, if there are any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub guests: Option<GuestMetrics>,
+}
+
+impl Metrics {
+    /// Returns whether the run had a cluster. Otherwise only the verdict, the recovery and the guests have a meaning.
+    pub fn has_cluster(&self) -> bool {
+        self.guests.as_ref().is_none_or(|guests| guests.has_cluster)
+    }
+
+    /// Returns the write outage or the longest outage of the guests' operations, whichever is longer.
+    pub fn outage(&self) -> Span {
+        let of_guests = self.guests.as_ref().and_then(|guests| guests.worst(Field::OutageNs));
+        let of_writes = if self.has_cluster() { self.write_outage_ns } else { Span::ZERO };
+        of_guests.map_or(of_writes, |(_, ns)| of_writes.max(Span::from_ns(ns)))
+    }
+
+    /// Returns the fields for JSON output. Those about Kafka are left out if the run had no cluster.
+    pub fn json(&self) -> serde_json::Value {
+        let Self { status, headline, recovered, recovery_ns, causes, guests, .. } = self;
+        if self.has_cluster() {
+            return json!(self);
+        }
+        json!({
+            "status": status,
+            "headline": headline,
+            "recovered": recovered,
+            "recovery_ns": recovery_ns,
+            "causes": causes,
+            "guests": guests,
+        })
+    }
 }
 
 /// A cause, as campaigns store it.
@@ -133,6 +170,8 @@ impl Answer {
         // Each failed step has a cause of its own.
         causes.retain(|cause| named.insert((cause.cluster, cause.id)) || cause.id == CauseId::StepFailed);
         minor_causes.retain(|cause| named.insert((cause.cluster, cause.id)));
+        let guests = finished.judgement.guests.as_ref();
+        let guests = guests.map(|it| GuestMetrics::of(it, scenario.has_cluster(), impact.summary.counts.sent));
         Self {
             status: effects[0].status,
             effects,
@@ -142,6 +181,7 @@ impl Answer {
             recovery: finished.judgement.recovery,
             impact,
             topics,
+            guests,
         }
     }
 
@@ -195,6 +235,7 @@ impl Answer {
             availability_ppm: impact.availability_ppm,
             consumer_delay_ns: impact.consumer_delay(),
             causes: self.causes.iter().map(named).collect(),
+            guests: self.guests.clone(),
         }
     }
 }

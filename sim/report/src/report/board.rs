@@ -14,6 +14,8 @@ use faultline_types::id::{BrokerId, FaultId, ProcessId, SessionId, TopicPartitio
 use faultline_types::observation::{Observation, Observed, ZkClientState, ZkRole};
 use faultline_types::time::{Instant, Span};
 
+use super::guest_board::GuestBoard;
+
 /// Maximum number of lines per kind; the rest are counted.
 const MAX_LINES: usize = 40;
 
@@ -30,6 +32,7 @@ pub struct Board {
     sessions: BTreeMap<ProcessId, (ZkClientState, SessionId)>,
     partitions: BTreeMap<TopicPartition, Partition>,
     paused: BTreeMap<ProcessId, Instant>,
+    guests: GuestBoard,
 }
 
 #[derive(Clone, Debug)]
@@ -66,6 +69,7 @@ impl Observer for Board {
                 self.steps.remove(fault);
             }
             Observation::Down { .. } => self.on_down(who),
+            Observation::Guest { report } => self.guests.on_report(who, report, seen.at),
             Observation::Pause => {
                 self.paused.insert(who, seen.at);
             }
@@ -104,6 +108,7 @@ impl Board {
             sessions: BTreeMap::new(),
             partitions: BTreeMap::new(),
             paused: BTreeMap::new(),
+            guests: GuestBoard::default(),
         }
     }
 
@@ -118,6 +123,7 @@ impl Board {
         self.sessions.remove(&who);
         self.paused.remove(&who);
         self.zookeepers.remove(&who);
+        self.guests.forget(who);
         for partition in self.partitions.values_mut() {
             partition.leaders.retain(|_, leader| *leader != who);
         }
@@ -215,6 +221,7 @@ impl Board {
             let _ = writeln!(out, "  zookeeper    {:<10} {state}", name(who));
         }
         self.processes(&mut out, sim, start);
+        self.guests.write(&mut out, &self.deployment, start);
         self.partitions(&mut out);
         connections(&mut out, &sim.unacknowledged(), sim.now(), &self.deployment);
         out

@@ -3,6 +3,10 @@
 use std::borrow::Cow;
 use std::env;
 
+use faultline_run::guests::is_installed;
+
+const SIM: &str = "sim";
+
 /// Joins words with shell quoting.
 pub fn quoted<W: AsRef<str>>(words: impl IntoIterator<Item = W>) -> String {
     let quote = |word: W| {
@@ -19,13 +23,27 @@ pub fn command<W: AsRef<str>>(words: impl IntoIterator<Item = W>) -> String {
 
 /// Returns how this program was invoked: its name or path, or `cargo run` in a checkout.
 pub fn program() -> String {
-    let package = "sim";
     // `cargo run` sets this variable to the package that it runs.
-    if env::var_os("CARGO_PKG_NAME").is_some_and(|running| running == package) {
+    let package = env::var_os("CARGO_PKG_NAME").and_then(|package| package.into_string().ok());
+    if let Some(package) = package.filter(|package| is_main_binary_of(package)) {
         let release = if cfg!(debug_assertions) { "" } else { " --release" };
         return format!("cargo run{release} -p {package} --");
     }
-    quoted(env::args_os().next().map(|called| called.to_string_lossy().into_owned()).or_else(|| Some("sim".to_owned())))
+    quoted(env::args_os().next().map(|called| called.to_string_lossy().into_owned()).or_else(|| Some(SIM.to_owned())))
+}
+
+/// Returns whether `cargo run -p PACKAGE` starts this program.
+fn is_main_binary_of(package: &str) -> bool {
+    match is_installed() {
+        true => env::current_exe().is_ok_and(|path| path.file_stem().is_some_and(|name| name == package)),
+        false => package == SIM,
+    }
+}
+
+/// Returns the name of this program for messages that mention a command. `sim` cannot run guests, so an executable that
+/// contains some names itself.
+pub fn name() -> String {
+    if is_installed() { program() } else { SIM.to_owned() }
 }
 
 #[test]

@@ -6,6 +6,7 @@ use faultline_analysis::timeline::figures::Summary;
 use faultline_analysis::timeline::names::Names;
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_analysis::verdict::checker::CheckResults;
+use faultline_analysis::verdict::guests::GuestResults;
 use faultline_analysis::verdict::mirrors::MirrorVerdict;
 use faultline_analysis::verdict::recovery::Recovery;
 use faultline_engine::kernel::Observer;
@@ -14,6 +15,7 @@ use faultline_run::run::Finished;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
+use faultline_types::guest::INVARIANT_PREFIX;
 use faultline_types::id::{ClusterId, TopicPartition};
 use faultline_types::observation::{self, Observed};
 use faultline_types::time::{Instant, Span};
@@ -109,7 +111,7 @@ impl<W: Write> JsonLines<W> {
         let mut line = figures_line(figures, judgement);
         line["type"] = json!("cluster");
         line["cluster"] = json!(name);
-        line["broken"] = json!(judgement.broken().map(|(invariant, _)| invariant).collect::<Vec<_>>());
+        line["broken"] = json!(judgement.violations().map(|(invariant, ..)| invariant).collect::<Vec<_>>());
         self.line(&line);
     }
 
@@ -144,6 +146,7 @@ impl<W: Write> JsonLines<W> {
         for report in &violations::with_names(&finished.judgement.reports, self.names.topics()) {
             self.invariant(report);
         }
+        finished.judgement.guests.iter().for_each(|guests| self.guest_invariants(guests));
         for met in &finished.judgement.expectations {
             self.line(&json!({
                 "type": "expectation",
@@ -155,7 +158,20 @@ impl<W: Write> JsonLines<W> {
                 "what": met.what,
             }));
         }
-        self.line(&figures_line(figures, &finished.judgement));
+        let has_cluster = finished.judgement.guests.is_none() || !finished.judgement.reports.is_empty();
+        if has_cluster {
+            self.line(&figures_line(figures, &finished.judgement));
+        }
+        self.last_line(finished, replay, exit);
+    }
+
+    /// Ends the output of a run that differed when it was repeated. Its results mean nothing, so they are left out.
+    pub fn not_reproducible(&mut self, finished: &Finished, difference: &str, exit: u8) {
+        self.line(&json!({"type": "determinism", "same": false, "difference": difference}));
+        self.last_line(finished, None, exit);
+    }
+
+    fn last_line(&mut self, finished: &Finished, replay: Option<&str>, exit: u8) {
         self.line(&json!({
             "type": "end",
             "at": finished.outcome.ended,
@@ -205,6 +221,17 @@ impl<W: Write> JsonLines<W> {
         self.line(&line);
     }
 
+    fn guest_invariants(&mut self, guests: &GuestResults) {
+        let line = |id: &str, outcome| json!({"type": "law", "law": id, "source": "guest", "outcome": outcome});
+        for violation in &guests.violations {
+            let mut line = line(&violation.id, "broken");
+            line["at"] = json!(violation.at);
+            line["what"] = json!(violation.what);
+            self.line(&line);
+        }
+        guests.passed.iter().for_each(|name| self.line(&line(&format!("{INVARIANT_PREFIX}{name}"), "held")));
+    }
+
     fn typed(&mut self, r#type: &'static str, fields: &impl Serialize) {
         self.line(&Typed { r#type, fields, partition_name: None });
     }
@@ -236,11 +263,14 @@ pub fn session_verdict(finished: &Finished, answer: &Answer) -> serde_json::Valu
 
 /// Returns the fields of the `summary` line.
 fn summary(answer: &Answer) -> serde_json::Value {
-    let impact = &answer.impact;
-    let mut line = json!(answer.metrics());
+    let (impact, metrics) = (&answer.impact, answer.metrics());
+    let mut line = metrics.json();
     line["causes"] = json!(answer.causes.iter().chain(&answer.minor_causes).collect::<Vec<_>>());
     line["effects"] = json!(answer.effects);
     line["not_simulated"] = json!(answer.not_simulated);
+    if !metrics.has_cluster() {
+        return line;
+    }
     line["rejected_sends"] = json!(impact.rejected_sends);
     line["indeterminate_sends"] = json!(impact.indeterminate_sends);
     line["no_producer_ns"] = json!(impact.longest_without_producer());

@@ -5,21 +5,25 @@ use faultline_scenario::units::show_span;
 use faultline_types::time::Span;
 
 use super::answer::{Metrics, Status};
+use super::guest_metrics::Field;
 use super::numbers::percent;
 
 /// The name under which campaigns list runs that fail only because they are degraded.
 pub const FAIL_ON_DEGRADED: &str = "--fail-on degraded";
+
+const NO_RECORD: &str = "no record was sent";
+const NO_OPERATION: &str = "no guest reported an operation after the warm-up";
 
 /// Limits that a run must meet besides its invariants and expectations. The default has none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Limits {
     /// Whether a degraded run fails the command.
     pub fail_on_degraded: bool,
-    /// Longest write outage.
+    /// Longest write outage, and longest outage of the guests' operations.
     pub max_outage: Option<Span>,
     /// Maximum number of acknowledged records lost.
     pub max_lost: Option<u64>,
-    /// Minimum share of records acknowledged within 1 s, in parts per million.
+    /// Minimum share of records acknowledged within 1 s, or of the guests' operations that succeed, in parts per million.
     pub min_availability_ppm: Option<u64>,
 }
 
@@ -29,37 +33,39 @@ impl Limits {
         *self != Self::default()
     }
 
-    /// Returns the numeric limits that a run exceeds, each with its flag and a description. A run that wrote nothing
-    /// does not meet a limit on writes.
+    /// Returns the numeric limits that a run exceeds, each with its flag and a description. A run that measured nothing
+    /// does not meet a limit.
     pub fn exceeded(&self, metrics: &Metrics) -> Vec<(&'static str, String)> {
+        let guests = metrics.guests.as_ref();
+        let worst = |field| guests.and_then(|guests| guests.worst(field));
+        let has_records = guests.map_or(metrics.availability_ppm.is_some(), |guests| guests.sent_records > 0);
+        let no_sample = if guests.is_some() { NO_OPERATION } else { NO_RECORD };
         let mut exceeded = Vec::new();
-        let mut add = |flag, limit: String, measured: Option<String>| {
-            let unmeasured = || "no record was sent, so nothing was measured".to_owned();
-            let measured = measured.or_else(|| metrics.availability_ppm.is_none().then(unmeasured));
-            exceeded.extend(measured.map(|measured| (flag, format!("{measured} (limit: {flag} {limit})"))));
+        let mut add = |flag, limit: String, excess: Option<String>, missing: Option<&str>| {
+            let text = excess.or_else(|| missing.map(|why| format!("{why}, so nothing was measured")));
+            exceeded.extend(text.map(|text| (flag, format!("{text} (limit: {flag} {limit})"))));
         };
         if let Some(maximum) = self.max_lost {
             let lost = Some(metrics.lost_records).filter(|lost| *lost > maximum);
-            add(
-                "--max-lost",
-                maximum.to_string(),
-                lost.map(|lost| format!("{} lost", many(lost, "acknowledged record"))),
-            );
+            let lost = lost.map(|lost| format!("{} lost", many(lost, "acknowledged record")));
+            add("--max-lost", maximum.to_string(), lost, (!has_records).then_some(NO_RECORD));
         }
         if let Some(maximum) = self.max_outage {
-            let outage = Some(metrics.write_outage_ns).filter(|outage| *outage > maximum);
+            let (outage, of_guests) = (metrics.outage(), worst(Field::OutageNs));
+            let subject = of_guests.filter(|(_, ns)| *ns == outage.as_ns()).map_or("write", |(metric, _)| metric);
             // Rounding must not make the outage look equal to its limit.
-            let shown = |outage: Span| if about(outage) == about(maximum) { outage.to_string() } else { about(outage) };
-            add("--max-outage", show_span(maximum), outage.map(|outage| format!("write outage of {}", shown(outage))));
+            let shown = if about(outage) == about(maximum) { outage.to_string() } else { about(outage) };
+            let excess = (outage > maximum).then(|| format!("{subject} outage of {shown}"));
+            add("--max-outage", show_span(maximum), excess, (!has_records && of_guests.is_none()).then_some(no_sample));
         }
         if let Some(minimum) = self.min_availability_ppm {
-            let share = metrics.availability_ppm.filter(|share| *share < minimum);
-            let limit = faultline_scenario::expect::Unit::Share.show(minimum);
-            add(
-                "--min-availability",
-                limit,
-                share.map(|it| format!("{} of writes acknowledged within 1 s", percent(it))),
-            );
+            let share = match guests {
+                Some(_) => worst(Field::SuccessPpm).map(|(metric, it)| (it, format!("{metric} operations succeeded"))),
+                None => metrics.availability_ppm.map(|it| (it, "writes acknowledged within 1 s".to_owned())),
+            };
+            let missing = share.is_none().then_some(no_sample);
+            let excess = share.filter(|(it, _)| *it < minimum).map(|(it, what)| format!("{} of {what}", percent(it)));
+            add("--min-availability", faultline_scenario::expect::Unit::Share.show(minimum), excess, missing);
         }
         exceeded
     }

@@ -9,6 +9,8 @@ pub(crate) mod effects;
 pub mod findings;
 #[doc(hidden)]
 pub mod glance;
+mod guest_board;
+pub mod guest_metrics;
 pub mod guests;
 pub mod invariants;
 pub mod json;

@@ -12,7 +12,7 @@ use faultline_types::time::{Instant, Span};
 use serde_json::{Value, json};
 
 use super::answer::{Answer, Status};
-use super::text::{fault, members, moment};
+use super::text::{fault, moment, processes};
 use super::{verdict, violations};
 use crate::plan::Plan;
 
@@ -59,8 +59,8 @@ impl Parts {
         what.extend(scenario.description.lines().map(str::to_owned));
         let clusters = scenario.cluster_ids().map(|id| scenario.seen_from(id));
         what.extend(clusters.map(|one| match one.cluster_name.as_str() {
-            "" => members(&one.cluster),
-            name => format!("{name}: {}", members(&one.cluster)),
+            "" => processes(&one),
+            name => format!("{name}: {}", processes(&one)),
         }));
         Self([
             ("scenario", what),
@@ -68,7 +68,7 @@ impl Parts {
             ("expected", expected(finished)),
             ("observed", observed),
             ("cause", cause(scenario, schedule, finished, causes)),
-            ("remedy", remedy(causes, warnings, passed)),
+            ("remedy", remedy(scenario, causes, warnings, passed)),
         ])
     }
 
@@ -112,9 +112,12 @@ fn steps(scenario: &Scenario, schedule: &Schedule, results: &[StepResult], start
 
 fn expected(finished: &Finished) -> Vec<String> {
     let judged = finished.judgement.reports.iter().filter(|report| report.judged > 0).count();
-    let invariants = format!("the invariants of Kafka and ZooKeeper hold ({judged} were checked)");
+    let guests = finished.judgement.guests.as_ref();
+    let of_cluster = (guests.is_none() || judged > 0)
+        .then(|| format!("the invariants of Kafka and ZooKeeper hold ({judged} were checked)"));
+    let of_guests = guests.map(|_| "no guest panics, hangs or violates one of its invariants".to_owned());
     let own = finished.judgement.expectations.iter().map(|met| met.expected.clone());
-    [invariants].into_iter().chain(own).collect()
+    of_cluster.into_iter().chain(of_guests).chain(own).collect()
 }
 
 fn cause(scenario: &Scenario, schedule: &Schedule, finished: &Finished, causes: &[Cause]) -> Vec<String> {
@@ -159,10 +162,11 @@ fn before(at: Instant, scenario: &Scenario, schedule: &Schedule, start: Instant)
     }
 }
 
-fn remedy(causes: &[Cause], warnings: &[String], passed: bool) -> Vec<String> {
+fn remedy(scenario: &Scenario, causes: &[Cause], warnings: &[String], passed: bool) -> Vec<String> {
     if passed {
         return vec!["none is needed".to_owned()];
     }
     let lines: Vec<String> = causes.iter().filter_map(|cause| cause.fix.clone()).chain(warnings.to_vec()).collect();
-    if lines.is_empty() { vec!["none is known for this cause; `sim audit` searches for one".to_owned()] } else { lines }
+    let search = if scenario.guests.is_empty() { "; `sim audit` searches for one" } else { "" };
+    if lines.is_empty() { vec![format!("none is known for this cause{search}")] } else { lines }
 }

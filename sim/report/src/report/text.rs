@@ -50,7 +50,8 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
     out.push_str(&super::guests::header(scenario));
     out.push_str(&links(&scenario.topology));
     let (warm_up, faults) = (about(scenario.phases.warm_up), about(scenario.phases.faults));
-    let _ = writeln!(out, "phases     {warm_up} of warm-up, {faults} of faults, then recovery and a final read");
+    let last = if scenario.guests.is_empty() { "a final read" } else { "the final phase" };
+    let _ = writeln!(out, "phases     {warm_up} of warm-up, {faults} of faults, then recovery and {last}");
     if let (minimum, maximum) = scenario.broker_restart_time()
         && maximum > Span::ZERO
     {
@@ -97,6 +98,16 @@ fn links(topology: &Topology) -> String {
         let _ = writeln!(out, "link       {} {way} {}: {}", name(link.from), name(link.to), link.netem.text());
     }
     out
+}
+
+/// Describes the servers of a scenario's current cluster, and its guests.
+pub fn processes(scenario: &Scenario) -> String {
+    let guests = many(scenario.guests.processes.len() as u64, "guest");
+    match (scenario.has_cluster(), scenario.guests.is_empty()) {
+        (_, true) => members(&scenario.cluster),
+        (true, false) => format!("{}, {guests}", members(&scenario.cluster)),
+        (false, false) => guests,
+    }
 }
 
 /// Describes a cluster's servers and their versions.

@@ -86,13 +86,14 @@ pub(super) fn effects(finished: &Finished, topics: &TopicNames) -> Vec<Effect> {
 
 /// Returns the causes of the first violation and of a failure to recover.
 pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
+    let sim = super::command::name();
     let judgement = &finished.judgement;
     let first = in_order(judgement).first().map(|(report, violation)| (report.name, violation.at));
     let mut causes = Vec::new();
     if let Some((invariant, at)) = first {
         causes.push(known_defect(invariant, at, judgement.defects).unwrap_or_else(|| {
             let text = format!(
-                "No known bug of the simulated versions violates {invariant} in {}; `sim explain` traces the events that led to it.",
+                "No known bug of the simulated versions violates {invariant} in {}; `{sim} explain` traces the events that led to it.",
                 scenario.name
             );
             Cause::new(CauseId::Violation, Symptom::Violation, at, text)
@@ -122,6 +123,7 @@ pub fn suspects(invariant: &str, defects: Defects) -> Vec<Defect> {
 /// Returns a cause that names the bugs among `defects` that are known to violate an invariant; `None` if there are
 /// none.
 pub fn known_defect(invariant: &str, at: Instant, defects: Defects) -> Option<Cause> {
+    let sim = super::command::name();
     let suspects = suspects(invariant, defects);
     let named = |defect: &Defect| format!("{} ({})", defect.word(), defect.ticket());
     let mut names: Vec<String> = suspects.iter().take(MAX_DEFECTS).map(named).collect();
@@ -130,7 +132,7 @@ pub fn known_defect(invariant: &str, at: Instant, defects: Defects) -> Option<Ca
         [] => return None,
         [_] => format!("Known bug {} is enabled in this run and violates {invariant}.", names[0]),
         _ => format!(
-            "Known bugs that violate {invariant} are enabled in this run: {}. `sim explain` finds the one.",
+            "Known bugs that violate {invariant} are enabled in this run: {}. `{sim} explain` finds the one.",
             names.join(", ")
         ),
     };

@@ -13,6 +13,7 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 
 use faultline_engine::kernel::Simulation;
 use faultline_engine::kernel::trace::{TraceEntry, What};
+use faultline_record::record::Outcome;
 use faultline_run::run::Run;
 use faultline_types::id::{ConnId, ProcessId};
 use faultline_types::observation::Observed;
@@ -344,6 +345,22 @@ pub fn check_run(make: &(impl Fn() -> Run + Sync), limit: Instant) -> (bool, Str
             (false, format!("NOT DETERMINISTIC: by {at}, {text}\n"))
         }
     }
+}
+
+/// Repeats a run with guests that ended with `first`, and describes the difference if it ends otherwise. Unlike the
+/// models, guests may not be deterministic, and then a failure cannot be replayed, explained or shrunk.
+pub fn confirm(make: &(impl Fn() -> Run + Sync), first: &Outcome) -> Option<String> {
+    let second = make().finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(())).outcome;
+    // The description of a violation may contain addresses or real times, which do not affect the run.
+    let result = |it: &Outcome| (it.fingerprint, it.violation.as_ref().map(|violation| violation.law.clone()));
+    if result(first) == result(&second) {
+        return None;
+    }
+    Some(match check_run(make, Instant::MAX) {
+        (false, difference) => difference,
+        (true, _) if first.violation.is_some() && second.violation.is_none() => passed_when_repeated(),
+        (true, _) => format!("NOT DETERMINISTIC: the run differed when it was repeated\n{}", suspects(&GUEST_SUSPECTS)),
+    })
 }
 
 /// Describes a run with guests that failed once, although two repetitions were identical and passed.

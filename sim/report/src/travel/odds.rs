@@ -206,7 +206,7 @@ impl Sampler<'_> {
 }
 
 fn fate(finished: &Finished, invariant: &str) -> Fate {
-    let broken = finished.judgement.broken().map(|(invariant, _)| invariant);
+    let broken = finished.judgement.violations().map(|(invariant, ..)| invariant);
     let unmet = finished.judgement.expectations.iter().filter(|met| met.fails()).map(|met| met.name.as_str());
     let all: Vec<_> = broken.chain(unmet).collect();
     match all.is_empty() {
