@@ -90,6 +90,7 @@ impl<'a> World<'a> {
             self.os.borrow_mut().on_input(input);
             starts.then(|| (slot.program)().unwrap_or_else(|| Box::pin(async { Ok(()) })))
         });
+        self.os.borrow_mut().sort_closes();
         match status {
             Status::Returned(result) => return Some(Stop::Returned(result)),
             Status::Busy => {

@@ -12,7 +12,7 @@ use faultline_report::plan::Plan;
 use faultline_run::run::Run;
 use faultline_types::observation::Observed;
 use faultline_types::time::{Instant, Span};
-use http_body_util::Empty;
+use http_body_util::{BodyExt, Empty};
 use hyper_util::{client::legacy::Client, rt::TokioExecutor};
 use tokio::time::{sleep, timeout};
 
@@ -146,4 +146,22 @@ fn the_order_in_which_tokio_drops_tasks_does_not_change_a_run() {
         ran.finished.outcome.fingerprint
     });
     assert_eq!(fingerprints, [fingerprints[0]; 4]);
+}
+
+#[test]
+fn the_order_in_which_a_pool_closes_connections_does_not_change_a_run() {
+    let pool = || async {
+        let client = Client::builder(TokioExecutor::new()).build::<_, Empty<Bytes>>(Connector);
+        for host in ["a", "b", "192.168.0.1", "192.168.0.2"] {
+            client.get(format!("http://{host}/").parse()?).await?.into_body().collect().await?;
+        }
+        sleep(SECOND).await;
+        drop(client);
+        sleep(SECOND).await;
+        Ok(())
+    };
+    let guests = Guests::new().host("a", backend).host("b", backend).client("user", pool);
+    let outcomes =
+        [(); 5].map(|()| run(&guests, scenario("a: {}, b: {}, user: {client: true}", ""), 0).finished.outcome);
+    assert!(outcomes.iter().all(|outcome| *outcome == outcomes[0] && outcome.violation.is_none()), "{outcomes:?}");
 }

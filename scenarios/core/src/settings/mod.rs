@@ -96,7 +96,7 @@ impl Scenario {
     /// `not.simulated` and those that start with `layout.`, such as `layout.voters` = `london 2, frankfurt 2`.
     pub fn setting_values(&self) -> BTreeMap<String, String> {
         let mut values = BTreeMap::new();
-        for id in self.cluster_ids() {
+        for id in self.cluster_ids().filter(|_| !self.has_only_guests()) {
             let one = self.seen_from(id);
             let prefix = if one.cluster_name.is_empty() { String::new() } else { format!("{}.", one.cluster_name) };
             let own =
@@ -115,6 +115,10 @@ impl Scenario {
         self.apply(key, "").err() != Some(Refusal::Unknown)
     }
 
+    fn has_only_guests(&self) -> bool {
+        !self.guests.is_empty() && !self.has_cluster()
+    }
+
     fn apply(&self, key: &str, value: &str) -> Result<Self, Refusal> {
         let mut changed = self.clone();
         let shared = general::set(SHARED_FIELDS, &mut changed, key, value);
@@ -125,6 +129,9 @@ impl Scenario {
         }
         match self.apply_in_clusters(None, key, value) {
             Err(Refusal::Unknown) => {}
+            _ if self.has_only_guests() => {
+                return Err(Refusal::NotApplicable("the scenario has no cluster".to_owned()));
+            }
             result => return result,
         }
         let names = self.cluster_ids().filter_map(|id| self.name_of_cluster(id)).filter(|name| !name.is_empty());

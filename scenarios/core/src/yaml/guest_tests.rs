@@ -35,6 +35,8 @@ expect:
     assert!(scenario.round_trips() && !scenario.has_cluster(), "{}", scenario.to_yaml());
     let changed = scenario.with_settings(&[("guest.note", "c")]).unwrap().guests;
     assert!(changed.processes.iter().all(|guest| changed.option(guest, "note") == Some("c")));
+    assert!(scenario.with_settings(&[("tickTime", "100")]).unwrap_err().contains("no cluster"));
+    assert!(!scenario.setting_values().contains_key("tickTime"));
     let error = scenario.with_settings(&[("guest.bugs", "on")]).unwrap_err();
     assert!(error.contains("no option `bugs`") && error.contains("guest.bug"), "{error}");
 }

@@ -9,10 +9,10 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
-use faultline_cluster::world::{Ctx, In, Message};
+use faultline_cluster::world::{Ctx, In, Message, Timer};
 use faultline_types::guest::Packet;
 use faultline_types::id::{Address, ConnId, Port, ProcessId};
-use faultline_types::process::CloseReason;
+use faultline_types::process::{CloseReason, Effect};
 use tokio::io::ReadBuf;
 
 use super::meter::Meter;
@@ -303,6 +303,18 @@ impl Os {
             Stream { is_to_broker: true, .. } => _ = self.with_brokers(|brokers, ctx| brokers.close(ctx, conn)),
             _ => self.ctx().close(conn),
         }
+    }
+
+    /// Orders consecutive closes by connection, since a pool such as hyper's drops its connections in hash order.
+    pub(crate) fn sort_closes(&mut self) {
+        let closed = |effect: &Effect<Message, Timer>| match effect {
+            Effect::Close(conn) | Effect::Send { conn, message: Message::Guest(Packet::Fin | Packet::Reset) } => {
+                Some(*conn)
+            }
+            _ => None,
+        };
+        let runs = self.effects.split_mut(|effect| closed(effect).is_none());
+        runs.for_each(|run| run.sort_by_key(closed));
     }
 
     fn abort(&mut self, conn: ConnId) {

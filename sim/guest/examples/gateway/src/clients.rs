@@ -19,7 +19,8 @@ const THINK_TIME: Duration = Duration::from_secs(1);
 pub(crate) async fn experiment() -> Result {
     let pause = Duration::from_secs(option("pause_seconds")?);
     for service in Service::ALL {
-        probe(service).await.map_err(|error| format!("{} fails before any fault: {error}", service.endpoint()))?;
+        let result = guest::measure(service.endpoint(), probe(service)).await;
+        result.map_err(|error| format!("{} fails before any fault: {error}", service.endpoint()))?;
     }
     guest::event("the steady-state hypothesis is met");
 

@@ -142,13 +142,12 @@ fn the_keeper_waits_one_second_for_a_connection() {
     assert_about(timeouts[1] - timeouts[0], SECOND);
 }
 
-// Acceptance E18
+// Acceptance E17, E18, E19
 #[test]
 fn the_chaos_toolkit_experiment_runs_on_guests_and_writes_a_journal() {
     for (system, status) in [("one-instance.yaml", "fail"), ("two-instances.yaml", "pass")] {
         let system = scenario(system);
-        let options =
-            ["--on", &system, "--target", "data=data1", "--target", "show=show1", "--journal", "journal.json"];
+        let options = ["--on", &system, "--journal", "journal.json"];
         let run = Run::new(&scenario("experiment.json"), &options);
         assert_eq!(run.status(), status);
 
@@ -156,6 +155,11 @@ fn the_chaos_toolkit_experiment_runs_on_guests_and_writes_a_journal() {
         let journal: Value = serde_json::from_slice(&journal).unwrap();
         let actions: Vec<&Value> = journal["run"].as_array().unwrap().iter().map(|action| &action["status"]).collect();
         assert_eq!(actions, ["succeeded", "succeeded"]);
+        let held = ["before", "after"].map(|moment| journal["steady_states"][moment]["steady_state_met"].as_bool());
+        assert_eq!(
+            (held, journal["deviated"].as_bool()),
+            ([Some(true), Some(status == "pass")], Some(status == "fail"))
+        );
     }
 }
 

@@ -20,11 +20,15 @@ fn first_failure(check: Check) -> Option<Failure> {
     check.leaves_in(directory.path()).run().unwrap()
 }
 
-/// Runs a scenario in a new process, and returns its exit status and its JSON lines of one type.
 fn run(scenario: &str, args: &[&str], line_type: &str) -> (Option<i32>, Vec<Value>) {
+    execute("run", scenario, &[args, &["--no-observations"]].concat(), line_type)
+}
+
+/// Executes a command in a new process, and returns its exit status and its JSON lines of one type.
+fn execute(command: &str, scenario: &str, args: &[&str], line_type: &str) -> (Option<i32>, Vec<Value>) {
     let directory = tempfile::tempdir().unwrap();
     let output = Command::new(env!("CARGO_BIN_EXE_example-services"))
-        .args(["run", &path(scenario), "--format", "json", "--no-observations"])
+        .args([command, &path(scenario), "--format", "json"])
         .args(args)
         .current_dir(directory.path())
         .output()
@@ -85,11 +89,13 @@ fn a_minimum_ping_interval_of_60_s_delays_detection_by_30_s() {
 
 // Acceptance B31, B32, B33
 #[test]
-fn the_loss_ladder_shows_the_first_rate_that_misses_each_objective() {
-    let (status, expectations) = run("loss-ladder", &["--seed", "0"], "expectation");
-    assert_eq!((status, expectations.len()), (Some(0), 10));
-    let names: Vec<&str> = unmet(&expectations).iter().filter_map(|text| text.split(':').next()).collect();
-    assert_eq!(names, ["handshake at 2.5% loss", "handshake at 5% loss", "query at 5% loss"]);
+fn the_loss_ladder_shows_the_first_rate_that_misses_an_objective() {
+    let args = ["--vary", "wan.loss=0.1%,0.5%,1%,2.5%,5%", "--seeds", "1"];
+    let (_, steps) = execute("compare", "loss-ladder", &args, "variant");
+    let statuses: Vec<&Value> = steps.iter().map(|step| &step["status"]).collect();
+    assert_eq!(statuses, ["degraded", "degraded", "degraded", "fail", "fail"]);
+    let (_, expectations) = run("loss-ladder", &["--seed", "0", "--set", "wan.loss=2.5%"], "expectation");
+    assert!(matches!(unmet(&expectations)[..], [only] if only.starts_with("handshake success")), "{expectations:#?}");
 }
 
 #[test]
@@ -109,6 +115,6 @@ fn generated_faults_find_the_bug_and_shrink_to_one_fault() {
 fn golden_fingerprint_is_the_same_in_five_processes() {
     for _ in 0..5 {
         let (status, end) = run("chaos", &["--seed", "1"], "end");
-        assert_eq!((status, end[0]["fingerprint"].as_str()), (Some(0), Some("1ca060846c220005")));
+        assert_eq!((status, end[0]["fingerprint"].as_str()), (Some(0), Some("022e0c5b9a796835")));
     }
 }
