@@ -206,6 +206,8 @@ fn the_schema_knows_the_fields_that_the_reader_knows() {
         maps(&file, &[], &mut all);
         all.sort();
         all.dedup();
+        // Guests accept any option.
+        all.retain(|path| text != GUESTS || !path.last().is_some_and(|name| name.ends_with("options")));
         // Fault entries are checked kind by kind in the fault table's own tests.
         for path in all.iter().filter(|path| !path.iter().any(|name| name == "faults")) {
             let odd = json(&lines, &with_odd_field(&file, path)).to_string();

@@ -496,6 +496,7 @@ impl ShrinkReport<'_> {
         let Self { shrunk, files, .. } = self;
         let figures: serde_json::Map<String, serde_json::Value> =
             self.figures().into_iter().map(|(name, sides)| (name.to_owned(), json!(sides))).collect();
+        let robust = shrunk.robustness.filter(|_| shrunk.case.scenario.guests.is_empty()).map(|it| it.stands);
         json!({
             "type": "shrunk",
             "law": shrunk.broken.law,
@@ -507,7 +508,7 @@ impl ShrinkReport<'_> {
             "wasted": shrunk.wasted,
             "seconds": self.took.as_secs_f64(),
             "one_minimal": shrunk.minimal.is_some(),
-            "robust": shrunk.robustness.filter(|_| shrunk.case.scenario.guests.is_empty()).map(|robustness| robustness.stands),
+            "robust": robust,
             "other_seeds": shrunk.robustness.map(|robustness| [robustness.seeds.0, robustness.seeds.1]),
             "cut": shrunk.cut,
             "record": files.record.display().to_string(),

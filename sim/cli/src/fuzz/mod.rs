@@ -120,8 +120,8 @@ pub(super) fn unchecked(scenario: &Scenario, configuration: Configuration) -> St
     match scenario.cluster_ids().map(count).sum::<usize>() {
         0 => steps,
         count => format!(
-            "{steps}\nNot checked: {} of the scenario, written for its own faults. `{sim} survey` checks them; here use \
-             --max-outage{max_lost} or --min-availability.\n",
+            "{steps}\nNot checked: {} of the scenario, written for its own faults. `{sim} survey` checks them; \
+             here use --max-outage{max_lost} or --min-availability.\n",
             faultline_analysis::timeline::many(count as u64, "expectation")
         ),
     }

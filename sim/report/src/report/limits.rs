@@ -23,7 +23,8 @@ pub struct Limits {
     pub max_outage: Option<Span>,
     /// Maximum number of acknowledged records lost.
     pub max_lost: Option<u64>,
-    /// Minimum share of records acknowledged within 1 s, or of the guests' operations that succeed, in parts per million.
+    /// Minimum share of records acknowledged within 1 s, or of the guests' operations that succeed, in parts per
+    /// million.
     pub min_availability_ppm: Option<u64>,
 }
 
