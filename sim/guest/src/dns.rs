@@ -127,9 +127,11 @@ macro_rules! convert {
 }
 
 convert!(&str, String => |name, dns| ip dns.assign(name));
-convert!(IpAddr, Ipv4Addr, Ipv6Addr => |address, _| ip (*address).into());
-convert!((&str, u16), (String, u16) => |pair, dns| socket Ok((dns.resolve(&pair.0[..])?, pair.1).into()));
-convert!(SocketAddr, SocketAddrV4, SocketAddrV6 => |address, _| socket Ok((*address).into()));
+convert!(IpAddr => |address, _| ip *address);
+convert!(Ipv4Addr, Ipv6Addr => |address, _| ip (*address).into());
+convert!((&str, u16), (String, u16) => |pair, dns| socket Ok((dns.resolve(pair.0.as_ref())?, pair.1).into()));
+convert!(SocketAddr => |address, _| socket Ok(*address));
+convert!(SocketAddrV4, SocketAddrV6 => |address, _| socket Ok((*address).into()));
 convert!((IpAddr, u16), (Ipv4Addr, u16), (Ipv6Addr, u16) => |pair, _| socket Ok((*pair).into()));
 convert!(str, String => |text, dns| socket parse(text, dns));
 

@@ -133,6 +133,16 @@ fn a_guest_and_the_verdict_agree_on_the_records_that_a_stale_leader_lost() {
 }
 
 #[test]
+fn a_guest_that_uses_no_broker_is_not_listed_as_a_client() {
+    let guests = Guests::new().client("app", || async {
+        guest::event("idle");
+        Ok(())
+    });
+    let ran = run(&guests, Scenario::parse("kafka.yaml", SCENARIO).unwrap(), 0);
+    assert_eq!((ran.times("app: idle").len(), ran.answer.impact.applications.len()), (1, 0));
+}
+
+#[test]
 fn a_broker_closes_a_connection_that_is_not_kafka_and_other_models_refuse_guests() {
     let guests = Guests::new().client("app", || async {
         let mut stream = TcpStream::connect("broker1:9092").await?;

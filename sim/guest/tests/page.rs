@@ -47,6 +47,7 @@ fn a_violation_has_a_marker_and_a_causal_chain() {
     let page = page(&guests, scenario(PAIR, ""));
     let marker = &page.broken[0];
     assert_eq!((marker.law.as_str(), marker.at, marker.what.as_str()), ("guest.silence", 0.02, "user: b answered"));
+    assert_eq!(page.messages.names, ["Datagram"]);
     let last = page.causes.last().expect("the answer caused it");
     assert_eq!((last.sender.map(|lane| page.lanes[usize::from(lane)].name.as_str()), last.to), (Some("b"), 0.02));
 }

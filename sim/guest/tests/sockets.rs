@@ -153,9 +153,9 @@ fn a_crash_closes_connections_and_a_power_loss_leaves_them_half_open() -> Result
             sim.step()?;
         }
         if has_power {
-            sim.crash("server")
+            sim.crash("server");
         } else {
-            sim.power_loss("server")
+            sim.power_loss("server");
         }
         assert!(!sim.is_host_running("server"));
         sim.bounce("server");
@@ -184,9 +184,9 @@ fn a_power_loss_keeps_what_was_synced_and_a_prefix_of_the_rest() -> Result {
             sim.step()?;
         }
         if has_power {
-            sim.crash("server")
+            sim.crash("server");
         } else {
-            sim.power_loss("server")
+            sim.power_loss("server");
         }
         sim.bounce("server");
         sim.step()?;

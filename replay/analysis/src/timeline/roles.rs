@@ -53,7 +53,7 @@ impl Roles {
                     self.claims.push((Arc::clone(name), *epoch, seen.process));
                 }
                 Report::RoleEnd { name } => {
-                    self.claims.retain(|(role, _, guest)| (role, *guest) != (name, seen.process))
+                    self.claims.retain(|(role, _, guest)| (role, *guest) != (name, seen.process));
                 }
                 Report::Returned { .. } => self.claims.retain(|(.., guest)| *guest != seen.process),
                 _ => {}

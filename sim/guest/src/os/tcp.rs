@@ -332,9 +332,8 @@ impl Os {
     }
 
     pub(super) fn on_tcp(&mut self, input: In) {
-        let conn = match input {
-            In::Opened { conn } | In::Message { conn, .. } | In::Closed { conn, .. } => conn,
-            _ => return self.receive(input),
+        let (In::Opened { conn } | In::Message { conn, .. } | In::Closed { conn, .. }) = input else {
+            return self.receive(input);
         };
         if !self.stream(conn).is_ok_and(|stream| stream.is_to_broker) {
             return self.receive(input);

@@ -133,7 +133,7 @@ fn timer_name(timer: &impl Debug) -> String {
 
 /// Formats an observation as `kind field=value ...`, with the kind as in JSON.
 pub fn observation(what: &Observation) -> String {
-    let text = plain(what);
+    let text = if let Observation::Guest { report } = what { plain(report) } else { plain(what) };
     let (kind, fields) = text.split_at(text.find(' ').unwrap_or(text.len()));
     spaced(kind, '_') + fields
 }

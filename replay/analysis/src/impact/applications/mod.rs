@@ -124,7 +124,12 @@ impl Applications {
     pub(super) fn observe(&mut self, seen: &Observed, state: &State) {
         self.fetches.observe(seen, state, &self.commits);
         self.commits.observe(seen, state);
-        if !state.is_application(seen.process) {
+        // A guest becomes a client only by using a broker.
+        let is_generic = {
+            use Observation::{Down, Guest, Pause, Resume, Up};
+            matches!(seen.what, Guest { .. } | Up | Down { .. } | Pause | Resume)
+        };
+        if !state.is_application(seen.process) || is_generic && !self.clients.contains_key(&seen.process) {
             return;
         }
         let Tally { impact, generations, errors, sent, lacks_idempotence, first_failure } =

@@ -11,12 +11,14 @@ use faultline_types::time::Span;
 use self::tree::Tree;
 
 /// Single-value wrapper types whose names are omitted.
-const WRAPPERS: [&str; 15] = [
+const WRAPPERS: [&str; 17] = [
     "BrokerId",
     "ConnId",
+    "Detail",
     "Election",
     "Epoch",
     "Group",
+    "Guest",
     "Kafka",
     "MemberId",
     "Ok",
