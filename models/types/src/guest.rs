@@ -14,9 +14,9 @@ pub const INVARIANT_PREFIX: &str = "guest.";
 pub const NO_PANIC: &str = "panic";
 /// Built-in invariant: a guest's tasks eventually wait, so that virtual time can advance.
 pub const NOT_BUSY: &str = "busy";
-/// Built-in invariant: no client returns an error.
+/// Built-in invariant: no client returns an error, and no server keeps doing so after the faults have ended.
 pub const NO_CLIENT_ERROR: &str = "error";
-/// Built-in invariant: a client that waits for the final phase returns before the run ends.
+/// Built-in invariant: every client returns before the run ends.
 pub const CLIENTS_FINISH: &str = "unfinished";
 /// Built-in invariant: every guest's program is available, and repeats its behaviour when a snapshot is restored.
 pub const REPRODUCIBLE: &str = "not-reproducible";

@@ -176,6 +176,11 @@ impl MetricCheck {
     }
 }
 
+/// Returns whether a text is valid as the name of a guest, a program, a role or an option.
+pub fn is_name(text: &str) -> bool {
+    (1..=63).contains(&text.len()) && text.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.'))
+}
+
 impl Scenario {
     /// Returns whether the scenario has ZooKeeper or Kafka. A scenario with guests needs neither.
     pub fn has_cluster(&self) -> bool {

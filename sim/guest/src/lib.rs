@@ -26,7 +26,8 @@
 //!
 //! See `docs/guides/guests.md` and `docs/reference/guests.md`.
 
-#[cfg(not(tokio_unstable))]
+// rustdoc does not get `rustflags`, and needs only a tokio that was built with them.
+#[cfg(not(any(tokio_unstable, doc, doctest)))]
 compile_error!(
     "faultline-guest needs tokio's unstable API to step and seed a runtime. Add these lines to .cargo/config.toml in \
      your project:\n\n[build]\nrustflags = [\"--cfg\", \"tokio_unstable\"]\n\nIf the environment variable RUSTFLAGS \

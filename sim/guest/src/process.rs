@@ -84,14 +84,10 @@ pub fn phase() -> Phase {
     os::with(|os| os.turn.phase)
 }
 
-/// Waits until the scenario is in `phase` or a later one. A client that waits for [`Phase::Final`] must return within
-/// 20 s of it, or the run fails with `guest.unfinished`.
+/// Waits until the scenario is in `phase` or a later one. A client must return within 20 s of [`Phase::Final`], or the
+/// run fails with `guest.unfinished`.
 pub async fn reached(phase: Phase) {
-    wait(|life| {
-        life.awaits_final_phase |= phase == Phase::Final;
-        life.phase >= phase
-    })
-    .await;
+    wait(|life| life.phase >= phase).await;
 }
 
 /// Waits for SIGTERM, which `stop` and `restart` faults send. A guest that has never awaited this exits at once on the

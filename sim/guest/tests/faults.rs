@@ -14,7 +14,7 @@ pub(crate) const PAIR: &str = "a: {program: server, roles: [leader]}, b: {progra
                     user: {client: true}";
 
 /// Claims leadership with its configured epoch, and echoes datagrams.
-async fn server() -> Result {
+pub(crate) async fn server() -> Result {
     guest::announce("leader", guest::option("epoch").map_or(Ok(1), |epoch| epoch.parse())?);
     let socket = UdpSocket::bind("0.0.0.0:7").await?;
     loop {
@@ -95,6 +95,28 @@ fn expectations_bound_operations_and_roles() {
 }
 
 #[test]
+fn a_client_that_was_killed_degrades_the_run() {
+    let ran =
+        run(&pair(), scenario(PAIR, "schedule: {faults: [{at: 1s, for: forever, fault: kill, process: user}]}"), 0);
+    assert!(
+        ran.answer.status == Status::Degraded && ran.answer.headline().starts_with("the client user was not running")
+    );
+}
+
+#[test]
+fn a_slow_sample_is_attributed_to_a_fault_that_began_during_it() {
+    let guests = Guests::new().host("a", || async {
+        guest::reached(Phase::Faults).await;
+        sleep(SECOND * 15).await;
+        guest::duration("detection", SECOND * 14);
+        Ok(())
+    });
+    let rest = format!("{}expect: {{guests: [{{metric: detection, max: <= 1s}}]}}", fault("fault: link-down, host: a"));
+    let cause = &run(&guests, scenario("a: {}", &rest), 0).answer.causes[0];
+    assert!(cause.text.starts_with("Active during the missed expectation: f0"), "{}", cause.text);
+}
+
+#[test]
 fn clock_faults_move_timers_and_the_wall_clock() {
     let guests = Guests::new().host("a", || async {
         guest::reached(Phase::Faults).await;
@@ -166,8 +188,8 @@ fn a_standby_guest_waits_for_its_start() {
 
 #[test]
 fn an_operation_that_never_finishes_degrades_the_run() {
-    let guests = Guests::new().client("user", || guest::measure("get", std::future::pending()));
-    let ran = run(&guests, scenario("user: {client: true}", ""), 0);
+    let guests = Guests::new().host("user", || guest::measure("get", std::future::pending()));
+    let ran = run(&guests, scenario("user: {}", ""), 0);
     assert_eq!(ran.answer.status, Status::Degraded);
     assert!(ran.answer.headline().starts_with("get: 1 of 1 operation failed, including 1 that never finished"));
     assert_eq!(ran.answer.recovery, None);

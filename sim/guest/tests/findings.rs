@@ -115,12 +115,31 @@ fn a_client_must_return_successfully() {
         Ok(())
     }));
     assert_eq!(slow.invariant, "guest.unfinished");
+    let hung = failure(&Guests::new().client("alone", std::future::pending));
+    assert_eq!(hung.invariant, "guest.unfinished");
+}
+
+#[test]
+fn a_server_that_keeps_exiting_after_the_faults_fails_the_run() {
+    let failure = failure(&Guests::new().host("a", || async {
+        let _first = TcpListener::bind("0.0.0.0:80").await?;
+        Ok(TcpListener::bind("0.0.0.0:80").await.map(drop)?)
+    }));
+    assert!(failure.invariant == "guest.error" && failure.what.contains("had ended: address in use"), "{failure}");
+}
+
+#[test]
+#[should_panic(expected = "the program `backend` is registered twice")]
+fn a_program_cannot_replace_another() {
+    drop(alone(backend).host("backend", backend));
 }
 
 #[test]
 fn misuse_is_explained() {
     let missing = alone(backend).check().scenario(scenario("a: {program: typo}", "")).run().unwrap_err().to_string();
     assert_eq!(missing, "guest `a` runs the program `typo`, which is not registered; registered: backend, user");
+    let demoted = alone(backend).check().scenario(scenario("user: {}", "")).run().unwrap_err().to_string();
+    assert!(demoted.ends_with("add `client: true` to it"), "{demoted}");
     let plain = faultline_campaigns::check::check(scenario("a: {}", "")).run().unwrap_err().to_string();
     assert!(plain.contains("this executable does not contain their code"), "{plain}");
     let role = failure(&alone(|| async {
@@ -129,7 +148,7 @@ fn misuse_is_explained() {
     }));
     assert!(role.what.contains("add `roles: [leader]` to `user`"), "{role}");
     let real = failure(&alone(|| async { Ok(tokio::net::TcpListener::bind("127.0.0.1:0").await.map(drop)?) }));
-    assert!(real.invariant == "guest.panic" && real.what.contains("IO is disabled"), "{real}");
+    assert!(real.invariant == "guest.panic" && real.what.contains("use `faultline_guest::net`"), "{real}");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use faultline_report::page::{Collector, Page};
 use faultline_report::plan::Plan;
 
-use crate::faults::{PAIR, fault, pair};
+use crate::faults::{PAIR, fault, pair, server};
 use crate::scenario;
 
 fn page(guests: &faultline_guest::Guests, scenario: faultline_guest::Scenario) -> Page {
@@ -36,7 +36,7 @@ fn lanes_and_charts_show_an_outage_of_the_leader() {
 
 #[test]
 fn a_violation_has_a_marker_and_a_causal_chain() {
-    let guests = pair().client("user", || async {
+    let guests = faultline_guest::Guests::new().host("server", server).client("user", || async {
         let socket = faultline_guest::net::UdpSocket::bind("0.0.0.0:0").await?;
         faultline_guest::reached(faultline_guest::Phase::Faults).await;
         socket.send_to(&[], "b:7").await?;

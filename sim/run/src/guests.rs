@@ -9,7 +9,7 @@ use faultline_cluster::node::Node;
 use faultline_cluster::world::Timer;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::deployment::Deployment;
-use faultline_scenario::guest::Code;
+use faultline_scenario::guest::{Code, Guest};
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::guest::Phase;
 use faultline_types::id::ProcessId;
@@ -18,6 +18,9 @@ use faultline_types::id::ProcessId;
 pub trait Launcher: Debug + Send + Sync {
     /// Returns the names of the programs.
     fn programs(&self) -> Vec<String>;
+
+    /// Returns whether a program drives a test, so that its guests must be clients.
+    fn is_client(&self, program: &str) -> bool;
 
     /// Creates the backend of one run, before any guest has started.
     fn launch(&self, scenario: &Arc<Scenario>, seeds: Seeds) -> Arc<dyn Backend>;
@@ -49,8 +52,15 @@ fn launcher(scenario: &Scenario) -> Option<&Arc<dyn Launcher>> {
 /// Checks that the program of every guest is available.
 ///
 /// # Errors
-/// The message names the first missing program, and the available ones.
+/// A program is missing, or a guest that runs a client's program is not a client, so that its errors would not count.
 pub fn check(scenario: &Scenario) -> Result<(), String> {
+    let is_demoted =
+        |guest: &&Guest| !guest.is_client && launcher(scenario).is_some_and(|it| it.is_client(&guest.program));
+    if let Some(Guest { name, program, .. }) = scenario.guests.processes.iter().find(is_demoted) {
+        return Err(format!(
+            "guest `{name}` runs `{program}`, which is registered as a client; add `client: true` to it"
+        ));
+    }
     let known = launcher(scenario).map(|launcher| launcher.programs());
     let is_known = |program: &String| known.as_ref().is_some_and(|known| known.contains(program));
     let Some(guest) = scenario.guests.processes.iter().find(|guest| !is_known(&guest.program)) else { return Ok(()) };

@@ -15,7 +15,7 @@ fn every_key_survives_a_round_trip() {
   a: {program: store, roles: [leader, backup], start: 2s, options: {note: 'a: \"b\"'}}
   spare: {host: b, program: store, start: standby}
   user: {host: b, client: true}
-guest_options: {bug: none}
+guest_options: {bug: none, fast: TRUE}
 schedule:
   chaos: default
   faults:
@@ -36,6 +36,7 @@ expect:
     let changed = scenario.with_settings(&[("guest.note", "c")]).unwrap().guests;
     assert!(changed.processes.iter().all(|guest| changed.option(guest, "note") == Some("c")));
     assert!(scenario.with_settings(&[("tickTime", "100")]).unwrap_err().contains("no cluster"));
+    assert_eq!(scenario.guests.options["fast"], "true");
     assert!(!scenario.setting_values().contains_key("tickTime"));
     let error = scenario.with_settings(&[("guest.bugs", "on")]).unwrap_err();
     assert!(error.contains("no option `bugs`") && error.contains("guest.bug"), "{error}");
@@ -45,6 +46,7 @@ expect:
 fn errors_name_the_line_and_what_is_valid() {
     let expect = |check: &str| format!("guests: {{a: {{}}}}\nexpect: {{guests: [{{metric: m, {check}}}]}}");
     for (rest, expected) in [
+        (&*expect("count: 0, name: \"a\\nPASS\""), "without control characters"),
         ("guests: {}", "x.yaml:3:9: guests: expected at least one guest"),
         ("guests: {api: {}}", "guests.api: field `host` is missing"),
         ("guests: {a: {host: b}}", "`a` is also the name of another host"),

@@ -9,7 +9,7 @@ use super::expect::read_bound;
 use super::fields::{Fields, Item};
 use super::topology::yes_or_no;
 use crate::expect::{Expect, Severity};
-use crate::guest::{Guest, Guests, MetricCheck, Statistic};
+use crate::guest::{Guest, Guests, MetricCheck, Statistic, is_name};
 use crate::scenario::Scenario;
 use crate::units;
 
@@ -33,7 +33,7 @@ pub(super) fn read(fields: &mut Fields<'_>, scenario: &Scenario) -> Guests {
     let cluster = scenario.deployment();
     let mut processes = Vec::new();
     for (key, item) in listed.entries("guests") {
-        if !is_word(&key.name) {
+        if !is_name(&key.name) {
             item.report.error(key.at, &item.path, invalid(&key.name));
         } else if cluster.named(&key.name).is_some() || RESERVED.contains(&key.name.as_str()) {
             item.report.error(key.at, &item.path, format!("the name `{}` is already in use", key.name));
@@ -98,16 +98,18 @@ fn check(item: &Item<'_>, guests: &Guests, scenario: &Scenario) {
 
 fn options(item: &Item<'_>) -> BTreeMap<String, String> {
     let option = |(key, value): (&super::Key, Item<'_>)| {
-        if !is_word(&key.name) {
+        if !is_name(&key.name) {
             value.report.error(key.at, &value.path, invalid(&key.name));
         }
-        Some((key.name.clone(), value.text("a single value")?.to_owned()))
+        // YAML has three spellings of each boolean, and `str::parse` accepts one.
+        let text = match value.text("a single value")? {
+            "True" | "TRUE" => "true",
+            "False" | "FALSE" => "false",
+            text => text,
+        };
+        Some((key.name.clone(), text.to_owned()))
     };
     item.entries("options").into_iter().filter_map(option).collect()
-}
-
-fn is_word(text: &str) -> bool {
-    (1..=63).contains(&text.len()) && text.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.'))
 }
 
 fn invalid(name: &str) -> String {
@@ -116,17 +118,26 @@ fn invalid(name: &str) -> String {
 
 fn word(item: &Item<'_>) -> Option<String> {
     let text = item.text("a name")?;
-    if !is_word(text) {
+    if !is_name(text) {
         item.error(invalid(text));
     }
     Some(text.to_owned())
 }
 
+/// Reads a text that reports print within a line.
+fn line<'a>(item: &Item<'a>, expected: &str) -> Option<&'a str> {
+    let text = item.text(expected)?;
+    if text.contains(char::is_control) {
+        item.error("expected a single line without control characters");
+    }
+    Some(text)
+}
+
 /// Reads an expectation: a metric, one statistic with its bound, and a window.
 pub(super) fn metric_check(item: &Item<'_>) -> Option<MetricCheck> {
     let mut fields = item.fields();
-    let name = fields.optional("name").and_then(|name| name.text("a text")).unwrap_or_default().to_owned();
-    let metric = fields.required("metric").and_then(|metric| metric.text("the name of a metric or role"));
+    let name = fields.optional("name").and_then(|name| line(&name, "a text")).unwrap_or_default().to_owned();
+    let metric = fields.required("metric").and_then(|metric| line(&metric, "the name of a metric or role"));
     let given: Vec<_> = Statistic::WORDS.iter().filter_map(|(word, it)| Some((*it, fields.optional(word)?))).collect();
     let at = fields.optional("at").and_then(|at| {
         let parse = |text: &str| if text == END { Some(None) } else { units::parse_span(text).map(Some) };

@@ -158,7 +158,6 @@ pub(crate) struct Incarnation {
     pub(crate) is_dying: bool,
     pub(crate) handles_sigterm: bool,
     pub(crate) is_terminating: bool,
-    pub(crate) awaits_final_phase: bool,
     pub(crate) phase: Phase,
     /// Tasks that wait for SIGTERM or a phase.
     pub(crate) signalled: Waiters,
@@ -322,7 +321,7 @@ fn accepts(bound: IpAddr, to: IpAddr) -> bool {
 }
 
 fn in_use(address: SocketAddr) -> io::Error {
-    io::Error::new(ErrorKind::AddrInUse, address.to_string())
+    io::Error::new(ErrorKind::AddrInUse, format!("address in use: {address}"))
 }
 
 fn to_endpoints(addresses: [SocketAddr; 2]) -> Box<[Endpoint; 2]> {

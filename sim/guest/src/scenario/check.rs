@@ -53,7 +53,8 @@ pub struct Failure {
 
 impl Guests {
     /// Prepares runs of the default scenario: each program runs once, on a host and in a site of its own, 5 ms from the
-    /// others. After 5 s, generated faults follow for 60 s, and then 60 s without faults.
+    /// others. After 5 s, generated faults follow for 60 s, and then 60 s without faults. Clients alone
+    /// meet no faults.
     pub fn check(&self) -> Check {
         let guests = Self { watchdog: self.watchdog.fresh(), ..self.clone() };
         let scenario = Scenario::parse("the default scenario", &self.default_scenario());
@@ -67,11 +68,13 @@ impl Guests {
         let link = |(a, b): (String, String)| format!("{{between: [{a}, {b}], delay: 5ms, jitter: 1ms}}");
         let pairs = names().enumerate().flat_map(|(index, a)| names().take(index).map(move |b| (b.1, a.1.clone())));
         let guests = self.programs.iter().map(|it| format!("{}: {{client: {}}}", scalar(&it.name), it.is_client));
+        let has_target = self.programs.iter().any(|program| !program.is_client);
+        let schedule = if has_target { "schedule: {chaos: {lengths: 100ms..30s}}" } else { "" };
         // The test harness names a thread after its test, which keeps the files of different tests apart.
         let name = std::thread::current().name().and_then(faultline_scenario::yaml::name::of_file);
         format!(
             "name: {}\ntopology:\n  sites: [{}]\n  hosts: {{{}}}\n  links: [{}]\nguests: {{{}}}\n\
-             phases: {{warm_up: 5s, faults: 60s, quiet_hold: 60s}}\nschedule: {{chaos: {{lengths: 100ms..30s}}}}\n",
+             phases: {{warm_up: 5s, faults: 60s, quiet_hold: 60s}}\n{schedule}",
             name.as_deref().unwrap_or("guests"),
             list(names().map(|(_, site)| site).collect()),
             list(names().map(|(host, site)| format!("{host}: {{site: {site}}}")).collect()),

@@ -1,13 +1,13 @@
 //! The running guests of a scenario. Their panics, errors and endless loops become reports and exits.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_cluster::guest::GuestTimer;
 use faultline_cluster::world::{In, Timer};
 use faultline_run::guard::guard;
 use faultline_scenario::deployment::ProcessKind;
-use faultline_types::guest::{CLIENTS_FINISH, Detail, NO_CLIENT_ERROR, NO_PANIC, NOT_BUSY, Report};
+use faultline_types::guest::{CLIENTS_FINISH, Detail, NO_CLIENT_ERROR, NO_PANIC, NOT_BUSY, Phase, Report};
 use faultline_types::id::ProcessId;
 use faultline_types::process::{Loss, TERMINATED};
 
@@ -18,11 +18,16 @@ use crate::os::{Guest, Limits, Os, Turn};
 use crate::report::printable;
 use crate::world::{Stop, World};
 
+/// A server that exits with an error this often after the fault phase has not recovered.
+const CRASH_LOOP: u32 = 3;
+
 pub(super) struct Live {
     pub(super) world: World<'static>,
     /// The first difference from the journal, until it has been reported.
     pub(super) divergence: Option<String>,
     clients: BTreeSet<ProcessId>,
+    /// Number of errors that each guest has returned after the fault phase.
+    late_exits: BTreeMap<ProcessId, u32>,
     pulse: Arc<Pulse>,
 }
 
@@ -57,7 +62,13 @@ impl Live {
             world.add(id, guest, Box::new(move || Some(start())));
         }
         let clients = deployment.guests().filter(|(_, guest)| guest.is_client).map(|(id, _)| id).collect();
-        Self { world, divergence: None, clients, pulse: guests.watchdog.watch(scenario, *seeds) }
+        Self {
+            world,
+            divergence: None,
+            clients,
+            late_exits: BTreeMap::new(),
+            pulse: guests.watchdog.watch(scenario, *seeds),
+        }
     }
 
     /// Lets a guest handle an input. The effects stay in the system.
@@ -71,7 +82,7 @@ impl Live {
         let exit = match outcome {
             Ok(None) => {
                 if ends {
-                    end(&mut os, is_client);
+                    end(&mut os, is_client && self.world.is_running(me));
                 }
                 return;
             }
@@ -81,8 +92,15 @@ impl Live {
                 drop(os);
                 let error = result.err().map(|error| Detail(printable(chain(&*error))));
                 os = self.world.os.borrow_mut();
-                if let Some(error) = error.as_ref().filter(|_| is_client) {
-                    violate(&mut os, NO_CLIENT_ERROR, format_args!("the client returned an error: {}", error.0));
+                if let Some(Detail(error)) = &error {
+                    let late_exits = self.late_exits.entry(me).or_default();
+                    *late_exits += u32::from(os.turn.phase >= Phase::Recovery);
+                    if is_client {
+                        violate(&mut os, NO_CLIENT_ERROR, format_args!("the client returned an error: {error}"));
+                    } else if *late_exits == CRASH_LOOP {
+                        let text = format_args!("it exited {CRASH_LOOP} times after the faults had ended: {error}");
+                        violate(&mut os, NO_CLIENT_ERROR, text);
+                    }
                 }
                 let exit = if error.is_some() { Some("error") } else { is_terminating.then_some(TERMINATED) };
                 os.report(Report::Returned { error });
@@ -97,7 +115,11 @@ impl Live {
                 Some("busy")
             }
             Err(panicked) => {
-                violate(&mut os, NO_PANIC, panicked);
+                // tokio's own advice would connect the guest to the real network.
+                let is_real_io = panicked.message.contains("IO is disabled");
+                let hint =
+                    if is_real_io { " In a guest, use `faultline_guest::net` instead of `tokio::net`." } else { "" };
+                violate(&mut os, NO_PANIC, format_args!("{panicked}{hint}"));
                 Some("panic")
             }
         };
@@ -118,9 +140,10 @@ impl Live {
     }
 }
 
-fn end(os: &mut Os, is_client: bool) {
-    if is_client && os.me().life.awaits_final_phase {
-        violate(os, CLIENTS_FINISH, "the client had not returned 20 s after the final phase began");
+fn end(os: &mut Os, is_running_client: bool) {
+    if is_running_client {
+        let text = "the client had not returned 20 s after the final phase began; it hangs, or ignores `phase()`";
+        violate(os, CLIENTS_FINISH, text);
     }
     os.with_brokers(|brokers, ctx| brokers.end(ctx));
 }

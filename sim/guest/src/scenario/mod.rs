@@ -54,7 +54,11 @@ impl Guests {
         Self::default()
     }
 
-    /// Registers a program, replacing one of the same name. If it returns an error, the supervisor restarts it.
+    /// Registers a program. If it returns an error, the supervisor restarts it.
+    ///
+    /// # Panics
+    /// If the name is taken, or is not 1 to 58 letters, digits, `-`, `.` and `_`.
+    #[track_caller]
     pub fn host<F, Fut>(self, name: &str, program: F) -> Self
     where
         F: Fn() -> Fut + Send + Sync + 'static,
@@ -63,8 +67,12 @@ impl Guests {
         self.with(Program { name: name.to_owned(), is_client: false, start: Arc::new(move || Box::pin(program())) })
     }
 
-    /// Registers a program that drives the test. In the default scenario it is a client: it starts last, generated
-    /// faults do not target it, and its error fails the run. A scenario file says so with `client: true`.
+    /// Registers a program that drives the test: it starts last, generated faults do not target it, and it must return
+    /// `Ok`. In a scenario file, its guests need `client: true`.
+    ///
+    /// # Panics
+    /// As [`Self::host`].
+    #[track_caller]
     pub fn client<F, Fut>(self, name: &str, program: F) -> Self
     where
         F: Fn() -> Fut + Send + Sync + 'static,
@@ -73,8 +81,13 @@ impl Guests {
         self.with(Program { name: name.to_owned(), is_client: true, start: Arc::new(move || Box::pin(program())) })
     }
 
+    #[track_caller]
     fn with(mut self, program: Program) -> Self {
-        self.programs.retain(|known| known.name != program.name);
+        let name = &program.name;
+        // The default scenario appends `-site`, and a scenario's names have up to 63 characters.
+        let is_valid = name.len() <= 58 && faultline_scenario::guest::is_name(name);
+        assert!(is_valid, "{name:?} is not a valid name for a program; use up to 58 letters, digits, `-`, `.` and `_`");
+        assert!(self.programs.iter().all(|known| known.name != *name), "the program `{name}` is registered twice");
         self.programs.push(program);
         self
     }
@@ -95,6 +108,10 @@ impl Guests {
 impl Launcher for Guests {
     fn programs(&self) -> Vec<String> {
         self.programs.iter().map(|program| program.name.clone()).collect()
+    }
+
+    fn is_client(&self, program: &str) -> bool {
+        self.programs.iter().any(|known| known.name == program && known.is_client)
     }
 
     fn launch(&self, scenario: &Arc<Scenario>, seeds: Seeds) -> Arc<dyn Backend> {

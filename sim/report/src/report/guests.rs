@@ -19,7 +19,8 @@ use super::text::moment;
 /// Maximum number of faults or guests to name; the rest are counted.
 const MAX_NAMED: usize = 6;
 
-/// Returns the effects on the guests' operations, the longest outage first. There is at least one.
+/// Returns the effects on the guests' operations, the longest outage first. There is at least one, unless
+/// the run has a violation.
 pub(super) fn effects(guests: &GuestResults, judgement: &CheckResults) -> Vec<Effect> {
     let mut operations: Vec<_> = guests.operations().collect();
     operations.sort_by_key(|(_, series)| Reverse(series.outage(&guests.window)));
@@ -28,7 +29,14 @@ pub(super) fn effects(guests: &GuestResults, judgement: &CheckResults) -> Vec<Ef
         let text = format!("{} exited with an error {}, first: {error}", guests.name(*guest), many(*count, "time"));
         all.push(Effect { id: "guest-exits", status: Status::Degraded, text });
     }
-    if all.is_empty() && !judgement.ended_early {
+    let is_complete = !judgement.ended_early && guests.violations.is_empty();
+    for client in guests.absent_clients().filter(|_| is_complete) {
+        let text = format!(
+            "the client {client} was not running at the end and had not returned, so its checks are incomplete"
+        );
+        all.push(Effect { id: "guest-exits", status: Status::Degraded, text });
+    }
+    if all.is_empty() && is_complete {
         let text = match guests.passed.len() + judgement.expectations.len() {
             0 => "no guest panicked or failed; they reported no operation or invariant, so nothing else was checked",
             _ => "no guest panicked or failed",
@@ -50,7 +58,8 @@ fn operation(guests: &GuestResults, name: &str, series: &Series) -> Option<Effec
         let _ = write!(text, ", including {} that never finished", grouped(*stuck));
     }
     if outage >= STALL {
-        let _ = write!(text, "; none succeeded for {}", about(outage));
+        let what = if failures == 0 { "the longest wait for one was" } else { "none succeeded for" };
+        let _ = write!(text, "; {what} {}", about(outage));
     }
     if series.is_failing() {
         text.push_str("; still failing at the end");
@@ -67,7 +76,7 @@ pub(super) fn cause(guests: &GuestResults, judgement: &CheckResults) -> Option<C
     let violation = guests.violations.first().map(|it| ("the violation".to_owned(), it.at..=it.at));
     let unmet = || {
         let since = judgement.expectations.iter().filter(|met| met.fails()).find_map(|met| met.since)?;
-        Some(("the missed expectation".to_owned(), since..=since))
+        Some(("the missed expectation".to_owned(), since..=guests.end_of(since)))
     };
     let outage = || {
         let outages = guests.operations().filter_map(|(name, it)| Some((it.outage(&guests.window)?, name, it)));
@@ -81,7 +90,12 @@ pub(super) fn cause(guests: &GuestResults, judgement: &CheckResults) -> Option<C
 }
 
 fn faults(guests: &GuestResults, what: &str, period: RangeInclusive<Instant>) -> String {
+    let begun = guests.faults.iter().filter(|fault| fault.from <= *period.end()).count();
     let (at, faults) = (*period.start(), guests.faults_around(period));
+    let earlier = match begun - faults.len() {
+        0 => String::new(),
+        count => format!(" The cause may also be among {}.", many(count as u64, "earlier fault")),
+    };
     let named = faults
         .iter()
         .take(MAX_NAMED)
@@ -91,9 +105,9 @@ fn faults(guests: &GuestResults, what: &str, period: RangeInclusive<Instant>) ->
     match faults.first().map(|fault| fault.until.filter(|until| *until < at)) {
         None => format!("No fault had begun before {what}."),
         Some(Some(until)) => {
-            format!("No fault was active during {what}; {named} had ended {} earlier.", about(at - until))
+            format!("No fault was active during {what}; {named} had ended {} earlier.{earlier}", about(at - until))
         }
-        Some(None) => format!("Active during {what}: {named}."),
+        Some(None) => format!("Active during {what}: {named}.{earlier}"),
     }
 }
 

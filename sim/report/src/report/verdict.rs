@@ -7,9 +7,11 @@ use faultline_analysis::timeline::topics::TopicNames;
 use faultline_analysis::timeline::{about, many};
 use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::expectations::Met;
+use faultline_analysis::verdict::guests::GuestResults;
 use faultline_invariants::{InvariantReport, Outcome};
 use faultline_run::run::Finished;
 use faultline_scenario::expect::Severity;
+use faultline_types::guest::{CLIENTS_FINISH, INVARIANT_PREFIX, NO_CLIENT_ERROR, NO_PANIC, NOT_BUSY};
 
 use super::answer::{Answer, Status};
 use super::{applications, steps, violations};
@@ -88,7 +90,13 @@ pub fn rows(out: &mut String, label: &str, lines: impl IntoIterator<Item = Strin
 pub(crate) fn checks(judgement: &CheckResults) -> Vec<String> {
     let reports = || judgement.reports.iter();
     let passed = reports().filter(|it| it.outcome == Outcome::Held && it.permitted == 0).count();
-    let passed = passed + judgement.guests.as_ref().map_or(0, |guests| guests.passed.len());
+    let of_guests = |guests: &GuestResults| {
+        let is_violated = |name| guests.violations.iter().any(|it| it.id.strip_prefix(INVARIANT_PREFIX) == Some(name));
+        let is_checked = |name| name != CLIENTS_FINISH || !judgement.ended_early;
+        let built_in = [NO_PANIC, NOT_BUSY, NO_CLIENT_ERROR, CLIENTS_FINISH].into_iter();
+        guests.passed.len() + built_in.filter(|name| is_checked(*name) && !is_violated(*name)).count()
+    };
+    let passed = passed + judgement.guests.as_ref().map_or(0, of_guests);
     let mut counts = vec![format!("{} passed", many(passed as u64, "invariant"))];
     let unchecked = reports().filter(|it| matches!(it.outcome, Outcome::NotJudged(_))).count();
     counts.extend((unchecked > 0).then(|| format!("{unchecked} could not be checked")));

@@ -32,7 +32,12 @@ impl GuestResults {
             }
             (Some((value, ..)), _) => format!("measured {value}"),
             (None, _) if window.is_empty() => "unknown: the run ended earlier".to_owned(),
-            (None, Some(_)) => format!("unknown: the metric has no `{}` in that time", check.statistic.word()),
+            (None, Some(_)) => {
+                format!(
+                    "unknown: the metric has no `{}` in that time; the warm-up does not count",
+                    check.statistic.word()
+                )
+            }
             (None, None) => {
                 format!("unknown: no guest reported it{}", hint(&check.metric, self.metrics.keys().map(|it| &**it)))
             }

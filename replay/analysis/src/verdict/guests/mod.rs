@@ -61,6 +61,7 @@ pub struct GuestResults {
     /// The name of each guest, and whether it is a client.
     guests: BTreeMap<ProcessId, (Arc<str>, bool)>,
     running_clients: BTreeSet<ProcessId>,
+    returned: BTreeSet<ProcessId>,
 }
 
 impl GuestResults {
@@ -69,7 +70,7 @@ impl GuestResults {
         let guests = deployment.guests().map(|(id, guest)| (id, (guest.name.as_str().into(), guest.is_client)));
         let guests: BTreeMap<_, _> = guests.collect();
         let metrics = deployment.roles().into_iter().map(|role| (role.into(), Series::new(MetricKind::Role))).collect();
-        let (violations, passed, stuck, exits, faults, running_clients) = Default::default();
+        let (violations, passed, stuck, exits, faults, running_clients, returned) = Default::default();
         let window = start..=start;
         (!guests.is_empty()).then_some(Self {
             window,
@@ -81,6 +82,7 @@ impl GuestResults {
             faults,
             guests,
             running_clients,
+            returned,
         })
     }
 
@@ -132,6 +134,7 @@ impl GuestResults {
                 }
             }
             Report::Returned { error } => {
+                self.returned.insert(guest);
                 self.forget(guest, now);
                 if let Some(error) = error.as_ref().filter(|_| !self.is_client(guest)) {
                     self.exits.entry(guest).or_insert_with(|| (0, Arc::clone(&error.0))).0 += 1;
@@ -161,6 +164,23 @@ impl GuestResults {
     /// Returns whether a client has started and not returned.
     pub fn has_running_client(&self) -> bool {
         !self.running_clients.is_empty()
+    }
+
+    /// Returns the names of the clients that never returned and are not running: they were killed, or never started.
+    pub fn absent_clients(&self) -> impl Iterator<Item = &str> {
+        let is_absent = |id: &ProcessId| !self.returned.contains(id) && !self.running_clients.contains(id);
+        self.guests.iter().filter(move |(id, (_, is_client))| *is_client && is_absent(id)).map(|(_, (name, _))| &**name)
+    }
+
+    /// Returns the end of the longest sample or outage that began at `since`, or else `since`.
+    pub fn end_of(&self, since: Instant) -> Instant {
+        let samples = self.metrics.values().flat_map(|series| series.samples.iter());
+        let samples = samples.filter(|it| it.at >= since && it.at - since == it.took).map(|it| it.at);
+        let outages = self.operations().filter_map(|(_, series)| series.outage(&(since..=*self.window.end())));
+        samples
+            .chain(outages.filter(|(_, from)| *from == since).map(|(length, _)| since + length))
+            .max()
+            .unwrap_or(since)
     }
 
     /// Ends the run at `now`.

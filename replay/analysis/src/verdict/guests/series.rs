@@ -121,11 +121,8 @@ impl Series {
     pub(super) fn close(&mut self, now: Instant) -> u64 {
         let stuck: Vec<u64> = self.pending.iter().filter(|(_, it)| now - it.1 >= STUCK).map(|(id, _)| *id).collect();
         stuck.iter().for_each(|id| self.end(*id, false, now));
-        // Without further attempts, nothing shows how long the outage went on.
-        let last = if self.pending.is_empty() { self.samples.last().map(|it| it.at) } else { Some(now) };
-        if let Some((since, until)) = self.waiting_since.take().zip(last) {
-            self.waits.push((since, until));
-        }
+        // Only a success ends an outage, even if nothing was attempted any more.
+        self.waiting_since.take().into_iter().for_each(|since| self.waits.push((since, now)));
         stuck.len() as u64
     }
 

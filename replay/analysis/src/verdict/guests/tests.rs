@@ -35,6 +35,12 @@ fn an_outage_runs_from_the_first_attempt_to_the_next_success() {
 }
 
 #[test]
+fn an_outage_that_no_success_ends_lasts_until_the_end() {
+    let series = operations(&[(0, Some(1), true), (10, Some(11), false)]);
+    assert_eq!(seconds(&series, Statistic::Outage, 0), Some(90));
+}
+
+#[test]
 fn an_unfinished_operation_counts_with_its_age_and_fails_only_when_it_is_stuck() {
     for (began, failures) in [(95, 0), (60, 1)] {
         let series = operations(&[(0, Some(1), true), (began, None, false)]);
