@@ -88,7 +88,7 @@ workload!(on_faultline, faultline_guest);
 fn side_by_side(criterion: &mut Criterion) {
     for idle in [0, 124] {
         let mut group = criterion.benchmark_group(format!("guests-{}-hosts", 5 + idle));
-        // turmoil takes seconds per run with many hosts; flat sampling runs it once per sample.
+        // turmoil takes over a minute per run with many hosts; flat sampling runs it once per sample.
         group.sample_size(10).sampling_mode(SamplingMode::Flat);
         for (name, run) in [("faultline", on_faultline as fn(usize) -> usize), ("turmoil", on_turmoil)] {
             group.bench_function(name, |bencher| {
