@@ -319,3 +319,24 @@ fn a_consumer_on_a_cut_off_follower_stalls_silently() {
     readers.retain(|name| name.starts_with("consumer"));
     assert!(readers.iter().all(|name| name == "consumer-zone-c-1") && !readers.is_empty());
 }
+
+#[test]
+fn a_wait_step_changes_no_rule_and_no_count_of_checks() {
+    let names = ["follower-fetching", "consumer-group-wan-cut", "kraft-stretch-cluster", "exactly-once-pipeline"];
+    for name in names {
+        let plain = scenario(name);
+        let text =
+            plain.to_yaml().replace("\nschedule:\n", "\nschedule:\n  steps: [{at: 1s, do: wait, until: no-offline}]\n");
+        let waiting = observe(Scenario::parse(name, &text).unwrap_or_else(|errors| panic!("{}", errors[0])));
+        assert_eq!(waiting.steps().len(), 1, "{name}");
+        let plain = observe(plain);
+        let counts = |run: &Rehearsal| -> Vec<_> {
+            run.finished.judgement.reports.iter().map(|report| (report.name, report.judged, report.permitted)).collect()
+        };
+        assert_eq!(counts(&waiting), counts(&plain), "{name}");
+        assert_eq!(waiting.finished.judgement.recovery, plain.finished.judgement.recovery, "{name}");
+        if name == "follower-fetching" {
+            assert!(counts(&plain).iter().any(|(name, checks, _)| *name == "O-READ-REPLICA" && *checks > 0));
+        }
+    }
+}

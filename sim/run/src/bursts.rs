@@ -7,6 +7,7 @@ use faultline_cluster::node::Node;
 use faultline_cluster::world::Timer;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::deployment::ProcessKind;
+use faultline_scenario::operation::Operation;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::workload::Bursts;
 use faultline_types::id::ProcessId;
@@ -63,7 +64,9 @@ impl BurstSender {
 
 /// Returns the start and end of each burst since the end of the warm-up. Bursts that overlap are merged.
 pub(crate) fn windows(bursts: Bursts, schedule: &Schedule) -> Vec<(Span, Span)> {
-    let mut edges: Vec<Span> = schedule.faults.iter().flat_map(|fault| [fault.at, fault.last_event()]).collect();
+    let faults =
+        schedule.faults.iter().filter(|timed| !matches!(timed.fault.operation(), Some(Operation::Wait { .. })));
+    let mut edges: Vec<Span> = faults.flat_map(|fault| [fault.at, fault.last_event()]).collect();
     edges.sort_unstable();
     let mut windows: Vec<(Span, Span)> = Vec::new();
     for edge in edges {

@@ -341,14 +341,7 @@ fn server(scenario: &Scenario, deployment: &Deployment, host: HostId, sid: Sid) 
 }
 
 fn broker(scenario: &Scenario, deployment: &Deployment, id: BrokerId) -> Broker {
-    let mut broker = Broker::new(broker_spec(scenario, &scenario.cluster.kafka, deployment, id));
-    let workload = &scenario.workload;
-    let has_properties =
-        workload.has_transactions() || workload.named_topics.iter().any(|it| !it.properties.is_empty());
-    // Real clients may create, configure and delete topics at any time.
-    if scenario.has_real_clients() || has_properties {
-        broker.expect_operations();
-    }
+    let broker = Broker::new(broker_spec(scenario, &scenario.cluster.kafka, deployment, id));
     if scenario.phases.random_timers { broker.with_random_timer_phase() } else { broker }
 }
 

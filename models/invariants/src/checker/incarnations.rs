@@ -14,7 +14,7 @@ impl InvariantChecker {
     pub(super) fn replica(&self, process: ProcessId, partition: TopicPartition) -> Option<(usize, usize)> {
         let roster = &self.seen.roster;
         let broker = roster.broker(process)?;
-        if self.seen.holdings.is_empty() && !self.has_recreated {
+        if !self.has_recreated {
             return Some((broker, roster.partition(partition)?));
         }
         let held = self.seen.holdings.get(broker, partition);

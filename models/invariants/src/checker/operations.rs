@@ -134,8 +134,7 @@ impl InvariantChecker {
         if self.seen.settings.on_applied(process, Arc::default()) {
             self.apply_settings(at);
         }
-        // Until the first report, the broker may create its logs again without reporting them.
-        if !has_lost_disk || self.seen.holdings.is_empty() {
+        if !has_lost_disk {
             return;
         }
         for index in 0..self.seen.roster.facts.partitions.len() {

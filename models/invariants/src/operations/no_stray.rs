@@ -128,8 +128,8 @@ fn is_assigned(partition: usize, id: BrokerId, views: Views<'_>) -> bool {
     views.store.is_live(partition) && views.store.replicas(partition).is_some_and(|replicas| replicas.contains(&id))
 }
 
-/// Returns whether a broker has a log of a partition's incarnation. That is unknown for an empty log from before the
-/// operator's first step.
+/// Returns whether a broker has a log of a partition's incarnation. That is unknown for an empty log whose creation
+/// was not observed.
 fn has_log(partition: usize, broker: usize, views: Views<'_>) -> Option<bool> {
     if let Some(holding) = views.holdings.get(broker, views.roster.name(partition)) {
         return Some(holding.exists && holding.partition == Some(partition));

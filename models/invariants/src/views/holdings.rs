@@ -1,6 +1,6 @@
 //! The logs that brokers have created and deleted, and the incarnation of the topic that each belongs to.
 //!
-//! Brokers report this only from an operator's first step on. A log without an entry belongs to the first incarnation.
+//! Real brokers do not report this. A log without an entry belongs to the first incarnation.
 
 use std::collections::BTreeMap;
 
@@ -25,11 +25,6 @@ pub(crate) struct Holdings {
 }
 
 impl Holdings {
-    /// Returns whether no broker has reported a log yet.
-    pub(crate) fn is_empty(&self) -> bool {
-        self.logs.is_empty()
-    }
-
     pub(crate) fn get(&self, broker: usize, name: TopicPartition) -> Option<Holding> {
         self.logs.get(&(broker, name)).copied()
     }

@@ -965,8 +965,7 @@ observations! {
             /// Its `server.properties`.
             config: Arc<BrokerConfig>,
         } = 123,
-        /// A broker created a replica's log. Reported from an operator's first step on; logs created earlier have
-        /// [`TopicId::FIRST`].
+        /// A broker created a replica's log.
         LogCreated {
             /// The partition.
             partition: TopicPartition,
@@ -990,8 +989,7 @@ observations! {
             /// The broker.
             broker: BrokerId,
         } = 128,
-        /// A leader redirected a consumer to a follower (KIP-392). Reported from an operator's first step on, and
-        /// whenever the follower is outside the ISR.
+        /// A leader redirected a consumer to a follower (KIP-392).
         ReadReplicaOffered {
             /// The partition.
             partition: TopicPartition,

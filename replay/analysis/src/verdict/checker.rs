@@ -15,7 +15,7 @@ use faultline_scenario::operation::Operation;
 use faultline_scenario::scenario::Demonstration;
 use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_types::defect::Defects;
-use faultline_types::id::{BrokerId, Group, ProcessId, Topic, TopicPartition};
+use faultline_types::id::{BrokerId, FaultId, Group, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::kafka::config::{Acks, ConsumerConfig, ProducerConfig};
 use faultline_types::kafka::group::config::Rebalancing;
@@ -39,6 +39,8 @@ pub struct RunChecker {
     limit: Option<Span>,
     /// Time by which the recovery phase may outlast the invariants' deadline.
     grace: Span,
+    /// The `wait` steps of the schedule. They disturb nothing, so recovery is not measured from their end.
+    waits: Vec<FaultId>,
     quiet: Option<Instant>,
     /// The time since which every liveness invariant has held.
     held_since: Option<Instant>,
@@ -149,6 +151,7 @@ impl RunChecker {
             hold: scenario.phases.quiet_hold,
             limit: scenario.phases.quiet_limit,
             grace: Span::ZERO,
+            waits: Vec::new(),
             quiet: None,
             held_since: None,
             acknowledged: ByPartition::default(),
@@ -168,6 +171,8 @@ impl RunChecker {
     /// Registers the permanent faults of `schedule`. Call it before the first of them begins.
     pub fn set_schedule(&mut self, schedule: &Schedule) {
         self.permanent.set_schedule(schedule);
+        let is_wait = |timed: &&Timed| matches!(timed.fault.operation(), Some(Operation::Wait { .. }));
+        self.waits = schedule.faults.iter().filter(is_wait).map(|timed| timed.id).collect();
         let deletes = |timed: &Timed| matches!(timed.fault.operation(), Some(Operation::DeleteTopic { .. }));
         self.grace =
             if schedule.faults.iter().any(deletes) { delay_by_deletion(self.checker.facts()) } else { Span::ZERO };
@@ -212,6 +217,11 @@ impl RunChecker {
 
     /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
+        if let Observation::FaultBegin { fault, .. } | Observation::FaultEnd { fault } = &seen.what
+            && self.waits.contains(fault)
+        {
+            return;
+        }
         if let Some((guests, _)) = &mut self.guests {
             guests.observe(seen);
             if !self.has_cluster {

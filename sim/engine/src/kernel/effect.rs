@@ -8,6 +8,7 @@ use super::Simulation;
 use super::event::Event;
 use super::stream::IP_UDP_HEADERS;
 use crate::disk::{Request, Work};
+use crate::net::Path;
 use crate::net::rule::Header;
 
 impl<P: Process> Simulation<P> {
@@ -75,14 +76,14 @@ impl<P: Process> Simulation<P> {
     }
 
     fn send_datagram(&mut self, me: ProcessId, to: ProcessId, message: P::Message) {
-        let (from_host, to_host) = (self.slot(me).host, self.slot(to).host);
+        let path = Path { from: self.slot(me).host, to: self.slot(to).host, lane: self.slot(me).lane };
         let bytes = message.wire_size().saturating_add(IP_UDP_HEADERS);
         let flow = u64::from(me.0) << 16 | u64::from(to.0);
         let header = || {
             let (src, dst) = message.ports().unzip();
             Header { bytes, src, dst, flow, opens: false }
         };
-        let fate = self.network.transit(self.now, (from_host, to_host), bytes, header);
+        let fate = self.network.transit(self.now, path, bytes, header);
         if let Some(at) = fate.copy {
             self.schedule_copy(at, me, to, &message);
         }

@@ -22,6 +22,7 @@ impl<P: Process> Simulation<P> {
             generation: 0,
             port: to.port,
             misdirected: false,
+            lane: self.slot(me).lane,
             ends: [
                 end(me, self.slot(me).incarnation, id, EndState::SynSent),
                 end(to.process, 0, ConnId(0), EndState::Unborn),

@@ -36,8 +36,8 @@ use self::slot::{Host, RunState, Slot};
 pub use self::spec::{HostSpec, LOOPBACK, ProcessSpec, RestartPolicy, SimulationSpec};
 use self::trace::{TraceEntry, What};
 pub use self::view::Unacknowledged;
-use crate::net::Network;
 use crate::net::connection::{Body, Connection};
+use crate::net::{Lane, Network};
 
 /// Maximum number of observations buffered before they go to the observer. A batch covers a few simulated seconds, so
 /// the invariant checkers' code is not reloaded into the CPU cache on every event. The buffer still fits in the L2
@@ -208,6 +208,13 @@ impl<P: Process> Simulation<P> {
             fingerprint.value()
         };
         self.slots.iter().map(state).collect()
+    }
+
+    /// Gives the connections that a process opens their own RNG streams, so that its packets do not change the jitter
+    /// and loss of other processes on its host.
+    #[doc(hidden)]
+    pub fn separate_link_randomness(&mut self, id: ProcessId) {
+        self.slots[usize::from(id.0)].lane = Lane::Separate;
     }
 
     /// Returns a process mutably. Changes made this way are not part of the fingerprint.

@@ -224,15 +224,15 @@ impl<P: Process> Simulation<P> {
         if !matches!(known.ends[usize::from(side)].state, EndState::Established | EndState::Orphaned) {
             return;
         }
-        let [from, to] = [known.ends[usize::from(1 - side)].host, known.ends[usize::from(side)].host];
+        let path = known.path(1 - side);
         let half = &mut known.halves[usize::from(side)];
         let is_event = at_once || half.needs_acks();
-        let wait = half.ack_delay(self.now, &self.hosts[usize::from(from.0)].tcp);
+        let wait = half.ack_delay(self.now, &self.hosts[usize::from(path.from.0)].tcp);
         let delay = if at_once { Span::ZERO } else { wait };
         // Pass the ACK through the link queues now, even if it is delayed, so that it does not block other packets.
         let ack = half.receipt();
         let header = || known.header(1 - side, IP_TCP_HEADERS, false);
-        let fate = self.network.transit(self.now, (from, to), IP_TCP_HEADERS, header);
+        let fate = self.network.transit(self.now, path, IP_TCP_HEADERS, header);
         let Some(at) = fate.at.map(|at| at + delay) else {
             self.counts.lost += 1;
             self.send_feedback(conn, 1 - side, fate.feedback, false);

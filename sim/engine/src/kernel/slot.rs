@@ -12,6 +12,7 @@ use super::queue::Ticket;
 use super::spec::{HostSpec, ProcessSpec, RestartPolicy};
 use crate::clock::Clock;
 use crate::disk::Disk;
+use crate::net::Lane;
 use crate::net::connection::{ConnRef, Side};
 use crate::net::resolver::Resolver;
 use crate::net::tcp::TcpConfig;
@@ -56,6 +57,8 @@ pub(crate) struct Slot<P: Process> {
     /// The monotonic clock as the process saw it last.
     pub(crate) last_seen_time: Instant,
     pub(crate) random: Random,
+    /// The lane of its datagrams and of the connections that it opens.
+    pub(crate) lane: Lane,
     pub(crate) numbers: Numbers,
     /// Bytes that it has on its host's disk.
     pub(crate) on_disk: u64,
@@ -91,6 +94,7 @@ impl<P: Process> Slot<P> {
             incarnation: 0,
             last_seen_time: Instant::ZERO,
             random: Random::new(seed, Purpose::Process, stream),
+            lane: Lane::Common,
             numbers: Numbers::default(),
             on_disk: 0,
             listening: Vec::new(),

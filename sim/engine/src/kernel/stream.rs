@@ -127,7 +127,7 @@ impl<P: Process> Simulation<P> {
         if half.deadline == Instant::MAX {
             half.deadline = last_leaves + half.rtt.timeout(tcp);
         }
-        let fate = self.network.transit(now, (from, to), bytes, || known.header(side, bytes, false));
+        let fate = self.network.transit(now, known.path(side), bytes, || known.header(side, bytes, false));
         let Some(at) = fate.at else {
             self.counts.lost += 1;
             self.send_feedback(conn, side, fate.feedback, false);
@@ -364,11 +364,13 @@ impl<P: Process> Simulation<P> {
     /// Sends a packet without data. Returns whether it arrives.
     pub(super) fn send_bare(&mut self, conn: ConnRef, side: Side, packet: Packet) -> bool {
         let known = &mut self.conns[conn.index as usize];
-        let [from, to] = [known.ends[usize::from(side)].host, known.ends[usize::from(1 - side)].host];
         let opens = packet == Packet::Syn;
         let header = || known.header(side, IP_TCP_HEADERS, opens);
-        let fate =
-            if known.misdirected { LOST } else { self.network.transit(self.now, (from, to), IP_TCP_HEADERS, header) };
+        let fate = if known.misdirected {
+            LOST
+        } else {
+            self.network.transit(self.now, known.path(side), IP_TCP_HEADERS, header)
+        };
         let Some(at) = fate.at else {
             self.counts.lost += 1;
             // An RST never triggers a response.

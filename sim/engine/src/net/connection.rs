@@ -13,6 +13,7 @@ use faultline_types::time::{Instant, Span};
 use super::congestion::{FULL_SEGMENT, Window};
 use super::rule::Header;
 use super::tcp::{RttEstimator, Stamp, TcpConfig};
+use super::{Lane, Path};
 use crate::kernel::queue::Ticket;
 
 /// A handle to a connection; stale once both ends have dropped it.
@@ -61,12 +62,18 @@ pub(crate) struct Connection<M> {
     pub(crate) port: Port,
     /// Whether the address belongs to no host, so that no packet arrives.
     pub(crate) misdirected: bool,
+    pub(crate) lane: Lane,
     pub(crate) ends: [End; 2],
     /// The stream sent by each end.
     pub(crate) halves: [Half<M>; 2],
 }
 
 impl<M> Connection<M> {
+    /// Returns the path of a packet from the end `side`.
+    pub(crate) fn path(&self, side: Side) -> Path {
+        Path { from: self.ends[usize::from(side)].host, to: self.ends[usize::from(1 - side)].host, lane: self.lane }
+    }
+
     /// Returns the header that network rules match on, for a packet from the end `side`. `bytes` is the packet's size
     /// including headers.
     pub(crate) fn header(&self, side: Side, bytes: u32, opens: bool) -> Header {

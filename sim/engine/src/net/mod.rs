@@ -50,6 +50,22 @@ pub(crate) enum SenderFeedback {
 
 pub(crate) const LOST: Fate = Fate { at: None, copy: None, ordered: true, feedback: SenderFeedback::Nothing };
 
+/// Selects the RNG streams that decide a packet's jitter and loss. Packets of one lane do not shift the random values of
+/// the other, but both meet the same rules and queues.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Lane {
+    Common,
+    Separate,
+}
+
+/// The sender, the receiver and the lane of a packet.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Path {
+    pub(crate) from: HostId,
+    pub(crate) to: HostId,
+    pub(crate) lane: Lane,
+}
+
 /// A directed pair of hosts.
 #[derive(Clone, Debug)]
 struct Pair {
@@ -68,9 +84,9 @@ struct Pair {
     /// Active netem rules, oldest first.
     netems: Vec<RuleId>,
     /// Separate RNG streams for the route and for rules, so that adding a rule does not change the route's random
-    /// values. Created on first use.
-    base: Option<Box<Random>>,
-    disturbed: Option<Box<Random>>,
+    /// values. Indexed by lane, and created on first use.
+    base: [Option<Box<Random>>; 2],
+    disturbed: [Option<Box<Random>>; 2],
 }
 
 impl Pair {
@@ -84,8 +100,8 @@ impl Pair {
             cuts: u32::from(known.is_none()),
             filters: Vec::new(),
             netems: Vec::new(),
-            base: None,
-            disturbed: None,
+            base: [None, None],
+            disturbed: [None, None],
         };
         pair.refresh(routes);
         pair
@@ -161,7 +177,8 @@ impl Network {
     pub(crate) fn rekey(&mut self, seed: u64) {
         self.seed = seed;
         for pair in &mut self.pairs {
-            (pair.base, pair.disturbed) = (None, None);
+            pair.base.fill(None);
+            pair.disturbed.fill(None);
         }
     }
 
@@ -230,31 +247,25 @@ impl Network {
 
     /// Decides whether and when a packet that leaves at `now` arrives.
     #[inline(always)]
-    pub(crate) fn transit(
-        &mut self,
-        now: Instant,
-        (from, to): (HostId, HostId),
-        bytes: u32,
-        header: impl FnOnce() -> Header,
-    ) -> Fate {
-        let index = usize::from(from.0) * self.hosts + usize::from(to.0);
+    pub(crate) fn transit(&mut self, now: Instant, path: Path, bytes: u32, header: impl FnOnce() -> Header) -> Fate {
+        let index = usize::from(path.from.0) * self.hosts + usize::from(path.to.0);
         let pair = &mut self.pairs[index];
         self.between_sites += if pair.crosses_sites { u64::from(bytes) } else { 0 };
         if !pair.is_plain {
-            return self.transit_under_rules(now, from, to, &header());
+            return self.transit_under_rules(now, path, &header());
         }
-        let draws = || Box::new(stream(self.seed, &self.streams, from, to, 0));
-        let way = sample(&pair.latency, (&mut pair.base, draws));
+        let draws = || Box::new(stream(self.seed, &self.streams, path, 0));
+        let way = sample(&pair.latency, (&mut pair.base[path.lane as usize], draws));
         Fate { at: way.map(|way| now + way), ..LOST }
     }
 
     /// [`Self::transit`] between hosts with a rule, a netem or a bandwidth limit.
     #[inline(never)]
-    fn transit_under_rules(&mut self, now: Instant, from: HostId, to: HostId, packet: &Header) -> Fate {
-        let index = usize::from(from.0) * self.hosts + usize::from(to.0);
+    fn transit_under_rules(&mut self, now: Instant, path: Path, packet: &Header) -> Fate {
+        let index = usize::from(path.from.0) * self.hosts + usize::from(path.to.0);
         let bytes = packet.bytes;
         if !self.pairs[index].filters.is_empty()
-            && let Some(feedback) = self.stopped(index, from, to, packet)
+            && let Some(feedback) = self.stopped(index, path, packet)
         {
             return Fate { feedback, ..LOST };
         }
@@ -264,22 +275,25 @@ impl Network {
         }
         let is_disturbed = !pair.netems.is_empty();
         let route = self.routes[pair.route as usize].as_ref().expect("a pair without a route counts as cut");
-        let draws = || Box::new(stream(self.seed, &self.streams, from, to, 0));
+        let draws = || Box::new(stream(self.seed, &self.streams, path, 0));
         let ordered = route.shapers.is_empty();
         let ways = if ordered {
-            let Some(way) = on_links(route, &mut self.lines, (&mut pair.base, draws), now, bytes) else { return LOST };
+            let Some(way) = on_links(route, &mut self.lines, (&mut pair.base[path.lane as usize], draws), now, bytes)
+            else {
+                return LOST;
+            };
             [Some(way), None]
         } else {
-            let random = pair.base.get_or_insert_with(draws);
-            let leave = shape(route, &mut self.shapers, random, from, now, bytes);
+            let random = pair.base[path.lane as usize].get_or_insert_with(draws);
+            let leave = shape(route, &mut self.shapers, random, path.from, now, bytes);
             let mut arrive = leave.into_iter().flatten().filter_map(|leaves| {
-                let way = on_links(route, &mut self.lines, (&mut pair.base, draws), now, bytes)?;
+                let way = on_links(route, &mut self.lines, (&mut pair.base[path.lane as usize], draws), now, bytes)?;
                 Some(way + (leaves - now))
             });
             [arrive.next(), arrive.next()]
         };
         if is_disturbed {
-            return self.disturb(index, from, to, (now, ways), packet);
+            return self.disturb(index, path, (now, ways), packet);
         }
         let [at, copy] = ways.map(|way| way.map(|way| now + way));
         Fate { at, copy, ordered, feedback: SenderFeedback::Nothing }
@@ -287,7 +301,7 @@ impl Network {
 
     /// Returns the sender's feedback if one of the pair's rules blocks the packet. The routing table applies before any
     /// firewall; among firewall rules, a silent drop takes precedence.
-    fn stopped(&mut self, pair: usize, from: HostId, to: HostId, packet: &Header) -> Option<SenderFeedback> {
+    fn stopped(&mut self, pair: usize, path: Path, packet: &Header) -> Option<SenderFeedback> {
         let pair = &mut self.pairs[pair];
         let mut answer = None;
         for id in &pair.filters {
@@ -300,9 +314,8 @@ impl Network {
                 Effect::Reset | Effect::RefuseNew => answer = answer.or(Some(SenderFeedback::Reset)),
                 Effect::Flows { flows, packets } => {
                     if flow_hash(packet.flow, self.seed) < flows.threshold() {
-                        let random = pair
-                            .disturbed
-                            .get_or_insert_with(|| Box::new(stream(self.seed, &self.streams, from, to, 1)));
+                        let random = pair.disturbed[path.lane as usize]
+                            .get_or_insert_with(|| Box::new(stream(self.seed, &self.streams, path, 1)));
                         if random.word() >> 32 < packets.threshold() {
                             answer = Some(SenderFeedback::Nothing);
                         }
@@ -317,16 +330,10 @@ impl Network {
 
     /// Passes a packet through the pair's netem rules in order. `ways` holds the route latency of each copy of the
     /// packet, which is added to the netem delay.
-    fn disturb(
-        &mut self,
-        pair: usize,
-        from: HostId,
-        to: HostId,
-        (now, ways): (Instant, [Option<Span>; 2]),
-        packet: &Header,
-    ) -> Fate {
+    fn disturb(&mut self, pair: usize, path: Path, (now, ways): (Instant, [Option<Span>; 2]), packet: &Header) -> Fate {
         let pair = &mut self.pairs[pair];
-        let random = pair.disturbed.get_or_insert_with(|| Box::new(stream(self.seed, &self.streams, from, to, 1)));
+        let random = pair.disturbed[path.lane as usize]
+            .get_or_insert_with(|| Box::new(stream(self.seed, &self.streams, path, 1)));
         let mut copies = [Some(now), None];
         for id in &pair.netems {
             let active = self.rules.get_mut(id).expect("a pair refers to active rules");
@@ -334,7 +341,7 @@ impl Network {
             if !active.rule.is_for(packet) {
                 continue;
             }
-            let state = &mut active.states[if netem.shared { 0 } else { usize::from(from.0) }];
+            let state = &mut active.states[if netem.shared { 0 } else { usize::from(path.from.0) }];
             copies = pass(state, netem, random, copies, packet.bytes);
         }
         let arrivals = |way: Span| copies.into_iter().flatten().map(move |at| at + way);
@@ -418,7 +425,7 @@ fn flow_hash(flow: u64, seed: u64) -> u64 {
 }
 
 #[cold]
-fn stream(seed: u64, streams: &[u64], from: HostId, to: HostId, layer: u64) -> Random {
-    let [from, to] = [from, to].map(|host| streams[usize::from(host.0)]);
-    Random::new(seed, Purpose::Link, together(&[layer, from, to]))
+fn stream(seed: u64, streams: &[u64], path: Path, layer: u64) -> Random {
+    let [from, to] = [path.from, path.to].map(|host| streams[usize::from(host.0)]);
+    Random::new(seed, Purpose::Link, together(&[layer + 2 * path.lane as u64, from, to]))
 }

@@ -177,18 +177,12 @@ impl Session {
         }
         for cluster in self.clusters() {
             await_topics(&cluster, cluster.scenario.workload.all_topics().collect()).await?;
-            let has_steps = self.schedule.faults.iter().any(|timed| timed.fault.operation().is_some());
             for process in self.own(&cluster) {
                 let Some(mut node) = external::client(&cluster.scenario, &cluster.deployment, process) else {
                     continue;
                 };
-                match &mut node {
-                    Node::Producer(producer) if has_steps => producer.expect_operations(),
-                    Node::Consumer(consumer) => {
-                        *consumer = consumer.clone().closing_on_sigterm();
-                        has_steps.then(|| consumer.expect_operations());
-                    }
-                    _ => {}
+                if let Node::Consumer(consumer) = &mut node {
+                    *consumer = consumer.clone().closing_on_sigterm();
                 }
                 self.clients.push(Rc::new(Client::start(&cluster, process, node)));
             }

@@ -70,8 +70,6 @@ pub struct Run {
     /// Whether every event due by now has run. False between two events of the same instant.
     is_complete: bool,
     faults_end: Instant,
-    /// Time of the operator's first step, until it has come.
-    first_step: Option<Instant>,
     beyond_violations: bool,
     /// The outcome at the first violation, if the run continued past it.
     first_end: Option<Outcome>,
@@ -131,11 +129,6 @@ fn bursts(clusters: &Members, schedule: &Schedule, start: Instant, earliest: Ins
     clusters.all().iter().filter_map(|cluster| BurstSender::new(cluster, schedule, start, earliest)).collect()
 }
 
-/// Returns the time of the operator's first step in a schedule whose times count from `start`.
-fn first_step(schedule: &Schedule, start: Instant) -> Option<Instant> {
-    schedule.faults.iter().filter(|planned| planned.fault.operation().is_some()).map(|step| start + step.at).min()
-}
-
 /// Passes observations to the checkers and to the caller's observer.
 struct CheckingObserver<'a> {
     clusters: &'a mut Members,
@@ -167,6 +160,10 @@ impl Run {
             clusters.all().iter().map(|one| Monitors::new(&one.scenario, &one.deployment, seeds.start_up)).collect();
         let faults_end = injector.end().max(start + scenario.phases.faults);
         let mut sim = Simulation::new(deploy::simulation(&scenario, &deployment, seeds.start_up));
+        // An operator who only looks at the cluster must not change the run.
+        for admin in deployment.processes.iter().filter(|process| matches!(process.kind, ProcessKind::Admin)) {
+            sim.separate_link_randomness(admin.id);
+        }
         deployment.combined().for_each(|(broker, controller)| sim.join(broker, controller));
         Self {
             sim: WithGuests::new(sim, &scenario, &deployment, seeds),
@@ -184,7 +181,6 @@ impl Run {
             next_checkpoint: Instant::ZERO + CHECKPOINT_INTERVAL,
             is_complete: true,
             faults_end,
-            first_step: first_step(schedule, start),
             beyond_violations: false,
             first_end: None,
         }
@@ -256,8 +252,7 @@ impl Run {
         let faults_end = injector.end().max(self.start() + self.scenario.phases.faults);
         let next_phase_check = if self.phase == Phase::Faults { faults_end } else { self.next_phase_check };
         let bursts = bursts(&self.clusters, schedule, self.start(), self.start().max(self.now()));
-        let first_step = first_step(schedule, self.start());
-        let mut run = Self { injector, bursts, faults_end, first_step, next_phase_check, ..self.clone() };
+        let mut run = Self { injector, bursts, faults_end, next_phase_check, ..self.clone() };
         run.clusters.set_schedule(schedule);
         run
     }
@@ -444,22 +439,7 @@ impl Run {
         sim.show(&mut CheckingObserver { clusters, watcher });
     }
 
-    /// Lets clients follow changes of their topics. Until an operator acts there are none, so a run is identical up to
-    /// that moment whatever its steps are.
-    fn begin_operations(&mut self) {
-        for process in &self.deployment.processes {
-            match self.sim.process_mut(process.id) {
-                Node::Producer(producer) => producer.expect_operations(),
-                Node::Consumer(consumer) => consumer.expect_operations(),
-                _ => {}
-            }
-        }
-    }
-
     fn inject(&mut self) {
-        if self.phase != Phase::StartUp && self.first_step.take_if(|at| *at <= self.sim.now()).is_some() {
-            self.begin_operations();
-        }
         let Self { sim, injector, clusters, phase, .. } = self;
         if *phase != Phase::StartUp && injector.next().is_some_and(|due| due <= sim.now()) {
             injector.act(sim, clusters);

@@ -73,7 +73,8 @@ faultline_types::numbered! {
         CreateTopicsTimeout(u32) = 9,
         /// A single extra ZooKeeper ping, which shifts all later pings to a random point of the ping interval.
         ZkPing = 10,
-        /// Follows [`Broker::expect_operations`], so that the broker acts on it at once.
+        /// Has no effect. Kept for compatibility.
+        #[doc(hidden)]
         OperationsBegin = 11,
         /// A timer of the transaction coordinator, or of a verification.
         Transaction(TxnTimer) = 20,
@@ -183,13 +184,9 @@ impl Broker {
         self
     }
 
-    /// Makes the broker watch for dynamic configuration in ZooKeeper mode, and report the logs that it creates. Real
-    /// brokers always watch. The model saves that traffic until a topic has properties or an operator acts, which also
-    /// keeps a run identical up to the operator's first step.
-    pub fn expect_operations(&mut self) {
-        self.parts.is_operated = true;
-        self.parts.replicas.report_logs();
-    }
+    /// Does nothing: a broker always follows its dynamic configuration.
+    #[doc(hidden)]
+    pub fn expect_operations(&mut self) {}
 
     /// Installs other binaries or another `server.properties`, which take effect at the next start. `version` names the
     /// binaries.
@@ -363,7 +360,7 @@ impl Broker {
     /// Registers the broker once all logs are loaded.
     fn after_recovery(&mut self, ctx: &mut Ctx<'_>) {
         let Self { parts, mode, .. } = self;
-        if parts.phase == Phase::Recovering && parts.replicas.is_loaded() && mode.has_configs(parts) {
+        if parts.phase == Phase::Recovering && parts.replicas.is_loaded() && mode.has_configs() {
             parts.phase = Phase::Registering;
             mode.register(ctx, parts);
         }
@@ -460,9 +457,6 @@ impl Process for Broker {
         self.parts.replicas = old.replicas;
         let lost = self.mode.inherit(mode, &self.parts.spec, loss, random);
         let lost = self.parts.replicas.crash(loss, random) || lost;
-        if old.is_operated {
-            self.expect_operations();
-        }
         lost
     }
 

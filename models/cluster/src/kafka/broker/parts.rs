@@ -74,8 +74,6 @@ pub(crate) struct Parts {
     pub(crate) replicas: ReplicaManager,
     pub(crate) cache: MetadataCache,
     pub(crate) timer_phase: TimerPhase,
-    /// See [`Broker::expect_operations`](super::Broker::expect_operations).
-    pub(crate) is_operated: bool,
     pub(super) connections: Connections,
     pub(super) meta: Meta,
     /// The cluster id that the mode found at this start.
@@ -91,7 +89,6 @@ impl Parts {
             replicas: ReplicaManager::new(spec.id(), config, defects, release, addresses, racks),
             cache: MetadataCache::default(),
             timer_phase: TimerPhase::FromStart,
-            is_operated: false,
             connections: Connections::default(),
             meta: Meta::default(),
             cluster_id: None,

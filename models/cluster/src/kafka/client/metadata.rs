@@ -1,7 +1,7 @@
 //! `Metadata`: the client's view of the cluster, and its refresh schedule.
 //!
-//! A client starts with the partitions that the workload's topics are created with. Only an operator changes them, so
-//! the list stays fixed until [`Metadata::follow_topics`]. From then on, each response replaces it, as in Kafka.
+//! A client starts with the partitions that the workload's topics are created with. Each response replaces that list,
+//! as in Kafka.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -89,8 +89,6 @@ pub(in crate::kafka) struct Metadata {
     discovered: BTreeMap<TopicPartition, u32>,
     entries: Vec<Entry>,
     topics: Option<Arc<[Topic]>>,
-    /// Whether responses add and remove partitions.
-    follows_topics: bool,
     /// Whether [`Defect::EpochSurvivesTopic`] is enabled.
     keeps_old_epochs: bool,
     /// Whether the client follows the leader hints of KIP-951.
@@ -126,7 +124,6 @@ impl Metadata {
         Self {
             entries: partitions.iter().copied().map(Entry::new).collect(),
             discovered: BTreeMap::new(),
-            follows_topics: false,
             keeps_old_epochs: false,
             follows_hints: true,
             topics: (!all_topics).then(|| topics.into()),
@@ -161,27 +158,17 @@ impl Metadata {
         self.follows_hints &= profile != ClientProfile::Sarama;
     }
 
-    /// Lets later responses add and remove partitions.
-    pub(in crate::kafka) const fn follow_topics(&mut self) {
-        self.follows_topics = true;
-    }
-
-    /// Returns whether responses add and remove partitions.
-    pub(in crate::kafka) const fn follows_topics(&self) -> bool {
-        self.follows_topics
-    }
-
     /// Replaces the sorted list of topics to request. If any is new, asks for a refresh to discover its partitions
     /// (`SubscriptionState.groupSubscribe`).
     pub(in crate::kafka) fn set_topics(&mut self, topics: Arc<[Topic]>) {
-        if !topics.iter().all(|topic| self.requests(*topic)) {
-            (self.follows_topics, self.requested) = (true, true);
-        }
+        self.requested |= !topics.iter().all(|topic| self.tracks(*topic));
         self.topics = Some(topics);
     }
 
-    fn requests(&self, topic: Topic) -> bool {
-        self.topics.as_ref().is_none_or(|topics| topics.binary_search(&topic).is_ok())
+    /// Returns whether the snapshot keeps a topic's partitions. The admin client asks for all topics, but keeps only
+    /// the brokers (`AdminMetadataManager`).
+    fn tracks(&self, topic: Topic) -> bool {
+        self.topics.as_ref().is_some_and(|topics| topics.binary_search(&topic).is_ok())
     }
 
     /// Returns the number of partitions that have an index, including those that no longer exist.
@@ -362,13 +349,11 @@ impl Metadata {
         self.controller = response.controller;
         let mut changed = Vec::new();
         for new in &response.partitions {
-            let is_wanted = self.follows_topics && self.requests(new.partition.topic);
+            let is_wanted = self.tracks(new.partition.topic);
             let index = if is_wanted { Some(self.index_or_add(new.partition)) } else { self.index(new.partition) };
             changed.extend(index.filter(|index| self.update_partition(*index, new, listed_changed)));
         }
-        if self.follows_topics {
-            changed.extend(self.remove_omitted(response));
-        }
+        changed.extend(self.remove_omitted(response));
         self.requested |= !response.unknown_topics.is_empty();
         self.pause = match self.pace {
             ClientProfile::Sarama if self.requested => QUICK_RETRY,

@@ -3,6 +3,7 @@
 use faultline_types::defect::Defect;
 use faultline_types::fingerprint::IfSet;
 use faultline_types::id::{BrokerId, TopicId, TopicPartition};
+use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
 use super::ReplicaManager;
@@ -227,7 +228,7 @@ impl ReplicaManager {
         }
         for fetched in &collected.partitions {
             if let Some(replica) = fetched.preferred_read_replica {
-                self.report_offer(ctx, fetched.partition, replica);
+                ctx.observe(Observation::ReadReplicaOffered { partition: fetched.partition, replica });
             }
         }
         let response = FetchResponse { error: ErrorCode::None, session: id, partitions: collected.partitions };

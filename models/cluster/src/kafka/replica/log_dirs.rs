@@ -227,9 +227,7 @@ impl ReplicaManager {
         let mut partition = Partition::new(id, topic_id, dir, Log::new());
         self.shared.log_configs.configure(&mut partition, self.shared.broker);
         self.partitions.insert(id, partition);
-        if self.shared.reports_logs {
-            ctx.observe(Observation::LogCreated { partition: id, topic_id });
-        }
+        ctx.observe(Observation::LogCreated { partition: id, topic_id });
         Ok(())
     }
 

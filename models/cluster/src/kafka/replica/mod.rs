@@ -173,7 +173,6 @@ impl ReplicaManager {
                 storage: Storage::new(config.log_dirs.paths().len()),
                 log_configs: LogConfigs::new(Arc::clone(&config)),
                 quotas: Quotas::default(),
-                reports_logs: false,
                 config,
                 has_strict_min_isr: release.is_some_and(KafkaRelease::has_strict_min_isr),
                 rejects_stale_fetches: false,
@@ -200,11 +199,6 @@ impl ReplicaManager {
     /// periods. Applies until the process exits.
     pub(crate) fn set_timer_phase(&mut self, phase: TimerPhase) {
         self.shared.timer_phase = phase;
-    }
-
-    /// Makes the replica manager report the logs that it creates from now on. Applies until the process exits.
-    pub(crate) fn report_logs(&mut self) {
-        self.shared.reports_logs = true;
     }
 
     /// Replaces `server.properties` and the binaries. They take effect at the next [`ReplicaManager::crash`].

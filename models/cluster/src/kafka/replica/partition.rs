@@ -37,8 +37,6 @@ pub(super) struct Shared {
     pub(super) config: Arc<BrokerConfig>,
     pub(super) log_configs: LogConfigs,
     pub(super) quotas: Quotas,
-    /// Whether new logs are reported as observations.
-    pub(super) reports_logs: bool,
     pub(super) defects: Defects,
     pub(super) protocol: ProtocolVersion,
     pub(super) release: Option<KafkaRelease>,

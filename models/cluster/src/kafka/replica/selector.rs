@@ -2,15 +2,12 @@
 //! KIP-392).
 
 use faultline_types::defect::Defect;
-use faultline_types::id::{BrokerId, TopicPartition};
-use faultline_types::observation::Observation;
+use faultline_types::id::BrokerId;
 
-use super::ReplicaManager;
 use super::partition::{Partition, Read, Shared};
 use crate::kafka::config::{ReplicaSelector, Text};
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::FetchPartition;
-use crate::world::Ctx;
 
 impl Partition {
     /// Returns a live ISR member in the consumer's rack that has the offset, or `None` for the leader
@@ -30,11 +27,13 @@ impl Partition {
         if is_in_rack(shared.broker) {
             return None;
         }
+        // `getPartitionReplicaEndpoints` returns only live brokers. With KAFKA-15390, KRaft mode includes fenced ones.
+        let offers_fenced = shared.broker_epoch.is_some() && shared.defects.has(Defect::FencedReadReplica);
         let holds = |end: u64, start: u64| (start..=end).contains(&offset);
         let candidates = self.remotes.iter().filter(|remote| {
             is_in_rack(remote.id)
                 && (self.isr.isr().contains(&remote.id) || shared.defects.has(Defect::ReadReplicaOutsideIsr))
-                && (cache.is_alive(remote.id) || !shared.checks_read_replica_is_live())
+                && (cache.is_alive(remote.id) || offers_fenced)
                 && remote.log_end.is_some_and(|end| holds(end, remote.log_start))
         });
         let best = candidates.max_by_key(|remote| (remote.log_end, remote.caught_up_at(&shared.sessions), remote.id));
@@ -51,27 +50,6 @@ impl Partition {
                 preferred: Some(preferred),
                 ..Read::default()
             },
-        }
-    }
-}
-
-impl Shared {
-    /// Returns whether a read replica must be live (`getPartitionReplicaEndpoints`). The ISR rule nearly implies this,
-    /// so the check is left out until an operator's first step, and stored replays keep their fingerprints.
-    fn checks_read_replica_is_live(&self) -> bool {
-        let is_kraft = self.broker_epoch.is_some();
-        let matters = self.reports_logs || self.defects.has(Defect::ReadReplicaOutsideIsr);
-        matters && !(is_kraft && self.defects.has(Defect::FencedReadReplica))
-    }
-}
-
-impl ReplicaManager {
-    /// Reports that a consumer is redirected to `replica`. Before an operator's first step, only offers from outside
-    /// the ISR are reported, so that other runs keep their fingerprints.
-    pub(super) fn report_offer(&self, ctx: &mut Ctx<'_>, id: TopicPartition, replica: BrokerId) {
-        let is_in_sync = self.partitions.get(id).is_some_and(|partition| partition.isr.isr().contains(&replica));
-        if self.shared.reports_logs || !is_in_sync {
-            ctx.observe(Observation::ReadReplicaOffered { partition: id, replica });
         }
     }
 }

@@ -10,12 +10,11 @@ pub(crate) mod runbook;
 
 use std::collections::VecDeque;
 
+use faultline_cluster::kafka;
 use faultline_cluster::kafka::client::{API_TIMEOUT, ClientTimer};
-use faultline_cluster::kafka::{self, broker::BrokerTimer};
 use faultline_cluster::node::Node;
 use faultline_cluster::world::Timer;
 use faultline_engine::kernel::Simulation;
-use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::fault::Fault;
 use faultline_scenario::operation::Condition;
 use faultline_scenario::units::say_span;
@@ -82,7 +81,6 @@ pub(super) struct Operator {
     running: Option<Running>,
     /// Whether a step has failed, so that the others are skipped.
     has_stopped: bool,
-    has_begun: bool,
     nodes: Nodes,
     memory: Memory,
 }
@@ -132,16 +130,6 @@ impl Injector {
             return sim.observe(ProcessId(0), Observation::StepEnd { fault, outcome: StepOutcome::Skipped, detail });
         }
         self.announce(index, sim, cluster);
-        if !std::mem::replace(&mut operator.has_begun, true) {
-            let is_broker =
-                |kind: &ProcessKind| matches!(kind, ProcessKind::Broker { .. } | ProcessKind::Replacement { .. });
-            for process in cluster.deployment.own().filter(|process| is_broker(&process.kind)) {
-                if let Node::Broker(broker) = sim.process_mut(process.id) {
-                    broker.expect_operations();
-                }
-                sim.signal(process.id, Timer::Kafka(kafka::Timer::Broker(BrokerTimer::OperationsBegin)));
-            }
-        }
         match procedure::expand(&step.operation, &cluster.scenario, &operator.nodes, &mut operator.memory) {
             Ok(actions) => {
                 operator.running =

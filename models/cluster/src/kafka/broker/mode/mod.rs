@@ -88,7 +88,7 @@ pub(crate) trait Coordination {
     fn start(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts);
 
     /// Returns whether the dynamic configuration is loaded, which must precede the registration.
-    fn has_configs(&self, _parts: &Parts) -> bool {
+    fn has_configs(&self) -> bool {
         true
     }
 

@@ -83,14 +83,9 @@ impl Consumer {
         self.transformer.as_ref().is_none_or(|transformer| transformer.is_idle(&self.client))
     }
 
-    /// Makes the consumer follow added partitions and deleted topics from its next metadata refresh on, also after a
-    /// restart.
-    pub const fn expect_operations(&mut self) {
-        self.client.network.metadata.follow_topics();
-        if let Some(transformer) = &mut self.transformer {
-            transformer.expect_operations();
-        }
-    }
+    /// Does nothing: a consumer always follows added partitions and deleted topics.
+    #[doc(hidden)]
+    pub const fn expect_operations(&mut self) {}
 
     /// Iterates over the partitions that are assigned to this consumer, except those that it knows to be deleted.
     pub fn readable_partitions(&self) -> impl Iterator<Item = TopicPartition> {
@@ -173,14 +168,10 @@ impl Process for Consumer {
     }
 
     fn crash(&mut self, _loss: Loss, _random: &mut Random) -> bool {
-        let is_operated = self.client.network.metadata.follows_topics();
         let spec = ConsumerSpec { start_after: Span::ZERO, ..self.spec.clone() };
         let mut fresh = Self::new(spec);
         let transformer = self.transformer.as_ref().map(|old| Box::new(old.restarted(&mut fresh.client)));
         *self = Self { closes: self.closes, transformer, ..fresh };
-        if is_operated {
-            self.expect_operations();
-        }
         false
     }
 

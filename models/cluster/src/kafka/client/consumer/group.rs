@@ -140,13 +140,6 @@ impl KafkaConsumer {
         if member.commit.is_some() {
             return;
         }
-        // A fixed list of partitions is assigned as it is, so refresh the metadata until all of them exist.
-        let metadata = &self.network.metadata;
-        if !metadata.follows_topics() && (0..self.spec.partitions.len() as u32).any(|index| !metadata.knows(index)) {
-            self.network.request_update();
-            self.pause(ctx, member);
-            return;
-        }
         if !member.assigned.is_empty() && !member.is_prepared {
             let is_eager = member.rebalancing == Rebalancing::Eager;
             let commits = self.spec.config.enable_auto_commit && member.generation.is_some();

@@ -30,8 +30,7 @@ impl KafkaConsumer {
     pub(super) fn lead(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, channel: Node, joined: Joined) {
         let metadata = &mut self.network.metadata;
         metadata.set_topics(topics_of(&joined));
-        member.awaits_metadata =
-            metadata.follows_topics() && (metadata.is_update_requested() || metadata.nodes().is_empty());
+        member.awaits_metadata = metadata.is_update_requested() || metadata.nodes().is_empty();
         (member.stage, member.joined) = (Stage::Assigning, Some(joined));
         self.assign_partitions(ctx, member, channel);
     }
@@ -40,11 +39,7 @@ impl KafkaConsumer {
     pub(super) fn assign_partitions(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, channel: Node) {
         let Some(joined) = member.joined.take_if(|_| !member.awaits_metadata) else { return };
         let (metadata, topics) = (&self.network.metadata, topics_of(&joined));
-        let partitions = if metadata.follows_topics() {
-            partitions_of(metadata, &topics)
-        } else {
-            Arc::clone(&self.spec.partitions)
-        };
+        let partitions = partitions_of(metadata, &topics);
         let assignment = match joined.strategy {
             Strategy::CooperativeSticky => cooperative::assign(&joined.members, &partitions, self.spec.defects),
             strategy => assign(strategy, &joined.members, &partitions),
@@ -65,7 +60,6 @@ impl Member {
     /// assigned (`rejoinNeededOrPending`).
     pub(super) fn rejoin_if_partitions_changed(&mut self, metadata: &Metadata) {
         if self.stage == Stage::Stable
-            && metadata.follows_topics()
             && !metadata.nodes().is_empty()
             && self.led.as_ref().is_some_and(|led| led.partitions != partitions_of(metadata, &led.topics))
         {

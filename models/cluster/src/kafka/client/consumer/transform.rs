@@ -85,10 +85,6 @@ impl Transformer {
         Self { next_value: self.next_value, is_hurried: self.is_hurried, ..Self::new(self.spec.clone(), consumer) }
     }
 
-    pub(super) const fn expect_operations(&mut self) {
-        self.producer.follow_topics();
-    }
-
     pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {
         self.producer.start(ctx);
         self.driver.init(ctx, &mut self.producer);

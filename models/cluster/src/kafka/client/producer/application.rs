@@ -108,11 +108,9 @@ impl Producer {
         self
     }
 
-    /// Makes the producer follow added partitions and deleted topics from its next metadata refresh on, also after a
-    /// restart.
-    pub const fn expect_operations(&mut self) {
-        self.client.network.metadata.follow_topics();
-    }
+    /// Does nothing: a producer always follows added partitions and deleted topics.
+    #[doc(hidden)]
+    pub const fn expect_operations(&mut self) {}
 
     /// Sets whether the bootstrap DNS name now resolves to another cluster. Takes effect at the next lookup.
     pub const fn set_bootstrap_redirected(&mut self, elsewhere: bool) {
@@ -181,7 +179,7 @@ impl Producer {
         }
         let chosen = match self.partitioning.as_mut().filter(|_| !is_hot) {
             Some(partitioning) => partitioning.choose(topic, self.spec.record_size, metadata, accumulator, ctx.random),
-            None => Some(turn).filter(|turn| metadata.lists(*turn) || !metadata.follows_topics()),
+            None => Some(turn).filter(|turn| metadata.lists(*turn)),
         };
         // Kafka chooses the partition only once the metadata has arrived. The model must name one now, and every
         // incarnation of the topic has partition 0.
@@ -252,14 +250,10 @@ impl Process for Producer {
 
     fn crash(&mut self, _loss: Loss, _random: &mut Random) -> bool {
         let spec = ProducerSpec { start_after: Span::ZERO, ..self.spec.clone() };
-        let is_operated = self.client.network.metadata.follows_topics();
         let partitioning = self.partitioning.as_ref().map(Partitioning::restarted);
         let mut fresh = Self::new(spec);
         let txn = self.txn.as_ref().map(|txn| Box::new(txn.restarted(&mut fresh.client)));
         *self = Self { txn, partitioning, next_value: self.next_value, stopped: self.stopped, ..fresh };
-        if is_operated {
-            self.expect_operations();
-        }
         false
     }
 

@@ -145,15 +145,7 @@ impl KafkaProducer {
         let fresh = Self::new(self.spec.clone(), self.network.allow_auto_topic_creation);
         let old = std::mem::replace(self, fresh);
         old.txn.into_iter().for_each(|txn| self.make_transactional(txn.spec));
-        if old.network.metadata.follows_topics() {
-            self.follow_topics();
-        }
         self.start(ctx);
-    }
-
-    /// Makes the producer follow added partitions and deleted topics.
-    pub(super) const fn follow_topics(&mut self) {
-        self.network.metadata.follow_topics();
     }
 
     /// Returns whether the open transaction can only be aborted.

@@ -142,7 +142,6 @@ fn only_sarama_fails_the_records_of_a_partition_without_a_leader() {
 #[test]
 fn franz_go_fails_the_records_of_a_missing_topic_without_blocking() {
     let mut harness = producer(FranzGo, &[]);
-    producer_mut(&mut harness).expect_operations();
     [1, 2].into_iter().for_each(|id| harness.broker_mut(id).leaders.clear());
     send(&mut harness, 1);
     harness.run_for(Span::from_secs(30));

@@ -16,15 +16,6 @@ use crate::testing::Harness;
 
 const SECOND: Span = Span::from_secs(1);
 
-fn operated(mut harness: Harness<Node>) -> Harness<Node> {
-    match harness.process_mut(0) {
-        Node::Producer(producer) => producer.expect_operations(),
-        Node::Consumer(consumer) => consumer.expect_operations(),
-        Node::Admin(_) | Node::Broker(_) => panic!("process 0 is a producer or consumer"),
-    }
-    harness
-}
-
 /// Gives topic 0 this id and `count` empty partitions, which broker 1 leads in epoch 0. None deletes the topic.
 fn replace_topic(harness: &mut Harness<Node>, id: u32, count: u16) {
     for broker in [1, 2] {
@@ -45,7 +36,7 @@ fn written_within(harness: &mut Harness<Node>, span: Span) -> Vec<u16> {
 
 #[test]
 fn a_producer_finds_added_partitions_at_its_next_refresh_and_after_a_restart() {
-    let mut harness = operated(producer(1, Span::from_ms(100), &[("metadata.max.age.ms", "10000")]));
+    let mut harness = producer(1, Span::from_ms(100), &[("metadata.max.age.ms", "10000")]);
     harness.run_for(SECOND * 2);
     replace_topic(&mut harness, 0, 3);
     assert_eq!(written_within(&mut harness, SECOND * 7), [0]);
@@ -59,7 +50,7 @@ fn a_producer_finds_added_partitions_at_its_next_refresh_and_after_a_restart() {
 #[test]
 fn a_producer_blocks_once_on_a_deleted_topic_and_resumes_with_the_new_partitions() {
     let options = [("metadata.max.age.ms", "2000"), ("max.block.ms", "3000")];
-    let mut harness = operated(producer(3, Span::from_ms(100), &options));
+    let mut harness = producer(3, Span::from_ms(100), &options);
     harness.run_for(Span::from_ms(1_500));
     replace_topic(&mut harness, 0, 0);
     harness.run_for(SECOND * 20);
@@ -75,7 +66,7 @@ fn a_producer_blocks_once_on_a_deleted_topic_and_resumes_with_the_new_partitions
 #[test]
 fn a_manually_assigned_consumer_ignores_added_partitions() {
     let config = ConsumerConfig { metadata_max_age_ms: 1_000, ..ConsumerConfig::default() };
-    let mut harness = operated(configured(1, config, Defects::NONE));
+    let mut harness = configured(1, config, Defects::NONE);
     replace_topic(&mut harness, 0, 2);
     harness.run_for(SECOND * 3);
     assert_eq!(harness.broker(1).session.keys().collect::<Vec<_>>(), [&P0]);
@@ -84,7 +75,7 @@ fn a_manually_assigned_consumer_ignores_added_partitions() {
 #[test]
 fn a_consumer_keeps_its_position_in_a_recreated_topic_and_is_reset_or_skips() {
     let check = |values: &[u64], expected: &[(u64, u64)], expected_resets: &[(u64, u64)]| {
-        let mut harness = operated(consumer_with(1, "earliest", Defects::NONE));
+        let mut harness = consumer_with(1, "earliest", Defects::NONE);
         append(&mut harness, 1, P0, 0, &[10, 11]);
         harness.run_for(SECOND);
         // The next fetch fails with UNKNOWN_TOPIC_ID.
@@ -102,7 +93,7 @@ fn a_consumer_keeps_its_position_in_a_recreated_topic_and_is_reset_or_skips() {
 fn lower_epochs_of_a_recreated_topic_are_accepted_unless_the_bug_is_on() {
     for sees_deletion in [false, true] {
         for (defects, records) in [(Defects::NONE, 1), (Defects::NONE.with(Defect::EpochSurvivesTopic), 0)] {
-            let mut harness = operated(consumer_with(1, "earliest", defects));
+            let mut harness = consumer_with(1, "earliest", defects);
             harness.elect(Some(1), 3);
             harness.run_for(SECOND);
             if sees_deletion {

@@ -7,11 +7,10 @@ use super::*;
 
 impl Cluster {
     /// Returns a stable group whose members close on SIGTERM and follow changes of their topic.
-    fn operated(options: &[&[(&str, &str)]]) -> Self {
+    fn with_closing_members(options: &[&[(&str, &str)]]) -> Self {
         let mut cluster = Self::new(Defects::NONE, options);
         for process in (2..).take(options.len()) {
             let Node::Consumer(consumer) = cluster.harness.process_mut(process) else { panic!("consumers come last") };
-            consumer.expect_operations();
             **consumer = consumer.clone().closing_on_sigterm();
         }
         cluster.run_secs(8);
@@ -46,7 +45,7 @@ impl Cluster {
 #[test]
 fn a_closing_member_commits_and_leaves_so_that_nothing_is_read_twice() {
     let options: &[(&str, &str)] = &[("auto.commit.interval.ms", "600000")];
-    let mut cluster = Cluster::operated(&[options, options]);
+    let mut cluster = Cluster::with_closing_members(&[options, options]);
     cluster.produce();
     cluster.run_secs(1);
     cluster.harness.input(3, Input::Terminate);
@@ -60,7 +59,7 @@ fn a_closing_member_commits_and_leaves_so_that_nothing_is_read_twice() {
 #[test]
 fn a_close_without_an_answer_ends_at_its_timeout() {
     for (request_timeout_ms, seconds) in [("60000", 30), ("10000", 10)] {
-        let mut cluster = Cluster::operated(&[&[("request.timeout.ms", request_timeout_ms)]]);
+        let mut cluster = Cluster::with_closing_members(&[&[("request.timeout.ms", request_timeout_ms)]]);
         cluster.harness.hold(2, 0);
         cluster.harness.input(2, Input::Terminate);
         cluster.run_secs(seconds - 1);
@@ -76,7 +75,7 @@ fn a_group_rebalances_for_added_partitions_only_when_its_leader_sees_them() {
     let (quick, slow): (&[_], &[_]) = (&[("metadata.max.age.ms", "10000")], &[("metadata.max.age.ms", "60000")]);
     let mut outcomes = Vec::new();
     for options in [[quick, slow], [slow, quick]] {
-        let mut cluster = Cluster::operated(&options);
+        let mut cluster = Cluster::with_closing_members(&options);
         let added = [4, 5].map(|partition| TopicPartition { topic: Topic(0), partition });
         cluster.elect(&BROKERS, &added, 0, 1);
         cluster.run_secs(20);
@@ -94,7 +93,7 @@ fn a_group_rebalances_for_added_partitions_only_when_its_leader_sees_them() {
 
 #[test]
 fn the_offsets_of_a_deleted_topic_are_removed_for_later_coordinators_too() {
-    let mut cluster = Cluster::operated(&[]);
+    let mut cluster = Cluster::with_closing_members(&[]);
     let both = [0, 1].map(|topic| TopicPartition { topic: Topic(topic), partition: 0 });
     cluster.elect(&BROKERS, &both[1..], 0, 1);
     let commit = |offset| {
@@ -121,7 +120,7 @@ fn after_a_deletion_auto_commit_delays_the_rebalance_by_max_poll_interval() {
     for (auto_commit, held) in [("true", 4), ("false", 0)] {
         let options =
             [("enable.auto.commit", auto_commit), ("max.poll.interval.ms", "20000"), ("metadata.max.age.ms", "1000")];
-        let mut cluster = Cluster::operated(&[&options]);
+        let mut cluster = Cluster::with_closing_members(&[&options]);
         cluster.delete(Topic(0));
         cluster.run_secs(19);
         assert_eq!(cluster.assignments()[0].len(), held, "enable.auto.commit={auto_commit}");

@@ -213,8 +213,8 @@ impl Coordination for ZooKeeperMode {
         self.connect(ctx, parts);
     }
 
-    fn has_configs(&self, parts: &Parts) -> bool {
-        !parts.is_operated || self.configs.has_loaded
+    fn has_configs(&self) -> bool {
+        self.configs.has_loaded
     }
 
     fn register(&mut self, ctx: &mut Ctx<'_>, _parts: &mut Parts) {
@@ -333,7 +333,7 @@ impl Coordination for ZooKeeperMode {
     /// has started to process the session expiry. A blocked event thread may never do so. Also keeps the dynamic
     /// configuration up to date.
     fn resume(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
-        if parts.is_operated && matches!(self.startup_step, StartupStep::Made) && !parts.phase.is_stopping() {
+        if matches!(self.startup_step, StartupStep::Made) && !parts.phase.is_stopping() {
             self.configs.poll(ctx, &mut self.zk);
         }
         if !self.expiring {
