@@ -3,8 +3,6 @@
 //! The journal holds decoded requests. Record payloads, group metadata and commit metadata stay in the gateway, and
 //! the models refer to them by [`ValueId`](crate::id::ValueId) and [`Blob`].
 
-use std::hash::{Hash, Hasher};
-
 use serde::{Deserialize, Serialize};
 
 use crate::id::{BrokerId, HostId, TopicPartition};
@@ -14,25 +12,17 @@ use crate::process::CloseReason;
 use crate::time::{Instant, Span};
 
 /// Refers to bytes that only the gateway can read. Equal bytes have equal numbers.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Blob(pub u32);
 
 impl Blob {
-    /// No bytes. Modelled clients use only this value, which does not affect fingerprints.
+    /// No bytes. Modelled clients use only this value.
     pub const NONE: Self = Self(0);
 
     /// Returns whether this is [`Blob::NONE`].
     pub fn is_none(self) -> bool {
         self == Self::NONE
-    }
-}
-
-impl Hash for Blob {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        if !self.is_none() {
-            state.write_u32(self.0);
-        }
     }
 }
 

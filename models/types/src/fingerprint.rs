@@ -4,14 +4,15 @@ use std::hash::{Hash, Hasher};
 
 /// Declares enums whose variants are hashed by an explicit number (`Variant { .. } = 7`) instead of by position, so
 /// that reordering them does not change any fingerprint. A variant may have no fields, named fields, or one unnamed
-/// field.
+/// field. A field marked `as prose` is not hashed, so that rewording it changes no fingerprint.
 #[macro_export]
 macro_rules! numbered {
     ($(
         $(#[$attribute:meta])*
         $visible:vis enum $name:ident {$(
             $(#[$about:meta])*
-            $variant:ident $({$( $(#[$about_field:meta])* $field:ident: $type:ty ),* $(,)?})? $(($only:ty))? = $number:literal
+            $variant:ident $({$( $(#[$about_field:meta])* $field:ident: $type:ty $(as $prose:ident)? ),* $(,)?})?
+            $(($only:ty $(as $only_prose:ident)?))? = $number:literal
         ),* $(,)?}
     )*) => {$(
         $(#[$attribute])*
@@ -29,20 +30,22 @@ macro_rules! numbered {
                 match self {$(
                     $crate::numbered!(@pattern only, $variant $({$($field),*})? $(($only))?) => {
                         state.write_u8(Number::$variant as u8);
-                        $($( $field.hash(state); )*)?
-                        $( <$only as ::std::hash::Hash>::hash(only, state); )?
+                        $($( $crate::numbered!(@hash state, $field: $type $(as $prose)?); )*)?
+                        $( $crate::numbered!(@hash state, only: $only $(as $only_prose)?); )?
                     }
                 )*}
             }
         }
     )*};
+    (@hash $state:ident, $field:ident: $type:ty) => { <$type as ::std::hash::Hash>::hash($field, $state) };
+    (@hash $state:ident, $field:ident: $type:ty as prose) => { let _ = $field; };
     (@pattern $only:ident, $variant:ident) => { Self::$variant };
     (@pattern $only:ident, $variant:ident {$($field:ident),*}) => { Self::$variant {$($field),*} };
     (@pattern $only:ident, $variant:ident ($type:ty)) => { Self::$variant($only) };
 }
 
-/// A message field that fingerprints leave out, so that replays recorded before the field existed still match. Its
-/// effects on later events are covered as usual.
+/// A message field that fingerprints leave out; they cover its effects on later events. Released fields have this type.
+/// Do not use it for new ones.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(transparent)]
 pub struct Unhashed<T>(pub T);
@@ -51,8 +54,8 @@ impl<T> Hash for Unhashed<T> {
     fn hash<H: Hasher>(&self, _state: &mut H) {}
 }
 
-/// A message field that fingerprints cover only if it is not the default, so that replays of runs that never set it
-/// still match.
+/// A message field that fingerprints cover only if it is not the default. Released fields have this type. Do not use
+/// it for new ones.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(transparent)]
 pub struct IfSet<T>(pub T);
@@ -202,4 +205,24 @@ fn a_variant_is_hashed_by_its_number() {
         (Fingerprint::of(&Derived::_First), Fingerprint::of(&Moved::First)),
     ];
     assert!(pairs.iter().all(|(derived, moved)| derived == moved), "{pairs:?}");
+}
+
+#[test]
+fn rewording_an_observation_keeps_its_fingerprint() {
+    use crate::id::{BrokerId, FaultId};
+    use crate::observation::{DownCause, Observation, StepOutcome};
+
+    let fingerprints = |id: u32, text: &str| {
+        let fault = FaultId(id);
+        let observations = [
+            Observation::FaultBegin { fault, name: "cut".into(), text: text.into(), scope: Box::default() },
+            Observation::StepEnd { fault, outcome: StepOutcome::Done, detail: text.into() },
+            Observation::Down { lossy: false, cause: DownCause::Exited(text.into()) },
+            Observation::ZkIllegalMessage { what: text.into() },
+            Observation::RegistrationFailed { broker: BrokerId(1), reason: text.into() },
+        ];
+        observations.map(|observation| Fingerprint::of(&observation))
+    };
+    assert_eq!(fingerprints(0, "one wording"), fingerprints(0, "another"));
+    assert_ne!(fingerprints(0, "one wording"), fingerprints(1, "one wording"));
 }

@@ -2,7 +2,6 @@
 
 use std::cmp::Ordering;
 use std::fmt;
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -256,8 +255,8 @@ impl fmt::Display for Topic {
 }
 
 /// Distinguishes the incarnations of a topic that is deleted and created again (KIP-516). A topic's first incarnation
-/// has id 0, which does not affect fingerprints.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+/// has id 0.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct TopicId(pub u32);
 
@@ -276,14 +275,6 @@ impl TopicId {
     /// Returns whether this is [`TopicId::FIRST`].
     pub fn is_first(&self) -> bool {
         *self == Self::FIRST
-    }
-}
-
-impl Hash for TopicId {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        if !self.is_first() {
-            state.write_u32(self.0);
-        }
     }
 }
 

@@ -1,7 +1,6 @@
 //! `ZkMetadataCache`: a broker's view of the cluster, built only from UpdateMetadata requests.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use faultline_types::fingerprint::Unhashed;
@@ -17,22 +16,12 @@ pub struct MetadataCache {
     controller: Option<BrokerId>,
     live: BTreeSet<BrokerId>,
     partitions: ByPartition<PartitionLeadership>,
-    leaving: Leaving,
+    /// Live brokers in controlled shutdown. Always empty in ZooKeeper mode.
+    leaving: BTreeSet<BrokerId>,
     /// Epochs of the unfenced brokers. ZooKeeper mode has none.
     broker_epochs: BTreeMap<BrokerId, i64>,
     /// The incarnations of topics that are known to be deleted.
     deleted: BTreeSet<(Topic, TopicId)>,
-}
-
-/// Live brokers in controlled shutdown. Always empty in ZooKeeper mode.
-#[derive(Clone, Debug, Default)]
-struct Leaving(BTreeSet<BrokerId>);
-
-impl Hash for Leaving {
-    /// Omits the length, so that an empty set does not affect fingerprints.
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.0.iter().for_each(|broker| broker.hash(state));
-    }
 }
 
 impl MetadataCache {
@@ -127,7 +116,7 @@ impl MetadataCache {
 
     /// Sets the live brokers that are in controlled shutdown (`isBrokerShuttingDown`).
     pub fn set_leaving(&mut self, leaving: impl IntoIterator<Item = BrokerId>) {
-        self.leaving = Leaving(leaving.into_iter().collect());
+        self.leaving = leaving.into_iter().collect();
     }
 
     /// Replaces the epochs of the unfenced brokers.
@@ -142,7 +131,7 @@ impl MetadataCache {
 
     /// Whether a broker's replicas may join an ISR (`isReplicaIsrEligible`).
     pub fn may_join_isr(&self, broker: BrokerId) -> bool {
-        self.is_alive(broker) && !self.leaving.0.contains(&broker)
+        self.is_alive(broker) && !self.leaving.contains(&broker)
     }
 
     /// The brokers of the last update.

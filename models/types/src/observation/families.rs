@@ -10,7 +10,8 @@ macro_rules! observations {
             $(#[$about_family:meta])*
             $family:ident {$(
                 $(#[$about:meta])*
-                $variant:ident $({$( $(#[$about_field:meta])* $field:ident: $type:ty ),* $(,)?})? = $number:literal
+                $variant:ident $({$( $(#[$about_field:meta])* $field:ident: $type:ty $(as $prose:ident)? ),* $(,)?})?
+                = $number:literal
             ),* $(,)?}
         )*
     ) => {
@@ -18,7 +19,7 @@ macro_rules! observations {
             $(#[$attribute])*
             pub enum $name {$($(
                 $(#[$about])*
-                $variant $({$( $(#[$about_field])* $field: $type ),*})? = $number,
+                $variant $({$( $(#[$about_field])* $field: $type $(as $prose)? ),*})? = $number,
             )*)*}
         }
 

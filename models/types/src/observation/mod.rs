@@ -76,7 +76,7 @@ observations! {
             /// The fault type, for display and grouping: `cut`, `loss`, `kill` ...
             name: Arc<str>,
             /// A full description.
-            text: Arc<str>,
+            text: Arc<str> as prose,
             /// The affected processes, hosts and links.
             scope: Box<FaultScope>,
         } = 4,
@@ -140,7 +140,7 @@ observations! {
         /// A server received a message that is illegal in its current phase and abandoned its role.
         ZkIllegalMessage {
             /// The message and the phase.
-            what: Arc<str>,
+            what: Arc<str> as prose,
         } = 12,
         /// A server's log is now durable up to `zxid`.
         ZkLog {
@@ -341,7 +341,7 @@ observations! {
             /// The broker.
             broker: BrokerId,
             /// The reason.
-            reason: Arc<str>,
+            reason: Arc<str> as prose,
         } = 36,
         /// A broker received SIGTERM and asks the controller to move its leaderships (controlled shutdown).
         ControlledShutdownBegin = 37,
@@ -945,7 +945,7 @@ observations! {
             /// The outcome.
             outcome: StepOutcome,
             /// The result or the error, as a phrase.
-            detail: Arc<str>,
+            detail: Arc<str> as prose,
         } = 120,
         /// An admin client began to send a request that changes the cluster. The request can take effect at any later
         /// time, even after the client has timed out.

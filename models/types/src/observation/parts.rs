@@ -32,7 +32,7 @@ crate::numbered! {
         /// Its host lost power.
         HostCrash = 1,
         /// It exited.
-        Exited(Arc<str>) = 2,
+        Exited(Arc<str> as prose) = 2,
         /// `kill -9`, with loss of all its data on disk.
         DiskLost = 3,
     }

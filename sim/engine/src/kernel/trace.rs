@@ -150,7 +150,7 @@ fn fold_effect<M: Payload, T: Hash>(effect: &Effect<M, T>, into: &mut Fingerprin
         Effect::Fsync(token) => token.hash(into),
         Effect::Read { token, bytes } => (token, bytes).hash(into),
         Effect::Observe(observation) => observation.hash(into),
-        Effect::Exit { reason } => into.write(reason.as_bytes()),
+        Effect::Exit { .. } => {}
     }
 }
 

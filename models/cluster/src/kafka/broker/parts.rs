@@ -1,6 +1,7 @@
 //! The mode-independent components and lifecycle of a broker: load logs, register, serve, shut down (`KafkaBroker`, and
 //! what `KafkaServer` and `BrokerServer` have in common).
 
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use faultline_types::kafka::dynamic_config::DynamicConfigs;
@@ -20,7 +21,7 @@ use crate::kafka::timer_phase::TimerPhase;
 use crate::world::{Ctx, KAFKA_PORT};
 
 /// Lifecycle phase of a broker.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Phase {
     Down,
     /// The mode connects to the cluster. Ends with [`Parts::load_logs`].
@@ -34,6 +35,13 @@ pub(crate) enum Phase {
     Leaving,
     /// No longer serving requests. Holds the exit reason.
     Stopping(&'static str),
+}
+
+impl Hash for Phase {
+    /// Leaves out the exit reason, which is prose.
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        std::mem::discriminant(self).hash(state);
+    }
 }
 
 impl Phase {

@@ -7,7 +7,6 @@
 //!
 //! Clients have no disk. A crash loses all state except the value counter, which belongs to the workload.
 
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use faultline_types::defect::Defects;
@@ -38,18 +37,9 @@ pub use consumer::{Consumer, ConsumerSpec, Fetched, KafkaConsumer, Subscribed, T
 pub use producer::{KafkaProducer, Partitioner, Producer, ProducerSpec, SendResult, TxnClientSpec};
 pub use relay::Relay;
 
-/// Identifies a client within its process. Id 0 is not hashed, so it does not affect the fingerprint of a process with
-/// a single client.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+/// Identifies a client within its process.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClientId(pub u8);
-
-impl Hash for ClientId {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        if self.0 > 0 {
-            state.write_u8(self.0);
-        }
-    }
-}
 
 /// Configuration of a producer or consumer, independent of its owner.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -79,7 +69,7 @@ impl<C> ClientSpec<C> {
 }
 
 /// Timers of clients and their applications.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ClientTimer {
     /// The application starts, or sends its next record.
     Application,
@@ -95,22 +85,6 @@ pub enum ClientTimer {
     Operator,
     /// The warm-up has ended, so the times of a producer's scripted calls begin to count.
     Script,
-}
-
-impl Hash for ClientTimer {
-    /// Hashes a fixed number per variant, as [`numbered!`](faultline_types::numbered) does. The variants of [`Wake`]
-    /// use the numbers that are skipped here.
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        match self {
-            Self::Application => state.write_u8(0),
-            Self::DeleteController => state.write_u8(1),
-            Self::EndOffsets => state.write_u8(6),
-            Self::Burst => state.write_u8(10),
-            Self::Operator => state.write_u8(11),
-            Self::Script => state.write_u8(20),
-            Self::Wake(client, wake) => (wake, client).hash(state),
-        }
-    }
 }
 
 faultline_types::numbered! {

@@ -1,6 +1,5 @@
 //! The voters of the metadata quorum.
 
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -8,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::id::BrokerId;
 
 /// The id of a quorum node's disk (`directory.id` in `meta.properties`). A replacement disk gets a new id.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Directory(u32);
 
 impl Directory {
@@ -22,15 +21,6 @@ impl Directory {
     #[must_use]
     pub fn replaced(self) -> Self {
         Self(self.0 + 1)
-    }
-}
-
-impl Hash for Directory {
-    /// Hashes nothing for a static quorum, so that its fingerprints are the same as before directory ids were modelled.
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        if *self != Self::ANY {
-            state.write_u32(self.0);
-        }
     }
 }
 

@@ -1,7 +1,6 @@
 //! The roles of a quorum node and their deadlines.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{Hash, Hasher};
 
 use faultline_types::id::BrokerId;
 use faultline_types::time::Instant;
@@ -62,20 +61,11 @@ pub(super) struct Nomination {
 }
 
 /// See [`Nomination::leader_endpoint`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum LeaderEndpoint {
     Open,
     /// Only the leader's id is known (`leaderEndpoints` is empty).
     Unknown,
-}
-
-impl Hash for LeaderEndpoint {
-    /// Hashes nothing in the usual case, so that fingerprints recorded before this field existed stay valid.
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        if *self == Self::Unknown {
-            state.write_u8(1);
-        }
-    }
 }
 
 impl Nomination {
