@@ -325,8 +325,9 @@ fn a_wait_step_changes_no_rule_and_no_count_of_checks() {
     let names = ["follower-fetching", "consumer-group-wan-cut", "kraft-stretch-cluster", "exactly-once-pipeline"];
     for name in names {
         let plain = scenario(name);
-        let text =
-            plain.to_yaml().replace("\nschedule:\n", "\nschedule:\n  steps: [{at: 1s, do: wait, until: no-offline}]\n");
+        let text = plain
+            .to_yaml()
+            .replace("\nschedule:\n", "\nschedule:\n  steps: [{at: 1s, step: wait, until: no-offline}]\n");
         let waiting = observe(Scenario::parse(name, &text).unwrap_or_else(|errors| panic!("{}", errors[0])));
         assert_eq!(waiting.steps().len(), 1, "{name}");
         let plain = observe(plain);

@@ -12,21 +12,22 @@
 //! build wrote it.
 //!
 //! CBOR names every field and variant. Unknown fields are ignored and missing ones use `#[serde(default)]`, so files
-//! stay readable as the models change. Files of format 3 also stay readable; see [`format3`].
+//! stay readable as the models change. Files of formats 3 and 4 are migrated when they are read.
 
 use std::hash::Hasher;
 use std::path::{Path, PathBuf};
 
 use faultline_types::fingerprint::Fingerprint;
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use thiserror::Error;
 
-use crate::format3;
 use crate::record::Record;
+use crate::{bug_bits, format3};
 
 const MAGIC: &[u8; 8] = b"FAULTLIN";
 /// The format version. Increment it only if a build that reads the current format could misread the new one.
-const VERSION: u32 = 4;
+const VERSION: u32 = 5;
 const HEADER: usize = 20;
 const CHECKSUM: usize = 8;
 
@@ -48,7 +49,7 @@ pub enum FileError {
         path: PathBuf,
     },
     /// A replay file of another format.
-    #[error("{path}: replay format {found}, but this build reads formats 3 and {VERSION}; replay it with {build}")]
+    #[error("{path}: replay format {found}, but this build reads formats 3 to {VERSION}; replay it with {build}")]
     OtherVersion {
         /// The file.
         path: PathBuf,
@@ -126,7 +127,7 @@ fn parse(path: &Path, bytes: &[u8]) -> Result<Record, FileError> {
         return Err(damaged(format!("{} bytes, too short for a header", bytes.len())));
     }
     let found = u32::from_le_bytes(bytes[8..12].try_into().expect("four bytes were sliced"));
-    if found != VERSION && found != 3 {
+    if !(3..=VERSION).contains(&found) {
         let build = writer(found, &bytes[HEADER..]);
         return Err(FileError::OtherVersion { path: path.to_owned(), found, build });
     }
@@ -139,26 +140,31 @@ fn parse(path: &Path, bytes: &[u8]) -> Result<Record, FileError> {
     if checksum(body).to_le_bytes() != sum {
         return Err(damaged("the checksum does not match".to_owned()));
     }
-    let (record, used) = if found == 3 { format3(body) } else { format4(body) }.map_err(&damaged)?;
+    let (record, used) = decode(found, body).map_err(&damaged)?;
     if used != body.len() {
         return Err(damaged(format!("{} bytes after the record", body.len() - used)));
     }
     Ok(record)
 }
 
-/// Decodes a body of format 4. Returns the record and the number of bytes read.
-fn format4(body: &[u8]) -> Result<(Record, usize), String> {
+/// Decodes CBOR. Returns the value and the number of bytes read.
+fn cbor<T: DeserializeOwned>(body: &[u8]) -> Result<(T, usize), String> {
     let mut rest = body;
-    let record = ciborium::from_reader(&mut rest).map_err(|error| match error {
+    let value = ciborium::from_reader(&mut rest).map_err(|error| match error {
         ciborium::de::Error::Semantic(_, what) => what,
         error => format!("invalid CBOR: {error}"),
     })?;
-    Ok((record, body.len() - rest.len()))
+    Ok((value, body.len() - rest.len()))
 }
 
-/// Decodes a body of format 3. Returns the record and the number of bytes read.
-fn format3(body: &[u8]) -> Result<(Record, usize), String> {
-    let (value, used) = format3::read(body)?;
+/// Decodes a body of a supported format. Returns the record and the number of bytes read.
+fn decode(format: u32, body: &[u8]) -> Result<(Record, usize), String> {
+    let (mut value, used) = match format {
+        3 => format3::read(body)?,
+        4 => cbor(body)?,
+        _ => return cbor(body),
+    };
+    bug_bits::to_names(&mut value)?;
     let record = value.deserialized().map_err(|ciborium::value::Error::Custom(what)| what)?;
     Ok((record, used))
 }
@@ -198,7 +204,7 @@ mod tests {
         let mut coming = Vec::new();
         let fields = BTreeMap::from([("build", "faultline 9.0.0 (abc)"), ("more", "")]);
         ciborium::into_writer(&fields, &mut coming).expect("it is encoded");
-        for (version, body, build) in [(2, old, "faultline 0.0.1"), (5, coming, "faultline 9.0.0 (abc)")] {
+        for (version, body, build) in [(2, old, "faultline 0.0.1"), (6, coming, "faultline 9.0.0 (abc)")] {
             let message = error_message(&framed(version, body.len() as u64, &body, checksum(&body)));
             assert!(message.ends_with(&format!("; replay it with {build}")), "{message}");
         }
@@ -237,7 +243,7 @@ mod tests {
             (MAGIC.to_vec(), "x.flt: damaged replay file: 8 bytes, too short for a header"),
             (
                 framed(9, 9, &body, 0),
-                "x.flt: replay format 9, but this build reads formats 3 and 4; replay it with the build that wrote it",
+                "x.flt: replay format 9, but this build reads formats 3 to 5; replay it with the build that wrote it",
             ),
             (
                 framed(VERSION, 10, &body, 0),

@@ -10,6 +10,7 @@
 //! This crate does not depend on the engine. It runs scenarios through a [`subject::Subject`].
 
 pub mod base;
+mod bug_bits;
 pub mod file;
 mod format3;
 pub mod player;

@@ -4,9 +4,8 @@
 mod table;
 
 use std::fmt;
-use std::hash::{Hash, Hasher};
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 pub use table::Defect;
 
@@ -88,51 +87,70 @@ impl fmt::Display for Defect {
     }
 }
 
-/// A set of enabled bugs.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Defects(u128);
+/// Number of 64-bit words that hold one bit for each known bug.
+const WORDS: usize = Defect::ALL.len().div_ceil(64);
 
-// Each bug needs one bit of `Defects`.
-const _: () = assert!(Defect::ALL.len() <= u128::BITS as usize);
+/// A set of enabled bugs. It is serialised as a list of their names.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Defects([u64; WORDS]);
 
-impl Hash for Defects {
-    /// Hashes the high 64 bits only if any of them is set. Runs that enable only the first 64 bugs thus keep the
-    /// fingerprints that they had when the set was a `u64`.
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        state.write_u64(self.0 as u64);
-        let later = (self.0 >> u64::BITS) as u64;
-        if later != 0 {
-            state.write_u64(later);
+impl Serialize for Defects {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.iter().map(Defect::word).collect::<Vec<_>>().serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for Defects {
+    /// Restores exactly the stored bugs, without those that they imply.
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let mut defects = Self::NONE;
+        for name in Vec::<String>::deserialize(deserializer)? {
+            let defect = Defect::ALL.iter().find(|defect| defect.word() == name).ok_or_else(|| {
+                serde::de::Error::custom(format!("this build has no known bug {name:?}; use the build that stored it"))
+            })?;
+            defects = defects.with_only(*defect);
         }
+        Ok(defects)
     }
 }
 
 impl Defects {
     /// The empty set.
-    pub const NONE: Self = Self(0);
+    pub const NONE: Self = Self([0; WORDS]);
 
     /// Returns whether `defect` is enabled.
     pub const fn has(self, defect: Defect) -> bool {
-        self.0 >> defect as u8 & 1 == 1
+        self.0[defect as usize / 64] >> (defect as usize % 64) & 1 == 1
     }
 
     /// Returns the set with `defect` and the bugs it implies enabled.
     #[must_use]
     pub fn with(self, defect: Defect) -> Self {
         let implied = defect.facts().implies.iter().copied();
-        implied.fold(Self(self.0 | 1 << defect as u8), Self::with)
+        implied.fold(self.with_only(defect), Self::with)
+    }
+
+    const fn with_only(mut self, defect: Defect) -> Self {
+        self.0[defect as usize / 64] |= 1 << (defect as usize % 64);
+        self
     }
 
     /// Returns the set with only `defect` disabled; the bugs it implied stay enabled.
     #[must_use]
-    pub const fn without(self, defect: Defect) -> Self {
-        Self(self.0 & !(1 << defect as u8))
+    pub const fn without(mut self, defect: Defect) -> Self {
+        self.0[defect as usize / 64] &= !(1 << (defect as usize % 64));
+        self
     }
 
     /// Returns the union of two sets.
     #[must_use]
-    pub const fn union(self, other: Self) -> Self {
-        Self(self.0 | other.0)
+    pub const fn union(mut self, other: Self) -> Self {
+        let mut word = 0;
+        while word < WORDS {
+            self.0[word] |= other.0[word];
+            word += 1;
+        }
+        self
     }
 
     /// Returns the known bugs of a version. Unlike [`Self::with`], this adds an implied bug only if the version has it
@@ -146,7 +164,7 @@ impl Defects {
         // very rare in practice: it never happened in 9,731 session expirations.
         let rare = |defect: &Defect| *defect == Defect::HungEventThread;
         let all = Defect::ALL.iter().filter(|defect| has(defect) && !rare(defect));
-        Self(all.fold(0, |bits, defect| bits | 1 << *defect as u8))
+        all.copied().fold(Self::NONE, Self::with_only)
     }
 
     /// Iterates over the enabled bugs.
@@ -178,13 +196,16 @@ fn ids_and_words_are_unique() {
 }
 
 #[test]
-fn the_low_word_keeps_its_serialization_and_fingerprint() {
-    use crate::fingerprint::Fingerprint;
-    let (first, last) = (Defects(1 << 63 | 5), Defects(1 << 64 | 5));
-    assert_eq!(Fingerprint::of(&first), Fingerprint::of(&(1u64 << 63 | 5)));
-    assert_ne!(Fingerprint::of(&last), Fingerprint::of(&5u64));
-    assert_eq!(serde_json::to_string(&first).unwrap(), (1u64 << 63 | 5).to_string());
-    assert_eq!(serde_json::from_str::<Defects>("18446744073709551621").unwrap(), last);
+fn a_set_is_stored_by_name_without_the_bugs_that_it_implies() {
+    for defect in Defect::ALL {
+        let text = format!("[\"{defect}\"]");
+        let set: Defects = serde_json::from_str(&text).unwrap();
+        assert_eq!(set.iter().collect::<Vec<_>>(), [*defect]);
+        assert_eq!(serde_json::to_string(&Defects::NONE.union(set)).unwrap(), text);
+        assert_eq!(set.without(*defect), Defects::NONE);
+    }
+    let error = serde_json::from_str::<Defects>("[\"found-later\"]").unwrap_err();
+    assert!(error.to_string().contains("no known bug \"found-later\""), "{error}");
 }
 
 #[test]

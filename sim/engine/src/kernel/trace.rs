@@ -1,6 +1,6 @@
 //! Event-by-event tracing, for stepping through a run and for comparing two runs that should be identical.
 
-use std::hash::{Hash, Hasher};
+use std::hash::Hash;
 
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::ProcessId;
