@@ -68,7 +68,7 @@ impl GroupCoordinator {
                 group.new_member_added = false;
                 let delay = Span::from_ms(self.config.group_initial_rebalance_delay_ms.into()).min(left);
                 let wait = prolonged(now, delay, left);
-                group.phase = Phase::PreparingRebalance(wait);
+                group.transition_to(Phase::PreparingRebalance(wait));
             }
             _ => self.complete_join(host, name),
         }

@@ -110,7 +110,7 @@ impl GroupCoordinator {
         } else {
             JoinWait { until: host.ctx.now + timeout, extension: None }
         };
-        group.phase = Phase::PreparingRebalance(wait);
+        group.transition_to(Phase::PreparingRebalance(wait));
         observe_state(host.ctx, &self.config, name, group);
     }
 
@@ -147,7 +147,7 @@ impl GroupCoordinator {
         let leader = group.leader.filter(has_joined).or(group.members.keys().copied().find(has_joined));
         if leader.is_none() && !group.members.is_empty() {
             let until = host.ctx.now + group.rebalance_timeout().max(Span::from_ms(1));
-            group.phase = Phase::PreparingRebalance(JoinWait { until, extension: None });
+            group.transition_to(Phase::PreparingRebalance(JoinWait { until, extension: None }));
             return;
         }
         group.leader = leader;
@@ -155,14 +155,14 @@ impl GroupCoordinator {
         group.new_member_added = false;
         group.strategy = group.elect_strategy();
         if group.members.is_empty() {
-            group.phase = Phase::Empty;
+            group.transition_to(Phase::Empty);
             observe_state(host.ctx, &self.config, name, group);
             let record = CoordinatorRecord::Generation(Arc::new(group.stored(name.clone(), &BTreeMap::new())));
             let partition = self.partition_of(name);
             self.appends.append(host, &self.config, partition, [record].into(), Pending::Nothing);
             return;
         }
-        group.phase = Phase::CompletingRebalance;
+        group.transition_to(Phase::CompletingRebalance);
         group.sync_until = Some(host.ctx.now + group.rebalance_timeout());
         observe_state(host.ctx, &self.config, name, group);
         for id in group.members.keys().copied().collect::<Vec<_>>() {

@@ -167,6 +167,24 @@ impl GroupMetadata {
         }
     }
 
+    /// Moves to the next phase (`transitionTo`), which must be valid according to `GroupState.validPreviousStates`.
+    pub(super) fn transition_to(&mut self, next: Phase) {
+        let is_valid = match next {
+            // The phase holds its deadline, so extending the wait enters it again.
+            Phase::PreparingRebalance(_) => true,
+            Phase::Empty | Phase::CompletingRebalance => matches!(self.phase, Phase::PreparingRebalance(_)),
+            Phase::Stable => self.phase == Phase::CompletingRebalance,
+        };
+        assert!(is_valid, "a group cannot go from {:?} to {next:?}", self.phase);
+        assert!(self.leader.is_none_or(|leader| self.members.contains_key(&leader)), "the leader is a member");
+        match next {
+            Phase::Empty => assert!(self.members.is_empty(), "an empty group has no members"),
+            Phase::CompletingRebalance | Phase::Stable => assert!(self.leader.is_some(), "a generation has a leader"),
+            Phase::PreparingRebalance(_) => {}
+        }
+        self.phase = next;
+    }
+
     /// Returns the state as reported in observations.
     pub(super) fn state(&self) -> GroupState {
         match self.phase {

@@ -88,7 +88,7 @@ impl GroupCoordinator {
             }
         }
         if error == ErrorCode::None {
-            group.phase = Phase::Stable;
+            group.transition_to(Phase::Stable);
             let assignment = group.members.iter().map(|(id, member)| (*id, Arc::clone(&member.assignment))).collect();
             host.ctx.observe(Observation::GroupAssigned { group: name.clone(), generation, assignment });
             observe_state(host.ctx, &self.config, name, group);

@@ -133,7 +133,7 @@ impl Partition {
         let bytes = self.log.restart_at(start);
         // KAFKA-9491 (R16): with the bug, the high watermark stays below the new log start offset.
         if shared.defects.has(Defect::StaleHwAfterFullTruncation) {
-            self.log.keep_stale_high_watermark(high_watermark);
+            self.log.keep_stale_high_watermark(high_watermark.min(start));
         }
         ctx.free(bytes);
         self.observe_truncate(ctx, from, high_watermark, TruncateReason::Full);

@@ -132,6 +132,7 @@ impl Log {
         content.producers.update(Header::of(&batch));
         self.log_end = batch.next_offset();
         content.batches.push(batch);
+        self.assert_offsets();
         rolled
     }
 
@@ -158,6 +159,8 @@ impl Log {
         self.synced = self.synced.min(self.log_end);
         self.high_watermark = self.high_watermark.min(self.log_end);
         self.generation += 1;
+        assert!(self.log_end <= to, "a truncation keeps no record at or above its offset");
+        self.assert_offsets();
         Some(bytes)
     }
 
@@ -183,6 +186,7 @@ impl Log {
             self.log_start = to;
             self.epochs_mut().truncate_from_start(to);
             Shared::make_mut(&mut self.content).batches.delete_below(to);
+            self.assert_offsets();
         }
         moves
     }
@@ -270,6 +274,7 @@ impl Log {
         let unsynced = self.content.batches.end() - first_unsynced;
         if unsynced > 0 {
             let survivors = survivors(unsynced as u64) as usize;
+            assert!(survivors <= unsynced, "a power loss adds no batch");
             if survivors < unsynced {
                 let cut_at = self.content.batches.header(first_unsynced + survivors).base_offset;
                 let bytes = self.truncate(cut_at).unwrap_or(0);
@@ -280,6 +285,14 @@ impl Log {
         }
         self.synced = self.log_end;
         self.log_end < before.0
+    }
+
+    /// Asserts the order of the log's offsets. The high watermark may be below the log start offset (KAFKA-9491), and
+    /// so may the flushed offset, because retention does not wait for a flush.
+    fn assert_offsets(&self) {
+        assert!(self.log_start <= self.log_end, "a log does not start after its end");
+        assert!(self.high_watermark <= self.log_end, "the high watermark is not above the LEO");
+        assert!(self.synced <= self.log_end, "only written records are flushed");
     }
 
     /// Returns the index of the batch that contains `offset`, or the end of the batches if it is at or past the LEO.

@@ -190,7 +190,11 @@ impl Transactions {
         let (partition, record) = (self.partition_of(&record.id), Arc::new(record));
         let shard = self.shards.get_mut(&partition.partition).expect("decisions are made only for loaded ids");
         let is_first = !shard.ids.contains_key(&record.id);
-        shard.ids.entry(record.id.clone()).or_insert_with(|| Entry::new(Arc::clone(&record))).is_pending = true;
+        shard
+            .ids
+            .entry(record.id.clone())
+            .or_insert_with(|| Entry::new(Arc::clone(&record)))
+            .prepare_transition(&record);
         let content = TxnAppend::State(CoordinatorRecord::Transaction(Arc::clone(&record)));
         let timeout = record.timeout;
         let write = Write { record, coordinator_epoch: shard.epoch, cause, requester, is_first };

@@ -42,6 +42,22 @@ impl Entry {
         Self { record, last_epoch: None, is_pending: false, unmarked: Vec::new() }
     }
 
+    /// Marks the write of the next state as in progress (`TransactionMetadata.prepareTransitionTo`).
+    pub(super) fn prepare_transition(&mut self, next: &TxnRecord) {
+        assert!(!self.is_pending, "an id has one write in progress at a time");
+        assert!(self.unmarked.is_empty(), "a state changes only after all markers are written");
+        let is_valid = match (self.record.state, next.state) {
+            (TxnState::Prepare(decided), next) => next == TxnState::Complete(decided),
+            (_, TxnState::Complete(_)) => false,
+            (state, TxnState::Empty) => state != TxnState::Ongoing,
+            (state, TxnState::Prepare(Outcome::Commit)) => state == TxnState::Ongoing,
+            // Version 2 can abort a transaction that the coordinator has not seen begin.
+            (_, TxnState::Ongoing | TxnState::Prepare(Outcome::Abort)) => true,
+        };
+        assert!(is_valid, "a transaction cannot go from {:?} to {:?}", self.record.state, next.state);
+        self.is_pending = true;
+    }
+
     /// Refuses requests while a state is being stored or markers are being written.
     fn check_idle(&self) -> Result<(), ErrorCode> {
         let is_busy = self.is_pending || matches!(self.record.state, TxnState::Prepare(_));

@@ -34,6 +34,7 @@ pub(super) fn step(
     let free = member.target.iter().filter(|partition| !taken.contains(partition));
     assigned.extend(free.map(|partition| (*partition, state.target_epoch)));
     assigned.sort_unstable();
+    assert!(assigned.is_sorted_by(|a, b| a.0 < b.0), "a member is assigned each partition once");
     let is_complete = assigned.len() == member.target.len();
     Some(ConsumerMember {
         state: if is_complete { MemberState::Stable } else { MemberState::UnreleasedPartitions },

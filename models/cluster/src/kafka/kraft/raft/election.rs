@@ -268,6 +268,8 @@ impl Raft {
     }
 
     fn become_leader(&mut self, ctx: &mut Ctx<'_>) {
+        let has_won = matches!(&self.role, Role::Candidate(nomination) if nomination.is_won());
+        assert!(has_won || self.spec.defects.has(Defect::LeaderResumesSameEpoch), "only an elected candidate leads");
         let me = self.spec.me;
         let fetch_timeout = self.spec.config.fetch_timeout();
         let quorum_timeout = self.spec.rules.check_quorum.then(|| fetch_timeout + fetch_timeout / 2);
@@ -296,6 +298,7 @@ impl Raft {
     }
 
     fn become_follower(&mut self, ctx: &mut Ctx<'_>, leader: BrokerId, epoch: i32) {
+        assert_ne!(leader, self.spec.me, "a node does not follow itself");
         self.end_change(ctx, VoterChangeEnd::LeaderGone);
         let voted = self.disk.election.voted.filter(|_| epoch == self.disk.election.epoch);
         self.role = self.following(leader, ctx.now);
@@ -352,6 +355,13 @@ impl Raft {
     }
 
     fn store(&mut self, ctx: &mut Ctx<'_>, election: Election) {
+        // A crash or a lost disk can roll the election state back, but a running node never does.
+        let before = self.disk.election;
+        assert!(election.epoch >= before.epoch, "a node's epoch never decreases");
+        if election.epoch == before.epoch {
+            assert!(before.voted.is_none() || election.voted == before.voted, "a node votes once per epoch");
+            assert!(before.leader.is_none() || election.leader == before.leader, "a node knows one leader per epoch");
+        }
         if self.disk.store(ctx, election).is_err() {
             ctx.exit(super::DISK_FAILED);
         }

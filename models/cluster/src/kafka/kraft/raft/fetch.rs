@@ -100,6 +100,8 @@ impl Raft {
 
     /// Appends records as the leader. Delayed fetches receive them before the leader has flushed them.
     pub(super) fn write(&mut self, ctx: &mut Ctx<'_>, records: Vec<Record>) {
+        assert!(matches!(self.role, Role::Leader(_)), "only the leader creates batches");
+        assert!(!records.is_empty(), "a batch has a record");
         let batch = Batch::new(self.disk.log().end(), self.disk.election.epoch, records);
         if !self.append_batch(ctx, Arc::new(batch)) {
             return;
@@ -128,6 +130,7 @@ impl Raft {
 
     pub(super) fn raise_high_watermark(&mut self, ctx: &mut Ctx<'_>, value: Option<u64>) {
         let Some(value) = value.filter(|value| self.high_watermark.is_none_or(|known| *value > known)) else { return };
+        assert!(value <= self.disk.log().end(), "the high watermark is within the log");
         self.high_watermark = Some(value);
         let queued = self.events.len();
         self.deliver();

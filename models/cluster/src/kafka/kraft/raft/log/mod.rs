@@ -117,10 +117,10 @@ impl Log {
         if self.len.is_multiple_of(CHUNK) {
             self.chunks.push(Arc::new(Vec::with_capacity(CHUNK)));
         }
-        if let Some(tail) = self.chunks.last_mut() {
-            Arc::make_mut(tail).push(Entry { batch, digest: digest.value() });
-            self.len += 1;
-        }
+        let tail = self.chunks.last_mut().expect("a chunk is added when the last one is full");
+        Arc::make_mut(tail).push(Entry { batch, digest: digest.value() });
+        self.len += 1;
+        self.assert_consistent();
     }
 
     /// Reads batches starting with the one that contains `from`: up to `max_bytes`, but at least one batch.
@@ -199,6 +199,7 @@ impl Log {
             Arc::make_mut(tail).truncate(keep % CHUNK);
         }
         self.len = keep;
+        self.assert_consistent();
         bytes
     }
 
@@ -218,6 +219,18 @@ impl Log {
     /// Reloads the log after a crash without data loss. Epochs without records are forgotten.
     pub(super) fn reload(&mut self) {
         self.truncate(self.end);
+    }
+
+    /// Asserts that the offsets and the indexes agree with the batches.
+    fn assert_consistent(&self) {
+        assert!(self.synced <= self.end, "only written records are flushed");
+        assert_eq!(self.chunks.len(), self.len.div_ceil(CHUNK), "no chunk is empty");
+        if let Some(last) = self.len.checked_sub(1) {
+            assert_eq!(self.entry(last).batch.next_offset(), self.end, "the log ends with its last batch");
+        }
+        // A new leader's epoch starts at the end of the log, before it has a record.
+        assert!(self.epochs.last().is_none_or(|last| last.start <= self.end), "every epoch starts within the log");
+        assert!(self.voters().is_none_or(|(offset, _)| *offset < self.end), "a truncated voter set is forgotten");
     }
 
     fn assign(&mut self, epoch: i32, start: u64) {
