@@ -1,4 +1,4 @@
-//! Checks histories that the lab recorded on real brokers, as `sim bridge judge` does.
+//! Checks histories that the lab recorded on real brokers, as `sim bridge check` does.
 
 use models::invariants::Outcome;
 use replay::bridge::observe::history::History;

@@ -3,6 +3,9 @@
 #[path = "cli/audit.rs"]
 mod audit;
 
+#[path = "cli/help.rs"]
+mod help;
+
 #[path = "cli/inputs.rs"]
 mod inputs;
 
@@ -143,7 +146,7 @@ fn bad_input_exits_with_2_and_says_what_would_be_valid() {
         ),
         (&["run", "--duration", "99999999999h"], "expected a shorter time"),
         (&["--seed", "1", "--topics", "0"], "--topics 0: expected at least 1"),
-        (&["run", "hw-truncation", "--known-breach", "R-TRUNC-BELOWHW"], "did you mean `R-TRUNC-BELOW-HW`?"),
+        (&["run", "hw-truncation", "--known-violation", "R-TRUNC-BELOWHW"], "did you mean `R-TRUNC-BELOW-HW`?"),
         (&["survey", "--seeds", "9..3"], "expected A..B with A < B"),
         (&["survey", "--queue", "heap"], "expected one of: wheel, binary-heap, 4-ary-heap, radix-heap"),
         (&["run", "--server-properties", "no/*.properties", "--zoo-cfg", "zoo.cfg"], "no such file"),
@@ -166,7 +169,7 @@ fn a_known_violation_is_counted_and_other_violations_still_fail() {
     let (code, report_text) = run(&[]);
     assert_eq!(code, Some(1));
     assert!(report_text.contains("FAIL  R-NO-FULL-TRUNCATION violated"), "{report_text}");
-    let (code, report_text) = run(&["--known-breach", "R-NO-FULL-TRUNCATION"]);
+    let (code, report_text) = run(&["--known-violation", "R-NO-FULL-TRUNCATION"]);
     assert_eq!(code, Some(0), "{report_text}");
     assert!(
         report_text.contains("the scenario lists this as a known violation\n    R-NO-FULL-TRUNCATION "),
@@ -174,7 +177,7 @@ fn a_known_violation_is_counted_and_other_violations_still_fail() {
     );
     // The replay file stores the known violations.
     assert_eq!(sim(folder.path(), &["replay", "it.flt"]).status.code(), Some(0));
-    let output = sim(folder.path(), &["run", "hw-truncation", "--known-breach", "R-CANDIDATE-COMPLETE"]);
+    let output = sim(folder.path(), &["run", "hw-truncation", "--known-violation", "R-CANDIDATE-COMPLETE"]);
     assert!(text(&output).contains("FAIL  R-TRUNC-BELOW-HW violated"), "{}", text(&output));
 }
 

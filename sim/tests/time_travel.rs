@@ -181,7 +181,7 @@ fn odds_name_the_moment_at_which_a_loss_became_likely() {
     });
     let file = format!("last-moment-{}.flt", lossy.expect("one seed of thirty loses a record"));
     let ask = |jobs: &str, format: &str| {
-        let args = ["odds", &file, "--futures", "40", "--moments", "4", "--refine", "3", "--jobs", jobs];
+        let args = ["odds", &file, "--forks", "40", "--moments", "4", "--refine", "3", "--jobs", jobs];
         let output = sim(folder.path(), &[&args[..], &["--format", format]].concat());
         assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
         text(&output)

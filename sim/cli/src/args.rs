@@ -37,8 +37,8 @@ use super::survey::SurveyArgs;
 
 /// Faultline: a deterministic network-partition simulator for Kafka.
 ///
-/// The same scenario and seed always give the same run. Without a subcommand, `sim --seed N` means `sim run
-/// stretch-cluster --seed N`.
+/// The same scenario and seed always give the same run. Without a command, `sim --seed N` means `sim run
+/// stretch-cluster --seed N`, and takes the same options except those that import files.
 ///
 /// Exit status: 0 PASS or DEGRADED, 1 FAIL or a missed CI gate, 2 bad input, 3 internal error or a replay that diverges
 /// from its recording, 130 interrupted, 143 terminated by SIGTERM.
@@ -57,63 +57,88 @@ pub struct Cli {
 }
 
 /// The subcommands.
+// Each needs a group in `help.rs`, and a first paragraph that fits on its line of `sim --help`.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Start here: simulate standard failures on a cluster, and recommend changes that meet your goal in simulation.
+    /// Find which failures a cluster survives, and what to change.
+    ///
+    /// Simulates standard failures, and recommends changes that meet your goal in simulation.
     ///
     /// Exit status: 0 done, 1 invariant violated (or goal missed, with --check), 2 bad input.
     Audit(AuditArgs),
-    /// Run a scenario once and report the verdict, the impact on clients, the causes and the timeline.
+    /// Run a scenario once: verdict, client impact, causes and timeline.
     Run(RunArgs),
-    /// Serve a simulated cluster to your own Kafka clients, put them through its faults, and report what they lost.
+    /// Put your own Kafka clients through a simulated cluster's faults.
+    ///
+    /// Serves the cluster on local ports, and reports what each client lost.
     ///
     /// Exit status: 0 PASS or DEGRADED, 1 FAIL, a missed CI gate or a failed command, 2 bad input, 3 internal error,
     /// 130 or 143 if a signal interrupted the command.
     Serve(ServeArgs),
-    /// Replay a recorded run and check that it matches the recording, or inspect its state at any point in time.
+    /// Repeat a recorded run, or inspect its state at any point in time.
+    ///
+    /// Checks that the run matches the recording.
     Replay(ReplayArgs),
-    /// Write a run as one HTML file: verdict, topology, swimlanes, charts and timeline.
+    /// Write a run as an HTML file with topology, swimlanes and charts.
     ///
     /// Exit status: 0 PASS or DEGRADED, 1 FAIL (the file is still written; see `--exit-zero`), 2 bad input, 3 internal
     /// error.
     Report(ReportArgs),
-    /// Explain a failed or degraded run: its cause, the path of one affected record, and the faults that it needs.
+    /// Explain why a run failed or was degraded.
+    ///
+    /// Prints the cause, the path of one affected record, and the faults that the failure needs.
     Explain(ExplainArgs),
-    /// Show the inputs in which two runs differ, their first differing event, and the result of each.
+    /// Find the first event at which two runs differ.
+    ///
+    /// Also shows the inputs in which they differ, and the result of each.
     Diff(DiffArgs),
-    /// Find when a failure became likely: fork a failing run at several points and plot the failure probability.
+    /// Find when a failure became likely.
+    ///
+    /// Forks a failing run at several points and plots the failure probability.
     Odds(OddsArgs),
-    /// Minimise a failing run: remove faults, hosts and clients, and shorten times, while it violates the same
-    /// invariant.
+    /// Minimise a failing run.
+    ///
+    /// Removes faults, hosts and clients, and shortens times, while the run violates the same invariant.
     ///
     /// Writes a replay file and a scenario file.
     ///
     /// Exit status: 0 shrunk, 1 the run does not fail, 2 bad input, 3 internal error.
     Shrink(ShrinkArgs),
-    /// Run many randomly generated fault schedules, group the failures, and report the smallest seed of each.
+    /// Search for failures with random fault schedules.
+    ///
+    /// Groups the failures, and reports the smallest seed of each.
     Fuzz(FuzzArgs),
-    /// Run many seeds of one scenario and print the range of outage, loss and recovery, with the worst seed.
+    /// Run one scenario with many seeds, and report the worst.
+    ///
+    /// Prints the range of outage, loss and recovery.
     Survey(SurveyArgs),
-    /// Combine the output directories of a campaign's shards into one, with the report of a single run.
+    /// Combine the shards of a `fuzz` or `survey` campaign.
+    ///
+    /// Writes one output directory, with the report of a single run.
     Merge(MergeArgs),
-    /// Tabulate write outage, lost records and recovery for each network partition or site failure, by duration.
+    /// Tabulate the impact of each network partition or site failure.
+    ///
+    /// Prints write outage, lost records and recovery, by the duration of the failure.
     Outcomes(OutcomesArgs),
-    /// Run two scenarios, or the values of a setting (`--vary`), on the same seeds, and compare outage, losses and
-    /// causes.
+    /// Compare two scenarios, or the values of a setting (`--vary`).
+    ///
+    /// Runs them on the same seeds, and compares outage, losses and causes.
     Compare(CompareArgs),
-    /// Compare disaster recovery strategies: RTO, RPO, lost records, failback and running cost.
+    /// Compare disaster recovery strategies: RTO, RPO, failback and cost.
     Dr(DrArgs),
-    /// Validate the simulator against measured runs of real ZooKeeper, Kafka and MirrorMaker clusters.
+    /// Validate the models against measured runs of real clusters.
     Fidelity(FidelityArgs),
-    /// Create a scenario file from your cluster's configuration (`server.properties`, `zoo.cfg`, docker-compose,
-    /// Strimzi) or from another tool's chaos experiment.
+    /// Create a scenario from configuration files or a chaos experiment.
+    ///
+    /// Reads `server.properties`, `zoo.cfg`, docker-compose and Strimzi files, among others.
     Import(ImportArgs),
-    /// Export a fault schedule, with its rollback, for Chaos Mesh, Chaos Toolkit, ChaosBlade, Toxiproxy, Pumba or a
-    /// shell.
+    /// Export a fault schedule and its rollback for a chaos tool.
+    ///
+    /// Supports Chaos Mesh, Chaos Toolkit, ChaosBlade, Toxiproxy, Pumba and shell scripts.
     ///
     /// Exit status: 0 all faults exported, 1 the target tool cannot express some of them, 2 bad input.
     Export(ExportArgs),
-    /// List the invariants that every run is checked against, with their sources, or describe one in detail.
+    /// List the invariants with their sources, or describe one.
     #[command(name = "invariants", alias = "laws")]
     Laws(InvariantsArgs),
     /// Run a scenario's fault schedule on real hosts.
@@ -122,7 +147,7 @@ pub enum Command {
     /// List and show the built-in scenarios.
     #[command(subcommand)]
     Scenarios(ScenariosCommand),
-    /// List and show the known Kafka and ZooKeeper bugs that can be switched on.
+    /// List, verify and search for known Kafka and ZooKeeper bugs.
     #[command(subcommand)]
     Defects(DefectsCommand),
     /// Print a shell completion script.

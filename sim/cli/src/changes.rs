@@ -22,7 +22,7 @@ pub struct Changes {
     #[arg(long, help_heading = HEADING)]
     pub rate: Option<u32>,
     /// Tolerate violations of this invariant and keep looking for others. Repeatable.
-    #[arg(long = "known-breach", value_name = "INVARIANT", help_heading = HEADING)]
+    #[arg(long = "known-violation", alias = "known-breach", value_name = "INVARIANT", help_heading = HEADING)]
     pub known_breaches: Vec<String>,
 }
 

@@ -13,16 +13,18 @@ use super::Failure;
 /// The commands that never run guests.
 const KAFKA_ONLY: [&str; 7] = ["audit", "serve", "outcomes", "dr", "fidelity", "export", "bridge"];
 
+const ABOUT: &str = "Faultline: runs the programs in this executable in a deterministic simulation";
+
 /// Adapts `--help` to an executable with guests.
 pub(super) fn with_help(command: Command) -> Command {
-    let command = command.about(about()).long_about(None);
+    let command = command.about(ABOUT).long_about(long_about());
     KAFKA_ONLY.iter().fold(command, |command, name| command.mut_subcommand(name, |it| it.hide(true)))
 }
 
-fn about() -> String {
+fn long_about() -> String {
     let sim = name();
     format!(
-        "Faultline: runs the programs in this executable as guests of a deterministic simulation.\n\n\
+        "{ABOUT}.\n\n\
          Pass a scenario file with `guests:` to `run`, `survey`, `fuzz`, `compare`, `explain` or `report`, as in `{sim} \
          run FILE.yaml`. Where the help of a command says `sim`, use `{sim}`.\n\n\
          Exit status: 0 PASS or DEGRADED, 1 FAIL or a missed CI gate, 2 bad input, 3 internal error or guests that are \

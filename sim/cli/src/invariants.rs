@@ -125,7 +125,7 @@ fn explain(out: &mut impl Write, name: &str) -> Result<Exit, Failure> {
     }
     writeln!(
         out,
-        "\nTo continue a run after a violation, use --known-breach {name}, or --keep-going for all invariants."
+        "\nTo continue a run after a violation, use --known-violation {name}, or --keep-going for all invariants."
     )?;
     Ok(Exit::Clean)
 }

@@ -22,6 +22,7 @@ pub mod fidelity;
 mod fuzz;
 pub mod gate;
 mod guests;
+mod help;
 pub mod hunt;
 pub mod import;
 mod input;
@@ -59,7 +60,7 @@ mod wrap;
 
 use std::process::ExitCode;
 
-use clap::{CommandFactory, FromArgMatches, Parser};
+use clap::{CommandFactory, FromArgMatches};
 
 use args::{Cli, Command, RunArgs};
 use cluster::ClusterArgs;
@@ -134,10 +135,11 @@ impl From<std::io::Error> for Failure {
 }
 
 fn parse() -> Cli {
-    if !faultline_run::guests::is_installed() {
-        return Cli::parse();
+    let mut command = Cli::command();
+    if faultline_run::guests::is_installed() {
+        command = guests::with_help(command);
     }
-    let mut command = guests::with_help(Cli::command());
+    let mut command = help::grouped(command);
     Cli::from_arg_matches(&command.get_matches_mut()).unwrap_or_else(|error| error.format(&mut command).exit())
 }
 

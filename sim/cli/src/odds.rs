@@ -24,7 +24,8 @@ pub struct OddsArgs {
     pub file: PathBuf,
     /// Number of forked runs per point in time. The smallest detectable change in probability is about 30 percentage
     /// points with 50 runs, and about 10 with 400 runs.
-    #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u64).range(1..=100_000))]
+    #[arg(long = "forks", alias = "futures", value_name = "RUNS")]
+    #[arg(default_value_t = 50, value_parser = clap::value_parser!(u64).range(1..=100_000))]
     pub futures: u64,
     /// Number of points in time, evenly spaced from the end of the warm-up to just before the violation.
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u64).range(2..=1_000))]
@@ -145,7 +146,7 @@ fn describe_jump(jump: &Jump, odds: &Odds) -> String {
         jump.to.at - jump.from.at,
         percent(&jump.from),
         percent(&jump.to),
-        if jump.is_significant { "" } else { ", which may be chance; raise --futures to be sure" }
+        if jump.is_significant { "" } else { ", which may be chance; raise --forks to be sure" }
     );
     for line in jump.story.iter().take(MAX_LINES) {
         let _ = writeln!(out, "  {:>14}  {:<10} {}", show(line.at), line.topic, line.text);

@@ -1,4 +1,4 @@
-//! `sim bridge judge` and `sim bridge compare` on histories of Kafka 3.6.2 and ZooKeeper 3.8.4, in format 1. They are
+//! `sim bridge check` and `sim bridge compare` on histories of Kafka 3.6.2 and ZooKeeper 3.8.4, in format 1. They are
 //! trimmed to every fifth record.
 
 use serde_json::Value;
@@ -30,37 +30,37 @@ fn json(text: &str, kind: &str) -> Value {
 
 #[test]
 fn an_election_without_a_later_write_passes() {
-    let (status, text) = bridge("judge", FLAPPING, &[]);
+    let (status, text) = bridge("check", FLAPPING, &[]);
     assert!(status == 0 && !text.contains("L-ZK-QUORUM violated"), "{text}");
     line(&text, "the cluster recovered");
 }
 
 #[test]
 fn invariants_of_absent_components_do_not_count_as_unchecked() {
-    let (_, text) = bridge("judge", APART, &[]);
+    let (_, text) = bridge("check", APART, &[]);
     assert!(text.contains("Z-LEADERSHIP") && !text.contains("M-CHECKPOINT") && !text.contains("K-VOTE-ONCE"), "{text}");
 }
 
 #[test]
 fn the_timeline_has_the_first_controller_and_the_end_of_a_flap() {
-    let (_, text) = bridge("judge", FLAPPING, &[]);
+    let (_, text) = bridge("check", FLAPPING, &[]);
     assert!(line(&text, "broker1 is elected, epoch 1").trim_start().starts_with('-'), "{text}");
     assert!(line(&text, "f0 ends").trim_start().starts_with("+63.0"), "{text}");
 }
 
 #[test]
 fn an_unreachable_leader_is_not_reported_as_deposed_before_its_successor_serves() {
-    let (_, text) = bridge("judge", FLAPPING, &[]);
+    let (_, text) = bridge("check", FLAPPING, &[]);
     assert!(line(&text, "zk3 no longer leads").trim_start().starts_with("+12.5"), "{text}");
     line(&text, "warning: site frankfurt has no observer");
-    let (_, text) = bridge("judge", FLAPPING, &["--format", "json", "--no-observations"]);
+    let (_, text) = bridge("check", FLAPPING, &["--format", "json", "--no-observations"]);
     let warnings = json(&text, "run")["warnings"].to_string();
     assert!(warnings.contains("zk3 did not answer its observer for 49 s in 4 periods"), "{warnings}");
 }
 
 #[test]
 fn a_history_that_is_cut_short_fails_wherever_it_stops() {
-    assert_eq!(bridge("judge", APART, &[]).0, 0);
+    assert_eq!(bridge("check", APART, &[]).0, 0);
     let after = |part: &str| APART.find(part).expect("the history has it") + part.len();
     for (length, phase) in [
         (after("\n"), "the warm-up"),
@@ -69,10 +69,10 @@ fn a_history_that_is_cut_short_fails_wherever_it_stops() {
         (APART.len() - 3, "the final read"),
     ] {
         let history = &APART[..length];
-        let (status, text) = bridge("judge", history, &["--quiet"]);
+        let (status, text) = bridge("check", history, &["--quiet"]);
         assert!(status == 1 && text.starts_with("FAIL  the history is incomplete") && text.contains(phase), "{text}");
         assert!(!text.contains("no acknowledged record was lost"), "{text}");
-        let (status, text) = bridge("judge", history, &["--format", "json", "--no-observations"]);
+        let (status, text) = bridge("check", history, &["--format", "json", "--no-observations"]);
         let summary = json(&text, "summary");
         assert_eq!((status, &json(&text, "end")["exit"], &summary["status"]), (1, &1.into(), &"fail".into()));
         assert_eq!(summary["effects"][0]["id"], "incomplete-history");

@@ -1,4 +1,4 @@
-//! `sim bridge judge` on the built-in observer's histories of Kafka 4.1.1, from the scenarios in `tests/lab/scenarios`.
+//! `sim bridge check` on the built-in observer's histories of Kafka 4.1.1, from the scenarios in `tests/lab/scenarios`.
 
 use std::io::Read;
 
@@ -28,7 +28,7 @@ fn changed(compressed: &[u8], of: &str, kind: &str, change: impl FnOnce(&mut Val
 
 #[test]
 fn a_healthy_run_passes_at_least_40_invariants_and_names_the_unchecked_ones() {
-    let (status, report) = bridge("judge", &text(KILLED_NODE), &[]);
+    let (status, report) = bridge("check", &text(KILLED_NODE), &[]);
     assert_eq!(status, 0, "{report}");
     let passed = line(&report, "invariants passed;").split_whitespace().nth(1).and_then(|it| it.parse::<u32>().ok());
     assert!(passed >= Some(40), "{report}");
@@ -38,7 +38,7 @@ fn a_healthy_run_passes_at_least_40_invariants_and_names_the_unchecked_ones() {
 
 #[test]
 fn a_loss_is_attributed_to_the_isolated_leader() {
-    let (_, report) = bridge("judge", &text(PLANTED_LOSS), &[]);
+    let (_, report) = bridge("check", &text(PLANTED_LOSS), &[]);
     line(&report, "284 acknowledged records lost in 2 partitions");
     assert!(line(&report, "acks=1: leader broker3 acknowledged records").contains("broker1 took over"));
 }
@@ -46,23 +46,23 @@ fn a_loss_is_attributed_to_the_isolated_leader() {
 /// The last ISR change falls between two polls of broker 3, just as the recovery is checked.
 #[test]
 fn the_delay_of_a_poll_is_not_stale_metadata() {
-    let (_, report) = bridge("judge", &text(PLANTED_LOSS), &[]);
+    let (_, report) = bridge("check", &text(PLANTED_LOSS), &[]);
     assert!(!report.contains("after 14 s: every broker serves the current metadata"), "{report}");
 }
 
 #[test]
 fn a_mirrors_lag_is_checked_against_its_bound() {
     let history = text(MIRROR_CUT);
-    let (status, report) = bridge("judge", &history, &[]);
+    let (status, report) = bridge("check", &history, &[]);
     assert_eq!(status, 0, "{report}");
     line(&report, "1,068 records, 0 duplicates");
-    let (status, report) = bridge("judge", &history.replacen("time: 30s", "time: 5s", 1), &[]);
+    let (status, report) = bridge("check", &history.replacen("time: 30s", "time: 5s", 1), &[]);
     assert!(status == 1 && report.contains("M-LAG"), "{report}");
 }
 
 #[test]
 fn steps_are_reported_with_their_effects() {
-    let (status, report) = bridge("judge", &text(STEPS), &[]);
+    let (status, report) = bridge("check", &text(STEPS), &[]);
     assert_eq!(status, 0, "{report}");
     line(&report, "all 5 steps succeeded");
     line(&report, "reassignment completed for 1 partition (orders-0 is on [3,1])");
@@ -78,7 +78,7 @@ fn a_server_that_misbehaves_violates_an_invariant() {
         (changed(KILLED_NODE, "controller2", "quorum", own_leader), "K-ELECTION-SAFETY"),
         (changed(KILLED_NODE, "broker2", "serves", stale), "L-METADATA-CONVERGES"),
     ] {
-        let (status, report) = bridge("judge", &history, &["--quiet"]);
+        let (status, report) = bridge("check", &history, &["--quiet"]);
         assert!(status == 1 && report.contains(invariant), "{invariant}: {report}");
     }
 }

@@ -5,18 +5,18 @@ use std::process::Stdio;
 
 use super::{folder, missing, run, sim, temp_dir_with};
 
-/// Flags of `sim run`, which `sim` also accepts without a command.
+/// Flags of `sim run`.
 const RUN: &str = "--seed --start-up-seed --format text json --quiet -q --check-determinism --record";
 /// Flags that override a scenario.
-const CHANGES: &str = "--duration --topics --partitions --rate --known-breach";
+const CHANGES: &str = "--duration --topics --partitions --rate --known-violation";
 
 #[test]
 fn every_command_has_the_flags_it_had() {
     let table: &[(&str, &[&str])] = &[
-        ("", &["run replay odds shrink fuzz survey outcomes fidelity invariants scenarios defects", RUN, CHANGES]),
+        ("", &["run replay odds shrink fuzz survey outcomes fidelity invariants scenarios defects"]),
         ("run", &["--server-properties --zoo-cfg", RUN, CHANGES]),
         ("replay", &["--format --at --until --step"]),
-        ("odds", &["--futures --moments --refine --jobs --format"]),
+        ("odds", &["--forks --moments --refine --jobs --format"]),
         ("shrink", &["--scenario --seed --start-up-seed --same-signature --out", CHANGES]),
         ("shrink", &["--budget --runs --jobs --format"]),
         ("fuzz", &["--scenario --seeds --for --profile --strategy --keep-configuration --defect --jobs", CHANGES]),
@@ -42,7 +42,8 @@ fn every_command_has_the_flags_it_had() {
 /// Commands and flags that `--help` no longer lists must keep working, because scripts still use them.
 #[test]
 fn hidden_commands_and_flags_are_still_accepted() {
-    for typed in ["laws --help", "run --laws --help", "survey --laws --queue wheel --help"] {
+    for typed in ["laws --help", "run --laws --help", "survey --laws --queue wheel --help", "bridge judge --help", "odds --futures 2 --help", "run --known-breach I-ORDER --help",
+"--seed 1 --start-up-seed 1 --format text --quiet --check-determinism --help", "--format json -q --record run.flt --help", "--duration 1s --topics 1 --partitions 1 --rate 1 --known-breach I-ORDER --help"] {
         let (status, help) = run(folder().path(), &typed.split(' ').collect::<Vec<_>>());
         assert_eq!(status, Some(0), "{typed}: {help}");
     }

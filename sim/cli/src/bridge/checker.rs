@@ -1,4 +1,4 @@
-//! `sim bridge judge`: checks a history from real hosts against the same invariants as a simulated run, and prints the
+//! `sim bridge check`: checks a history from real hosts against the same invariants as a simulated run, and prints the
 //! same report.
 
 use std::borrow::Cow;
@@ -30,7 +30,7 @@ use crate::args::Format;
 use crate::print::OutputFlags;
 use crate::{Exit, Failure, advice, input, output};
 
-/// Arguments of `sim bridge judge`.
+/// Arguments of `sim bridge check`.
 #[derive(Debug, Args)]
 pub struct JudgeArgs {
     /// History file written by the observers of real hosts; `-` for standard input.

@@ -26,6 +26,7 @@ pub enum BridgeCommand {
     /// Check a history from real hosts against the simulator's invariants, and report it like `sim run`.
     ///
     /// Exit status: 0 passed, 1 an invariant or expectation was violated or the history is incomplete, 2 bad input.
+    #[command(name = "check", alias = "judge")]
     Judge(JudgeArgs),
     /// Compare runs on real hosts with simulated runs of the same scenario.
     ///

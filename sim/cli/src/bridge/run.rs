@@ -160,7 +160,7 @@ fn new_history(args: &RunCommand, scenario: &str) -> Result<(PathBuf, File), Fai
     }
 }
 
-/// Reports on the history, as `sim bridge judge` and `sim bridge compare` do.
+/// Reports on the history, as `sim bridge check` and `sim bridge compare` do.
 fn tell(args: &RunCommand, history: PathBuf) -> Result<Exit, Failure> {
     if args.format == Format::Text {
         writeln!(output::stdout(), "\nhistory    {}", history.display())?;
