@@ -1,12 +1,13 @@
 //! `sim defects`: lists the known bugs and verifies that each one violates its invariant.
 
 use std::io::Write;
+use std::sync::LazyLock;
 
 use clap::{Args, Subcommand};
-use faultline_scenario::Scenario;
 use faultline_scenario::library::{self, Entry};
 use faultline_scenario::scenario::Demonstration;
 use faultline_scenario::schedule::Schedule;
+use faultline_scenario::{Scenario, ScenarioError};
 use faultline_types::defect::Defect;
 
 use super::args::Format;
@@ -57,9 +58,12 @@ pub(super) fn defects(command: &DefectsCommand) -> Result<Exit, Failure> {
 
 /// Returns the names of the built-in scenarios that enable `defect`, other than by running a version that has it.
 pub(super) fn scenarios_about(defect: Defect) -> Result<Vec<&'static str>, Failure> {
+    // `sim defects list` asks about every bug, and parsing takes nearly all of its time.
+    static PARSED: LazyLock<Result<Vec<Scenario>, Vec<ScenarioError>>> =
+        LazyLock::new(|| library::defects().iter().map(Entry::scenario).collect());
+    let scenarios = PARSED.as_ref().map_err(|errors| input::list(errors))?;
     let mut names = Vec::new();
-    for entry in library::defects() {
-        let scenario = entry.scenario().map_err(|errors| input::list(&errors))?;
+    for (entry, scenario) in library::defects().iter().zip(scenarios) {
         let comes_with_version = scenario.cluster.kafka.release().is_some_and(|it| it.defects().has(defect));
         if scenario.defects().has(defect) && (!comes_with_version || entry.text.contains(defect.facts().word)) {
             names.push(entry.name);
