@@ -1,16 +1,21 @@
 //! Checks the manual's commands, links and sample output against the program.
 //!
-//! With `MAKE_DOCS=1`, the table of commands and the sample output are rewritten instead.
+//! With `MAKE_DOCS=1`, the generated tables and the sample output are rewritten instead.
 
 #[path = "../../scenarios/tests/made/mod.rs"]
 mod made;
 
+#[path = "manual/commands.rs"]
+mod commands;
+#[path = "manual/samples.rs"]
+mod samples;
+#[path = "manual/tables.rs"]
+mod tables;
+
+use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
-
-use clap::{CommandFactory, Parser};
-use sim::cli::args::Cli;
+use std::process::{Command, Output};
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
@@ -33,7 +38,7 @@ fn markdown_files(directory: &Path) -> Vec<PathBuf> {
 /// Returns the path and text of every page.
 fn pages() -> Vec<(String, String)> {
     let mut paths = markdown_files(&root().join("docs"));
-    paths.extend(["README.md", "CHANGELOG.md"].map(|name| root().join(name)));
+    paths.extend(["README.md", "CHANGELOG.md", "CONTRIBUTING.md"].map(|name| root().join(name)));
     let read = |path: PathBuf| (path.display().to_string(), fs::read_to_string(&path).expect("a page is text"));
     paths.into_iter().map(read).collect()
 }
@@ -44,39 +49,22 @@ fn blocks<'a>(page: &'a str, language: &'a str) -> impl Iterator<Item = &'a str>
     fences.filter_map(move |block| block.strip_prefix(language)?.strip_prefix('\n'))
 }
 
-/// Returns the arguments of each `sim` command in the page's shell blocks.
-fn typed(page: &str) -> Vec<Vec<String>> {
-    let lines = blocks(page, "sh").flat_map(str::lines);
-    let command = |line: &str| {
-        let words = line.strip_prefix("sim ").or_else(|| line.split_once("-p sim -- ").map(|(_, words)| words))?;
-        let words = words.split([';', '|', '>', '&']).next().unwrap_or(words);
-        // `shlex` drops a trailing comment.
-        shlex::split(words)
-    };
-    lines.filter_map(command).collect()
+/// Returns the parts of the page outside its code blocks.
+fn prose(page: &str) -> impl Iterator<Item = &str> {
+    page.split("\n```").step_by(2)
 }
 
-#[test]
-fn every_command_in_the_manual_parses() {
-    let mut count = 0;
-    for (page, text) in pages() {
-        for words in typed(&text) {
-            count += 1;
-            let parsed = Cli::try_parse_from([&["sim".to_owned()], &words[..]].concat());
-            assert!(parsed.is_ok(), "{page}: sim {}\n{}", words.join(" "), parsed.unwrap_err());
-        }
-    }
-    assert!(count >= 20, "only {count} commands were found");
+fn sim(directory: &Path, words: &[impl AsRef<OsStr>]) -> Output {
+    Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(directory).args(words).output().expect("the binary runs")
 }
 
 /// Returns the anchor that GitHub generates for each heading of the page.
 fn anchors(page: &str) -> Vec<String> {
-    let prose = page.split("\n```").step_by(2).flat_map(str::lines);
     let anchor = |heading: &str| {
         let title = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
         title.chars().filter(|c| c.is_alphanumeric() || matches!(c, '-' | '_')).collect()
     };
-    prose.filter(|line| line.starts_with('#')).map(anchor).collect()
+    prose(page).flat_map(str::lines).filter(|line| line.starts_with('#')).map(anchor).collect()
 }
 
 #[test]
@@ -96,40 +84,6 @@ fn every_link_in_the_manual_resolves() {
     }
 }
 
-/// Runs the command in the first line of a `console` block. Returns the block with its current output, cut to the same
-/// number of lines.
-fn refreshed(block: &str) -> String {
-    let (prompt, shown) = block.split_once('\n').expect("a console block has a command and its output");
-    let words = prompt.strip_prefix("$ sim ").and_then(shlex::split).expect("a console block starts with `$ sim`");
-    let directory = tempfile::tempdir().expect("a temporary directory can be created");
-    let run = Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(directory.path()).args(words).output();
-    let printed = String::from_utf8(run.expect("the binary runs").stdout).expect("output is UTF-8");
-    let count = shown.lines().count();
-    let lines: Vec<&str> = printed.lines().take(count).collect();
-    assert_eq!(lines.len(), count, "`{prompt}` printed too few lines");
-    format!("{prompt}\n{}", lines.join("\n"))
-}
-
-#[test]
-fn sample_output_is_what_the_program_prints() {
-    let mut count = 0;
-    for (page, text) in pages() {
-        let mut current = text.clone();
-        for block in blocks(&text, "console") {
-            count += 1;
-            let printed = refreshed(block);
-            if std::env::var_os("MAKE_DOCS").is_none() {
-                assert_eq!(block, printed, "{page} is out of date; run this test with MAKE_DOCS=1 to update it");
-            }
-            current = current.replace(block, &printed);
-        }
-        if current != text {
-            fs::write(&page, current).expect("the page is writable");
-        }
-    }
-    assert!(count >= 3, "only {count} samples were found");
-}
-
 #[test]
 fn ci_runs_the_test_command_of_the_readme() {
     let read = |path: &str| fs::read_to_string(root().join(path)).expect("it is part of the project");
@@ -140,40 +94,11 @@ fn ci_runs_the_test_command_of_the_readme() {
     assert!(test.starts_with("cargo test") && read(".ci/run").lines().any(|line| line == test), "{test}");
 }
 
-/// Appends a table row for each visible leaf command.
-fn commands(command: &clap::Command, typed: &str, table: &mut String) {
-    let typed = format!("{typed} {}", command.get_name()).trim().to_owned();
-    let inner: Vec<_> = command.get_subcommands().filter(|inner| !inner.is_hide_set()).collect();
-    if inner.is_empty() {
-        let places = command.get_positionals().filter(|place| !place.is_hide_set()).map(|place| {
-            let name = place.get_value_names().map_or_else(|| place.get_id().to_string(), |names| names[0].to_string());
-            let name = name.to_uppercase().replace('|', "\\|");
-            let name = if place.is_required_set() { name } else { format!("[{name}]") };
-            if matches!(place.get_action(), clap::ArgAction::Append) {
-                format!(" {name}...")
-            } else {
-                format!(" {name}")
-            }
-        });
-        let about = command.get_about().map(ToString::to_string).unwrap_or_default().replace('|', "\\|");
-        *table += &format!("| `{typed}{}` | {about} |\n", places.collect::<String>());
-    }
-    inner.into_iter().for_each(|inner| commands(inner, &typed, table));
-}
-
-#[test]
-fn the_table_of_commands_matches_the_program() {
-    let mut table = "| command | what it does |\n|---|---|\n".to_owned();
-    commands(&Cli::command(), "", &mut table);
-    made::assert_generated("reference/commands.md", "commands", &table);
-}
-
 #[test]
 fn completions_and_man_pages_cover_the_commands() {
     let directory = tempfile::tempdir().expect("a temporary directory can be created");
     let sim = |words: &[&str]| {
-        let run = Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(directory.path()).args(words).output();
-        let run = run.expect("the binary runs");
+        let run = sim(directory.path(), words);
         (run.status.code(), String::from_utf8(run.stdout).expect("output is UTF-8"))
     };
     for shell in ["bash", "zsh", "fish", "elvish", "powershell"] {

@@ -37,8 +37,8 @@ use super::survey::SurveyArgs;
 
 /// Faultline: a deterministic network-partition simulator for Kafka.
 ///
-/// The same scenario and seed always give the same run. Without a command, `sim --seed N` means `sim run
-/// stretch-cluster --seed N`, and takes the same options except those that import files.
+/// Without a command, `sim --seed N` means `sim run stretch-cluster --seed N`, and takes the same options except those
+/// that import files. The same scenario and seed always give the same run.
 ///
 /// Exit status: 0 PASS or DEGRADED, 1 FAIL or a missed CI gate, 2 bad input, 3 internal error or a replay that diverges
 /// from its recording, 130 interrupted, 143 terminated by SIGTERM.

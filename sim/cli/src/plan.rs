@@ -137,7 +137,9 @@ fn change_cluster(scenario: &mut Scenario, changes: &Changes) -> Result<(), Fail
     for word in &changes.known_breaches {
         let invariant = Invariant::named(word).ok_or_else(|| {
             let hint = faultline_scenario::nearest::hint(word, Invariant::ALL.iter().map(|invariant| invariant.name()));
-            Failure::Input(format!("--known-violation {word}: unknown invariant{hint}; `sim invariants` lists them all"))
+            Failure::Input(format!(
+                "--known-violation {word}: unknown invariant{hint}; `sim invariants` lists them all"
+            ))
         })?;
         let known = &mut scenario.expect.known_breaches;
         known.extend((!known.contains(&invariant)).then_some(invariant));

@@ -42,8 +42,17 @@ fn every_command_has_the_flags_it_had() {
 /// Commands and flags that `--help` no longer lists must keep working, because scripts still use them.
 #[test]
 fn hidden_commands_and_flags_are_still_accepted() {
-    for typed in ["laws --help", "run --laws --help", "survey --laws --queue wheel --help", "bridge judge --help", "odds --futures 2 --help", "run --known-breach I-ORDER --help",
-"--seed 1 --start-up-seed 1 --format text --quiet --check-determinism --help", "--format json -q --record run.flt --help", "--duration 1s --topics 1 --partitions 1 --rate 1 --known-breach I-ORDER --help"] {
+    for typed in [
+        "laws --help",
+        "run --laws --help",
+        "survey --laws --queue wheel --help",
+        "bridge judge --help",
+        "odds --futures 2 --help",
+        "run --known-breach I-ORDER --help",
+        "--seed 1 --start-up-seed 1 --format text --quiet --check-determinism --help",
+        "--format json -q --record run.flt --help",
+        "--duration 1s --topics 1 --partitions 1 --rate 1 --known-breach I-ORDER --help",
+    ] {
         let (status, help) = run(folder().path(), &typed.split(' ').collect::<Vec<_>>());
         assert_eq!(status, Some(0), "{typed}: {help}");
     }
