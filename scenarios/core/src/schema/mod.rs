@@ -326,9 +326,12 @@ fn expect() -> Json {
     let own = [("name", text("The name of the check")), ("severity", severities)];
     let check = object(gauges.iter().cloned().chain(levels).chain(totals.iter().cloned()).chain(when).chain(own));
     let moments = ["steady_state", "throughout", "at_end"].map(|moment| (moment, object(gauges.iter().cloned())));
+    let mut former = list(choice(invariants()));
+    former["deprecated"] = json!(true);
     let others = [
         ("permitted_losses", whole()),
-        ("known_breaches", list(choice(invariants()))),
+        ("known_violations", list(choice(invariants()))),
+        ("known_breaches", former),
         ("checks", list(check)),
         ("guests", list(metric_check())),
     ];

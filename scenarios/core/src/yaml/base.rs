@@ -28,6 +28,7 @@ pub(super) fn completed(file: Node, find: Find<'_>) -> Result<Node, SyntaxError>
 }
 
 fn completed_below(mut file: Node, find: Find<'_>, bases: usize) -> Result<Node, SyntaxError> {
+    rename_former_keys(&mut file)?;
     let Value::Map(entries) = &mut file.value else { return Ok(file) };
     let Some(index) = entries.iter().position(|(key, _)| key.name == "base") else { return Ok(file) };
     let (_, named) = entries.remove(index);
@@ -56,6 +57,26 @@ fn completed_below(mut file: Node, find: Find<'_>, bases: usize) -> Result<Node,
     // Report errors in inherited values at this file's `base` line, since this is the file to fix.
     move_to(&mut base, at);
     Ok(merged(base, file, ""))
+}
+
+/// Renames `known_breaches` in each `expect`. This precedes merging, so that either name overrides the other in a base.
+fn rename_former_keys(node: &mut Node) -> Result<(), SyntaxError> {
+    let Value::Map(entries) = &mut node.value else { return Ok(()) };
+    for (key, inner) in entries {
+        let has_current = inner.get("known_violations").is_some();
+        let Value::Map(fields) = &mut inner.value else { continue };
+        if key.name == "clusters" {
+            fields.iter_mut().try_for_each(|(_, cluster)| rename_former_keys(cluster))?;
+        } else if key.name == "expect"
+            && let Some((former, _)) = fields.iter_mut().find(|(key, _)| key.name == "known_breaches")
+        {
+            if has_current {
+                return Err((former.at, "`known_violations` and `known_breaches` mean the same; give one".to_owned()));
+            }
+            "known_violations".clone_into(&mut former.name);
+        }
+    }
+    Ok(())
 }
 
 /// Makes the paths of a base's reassignment plans relative to the file that names the base.
@@ -161,6 +182,23 @@ mod tests {
         assert_eq!(parsed("base: stretch-cluster").unwrap().name, "mine", "named after its file");
         assert_eq!((mine.faults.len(), mine.chaos), (1, None), "the random faults of the base are gone");
         assert_eq!((mine.expect.at_end.len(), mine.expect.steady_state), (0, base.expect.steady_state));
+    }
+
+    #[test]
+    fn known_violations_and_its_former_name_are_one_key() {
+        let file = |base: &str, key: &str, id: &str| format!("base: {base}\nexpect: {{{key}: [{id}]}}");
+        for [inherited, own] in [["known_breaches", "known_violations"], ["known_violations", "known_breaches"]] {
+            let find = |name: &str| match name {
+                "a.yaml" => Ok(file("stretch-cluster", inherited, "I-ORDER")),
+                _ => crate::library::find(name).map(|entry| entry.text.to_owned()),
+            };
+            let mine = Scenario::parse_upon("mine.yaml", &file("a.yaml", own, "J-UNSEEN"), &find).unwrap();
+            assert!(mine.to_yaml().contains("known_violations: [J-UNSEEN]"), "{own}");
+        }
+        let nested = parsed("base: two-clusters\nclusters: {east: {expect: {known_breaches: [J-UNSEEN]}}}");
+        assert!(nested.unwrap().to_yaml().contains("known_violations: [J-UNSEEN]"));
+        let both = parsed("base: stretch-cluster\nexpect: {known_violations: [], known_breaches: []}");
+        assert!(both.unwrap_err().contains("mean the same"));
     }
 
     #[test]

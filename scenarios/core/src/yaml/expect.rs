@@ -14,7 +14,7 @@ pub(super) fn read(item: &Item<'_>, topology: &Topology) -> Expect {
     let mut fields = item.fields();
     let mut expect = Expect {
         permitted_losses: fields.optional("permitted_losses").and_then(|losses| losses.integer(0..=u64::MAX)),
-        known_breaches: fields.optional("known_breaches").map(|item| invariants(&item)).unwrap_or_default(),
+        known_breaches: fields.optional("known_violations").map(|item| invariants(&item)).unwrap_or_default(),
         steady_state: gauges(&mut fields, "steady_state", topology),
         throughout: gauges(&mut fields, "throughout", topology),
         at_end: gauges(&mut fields, "at_end", topology),

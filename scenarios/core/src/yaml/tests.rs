@@ -274,8 +274,8 @@ const CHANGES: &[(&str, &str, &str)] = &[
     ),
     (
         "permitted_losses: 0",
-        "known_breaches: [J-LOST-WRITE, J-UNSEEN, J-LOST-WRITE]",
-        "58:44: expect.known_breaches[2]: J-LOST-WRITE is listed twice",
+        "known_violations: [J-LOST-WRITE, J-UNSEEN, J-LOST-WRITE]",
+        "58:44: expect.known_violations[2]: J-LOST-WRITE is listed twice",
     ),
     (
         "controller_changes: \"<= 3\"",

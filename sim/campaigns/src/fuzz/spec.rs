@@ -99,7 +99,7 @@ impl Spec {
         if found.is_empty() && self.scenario != other.scenario && read(&self.scenario) != read(&other.scenario) {
             found.push(
                 "the scenario, its known bugs, or `--duration`, `--topics`, `--partitions`, `--rate` or \
-                 `--known-breach` changed"
+                 `--known-violation` changed"
                     .into(),
             );
         }

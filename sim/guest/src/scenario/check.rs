@@ -117,8 +117,14 @@ impl Check {
     }
 
     /// Sets the directory for a failure's files. The default is `faultline` in cargo's target directory.
-    pub fn leaves_in(self, folder: impl Into<PathBuf>) -> Self {
-        Self { folder: Some(folder.into()), ..self }
+    pub fn output_dir(self, directory: impl Into<PathBuf>) -> Self {
+        Self { folder: Some(directory.into()), ..self }
+    }
+
+    /// Former name of [`Self::output_dir`].
+    #[doc(hidden)]
+    pub fn leaves_in(self, directory: impl Into<PathBuf>) -> Self {
+        self.output_dir(directory)
     }
 
     /// Executes the runs and returns the failure with the smallest seed, if any. That seed, or else the first one, is

@@ -472,7 +472,7 @@ fn expect(out: &mut Text, expect: &Expect, topology: &Topology) {
     }
     if !expect.known_breaches.is_empty() {
         let invariants: Vec<&str> = expect.known_breaches.iter().map(|invariant| invariant.label()).collect();
-        out.field("known_breaches", format!("[{}]", invariants.join(", ")));
+        out.field("known_violations", format!("[{}]", invariants.join(", ")));
     }
     let bound = |bound: Bound, unit| {
         let text = bound.text(unit);

@@ -164,7 +164,7 @@ fn the_chaos_toolkit_experiment_runs_on_guests_and_writes_a_journal() {
 }
 
 fn chaos(directory: &TempDir) -> Check {
-    guests().check().scenario(Path::new("scenarios/chaos.yaml")).leaves_in(directory.path())
+    guests().check().scenario(Path::new("scenarios/chaos.yaml")).output_dir(directory.path())
 }
 
 #[test]

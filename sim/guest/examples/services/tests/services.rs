@@ -17,7 +17,7 @@ fn check(scenario: &str) -> Check {
 
 fn first_failure(check: Check) -> Option<Failure> {
     let directory = tempfile::tempdir().unwrap();
-    check.leaves_in(directory.path()).run().unwrap()
+    check.output_dir(directory.path()).run().unwrap()
 }
 
 fn run(scenario: &str, args: &[&str], line_type: &str) -> (Option<i32>, Vec<Value>) {
