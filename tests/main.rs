@@ -27,7 +27,6 @@ mod own_test;
 mod page;
 mod permanent;
 mod profile;
-mod public_api;
 mod runbook_reports;
 mod shrink;
 mod tape;

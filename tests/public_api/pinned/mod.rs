@@ -1,0 +1,9 @@
+// @generated from 83fc46e by tests/public_api/generator/pin.py. Do not edit.
+
+mod faultline_guest;
+mod indirect;
+mod models;
+mod paths;
+mod replay;
+mod scenarios;
+mod sim;
