@@ -3,6 +3,8 @@
 //! This crate lists the stable items of `faultline-types`, `faultline-cluster` and `faultline-invariants`. See
 //! `docs/reference/compatibility.md`.
 
+mod former;
+
 #[doc(hidden)]
 pub use self::invariants as laws;
 pub use faultline_types::numbered;
@@ -20,6 +22,8 @@ pub mod by_conn {
 }
 /// Known bugs ("defects") of the real systems, and the versions they affect. [Details](faultline_types::defect).
 pub mod defect {
+    #[doc(hidden)]
+    pub use crate::former::{KAFKA_VERSIONS, ZOOKEEPER_VERSIONS};
     #[doc(hidden)]
     pub use faultline_types::defect::Facts;
     pub use faultline_types::defect::{Defect, DefectInfo, Defects, Mark, System};

@@ -11,6 +11,8 @@
 //! Without default features the crate builds no command line, importer or bridge. The features `import`, `bridge` and
 //! `cli` add them. This crate lists the stable items of the inner crates; see `docs/reference/compatibility.md`.
 
+mod former;
+
 #[doc(hidden)]
 pub use self::checker as judge;
 pub use faultline_analysis::verdict::expectations::Met;
@@ -73,6 +75,12 @@ pub mod cli {
     pub use faultline_cli::{Exit, Failure, main};
     /// The subcommands, and the flags of `sim run`. The flags of other commands are defined in their own modules.
     pub mod args {
+        #[doc(hidden)]
+        pub use super::{
+            defects::DefectsCommand, defects::VerifyArgs, fidelity::FidelityArgs, hunt::HuntArgs, odds::OddsArgs,
+            outcomes::OutcomesArgs, replay::ReplayArgs, scenarios::ScenariosCommand, shrink::ShrinkArgs,
+            survey::SurveyArgs,
+        };
         pub use faultline_cli::args::{Cli, Command, Format, RunArgs, RunFlags};
     }
     /// `sim audit`: the standard failures of a cluster, and verified changes that meet a goal.
@@ -681,6 +689,10 @@ pub mod report {
     }
     /// The text report of a run: header, timeline and next steps.
     pub mod text {
+        #[doc(hidden)]
+        pub use super::{invariants::table as laws, verdict::expectations};
+        #[doc(hidden)]
+        pub use crate::former::{figures, verdict};
         pub use faultline_report::report::text::{
             fault, header, members, moment, next, next_step, processes, timeline,
         };

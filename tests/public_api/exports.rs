@@ -112,7 +112,8 @@ impl Facades {
 
     /// Returns the exports that are neither released items nor aliases of listed modules.
     fn unreleased(&self) -> Vec<&Export> {
-        let lists = include_str!("pinned/paths.rs").lines().filter_map(|line| line.strip_prefix("paths!("));
+        let checks = concat!(include_str!("pinned/paths.rs"), include_str!("restored.rs"));
+        let lists = checks.lines().filter_map(|line| line.strip_prefix("paths!("));
         let released: BTreeSet<String> = lists
             .filter_map(|list| list.split_once(": "))
             .flat_map(|(module, names)| words(names).map(move |name| format!("{module}::{name}")))

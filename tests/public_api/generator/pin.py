@@ -65,7 +65,7 @@ class Interface:
         return foreign_path(summary["path"]) if is_foreign else INFERRED
 
     def path_checks(self) -> Iterator[str]:
-        names = defaultdict(list)
+        names: dict[str, list[str]] = defaultdict(list)
         for path, item in self.exports:
             module, _, name = path.rpartition("::")
             if item.kind == "module":

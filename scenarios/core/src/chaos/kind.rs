@@ -76,6 +76,12 @@ macro_rules! kinds {
                 match self { $(Self::$kind => Needs::$needs,)* }
             }
 
+            /// Returns whether this kind needs brokers. Kept for compatibility; prefer `needs`.
+            #[doc(hidden)]
+            pub fn needs_kafka(self) -> bool {
+                !matches!(self.needs(), Needs::Servers | Needs::Ensemble | Needs::Sites | Needs::Disks)
+            }
+
             /// Returns the kind's groups and its weight in each. A kind in no group is generated only if a scenario
             /// file gives it a weight.
             pub fn groups(self) -> &'static [(Group, u32)] {

@@ -16,6 +16,10 @@ use crate::world::Ctx;
 const UNFENCED_EPOCHS: [i32; 2] = [-2, -1];
 
 impl ReplicaManager {
+    /// Does nothing, because brokers are looked up at the next request. Kept for compatibility.
+    #[doc(hidden)]
+    pub fn metadata_updated(&mut self, _ctx: &mut Ctx<'_>, _cache: &MetadataCache) {}
+
     /// Handles LeaderAndIsr. A partition is rejected unless its leader epoch increases, so ISR changes never arrive
     /// this way and a repeated request is harmless.
     pub fn leader_and_isr(
