@@ -13,6 +13,7 @@ macro_rules! paths {
 /// Checks that two paths name one item: otherwise the two glob imports are ambiguous.
 macro_rules! alias {
     ($alias:path = $original:path) => {
+        #[deny(ambiguous_glob_imports)]
         const _: () = {
             mod alias {
                 pub(crate) use $alias as Item;
