@@ -11,7 +11,7 @@ pub(crate) fn find<T, K: Copy + Ord>(items: &[T], key: K, key_of: impl Fn(&T) ->
     items.iter().rposition(|item| key_of(item) == key)
 }
 
-/// Like [`find`], but returns the insertion point as `Err` if the key is absent.
+/// Like `find`, but returns the insertion point as `Err` if the key is absent.
 pub fn place<T, K: Copy + Ord>(items: &[T], key: K, key_of: impl Fn(&T) -> K) -> Result<usize, usize> {
     if items.len() > SHORT {
         return items.binary_search_by(|item| key_of(item).cmp(&key));

@@ -12,7 +12,7 @@
 //! build wrote it.
 //!
 //! CBOR names every field and variant. Unknown fields are ignored and missing ones use `#[serde(default)]`, so files
-//! stay readable as the models change. Files of format 3 also stay readable; see [`format3`].
+//! stay readable as the models change. Files of format 3 also stay readable; see `format3`.
 
 use std::hash::Hasher;
 use std::path::{Path, PathBuf};

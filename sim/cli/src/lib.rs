@@ -1,4 +1,4 @@
-//! The command line. [`args`] defines the arguments and [`plan`] resolves them to a run. Each command has its own
+//! The command line. [`args`] defines the arguments and `plan` resolves them to a run. Each command has its own
 //! module.
 
 mod advice;

@@ -61,7 +61,7 @@ pub struct ReportArgs {
 pub enum Kind {
     /// Self-contained HTML report.
     Page,
-    /// Trace for https://ui.perfetto.dev.
+    /// Trace for <https://ui.perfetto.dev>.
     Trace,
     /// Data of all charts, one row per sample.
     Csv,

@@ -1,14 +1,14 @@
 //! Minimises a failing run while it still violates the same invariant: fewer faults, hosts, clients, partitions and
 //! settings, and shorter and simpler faults.
 //!
-//! [`shrink`] reduces a [`Case`]. Each pass proposes candidates, [`trial`] finds the first that still fails, and the
+//! [`shrink`] reduces a [`Case`]. Each pass proposes candidates, `trial` finds the first that still fails, and the
 //! passes repeat until none makes progress. The last pass removes each single fault, host and client and runs every
 //! candidate to the end, so the result is 1-minimal.
 //!
 //! A candidate is accepted if it fails with the case's seeds. A failure that depends on one race would meet that test
 //! but disappear after any code change. The smallest case is therefore perturbed at the end. If it no longer fails,
 //! shrinking restarts from the smallest earlier case that still fails when perturbed, and accepts only candidates that
-//! also do ([`robust`]).
+//! also do (`robust`).
 //!
 //! The result depends only on the case, the target and the run budget, not on threads or timing. The exception is a
 //! time budget that expires, which [`Shrunk::cut`] reports.

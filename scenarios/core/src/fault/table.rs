@@ -5,7 +5,7 @@
 //! - `writes`: its fields in scenario files, other than the target;
 //! - `simpler`: simpler faults to try when shrinking, and `milder` forms of the same kind;
 //! - `rounds`: the values that shrinking rounds;
-//! - `drawn`: the [`ChaosKind`](crate::chaos::ChaosKind)s that generate it;
+//! - `drawn`: the [`ChaosKind`]s that generate it;
 //! - its names in scenario files, the canonical one first. Each has its parameters, whether it needs a duration, its
 //!   description in the manual, and its parser.
 //!

@@ -1,8 +1,8 @@
 //! Operations that shrinking uses to simplify a scenario while keeping it valid.
 //!
-//! [`removal`] removes hosts, processes and sites and renumbers the rest. [`named`] lists the processes that a fault
-//! names, [`simpler`] its simpler forms, [`steps`] those of an operator's steps, and [`settings`] the non-default
-//! settings, with those of transactions in [`applications`]. [`topics`] removes topics and partitions.
+//! `removal` removes hosts, processes and sites and renumbers the rest. `named` lists the processes that a fault
+//! names, `simpler` its simpler forms, `steps` those of an operator's steps, and `settings` the non-default
+//! settings, with those of transactions in `applications`. `topics` removes topics and partitions.
 //! [`Scenario::round_trips`] checks that the result can be written as a file.
 
 mod applications;

@@ -1,6 +1,6 @@
 //! Exports a fault schedule, with its rollback, for other chaos tools.
 //!
-//! [`resolved`] resolves a schedule to effects on individual hosts, and each tool's writer renders them. Faults that a
+//! `resolved` resolves a schedule to effects on individual hosts, and each tool's writer renders them. Faults that a
 //! tool cannot express are always reported.
 
 mod addresses;

@@ -24,7 +24,7 @@ pub struct ServeArgs {
     /// A built-in scenario or a scenario file, for its cluster, topics and faults. Its simulated clients do not run.
     /// Default: `kraft-stretch-cluster`.
     pub scenario: Option<String>,
-    /// A command to run against the cluster. It gets KAFKA_BOOTSTRAP_SERVERS, KAFKA_BOOTSTRAP_SERVERS_<SITE> and
+    /// A command to run against the cluster. It gets KAFKA_BOOTSTRAP_SERVERS, `KAFKA_BOOTSTRAP_SERVERS_<SITE>` and
     /// FAULTLINE_API. The session ends when it exits. Without a command, the session lasts until Ctrl-C or POST /stop.
     #[arg(last = true, value_name = "COMMAND")]
     pub command: Vec<OsString>,

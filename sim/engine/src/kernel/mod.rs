@@ -1,8 +1,8 @@
 //! The simulation kernel: takes the earliest event, delivers it to its process, and executes the resulting effects.
 //! Nothing else advances time.
 //!
-//! A run is a pure function of the [`SimulationSpec`] and of the external operations and their times ([`control`]). A
-//! [`Simulation`] is a value, so a snapshot is a clone. [`stream`] drives the connections.
+//! A run is a pure function of the [`SimulationSpec`] and of the external operations and their times (`control`). A
+//! [`Simulation`] is a value, so a snapshot is a clone. `stream` drives the connections.
 
 mod busy;
 mod control;

@@ -2,7 +2,7 @@
 //!
 //! A packet follows its route over the graph of sites ([`topology`]). The active rules between its two hosts ([`rule`])
 //! then block it or impair it as netem does ([`netem`]). The outcome is decided when the packet is sent, so packets
-//! already in flight when a partition begins still arrive. [`connection`] and [`tcp`] hold the stream state, which the
+//! already in flight when a partition begins still arrive. `connection` and [`tcp`] hold the stream state, which the
 //! kernel drives.
 
 mod congestion;

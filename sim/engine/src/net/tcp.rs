@@ -12,7 +12,7 @@ pub struct TcpConfig {
     /// `TCP_RTO_MAX`: upper bound of the backoff.
     pub rto_max: Span,
     /// `net.ipv4.tcp_retries2`: an established connection is dropped after the time that this many retransmissions
-    /// would take with an initial timeout of 200 ms ([`TcpConfig::give_up_time`]).
+    /// would take with an initial timeout of 200 ms (`TcpConfig::give_up_time`).
     pub retries2: u32,
     /// Effective value of `net.ipv4.tcp_orphan_retries`: like `retries2`, for a connection that its process has closed.
     pub orphan_retries: u32,

@@ -1,7 +1,7 @@
 //! The broker process, which dispatches inputs to its components.
 //!
-//! [`mode`] handles cluster membership (ZooKeeper or KRaft), and [`parts`] holds the state and lifecycle common to both
-//! modes. [`requests`] serves accepted connections; [`controller_requests`] sends the broker's own requests to the
+//! `mode` handles cluster membership (ZooKeeper or KRaft), and `parts` holds the state and lifecycle common to both
+//! modes. `requests` serves accepted connections; `controller_requests` sends the broker's own requests to the
 //! controller.
 
 mod connections;

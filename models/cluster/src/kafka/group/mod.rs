@@ -2,10 +2,10 @@
 //!
 //! A group is coordinated by the leader of one partition of `__consumer_offsets`. Generations and committed offsets
 //! must outlive the coordinator, so they are appended to that partition with `acks=all` through the ordinary replica.
-//! All other state is in memory: it is lost with the process and unloaded when leadership moves. [`load`] follows
-//! leadership, [`join`] and [`sync`] implement the rebalance, [`expiry`] handles timeouts, and [`offsets`] handles
-//! commits and fetches. Since 4.0 writes follow the rules of [`runtime`], and a group may use the protocol in
-//! [`consumer`] instead of the classic one.
+//! All other state is in memory: it is lost with the process and unloaded when leadership moves. `load` follows
+//! leadership, `join` and `sync` implement the rebalance, `expiry` handles timeouts, and `offsets` handles
+//! commits and fetches. Since 4.0 writes follow the rules of `runtime`, and a group may use the protocol in
+//! `consumer` instead of the classic one.
 //!
 //! Not modelled: offset expiry, `group.max.size`.
 

@@ -1,6 +1,6 @@
 //! Emergency steps: what an operator can do during a failure that leaves writes unavailable, and at what price.
 //!
-//! The failure is first simulated without an operator, to learn the [`situation`]. [`measure`] derives the applicable
+//! The failure is first simulated without an operator, to learn the `situation`. `measure` derives the applicable
 //! measures from it, and their combinations are simulated from the least harmful to the most. Only a combination that
 //! was simulated is ever reported.
 
