@@ -109,7 +109,7 @@ pub fn write_whole(path: &Path, bytes: &[u8]) -> Result<(), FileError> {
 /// The file cannot be read, is not a replay file, has an unsupported format, or is damaged.
 pub fn read(path: &Path) -> Result<Record, FileError> {
     let bytes = std::fs::read(path).map_err(|source| FileError::Io { path: path.to_owned(), source })?;
-    parse(path, &bytes)
+    parse(path, &bytes).map(crate::upgrade::record)
 }
 
 /// Returns whether the bytes are a replay file of any version.

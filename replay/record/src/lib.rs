@@ -17,3 +17,4 @@ pub mod record;
 pub mod shrink;
 pub mod subject;
 pub mod threads;
+mod upgrade;

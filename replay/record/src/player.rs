@@ -41,34 +41,30 @@ pub struct Divergence {
 /// # Errors
 /// The subject cannot run the scenario.
 pub fn replay<S: Subject>(record: &Record, subject: &S) -> Result<Verdict, S::Error> {
-    let mut compared = 0;
-    let mut diverged = None;
+    let mut checkpoints = Vec::new();
     let outcome = subject.run(&record.scenario, record.seeds, &record.schedule, &mut |found| {
-        if diverged.is_none() {
-            match record.checkpoints.get(compared).copied() {
-                Some(recorded) if recorded == found => compared += 1,
-                recorded => diverged = Some((recorded, Some(found))),
-            }
-        }
+        checkpoints.push(found);
         ControlFlow::Continue(())
     })?;
+    Ok(compare(record, &checkpoints, outcome))
+}
+
+/// Compares a record with the checkpoints and the outcome of a finished run.
+pub fn compare(record: &Record, checkpoints: &[Checkpoint], outcome: Outcome) -> Verdict {
     let end =
         |outcome: &Outcome| Checkpoint { at: outcome.ended, events: outcome.events, fingerprint: outcome.fingerprint };
-    if diverged.is_none() && (compared < record.checkpoints.len() || end(&outcome) != end(&record.outcome)) {
-        let recorded = record.checkpoints.get(compared).copied().unwrap_or_else(|| end(&record.outcome));
-        diverged = Some((Some(recorded), Some(end(&outcome))));
+    let matching = record.checkpoints.iter().zip(checkpoints).take_while(|(recorded, found)| recorded == found).count();
+    let recorded = record.checkpoints.get(matching).copied();
+    let found = checkpoints.get(matching).copied();
+    if recorded.is_none() && found.is_none() && end(&outcome) == end(&record.outcome) {
+        return Verdict::Same { checkpoints: matching, outcome };
     }
-    Ok(match diverged {
-        None => Verdict::Same { checkpoints: compared, outcome },
-        Some((recorded, found)) => {
-            let agreed = compared.checked_sub(1).map(|last| record.checkpoints[last]);
-            Verdict::Diverged(Divergence {
-                agreed_until: agreed.map_or(Instant::ZERO, |c| c.at),
-                agreed_events: agreed.map_or(0, |c| c.events),
-                recorded,
-                found,
-                outcome,
-            })
-        }
+    let agreed = checkpoints[..matching].last();
+    Verdict::Diverged(Divergence {
+        agreed_until: agreed.map_or(Instant::ZERO, |checkpoint| checkpoint.at),
+        agreed_events: agreed.map_or(0, |checkpoint| checkpoint.events),
+        recorded: recorded.or(found.is_none().then(|| end(&record.outcome))),
+        found: found.or(Some(end(&outcome))),
+        outcome,
     })
 }
