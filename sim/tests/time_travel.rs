@@ -136,7 +136,7 @@ fn a_diverging_replay_is_distinguished_from_nondeterminism() {
     assert!(shown.contains("two runs of it are identical up to that point"), "{shown}");
     let output = sim(folder.path(), &["replay", "cut.flt", "--at", "1s"]);
     assert_eq!(output.status.code(), Some(3));
-    assert!(text(&output).contains("This is not the recorded run: it diverges before -9.000s"), "{}", text(&output));
+    assert!(text(&output).contains("The run diverges before -9.000s"), "{}", text(&output));
 }
 
 #[test]

@@ -11,13 +11,17 @@ use faultline_report::report::outcome::{Report, Reporter};
 use faultline_report::report::text::{self, moment};
 use faultline_report::report::verdict;
 use faultline_report::travel::doctor::{self, Diagnosis};
+use faultline_scenario::Scenario;
 use faultline_scenario::settings::{self, Difference};
+use faultline_types::defect::Defect;
 use faultline_types::time::Instant;
 
 use super::args::Format;
+use super::divergence::Comparison;
 use super::plan::{self, Plan};
+use super::replay_file::ReplayFile;
 use super::set::{self, SetArgs};
-use super::{Exit, Failure, output, print};
+use super::{Exit, Failure, input, output, print};
 
 /// Maximum number of lines printed from each timeline; further lines are only counted.
 const MAX_LINES: usize = 12;
@@ -41,9 +45,12 @@ pub struct DiffArgs {
 /// # Errors
 /// There is no such run, or the output cannot be written.
 pub(super) fn diff(args: &DiffArgs) -> Result<Exit, Failure> {
-    let one = run_of(&args.one, &SetArgs::default())?;
-    let other = run_of(args.other.as_ref().unwrap_or(&args.one), &SetArgs { set: args.set.clone() })?;
+    let (one, first_file) = run_of(&args.one, &SetArgs::default())?;
+    let (other, second_file) = run_of(args.other.as_ref().unwrap_or(&args.one), &SetArgs { set: args.set.clone() })?;
     let mut out = output::report(Format::Text);
+    for file in first_file.iter().chain(&second_file) {
+        write!(out, "{}", Comparison::run(file).text())?;
+    }
     write!(out, "{}", inputs(&one, &other))?;
     if one.seeds.start_up != other.seeds.start_up {
         let hint = "To see the effect of one setting, keep the seed and add `--set KEY=VALUE`.";
@@ -106,12 +113,16 @@ fn title(plan: &Plan) -> String {
 }
 
 /// Resolves `NAME@SEED`. An existing file whose name contains `@` takes precedence.
-fn run_of(typed: &str, set: &SetArgs) -> Result<Plan, Failure> {
+fn run_of(typed: &str, set: &SetArgs) -> Result<(Plan, Option<ReplayFile>), Failure> {
     let seeded = typed.rsplit_once('@').and_then(|(name, seed)| Some((name, seed.parse().ok()?)));
-    match seeded {
-        Some((name, seed)) if !std::path::Path::new(typed).exists() => plan::named(name, Some(seed), set),
-        _ => plan::named(typed, None, set),
-    }
+    let (named, seed) = match seeded {
+        Some((name, seed)) if !std::path::Path::new(typed).exists() => (name, Some(seed)),
+        _ => (typed, None),
+    };
+    Ok(match ReplayFile::named(named, seed, !set.set.is_empty())? {
+        Some(file) => (file.plan(), Some(file)),
+        None => (plan::seeded(set.apply(input::scenario(named)?)?, seed, None)?, None),
+    })
 }
 
 fn timeline_and_verdict(plan: &Plan) -> (Vec<Line>, String) {
@@ -135,12 +146,7 @@ fn inputs(one: &Plan, other: &Plan) -> String {
         }
         values
     };
-    let (first, second) = (rest(one), rest(other));
-    let keys: BTreeSet<&String> = first.keys().chain(second.keys()).collect();
-    let others = keys
-        .into_iter()
-        .filter(|key| first.get(*key) != second.get(*key))
-        .map(|key| Difference { key: key.clone(), values: vec![first.get(key).cloned(), second.get(key).cloned()] });
+    let others = differences(&rest(one), &rest(other));
     let mut out = String::new();
     for Difference { key, values } in settings::differences(&[&one.scenario, &other.scenario]).into_iter().chain(others)
     {
@@ -148,6 +154,29 @@ fn inputs(one: &Plan, other: &Plan) -> String {
         let _ = writeln!(out, "  {key}\n    first    {first}\n    second   {second}");
     }
     if out.is_empty() { "\nThe inputs are the same.\n".to_owned() } else { format!("\nInputs that differ\n{out}") }
+}
+
+fn differences(first: &BTreeMap<String, String>, second: &BTreeMap<String, String>) -> Vec<Difference> {
+    let keys: BTreeSet<&String> = first.keys().chain(second.keys()).collect();
+    keys.into_iter()
+        .filter(|key| first.get(*key) != second.get(*key))
+        .map(|key| Difference { key: key.clone(), values: vec![first.get(key).cloned(), second.get(key).cloned()] })
+        .collect()
+}
+
+/// Describes the fields in which two versions of a scenario differ, one per line.
+pub(super) fn changes(old: &Scenario, new: &Scenario) -> Vec<String> {
+    let mut fields = differences(&flat(&old.to_yaml()), &flat(&new.to_yaml()));
+    fields.retain(|field| field.key != "description");
+    let describe = |Difference { key, values }: &Difference| {
+        let [old, new] = [0, 1].map(|index| values[index].as_deref().unwrap_or("unset"));
+        format!("{key}: was {old}, now {new}")
+    };
+    // A scenario file does not list the bugs that its versions imply.
+    let added = |defect: &Defect| !old.defects().has(*defect);
+    let bugs: Vec<&str> = new.defects().iter().filter(added).map(Defect::word).collect();
+    let bugs = (!bugs.is_empty()).then(|| format!("more known bugs: {}", bugs.join(", ")));
+    fields.iter().map(describe).chain(bugs).collect()
 }
 
 /// Flattens a generated scenario file to values keyed by full path, such as `cluster.zookeeper.options.tickTime`.

@@ -33,10 +33,9 @@ use super::campaign::Work;
 use super::changes::Changes;
 use super::cluster::ClusterArgs;
 use super::cut::CutArgs;
-use super::plan::{self, Plan};
-use super::repeat::RepeatCommand;
-use super::set::SetArgs;
-use super::{Exit, Failure, defects, guests, output, print};
+use super::divergence::Comparison;
+use super::plan::{Plan, Selection, Source};
+use super::{Exit, Failure, guests, output, print};
 
 /// Maximum number of faults to remove one by one. For longer schedules, use `sim shrink`.
 const MAX_FAULTS: usize = 64;
@@ -75,9 +74,18 @@ pub struct ExplainArgs {
 /// # Errors
 /// There is no such run, it passed, or the output cannot be written.
 pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
-    let (plan, page) = choose(args)?;
+    let selection =
+        Selection { named: args.run.as_deref(), cluster: &args.cluster, cut: &args.cut, changes: &args.changes };
+    let (plan, source) = selection.run(args.seed, args.start_up_seed)?;
     let mut reporter = Reporter::new(&plan.scenario).with_schedule(&plan.schedule);
-    let (finished, _) = print::finish(plan.begin(), &mut reporter);
+    let (finished, checkpoints) = print::finish(plan.begin(), &mut reporter);
+    let page = match &source {
+        Source::Recording(file) => {
+            write!(output::report(Format::Text), "{}", Comparison::of(file, &finished, &checkpoints).text())?;
+            command(["report", &file.path])
+        }
+        Source::Scenario(again) => again.page().with(&plan.seeds.flags()),
+    };
     let Report { mut answer, timeline } = reporter.finish(&finished);
     if answer.status == Status::Pass {
         let (name, headline) = (&plan.scenario.name, answer.headline());
@@ -128,26 +136,6 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     }
     write!(out, "\nWhat next\n{}", text::next_step("HTML report", &page))?;
     Ok(interrupted.unwrap_or(if violation.is_some() && !args.exit_zero { Exit::Broken } else { Exit::Clean }))
-}
-
-/// Returns the run, and the command that writes its HTML report.
-fn choose(args: &ExplainArgs) -> Result<(Plan, String), Failure> {
-    if let Some(file) = args.run.as_deref().filter(|named| plan::is_replay(named)) {
-        if args.cluster.is_given() || args.changes.is_any() || args.cut.cut.is_some() || args.start_up_seed.is_some() {
-            return Err(Failure::Input(format!(
-                "{file}: a replay file is one recorded run; --set and other changes need a scenario"
-            )));
-        }
-        return Ok((plan::named(file, args.seed, &SetArgs::default())?, command(["report", file])));
-    }
-    let mut chosen = args.cluster.choose_with_wan(args.run.as_deref(), "stretch-cluster", args.cut.cut.is_some())?;
-    let mut scenario = args.cut.apply(chosen.scenario, &mut chosen.remarks)?;
-    chosen.remarks.iter().for_each(output::print_stderr);
-    plan::change(&mut scenario, &args.changes)?;
-    plan::check_memory(&scenario, 1, 1)?;
-    let faults = args.seed.unwrap_or_else(|| defects::first_seed(&scenario));
-    let seeds = Seeds { start_up: args.start_up_seed.unwrap_or(faults), faults };
-    Ok((Plan::new(scenario, seeds), RepeatCommand::run(&chosen.words).page().with(&seeds.flags())))
 }
 
 /// Repeats the run with each suspected bug fixed, and names those whose fix removes the violation.

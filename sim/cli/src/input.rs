@@ -7,12 +7,12 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use faultline_record::base;
-use faultline_record::record::Record;
-use faultline_report::report::command::{command, name, quoted};
+use faultline_report::report::command::command;
 use faultline_scenario::encoding::{self, EncodingError};
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, ScenarioError};
 
+use super::replay_file::ReplayFile;
 use super::set::SetArgs;
 use super::{Failure, defects};
 
@@ -43,7 +43,7 @@ pub(super) fn scenario_file(path: &Path) -> Result<Scenario, Failure> {
 }
 
 /// Checks that this executable contains the programs of the scenario's guests.
-fn check_guests(path: &Path, scenario: &Scenario) -> Result<(), Failure> {
+pub(super) fn check_guests(path: &Path, scenario: &Scenario) -> Result<(), Failure> {
     faultline_run::guests::check(scenario).map_err(|why| Failure::Input(format!("{}: {why}", path.display())))
 }
 
@@ -67,50 +67,13 @@ pub(super) fn scenario_in_release(name_or_path: &str, name: &str, release: &str)
     base::parse(path, &text).map_err(why)
 }
 
-/// Reads a replay file.
-///
-/// # Errors
-/// The file cannot be read. For a scenario file, the message explains how to record it.
-pub(super) fn record(path: &Path) -> Result<Record, Failure> {
-    let record = faultline_record::file::read(path).map_err(|error| {
-        let is_scenario = path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
-        let run = quoted(["run".as_ref(), path.as_os_str()].map(|word| word.to_string_lossy()));
-        let sim = name();
-        let hint =
-            if is_scenario { format!("; `{sim} {run} --record FILE` records a scenario") } else { String::new() };
-        Failure::Input(format!("{error}{hint}"))
-    })?;
-    check_guests(path, &record.scenario).map(|()| record)
-}
-
-/// Like [`record`], for commands that change the run.
-///
-/// # Errors
-/// The file cannot be read, or it holds a session of `sim serve`.
-pub(super) fn changeable_record(path: &Path) -> Result<Record, Failure> {
-    let record = record(path)?;
-    match record.scenario.applications {
-        None => Ok(record),
-        Some(_) => Err(Failure::Input(format!(
-            "{}: a session of `sim serve` can only be repeated exactly, because its requests depend on earlier responses; \
-             run the application again with other faults, or use `sim explain`",
-            path.display()
-        ))),
-    }
-}
-
 /// Returns the scenario, schedule and seed of a replay file, or of a scenario run with `seed`. The default seed is the
 /// first that reproduces the scenario's known bug.
 ///
 /// # Errors
-/// The input cannot be read, or a seed was given with a replay file.
+/// The input cannot be read, or a flag would change a replay file's run.
 pub(super) fn schedule(what: &str, seed: Option<u64>, set: &SetArgs) -> Result<(Scenario, Schedule, u64), Failure> {
-    if what.ends_with(".flt") {
-        if seed.is_some() {
-            return Err(Failure::Input("--seed: a replay file has its own schedule".to_owned()));
-        }
-        set.refuse_for_replay(what)?;
-        let record = record(what.as_ref())?;
+    if let Some(ReplayFile { record, .. }) = ReplayFile::named(what, seed, !set.set.is_empty())? {
         return Ok((record.scenario, record.schedule, record.seeds.faults));
     }
     let scenario = set.apply(scenario(what)?)?;

@@ -5,6 +5,7 @@ mod advice;
 pub mod args;
 pub mod audit;
 pub mod bridge;
+mod builds;
 mod campaign;
 pub mod changes;
 mod chart;
@@ -13,6 +14,7 @@ pub mod compare;
 pub mod cut;
 pub mod defects;
 pub mod diff;
+mod divergence;
 mod doctor;
 pub mod dr;
 pub mod experiment;
@@ -41,6 +43,7 @@ mod progress_line;
 mod recording;
 mod repeat;
 pub mod replay;
+mod replay_file;
 pub mod report;
 mod run;
 pub mod scenarios;
@@ -73,7 +76,7 @@ pub enum Exit {
     Broken = 1,
     /// The input was invalid.
     BadInput = 2,
-    /// An internal error, a run that is not deterministic, or a replay that diverges from its recording.
+    /// An internal error, a run that is not deterministic, or a replay that diverges from this build's recording.
     Internal = 3,
     /// Interrupted: 130 after Ctrl-C and 143 after SIGTERM, following the shell convention.
     Interrupted = 130,

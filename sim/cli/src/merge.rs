@@ -1,6 +1,6 @@
 //! `sim merge`: combines the output directories of a campaign's shards.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use faultline_campaigns::fuzz::merge::{MergeError, Shards};
@@ -10,10 +10,11 @@ use faultline_report::report::limits::Limits;
 
 use crate::fuzz::args::Outputs;
 use crate::fuzz::repeat::Repeat;
+use crate::fuzz::resume::{Request, scenario_file};
 use crate::fuzz::session::Session;
 use crate::fuzz::unchecked;
 use crate::gate::GateArgs;
-use crate::{Exit, Failure, output, repeat};
+use crate::{Exit, Failure, builds, repeat};
 
 /// Arguments of `sim merge`.
 #[derive(Debug, Args)]
@@ -43,25 +44,21 @@ pub(super) fn merge(args: &MergeArgs) -> Result<Exit, Failure> {
     // The report suggests commands of this executable.
     faultline_run::guests::check(&base).map_err(Failure::Input)?;
     args.gate.check(&base)?;
-    let (repeat, limits) = command(&shards, args.gate.limits())?;
+    let (repeat, limits) = command(&shards, out, args.gate.limits())?;
     if limits.is_any() {
         shards.iter().try_for_each(check_measured)?;
     }
-    let build = faultline_report::build_identity();
-    if spec.build != build {
-        output::print_stderr(format_args!(
-            "warning: the shards are from build {}, and this is {build}; use that build to repeat or replay a seed",
-            spec.build
-        ));
-    }
     shards.write(out)?;
-    let session = Session::new(&args.outputs, &spec, &base, None, limits, repeat)?;
-    session.finish(Ok(()), &args.outputs, &spec, &unchecked(&base, spec.configuration))
+    let notice = builds::is_early_release(&spec.build)
+        .then(|| "the shards' build did not store their command, so commands name their stored scenario".to_owned());
+    let request = Request { spec, repeat, notice };
+    let session = Session::new(&args.outputs, &request, &base, None, limits)?;
+    session.finish(Ok(()), &args.outputs, &request.spec, &unchecked(&base, request.spec.configuration))
 }
 
 /// Returns the command that repeats a seed, and the gates to apply: those `given`, or else those of the shards.
-fn command(shards: &Shards, given: Limits) -> Result<(Repeat, Limits), Failure> {
-    let commands: Vec<_> = shards.iter().map(stored_command).collect::<Result<_, _>>()?;
+fn command(shards: &Shards, out: &Path, given: Limits) -> Result<(Repeat, Limits), Failure> {
+    let commands: Vec<_> = shards.iter().map(|shard| stored_command(shard, out)).collect::<Result<_, _>>()?;
     let mut commands = shards.iter().zip(commands);
     let (first, (mut repeat, limits)) = commands.next().ok_or_else(|| refusal("no directory was given".to_owned()))?;
     if given.is_any() {
@@ -83,14 +80,20 @@ fn command(shards: &Shards, given: Limits) -> Result<(Repeat, Limits), Failure> 
 }
 
 /// Reads the command and the gates that a shard was last run with.
-fn stored_command(shard: &Stored) -> Result<(Repeat, Limits), Failure> {
+fn stored_command(shard: &Stored, out: &Path) -> Result<(Repeat, Limits), Failure> {
     let folder = shard.folder.display();
-    let repeat = Repeat::load(&shard.folder)?.ok_or_else(|| {
-        refusal(format!(
-            "{folder} does not record its command, since an older build wrote it; run that command again with this \
-             build, which adds the record and repeats no finished seed"
-        ))
-    })?;
+    let repeat = match Repeat::load(&shard.folder)? {
+        Some(repeat) => repeat,
+        None if builds::is_early_release(&shard.spec.build) => {
+            Repeat::of_file(&shard.spec, &scenario_file(out), Vec::new())
+        }
+        None => {
+            return Err(refusal(format!(
+                "{folder} does not record its command and gates; run that command again, which adds the record and \
+                 repeats no finished seed"
+            )));
+        }
+    };
     let gates = repeat.gates();
     let gate = GateArgs::parse(&gates)
         .map_err(|error| refusal(format!("{folder} records the gates `{}`: {}", quoted(&gates), error.kind())))?;

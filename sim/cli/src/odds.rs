@@ -5,17 +5,18 @@ use std::io::{self, Write};
 use std::path::PathBuf;
 
 use clap::Args;
+use faultline_record::record::Record;
 use faultline_report::report::board::moment;
 use faultline_report::report::command::name;
 use faultline_report::report::text;
 use faultline_report::travel::odds::{self, Effort, Jump, Odds, Point};
-use faultline_run::run::Run;
-use faultline_types::observation::Observed;
 use serde_json::json;
 
 use super::args::Format;
 use super::campaign::Work;
-use super::{Exit, Failure, guests, input, output, print};
+use super::divergence::Comparison;
+use super::replay_file::ReplayFile;
+use super::{Exit, Failure, guests, output};
 
 /// Arguments of `sim odds`.
 #[derive(Debug, Args)]
@@ -50,31 +51,31 @@ const MAX_LINES: usize = 30;
 /// # Errors
 /// The file cannot be read, its run has no violation, or the output cannot be written.
 pub(super) fn odds(args: &OddsArgs) -> Result<Exit, Failure> {
-    let record = input::changeable_record(&args.file)?;
-    let make = || Run::new(record.scenario.clone(), record.seeds, &record.schedule);
-    if !record.scenario.guests.is_empty() {
-        let (now, _) = print::finish(make(), &mut |_: &Observed| {});
-        if let Some(difference) = guests::difference(&record.scenario, &make, &now.outcome) {
-            output::print_stderr(difference.trim_end());
-            return Ok(Exit::Internal);
-        }
-    }
+    let file = ReplayFile::open(&args.file)?.refuse_session()?;
     let runs = args.futures * (args.moments + u64::from(args.refine));
     let work = Work::new(runs, args.jobs)?;
+    let comparison = Comparison::run(&file);
+    // The forks are of this build's run, so they must look for its violation and stop before that.
+    let record = Record { outcome: comparison.outcome().clone(), ..file.record.clone() };
+    if let Some(difference) = guests::difference(&record.scenario, &|| file.plan().begin(), &record.outcome) {
+        output::print_stderr(difference.trim_end());
+        return Ok(Exit::Internal);
+    }
     let effort = Effort { futures: args.futures, moments: args.moments, refinements: args.refine };
     let mut out = output::report(args.format);
     if args.format == Format::Text && record.outcome.violation.is_some() {
-        write!(out, "{}", text::header(&record.scenario, record.seeds, &record.schedule))?;
+        write!(out, "{}{}", comparison.text(), text::header(&record.scenario, record.seeds, &record.schedule))?;
     }
     let answer = odds::ask(&record, effort, &|count, task| work.map(0..count, task).into_values().collect());
     let interrupted = work.end();
     let Some(odds) = answer else {
-        let file = args.file.display();
-        let what = "the recorded run violated no invariant or expectation";
-        return Err(Failure::Input(format!("{file}: {what}; `{} odds` needs a failing run", name())));
+        let notice = comparison.text();
+        let run = if notice.is_empty() { "the recorded run" } else { "this run" };
+        let what = format!("{run} violated no invariant or expectation; `{} odds` needs a failing run", name());
+        return Err(Failure::Input(format!("{notice}{}: {what}", file.path)));
     };
     match args.format {
-        Format::Json => json(&odds, &mut out)?,
+        Format::Json => json(&odds, &comparison, &mut out)?,
         Format::Text => write!(out, "{}", words(&odds))?,
     }
     Ok(interrupted.unwrap_or(Exit::Clean))
@@ -166,7 +167,7 @@ fn describe_jump(jump: &Jump, odds: &Odds) -> String {
     out
 }
 
-fn json(odds: &Odds, out: &mut impl Write) -> io::Result<()> {
+fn json(odds: &Odds, comparison: &Comparison<'_>, out: &mut impl Write) -> io::Result<()> {
     let ppm = |share: f64| (share * 1e6).round() as u64;
     for point in &odds.points {
         let (low, high) = point.interval();
@@ -186,6 +187,13 @@ fn json(odds: &Odds, out: &mut impl Write) -> io::Result<()> {
             jump.story.iter().map(|line| json!({"at": line.at, "topic": line.topic, "text": line.text})).collect();
         json!({"from": jump.from.at, "to": jump.to.at, "significant": jump.is_significant, "story": story})
     });
-    let line = json!({"type": "odds", "law": odds.law, "broken_at": odds.broken_at, "start": odds.start, "jump": jump});
+    let line = json!({
+        "type": "odds",
+        "law": odds.law,
+        "broken_at": odds.broken_at,
+        "start": odds.start,
+        "jump": jump,
+        "recording": comparison.json(),
+    });
     writeln!(out, "{line}")
 }

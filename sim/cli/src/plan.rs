@@ -1,8 +1,5 @@
 //! Resolves command-line arguments to a [`Plan`], a fully specified run.
 
-use std::path::Path;
-use std::sync::Arc;
-
 use faultline_campaigns::fuzz::memory;
 use faultline_invariants::Invariant;
 use faultline_record::shrink::Size;
@@ -12,37 +9,57 @@ use faultline_scenario::{Scenario, ScenarioError, Seeds};
 use faultline_types::time::Span;
 
 use super::changes::{Changes, length};
-use super::set::SetArgs;
-use super::{Failure, defects, input};
+use super::cluster::ClusterArgs;
+use super::cut::CutArgs;
+use super::repeat::RepeatCommand;
+use super::replay_file::ReplayFile;
+use super::{Failure, defects, input, output};
 pub(super) use faultline_report::plan::Plan;
 
-/// Returns the run in a replay file, or a run of a built-in scenario or scenario file. The default seed is the same as
-/// for `sim run`.
-///
-/// # Errors
-/// There is no such run, or a different seed was given with a replay file.
-pub(super) fn named(named: &str, seed: Option<u64>, set: &SetArgs) -> Result<Plan, Failure> {
-    if is_replay(named) {
-        set.refuse_for_replay(named)?;
-        let record = input::record(Path::new(named))?;
-        if seed.is_some_and(|seed| seed != record.seeds.faults) {
-            return Err(Failure::Input(format!(
-                "{named}: a replay file is one recorded run, with seed {}",
-                record.seeds
-            )));
-        }
-        return Ok(Plan { scenario: Arc::new(record.scenario), seeds: record.seeds, schedule: record.schedule });
-    }
-    let scenario = set.apply(input::scenario(named)?)?;
-    check_memory(&scenario, 1, 1)?;
-    let seed = seed.unwrap_or_else(|| defects::first_seed(&scenario));
-    Ok(Plan::new(scenario, Seeds::from(seed)))
+/// The arguments that choose a scenario and change it.
+pub(super) struct Selection<'a> {
+    pub named: Option<&'a str>,
+    pub cluster: &'a ClusterArgs,
+    pub cut: &'a CutArgs,
+    pub changes: &'a Changes,
 }
 
-/// Returns whether `named` is the path of a replay file.
-pub(super) fn is_replay(named: &str) -> bool {
-    let path = Path::new(named);
-    path.is_file() && std::fs::read(path).is_ok_and(|bytes| faultline_record::file::is_replay(&bytes))
+/// The origin of a run.
+pub(super) enum Source {
+    Recording(Box<ReplayFile>),
+    /// A scenario, with the `sim run` command that chooses it.
+    Scenario(RepeatCommand),
+}
+
+impl Selection<'_> {
+    /// Returns the changed scenario and its `sim run` command. Remarks go to standard error.
+    pub(super) fn scenario(&self) -> Result<(Scenario, RepeatCommand), Failure> {
+        let mut chosen = self.cluster.choose_with_wan(self.named, "stretch-cluster", self.cut.cut.is_some())?;
+        let mut scenario = self.cut.apply(chosen.scenario, &mut chosen.remarks)?;
+        chosen.remarks.iter().for_each(output::print_stderr);
+        change(&mut scenario, self.changes)?;
+        Ok((scenario, RepeatCommand::run(&chosen.words)))
+    }
+
+    /// Returns the run in a replay file, or a run of the scenario. The default seed is the same as for `sim run`.
+    pub(super) fn run(&self, seed: Option<u64>, start_up_seed: Option<u64>) -> Result<(Plan, Source), Failure> {
+        let has_changes =
+            start_up_seed.is_some() || self.cluster.is_given() || self.cut.cut.is_some() || self.changes.is_any();
+        if let Some(named) = self.named
+            && let Some(file) = ReplayFile::named(named, seed, has_changes)?
+        {
+            return Ok((file.plan(), Source::Recording(Box::new(file))));
+        }
+        let (scenario, again) = self.scenario()?;
+        Ok((seeded(scenario, seed, start_up_seed)?, Source::Scenario(again)))
+    }
+}
+
+/// Returns a run of the scenario, if there is enough memory for it.
+pub(super) fn seeded(scenario: Scenario, seed: Option<u64>, start_up_seed: Option<u64>) -> Result<Plan, Failure> {
+    check_memory(&scenario, 1, 1)?;
+    let faults = seed.unwrap_or_else(|| defects::first_seed(&scenario));
+    Ok(Plan::new(scenario, Seeds { start_up: start_up_seed.unwrap_or(faults), faults }))
 }
 
 /// Rejects work that would run out of memory, possibly hours later. `runs` is the total number of runs, of which up to

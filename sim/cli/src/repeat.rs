@@ -38,7 +38,7 @@ pub(super) fn ids<T: Args>() -> Vec<String> {
 }
 
 /// A command that repeats a run, without its seed flags.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct RepeatCommand(Vec<String>);
 
 impl RepeatCommand {
@@ -64,13 +64,17 @@ impl RepeatCommand {
 
     /// Returns `sim explain` for the same run.
     pub(super) fn explain(&self) -> Self {
-        let Self(mut words) = self.as_command("explain");
-        words.retain(|word| word != "--keep-going");
-        Self(words)
+        self.as_command("explain").without("--keep-going")
+    }
+
+    /// Removes a flag that takes no value.
+    pub(super) fn without(mut self, flag: &str) -> Self {
+        self.0.retain(|word| word != flag);
+        self
     }
 
     /// Returns another subcommand for the same run, without the CI gates, which only `sim run` accepts.
-    fn as_command(&self, name: &str) -> Self {
+    pub(super) fn as_command(&self, name: &str) -> Self {
         let (words, _) = self.split_gates();
         Self([name.to_owned()].into_iter().chain(words.into_iter().skip(1)).collect())
     }
@@ -102,9 +106,7 @@ impl RepeatCommand {
 
     /// Formats `sim run --check-determinism` for the same run, with the given seed flags.
     pub(super) fn with_determinism_check(&self, seeds: &str) -> String {
-        let Self(mut words) = self.as_command("run");
-        words.retain(|word| word != "--keep-going");
-        Self(words).with(&format!("{seeds} --check-determinism"))
+        self.as_command("run").without("--keep-going").with(&format!("{seeds} --check-determinism"))
     }
 
     /// Formats the command with the given seed flags.

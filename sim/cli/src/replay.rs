@@ -7,23 +7,24 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 
 use clap::Args;
-use faultline_analysis::timeline::topics::TopicNames;
 use faultline_campaigns::fuzz::case::Guarded;
 use faultline_record::player::{self, Divergence, Verdict};
-use faultline_record::record::{Checkpoint, Outcome, Record};
+use faultline_record::record::{Checkpoint, Outcome};
 use faultline_record::subject::Subject;
 use faultline_report::report::board::moment;
-use faultline_report::report::command::{command, quoted};
+use faultline_report::report::command::command;
 use faultline_report::report::outcome::{Report, Reporter};
-use faultline_report::report::{text, verdict, violations};
+use faultline_report::report::{text, verdict};
 use faultline_run::run::{Finished, Run};
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::time::Instant;
-use serde_json::json;
+use serde_json::{Map, Value};
 
 use super::args::Format;
-use super::{Exit, Failure, input, output, travel};
+use super::divergence::Comparison;
+use super::replay_file::ReplayFile;
+use super::{Exit, Failure, guests, output, travel};
 
 /// Arguments of `sim replay`.
 #[derive(Debug, Args)]
@@ -50,41 +51,58 @@ pub struct ReplayArgs {
 /// # Errors
 /// The file cannot be read, or the output cannot be written.
 pub(super) fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
-    let record = input::record(&args.file)?;
+    let file = ReplayFile::open(&args.file)?;
     let mut out = io::BufWriter::new(output::report(args.format));
     if args.format == Format::Json && (args.step || args.until.is_some() || !args.at.is_empty()) {
         let what = "--format json: --at, --until and --step print text only";
         return Err(Failure::Input(what.to_owned()));
     }
     if args.step {
-        return travel::step(&record, &mut out);
+        return travel::step(&file, &mut out);
     }
     if let Some(until) = &args.until {
-        return travel::until(&record, until, &mut out);
+        return travel::until(&file, until, &mut out);
     }
     if !args.at.is_empty() {
-        return travel::at(&record, &args.at, &mut out);
+        return travel::at(&file, &args.at, &mut out);
     }
     let subject = Guarded(Reporting::default());
-    let Ok(verdict) = player::replay(&record, &subject);
-    match args.format {
-        Format::Text => {
-            // Print no report if the run diverged from the recording or panicked.
-            let report = subject.0.0.into_inner().filter(|_| matches!(verdict, Verdict::Same { .. }));
+    let Ok(verdict) = player::replay(&file.record, &subject);
+    let comparison = Comparison { file: &file, verdict };
+    // There is no report if the run panicked.
+    let report = subject.0.0.into_inner();
+    let error = match &comparison.verdict {
+        Verdict::Same { .. } => None,
+        Verdict::Diverged(divergence) if file.is_of_this_build() => {
+            Some(diagnosis(&comparison, divergence, report.is_none()))
+        }
+        Verdict::Diverged(_) if report.is_none() => Some(comparison.text()),
+        Verdict::Diverged(_) => {
+            guests::difference(&file.record.scenario, &|| file.plan().begin(), comparison.outcome())
+        }
+    };
+    match (args.format, &error) {
+        (Format::Json, _) => {
+            let mut line = Map::from_iter([("type".to_owned(), "replay".into())]);
+            line.extend(comparison.json());
+            writeln!(out, "{}", Value::from(line))?;
+        }
+        (Format::Text, Some(error)) => write!(out, "{}{error}", header(&file))?,
+        (Format::Text, None) => {
+            write!(out, "{}", comparison.text())?;
             if let Some((finished, report)) = &report {
                 writeln!(out, "{}", verdict::text(&report.answer, &finished.judgement, false))?;
             }
-            write!(out, "{}", words(&args.file.display().to_string(), &record, &verdict))?;
+            write!(out, "{}{}", header(&file), result(&comparison))?;
             if let Some((finished, report)) = &report {
                 write!(out, "{}", text::timeline(&report.timeline, finished.start))?;
             }
         }
-        Format::Json => writeln!(out, "{}", line(&record, &verdict))?,
     }
-    Ok(match verdict {
-        Verdict::Same { outcome, .. } if outcome.violation.is_none() => Exit::Clean,
-        Verdict::Same { .. } => Exit::Broken,
-        Verdict::Diverged(_) => Exit::Internal,
+    Ok(match comparison.outcome().violation {
+        _ if error.is_some() => Exit::Internal,
+        Some(_) => Exit::Broken,
+        None => Exit::Clean,
     })
 }
 
@@ -110,129 +128,65 @@ impl Subject for Reporting {
     }
 }
 
-fn words(file: &str, record: &Record, verdict: &Verdict) -> String {
-    let mut out = text::header(&record.scenario, record.seeds, &record.schedule);
-    out.push_str(&format!("recorded   by {}\n", record.build));
-    match verdict {
-        Verdict::Same { checkpoints, outcome } => {
-            out.push_str(&format!(
-                "\nthe same run: {checkpoints} checkpoints and fingerprint {:016x} over {} events match\n{}\n",
-                outcome.fingerprint,
-                outcome.events,
-                ending(record, outcome)
-            ));
-            if let Some(broken) = &outcome.violation {
-                let at = moment(broken.at, Instant::ZERO + record.scenario.phases.warm_up);
-                out.push_str(&format!("state then      {}\n", command(["replay", file, "--at", &at])));
-                out.push_str(&format!("every event     {}\n", command(["replay", file, "--step"])));
-                out.push_str(&format!("probability     {}\n", command(["odds", file])));
-            }
-            if invariant(outcome) != invariant(&record.outcome) {
-                out.push_str(&format!(
-                    "The invariants have changed; the recorded result was: {}\n",
-                    ending(record, &record.outcome)
-                ));
-            }
-        }
-        Verdict::Diverged(divergence) => out.push_str(&difference(file, record, divergence)),
+fn header(ReplayFile { record, .. }: &ReplayFile) -> String {
+    format!("{}recorded   by {}\n\n", text::header(&record.scenario, record.seeds, &record.schedule), record.build)
+}
+
+/// Describes the result, with the commands that examine a violation.
+fn result(comparison: &Comparison<'_>) -> String {
+    let ReplayFile { path, record } = comparison.file;
+    let outcome = comparison.outcome();
+    let mut out = String::new();
+    if let Verdict::Same { checkpoints, .. } = comparison.verdict {
+        out.push_str(&format!(
+            "the same run: {checkpoints} checkpoints and fingerprint {:016x} over {} events match\n",
+            outcome.fingerprint, outcome.events,
+        ));
+    }
+    out.push_str(&format!("{}\n", comparison.result(outcome)));
+    if let Some(violation) = &outcome.violation {
+        let at = moment(violation.at, Instant::ZERO + record.scenario.phases.warm_up);
+        out.push_str(&format!("state then      {}\n", command(["replay", path, "--at", &at])));
+        out.push_str(&format!("every event     {}\n", command(["replay", path, "--step"])));
+        out.push_str(&format!("probability     {}\n", command(["odds", path])));
     }
     out
 }
 
-fn invariant(outcome: &Outcome) -> Option<&str> {
-    outcome.violation.as_ref().map(|broken| broken.law.as_str())
-}
-
-/// Describes the result of a run.
-fn ending(record: &Record, outcome: &Outcome) -> String {
-    match &outcome.violation {
-        Some(broken) => {
-            let what = TopicNames::of(&record.scenario).message(&broken.what);
-            violations::violated(&broken.law, broken.at, Instant::ZERO + record.scenario.phases.warm_up, &what)
-        }
-        None => "no invariant or expectation failed".to_owned(),
-    }
-}
-
-fn difference(file: &str, record: &Record, divergence: &Divergence) -> String {
+/// Finds out why this build does not repeat its own recording.
+fn diagnosis(comparison: &Comparison<'_>, divergence: &Divergence, has_panicked: bool) -> String {
+    let record = &comparison.file.record;
     let show = |checkpoint: &Option<Checkpoint>| {
         checkpoint.map_or_else(
             || "the run had ended".to_owned(),
             |c| format!("{} events, fingerprint {:016x}, at {}", c.events, c.fingerprint, c.at),
         )
     };
-    let mut out = format!(
+    let out = format!(
         "then       {}\nnow        {}\n\nDIVERGED after {} ({} events match)\n  recorded  {}\n  now       {}\n",
-        ending(record, &record.outcome),
-        ending(record, &divergence.outcome),
+        comparison.result(&record.outcome),
+        comparison.result(&divergence.outcome),
         divergence.agreed_until,
         divergence.agreed_events,
         show(&divergence.recorded),
         show(&divergence.found)
     );
-    let build = faultline_report::build_identity();
-    let has_guests = !record.scenario.guests.is_empty();
-    if record.build != build && !has_guests {
-        out.push_str(&format!(
-            "The models have changed: the run was recorded by {}, and this is {build}. The scenario is the \
-             same, but this build runs it differently.\n",
-            record.build
-        ));
-        if let Some(commit) = commit(&record.build) {
-            let replay = quoted(["replay", file]);
-            out.push_str(&format!(
-                "To see the recorded run, check out {commit} and run: cargo run --release -p sim -- {replay}\n"
-            ));
-        }
+    if has_panicked {
         return out;
     }
     // The recording has no events to compare with, so run twice to look for non-determinism.
-    let make = || Run::new(record.scenario.clone(), record.seeds, &record.schedule);
+    let make = || comparison.file.plan().begin();
     let parted = divergence.found.or(divergence.recorded).map_or(Instant::MAX, |checkpoint| checkpoint.at);
     let (same, words) = faultline_report::travel::doctor::check_run(&make, parted);
-    if same && has_guests {
-        let or_build = if record.build == build { String::new() } else { format!(", or Faultline has (now {build})") };
-        out.push_str(&format!(
+    out + match same {
+        false => &words,
+        true if record.scenario.guests.is_empty() => {
+            "The build has the same name, and two runs of it are identical up to that point, so the recording was made \
+             from different sources with the same version.\n"
+        }
+        true => {
             "Two runs of this executable are identical up to that point, so the guests' code has changed since the \
-             recording{or_build}.\n"
-        ));
-    } else if same {
-        out.push_str(
-            "The build has the same name, and two runs of it are identical up to that point, so the recording \
-             was made from different sources with the same version.\n",
-        );
-    } else {
-        out.push_str(&words);
-    }
-    out
-}
-
-/// Extracts the commit from a build name such as `faultline 0.1.0 (35fe9e5)`.
-fn commit(build: &str) -> Option<&str> {
-    let (_, named) = build.split_once('(')?;
-    let commit = named.split([',', ')']).next()?;
-    (commit.len() >= 7 && commit.chars().all(|c| c.is_ascii_hexdigit())).then_some(commit)
-}
-
-fn line(record: &Record, verdict: &Verdict) -> serde_json::Value {
-    match verdict {
-        Verdict::Same { checkpoints, outcome } => json!({
-            "type": "replay",
-            "same": true,
-            "checkpoints": checkpoints,
-            "fingerprint": format!("{:016x}", outcome.fingerprint),
-            "violation": invariant(outcome),
-            "recorded_by": record.build,
-            "recorded_violation": invariant(&record.outcome),
-        }),
-        Verdict::Diverged(divergence) => json!({
-            "type": "replay",
-            "same": false,
-            "agreed_until_ns": divergence.agreed_until,
-            "agreed_events": divergence.agreed_events,
-            "violation": invariant(&divergence.outcome),
-            "recorded_by": record.build,
-            "recorded_violation": invariant(&record.outcome),
-        }),
+             recording.\n"
+        }
     }
 }

@@ -1,14 +1,13 @@
 //! `sim report`: writes a run as an HTML report, a trace or metrics.
 
 use std::io::Write;
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use faultline_analysis::timeline::names::Names;
 use faultline_engine::kernel::Observer;
 use faultline_report::page::export::{self, OpenMetrics};
-use faultline_report::page::{self, Collector, Command};
+use faultline_report::page::{self, Collector, Command, Item, Page, Row};
 use faultline_report::report::command::command;
 use faultline_scenario::Seeds;
 use faultline_types::observation::Observed;
@@ -16,11 +15,9 @@ use faultline_types::observation::Observed;
 use super::changes::Changes;
 use super::cluster::ClusterArgs;
 use super::cut::CutArgs;
-use super::plan::{self, Plan};
-use super::repeat::RepeatCommand;
-use super::{Exit, Failure, defects, input, output, print};
-
-const DEFAULT_SCENARIO: &str = "stretch-cluster";
+use super::divergence::Comparison;
+use super::plan::{Selection, Source};
+use super::{Exit, Failure, output, print};
 
 /// Arguments of `sim report`.
 #[derive(Debug, Args)]
@@ -85,10 +82,9 @@ impl Kind {
 /// # Errors
 /// The input is bad, or the page cannot be written.
 pub(super) fn report(args: &ReportArgs) -> Result<Exit, Failure> {
-    let (plan, commands) = match args.run.as_deref().filter(|named| plan::is_replay(named)) {
-        Some(file) => recorded(args, Path::new(file))?,
-        None => planned(args)?,
-    };
+    let selection =
+        Selection { named: args.run.as_deref(), cluster: &args.cluster, cut: &args.cut, changes: &args.changes };
+    let (plan, source) = selection.run(args.seed, args.start_up_seed)?;
     if args.kind == Kind::Openmetrics && !plan.scenario.has_cluster() {
         let what = "exports the metrics of a cluster, and this scenario has none";
         return Err(Failure::Input(format!("--as openmetrics {what}")));
@@ -98,11 +94,16 @@ pub(super) fn report(args: &ReportArgs) -> Result<Exit, Failure> {
     let mut collector = Collector::new(&plan.scenario, run.deployment(), plan.seeds).with_schedule(&plan.schedule);
     let names = run.deployment().processes.iter().map(|process| process.name.clone());
     let mut metrics = OpenMetrics::new(Names::new(names));
-    let (finished, _) = print::finish(run, &mut |seen: &Observed| {
+    let (finished, checkpoints) = print::finish(run, &mut |seen: &Observed| {
         collector.observe(seen);
         metrics.observe(seen);
     });
-    let page = page::Page { commands, ..collector.finish(&finished) };
+    let mut page = Page { commands: commands(&source, plan.seeds), ..collector.finish(&finished) };
+    if let Source::Recording(file) = &source {
+        let comparison = Comparison::of(file, &finished, &checkpoints);
+        write!(output::stdout(), "{}", comparison.text())?;
+        add_difference(&mut page, &comparison);
+    }
     let page = match args.kind {
         Kind::Page => page::add_details(page, &plan, begin()),
         Kind::Trace | Kind::Csv | Kind::Openmetrics => page,
@@ -122,40 +123,29 @@ pub(super) fn report(args: &ReportArgs) -> Result<Exit, Failure> {
     Ok(if page.clean || args.exit_zero { Exit::Clean } else { Exit::Broken })
 }
 
-/// Loads the run in a replay file. Flags that would change the run are rejected.
-fn recorded(args: &ReportArgs, path: &Path) -> Result<(Plan, Vec<Command>), Failure> {
-    let is_changed = args.seed.or(args.start_up_seed).is_some() || args.changes.is_any() || args.cut.cut.is_some();
-    if is_changed || args.cluster.is_given() {
-        let what = "a replay file fixes its seed, faults and settings; pass a scenario to change them";
-        return Err(Failure::Input(format!("{}: {what}", path.display())));
+/// Puts any difference from the recording first in the page's header.
+fn add_difference(page: &mut Page, comparison: &Comparison<'_>) {
+    let item = |(label, text)| Item { text: format!("{label}: {text}"), ..Item::default() };
+    let items: Vec<Item> = comparison.rows().into_iter().map(item).collect();
+    if let Some(header) = page.header.as_mut().filter(|_| !items.is_empty()) {
+        header.rows.insert(0, Row { label: "Differs from the recording", collapsed: false, items });
     }
-    let record = input::record(path)?;
-    let file = path.to_string_lossy();
-    let commands = vec![
-        Command { what: "Replay the run", text: command(["replay", &file]) },
-        Command { what: "Shrink it to a minimal failure", text: command(["shrink", &file]) },
-    ];
-    let plan = Plan { scenario: Arc::new(record.scenario), seeds: record.seeds, schedule: record.schedule };
-    Ok((plan, commands))
 }
 
-fn planned(args: &ReportArgs) -> Result<(Plan, Vec<Command>), Failure> {
-    let mut chosen = args.cluster.choose_with_wan(args.run.as_deref(), DEFAULT_SCENARIO, args.cut.cut.is_some())?;
-    let mut scenario = args.cut.apply(chosen.scenario, &mut chosen.remarks)?;
-    chosen.remarks.iter().for_each(output::print_stderr);
-    plan::change(&mut scenario, &args.changes)?;
-    plan::check_memory(&scenario, 1, 1)?;
-    let faults = args.seed.unwrap_or_else(|| defects::first_seed(&scenario));
-    let seeds = Seeds { start_up: args.start_up_seed.unwrap_or(faults), faults };
-    let plan = Plan::new(scenario, seeds);
-    let again = RepeatCommand::run(&chosen.words);
-    let commands = vec![
-        Command { what: "Print the report as text", text: again.with(&seeds.flags()) },
-        Command {
-            what: "Save the run as a replay file",
-            text: again.with(&format!("{} --record run.flt", seeds.flags())),
-        },
-        Command { what: "Shrink the replay file, if the run fails", text: command(["shrink", "run.flt"]) },
-    ];
-    Ok((plan, commands))
+/// Returns the follow-up commands that the page suggests.
+fn commands(source: &Source, seeds: Seeds) -> Vec<Command> {
+    match source {
+        Source::Recording(file) => vec![
+            Command { what: "Replay the run", text: command(["replay", &file.path]) },
+            Command { what: "Shrink it to a minimal failure", text: command(["shrink", &file.path]) },
+        ],
+        Source::Scenario(again) => vec![
+            Command { what: "Print the report as text", text: again.with(&seeds.flags()) },
+            Command {
+                what: "Save the run as a replay file",
+                text: again.with(&format!("{} --record run.flt", seeds.flags())),
+            },
+            Command { what: "Shrink the replay file, if the run fails", text: command(["shrink", "run.flt"]) },
+        ],
+    }
 }

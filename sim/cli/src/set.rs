@@ -47,17 +47,6 @@ impl SetArgs {
         Ok(changed)
     }
 
-    /// Rejects `--set` for the replay file `name`, since a recorded run cannot be changed.
-    ///
-    /// # Errors
-    /// Any setting was given.
-    pub(super) fn refuse_for_replay(&self, name: impl std::fmt::Display) -> Result<(), Failure> {
-        if self.set.is_empty() {
-            return Ok(());
-        }
-        Err(Failure::Input(format!("{name}: a replay file is one recorded run; --set needs a scenario")))
-    }
-
     /// Returns the flags as typed, for follow-up commands.
     pub(super) fn words(&self) -> Vec<String> {
         self.set.iter().flat_map(|(key, value)| ["--set".to_owned(), format!("{key}={value}")]).collect()

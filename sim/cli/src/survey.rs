@@ -23,11 +23,12 @@ use super::cut::CutArgs;
 use super::fuzz::args::{Outputs, shard};
 use super::fuzz::check_shard;
 use super::fuzz::repeat::Repeat;
+use super::fuzz::resume::Request;
 use super::fuzz::session::Session;
 use super::gate::GateArgs;
 use super::kubernetes::{self, args::KubernetesArgs, plan::JobPlan};
-use super::repeat::RepeatCommand;
-use super::{Exit, Failure, campaign as threads, output, plan};
+use super::plan::{self, Selection};
+use super::{Exit, Failure, campaign as threads};
 
 /// Arguments of `sim survey`.
 #[derive(Debug, Args)]
@@ -153,12 +154,9 @@ impl SweepRunner {
 /// # Errors
 /// The input is invalid, or the output cannot be written.
 pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
-    let mut chosen =
-        args.cluster.choose_with_wan(args.scenario.as_deref(), "stretch-cluster", args.cut.cut.is_some())?;
-    let mut scenario = args.cut.apply(chosen.scenario, &mut chosen.remarks)?;
-    chosen.remarks.iter().for_each(output::print_stderr);
-    let again = RepeatCommand::run(&chosen.words);
-    plan::change(&mut scenario, &args.changes)?;
+    let named = args.scenario.as_deref();
+    let (scenario, again) =
+        Selection { named, cluster: &args.cluster, cut: &args.cut, changes: &args.changes }.scenario()?;
     args.gate.check(&scenario)?;
     let jobs = threads::threads(args.jobs);
     plan::check_memory(&scenario, args.seeds.1 - args.seeds.0, jobs)?;
@@ -174,13 +172,16 @@ pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
         shard: args.shard,
     };
     check_shard(&spec)?;
+    let mut request = Request { spec, repeat: Repeat::Run(again), notice: None };
+    request.resume(args.outputs.out.as_deref(), named, &args.cluster, &args.changes)?;
+    let spec = &request.spec;
     let swarm = spec.swarm().map_err(Failure::Input)?;
     let surveyor = Measured { inner: SweepRunner { queue: args.queue, ..SweepRunner::default() }, enabled: true };
-    let job = JobPlan::new(&args.kubernetes, &spec, &scenario, surveyor.enabled, None)?;
+    let job = JobPlan::new(&args.kubernetes, spec, &swarm.base, surveyor.enabled, None)?;
     if let Some(job) = job.as_ref().filter(|_| args.kubernetes.print_job) {
         return kubernetes::print_job(job);
     }
-    let mut session = Session::new(&args.outputs, &spec, &scenario, None, args.gate.limits(), Repeat::Run(again))?;
+    let mut session = Session::new(&args.outputs, &request, &swarm.base, None, args.gate.limits())?;
     let stop = threads::interruptible()?;
     let ran = match &job {
         Some(job) => kubernetes::run(job, jobs, &mut session, &stop),
@@ -188,10 +189,10 @@ pub(super) fn survey(args: &SurveyArgs) -> Result<Exit, Failure> {
             let done = session.done();
             let is_done = |seed| done.binary_search(&seed).is_ok();
             let on_progress = &mut |event| session.on_progress(event, &stop);
-            campaign::run(&spec, &swarm, &surveyor, jobs, &is_done, &stop, on_progress)
+            campaign::run(spec, &swarm, &surveyor, jobs, &is_done, &stop, on_progress)
         }
     };
     let ran = ran.and_then(|()| session.on_progress(CampaignEvent::Tick, &stop));
     let checks = if args.laws { surveyor.inner.text() } else { String::new() };
-    session.finish(ran, &args.outputs, &spec, &checks)
+    session.finish(ran, &args.outputs, spec, &checks)
 }

@@ -4,7 +4,7 @@ use std::io::{self, BufRead, IsTerminal, Write};
 
 use faultline_analysis::timeline::per_cluster::RunTimeline;
 use faultline_engine::kernel::trace::What;
-use faultline_record::record::Record;
+use faultline_record::record::Checkpoint;
 use faultline_report::report::board::moment;
 use faultline_report::report::text;
 use faultline_report::travel::tape::{Head, NodeNoted, SNAPSHOTS, Tape};
@@ -14,7 +14,8 @@ use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
 
 use super::changes::length;
-use super::{Exit, Failure};
+use super::replay_file::ReplayFile;
+use super::{Exit, Failure, divergence};
 
 /// Number of upcoming events to show.
 const LOOKAHEAD: usize = 8;
@@ -34,24 +35,22 @@ pub(super) fn parse_moment(text: &str, start: Instant) -> Result<Instant, String
     Ok(if back { Instant::ZERO + (start - Instant::ZERO).saturating_sub(span) } else { start + span })
 }
 
-fn run_of(record: &Record) -> Run {
-    Run::new(record.scenario.clone(), record.seeds, &record.schedule)
-}
-
 /// Compares the checkpoints of a replay with the recorded ones.
 struct Check<'a> {
-    record: &'a Record,
+    file: &'a ReplayFile,
     passed: usize,
     wrong: Option<Instant>,
 }
 
 impl<'a> Check<'a> {
-    fn new(record: &'a Record) -> Self {
-        Self { record, passed: 0, wrong: None }
+    fn new(file: &'a ReplayFile) -> Self {
+        Self { file, passed: 0, wrong: None }
     }
 
-    fn pass(&mut self, found: faultline_record::record::Checkpoint) {
-        if self.wrong.is_none() && self.record.checkpoints.get(self.passed).is_some_and(|recorded| *recorded != found) {
+    fn pass(&mut self, found: Checkpoint) {
+        if self.wrong.is_none()
+            && self.file.record.checkpoints.get(self.passed).is_some_and(|recorded| *recorded != found)
+        {
             self.wrong = Some(found.at);
         }
         self.passed += 1;
@@ -59,15 +58,11 @@ impl<'a> Check<'a> {
 
     /// Returns the exit status, and prints a warning if the run diverged from the recording.
     fn verdict(&self, out: &mut impl Write, start: Instant) -> io::Result<Exit> {
-        if let Some(at) = self.wrong {
-            let (at, sim) = (moment(at, start), faultline_report::report::command::name());
-            writeln!(
-                out,
-                "\nThis is not the recorded run: it diverges before {at}. Run `{sim} replay FILE` for details."
-            )?;
-            return Ok(Exit::Internal);
-        }
-        Ok(Exit::Clean)
+        let Some(at) = self.wrong else { return Ok(Exit::Clean) };
+        let mut rows = vec![("Events", format!("The run diverges before {}.", moment(at, start)))];
+        rows.extend(divergence::advice(self.file));
+        write!(out, "{}", divergence::notice(self.file, rows))?;
+        Ok(if self.file.is_of_this_build() { Exit::Internal } else { Exit::Clean })
     }
 }
 
@@ -75,15 +70,16 @@ impl<'a> Check<'a> {
 ///
 /// # Errors
 /// A time is invalid, or the output cannot be written.
-pub(super) fn at(record: &Record, moments: &[String], out: &mut impl Write) -> Result<Exit, Failure> {
-    let run = run_of(record);
+pub(super) fn at(file: &ReplayFile, moments: &[String], out: &mut impl Write) -> Result<Exit, Failure> {
+    let run = file.plan().begin();
     let start = run.start();
     let moments: Vec<_> =
         moments.iter().map(|text| parse_moment(text, start)).collect::<Result<_, _>>().map_err(flag("--at"))?;
-    let mut check = Check::new(record);
+    let mut check = Check::new(file);
     // Limit the number of snapshots: a few jumps do not justify the cost of many.
     let snapshots = (8 * moments.len()).clamp(2, SNAPSHOTS);
     let mut tape = Tape::record(run, snapshots, &mut |checkpoint| check.pass(checkpoint));
+    let exit = check.verdict(out, start)?;
     for at in moments {
         if at > tape.end() {
             let end = moment(tape.end(), start);
@@ -94,26 +90,27 @@ pub(super) fn at(record: &Record, moments: &[String], out: &mut impl Write) -> R
         state(tape.head(), out)?;
         ahead(&tape, out)?;
     }
-    Ok(check.verdict(out, start)?)
+    Ok(exit)
 }
 
 /// Prints the timeline up to a time, and the state at that point.
 ///
 /// # Errors
 /// The time is invalid, or the output cannot be written.
-pub(super) fn until(record: &Record, until: &str, out: &mut impl Write) -> Result<Exit, Failure> {
-    let run = run_of(record);
+pub(super) fn until(file: &ReplayFile, until: &str, out: &mut impl Write) -> Result<Exit, Failure> {
+    let run = file.plan().begin();
     let start = run.start();
     let until = parse_moment(until, start).map_err(flag("--until"))?;
     let mut run_timeline = RunTimeline::of(run.scenario());
     let mut head = Head::new(run);
-    let mut check = Check::new(record);
+    let mut check = Check::new(file);
     head.advance_to(until, &mut |seen: &Observed| run_timeline.observe(seen), &mut |checkpoint| check.pass(checkpoint));
+    let exit = check.verdict(out, start)?;
     let now = head.run.now();
     write!(out, "{}", text::timeline(&run_timeline.finish(now, &[]), start))?;
     writeln!(out, "\nAt {} ({})", moment(now, start), phase(&head.run))?;
     state(&head, out)?;
-    Ok(check.verdict(out, start)?)
+    Ok(exit)
 }
 
 fn flag(name: &'static str) -> impl Fn(String) -> Failure {
@@ -171,10 +168,10 @@ a           list the upcoming events                          q           quit
 ///
 /// # Errors
 /// The input cannot be read, or the output cannot be written.
-pub(super) fn step(record: &Record, out: &mut impl Write) -> Result<Exit, Failure> {
-    let run = run_of(record);
+pub(super) fn step(file: &ReplayFile, out: &mut impl Write) -> Result<Exit, Failure> {
+    let run = file.plan().begin();
     let start = run.start();
-    let mut check = Check::new(record);
+    let mut check = Check::new(file);
     let mut tape = Tape::record(run, SNAPSHOTS, &mut |checkpoint| check.pass(checkpoint));
     let exit = check.verdict(out, start)?;
     tape.wind_to(start);

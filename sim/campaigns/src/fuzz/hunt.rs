@@ -130,24 +130,30 @@ pub fn hunt<R: Runner>(
     (jobs, stop): (usize, &AtomicBool),
     on_run: &mut dyn FnMut(u64),
 ) -> Hunt {
-    let runner = &Timed::new(runner);
+    let search = Search { spec, swarm, runner: &Timed::new(runner), target, limits, jobs, stop };
     let mut hunt = match spec.strategy {
-        Strategy::Random => random((spec, swarm), (runner, target), limits, (jobs, stop), on_run),
-        Strategy::Guided => guided((spec, swarm), (runner, target), limits, (jobs, stop), on_run),
+        Strategy::Random => random(&search, on_run),
+        Strategy::Guided => guided(&search, on_run),
     };
     hunt.is_interrupted = !hunt.is_over(limits);
     hunt
 }
 
+/// The parameters of [`hunt`].
+struct Search<'a, R> {
+    spec: &'a Spec,
+    swarm: &'a Swarm,
+    runner: &'a Timed<'a, R>,
+    target: &'a dyn SearchTarget,
+    limits: Limits,
+    jobs: usize,
+    stop: &'a AtomicBool,
+}
+
 type Never = std::convert::Infallible;
 
-fn random<R: Runner>(
-    (spec, swarm): (&Spec, &Swarm),
-    (runner, target): (&Timed<'_, R>, &dyn SearchTarget),
-    limits: Limits,
-    (jobs, stop): (usize, &AtomicBool),
-    on_run: &mut dyn FnMut(u64),
-) -> Hunt {
+fn random<R: Runner>(search: &Search<'_, R>, on_run: &mut dyn FnMut(u64)) -> Hunt {
+    let Search { spec, swarm, runner, target, limits, jobs, stop } = *search;
     let mut hunt = Hunt::default();
     while !hunt.is_over(limits) && !stop.load(Ordering::Relaxed) {
         let from = spec.from + hunt.schedules;
@@ -171,16 +177,11 @@ fn random<R: Runner>(
     hunt
 }
 
-fn guided<R: Runner>(
-    (spec, swarm): (&Spec, &Swarm),
-    (runner, target): (&Timed<'_, R>, &dyn SearchTarget),
-    limits: Limits,
-    (jobs, stop): (usize, &AtomicBool),
-    on_run: &mut dyn FnMut(u64),
-) -> Hunt {
+fn guided<R: Runner>(search: &Search<'_, R>, on_run: &mut dyn FnMut(u64)) -> Hunt {
     /// Stops a search that has reached its limits.
     struct LimitReached;
 
+    let Search { spec, swarm, runner, target, limits, jobs, stop } = *search;
     let whole = Spec { to: Some(spec.from + limits.within), ..spec.clone() };
     let hunt = std::cell::RefCell::new(Hunt::default());
     let (Ok(()) | Err(LimitReached)) = guided::run(

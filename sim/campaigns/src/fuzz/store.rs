@@ -2,10 +2,10 @@
 //!
 //! ```text
 //! campaign.json      the specification; a different campaign is rejected
-//! results.jsonl      one line per finished case, in order of completion
+//! results.jsonl      one line per finished case, in order of completion; names its build if that resumed the campaign
 //! failures/17.flt    the replay file of seed 17
 //! command.json       the options of the last invocation, written by the command line
-//! resumed-by.txt     a build that added results although another one started the campaign
+//! resumed-by.txt     the first build that added results although another one started the campaign
 //! index.html         the HTML report
 //! corpus.json        the state of a guided search after its last complete generation
 //! corpus/17.yaml     the schedule of case 17, which reached new coverage, as a scenario file
@@ -21,6 +21,8 @@ use std::path::{Path, PathBuf};
 
 use faultline_record::file::FileError;
 use faultline_record::record::Record;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::case::CaseResult;
@@ -81,8 +83,21 @@ pub struct Store {
     folder: PathBuf,
     results: File,
     begun_by: String,
-    /// The current build, if another one started the campaign and the directory does not record that yet.
+    /// The current build, if another one started the campaign.
     resumed_by: Option<String>,
+    /// The build of each seed whose result names one.
+    builds: BTreeMap<u64, String>,
+    /// The build of the other results.
+    default_build: String,
+}
+
+/// A line of `results.jsonl`.
+#[derive(Serialize, Deserialize)]
+struct Line<R> {
+    #[serde(flatten)]
+    result: R,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    build: Option<String>,
 }
 
 /// The contents of an output directory.
@@ -110,10 +125,13 @@ impl Stored {
         file.try_lock_shared().map_err(lock_error(folder))?;
         let text = fs::read(&path).map_err(io_error(&path))?;
         let results = parse_results(&path, complete_lines(&text))?;
-        let resumed_by = read_if_present(&folder.join(RESUMED_BY))?;
-        let resumed_by = resumed_by.map(|build| String::from_utf8_lossy(&build).trim().to_owned());
+        let resumed_by = read_resumed_by(folder)?;
         Ok(Some(Self { folder: folder.to_owned(), spec, resumed_by, results }))
     }
+}
+
+fn read_resumed_by(folder: &Path) -> Result<Option<String>, StoreError> {
+    Ok(read_if_present(&folder.join(RESUMED_BY))?.map(|build| String::from_utf8_lossy(&build).trim().to_owned()))
 }
 
 /// Returns the path of a seed's replay file within an output directory.
@@ -146,21 +164,52 @@ impl Store {
         results.try_lock().map_err(lock_error(folder))?;
         let begun_by = check_campaign(folder, spec)?;
         let resumed_by = (begun_by != spec.build).then(|| spec.build.clone());
-        let store = Self { folder: folder.to_owned(), results, begun_by, resumed_by };
+        let default_build = begun_by.clone();
+        let mut store =
+            Self { folder: folder.to_owned(), results, begun_by, resumed_by, builds: BTreeMap::new(), default_build };
         let finished = store.read(&path)?;
         tracing::debug!(directory = %folder.display(), finished = finished.len(), "opened a campaign");
         Ok((store, finished))
     }
 
     /// Reads the finished results, and truncates a partial last line.
-    fn read(&self, path: &Path) -> Result<BTreeMap<u64, CaseResult>, StoreError> {
+    fn read(&mut self, path: &Path) -> Result<BTreeMap<u64, CaseResult>, StoreError> {
         let text = fs::read(path).map_err(io_error(path))?;
         let complete = complete_lines(&text);
         if complete.len() < text.len() {
             tracing::debug!(bytes = text.len() - complete.len(), "truncating a partly written result");
             self.results.set_len(complete.len() as u64).map_err(io_error(path))?;
         }
+        self.read_builds(path, complete)?;
         parse_results(path, complete)
+    }
+
+    /// Finds the build of each result, if a second build has added any.
+    fn read_builds(&mut self, path: &Path, text: &[u8]) -> Result<(), StoreError> {
+        #[derive(Deserialize)]
+        struct Seed {
+            seed: u64,
+        }
+        let Some(second) = read_resumed_by(&self.folder)? else { return Ok(()) };
+        let lines: Vec<Line<Seed>> = parse_lines(path, text).collect::<Result<_, _>>()?;
+        // Release 83fc46e did not name itself in the results that it added.
+        if !lines.iter().any(|line| line.build.as_ref() == Some(&second)) {
+            self.default_build = format!("{} or {second}", self.begun_by);
+        }
+        lines.into_iter().for_each(|line| self.set_build(line.result.seed, line.build));
+        Ok(())
+    }
+
+    fn set_build(&mut self, seed: u64, build: Option<String>) {
+        match build {
+            Some(build) => self.builds.insert(seed, build),
+            None => self.builds.remove(&seed),
+        };
+    }
+
+    /// Returns the build that ran a finished seed.
+    pub fn build_of(&self, seed: u64) -> &str {
+        self.builds.get(&seed).unwrap_or(&self.default_build)
     }
 
     /// Stores a result, and the recording of a failure.
@@ -187,12 +236,14 @@ impl Store {
     }
 
     fn append(&mut self, result: &CaseResult) -> Result<(), StoreError> {
-        if let Some(build) = &self.resumed_by {
-            write_atomically(&self.folder.join(RESUMED_BY), format!("{build}\n").as_bytes())?;
-            self.resumed_by = None;
+        let marker = self.folder.join(RESUMED_BY);
+        if let Some(build) = self.resumed_by.as_ref().filter(|_| !marker.exists()) {
+            write_atomically(&marker, format!("{build}\n").as_bytes())?;
         }
+        self.set_build(result.seed, self.resumed_by.clone());
+        let line = Line { result, build: self.resumed_by.clone() };
         let path = self.folder.join(RESULTS);
-        let mut line = serde_json::to_vec(result).map_err(io::Error::from).map_err(io_error(&path))?;
+        let mut line = serde_json::to_vec(&line).map_err(io::Error::from).map_err(io_error(&path))?;
         line.push(b'\n');
         tracing::debug!(seed = result.seed, failed = result.failure.is_some(), "storing a result");
         self.results.write_all(&line).map_err(io_error(&path))
@@ -247,19 +298,18 @@ fn complete_lines(text: &[u8]) -> &[u8] {
 }
 
 fn parse_results(path: &Path, text: &[u8]) -> Result<BTreeMap<u64, CaseResult>, StoreError> {
-    let mut finished = BTreeMap::new();
-    for (number, line) in (1..).zip(text.split(|byte| *byte == b'\n')) {
-        if line.is_empty() {
-            continue;
-        }
-        let result: CaseResult = serde_json::from_slice(line).map_err(|error| StoreError::Damaged {
+    parse_lines(path, text).map(|line| line.map(|result: CaseResult| (result.seed, result))).collect()
+}
+
+fn parse_lines<T: DeserializeOwned>(path: &Path, text: &[u8]) -> impl Iterator<Item = Result<T, StoreError>> {
+    let lines = (1..).zip(text.split(|byte| *byte == b'\n')).filter(|(_, line)| !line.is_empty());
+    lines.map(|(number, line)| {
+        serde_json::from_slice(line).map_err(|error| StoreError::Damaged {
             path: path.to_owned(),
             line: number,
             why: format!("invalid case result: {error}"),
-        })?;
-        finished.insert(result.seed, result);
-    }
-    Ok(finished)
+        })
+    })
 }
 
 /// Reads the specification of the campaign in `folder`; `None` if there is none.

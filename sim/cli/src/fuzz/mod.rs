@@ -4,8 +4,10 @@ pub(super) mod args;
 mod impact;
 mod page;
 mod progress;
+mod provenance;
 pub(super) mod repeat;
 mod report;
+pub(super) mod resume;
 pub(super) mod session;
 
 use std::cell::RefCell;
@@ -27,6 +29,7 @@ use faultline_types::defect::{Defect, System};
 
 use self::args::{FuzzArgs, StrategyArg};
 use self::repeat::Repeat;
+use self::resume::Request;
 use self::session::Session;
 use super::changes::{Changes, length};
 use super::kubernetes::{self, plan::JobPlan};
@@ -46,22 +49,24 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     if is_steady_resumed {
         spec.configuration = Configuration::Drawn;
     }
+    let mut request = Request { repeat: Repeat::new(args, &spec, is_steady_resumed), spec, notice: None };
+    request.resume(args.outputs.out.as_deref(), args.scenario(), &args.cluster, &args.changes)?;
+    let spec = &request.spec;
     let swarm = spec.swarm().map_err(Failure::Input)?;
     let unchecked = unchecked(&spec.base().map_err(Failure::Input)?, spec.configuration);
     if args.show {
-        return show(&spec, &swarm);
+        return show(spec, &swarm);
     }
-    let time = args.time.as_deref().map(time).transpose()?;
+    let time = args.time.as_deref().map(|text| time_limit("--for", text)).transpose()?;
     let limits = args.gate.limits();
     args.gate.check(&swarm.base)?;
     // The metrics of guests are collected in any case.
     let runner = Measured { inner: Forks, enabled: limits.is_any() || !swarm.base.guests.is_empty() };
-    let job = JobPlan::new(&args.kubernetes, &spec, &swarm.base, runner.enabled, time)?;
+    let job = JobPlan::new(&args.kubernetes, spec, &swarm.base, runner.enabled, time)?;
     if let Some(job) = job.as_ref().filter(|_| args.kubernetes.print_job) {
         return kubernetes::print_job(job);
     }
-    let repeat = Repeat::new(args, &spec, is_steady_resumed);
-    let session = RefCell::new(Session::new(&args.outputs, &spec, &swarm.base, time, limits, repeat)?);
+    let session = RefCell::new(Session::new(&args.outputs, &request, &swarm.base, time, limits)?);
     let stop = threads::interruptible()?;
     let done: Vec<u64> = session.borrow().done();
     let is_done = |seed: u64| done.binary_search(&seed).is_ok();
@@ -70,12 +75,12 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
         (Some(job), _) => kubernetes::run(job, jobs, &mut session.borrow_mut(), &stop),
         (None, Strategy::Random) => {
             let on_progress = &mut |event| session.borrow_mut().on_progress(event, &stop);
-            campaign::run(&spec, &swarm, &runner, jobs, &is_done, &stop, on_progress)
+            campaign::run(spec, &swarm, &runner, jobs, &is_done, &stop, on_progress)
         }
         (None, Strategy::Guided) => {
             let mut corpus = session.borrow_mut().corpus()?;
             guided::run(
-                (&spec, &swarm),
+                (spec, &swarm),
                 &runner,
                 jobs,
                 &mut corpus,
@@ -87,7 +92,7 @@ pub(super) fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     };
     // An interrupt may arrive after the last progress event.
     let ran = ran.and_then(|()| session.borrow_mut().on_progress(CampaignEvent::Tick, &stop));
-    session.into_inner().finish(ran, &args.outputs, &spec, &unchecked)
+    session.into_inner().finish(ran, &args.outputs, spec, &unchecked)
 }
 
 /// Returns a note on the scenario's steps and expectations that a campaign leaves out; empty if there are none.
@@ -319,9 +324,10 @@ fn switch_on(scenario: &mut Scenario, words: &[String]) -> Result<(), Failure> {
     Ok(())
 }
 
-fn time(text: &str) -> Result<Duration, Failure> {
+/// Parses the value of a flag that limits wall-clock time.
+pub(super) fn time_limit(flag: &str, text: &str) -> Result<Duration, Failure> {
     let span = length(text).filter(|span| span.as_ns() > 0);
-    let expected = || Failure::Input(format!("--for {text}: expected a positive duration, such as 90s or 10m"));
+    let expected = || Failure::Input(format!("{flag} {text}: expected a positive duration, such as 90s or 10m"));
     span.map(|span| Duration::from_nanos(span.as_ns())).ok_or_else(expected)
 }
 

@@ -5,37 +5,26 @@ use std::path::Path;
 
 use faultline_campaigns::fuzz::case::CaseResult;
 use faultline_campaigns::fuzz::findings::Group;
-use faultline_campaigns::fuzz::spec::Spec;
 use faultline_campaigns::fuzz::summary::Summary;
 use faultline_report::page::Command;
 use faultline_report::page::sheet::{self, Bars, Cases, FailureKind, Part, Sheet};
 use faultline_report::report::command::command;
 use faultline_report::report::violations::known_defect;
-use faultline_types::defect::Defects;
 use faultline_types::time::Instant;
 
-use super::impact::Impacts;
-use super::repeat::Repeat;
-use super::report::cases;
+use super::report::{Report, cases};
 
 /// Renders the report. Replay files are in `folder`. The suggested commands are relative to the campaign's working
 /// directory.
-pub(super) fn html(
-    spec: &Spec,
-    results: &BTreeMap<u64, CaseResult>,
-    summary: &Summary,
-    impacts: &Impacts<'_>,
-    repeat: &Repeat,
-    folder: &Path,
-    defects: Defects,
-) -> String {
+pub(super) fn html(report: &Report<'_>, results: &BTreeMap<u64, CaseResult>, folder: &Path) -> String {
+    let Report { spec, summary, impacts, .. } = *report;
     let cases = cases(spec);
     let one = cases.trim_end_matches('s');
-    let failures = summary.groups.iter().map(|group| failure(group, repeat, folder, defects)).collect();
+    let failures = summary.groups.iter().map(|group| failure(group, report, folder)).collect();
     let share = |(word, count): (&String, &u64)| (word.clone(), *count as f64 / summary.cases.max(1) as f64);
     sheet::html(&Sheet {
         title: format!("{}, seeds {}", spec.name, spec.seeds()),
-        verdict: impacts.headline(),
+        verdict: report.notices.iter().fold(impacts.headline(), |text, notice| format!("{text}\nNote: {notice}")),
         clean: summary.failures == 0,
         parts: impacts
             .part()
@@ -57,14 +46,15 @@ pub(super) fn html(
     })
 }
 
-fn failure(group: &Group, repeat: &Repeat, folder: &Path, defects: Defects) -> FailureKind {
-    let mut commands = vec![Command { what: "Repeat the smallest seed", text: repeat.command(group.smallest) }];
+fn failure(group: &Group, report: &Report<'_>, folder: &Path) -> FailureKind {
+    let mut commands =
+        vec![Command { what: "Repeat the smallest seed", text: report.provenance.command(group.smallest) }];
     if let Some(file) = &group.replay {
         let file = folder.join(file).display().to_string();
         commands.push(Command { what: "Write its HTML report", text: command(["report", &file]) });
         commands.push(Command { what: "Shrink it", text: command(["shrink", &file]) });
     }
-    let cause = known_defect(&group.law, Instant::ZERO, defects);
+    let cause = known_defect(&group.law, Instant::ZERO, report.defects);
     let what = cause.map_or_else(|| group.what.clone(), |cause| format!("{}. {}", group.what, cause.text));
     FailureKind { law: group.law.clone(), what, seeds: group.seeds, commands }
 }

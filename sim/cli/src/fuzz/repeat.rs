@@ -4,18 +4,19 @@ use std::path::Path;
 
 use faultline_campaigns::fuzz::spec::{Spec, Strategy};
 use faultline_campaigns::fuzz::store::{read_if_present, write_atomically};
+use faultline_scenario::swarm::Configuration;
 use serde::{Deserialize, Serialize};
 
 use super::super::repeat::{self, RepeatCommand};
 use super::args::FuzzArgs;
-use crate::Failure;
 use crate::kubernetes::args::KubernetesArgs;
+use crate::{Failure, builds};
 
 /// File name of the template in the output directory, where `sim merge` reads it.
 const FILE: &str = "command.json";
 
 /// Template of the command that repeats a seed.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Repeat {
     /// `sim fuzz`.
@@ -45,6 +46,26 @@ impl Repeat {
         }
     }
 
+    /// Creates the template for a campaign whose scenario, with all changes applied, is in `file`.
+    pub(crate) fn of_file(spec: &Spec, file: &Path, gates: Vec<String>) -> Self {
+        let file = file.to_string_lossy();
+        let again =
+            |words: &[&str]| RepeatCommand::new(words.iter().map(|&word| word.to_owned()).chain(gates).collect());
+        let mut words = vec!["fuzz", "--scenario", &file, "--profile", spec.profile.word()];
+        match spec.configuration {
+            Configuration::AsWritten => return Self::Run(again(&["run", &file])),
+            Configuration::Varied => {}
+            Configuration::Drawn => words.push("--steady"),
+            Configuration::Kept => words.push("--keep-configuration"),
+            Configuration::KeptSchedule => words.push("--keep-schedule"),
+        }
+        let is_guided = spec.strategy == Strategy::Guided;
+        if is_guided {
+            words.extend(["--strategy", "guided"]);
+        }
+        Self::Campaign { again: again(&words), from: is_guided.then_some(spec.from) }
+    }
+
     /// Reads the template from an output directory; `None` if the build that wrote the directory did not store it.
     pub(crate) fn load(folder: &Path) -> Result<Option<Self>, Failure> {
         let path = folder.join(FILE);
@@ -69,6 +90,22 @@ impl Repeat {
     pub(crate) fn set_gates(&mut self, gates: Vec<String>) {
         let (Self::Campaign { again, .. } | Self::Run(again)) = self;
         again.set_gates(gates);
+    }
+
+    /// Returns the template without its CI gates.
+    pub(super) fn without_gates(&self) -> Self {
+        let mut template = self.clone();
+        template.set_gates(Vec::new());
+        template
+    }
+
+    /// Returns the template without the flags that `build` lacks.
+    pub(super) fn for_build(&self, build: &str) -> Self {
+        match self.without_gates() {
+            _ if !builds::is_early_release(build) => self.clone(),
+            Self::Campaign { again, from } => Self::Campaign { again: again.without("--steady"), from },
+            run @ Self::Run(_) => run,
+        }
     }
 
     /// Returns the command that repeats `seed`.

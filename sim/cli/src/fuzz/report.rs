@@ -17,7 +17,20 @@ use faultline_types::time::{Instant, Span};
 use serde_json::json;
 
 use super::impact::Impacts;
-use super::repeat::Repeat;
+use super::provenance::Provenance;
+
+/// The contents of a campaign's reports.
+pub(super) struct Report<'a> {
+    pub spec: &'a Spec,
+    pub summary: &'a Summary,
+    pub speed: &'a Speed,
+    pub impacts: &'a Impacts<'a>,
+    pub provenance: &'a Provenance<'a>,
+    /// Remarks on a stored scenario and on results of other builds.
+    pub notices: Vec<String>,
+    /// Known bugs that are enabled.
+    pub defects: Defects,
+}
 
 /// Throughput of this process. Cases finished by an earlier campaign are not counted.
 pub(super) struct Speed {
@@ -42,14 +55,8 @@ pub(super) fn cases(spec: &Spec) -> &'static str {
 }
 
 /// Formats the text report. Replay files are in `folder`. The extra text in `more` is printed before the failures.
-pub(super) fn text(
-    spec: &Spec,
-    summary: &Summary,
-    speed: &Speed,
-    repeat: &Repeat,
-    (folder, more): (Option<&Path>, &str),
-    defects: Defects,
-) -> String {
+pub(super) fn text(report: &Report<'_>, folder: Option<&Path>, more: &str) -> String {
+    let Report { spec, summary, speed, provenance, defects, .. } = *report;
     let mut out = String::new();
     let cases = cases(spec);
     let of = match spec.configuration {
@@ -68,6 +75,9 @@ pub(super) fn text(
         Span::from_ns(summary.virtual_ns),
         summary.inputs
     );
+    for notice in &report.notices {
+        let _ = writeln!(out, "note: {notice}");
+    }
     // A survey omits the speed, so that the output of two surveys can be diffed.
     if speed.cases > 0 && spec.configuration != Configuration::AsWritten {
         let peak = memory::peak().map_or_else(String::new, |bytes| format!(", peak memory {} MiB", bytes >> 20));
@@ -108,7 +118,7 @@ pub(super) fn text(
         if let Some(cause) = known_defect(&group.law, Instant::ZERO, defects) {
             let _ = writeln!(out, "  cause   {}", cause.text);
         }
-        let _ = writeln!(out, "  repeat  {}", repeat.command(group.smallest));
+        let _ = writeln!(out, "  repeat  {}", provenance.command(group.smallest));
         if let Some(file) = group.replay.as_deref() {
             let file = folder.map_or_else(|| file.to_owned(), |folder| folder.join(file).display().to_string());
             let _ = writeln!(out, "  replay  {}", command(["replay", &file]));
@@ -120,14 +130,8 @@ pub(super) fn text(
 }
 
 /// Formats the JSON summary.
-pub(super) fn json(
-    spec: &Spec,
-    summary: &Summary,
-    speed: &Speed,
-    repeat: &Repeat,
-    impacts: &Impacts<'_>,
-    (interrupted, warnings, not_simulated): (bool, &[String], &[String]),
-) -> String {
+pub(super) fn json(report: &Report<'_>, interrupted: bool, warnings: &[String], not_simulated: &[String]) -> String {
+    let Report { spec, summary, speed, impacts, provenance, .. } = *report;
     let groups: Vec<_> = summary
         .groups
         .iter()
@@ -141,7 +145,8 @@ pub(super) fn json(
                 "at_ns": group.at_ns,
                 "what": group.what,
                 "replay": group.replay,
-                "repeat": repeat.command(group.smallest),
+                "build": provenance.build(group.smallest),
+                "repeat": provenance.command(group.smallest),
             })
         })
         .collect();
@@ -150,6 +155,8 @@ pub(super) fn json(
     let value = json!({
         "type": if as_written { "survey" } else { "fuzz" },
         "build": spec.build,
+        "builds": provenance.counts,
+        "notices": report.notices,
         "scenario": spec.name,
         "profile": spec.profile,
         "configuration": if is_varied { Configuration::Drawn } else { spec.configuration },

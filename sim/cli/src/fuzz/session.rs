@@ -24,8 +24,10 @@ use super::args::{Annotate, Outputs};
 use super::impact::Impacts;
 use super::page;
 use super::progress::Progress;
+use super::provenance::Provenance;
 use super::repeat::Repeat;
-use super::report::{self, Speed};
+use super::report::{self, Report, Speed};
+use super::resume::{self, Request};
 use crate::args::Format;
 use crate::stopwatch::Stopwatch;
 use crate::{Exit, Failure, advice, output, recording};
@@ -48,6 +50,8 @@ pub(crate) struct Session {
     /// Whether an error ended the campaign early.
     aborted: bool,
     repeat: Repeat,
+    /// See [`Request::notice`].
+    notice: Option<String>,
     /// Warnings about the cluster's settings.
     warnings: Vec<String>,
     not_simulated: Vec<String>,
@@ -65,17 +69,23 @@ impl Session {
     /// The output directory cannot be used.
     pub(crate) fn new(
         outputs: &Outputs,
-        spec: &Spec,
+        request: &Request,
         base: &Scenario,
         time: Option<Duration>,
         limits: Limits,
-        repeat: Repeat,
     ) -> Result<Self, Failure> {
+        let spec = &request.spec;
+        let mut repeat = request.repeat.clone();
         let warnings = advice::warnings(base);
         warnings.iter().for_each(|warning| output::print_stderr(format_args!("warning: {warning}")));
         let (store, mut results) = match &outputs.out {
             Some(folder) => {
-                let (store, results) = Store::open(folder, spec)?;
+                let (store, results) = match Store::open(folder, spec) {
+                    Err(error @ StoreError::Other { .. }) => {
+                        return Err(Failure::Input(request.explain_refusal(&error, folder)?));
+                    }
+                    opened => opened?,
+                };
                 if store.begun_by() != spec.build {
                     let folder = folder.display();
                     output::print_stderr(format_args!(
@@ -86,6 +96,9 @@ impl Session {
                     ));
                 }
                 repeat.save(folder)?;
+                if request.notice.is_some() {
+                    repeat = resume::export_scenario(spec, folder, repeat.gates())?;
+                }
                 (Some(store), results)
             }
             None => (None, BTreeMap::new()),
@@ -111,6 +124,7 @@ impl Session {
             stopped: false,
             aborted: false,
             repeat,
+            notice: request.notice.clone(),
             warnings,
             not_simulated: answer::not_simulated(base),
             limits,
@@ -223,7 +237,8 @@ impl Session {
 
     fn report(mut self, outputs: &Outputs, spec: &Spec, more: &str) -> Result<Exit, Failure> {
         let mut missing = self.write_kept_recordings();
-        let repeat = &self.repeat;
+        let this_build = faultline_report::build_identity();
+        let provenance = Provenance::new(&self.repeat, self.store.as_ref(), &this_build, &self.done());
         let mut summary = Summary::of(&self.results);
         if !self.has_coverage {
             summary.reached.clear();
@@ -235,31 +250,33 @@ impl Session {
         if summary.cases > 0 {
             writeln!(out, "{}", impacts.text())?;
         }
-        write!(out, "{}", report::text(spec, &summary, &speed, repeat, (folder, more), self.defects))?;
+        let report = Report {
+            spec,
+            summary: &summary,
+            speed: &speed,
+            impacts: &impacts,
+            provenance: &provenance,
+            notices: self.notice.iter().cloned().chain(provenance.notice()).collect(),
+            defects: self.defects,
+        };
+        write!(out, "{}", report::text(&report, folder, more))?;
         if wants_annotations(outputs.annotate) {
-            write!(out, "{}", annotate::github(&summary.groups, |seed| repeat.command(seed)))?;
+            write!(out, "{}", annotate::github(&summary.groups, |seed| provenance.command(seed)))?;
         }
         if let Some(folder) = folder {
-            let (path, text) =
-                (folder.join(PAGE), page::html(spec, &self.results, &summary, &impacts, repeat, folder, self.defects));
+            let path = folder.join(PAGE);
+            let text = page::html(&report, &self.results, folder);
             match write_atomically(&path, text.as_bytes()) {
                 Ok(()) => output::print_stderr(format_args!("Wrote {}", path.display())),
                 Err(error) => missing.push(error.into()),
             }
         }
         if let Some(path) = &outputs.json {
-            let text = report::json(
-                spec,
-                &summary,
-                &speed,
-                repeat,
-                &impacts,
-                (self.stopped || self.aborted, &self.warnings, &self.not_simulated),
-            );
+            let text = report::json(&report, self.stopped || self.aborted, &self.warnings, &self.not_simulated);
             missing.extend(write_atomically(path, text.as_bytes()).err().map(Failure::from));
         }
         if let Some(path) = &outputs.junit {
-            let text = junit::report(spec, &self.results, |seed| repeat.command(seed));
+            let text = junit::report(spec, &self.results, |seed| provenance.command(seed));
             let text = text.map_err(|error| Failure::Internal(error.into()))?;
             missing.extend(write_atomically(path, text.as_bytes()).err().map(Failure::from));
         }

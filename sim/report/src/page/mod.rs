@@ -25,6 +25,7 @@ mod writes;
 
 pub use collector::Collector;
 pub use data::{Cause, Command, Page, ViolationMarker};
+pub use header::{Item, Row};
 pub use messages::Messages;
 
 use std::ops::ControlFlow;

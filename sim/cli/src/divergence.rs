@@ -1,0 +1,146 @@
+//! Reports how this build's run differs from the recording in a replay file. Every command that runs one uses it.
+
+use faultline_analysis::timeline::topics::TopicNames;
+use faultline_campaigns::fuzz::case::Guarded;
+use faultline_record::player::{self, Verdict};
+use faultline_record::record::{Checkpoint, Outcome};
+use faultline_report::report::command::{name, quoted};
+use faultline_report::report::{verdict, violations};
+use faultline_run::run::{Finished, Simulator};
+use faultline_types::time::Instant;
+use serde_json::{Map, Value, json};
+
+use super::builds;
+use super::replay_file::ReplayFile;
+
+/// A label and its text.
+pub(super) type Row = (&'static str, String);
+
+/// A recording compared with this build's run of the same inputs.
+pub(super) struct Comparison<'a> {
+    pub file: &'a ReplayFile,
+    pub verdict: Verdict,
+}
+
+impl<'a> Comparison<'a> {
+    /// Runs the recorded inputs and compares the result.
+    pub(super) fn run(file: &'a ReplayFile) -> Self {
+        let Ok(verdict) = player::replay(&file.record, &Guarded(Simulator));
+        Self { file, verdict }
+    }
+
+    /// Compares a run that the caller has made.
+    pub(super) fn of(file: &'a ReplayFile, finished: &Finished, checkpoints: &[Checkpoint]) -> Self {
+        // A recording ends at the first violation, even if the run kept going.
+        let recorded = checkpoints.partition_point(|checkpoint| checkpoint.at <= finished.recorded.ended);
+        Self { file, verdict: player::compare(&file.record, &checkpoints[..recorded], finished.recorded.clone()) }
+    }
+
+    /// Returns the outcome with this build.
+    pub(super) fn outcome(&self) -> &Outcome {
+        match &self.verdict {
+            Verdict::Same { outcome, .. } => outcome,
+            Verdict::Diverged(divergence) => &divergence.outcome,
+        }
+    }
+
+    /// Describes the difference; empty if the events and the violated invariant are those of the recording.
+    pub(super) fn rows(&self) -> Vec<Row> {
+        let recorded = &self.file.record.outcome;
+        let current = self.outcome();
+        let difference = match &self.verdict {
+            Verdict::Same { .. } if invariant(recorded) == invariant(current) => return Vec::new(),
+            Verdict::Same { .. } => "The events are the same, but the invariants have changed.".to_owned(),
+            Verdict::Diverged(divergence) => format!(
+                "The fingerprints differ after {}. The recording has {} events, and this run has {}.",
+                divergence.agreed_until, recorded.events, current.events
+            ),
+        };
+        let results = [("Recorded", self.result(recorded)), ("Now", self.result(current)), ("Events", difference)];
+        results.into_iter().chain(advice(self.file)).collect()
+    }
+
+    /// Formats [`Self::rows`] as a paragraph that precedes a command's own output.
+    pub(super) fn text(&self) -> String {
+        notice(self.file, self.rows())
+    }
+
+    /// Describes the first violation of a run.
+    pub(super) fn result(&self, outcome: &Outcome) -> String {
+        let Some(violation) = &outcome.violation else { return "no invariant or expectation failed".to_owned() };
+        let scenario = &self.file.record.scenario;
+        let what = TopicNames::of(scenario).message(&violation.what);
+        violations::violated(&violation.law, violation.at, Instant::ZERO + scenario.phases.warm_up, &what)
+    }
+
+    /// Returns the fields of the `replay` line, which other lines have as `recording`.
+    pub(super) fn json(&self) -> Map<String, Value> {
+        let record = &self.file.record;
+        let events = match &self.verdict {
+            Verdict::Same { checkpoints, outcome } => [
+                ("same", json!(true)),
+                ("checkpoints", json!(checkpoints)),
+                ("fingerprint", json!(format!("{:016x}", outcome.fingerprint))),
+            ],
+            Verdict::Diverged(divergence) => [
+                ("same", json!(false)),
+                ("agreed_until_ns", json!(divergence.agreed_until)),
+                ("agreed_events", json!(divergence.agreed_events)),
+            ],
+        };
+        let results = [
+            ("violation", json!(invariant(self.outcome()))),
+            ("recorded_by", json!(record.build)),
+            ("recorded_commit", json!(builds::exact_commit(&record.build))),
+            ("recorded_violation", json!(invariant(&record.outcome))),
+        ];
+        events.into_iter().chain(results).map(|(name, value)| (name.to_owned(), value)).collect()
+    }
+}
+
+fn invariant(outcome: &Outcome) -> Option<&str> {
+    outcome.violation.as_ref().map(|violation| violation.law.as_str())
+}
+
+/// Formats the rows under their heading; empty if there are none.
+pub(super) fn notice(file: &ReplayFile, rows: Vec<Row>) -> String {
+    if rows.is_empty() {
+        return String::new();
+    }
+    let mut out = format!("This run differs from the recording in {}.\n", file.path);
+    for (label, text) in rows {
+        verdict::rows(&mut out, label, [text]);
+    }
+    out + "\n"
+}
+
+/// Explains why a run differs from its recording, and how to repeat the recorded one.
+pub(super) fn advice(file: &ReplayFile) -> Vec<Row> {
+    let record = &file.record;
+    let replay = quoted(["replay", &file.path]);
+    let recorder = builds::name(&record.build);
+    if file.is_of_this_build() {
+        let reason = format!(
+            "A build of the same name, {recorder}, recorded it. Either the sources have changed or the run is not \
+             deterministic; `{} {replay}` shows which.",
+            name()
+        );
+        return vec![("Reason", reason)];
+    }
+    let reason = format!(
+        "It was recorded by {recorder}, and this is {}. Runs can differ between builds; that is not an error.",
+        faultline_report::build_identity()
+    );
+    let repeat = match builds::exact_commit(&record.build) {
+        _ if !record.scenario.guests.is_empty() => "use that build with the guests' code of that time.".to_owned(),
+        Some(commit) => format!("check out {commit} and run: cargo run --release -p sim -- {replay}"),
+        None => format!("use that build to run: sim {replay}"),
+    };
+    let mut rows = vec![("Reason", reason), ("Repeat", format!("To see the recorded run, {repeat}"))];
+    if record.scenario.applications.is_some() {
+        let caveat = "The real clients' requests are sent as recorded, although the responses may differ now. For a \
+                      reliable verdict, run the application again.";
+        rows.push(("Clients", caveat.to_owned()));
+    }
+    rows
+}

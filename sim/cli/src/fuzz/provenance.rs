@@ -1,0 +1,55 @@
+//! The build that ran each seed of a campaign, and the command that repeats the seed with it.
+
+use std::collections::BTreeMap;
+
+use faultline_analysis::timeline::many;
+use faultline_campaigns::fuzz::store::Store;
+
+use super::repeat::Repeat;
+use crate::builds;
+
+/// The origin of a campaign's results.
+pub(super) struct Provenance<'a> {
+    repeat: &'a Repeat,
+    store: Option<&'a Store>,
+    this_build: &'a str,
+    /// Number of results of each build.
+    pub counts: BTreeMap<&'a str, u64>,
+}
+
+impl<'a> Provenance<'a> {
+    /// Counts the results of the finished `seeds`.
+    pub(super) fn new(repeat: &'a Repeat, store: Option<&'a Store>, this_build: &'a str, seeds: &[u64]) -> Self {
+        let mut provenance = Self { repeat, store, this_build, counts: BTreeMap::new() };
+        for &seed in seeds {
+            *provenance.counts.entry(provenance.build(seed)).or_default() += 1;
+        }
+        provenance
+    }
+
+    /// Returns the build that ran a seed.
+    pub(super) fn build(&self, seed: u64) -> &'a str {
+        self.store.map_or(self.this_build, |store| store.build_of(seed))
+    }
+
+    /// Returns the command that repeats a seed, with a shell comment if this build cannot repeat it.
+    pub(super) fn command(&self, seed: u64) -> String {
+        let build = self.build(seed);
+        let is_guided = matches!(self.repeat, Repeat::Campaign { from: Some(_), .. });
+        if is_guided && self.store.is_some_and(|store| store.begun_by() != build) {
+            format!("{} # may differ, since another build began the search", self.repeat.command(seed))
+        } else if build == self.this_build {
+            self.repeat.command(seed)
+        } else {
+            format!("{} # with {}", self.repeat.for_build(build).command(seed), builds::name(build))
+        }
+    }
+
+    /// Lists the builds, unless all results are from this one.
+    pub(super) fn notice(&self) -> Option<String> {
+        self.counts.keys().find(|build| **build != self.this_build)?;
+        let counts =
+            self.counts.iter().map(|(build, count)| format!("{} from {}", many(*count, "result"), builds::name(build)));
+        Some(format!("{}; a seed repeats only with the build that ran it", counts.collect::<Vec<_>>().join(" and ")))
+    }
+}

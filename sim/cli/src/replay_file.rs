@@ -1,0 +1,79 @@
+//! Opens a replay file that was named on the command line.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use faultline_record::file;
+use faultline_record::record::Record;
+use faultline_report::plan::Plan;
+use faultline_report::report::command::{name, quoted};
+
+use super::{Failure, input};
+
+/// A recorded run and its file.
+pub(super) struct ReplayFile {
+    /// The path as typed.
+    pub path: String,
+    pub record: Record,
+}
+
+impl ReplayFile {
+    /// Reads a replay file. For a scenario file, the error explains how to record it.
+    pub(super) fn open(path: &Path) -> Result<Self, Failure> {
+        let typed = path.display().to_string();
+        let record = file::read(path).map_err(|error| {
+            let is_scenario = path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
+            let hint = format!("; `{} {} --record FILE` records a scenario", name(), quoted(["run", &typed]));
+            Failure::Input(format!("{error}{}", if is_scenario { &hint } else { "" }))
+        })?;
+        input::check_guests(path, &record.scenario)?;
+        Ok(Self { path: typed, record })
+    }
+
+    /// Reads an argument that is a replay file or a scenario; `None` for a scenario. See [`Self::refuse_changes`] for
+    /// the flags.
+    pub(super) fn named(named: &str, seed: Option<u64>, has_changes: bool) -> Result<Option<Self>, Failure> {
+        let path = Path::new(named);
+        // A pipe can be read only once, so only its name can identify it.
+        let has_magic = || path.is_file() && std::fs::read(path).is_ok_and(|bytes| file::is_replay(&bytes));
+        if !named.ends_with(".flt") && !has_magic() {
+            return Ok(None);
+        }
+        Self::open(path)?.refuse_changes(seed, has_changes).map(Some)
+    }
+
+    /// Rejects another seed than the recorded one, and flags that change a scenario.
+    pub(super) fn refuse_changes(self, seed: Option<u64>, has_changes: bool) -> Result<Self, Failure> {
+        if !has_changes && seed.is_none_or(|seed| seed == self.record.seeds.faults) {
+            return Ok(self);
+        }
+        Err(Failure::Input(format!(
+            "{}: this is one recorded run, with seed {}; --seed, --set and other changes apply to a scenario, not to a \
+             replay file",
+            self.path, self.record.seeds
+        )))
+    }
+
+    /// Rejects a session of `sim serve`, for commands that vary the run.
+    pub(super) fn refuse_session(self) -> Result<Self, Failure> {
+        if self.record.scenario.applications.is_none() {
+            return Ok(self);
+        }
+        Err(Failure::Input(format!(
+            "{}: a session of `sim serve` can only be repeated exactly, because its requests depend on earlier \
+             responses; run the application again with other faults, or use `sim explain`",
+            self.path
+        )))
+    }
+
+    /// Returns the recorded inputs.
+    pub(super) fn plan(&self) -> Plan {
+        let Record { scenario, seeds, schedule, .. } = &self.record;
+        Plan { scenario: Arc::new(scenario.clone()), seeds: *seeds, schedule: schedule.clone() }
+    }
+
+    /// Returns whether this build wrote the file, and so must repeat its run.
+    pub(super) fn is_of_this_build(&self) -> bool {
+        self.record.build == faultline_report::build_identity()
+    }
+}

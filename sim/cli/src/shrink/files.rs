@@ -1,0 +1,78 @@
+//! Writes the result of `sim shrink` as a replay file and a scenario file.
+
+use std::fmt::Write as _;
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+
+use faultline_analysis::timeline::topics::TopicNames;
+use faultline_record::file::{FileError, write_whole};
+use faultline_record::record::Record;
+use faultline_record::shrink::Shrunk;
+use faultline_record::subject::Subject;
+use faultline_report::report::command::{name, quoted};
+use faultline_run::run::Run;
+use faultline_scenario::schedule::Schedule;
+
+use super::SUBJECT;
+use super::input::ShrinkInput;
+use super::report::{qualities, when};
+use crate::{Failure, guests};
+
+/// The files written.
+pub(super) struct Files {
+    pub record: PathBuf,
+    pub scenario: PathBuf,
+}
+
+/// Runs the smallest case again to record its checkpoints, and writes both files.
+pub(super) fn write(given: &ShrinkInput, shrunk: &Shrunk, out: &Path) -> Result<Files, Failure> {
+    let mut scenario = shrunk.case.scenario.clone();
+    let name = &given.case.scenario.name;
+    if !name.ends_with("-min") {
+        scenario.name = format!("{}-min", name.get(..name.len().min(96)).unwrap_or(name));
+    }
+    scenario.description = format!("Shrunk from {}. It violates {}.", given.what, when(&shrunk.broken, &scenario));
+    let seeds = shrunk.case.seeds;
+    let schedule = Schedule::draw(&scenario, seeds.faults);
+    let mut checkpoints = Vec::new();
+    let Ok(outcome) = SUBJECT.run(&scenario, seeds, &schedule, &mut |checkpoint| {
+        checkpoints.push(checkpoint);
+        ControlFlow::Continue(())
+    });
+    let violation = outcome.violation.as_ref();
+    if violation != Some(&shrunk.broken) {
+        let make = || Run::new(scenario.clone(), seeds, &schedule);
+        if let Some(difference) = guests::difference(&scenario, &make, &outcome) {
+            return Err(Failure::Internal(anyhow::anyhow!(difference)));
+        }
+        let error = anyhow::anyhow!("the smallest case ended differently when repeated: {violation:?}");
+        return Err(Failure::Internal(error));
+    }
+    let files = Files { record: out.to_owned(), scenario: out.with_extension("yaml") };
+    let text = format!("{}{}", head(given, shrunk, &files), scenario.to_yaml());
+    let record = Record { build: faultline_report::build_identity(), scenario, seeds, schedule, checkpoints, outcome };
+    let failed = |error: FileError| Failure::Input(error.to_string());
+    faultline_record::file::write(&files.record, &record).map_err(failed)?;
+    write_whole(&files.scenario, text.as_bytes()).map_err(failed)?;
+    Ok(files)
+}
+
+/// Returns the header comment of the scenario file.
+fn head(given: &ShrinkInput, shrunk: &Shrunk, files: &Files) -> String {
+    let mut out = format!("# Shrunk by `sim shrink` from {}.\n", given.what);
+    let _ = writeln!(out, "# Violates {}:", when(&shrunk.broken, &shrunk.case.scenario));
+    for line in TopicNames::of(&shrunk.case.scenario).message(&shrunk.broken.what).lines() {
+        let _ = writeln!(out, "#   {line}");
+    }
+    let _ = writeln!(
+        out,
+        "# To run it: {} run {} {}",
+        name(),
+        quoted([files.scenario.to_string_lossy()]),
+        shrunk.case.seeds.flags()
+    );
+    for line in qualities(shrunk) {
+        let _ = writeln!(out, "# {line}");
+    }
+    out
+}

@@ -1,0 +1,93 @@
+//! The failing run that `sim shrink` starts from.
+
+use std::path::PathBuf;
+
+use faultline_record::record::{Outcome, RecordedViolation};
+use faultline_record::shrink::Case;
+use faultline_scenario::Seeds;
+
+use super::ShrinkArgs;
+use super::report::when;
+use crate::plan::{self, Plan};
+use crate::replay_file::ReplayFile;
+use crate::{Failure, diff, input};
+
+/// The failing run to shrink.
+pub(super) struct ShrinkInput {
+    pub case: Case,
+    pub file: Option<ReplayFile>,
+    /// Description of the run, for messages.
+    pub what: String,
+    /// The changes without which the recorded scenario could not be written as a scenario file.
+    pub adjustments: Vec<String>,
+}
+
+impl ShrinkInput {
+    pub(super) fn read(args: &ShrinkArgs) -> Result<Self, Failure> {
+        if let Some(name) = &args.scenario {
+            let mut scenario = args.set.apply(input::scenario(name)?)?;
+            plan::change(&mut scenario, &args.changes)?;
+            let seed = args.seed.unwrap_or_default();
+            let seeds = Seeds { start_up: args.start_up_seed.unwrap_or(seed), faults: seed };
+            return Self::new(&Plan::new(scenario, seeds), None);
+        }
+        let path =
+            args.file.as_deref().ok_or_else(|| Failure::Input("expected a replay file or --scenario".to_owned()))?;
+        let has_changes = args.changes.is_any() || !args.set.set.is_empty();
+        let file = ReplayFile::open(path)?.refuse_changes(None, has_changes)?.refuse_session()?;
+        Self::new(&file.plan(), Some(file))
+    }
+
+    fn new(plan: &Plan, file: Option<ReplayFile>) -> Result<Self, Failure> {
+        let what = format!("{} (seed {})", plan.scenario.name, plan.seeds);
+        let original = Case::new(&plan.scenario, plan.seeds, &plan.schedule);
+        // The result is a scenario file, so start from one. It cannot express every older recording: a Kafka version,
+        // for example, now has the bugs that were discovered since.
+        let scenario = plan::read_back(&original.scenario, &format!("{what} cannot be written as a scenario file"))?;
+        let adjustments = diff::changes(&original.scenario, &scenario);
+        Ok(Self { case: Case { scenario, ..original }, file, what, adjustments })
+    }
+
+    /// Formats the adjustments as a paragraph; empty if there are none.
+    pub(super) fn adjustment_notice(&self) -> String {
+        if self.adjustments.is_empty() {
+            return String::new();
+        }
+        let heading = "A scenario file cannot express the recorded scenario, so shrinking starts with these changes:";
+        format!("{heading}\n  {}\n\n", self.adjustments.join("\n  "))
+    }
+
+    /// Returns the path of the output replay file.
+    pub(super) fn out(&self, args: &ShrinkArgs) -> Result<PathBuf, Failure> {
+        let mut beside = match &args.file {
+            Some(file) => file.with_extension("").into_os_string(),
+            None => format!("{}-{}", self.case.scenario.name, self.case.seeds.faults).into(),
+        };
+        beside.push(".min.flt");
+        let out = args.out.clone().unwrap_or_else(|| PathBuf::from(beside));
+        if out.extension().is_some_and(|extension| extension == "yaml") {
+            let what = "expected the name of a replay file, such as small.flt; the scenario file is written next to it";
+            return Err(Failure::Input(format!("--out {}: {what}", out.display())));
+        }
+        if args.file.as_deref() == Some(&*out) {
+            return Err(Failure::Input(format!("--out {}: would overwrite the input file", out.display())));
+        }
+        Ok(out)
+    }
+
+    /// Returns the violation to preserve, or the reason why `outcome` lacks it.
+    pub(super) fn violation<'a>(&self, outcome: &'a Outcome) -> Result<&'a RecordedViolation, String> {
+        let recorded = self.file.as_ref().and_then(|file| file.record.outcome.violation.as_ref());
+        let found = match &outcome.violation {
+            Some(violation) if recorded.is_none_or(|recorded| recorded.law == violation.law) => return Ok(violation),
+            Some(violation) => format!("it violates {}", when(violation, &self.case.scenario)),
+            None => "no invariant or expectation failed".to_owned(),
+        };
+        Err(match recorded {
+            Some(recorded) => {
+                format!("{}: the recorded run violated {}, but with this build {found}", self.what, recorded.law)
+            }
+            None => format!("{}: nothing to shrink: {found}", self.what),
+        })
+    }
+}

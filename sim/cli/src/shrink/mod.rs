@@ -1,0 +1,153 @@
+//! `sim shrink`: minimises a failing run.
+
+mod files;
+mod input;
+mod progress;
+mod report;
+
+use std::io::Write;
+use std::ops::ControlFlow;
+use std::path::PathBuf;
+use std::sync::atomic::Ordering;
+
+use clap::Args;
+use clap::builder::ArgPredicate;
+use faultline_campaigns::fuzz::case::Guarded;
+use faultline_campaigns::same_cause::SameCause;
+use faultline_record::shrink::{Budget, Case, Target};
+use faultline_record::subject::Subject;
+use faultline_report::report::violations::known_defect;
+use faultline_run::guard::PANIC;
+use faultline_run::run::{Run, Simulator};
+use faultline_scenario::schedule::Schedule;
+
+use self::input::ShrinkInput;
+use self::progress::Progress;
+use self::report::{ShrinkReport, when};
+use super::args::Format;
+use super::changes::Changes;
+use super::divergence::Comparison;
+use super::stopwatch::Stopwatch;
+use super::{Exit, Failure, campaign, fuzz, guests, output};
+
+/// Arguments of `sim shrink`.
+#[derive(Debug, Args)]
+pub struct ShrinkArgs {
+    /// A replay file of a failing run.
+    #[arg(required_unless_present = "scenario", conflicts_with = "scenario")]
+    pub file: Option<PathBuf>,
+    /// Shrink a run of this built-in scenario or scenario file instead of a replay file. Needs `--seed`.
+    #[arg(long, value_name = "NAME|FILE", requires = "seed")]
+    pub scenario: Option<String>,
+    /// Seed for `--scenario`.
+    #[arg(long, requires = "scenario")]
+    pub seed: Option<u64>,
+    /// Separate seed for the warm-up.
+    #[arg(long, requires = "scenario")]
+    pub start_up_seed: Option<u64>,
+    /// Require the same violation message (ignoring numbers), not just the same invariant.
+    #[arg(long)]
+    pub same_signature: bool,
+    /// Allow the minimised run to lose data or availability for a different reason. Applies when an expectation on loss
+    /// or outage failed. By default, the cause, replication factor, `min.insync.replicas` and `acks` are preserved.
+    #[arg(long)]
+    pub any_cause: bool,
+    /// Output replay file. The scenario is written next to it as `*.yaml`. Default: `*.min.flt` next to the input file.
+    #[arg(long, short, visible_alias = "output", value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Stop after this much time. If the limit is reached, the result depends on the machine's speed, and the output
+    /// says so.
+    #[arg(long, value_name = "SPAN", default_value = "60s", default_value_if("runs", ArgPredicate::IsPresent, None))]
+    pub budget: Option<String>,
+    /// Stop after this many runs. Unlike a time limit, this gives the same result on every machine. Disables the
+    /// default time limit, but not an explicit `--budget`.
+    #[arg(long, value_name = "N")]
+    pub runs: Option<u64>,
+    /// Number of parallel runs; 0 means one per core. The result does not depend on it.
+    #[arg(long, default_value_t = 0)]
+    pub jobs: usize,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub format: Format,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub changes: Changes,
+    /// Settings to override.
+    #[command(flatten)]
+    pub set: super::set::SetArgs,
+}
+
+/// Runs the candidates. A panic counts as a failure and is shrunk like any other.
+const SUBJECT: Guarded<Simulator> = Guarded(Simulator);
+
+/// Shrinks a failing run and writes the result.
+///
+/// # Errors
+/// The input is invalid, or an output cannot be written.
+pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
+    let began = Stopwatch::start();
+    let budget = args.budget.as_deref().map(|text| fuzz::time_limit("--budget", text)).transpose()?;
+    let given = ShrinkInput::read(args)?;
+    let out = given.out(args)?;
+    let case = &given.case;
+    let comparison = given.file.as_ref().map(Comparison::run);
+    let notice = comparison.as_ref().map(Comparison::text).unwrap_or_default() + &given.adjustment_notice();
+    let Ok(outcome) = SUBJECT.run(&case.scenario, case.seeds, &schedule(case), &mut |_| ControlFlow::Continue(()));
+    let make = || Run::new(case.scenario.clone(), case.seeds, &schedule(case));
+    let has_panicked = outcome.violation.as_ref().is_some_and(|violation| violation.law == PANIC);
+    if !has_panicked && let Some(difference) = guests::difference(&case.scenario, &make, &outcome) {
+        output::print_stderr(difference.trim_end());
+        return Ok(Exit::Internal);
+    }
+    let broken = match given.violation(&outcome) {
+        Ok(violation) => violation,
+        Err(why) => {
+            output::print_stderr(notice + &why);
+            return Ok(Exit::Broken);
+        }
+    };
+    if args.format == Format::Text {
+        write!(output::report(Format::Text), "{notice}")?;
+    }
+    let target = Target {
+        law: broken.law.clone(),
+        // All panics have the same id, even unrelated ones, so always compare their signatures.
+        signature: (args.same_signature || broken.law == PANIC).then(|| broken.signature()),
+        seeds: given.case.seeds,
+    };
+    let stop = campaign::interruptible()?;
+    let over = || stop.load(Ordering::Relaxed) || budget.is_some_and(|budget| began.elapsed() >= budget);
+    let limits = Budget { runs: args.runs, over: &over, jobs: campaign::threads(args.jobs) };
+    let subject = Guarded(match args.any_cause {
+        true => SameCause::default(),
+        false => SameCause::of(&case.scenario, case.seeds, &schedule(case), broken),
+    });
+    let progress = Progress::new(&given.what, &when(broken, &case.scenario), !case.scenario.guests.is_empty());
+    let shrunk = faultline_record::shrink::shrink(&given.case, &target, &subject, &limits, &progress);
+    progress.clear();
+    let is_interrupted = stop.load(Ordering::Relaxed);
+    let Ok(shrunk) = shrunk else {
+        if is_interrupted {
+            return Ok(Exit::Interrupted);
+        }
+        return Err(Failure::Input("the budget ran out during the first run; raise --budget".to_owned()));
+    };
+    let files = files::write(&given, &shrunk, &out)?;
+    let cause = subject
+        .0
+        .cause()
+        .map(|_| SameCause::of(&shrunk.case.scenario, case.seeds, &schedule(&shrunk.case), &shrunk.broken));
+    let cause = cause.and_then(|subject| subject.cause().cloned());
+    let cause = cause.or_else(|| known_defect(&shrunk.broken.law, shrunk.broken.at, shrunk.case.scenario.defects()));
+    let shrink_report = ShrinkReport { given: &given, shrunk: &shrunk, cause, files: &files, took: began.elapsed() };
+    let mut stdout = output::stdout();
+    match args.format {
+        Format::Text => write!(stdout, "{}", shrink_report.text())?,
+        Format::Json => writeln!(stdout, "{}", shrink_report.json(comparison.as_ref()))?,
+    }
+    Ok(if is_interrupted { Exit::Interrupted } else { Exit::Clean })
+}
+
+fn schedule(case: &Case) -> Schedule {
+    Schedule::new(case.scenario.faults.clone())
+}

@@ -1,0 +1,180 @@
+//! The report of `sim shrink`, as text and as JSON.
+
+use std::fmt::Write as _;
+use std::time::Duration;
+
+use faultline_analysis::impact::Cause;
+use faultline_analysis::timeline::many;
+use faultline_analysis::timeline::topics::TopicNames;
+use faultline_record::record::RecordedViolation;
+use faultline_record::shrink::{Shrunk, Size};
+use faultline_report::report::command::command;
+use faultline_report::report::text::{self, moment};
+use faultline_report::report::violations::violated;
+use faultline_scenario::Scenario;
+use faultline_scenario::units::show_span;
+use faultline_types::time::Instant;
+use serde_json::json;
+
+use super::files::Files;
+use super::input::ShrinkInput;
+use super::schedule;
+use crate::divergence::Comparison;
+
+/// Formats a violation as `R-ACK-RULE at +7.006 s`, counted from the end of the warm-up as in other reports.
+pub(super) fn when(violation: &RecordedViolation, scenario: &Scenario) -> String {
+    format!("{} at {}", faultline_invariants::Invariant::label_of(&violation.law), since_warm_up(violation, scenario))
+}
+
+fn since_warm_up(violation: &RecordedViolation, scenario: &Scenario) -> String {
+    format!("{} s", moment(violation.at, Instant::ZERO + scenario.phases.warm_up))
+}
+
+/// Describes the minimality and robustness of the result, one line each.
+pub(super) fn qualities(shrunk: &Shrunk) -> Vec<String> {
+    // Guests are never removed, and no simulated client can be added to them.
+    let (mut lines, has_guests) = (Vec::new(), !shrunk.case.scenario.guests.is_empty());
+    lines.push(match shrunk.minimal {
+        Some(minimal) if has_guests => match minimal.faults {
+            0 => "1-minimal: this failure needs no fault".to_owned(),
+            1 => "1-minimal: without the fault, this failure is gone".to_owned(),
+            faults => format!("1-minimal: without any one of {faults} faults, this failure is gone"),
+        },
+        Some(minimal) => format!(
+            "1-minimal: without any one of {}, {} and {}, this failure is gone{}",
+            many(minimal.faults as u64, "fault"),
+            many(minimal.hosts as u64, "host"),
+            many(minimal.clients as u64, "client"),
+            if minimal.robustly { ", or does not survive an extra idle client" } else { "" },
+        ),
+        None => "not verified to be 1-minimal: the budget ran out first".to_owned(),
+    });
+    if let Some(robustness) = shrunk.robustness {
+        let (hits, seeds) = robustness.seeds;
+        let word = if robustness.stands { "robust" } else { "fragile" };
+        let stands = if robustness.stands { "still fails" } else { "passes" };
+        let with_client =
+            if has_guests { String::new() } else { format!("{word}: {stands} with an extra idle client; ") };
+        lines.push(format!("{with_client}fails with {hits} of {seeds} other seeds"));
+    }
+    if shrunk.cut {
+        lines.push("stopped early: a larger budget may give a smaller case".to_owned());
+    }
+    lines
+}
+
+/// The final report.
+pub(super) struct ShrinkReport<'a> {
+    pub given: &'a ShrinkInput,
+    pub shrunk: &'a Shrunk,
+    pub cause: Option<Cause>,
+    pub files: &'a Files,
+    pub took: Duration,
+}
+
+/// JSON keys whose printed labels differ.
+const TOTAL_FAULT_TIME: &str = "faults last, together";
+const CHANGED_SETTINGS: &str = "settings not default";
+
+impl ShrinkReport<'_> {
+    /// Returns the sizes before and after shrinking. The labels are also JSON keys.
+    fn figures(&self) -> Vec<(&'static str, [String; 2])> {
+        let sizes = [Size::of(&self.given.case.scenario), Size::of(&self.shrunk.case.scenario)];
+        let figure = |show: fn(&Size) -> String| sizes.each_ref().map(show);
+        let ensemble = match self.given.case.scenario.is_kraft() {
+            true => ("controllers", figure(|size| size.controllers.to_string())),
+            false => ("ZooKeeper servers", figure(|size| size.zookeepers.to_string())),
+        };
+        let scenario = &self.given.case.scenario;
+        let mut all = vec![
+            ("faults", figure(|size| size.faults.to_string())),
+            (TOTAL_FAULT_TIME, figure(|size| show_span(size.faulty))),
+            ("fault phase", figure(|size| show_span(size.phase))),
+            ("hosts", figure(|size| size.hosts.to_string())),
+        ];
+        if scenario.has_cluster() {
+            all.extend([
+                ("brokers", figure(|size| size.brokers.to_string())),
+                ensemble,
+                ("clients", figure(|size| size.clients.to_string())),
+                ("partitions", figure(|size| size.partitions.to_string())),
+                ("replicas", figure(|size| size.replicas.to_string())),
+                ("records/s", figure(|size| size.records_per_second.to_string())),
+                (CHANGED_SETTINGS, figure(|size| size.settings.to_string())),
+            ]);
+        }
+        all.retain(|(name, _)| scenario.guests.is_empty() || !matches!(*name, "clients" | "records/s"));
+        let broken = [&self.shrunk.original, &self.shrunk.broken];
+        all.push(("virtual time until it breaks", broken.map(|broken| broken.at.to_string())));
+        all
+    }
+
+    pub(super) fn text(&self) -> String {
+        let Self { shrunk, files, .. } = self;
+        let mut out = format!("{:<30}{:>14}{:>14}\n", "", "before", "after");
+        let (before, after) = (&self.given.case.scenario, &shrunk.case.scenario);
+        let mut figures = self.figures();
+        // Replace the last row. In JSON its times include the warm-up, like `at_ns`; in text they count from the end of
+        // the warm-up.
+        figures.pop();
+        figures.push(("violation at", [since_warm_up(&shrunk.original, before), since_warm_up(&shrunk.broken, after)]));
+        for (key, [before, after]) in figures {
+            let name = match key {
+                TOTAL_FAULT_TIME => "total fault duration",
+                CHANGED_SETTINGS => "non-default settings",
+                other => other,
+            };
+            let _ = writeln!(out, "{name:<30}{before:>14}{after:>14}");
+        }
+        let faults = schedule(&shrunk.case).faults;
+        let has_steps = faults.iter().any(|planned| planned.fault.operation().is_some());
+        out.push_str(if has_steps { "\nfaults and steps\n" } else { "\nfaults\n" });
+        for fault in &faults {
+            let _ = writeln!(out, "  {}", text::fault(fault, after));
+        }
+        let RecordedViolation { law: invariant, at, what } = &shrunk.broken;
+        let what = &TopicNames::of(after).message(what);
+        let _ = writeln!(out, "\nFAIL  {}", violated(invariant, *at, Instant::ZERO + after.phases.warm_up, what));
+        faultline_report::report::verdict::rows(&mut out, "Cause", self.cause.iter().map(|cause| cause.text.clone()));
+        for line in qualities(shrunk) {
+            let _ = writeln!(out, "{line}");
+        }
+        let _ = writeln!(
+            out,
+            "{} runs ({} speculative runs discarded) in {:.1} s",
+            shrunk.runs,
+            shrunk.wasted,
+            self.took.as_secs_f64()
+        );
+        let flags = shrunk.case.seeds.flags();
+        let _ = writeln!(out, "\n{}", command(["replay", &files.record.to_string_lossy()]));
+        let _ = writeln!(out, "{} {flags}", command(["run", &files.scenario.to_string_lossy()]));
+        out
+    }
+
+    pub(super) fn json(&self, comparison: Option<&Comparison<'_>>) -> serde_json::Value {
+        let Self { shrunk, files, .. } = self;
+        let figures: serde_json::Map<String, serde_json::Value> =
+            self.figures().into_iter().map(|(name, sides)| (name.to_owned(), json!(sides))).collect();
+        let robust = shrunk.robustness.filter(|_| shrunk.case.scenario.guests.is_empty()).map(|it| it.stands);
+        json!({
+            "type": "shrunk",
+            "law": shrunk.broken.law,
+            "at_ns": shrunk.broken.at,
+            "what": TopicNames::of(&shrunk.case.scenario).message(&shrunk.broken.what),
+            "cause": self.cause,
+            "figures": figures,
+            "runs": shrunk.runs,
+            "wasted": shrunk.wasted,
+            "seconds": self.took.as_secs_f64(),
+            "one_minimal": shrunk.minimal.is_some(),
+            "robust": robust,
+            "other_seeds": shrunk.robustness.map(|robustness| [robustness.seeds.0, robustness.seeds.1]),
+            "cut": shrunk.cut,
+            "recording": comparison.map(Comparison::json),
+            "adjustments": self.given.adjustments,
+            "record": files.record.display().to_string(),
+            "scenario": files.scenario.display().to_string(),
+        })
+    }
+}
