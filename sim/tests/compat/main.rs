@@ -1,10 +1,12 @@
 //! The interface that scripts and stored files have relied on since version 0.1.0: commands, flags, exit statuses, JSON
 //! fields, names and file formats. Additions are allowed; nothing here may be removed or change its meaning.
 
+mod campaigns;
 mod commands;
 mod json;
 #[cfg(unix)]
 mod pipes;
+mod release;
 mod statuses;
 mod stored;
 mod unwritable;

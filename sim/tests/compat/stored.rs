@@ -1,58 +1,253 @@
-//! Files written by version 0.1.0 still open, however the models have changed.
+//! Every command that reads a replay file, history or inventory takes those of every release.
 
+use models::defect::{Defect, Defects};
+use models::time::Instant;
+use replay::record::Record;
+use scenarios::Scenario;
 use serde_json::json;
 
-use super::{data, run, temp_dir_with};
+use super::release::{Directory, assert_has};
 
-/// Replay files of format 3: the recorded result is reported, and the scenario runs on the current models.
-#[test]
-fn old_replay_files_open_and_report_their_recorded_result() {
-    for (name, invariant) in
-        [("held", "null"), ("not-met", "expect.permitted_losses"), ("broken", "R-CANDIDATE-COMPLETE")]
-    {
-        let path = data("recorded").join(name).with_extension("flt").display().to_string();
-        let (status, printed) = run(temp_dir_with(&[]).path(), &["replay", &path, "--format", "json"]);
-        assert!(matches!(status, Some(0 | 1 | 3)), "{name}: a verdict, never a refusal: {status:?} {printed}");
-        let output_json: serde_json::Value =
-            serde_json::from_str(&printed).unwrap_or_else(|error| panic!("{error}: {printed}"));
-        assert!(output_json["same"].is_boolean(), "{printed}");
-        assert_eq!(output_json["recorded_violation"].as_str().unwrap_or("null"), invariant);
-        assert!(
-            output_json["recorded_by"].as_str().is_some_and(|build| build.starts_with("faultline 0.1.0")),
-            "{printed}"
-        );
+const NOTICE: &str = "This run differs from the recording";
+const LOSS: Option<&str> = Some("expect.permitted_losses");
+const ODDS: &str = "--futures 1 --moments 2 --refine 0 --jobs 1";
+
+/// A stored replay file.
+struct Recording<'a> {
+    directory: &'a Directory,
+    file: &'a str,
+    commit: &'a str,
+    /// The recorded violation, which the current models must reach too.
+    violation: Option<&'a str>,
+    record: Record,
+    /// Whether this build repeats it event by event.
+    is_same: bool,
+}
+
+/// Runs every reading command on each file, given with its violation.
+fn check_recordings(data: &str, commit: &str, files: &[(&str, Option<&str>)]) {
+    let directory = &Directory::of(data);
+    for &(file, violation) in files {
+        let record = replay::file::read(&directory.path(file)).unwrap();
+        let line = directory.line(&format!("replay {file}"), violation.is_some().into(), "replay");
+        assert_eq!(line["recorded_violation"], json!(violation), "{file}");
+        assert_eq!(line["violation"], json!(violation), "{file}");
+        assert_eq!(line["recorded_by"], record.build, "{file}");
+        assert_eq!(line["recorded_commit"], commit, "{file}");
+        let recording =
+            Recording { directory, file, commit, violation, record, is_same: line["same"].as_bool().unwrap() };
+        recording.check_reports();
+        recording.check_searches();
+        recording.check_exports();
     }
 }
 
-/// The same command resumes a campaign from its directory, and runs only the missing seeds.
-#[test]
-fn an_old_campaign_resumes() {
-    let folder = temp_dir_with(&["tiny.yaml"]);
-    let write =
-        |name: &str, text: String| std::fs::write(folder.path().join(name), text).expect("the file can be written");
-    std::fs::create_dir(folder.path().join("out")).expect("a directory can be created");
-    let scenario = include_str!("data/tiny.yaml").replace("description: \"", "description: \"Since reworded. ");
-    let campaign = json!({
-        "build": "faultline 0.1.0", "name": "tiny", "scenario": scenario, "profile": "wan",
-        "configuration": "kept", "strategy": "random", "from": 0, "to": 3, "shard": [1, 1]
-    });
-    let result = |seed: u64, failure: serde_json::Value| {
-        let result = json!({
-            "seed": seed, "fingerprint": 17, "inputs": 5_000, "virtual_ns": 60_000_000_000_u64,
-            "reached": ["leader moved"], "failure": failure
-        });
-        format!("{result}\n")
-    };
-    let failure = json!({
-        "law": "J-LOST-WRITE", "at_ns": 9, "what": "a record of 0.1.0", "signature": "a record", "faults": 2,
-        "replay": "failures/1.flt"
-    });
-    write("out/campaign.json", campaign.to_string());
-    write("out/results.jsonl", result(0, serde_json::Value::Null) + &result(1, failure));
-    let typed = "fuzz --scenario tiny.yaml --keep-configuration --profile wan --seeds 0..3 --out out";
-    let (status, printed) = run(folder.path(), &typed.split(' ').collect::<Vec<_>>());
-    assert_eq!(status, Some(1), "stored failures count: {printed}");
-    for part in ["out was started by build faultline 0.1.0", "1 run now", "a record of 0.1.0"] {
-        assert!(printed.contains(part), "`{part}` is missing in:\n{printed}");
+impl Recording<'_> {
+    /// Runs a command on the file, and checks that it names the recording build exactly if the run differs.
+    #[track_caller]
+    fn sim(&self, command: &str, flags: &str, status: i32) -> String {
+        let printed = self.directory.sim(&format!("{command} {} {flags}", self.file), &[status]);
+        for part in [NOTICE, &format!("check out {}", self.commit)] {
+            assert_eq!(printed.contains(part), !self.is_same, "{command} {}: {part}\n{printed}", self.file);
+        }
+        printed
     }
+
+    fn check_reports(&self) {
+        let status = self.violation.is_some().into();
+        let report = self.sim("report", "-o page.html", status);
+        let verdict = report.lines().rev().nth(1).unwrap();
+        assert_eq!(verdict.starts_with("FAIL"), self.violation.is_some(), "{report}");
+        assert_eq!(self.directory.read("page.html").contains(&format!("check out {}", self.commit)), !self.is_same);
+        if verdict.starts_with("PASS") {
+            assert_has(&self.sim("explain", "--jobs 1", 2), &["nothing to explain"]);
+        } else {
+            assert_has(&self.sim("explain", "--jobs 1", status), &[verdict.split_once("  ").unwrap().1]);
+        }
+        assert_has(&self.sim("diff", self.file, 0), &["They are the same run"]);
+        assert_has(&self.sim("replay", "--at 0s", 0), &["controller"]);
+    }
+
+    fn check_searches(&self) {
+        let Self { directory, file, .. } = self;
+        if self.record.scenario.applications.is_some() {
+            for command in ["shrink", "odds"] {
+                assert_has(&directory.sim(&format!("{command} {file}"), &[2]), &["can only be repeated exactly"]);
+            }
+            return;
+        }
+        let Some(violation) = self.violation else {
+            assert_has(&self.sim("shrink", "", 1), &["nothing to shrink"]);
+            assert_has(&self.sim("odds", ODDS, 2), &["needs a failing run"]);
+            return;
+        };
+        let shrunk = directory.line(&format!("shrink {file} --runs 3 --jobs 1 -o min.flt"), 0, "shrunk");
+        for line in [shrunk, directory.line(&format!("odds {file} {ODDS}"), 0, "odds")] {
+            assert_eq!(line["law"], violation, "{file}");
+            assert_eq!(line["recording"]["same"], self.is_same, "{file}");
+            assert_eq!(line["recording"]["recorded_commit"], self.commit, "{file}");
+        }
+        assert_same_run(directory, "min");
+    }
+
+    fn check_exports(&self) {
+        let Self { directory, file, record, .. } = self;
+        let script = directory.sim(&format!("export --to shell --allow-missing {file}"), &[0]);
+        assert_has(&script, &[&record.scenario.name]);
+        // A session's scenario has no clients, so it is not valid as a file.
+        let is_session = record.scenario.applications.is_some();
+        directory
+            .write("recorded.yaml", &if is_session { directory.read("small.yaml") } else { record.scenario.to_yaml() });
+        directory.write("hosts.yaml", &directory.sim("bridge inventory recorded.yaml", &[0]));
+        let plan = format!("bridge plan {file} --inventory hosts.yaml");
+        if record.schedule.faults.iter().any(|timed| timed.fault.operation().is_some()) {
+            assert_has(&directory.sim(&plan, &[2]), &["does not run the step"]);
+        } else {
+            assert_has(&directory.sim(&plan, &[0]), &["#!/", &record.scenario.name]);
+        }
+    }
+}
+
+/// Checks that the scenario file that `sim shrink` wrote gives the run in its replay file.
+fn assert_same_run(directory: &Directory, stem: &str) {
+    let record = replay::file::read(&directory.path(&format!("{stem}.flt"))).unwrap();
+    let end = directory.line(&format!("run {stem}.yaml {} --no-observations", record.seeds.flags()), 1, "end");
+    assert_eq!(end["fingerprint"], format!("{:016x}", record.outcome.fingerprint));
+}
+
+#[test]
+fn every_command_takes_the_replay_files_of_35fe9e5() {
+    let files = [("held.flt", None), ("not-met.flt", LOSS), ("broken.flt", Some("R-CANDIDATE-COMPLETE"))];
+    check_recordings("recorded", "35fe9e5", &files);
+}
+
+#[test]
+fn every_command_takes_the_replay_files_of_6c528cb() {
+    let files = [
+        ("broken.flt", Some("R-CANDIDATE-COMPLETE")),
+        ("kraft.flt", None),
+        ("mirror.flt", None),
+        ("two-clusters.flt", None),
+    ];
+    check_recordings("6c528cb", "6c528cb", &files);
+}
+
+#[test]
+fn every_command_takes_the_replay_files_of_83fc46e() {
+    let files = [
+        ("loss.flt", LOSS),
+        ("torn.flt", Some("T-DECISION-STABLE")),
+        ("transactions.flt", None),
+        ("steps.flt", None),
+        ("session.flt", None),
+        ("shard-1/failures/0.flt", LOSS),
+        ("shard-2/failures/1.flt", LOSS),
+    ];
+    check_recordings("83fc46e", "83fc46e", &files);
+}
+
+#[test]
+fn old_recordings_keep_their_bugs_and_can_be_written_as_scenario_files() {
+    for data in ["recorded", "6c528cb"] {
+        let scenario = replay::file::read(&super::data(data).join("broken.flt")).unwrap().scenario;
+        assert_eq!(scenario.defects(), Defects::NONE.with(Defect::HwTruncation));
+        assert!(scenario.round_trips(), "{data}");
+    }
+}
+
+/// Options that an old file lacks get their general defaults, which `sim shrink` must be able to write for any version.
+#[test]
+fn an_old_recording_of_any_kafka_version_gives_a_valid_scenario_file() {
+    let files = [
+        ("recorded/held.flt", ["0.11.0", "1.1", "2.4", "2.8", "3.6"]),
+        ("6c528cb/kraft.flt", ["3.6", "3.7", "3.9", "4.0", "4.1"]),
+    ];
+    for (file, versions) in files {
+        let mut scenario = replay::file::read(&super::data(file)).unwrap().scenario;
+        for version in versions {
+            scenario.cluster.kafka.version = version.to_owned();
+            assert!(Scenario::parse(version, &scenario.to_yaml()).unwrap().round_trips(), "{file}, {version}");
+        }
+    }
+}
+
+/// Returns the files of 83fc46e after a change to `loss.flt`.
+fn with_changed_loss(change: impl FnOnce(&mut Record)) -> Directory {
+    let directory = Directory::of("83fc46e");
+    let mut record = replay::file::read(&directory.path("loss.flt")).unwrap();
+    record.checkpoints[0].fingerprint ^= 1;
+    change(&mut record);
+    replay::file::write(&directory.path("loss.flt"), &record).unwrap();
+    directory
+}
+
+#[test]
+fn a_recording_shrinks_although_its_version_has_gained_bugs() {
+    let directory = with_changed_loss(|record| record.scenario.cluster.kafka.defects = Defects::NONE);
+    assert_has(&directory.sim("shrink loss.flt --runs 3 --jobs 1", &[0]), &[NOTICE, "more known bugs: "]);
+    assert_same_run(&directory, "loss.min");
+}
+
+#[test]
+fn shrink_names_the_field_that_a_scenario_file_rejects() {
+    let directory = with_changed_loss(|record| record.scenario.cluster.kafka.version = "0.1".to_owned());
+    assert_has(&directory.sim("shrink loss.flt", &[2]), &["as a scenario file: cluster.kafka.version: `0.1`"]);
+}
+
+#[test]
+fn a_failure_that_is_gone_is_reported_with_the_build_that_has_it() {
+    let directory = with_changed_loss(|record| record.schedule.faults.clear());
+    for (command, status) in [("replay", 0), ("report", 0), ("explain", 2), ("shrink", 1), ("odds", 2)] {
+        let printed = directory.sim(&format!("{command} loss.flt"), &[status]);
+        assert_has(&printed, &[NOTICE, "permitted_losses", "no invariant or expectation failed", "check out 83fc46e"]);
+    }
+    for flags in ["--until 1s", "--step"] {
+        assert_has(&directory.sim(&format!("replay loss.flt {flags}"), &[0]), &[NOTICE, "check out 83fc46e"]);
+    }
+}
+
+#[test]
+fn odds_examines_the_violation_of_the_current_run() {
+    let directory = with_changed_loss(|record| {
+        let violation = record.outcome.violation.as_mut().unwrap();
+        violation.law = "R-ACK-RULE".to_owned();
+        violation.at = Instant::ZERO;
+    });
+    let line = directory.line(&format!("odds loss.flt {ODDS}"), 0, "odds");
+    assert_eq!(line["law"], json!(LOSS));
+    assert!(line["broken_at"].as_u64() > line["start"].as_u64(), "{line}");
+}
+
+#[test]
+fn a_recording_of_this_build_gets_no_notice() {
+    let directory = Directory::of("83fc46e");
+    directory.sim("run hw-truncation --seed 1 --record now", &[1]);
+    for command in ["replay now", "report now", "report now --keep-going", "explain now", "export --to shell now"] {
+        assert!(!directory.sim(command, &[0, 1]).contains(NOTICE), "{command}");
+    }
+}
+
+#[test]
+fn old_histories_are_checked_and_compared() {
+    let histories = [
+        ("6c528cb", "history.jsonl", "fail"),
+        ("../../bridge/data", "kraft-steps.jsonl", "pass"),
+        ("../../bridge/data", "kraft-mirror-cut.jsonl", "pass"),
+    ];
+    for (data, file, status) in histories {
+        let directory = Directory::of(data);
+        let summary =
+            directory.line(&format!("bridge judge {file} --no-observations"), (status == "fail").into(), "summary");
+        assert_eq!(summary["status"], status, "{file}");
+        let compared = directory.sim(&format!("bridge compare {file} --seeds 1 --jobs 1"), &[0, 1]);
+        assert!(compared.contains(" findings agree") && !compared.contains("\n0 of "), "{compared}");
+    }
+}
+
+#[test]
+fn an_old_inventory_experiment_and_imported_cluster_are_read() {
+    let directory = Directory::of("6c528cb");
+    assert_has(&directory.sim("bridge plan one-way-wan-cut --inventory inventory.yaml", &[0]), &["198.18.5.2"]);
+    assert_has(&directory.sim("import experiment.yaml", &[0]), &["fault: "]);
+    assert_has(&directory.sim("scenarios show imported-cluster.yaml", &[0]), &["brokers:"]);
 }
