@@ -18,3 +18,4 @@ pub mod record;
 pub mod shrink;
 pub mod subject;
 pub mod threads;
+mod upgrade;
