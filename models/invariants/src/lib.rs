@@ -27,6 +27,7 @@ mod checker;
 mod clients;
 mod config;
 mod coverage;
+mod family;
 mod format;
 mod groups;
 mod metadata;
@@ -57,6 +58,7 @@ pub use check_log::{Invariant, InvariantReport, Outcome, Permit, Unmet, Violatio
 pub use checker::InvariantChecker;
 pub use config::{CheckerConfig, GroupInfo, OperationsInfo, PartitionInfo, ProcessInfo, ProcessKind, TransactionsInfo};
 pub use coverage::Coverage;
+pub use family::Family;
 pub use mirrors::{Heartbeats, Lag, MirrorChecker, MirrorFigures, MirrorInfo};
 pub use not_checked::NOT_CHECKED;
 pub use recovery::survivors::Damage;

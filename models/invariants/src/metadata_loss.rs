@@ -2,6 +2,7 @@
 //! relies on servers that restarted with empty disks: Zab, and therefore Kafka, assumes stable storage.
 
 use super::check_log::Invariant;
+use crate::family::Family;
 
 /// The most significant kind of transaction that was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,9 +22,9 @@ impl Invariant {
         match self {
             Self::HonestZxid | Self::ZkQuorum | Self::WriteResolved => false,
             Self::NoFencedInIsr | Self::UncleanExclusion => forgotten == LostTransactions::Kafkas,
-            _ => match self.name().as_bytes()[0] {
-                b'Z' => true,
-                b'J' | b'R' => false,
+            _ => match Family::of(self) {
+                Family::ZooKeeper => true,
+                Family::Clients | Family::Replicas => false,
                 _ => forgotten == LostTransactions::Kafkas,
             },
         }
@@ -34,7 +35,7 @@ impl Invariant {
         match self {
             Self::ZkQuorum | Self::WriteResolved => false,
             Self::OneActingLeader | Self::NoStray | Self::ConfigConverges => true,
-            _ => self.name().starts_with('L'),
+            _ => Family::of(self) == Family::Recovery,
         }
     }
 }

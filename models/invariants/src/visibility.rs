@@ -3,6 +3,7 @@
 use bitflags::bitflags;
 
 use super::check_log::Invariant;
+use crate::family::Family;
 
 bitflags! {
     /// Kinds of observation. A simulated run provides all of them; a real cluster often only clients and znodes.
@@ -166,7 +167,9 @@ impl Invariant {
         }
         match self.needs_over_the_protocol() {
             Some(needs) => visibility.lacks(needs),
-            None if self.name().starts_with(['M', 'Z']) || self == Self::ZkQuorum => Some(missing),
+            None if matches!(Family::of(self), Family::Mirrors | Family::ZooKeeper) || self == Self::ZkQuorum => {
+                Some(missing)
+            }
             None => Some("Kafka's protocol does not show these events inside the servers"),
         }
     }

@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use clap::Args;
-use faultline_invariants::{Invariant, NOT_CHECKED};
+use faultline_invariants::{Family, Invariant, NOT_CHECKED};
 use faultline_scenario::nearest::hint;
 use faultline_types::defect::Defect;
 
@@ -18,52 +18,52 @@ pub struct InvariantsArgs {
     pub law: Option<String>,
 }
 
-/// For each prefix of an invariant id: its subject, and what a violation means for an operator.
-const CONCERNS: &[(&str, &str, &str)] = &[
-    (
-        "J-",
-        "client-visible guarantees",
-        "An application lost, duplicated or misread records that Kafka guaranteed to keep.",
-    ),
-    (
-        "I-",
-        "idempotent producers",
-        "Retries left a gap or a duplicate in the log, although the producer is idempotent.",
-    ),
-    ("R-", "replication", "Replicas of a partition may diverge, or a leader may lack acknowledged records."),
-    (
-        "C-",
-        "the controller and its metadata",
-        "Brokers may act on requests from a stale controller, or on state that was never persisted.",
-    ),
-    ("G-", "consumer groups", "Committed offsets or the assignment of partitions to members cannot be relied on."),
-    (
-        "T-",
-        "transactions",
-        "A transaction may be torn or hang, or a pipeline may process an input twice or not at all.",
-    ),
-    ("Z-", "the ZooKeeper ensemble", "Servers may hold divergent histories, and Kafka's metadata may be lost."),
-    (
-        "K-",
-        "the KRaft metadata quorum",
-        "Controllers may follow divergent histories, and cluster metadata may be lost.",
-    ),
-    (
-        "M-",
-        "mirroring to another cluster",
-        "Clients that fail over to the other cluster miss records, or read more duplicates than expected.",
-    ),
-    (
-        "O-",
-        "an operator's changes",
-        "A reassignment, deletion, configuration change or upgrade loses data or leaves brokers with the wrong state.",
-    ),
-    (
-        "L-",
-        "recovery (liveness)",
-        "The cluster does not recover by itself after the faults end: an operator has to restart something.",
-    ),
-];
+/// Returns the subject of a family, and what a violation means for an operator.
+fn concern(family: Family) -> (&'static str, &'static str) {
+    match family {
+        Family::Clients => (
+            "client-visible guarantees",
+            "An application lost, duplicated or misread records that Kafka guaranteed to keep.",
+        ),
+        Family::Idempotence => (
+            "idempotent producers",
+            "Retries left a gap or a duplicate in the log, although the producer is idempotent.",
+        ),
+        Family::Replicas => {
+            ("replication", "Replicas of a partition may diverge, or a leader may lack acknowledged records.")
+        }
+        Family::Controller => (
+            "the controller and its metadata",
+            "Brokers may act on requests from a stale controller, or on state that was never persisted.",
+        ),
+        Family::Groups => {
+            ("consumer groups", "Committed offsets or the assignment of partitions to members cannot be relied on.")
+        }
+        Family::Transactions => (
+            "transactions",
+            "A transaction may be torn or hang, or a pipeline may process an input twice or not at all.",
+        ),
+        Family::ZooKeeper => {
+            ("the ZooKeeper ensemble", "Servers may hold divergent histories, and Kafka's metadata may be lost.")
+        }
+        Family::Quorum => (
+            "the KRaft metadata quorum",
+            "Controllers may follow divergent histories, and cluster metadata may be lost.",
+        ),
+        Family::Mirrors => (
+            "mirroring to another cluster",
+            "Clients that fail over to the other cluster miss records, or read more duplicates than expected.",
+        ),
+        Family::Operations => (
+            "an operator's changes",
+            "A reassignment, deletion, configuration change or upgrade loses data or leaves brokers with the wrong state.",
+        ),
+        Family::Recovery => (
+            "recovery (liveness)",
+            "The cluster does not recover by itself after the faults end: an operator has to restart something.",
+        ),
+    }
+}
 
 /// Describes one invariant, or lists all with their statements and sources, followed by those that are not checked.
 ///
@@ -106,10 +106,9 @@ fn explain(out: &mut impl Write, name: &str) -> Result<Exit, Failure> {
     };
     let name = invariant.label();
     writeln!(out, "{name}: {}{}", invariant.description(), other_id(invariant))?;
-    if let Some((_, concern, broken)) = CONCERNS.iter().find(|(prefix, ..)| name.starts_with(prefix)) {
-        writeln!(out, "\nAbout        {concern}")?;
-        writeln!(out, "If violated  {broken}")?;
-    }
+    let (subject, meaning) = concern(Family::of(invariant));
+    writeln!(out, "\nAbout        {subject}")?;
+    writeln!(out, "If violated  {meaning}")?;
     writeln!(out, "Source       {}", invariant.source())?;
     let breaks = |defect: &&Defect| defect.facts().laws.contains(&invariant.name());
     let known: Vec<_> = Defect::ALL.iter().filter(breaks).collect();

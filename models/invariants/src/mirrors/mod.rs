@@ -26,6 +26,7 @@ use self::reread_bound::{GroupPartition, Positions, UnreadSyncs};
 use super::check_log::{CheckLog, Invariant, InvariantReport, Outcome};
 use super::format;
 use super::visibility::Visibility;
+use crate::family::Family;
 
 /// Description of a mirroring flow.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -403,7 +404,9 @@ impl MirrorChecker {
         }
         let is_ours = |report: &InvariantReport| match report.outcome {
             Outcome::NotExercised => report.judged > 0,
-            Outcome::NotJudged(_) => report.law.name().starts_with("M-") || report.law == Invariant::MirrorCaughtUp,
+            Outcome::NotJudged(_) => {
+                Family::of(report.law) == Family::Mirrors || report.law == Invariant::MirrorCaughtUp
+            }
             Outcome::Held | Outcome::Broken(_) => true,
         };
         (self.check_log.reports().into_iter().filter(is_ours).collect(), self.figures)

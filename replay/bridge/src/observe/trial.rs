@@ -7,7 +7,7 @@ use faultline_analysis::timeline::per_cluster::PerCluster;
 use faultline_analysis::verdict::checker::{CheckResults, RunChecker};
 use faultline_analysis::verdict::combined::{together, with_mirrors};
 use faultline_analysis::verdict::mirrors::{MirrorRunChecker, MirrorVerdict};
-use faultline_invariants::{Invariant, Outcome, Unmet, Visibility};
+use faultline_invariants::{Family, Invariant, Outcome, Unmet, Visibility};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::schedule::Schedule;
@@ -40,8 +40,8 @@ pub struct PhasedChecker {
 struct Cluster {
     name: String,
     checker: RunChecker,
-    /// Prefixes of the ids of invariants about components that the cluster does not have.
-    absent: Vec<&'static str>,
+    /// Invariants about components that the cluster does not have.
+    absent: Vec<Invariant>,
 }
 
 /// Checks the history of a run on real hosts. Entries must arrive in time order.
@@ -194,9 +194,7 @@ impl PhasedChecker {
         let finish = |Cluster { name, checker, absent }| {
             let mut results = checker.finish(now, is_early);
             for report in &mut results.reports {
-                if matches!(report.outcome, Outcome::NotJudged(_))
-                    && absent.iter().any(|it| report.name.starts_with(it))
-                {
+                if matches!(report.outcome, Outcome::NotJudged(_)) && absent.contains(&report.law) {
                     (report.outcome, report.judged) = (Outcome::NotExercised, 0);
                 }
             }
@@ -218,19 +216,20 @@ impl PhasedChecker {
     }
 }
 
-/// Returns the prefixes of the invariants that do not apply to a cluster, so that they do not count as unchecked.
-fn absent(scenario: &Scenario) -> Vec<&'static str> {
+/// Returns the invariants that do not apply to a cluster, so that they do not count as unchecked.
+fn absent(scenario: &Scenario) -> Vec<Invariant> {
     let has_steps = Schedule::draw(scenario, 0).faults.iter().any(|timed| timed.fault.operation().is_some());
     let is_kraft = scenario.cluster.kafka.quorum.is_some();
-    let families: [(bool, &[&str]); 6] = [
-        (!is_kraft, &["Z-", "L-ZK-"]),
-        (is_kraft, &["K-"]),
-        (!scenario.mirrors.is_empty(), &["M-"]),
-        (!scenario.workload.groups().is_empty(), &["G-"]),
-        (scenario.workload.has_transactions(), &["T-", "L-TXN-"]),
-        (has_steps, &["O-", "L-REASSIGNMENT-", "L-DELETION-"]),
-    ];
-    families.into_iter().filter(|(is_present, _)| !is_present).flat_map(|(_, prefixes)| prefixes).copied().collect()
+    let applies = |invariant| match (Family::of(invariant), invariant) {
+        (Family::ZooKeeper, _) | (_, Invariant::ZkQuorum) => !is_kraft,
+        (Family::Quorum, _) => is_kraft,
+        (Family::Mirrors, _) => !scenario.mirrors.is_empty(),
+        (Family::Groups, _) => !scenario.workload.groups().is_empty(),
+        (Family::Transactions, _) | (_, Invariant::TxnResolved) => scenario.workload.has_transactions(),
+        (Family::Operations, _) | (_, Invariant::ReassignmentDone | Invariant::DeletionDone) => has_steps,
+        _ => true,
+    };
+    Invariant::ALL.iter().copied().filter(|invariant| !applies(*invariant)).collect()
 }
 
 impl HistoryChecker {

@@ -1,62 +1,85 @@
 //! The invariants of a run as text: by family, or one by one.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use faultline_analysis::timeline::many;
-use faultline_invariants::{InvariantReport, Outcome};
+use faultline_invariants::{Family, InvariantReport, Outcome};
 use faultline_types::time::Span;
 
-/// Families of invariants, by the prefix of their ids.
-const FAMILIES: [(&str, &str); 11] = [
-    ("J-", "clients"),
-    ("R-", "replicas"),
-    ("I-", "idempotence"),
-    ("C-", "controller"),
-    ("Z-", "ZooKeeper"),
-    ("K-", "metadata quorum"),
-    ("G-", "groups"),
-    ("T-", "transactions"),
-    ("M-", "mirrors"),
-    ("O-", "operations"),
-    ("L-", "recovery"),
-];
+fn title(family: Family) -> &'static str {
+    match family {
+        Family::Clients => "clients",
+        Family::Replicas => "replicas",
+        Family::Idempotence => "idempotence",
+        Family::Controller => "controller",
+        Family::ZooKeeper => "ZooKeeper",
+        Family::Quorum => "metadata quorum",
+        Family::Groups => "groups",
+        Family::Transactions => "transactions",
+        Family::Mirrors => "mirrors",
+        Family::Operations => "operations",
+        Family::Recovery => "recovery",
+    }
+}
 
 /// Formats the invariants by family. Those that were not exercised are counted at the end.
 pub fn families(reports: &[InvariantReport]) -> String {
     let mut out = String::from("\nInvariants (--verbose lists them)\n");
-    for (letter, name) in FAMILIES {
-        let family = || reports.iter().filter(|report| report.name.starts_with(letter));
-        let count = |label: &str| family().filter(|report| outcome(report) == label).count();
-        let counts = [PASSED, ALLOWED, VIOLATED].map(|label| (count(label), label));
-        let counts: Vec<String> =
-            counts.iter().filter(|(n, _)| *n > 0).map(|(n, label)| format!("{n} {label}")).collect();
+    let mut idle = reports.len();
+    for family in BTreeSet::from_iter(reports.iter().map(|report| Family::of(report.law))) {
+        let members = || reports.iter().filter(|report| Family::of(report.law) == family);
+        let mut counts = Vec::new();
+        for status in [Status::Passed, Status::Allowed, Status::Violated] {
+            let count = members().filter(|report| Status::of(report) == status).count();
+            counts.extend((count > 0).then(|| format!("{count} {}", status.text())));
+            idle -= count;
+        }
         if !counts.is_empty() {
-            let checks = many(family().map(|report| report.judged).sum(), "check");
-            let _ = writeln!(out, "  {name:<16} {} ({checks})", counts.join(", "));
+            let checks = many(members().map(|report| report.judged).sum(), "check");
+            let _ = writeln!(out, "  {:<16} {} ({checks})", title(family), counts.join(", "));
         }
     }
-    let idle = reports.iter().filter(|it| ![PASSED, ALLOWED, VIOLATED].contains(&outcome(it))).count();
     if idle > 0 {
         let _ = writeln!(out, "  {:<16} {idle} more not exercised or not checkable", "");
     }
     out
 }
 
-const PASSED: &str = "passed";
-const ALLOWED: &str = "violated (allowed)";
-const VIOLATED: &str = "VIOLATED";
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Status {
+    Passed,
+    Allowed,
+    Violated,
+    NotExercised,
+    NotChecked,
+}
 
-fn outcome(report: &InvariantReport) -> &'static str {
-    match report.outcome {
-        Outcome::Broken(_) => VIOLATED,
-        _ if report.permitted > 0 => ALLOWED,
-        Outcome::Held => PASSED,
-        Outcome::NotExercised => "not exercised",
-        Outcome::NotJudged(_) => "not checked",
+impl Status {
+    fn of(report: &InvariantReport) -> Self {
+        match report.outcome {
+            Outcome::Broken(_) => Self::Violated,
+            _ if report.permitted > 0 => Self::Allowed,
+            Outcome::Held => Self::Passed,
+            Outcome::NotExercised => Self::NotExercised,
+            Outcome::NotJudged(_) => Self::NotChecked,
+        }
+    }
+
+    fn text(self) -> &'static str {
+        match self {
+            Self::Passed => "passed",
+            Self::Allowed => "violated (allowed)",
+            Self::Violated => "VIOLATED",
+            Self::NotExercised => "not exercised",
+            Self::NotChecked => "not checked",
+        }
     }
 }
 
 /// Returns the violations that the configuration allows: each reason with its invariants and their counts.
+///
+/// This parses the notes, because the released shape of [`InvariantReport`] has no other place for the reasons.
 pub(super) fn allowed(reports: &[InvariantReport]) -> Vec<(&str, Vec<String>)> {
     let mut reasons: Vec<(&str, Vec<String>)> = Vec::new();
     for report in reports {
@@ -88,8 +111,8 @@ pub fn table(reports: &[InvariantReport]) -> String {
     let mut out = String::from("\nInvariants\n");
     for report in reports {
         let outcome = match &report.outcome {
-            Outcome::NotJudged(why) => format!("{}: {why}", outcome(report)),
-            _ => outcome(report).to_owned(),
+            Outcome::NotJudged(why) => format!("{}: {why}", Status::of(report).text()),
+            _ => Status::of(report).text().to_owned(),
         };
         let facts = if report.judged == 1 { "check" } else { "checks" };
         let wait = report.longest_wait.filter(|wait| *wait > Span::ZERO);

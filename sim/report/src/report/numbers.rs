@@ -8,7 +8,7 @@ use faultline_analysis::timeline::phases::{Phase, PhaseSummary};
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::recovery::Recovery;
-use faultline_invariants::ServiceLevels;
+use faultline_invariants::{Family, ServiceLevels};
 use faultline_types::time::Span;
 
 use super::findings::findings;
@@ -74,7 +74,7 @@ pub(super) fn metrics(
         );
     }
     // Without ZooKeeper there are no sessions: the controller fences silent brokers.
-    let is_kraft = judgement.reports.iter().any(|report| report.name.starts_with("K-") && report.judged > 0);
+    let is_kraft = judgement.reports.iter().any(|report| Family::of(report.law) == Family::Quorum && report.judged > 0);
     let changes = changes(counts, whole, is_kraft);
     let detected = service.detect.filter(|_| !changes.is_empty());
     row("changes", if changes.is_empty() { "none".to_owned() } else { changes });
