@@ -41,17 +41,50 @@ impl SiteFailure {
     pub fn faults(self, topology: &Topology, site: SiteId, peer: Option<SiteId>) -> Vec<Fault> {
         let others =
             sites_with_hosts(topology).into_iter().filter(|other| *other != site && peer.is_none_or(|it| it == *other));
-        let route = Route::mutual(vec![Place::Site(site)], others.map(Place::Site).collect());
+        self.towards(topology, site, others.map(Place::Site).collect(), SLOW_DELAY)
+    }
+
+    /// Like [`Self::faults`], on the links to `others`, with `delay` for a slow site. No `others` means every other host.
+    #[doc(hidden)]
+    pub fn towards(self, topology: &Topology, site: SiteId, others: Vec<Place>, delay: Span) -> Vec<Fault> {
+        let route = Route::mutual(vec![Place::Site(site)], others);
         match self {
             Self::Isolate => vec![Fault::cut(route)],
             Self::OneWay => vec![Fault::cut(Route { both_ways: false, ..route })],
-            Self::Slow => vec![Fault::Impair { route, netem: Netem::delay(SLOW_DELAY) }],
+            Self::Slow => vec![Fault::Impair { route, netem: Netem::delay(delay) }],
             Self::PowerLoss => {
                 let crash = |host| Fault::HostCrash { host: HostSelector::Host(host), unsynced: Unsynced::default() };
                 topology.hosts_of(site).map(crash).collect()
             }
         }
     }
+}
+
+/// The failure of one site, or of its link to one other site.
+#[derive(Clone, Copy, Debug)]
+pub struct FailedSite {
+    /// The way in which it fails.
+    pub failure: SiteFailure,
+    /// The site.
+    pub site: SiteId,
+    /// The other end of the link, if only that link fails.
+    pub peer: Option<SiteId>,
+}
+
+/// Lists each failure of each site, and then the cut of each link, for `sim audit` and `sim outcomes`.
+pub fn site_failures(sites: &[SiteId]) -> Vec<FailedSite> {
+    let mut all = Vec::new();
+    for (_, failure) in SiteFailure::WORDS {
+        if sites.len() > 1 || failure == SiteFailure::PowerLoss {
+            all.extend(sites.iter().map(|&site| FailedSite { failure, site, peer: None }));
+        }
+    }
+    // With only two sites, cutting the link is the same as isolating a site.
+    for (index, &site) in sites.iter().enumerate().filter(|_| sites.len() > 2) {
+        let cut = |&peer| FailedSite { failure: SiteFailure::Isolate, site, peer: Some(peer) };
+        all.extend(sites[index + 1..].iter().map(cut));
+    }
+    all
 }
 
 /// Returns the sites that have hosts.
@@ -70,10 +103,7 @@ pub fn cut(topology: &Topology, site: Option<SiteId>) -> Option<Fault> {
         (None, all) => {
             Some(Fault::Partition { groups: all.iter().map(|site| vec![place(site)]).collect(), mode: Mode::Silent })
         }
-        (Some(site), all) => {
-            let to = all.iter().filter(|other| **other != site).map(place).collect();
-            Some(Fault::cut(Route { from: vec![place(&site)], to, both_ways: true, ..Route::default() }))
-        }
+        (Some(site), _) => SiteFailure::Isolate.faults(topology, site, None).pop(),
     }
 }
 

@@ -7,7 +7,7 @@ use crate::fault::Fault;
 use crate::scenario::Scenario;
 use crate::schedule::FOREVER;
 use crate::units::show_span;
-use crate::wan::{self, SLOW_DELAY, SiteFailure};
+use crate::wan::{self, FailedSite, SLOW_DELAY, SiteFailure};
 
 /// One way in which the sites of a cluster fail.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,27 +39,27 @@ impl Case {
             return Variant::ALL.into_iter().filter(|_| sites.len() == 2).map(case).collect();
         }
         let mut cases = Vec::new();
-        for (word, failure) in SiteFailure::WORDS {
-            for site in &sites {
-                let place = topology.site_name(*site);
-                let text = match failure {
-                    SiteFailure::Isolate => format!("{place} is partitioned from all other sites"),
-                    SiteFailure::PowerLoss => format!("every host in {place} loses power"),
-                    SiteFailure::OneWay => format!("packets from {place} are dropped; packets to it arrive"),
-                    SiteFailure::Slow => format!("packets to and from {place} take {} longer", show_span(SLOW_DELAY)),
-                };
-                let kind = Kind::Faults(format!("{word}-site-{}", site.0 + 1), failure.faults(topology, *site, None));
-                cases.push(Self { name: format!("{word}-{place}"), text, kind });
+        for FailedSite { failure, site, peer } in wan::site_failures(&sites) {
+            let place = topology.site_name(site);
+            let faults = failure.faults(topology, site, peer);
+            if let Some(peer) = peer {
+                let other = topology.site_name(peer);
+                cases.push(Self {
+                    name: format!("link-{place}-{other}"),
+                    text: format!("only the link between {place} and {other} is cut"),
+                    kind: Kind::Faults(format!("link-{}-{}", site.0 + 1, peer.0 + 1), faults),
+                });
+                continue;
             }
-        }
-        for (a, b) in sites.iter().flat_map(|a| sites.iter().filter(move |b| a < *b).map(move |b| (*a, *b))) {
-            let (one, other) = (topology.site_name(a), topology.site_name(b));
-            let faults = SiteFailure::Isolate.faults(topology, a, Some(b));
-            cases.push(Self {
-                name: format!("link-{one}-{other}"),
-                text: format!("only the link between {one} and {other} is cut"),
-                kind: Kind::Faults(format!("link-{}-{}", a.0 + 1, b.0 + 1), faults),
-            });
+            let text = match failure {
+                SiteFailure::Isolate => format!("{place} is partitioned from all other sites"),
+                SiteFailure::PowerLoss => format!("every host in {place} loses power"),
+                SiteFailure::OneWay => format!("packets from {place} are dropped; packets to it arrive"),
+                SiteFailure::Slow => format!("packets to and from {place} take {} longer", show_span(SLOW_DELAY)),
+            };
+            let (word, _) = SiteFailure::WORDS.iter().find(|(_, it)| *it == failure).expect("every failure has a name");
+            let kind = Kind::Faults(format!("{word}-site-{}", site.0 + 1), faults);
+            cases.push(Self { name: format!("{word}-{place}"), text, kind });
         }
         let (plain, text) = (Variant::Plain.word().to_owned(), "every site is partitioned from every other".to_owned());
         cases.push(Self {

@@ -16,7 +16,7 @@ use crate::library;
 use crate::scenario::Scenario;
 use crate::schedule::{FOREVER, Planned};
 use crate::topology::SiteId;
-use crate::wan::{CUT_AT, PERMANENT_PHASE};
+use crate::wan::{CUT_AT, PERMANENT_PHASE, sites_with_hosts};
 use crate::workload::{ClientGroup, SessionConfig};
 
 /// The default scenario of `sim outcomes`. It has the cluster and versions from an operator's article about a WAN cut.
@@ -286,8 +286,7 @@ impl Sides {
     /// Returns `None` unless exactly two sites have hosts.
     fn of(scenario: &Scenario) -> Option<Self> {
         let topology = &scenario.topology;
-        let sites_with_hosts = topology.site_ids().filter(|site| topology.hosts_of(*site).next().is_some());
-        let sites: [SiteId; 2] = sites_with_hosts.collect::<Vec<_>>().try_into().ok()?;
+        let sites: [SiteId; 2] = sites_with_hosts(topology).try_into().ok()?;
         let here =
             |hosts: Vec<HostId>| sites.map(|site| topology.hosts_of(site).filter(|h| hosts.contains(h)).collect());
         Some(Self {

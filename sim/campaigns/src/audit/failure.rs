@@ -5,12 +5,11 @@ use std::collections::BTreeSet;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Process, ProcessKind};
 use faultline_scenario::expect::Expect;
-use faultline_scenario::fault::{Fault, HostSelector, Place, ProcessSelector, Route, Unsynced};
-use faultline_scenario::netem::Netem;
+use faultline_scenario::fault::{Fault, HostSelector, Place, ProcessSelector};
 use faultline_scenario::scenario::Rollback;
-use faultline_scenario::schedule::Planned;
+use faultline_scenario::schedule::{FOREVER, Planned};
 use faultline_scenario::topology::{Host, SiteId};
-use faultline_scenario::wan::CUT_AT;
+use faultline_scenario::wan::{CUT_AT, FailedSite, SiteFailure, site_failures};
 use faultline_scenario::workload::ClientGroup;
 use faultline_types::id::{HostId, Topic};
 use faultline_types::time::Span;
@@ -27,7 +26,7 @@ const GRACE: Span = Span::from_secs(30);
 /// ISRs.
 const SETTLE: Span = Span::from_secs(40);
 
-/// A kind of standard failure.
+/// A kind of standard failure, in the order of the report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "cli", derive(clap::ValueEnum))]
 #[serde(rename_all = "kebab-case")]
@@ -82,7 +81,6 @@ pub fn length(max_outage: Span) -> Span {
 pub fn standard(cluster: &Scenario, max_outage: Span) -> Vec<Failure> {
     let (cluster, length) = (without_faults(cluster), length(max_outage));
     let (sites, topology) = (server_sites(&cluster), &cluster.topology);
-    let name = |site: &SiteId| topology.site_name(*site);
     let mut all = Vec::new();
     let mut add = |kind, name: String, faults: Vec<Planned>, isolated| {
         let mut scenario = Scenario { name: format!("{}-{}", cluster.name, slug(&name)), ..cluster.clone() };
@@ -90,46 +88,26 @@ pub fn standard(cluster: &Scenario, max_outage: Span) -> Vec<Failure> {
         scenario.faults = faults;
         all.push(Failure { kind, name, scenario, isolated });
     };
-    let once = |fault| vec![Planned::new(CUT_AT, length, fault)];
-    let around = |site: &SiteId, both_ways| Route { from: vec![Place::Site(*site)], both_ways, ..Route::default() };
-    for site in &sites {
-        let crash = |host| Fault::HostCrash { host: HostSelector::Host(host), unsynced: Unsynced::default() };
-        let faults = topology.hosts_of(*site).map(|host| Planned::permanent(CUT_AT, crash(host)));
-        add(Kind::SiteLost, format!("{} lost", name(site)), faults.collect(), None);
+    for FailedSite { failure, site, peer } in site_failures(&sites) {
+        let place = topology.site_name(site);
+        let (kind, name) = match (failure, peer) {
+            (_, Some(peer)) => (Kind::LinkCut, format!("link {place} / {} cut", topology.site_name(peer))),
+            (SiteFailure::PowerLoss, _) => (Kind::SiteLost, format!("{place} lost")),
+            (SiteFailure::Isolate, _) => (Kind::SiteIsolated, format!("{place} isolated")),
+            // The first site represents the others, which keeps an audit short.
+            (SiteFailure::OneWay | SiteFailure::Slow, _) if site != sites[0] => continue,
+            (SiteFailure::OneWay, _) => (Kind::OneWayCut, format!("{place} cut one way")),
+            (SiteFailure::Slow, _) => (Kind::SlowSite, format!("{place} slow")),
+        };
+        let length = if kind == Kind::SiteLost { FOREVER } else { length };
+        let faults = failure.towards(topology, site, Vec::from_iter(peer.map(Place::Site)), SLOW);
+        let faults = faults.into_iter().map(|fault| Planned::new(CUT_AT, length, fault)).collect();
+        add(kind, name, faults, matches!(kind, Kind::SiteIsolated | Kind::OneWayCut).then_some(site));
     }
-    if let [first, _, ..] = &sites[..] {
-        for site in &sites {
-            add(
-                Kind::SiteIsolated,
-                format!("{} isolated", name(site)),
-                once(Fault::cut(around(site, true))),
-                Some(*site),
-            );
-        }
-        // With only two sites, cutting the link is the same as isolating a site, so skip it.
-        for (index, a) in sites.iter().enumerate().filter(|_| sites.len() > 2) {
-            for b in &sites[index + 1..] {
-                let cut = Fault::cut(Route::between(Place::Site(*a), Place::Site(*b)));
-                add(Kind::LinkCut, format!("link {} / {} cut", name(a), name(b)), once(cut), None);
-            }
-        }
-        add(
-            Kind::OneWayCut,
-            format!("{} cut one way", name(first)),
-            once(Fault::cut(around(first, false))),
-            Some(*first),
-        );
-        let slow = Fault::Impair { route: around(first, true), netem: Netem::delay(SLOW) };
-        add(Kind::SlowSite, format!("{} slow", name(first)), once(slow), None);
-    }
-    add(
-        Kind::ControllerKilled,
-        "controller killed".to_owned(),
-        once(Fault::Kill { process: ProcessSelector::Controller }),
-        None,
-    );
+    let kill = |process| vec![Planned::new(CUT_AT, length, Fault::Kill { process })];
+    add(Kind::ControllerKilled, "controller killed".to_owned(), kill(ProcessSelector::Controller), None);
     let leader = ProcessSelector::LeaderOf(Default::default());
-    add(Kind::BrokerKilled, "broker killed".to_owned(), once(Fault::Kill { process: leader }), None);
+    add(Kind::BrokerKilled, "broker killed".to_owned(), kill(leader), None);
     let step = SETTLE + cluster.broker_restart_time().1;
     let restart = |(index, broker): (u64, &faultline_scenario::cluster::Broker)| {
         let fault = Fault::Restart { process: ProcessSelector::Broker(broker.id), grace: GRACE, delay: Span::ZERO };
@@ -141,6 +119,7 @@ pub fn standard(cluster: &Scenario, max_outage: Span) -> Vec<Failure> {
         (0..).zip(cluster.cluster.kafka.initial_brokers()).map(restart).collect(),
         None,
     );
+    all.sort_by_key(|failure| failure.kind as u8);
     all
 }
 
