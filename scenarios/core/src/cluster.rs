@@ -40,22 +40,27 @@ impl Cluster {
 
     /// Like [`Cluster::gaps`]. If `has_groups` is set, also returns the differences that affect only consumer groups.
     pub fn gaps_for(&self, has_groups: bool) -> Vec<String> {
-        let (kafka, zookeeper) = (&self.kafka, &self.zookeeper);
+        let kafka = &self.kafka;
         let of_kafka: Option<Vec<&str>> = match &kafka.quorum {
             Some(_) => (KraftRelease::parse(&kafka.version).ok())
                 .map(|it| it.gaps().chain(it.group_gaps().filter(|_| has_groups)).collect()),
             None => kafka.release().map(|it| it.gaps().chain(it.group_gaps().filter(|_| has_groups)).collect()),
         };
         let of_kafka = of_kafka.filter(|_| self.has_kafka()).into_iter().flatten();
-        let of_zookeeper = zookeeper.release().into_iter().flat_map(ZooKeeperRelease::gaps);
         let of_kafka = of_kafka.map(|gap| format!("Kafka {}: {gap}", kafka.version));
-        of_kafka.chain(of_zookeeper.map(|gap| format!("ZooKeeper {}: {gap}", zookeeper.version))).collect()
+        of_kafka.chain(server_gaps(self)).collect()
     }
 
     /// Returns whether the cluster has brokers.
     pub fn has_kafka(&self) -> bool {
         !self.kafka.brokers.is_empty()
     }
+}
+
+/// Returns those of [`Cluster::gaps`] that also affect real clients. Kafka's all concern the modelled clients.
+pub fn server_gaps(cluster: &Cluster) -> Vec<String> {
+    let gaps = cluster.zookeeper.release().into_iter().flat_map(ZooKeeperRelease::gaps);
+    gaps.map(|gap| format!("ZooKeeper {}: {gap}", cluster.zookeeper.version)).collect()
 }
 
 /// A ZooKeeper ensemble.

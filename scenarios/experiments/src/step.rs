@@ -176,7 +176,7 @@ impl TargetSelector {
 
     /// Returns a human-readable description.
     pub fn text(&self) -> String {
-        let names = if self.names.is_empty() { "everybody".to_owned() } else { self.names.join(", ") };
+        let names = if self.names.is_empty() { "all targets".to_owned() } else { self.names.join(", ") };
         match self.pick {
             Pick::All => names,
             Pick::Some(count) => format!("{count} of {names}"),

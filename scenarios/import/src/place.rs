@@ -79,7 +79,7 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
                     (Some(site), _) => find_or_add_site(site, &mut sites, &mut topology),
                     (None, Some(Named::Site(site))) => site,
                     (None, Some(Named::Tiebreaker(site))) => {
-                        findings.assume(place, format!("`{machine}` is in a site of its own, judging by its name"));
+                        findings.assume(place, format!("`{machine}` is in a site of its own, based on its name"));
                         find_or_add_site(&site, &mut sites, &mut topology)
                     }
                     (None, None) => {

@@ -521,7 +521,7 @@ fn of_fault(fault: &ActiveFault) -> Reason {
     match &*fault.kind {
         "dns" => Reason::NetworkFault(text),
         _ if !fault.scope.links.is_empty() => Reason::NetworkFault(text),
-        kind if kind.contains("disk") => Reason::DiskFault(text),
+        "slow-disk" | "disk-rate" | "stall-disk" | "fail-disk" | "fill-disk" | "lose-disk" => Reason::DiskFault(text),
         _ => Reason::ProcessFault(text),
     }
 }

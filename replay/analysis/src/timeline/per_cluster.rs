@@ -2,15 +2,16 @@
 
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
-use faultline_types::id::ClusterId;
+use faultline_types::id::{ClusterId, ProcessId};
 use faultline_types::observation::{Family, Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
 use super::builder::{Line, Timeline};
+use super::event::Event;
 use super::figures::{Figures, Summary};
 use super::names::Names;
 use super::topics::TopicNames;
-use super::{mirrors, outages};
+use super::{mirrors, outages, wording};
 use crate::impact::Impact;
 use crate::verdict::checker::CheckResults;
 use crate::verdict::mirrors::MirrorVerdict;
@@ -89,6 +90,8 @@ pub struct RunTimeline {
     clusters: PerCluster<(ClusterId, Timeline)>,
     /// Cluster names, by id; empty strings if there is only one cluster.
     names: Vec<String>,
+    /// The processes whose names do not start with that of their cluster.
+    unqualified: Vec<ProcessId>,
     topics: TopicNames,
 }
 
@@ -114,7 +117,7 @@ impl RunTimeline {
         let clusters =
             PerCluster::new(deployment, |cluster| (cluster, Timeline::starting_at(names_in(cluster), start)));
         let names = clusters.all().iter().map(|(cluster, _)| deployment.cluster_name(*cluster).to_owned()).collect();
-        Self { clusters, names, topics: topics.clone() }
+        Self { clusters, names, unqualified: unqualified(deployment), topics: topics.clone() }
     }
 
     /// Handles an observation.
@@ -131,10 +134,11 @@ impl RunTimeline {
 
     /// Returns the lines in time order, including the lag of `mirrors` if their results are available.
     pub fn finish(self, now: Instant, mirrors: &[MirrorVerdict]) -> Vec<Line> {
-        let Self { clusters, names, .. } = self;
+        let Self { clusters, names, ref unqualified, .. } = self;
         let timelines = clusters.into_all().into_iter().zip(&names);
-        let lines = timelines
-            .flat_map(|((_, timeline), name)| timeline.finish(now).into_iter().map(move |line| of_cluster(line, name)));
+        let lines = timelines.flat_map(|((_, timeline), name)| {
+            timeline.finish(now).into_iter().map(move |line| of_cluster(line, name, unqualified))
+        });
         let mut lines: Vec<Line> = lines.chain(mirrors.iter().flat_map(mirrors::lags)).collect();
         lines.sort_by_key(|line| line.at);
         lines
@@ -149,10 +153,11 @@ impl RunTimeline {
         deployment: &Deployment,
     ) -> Vec<Line> {
         let (topics, processes) = (self.topics.clone(), Names::of(deployment));
+        let unqualified = unqualified(deployment);
         let mut lines = self.finish(now, mirrors);
         let line = |(cluster, at, event)| {
             let names = processes.clone().with_topics(topics.in_cluster(cluster));
-            of_cluster(Line::new(at, event, &names), deployment.cluster_name(cluster))
+            of_cluster(Line::new(at, event, &names), deployment.cluster_name(cluster), &unqualified)
         };
         lines.extend(outages::of_impact(impact, deployment).into_iter().map(line));
         lines.sort_by_key(|line| line.at);
@@ -160,10 +165,21 @@ impl RunTimeline {
     }
 }
 
+fn unqualified(deployment: &Deployment) -> Vec<ProcessId> {
+    let is_outside = |it: &&Process| {
+        matches!(it.kind, ProcessKind::Mirror { .. } | ProcessKind::Guest(_) | ProcessKind::Application)
+    };
+    deployment.processes.iter().filter(is_outside).map(|process| process.id).collect()
+}
+
 /// Prefixes a line with its cluster's name, unless a process name in it already shows the cluster.
-fn of_cluster(line: Line, name: &str) -> Line {
-    let is_reported =
-        name.is_empty() || matches!(line.topic, "fault" | "step" | "mirror") || line.text.contains(&format!("{name}."));
+fn of_cluster(line: Line, name: &str, unqualified: &[ProcessId]) -> Line {
+    let shows_cluster = match &line.event {
+        // These events hold only text.
+        Event::Cause { .. } | Event::RecordsSkipped { .. } => line.text.contains(&format!("{name}.")),
+        event => wording::subjects(event).iter().any(|process| !unqualified.contains(process)),
+    };
+    let is_reported = name.is_empty() || matches!(line.topic, "fault" | "step" | "mirror") || shows_cluster;
     if is_reported { line } else { Line { text: format!("{name}: {}", line.text), ..line } }
 }
 
@@ -173,14 +189,17 @@ pub use self::{PerCluster as Apart, RunTimeline as Story};
 
 #[test]
 fn lines_that_name_no_process_name_their_cluster() {
-    let timeline_line = |topic, text: &str| {
-        let event = super::event::Event::StallsEnded { resumed: true };
-        let line = Line { at: Instant::ZERO, until: Instant::ZERO, topic, text: text.to_owned(), event };
-        of_cluster(line, "west").text
-    };
-    assert_eq!(timeline_line("monitor", "ActiveControllerCount is 0"), "west: ActiveControllerCount is 0");
-    assert_eq!(timeline_line("session", "connected: west.broker1"), "connected: west.broker1");
-    assert_eq!(timeline_line("fault", "f0 ends"), "f0 ends");
+    use super::event::{GroupChange, ProcessChange};
+    let names = Names::new(["west.broker1", "mirror-east-west-1"].map(str::to_owned));
+    let text = |event| of_cluster(Line::new(Instant::ZERO, event, &names), "west", &[ProcessId(1)]).text;
+    let restart = |id| Event::Processes { change: ProcessChange::Restarted, processes: vec![ProcessId(id)] };
+    assert_eq!(text(Event::Controllers { active: Vec::new(), elected: None }), "west: ActiveControllerCount is 0");
+    assert_eq!(text(restart(0)), "west.broker1 restarts");
+    assert_eq!(text(restart(1)), "west: mirror-east-west-1 restarts");
+    assert_eq!(text(Event::FaultsEnded { faults: vec![Default::default()] }), "f0 ends");
+    let group = faultline_types::id::Group("midwest.billing".into());
+    let lag = Event::Group { group, change: GroupChange::Lagging { records: 2 } };
+    assert_eq!(text(lag), "west: midwest.billing falls behind, by up to 2 records");
 }
 
 impl PerCluster<Figures> {

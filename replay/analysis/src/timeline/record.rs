@@ -153,7 +153,7 @@ impl<'a> Tracer<'a> {
         let mut path = Path {
             value,
             partition: self.record.partition_name(&self.topics),
-            is_skipped: self.record.fate() == "skipped",
+            is_skipped: matches!(self.record.which, Which::SkippedAt(_)),
             ..Path::default()
         };
         let mut steps = Vec::new();

@@ -4,11 +4,16 @@
 //! with [`TopicNames::topic`] or [`TopicNames::partition`]. Text that a model or an invariant has already formatted
 //! goes through [`TopicNames::translate`] exactly once. Text that a user wrote is never translated.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use faultline_invariants::{Invariant, InvariantReport, Outcome};
 use faultline_scenario::Scenario;
 use faultline_types::id::{ClusterId, Topic, TopicPartition};
+use faultline_types::time::Instant;
+
+use crate::verdict::checker::CheckResults;
+use crate::verdict::mirrors::MirrorVerdict;
 
 /// The topic names of a scenario, seen from one of its clusters; cheap to share. The default has no names.
 #[derive(Clone, Debug, Default)]
@@ -16,6 +21,16 @@ pub struct TopicNames {
     /// `None` if no cluster names its topics.
     table: Option<Arc<Table>>,
     cluster: ClusterId,
+    /// Empty unless the results of several clusters were supplied.
+    sources: Arc<BTreeMap<Invariant, Sources>>,
+}
+
+/// The clusters whose topics the texts of a combined report mean.
+#[derive(Debug, Default)]
+struct Sources {
+    /// Time and cluster of the earliest violation.
+    violation: Option<(Instant, ClusterId)>,
+    notes: Vec<ClusterId>,
 }
 
 #[derive(Debug)]
@@ -60,7 +75,11 @@ impl TopicNames {
         let hosts = scenario.topology.hosts.iter().map(|host| host.name.clone());
         let places = hosts.chain(scenario.topology.sites.iter().cloned());
         let reserved = groups.chain(places).chain(origins.iter().map(|(name, _)| name.clone())).collect();
-        Self { table: Some(Arc::new(Table { topics, origins, reserved })), cluster: scenario.cluster_id }
+        Self {
+            table: Some(Arc::new(Table { topics, origins, reserved })),
+            cluster: scenario.cluster_id,
+            ..Self::default()
+        }
     }
 
     /// Returns whether no topic has a name of its own.
@@ -71,11 +90,56 @@ impl TopicNames {
     /// Returns the names as they apply in `cluster`.
     #[must_use]
     pub fn in_cluster(&self, cluster: ClusterId) -> Self {
-        Self { table: self.table.clone(), cluster }
+        Self { cluster, ..self.clone() }
+    }
+
+    /// Records from which of a run's clusters and mirrors each text of its combined results comes.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_results(self, clusters: &[(String, CheckResults)], mirrors: &[MirrorVerdict]) -> Self {
+        let of_clusters = clusters.iter().map(|(_, results)| &results.reports);
+        let all = of_clusters.chain(mirrors.iter().map(|mirror| &mirror.reports));
+        let mut sources: BTreeMap<Invariant, Sources> = BTreeMap::new();
+        for (reports, (_, cluster)) in all.zip(self.table.iter().flat_map(|table| &table.origins)) {
+            for report in reports {
+                let known = sources.entry(report.law).or_default();
+                known.notes.extend(report.notes.iter().map(|_| *cluster));
+                if let Outcome::Broken(violation) = &report.outcome
+                    && known.violation.is_none_or(|(at, _)| violation.at < at)
+                {
+                    known.violation = Some((violation.at, *cluster));
+                }
+            }
+        }
+        Self { sources: Arc::new(sources), ..self }
+    }
+
+    /// Returns the names that apply to an invariant's violation in the combined results.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_violation(&self, invariant: Invariant) -> Self {
+        let source = self.sources.get(&invariant).and_then(|sources| sources.violation);
+        self.in_cluster(source.map_or(self.cluster, |(_, cluster)| cluster))
+    }
+
+    /// Translates the violation and the notes of a report in the combined results.
+    #[doc(hidden)]
+    pub fn report(&self, report: &InvariantReport) -> InvariantReport {
+        let mut report = report.clone();
+        let mut clusters = self.sources.get(&report.law).into_iter().flat_map(|sources| &sources.notes);
+        for note in &mut report.notes {
+            *note = self.in_cluster(*clusters.next().unwrap_or(&self.cluster)).translate(note);
+        }
+        if let Outcome::Broken(violation) = &mut report.outcome {
+            let names = self.for_violation(report.law);
+            violation.what = names.translate(&violation.what);
+            violation.state = names.translate(&violation.state);
+        }
+        report
     }
 
     /// Returns the names that apply to a violation or note, which starts with the name of its cluster or mirror if the
-    /// run has several clusters.
+    /// run has several clusters. This is for callers that have only the text.
     #[must_use]
     pub fn for_message(&self, message: &str) -> Self {
         let origin = message.split_once(": ").map(|(origin, _)| origin);
@@ -136,7 +200,12 @@ impl TopicNames {
 
 #[cfg(test)]
 mod tests {
+    use faultline_invariants::Violation;
+    use faultline_types::id::ProcessId;
+
     use super::*;
+    use crate::verdict::checker::RunChecker;
+    use crate::verdict::combined::together;
 
     fn names() -> TopicNames {
         let list = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
@@ -145,7 +214,7 @@ mod tests {
             origins: vec![("west".to_owned(), ClusterId(0)), ("east".to_owned(), ClusterId(1))],
             reserved: ["topic-2".to_owned()].into(),
         };
-        TopicNames { table: Some(Arc::new(table)), cluster: ClusterId(0) }
+        TopicNames { table: Some(Arc::new(table)), ..TopicNames::default() }
     }
 
     #[test]
@@ -162,6 +231,29 @@ mod tests {
             assert_eq!(names().translate(text), expected);
             assert_eq!(TopicNames::default().translate(text), text);
         }
+    }
+
+    #[test]
+    fn a_combined_report_uses_the_names_of_the_cluster_that_each_text_comes_from() {
+        let scenario = Scenario::library("three-zones").unwrap();
+        let empty = RunChecker::new(&scenario, &scenario.deployment(), Instant::ZERO).finish(Instant::ZERO, true);
+        let clusters = [("west", 2), ("east", 1)].map(|(name, ns)| {
+            let mut results = empty.clone();
+            let report = &mut results.reports[0];
+            report.notes = vec!["topic-0".to_owned()];
+            report.outcome = Outcome::Broken(Violation {
+                law: report.law,
+                at: Instant::from_ns(ns),
+                process: ProcessId(0),
+                what: "topic-0-1".to_owned(),
+                state: "topic-0-2".to_owned(),
+            });
+            (name.to_owned(), results)
+        });
+        let report = names().with_results(&clusters, &[]).report(&together(&clusters).reports[0]);
+        assert_eq!(report.notes, ["west: topic-1", "east: audit"]);
+        let Outcome::Broken(violation) = report.outcome else { panic!("expected a violation") };
+        assert_eq!([violation.what, violation.state], ["east: audit-1", "audit-2"]);
     }
 
     #[test]

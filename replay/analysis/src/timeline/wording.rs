@@ -1,5 +1,7 @@
 //! The text of timeline events.
 
+use std::slice;
+
 use faultline_scenario::cluster::FIXED;
 use faultline_types::id::{BrokerId, ProcessId};
 use faultline_types::kafka::dynamic_config::Resource;
@@ -137,6 +139,45 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
     }
 }
 
+/// Returns the processes that [`describe`] names as the subject of an event.
+pub(super) fn subjects(event: &Event) -> &[ProcessId] {
+    match event {
+        Event::Observed {
+            observation:
+                Observation::RegistrationFailed { .. }
+                | Observation::ControllersSeen { .. }
+                | Observation::KraftVersionUpgrade { .. }
+                | Observation::QuorumVoterChange { .. },
+            ..
+        } => &[],
+        Event::Observed { process, .. }
+        | Event::SessionsExpiring { leader: process, .. }
+        | Event::ZooKeeperLeaderLost { leader: process }
+        | Event::ZooKeeperWritesResumed { client: process, .. }
+        | Event::Controllers { elected: Some((process, _)), .. }
+        | Event::RecordsMissing { how: Missing::NewLeader(process) | Missing::StaleLeader(process), .. }
+        | Event::SendsFailed { producer: process, .. }
+        | Event::Transactions { producer: process, .. }
+        | Event::Group { change: GroupChange::CoordinatorLost { coordinator: process }, .. } => {
+            slice::from_ref(process)
+        }
+        Event::Processes { processes, .. }
+        | Event::Controllers { active: processes, .. }
+        | Event::StaleRequests { brokers: processes, .. }
+        | Event::Partitions { brokers: processes, .. }
+        | Event::WritesStalled { producers: processes, .. } => processes,
+        Event::Operation { effect } => match effect {
+            OperationEffect::ConfigApplied { brokers, .. } | OperationEffect::Throttled { brokers, .. } => brokers,
+            OperationEffect::Reinstalled { process, .. }
+            | OperationEffect::BrokerAdded { process }
+            | OperationEffect::BrokerRemoved { process }
+            | OperationEffect::BrokerReplaced { process, .. } => slice::from_ref(process),
+            _ => &[],
+        },
+        _ => &[],
+    }
+}
+
 fn operation(effect: &OperationEffect, names: &Names) -> (&'static str, String) {
     let topics = names.topics();
     let some = |count: usize, example: String| {
@@ -204,7 +245,7 @@ fn operation(effect: &OperationEffect, names: &Names) -> (&'static str, String) 
 
 /// Formats a list of replicas as `[1,2,3]`.
 fn replicas(ids: &[BrokerId]) -> String {
-    format!("[{}]", list(ids).replace(' ', ""))
+    format!("[{}]", Vec::from_iter(ids.iter().map(ToString::to_string)).join(","))
 }
 
 fn process_change(change: ProcessChange, who: &str, count: usize) -> (&'static str, String) {

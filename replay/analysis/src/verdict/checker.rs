@@ -123,6 +123,18 @@ impl CheckResults {
     }
 }
 
+/// Returns the violations of a run, earliest first. Simultaneous violations keep the order of the invariant table,
+/// which lists the simplest invariants first.
+pub fn in_order(results: &CheckResults) -> Vec<(&InvariantReport, &Violation)> {
+    let violated = results.reports.iter().filter_map(|report| match &report.outcome {
+        Outcome::Broken(violation) => Some((report, violation)),
+        _ => None,
+    });
+    let mut violated: Vec<_> = violated.collect();
+    violated.sort_by_key(|(_, violation)| violation.at);
+    violated
+}
+
 impl RunChecker {
     /// Creates a checker for a scenario whose warm-up ends at `start`.
     pub fn new(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Self {

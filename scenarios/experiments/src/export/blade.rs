@@ -40,8 +40,9 @@ pub(super) fn write(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) 
                 Vec::new()
             }
         };
+        let is_kill = matches!(&resolved_fault.does, Does::Process { fault: Fault::Kill { .. }, .. });
         for (host, text) in texts {
-            let ends = if text.starts_with("process kill") { String::new() } else { format!(" --timeout {timeout}") };
+            let ends = if is_kill { String::new() } else { format!(" --timeout {timeout}") };
             // The local shell expands only address variables inside the double quotes. `machine` has escaped the only
             // user-supplied text.
             let text = format!("ssh -n -- {} \"blade create {text}{ends}\"", quoted(&writer.host(host)));

@@ -99,7 +99,9 @@ impl Ended {
             controller_changed: judgement.coverage.controller_changed,
             violations: judgement
                 .broken()
-                .map(|(_, violation)| (violation.law, answer.topics.message(&violation.what)))
+                .map(|(_, violation)| {
+                    (violation.law, answer.topics.for_violation(violation.law).translate(&violation.what))
+                })
                 .collect(),
         }
     }

@@ -171,7 +171,7 @@ fn violations(judgement: &CheckResults, topics: &TopicNames, start: Instant) -> 
         law: report.name.to_owned(),
         says: report.law.description().to_owned(),
         at: seconds(violation.at, start),
-        what: topics.message(&violation.what),
+        what: topics.for_violation(violation.law).translate(&violation.what),
     };
     let of_guests = judgement.guests.iter().flat_map(|guests| &guests.violations).map(|it| ViolationMarker {
         law: it.id.clone(),

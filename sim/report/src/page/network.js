@@ -7,18 +7,18 @@ faultline.network = (lanes, faults) => {
   const hosts = [...siteOf.keys()];
 
   /**
-   * @param {Disturbance | null} a
+   * @param {Combined | undefined} a
    * @param {Disturbance} b
-   * @returns {Disturbance}
+   * @returns {Combined}
    */
   const worse = (a, b) => {
-    if (a === null || SEVERITY[b.kind] > SEVERITY[a.kind]) return b;
+    if (!a || SEVERITY[b.kind] > SEVERITY[a.kind]) return { ...b, parts: [b.label] };
     // Delays and losses add up, but a second cut changes nothing.
-    const adds = a.kind === b.kind && a.kind !== "cut" && !a.label.includes(b.label);
-    return adds ? { kind: a.kind, label: `${a.label}; ${b.label}` } : a;
+    const adds = a.kind === b.kind && a.kind !== "cut" && !a.parts.includes(b.label);
+    return adds ? { kind: a.kind, label: `${a.label}; ${b.label}`, parts: [...a.parts, b.label] } : a;
   };
 
-  /** @type {Map<number, Map<number, Disturbance>>} By sender and receiver. */
+  /** @type {Map<number, Map<number, Combined>>} By sender and receiver. */
   const disturbed = new Map(hosts.map((host) => [host, new Map()]));
   /** @type {Network["between"]} */
   const between = (from, to) => disturbed.get(from)?.get(to) ?? null;
@@ -26,7 +26,7 @@ faultline.network = (lanes, faults) => {
     for (const [senders, receivers] of paths) {
       for (const from of senders) {
         for (const to of receivers) {
-          if (from !== to && siteOf.has(to)) disturbed.get(from)?.set(to, worse(between(from, to), { kind, label }));
+          if (from !== to && siteOf.has(to)) disturbed.get(from)?.set(to, worse(disturbed.get(from)?.get(to), { kind, label }));
         }
       }
     }

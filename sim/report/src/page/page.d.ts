@@ -70,6 +70,8 @@ interface View extends Interval { at: number }
 
 /** Disturbance of the packets in one direction. */
 interface Disturbance { kind: LinkEffect; label: string }
+/** A disturbance with the labels of the faults that add up to it. */
+interface Combined extends Disturbance { parts: string[] }
 
 /** State of the network at one time. */
 interface Network {

@@ -8,7 +8,7 @@ use faultline_analysis::impact::{Cause, CauseId, Impact, Recorder, Symptom};
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_run::run::{Finished, Run};
 use faultline_scenario::Scenario;
-use faultline_types::kafka::release::is_client_gap;
+use faultline_scenario::cluster::server_gaps;
 use faultline_types::observation::Observed;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
@@ -165,7 +165,7 @@ impl Answer {
     /// Builds the answer for a finished run of `scenario` that `recorder` has observed.
     pub fn new(scenario: &Scenario, finished: &Finished, recorder: Recorder) -> Self {
         let impact = recorder.finish(finished.outcome.ended, &finished.judgement, &finished.clusters);
-        let topics = TopicNames::of(scenario);
+        let topics = TopicNames::of(scenario).with_results(&finished.clusters, &finished.mirrors);
         let mut effects = violations::effects(finished, &topics);
         effects.extend(effects::of(scenario, finished, &impact));
         effects.sort_by_key(|effect| std::cmp::Reverse(effect.status));
@@ -302,11 +302,10 @@ pub fn not_simulated(scenario: &Scenario) -> Vec<String> {
     all.extend(scenario.applications.iter().flat_map(|applications| applications.notes.iter().cloned()));
     let gaps = |one: Scenario| match &one.applications {
         None if !one.has_cluster() => Vec::new(),
-        None if one.has_real_clients() => {
-            one.cluster.gaps_for(false).into_iter().filter(|it| !is_client_gap(it)).collect()
+        None if !one.has_real_clients() => {
+            one.cluster.gaps_for(!one.workload.groups().is_empty() || !one.mirrors.is_empty())
         }
-        Some(real) => one.cluster.gaps_for(real.has_groups()).into_iter().filter(|gap| !is_client_gap(gap)).collect(),
-        None => one.cluster.gaps_for(!one.workload.groups().is_empty() || !one.mirrors.is_empty()),
+        _ => server_gaps(&one.cluster),
     };
     for gap in scenario.cluster_ids().flat_map(|id| gaps(scenario.seen_from(id))) {
         all.extend((!all.contains(&gap)).then_some(gap));

@@ -326,7 +326,7 @@ impl Effects<'_> {
         };
         match (finished.judgement.ended_early, finished.judgement.is_clean()) {
             (true, false) => {
-                self.add("stopped", false, "the run stopped at the violation; all figures end there".to_owned());
+                self.add("stopped", false, "the run stopped at the violation; all metrics end there".to_owned());
             }
             (true, true) => self.add("not-recovered", true, format!("the run ended before {subject} had recovered")),
             (false, _) => self.add("not-recovered", true, format!("{subject} did not recover")),

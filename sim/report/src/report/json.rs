@@ -148,7 +148,7 @@ impl<W: Write> JsonLines<W> {
 
     /// Writes the lines for invariants, expectations and metrics, and the final `end` line.
     pub fn end(&mut self, finished: &Finished, figures: &Summary, replay: Option<&str>, exit: u8) {
-        for report in &violations::with_names(&finished.judgement.reports, self.names.topics()) {
+        for report in &violations::with_names(finished, self.names.topics()) {
             self.invariant(report);
         }
         finished.judgement.guests.iter().for_each(|guests| self.guest_invariants(guests));

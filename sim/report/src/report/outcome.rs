@@ -79,7 +79,7 @@ impl Report {
             out.push_str(&numbers::metrics(&format!(" of {name}"), summary, judgement, Some((impact, index))));
         }
         out.push_str(&mirrors::text(&finished.mirrors, finished.start));
-        let reports = &violations::with_names(&finished.judgement.reports, &self.answer.topics);
+        let reports = &violations::with_names(finished, &self.answer.topics);
         let _ = match verbose {
             true => write!(out, "{}{}", invariants::table(reports), verdict::expectations(&finished.judgement)),
             false => write!(out, "{}{}", invariants::families(reports), invariants::permitted(reports)),

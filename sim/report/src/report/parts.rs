@@ -134,7 +134,7 @@ fn cause(scenario: &Scenario, schedule: &Schedule, finished: &Finished, causes: 
         };
         lines.push(format!("{}: {why}", met.name));
     }
-    let reports = violations::with_names(&finished.judgement.reports, &TopicNames::of(scenario));
+    let reports = violations::with_names(finished, &TopicNames::of(scenario));
     let allowed = super::invariants::allowed(&reports).into_iter();
     lines.extend(allowed.map(|(reason, _)| format!("allowed by the configuration: {reason}")));
     if lines.is_empty() {

@@ -146,11 +146,11 @@ fn cluster(scenario: &Scenario, sites: &str) -> String {
     match defects.len() {
         0 => {}
         1..=MAX_DEFECTS => {
-            let _ = writeln!(out, "defects    {}", defects.join(", "));
+            let _ = writeln!(out, "bugs       {}", defects.join(", "));
         }
         all => {
             let (some, more) = (defects[..MAX_DEFECTS].join(", "), all - MAX_DEFECTS);
-            let _ = writeln!(out, "defects    {some} and {more} more that these releases have: see `sim defects list`");
+            let _ = writeln!(out, "bugs       {some} and {more} more that these releases have: see `sim defects list`");
         }
     }
     out

@@ -34,7 +34,7 @@ pub fn text(answer: &Answer, judgement: &CheckResults, verbose: bool) -> String 
     let violated = violations::in_order(judgement);
     if let [(report, first), later @ ..] = &violated[..] {
         rows(&mut out, "Invariant", [format!("{} ({})", report.law.description(), report.source)]);
-        rows(&mut out, "State", [answer.topics.for_message(&first.what).translate(&first.state)]);
+        rows(&mut out, "State", [answer.topics.for_violation(first.law).translate(&first.state)]);
         if let Some((_, last)) = later.last() {
             let when = if last.at == first.at {
                 "at the same moment".to_owned()

@@ -3,8 +3,9 @@
 use faultline_analysis::impact::{Cause, CauseId, Explanation, Symptom};
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_analysis::verdict::checker::CheckResults;
+pub(crate) use faultline_analysis::verdict::checker::in_order;
 use faultline_analysis::verdict::expectations::Met;
-use faultline_invariants::{InvariantReport, Outcome, Violation};
+use faultline_invariants::InvariantReport;
 use faultline_run::run::Finished;
 use faultline_scenario::Scenario;
 use faultline_types::defect::{Defect, Defects};
@@ -17,29 +18,10 @@ use super::text::moment;
 /// Maximum number of candidate bugs to name; the rest are counted.
 const MAX_DEFECTS: usize = 3;
 
-/// Returns the violations of a run, earliest first. Simultaneous violations keep the order of the invariant table,
-/// which lists the simplest invariants first.
-pub(crate) fn in_order(judgement: &CheckResults) -> Vec<(&InvariantReport, &Violation)> {
-    let violated = judgement.reports.iter().filter_map(|report| match &report.outcome {
-        Outcome::Broken(violation) => Some((report, violation)),
-        _ => None,
-    });
-    let mut violated: Vec<_> = violated.collect();
-    violated.sort_by_key(|(_, violation)| violation.at);
-    violated
-}
-
 /// Returns the reports with the user's names for topics in their violations and notes.
-pub(crate) fn with_names(reports: &[InvariantReport], topics: &TopicNames) -> Vec<InvariantReport> {
-    let mut reports = reports.to_vec();
-    for report in &mut reports {
-        report.notes.iter_mut().for_each(|note| *note = topics.message(note));
-        if let Outcome::Broken(Violation { what, state, .. }) = &mut report.outcome {
-            let topics = topics.for_message(what);
-            (*what, *state) = (topics.translate(what), topics.translate(state));
-        }
-    }
-    reports
+pub(crate) fn with_names(finished: &Finished, topics: &TopicNames) -> Vec<InvariantReport> {
+    let topics = topics.clone().with_results(&finished.clusters, &finished.mirrors);
+    finished.judgement.reports.iter().map(|report| topics.report(report)).collect()
 }
 
 /// Formats `R-ACK-RULE violated at +7.006 s: ...`, with the time counted from `start`, the end of the warm-up.
@@ -61,7 +43,7 @@ pub(super) fn effects(finished: &Finished, topics: &TopicNames) -> Vec<Effect> {
     let invariant = in_order(judgement).first().map(|(report, first)| Effect {
         id: "invariant",
         status: Status::Fail,
-        text: violated(report.name, first.at, finished.start, &topics.message(&first.what)),
+        text: violated(report.name, first.at, finished.start, &topics.for_violation(first.law).translate(&first.what)),
     });
     let expectation = |met: &Met| {
         let (status, label) = match (met.fails(), met.known) {
@@ -100,11 +82,11 @@ pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
         }));
     }
     causes.extend(judgement.guests.as_ref().and_then(|guests| super::guests::cause(guests, judgement)));
-    let is_liveness = |report: &&InvariantReport| report.longest_wait.is_some();
+    let is_liveness = |report: &InvariantReport| report.longest_wait.is_some();
     let has_violated_liveness = in_order(judgement).iter().any(|(report, _)| is_liveness(report));
     if judgement.recovery.is_none() && !judgement.ended_early && !has_violated_liveness && scenario.has_cluster() {
-        let liveness: Vec<InvariantReport> = judgement.reports.iter().filter(is_liveness).cloned().collect();
-        let liveness = with_names(&liveness, &TopicNames::of(scenario));
+        let mut liveness = with_names(finished, &TopicNames::of(scenario));
+        liveness.retain(is_liveness);
         let text = match allowed(&liveness).first() {
             Some((reason, _)) => format!("The cluster cannot recover without an operator ({reason})."),
             None => "The cluster was not serving and fully replicated when the recovery phase ended.".to_owned(),

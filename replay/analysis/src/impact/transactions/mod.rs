@@ -13,7 +13,6 @@ mod waits;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use faultline_invariants::{Outcome as Checked, Violation};
 use faultline_scenario::advice::native_setting;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
@@ -38,7 +37,7 @@ use self::waits::Waits;
 use super::cause::{Cause, CauseId, Symptom};
 use super::diagnosis::{Diagnosis, Reason};
 use super::state::State;
-use crate::verdict::checker::CheckResults;
+use crate::verdict::checker::{CheckResults, in_order};
 use crate::verdict::ledger::Ledger;
 use crate::verdict::losses::Losses;
 
@@ -128,8 +127,15 @@ impl TransactionRecorder {
         let (waits, wait_causes, unsent) = self.waits.finish(now, cluster, state);
         let (counts, failed) = failures::results(cluster, state, ledger);
         let fatal: Vec<_> = self.fatal.into_iter().map(|it| it.describe(cluster, state, ledger)).collect();
-        let evidence = Evidence { journal: &self.journal, stalls: &stalls, fatal: &fatal, ledger, state };
-        let finding = in_order(checks).into_iter().find_map(|it| Some((evidence.explain(it)?, it.at)));
+        let evidence = Evidence {
+            journal: &self.journal,
+            stalls: &stalls,
+            fatal: &fatal,
+            isolated: &self.isolated,
+            ledger,
+            state,
+        };
+        let finding = in_order(checks).into_iter().find_map(|(_, it)| Some((evidence.explain(it)?, it.at)));
 
         let worst = stalls.iter().max_by_key(|stall| stall.measured.weight());
         let of_stall = worst.map(|it| (&it.measured.transactional_id, ledger.all()[it.txn].began..=it.measured.until));
@@ -163,17 +169,6 @@ impl TransactionRecorder {
         impact.unsent += unsent;
         causes
     }
-}
-
-/// Returns the violations of a run, earliest first.
-fn in_order(checks: &CheckResults) -> Vec<&Violation> {
-    let violations = checks.reports.iter().filter_map(|report| match &report.outcome {
-        Checked::Broken(violation) => Some(violation),
-        _ => None,
-    });
-    let mut violations: Vec<_> = violations.collect();
-    violations.sort_by_key(|violation| violation.at);
-    violations
 }
 
 fn longest_of_each_kind(stalls: &[Stall]) -> impl Iterator<Item = &Stall> {

@@ -1,5 +1,7 @@
 //! Causes of violations that concern transactions.
 
+use std::collections::BTreeSet;
+
 use faultline_invariants::{Invariant, Violation};
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::ProcessId;
@@ -29,6 +31,8 @@ pub(super) struct Evidence<'a> {
     pub(super) journal: &'a Journal,
     pub(super) stalls: &'a [Stall],
     pub(super) fatal: &'a [(FatalError, Cause)],
+    /// The consumers with `isolation.level=read_committed`.
+    pub(super) isolated: &'a BTreeSet<ProcessId>,
     pub(super) ledger: &'a Ledger,
     pub(super) state: &'a State,
 }
@@ -67,10 +71,24 @@ impl Evidence<'_> {
             let fix = cause.fix.clone().or_else(|| Some(RESTART_COORDINATOR.to_owned()));
             return Some(finding(Cause { fix, ..cause }, None, Some(subject(&self.ledger.all()[stall.txn]))));
         }
+        if violation.law == Invariant::AbortedRead && !self.exposes_abort(violation) {
+            return None;
+        }
         let (text, fix) = consequence(violation)?;
         let cause = Cause::new(CauseId::BrokenTransaction, Symptom::Violation, violation.at, text.to_owned());
         let named = self.ledger.all().iter().rfind(|it| it.began <= violation.at && names(violation, &it.id));
         Some(finding(cause.with_fix(fix), None, named.map(subject)))
+    }
+
+    /// Returns whether an aborted read concerns a transaction, and not just a failed send. It shows either when a
+    /// `read_committed` consumer reads after an abort, or when an application aborts what was already read.
+    fn exposes_abort(&self, violation: &Violation) -> bool {
+        self.ledger.all().iter().filter(|txn| txn.began <= violation.at).any(|txn| {
+            let abort = txn.end.filter(|end| end.outcome == Some(Outcome::Abort));
+            let is_aborted = abort.is_some() || txn.decision.is_some_and(|it| it.outcome == Outcome::Abort);
+            is_aborted && self.isolated.contains(&violation.process)
+                || txn.producer == violation.process && abort.is_some_and(|end| end.at == violation.at)
+        })
     }
 
     /// Returns the latest mechanism that can lead to the violation, preferably of the id that the violation names.
@@ -163,7 +181,7 @@ fn consequence(violation: &Violation) -> Option<(&'static str, &'static str)> {
             "A broker served a read_committed consumer beyond the last stable offset.",
             "Check the outcome of the transaction, and undo the effects of its records if it was aborted.",
         ),
-        Invariant::AbortedRead if violation.what.contains("(read_committed)") => {
+        Invariant::AbortedRead => {
             ("Records of an aborted transaction became visible to a read_committed consumer.", RECONCILE)
         }
         Invariant::TxnExactlyOnce => (

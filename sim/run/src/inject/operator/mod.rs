@@ -71,7 +71,7 @@ struct Running {
     actions: VecDeque<Action>,
     progress: Option<Progress>,
     /// The result, as far as it is known.
-    detail: String,
+    detail: procedure::Detail,
 }
 
 /// The operator of one cluster.
@@ -118,7 +118,7 @@ impl Injector {
                     operator.running = Some(running);
                     return Some(sim.now() + wait);
                 }
-                Ok(None) => self.end_step(running.index, StepOutcome::Done, &running.detail, operator, sim),
+                Ok(None) => self.end_step(running.index, StepOutcome::Done, &running.detail.text(), operator, sim),
                 Err(Abort(outcome, detail)) => self.end_step(running.index, outcome, &detail, operator, sim),
             }
         }
@@ -145,7 +145,7 @@ impl Injector {
         match procedure::expand(&step.operation, &cluster.scenario, &operator.nodes, &mut operator.memory) {
             Ok(actions) => {
                 operator.running =
-                    Some(Running { index, actions: actions.into(), progress: None, detail: String::new() });
+                    Some(Running { index, actions: actions.into(), progress: None, detail: Default::default() });
             }
             Err(Abort(outcome, detail)) => self.end_step(index, outcome, &detail, operator, sim),
         }

@@ -36,7 +36,7 @@ pub(super) enum Then {
     /// Only checks for errors.
     Check,
     /// Checks for errors, and reports the number of partitions that the request changed, with this participle.
-    Count(&'static str),
+    Count(Change),
     /// Elects leaders for the described partitions.
     Elect(ElectionType, Partitions),
     /// Throttles the replicas of the moves, and starts them.
@@ -142,7 +142,33 @@ fn rolling(roll: &Roll, scenario: &Scenario, nodes: &Nodes) -> Vec<Action> {
 
 fn start_moves(moves: Moves) -> Action {
     let moves = moves.into_iter().map(|(partition, target)| (partition, Some(Arc::from(target)))).collect();
-    Action::Call(AdminRequest::Reassign(moves), Then::Count("being reassigned"))
+    Action::Call(AdminRequest::Reassign(moves), Then::Count(Change::Reassigning))
+}
+
+/// The effect of a step on partitions.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Change {
+    Reassigning,
+    Reassigned,
+    Reverted,
+    Elected,
+}
+
+/// The number of partitions that a step has changed, if it counts them.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Detail(Option<(usize, Change)>);
+
+impl Detail {
+    pub(super) fn text(&self) -> String {
+        let Some((count, change)) = self.0 else { return String::new() };
+        let change = match change {
+            Change::Reassigning => "being reassigned",
+            Change::Reassigned => "reassigned",
+            Change::Reverted => "reverted",
+            Change::Elected => "got a new leader",
+        };
+        format!("{} {change}", counted(count, "partition"))
+    }
 }
 
 impl Then {
@@ -152,7 +178,7 @@ impl Then {
         response: AdminResponse,
         scenario: &Scenario,
         memory: &mut Memory,
-        detail: &mut String,
+        detail: &mut Detail,
     ) -> Result<Vec<Action>, Abort> {
         check(&response, &scenario.workload)?;
         let mut throttled = |moves: Moves, rate: Option<u64>, described: &[PartitionLeadership]| {
@@ -163,15 +189,15 @@ impl Then {
             configs.into_iter().rev().map(set).chain(start).collect()
         };
         Ok(match (self, response) {
-            (Self::Count(participle), AdminResponse::Partitions(results)) => {
+            (Self::Count(change), AdminResponse::Partitions(results)) => {
                 let changed = results.iter().filter(|(_, error)| *error == ErrorCode::None).count();
-                *detail = format!("{} {participle}", counted(changed, "partition"));
+                *detail = Detail(Some((changed, *change)));
                 Vec::new()
             }
             (Self::Elect(election, set), AdminResponse::Description { partitions, .. }) => {
                 let partitions = partitions.iter().map(|it| it.partition).filter(|id| set.contains(*id)).collect();
                 let request = AdminRequest::ElectLeaders { election: *election, partitions };
-                vec![Action::Call(request, Self::Count("got a new leader"))]
+                vec![Action::Call(request, Self::Count(Change::Elected))]
             }
             (Self::Throttle(moves, rate), AdminResponse::Description { partitions, .. }) => {
                 throttled(moves.clone(), Some(*rate), &partitions)
@@ -182,10 +208,12 @@ impl Then {
             }
             (Self::Cancel(set), AdminResponse::Reassignments(moves)) => {
                 let cancels = moves.into_iter().filter(|(id, _)| set.contains(*id)).map(|(id, _)| (id, None)).collect();
-                vec![Action::Call(AdminRequest::Reassign(cancels), Self::Count("reverted"))]
+                vec![Action::Call(AdminRequest::Reassign(cancels), Self::Count(Change::Reverted))]
             }
             (Self::Unthrottle, AdminResponse::Description { brokers, partitions }) => {
-                *detail = detail.replace("being reassigned", "reassigned");
+                if let Detail(Some((_, change @ Change::Reassigning))) = detail {
+                    *change = Change::Reassigned;
+                }
                 // The tool clears what it finds in the cluster. A broker that is not live keeps its throttle.
                 let exists = |resource: &Resource| match resource {
                     Resource::Broker(broker) => brokers.contains(broker),

@@ -50,7 +50,7 @@ impl Runbook {
         admin: &mut impl Admin,
     ) -> Result<String, Abort> {
         let mut actions = VecDeque::from(procedure::expand(step, scenario, &Nodes::default(), &mut self.memory)?);
-        let mut detail = String::new();
+        let mut detail = super::procedure::Detail::default();
         while let Some(action) = actions.pop_front() {
             match action {
                 Action::Call(request, then) => {
@@ -73,6 +73,6 @@ impl Runbook {
                 }
             }
         }
-        Ok(detail)
+        Ok(detail.text())
     }
 }
