@@ -9,11 +9,12 @@ use faultline_types::kafka::kraft::rules::KraftRelease;
 use faultline_types::kafka::release::KafkaRelease;
 
 use super::brokers::{BrokerFile, Id};
+use super::findings::Assembled;
 use super::kraft_options::Options;
 use super::source::{Source, has_placeholder};
 use super::voters::Voters;
 use super::zoo_cfg::ZooCfg;
-use super::{Answers, AnyKafka, Findings, ImportError, ImportedCluster, Version, kraft_options, machines, place};
+use super::{Answers, AnyKafka, Findings, ImportError, Version, assemble, kraft_options, machines, place};
 
 const ROLES: &str = "process.roles";
 const MIN_ISR: &str = "min.insync.replicas";
@@ -69,7 +70,7 @@ pub(super) fn import(
     ensemble: &[Source],
     answers: &Answers,
     mut findings: Findings,
-) -> Result<ImportedCluster, Vec<ImportError>> {
+) -> Result<Assembled, Vec<ImportError>> {
     let findings_of = &mut findings;
     let migrates = |source: &&Source| source.value(MIGRATION).is_some_and(|value| value.eq_ignore_ascii_case("true"));
     if let Some(source) = sources.iter().find(migrates).filter(|_| !sources.iter().all(is_kraft)) {
@@ -106,9 +107,9 @@ pub(super) fn import(
         return Err(findings.errors);
     }
     let mut zoo = ZooCfg::of_controllers(voters.listed());
-    let files = super::add_missing_brokers(brokers, &zoo, answers.brokers, &mut findings);
+    let files = assemble::add_missing_brokers(brokers, &zoo, answers.brokers, &mut findings);
     let taken: Vec<i32> = alone.iter().filter_map(given).chain(voters.listed().iter().map(|v| v.id as i32)).collect();
-    let files = super::number(files, &taken, &mut findings);
+    let files = assemble::number(files, &taken, &mut findings);
     zoo.servers = voters.controllers(&files, &alone, &mut findings);
     let bootstrap = voters.bootstrap(&zoo.servers);
     let bootstrap = bootstrap.map(|nodes| nodes.into_iter().map(BrokerId).collect());
@@ -154,7 +155,7 @@ pub(super) fn import(
     if let Some(options) = &of_controllers {
         kafka.configure_controllers(options);
     }
-    super::check_replication(&files, answers, &mut findings);
+    assemble::check_replication(&files, answers, &mut findings);
     let cluster = Cluster { zookeeper: ZooKeeper::none(), kafka };
     findings.finish(placed.topology, cluster, answers)
 }

@@ -80,7 +80,7 @@ pub(super) fn read(files: &[BrokerFile], release: KraftRelease, findings: &mut F
     for (each, is_broker, other) in [(&brokers, true, &of_controllers), (&controllers, false, &of_brokers)] {
         for Node { file, options } in each.iter().filter(|node| roles(&node.file.source) == (is_broker, !is_broker)) {
             for misplaced in Misplaced::find(release, is_broker, [options, &defaults, other]) {
-                findings.assume(file.source.place(&misplaced.option), misplaced.to_string());
+                findings.warn(file.source.place(&misplaced.option), misplaced.to_string());
                 all.push(misplaced);
             }
         }

@@ -260,7 +260,11 @@ fn host_in<'a>(site: SiteId, machine: &'a str, parts: &mut Vec<(&'a str, HostId)
 }
 
 fn add_host(name: &str, site: SiteId, topology: &mut Topology) -> HostId {
-    let name = unused(&word(name), topology);
+    push_host(unused(&word(name), topology), site, topology)
+}
+
+/// Adds a host with default hardware.
+pub(super) fn push_host(name: String, site: SiteId, topology: &mut Topology) -> HostId {
     topology.hosts.push(Host {
         name,
         site,

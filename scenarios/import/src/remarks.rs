@@ -1,50 +1,109 @@
 //! Remarks about imported files, most important first.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
 use faultline_scenario::cluster::FIXED;
-use faultline_scenario::limits;
 use faultline_scenario::units::show_span;
 
+use self::RemarkKind::{Detail, Notice};
 use super::scenario::{BROKER_START_UP, MAX_PARTITIONS};
-use super::{Assumption, Findings, ImportError, ImportedCluster, NotModelled, NotSimulatedAt};
+use super::{Findings, ImportError, ImportedCluster, NotModelled, NotSimulatedAt, Note, NoteKind};
 
 /// Properties that normally differ between brokers.
 const OWN: &[&str] = &["broker.id", "broker.rack", "log.dirs"];
 /// Start of the remark that lists harmless unknown options.
-const IGNORED: &str = "Ignored (not simulated): ";
-/// Start of the text of an [`Assumption`] about a field or a resource that the import does not reflect.
+pub(super) const IGNORED: &str = "Ignored (not simulated): ";
+/// Start of a remark about a field or a resource that the import does not reflect.
 pub(super) const NOT_IMPORTED: &str = "not imported: ";
 /// Maximum number of such remarks in a short report.
 const MAX_NOT_IMPORTED: usize = 10;
 /// Prefix of the remarks beyond that number.
-const ALSO_NOT_IMPORTED: &str = "also not imported: ";
-/// Start of a warning about a line that does not reach the process that would read it.
-pub(super) const NO_EFFECT: &str = "no effect";
+pub(super) const ALSO_NOT_IMPORTED: &str = "also not imported: ";
 /// Remark on the expectations that the importer adds.
-const DEFAULT_CHECKS: &str = "Default health checks (not from your files): `expect` requires one active controller and \
+pub(super) const DEFAULT_CHECKS: &str = "Default health checks (not from your files): `expect` requires one active controller and \
                               all brokers registered, before and after the faults. Add your own SLOs there.";
 
-/// Whether a remark does not affect the result of a run, so that a short report may omit it.
-pub fn is_detail(remark: &str) -> bool {
-    remark.starts_with(IGNORED) || remark.starts_with(ALSO_NOT_IMPORTED) || remark == DEFAULT_CHECKS
+/// One line about the imported files.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Remark {
+    /// Its kind.
+    pub kind: RemarkKind,
+    label: &'static str,
+    file: Option<String>,
+    line: Option<usize>,
+    text: String,
+}
+
+/// The kinds of remark that reports treat differently.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum RemarkKind {
+    /// A summary or a warning.
+    Notice,
+    /// A value that the files do not specify.
+    Assumption,
+    /// It does not affect the result of a run, so a short report may omit it.
+    Detail,
+}
+
+impl Remark {
+    fn new(kind: RemarkKind, label: &'static str, text: String) -> Self {
+        Self { kind, label, file: None, line: None, text }
+    }
+
+    /// Creates a summary or a warning.
+    pub fn notice(text: String) -> Self {
+        Self::new(Notice, "", text)
+    }
+
+    /// Creates an assumption.
+    pub fn assumed(text: String) -> Self {
+        Self::new(RemarkKind::Assumption, "assumed: ", text)
+    }
+
+    fn at(self, file: &str, line: usize) -> Self {
+        Self { file: Some(file.to_owned()), line: Some(line), ..self }
+    }
+
+    /// Drops the line number if the remark is about one of `files`.
+    pub fn omit_line_in(&mut self, files: &[String]) {
+        if self.file.as_ref().is_some_and(|file| files.contains(file)) {
+            self.line = None;
+        }
+    }
+
+    /// Formats each remark.
+    pub fn lines(remarks: &[Self]) -> Vec<String> {
+        remarks.iter().map(Self::to_string).collect()
+    }
+}
+
+impl fmt::Display for Remark {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { label, text, .. } = self;
+        match (&self.file, self.line) {
+            (Some(file), Some(line)) => write!(f, "{label}{file}:{line}: {text}"),
+            (Some(file), None) => write!(f, "{label}{file}: {text}"),
+            (None, _) => write!(f, "{label}{text}"),
+        }
+    }
 }
 
 /// Returns the detail that lists every name, where a remark has only the first few.
-pub(super) fn also_not_imported(what: &str, names: &[String]) -> String {
-    format!("{ALSO_NOT_IMPORTED}{what}: {}", names.join(", "))
+pub(super) fn also_not_imported(what: &str, names: &[String]) -> Remark {
+    Remark::new(Detail, ALSO_NOT_IMPORTED, format!("{what}: {}", names.join(", ")))
 }
 
 impl Findings {
     /// Like [`Findings::remarks`], with what was not imported and with the placeholders.
-    pub(super) fn remarks_with_omissions(mut self) -> Vec<String> {
+    pub(super) fn remarks_with_omissions(mut self) -> Vec<Remark> {
         self.assumptions.extend(self.placeholder_remark());
         let (first, further) = not_imported(&self.assumptions);
         [first, self.remarks(), further].concat()
     }
 
     /// Returns the remarks about files of clients or of MirrorMaker, one line each.
-    pub(super) fn remarks(&self) -> Vec<String> {
+    pub(super) fn remarks(&self) -> Vec<Remark> {
         let mut remarks = likely_typos(&self.not_modelled);
         remarks.extend(not_simulated(&self.not_simulated));
         remarks.extend(assumed(&self.assumptions));
@@ -54,41 +113,36 @@ impl Findings {
 }
 
 impl ImportedCluster {
-    /// Returns one line for each thing that the user should know: errors that would stop Kafka, likely typos,
-    /// unsimulated features, differences between brokers, assumptions, and finally the details (see [`is_detail`]).
-    pub fn remarks(&self) -> Vec<String> {
-        self.remarks_for(false)
-    }
-
     /// Like [`ImportedCluster::remarks`]. If `has_topics`, real topics replace the assumed ones.
-    pub(super) fn remarks_for(&self, has_topics: bool) -> Vec<String> {
+    pub(super) fn remarks_for(&self, notes: &[Note], has_topics: bool) -> Vec<Remark> {
         let mut remarks = self.refused();
         remarks.extend(likely_typos(&self.not_modelled));
         remarks.extend(not_simulated(&self.not_simulated));
-        let (first, further) = not_imported(&self.assumptions);
+        let (first, further) = not_imported(notes);
         remarks.extend(first);
-        remarks.extend(self.similar_racks_remark());
+        remarks.extend(self.similar_racks_remark().map(Remark::notice));
         remarks.extend(self.differences());
-        remarks.extend(assumed(&self.assumptions));
+        remarks.extend(assumed(notes));
         if !has_topics {
-            remarks.extend(self.fewer_partitions());
-            remarks.extend(self.single_replicas());
-            remarks.extend(self.raised_replication_factor());
+            remarks.extend(self.fewer_partitions().map(Remark::assumed));
+            remarks.extend(self.single_replicas().map(Remark::assumed));
+            remarks.extend(self.raised_replication_factor().map(Remark::assumed));
         }
-        remarks.extend(self.start_up());
-        remarks.extend(self.without_defects());
-        remarks.push(DEFAULT_CHECKS.to_owned());
+        remarks.extend(self.start_up().map(Remark::assumed));
+        remarks.extend(self.without_defects().map(Remark::assumed));
+        remarks.push(Remark::new(Detail, "", DEFAULT_CHECKS.to_owned()));
         remarks.extend(further);
         remarks.extend(ignored(&self.not_modelled, &self.not_simulated));
         remarks
     }
 
-    fn refused(&self) -> Vec<String> {
+    fn refused(&self) -> Vec<Remark> {
         let mut by_cause: BTreeMap<&str, BTreeSet<&ImportError>> = BTreeMap::new();
         self.refusals.iter().for_each(|refusal| _ = by_cause.entry(&refusal.message).or_default().insert(refusal));
         let format_remark = |same: &BTreeSet<&ImportError>| {
             let more = if same.len() > 1 { format!(" ({} places in all)", same.len()) } else { String::new() };
-            Some(format!("Kafka would not start with this: {}{more}", same.first()?))
+            let ImportError { file, line, message } = same.first()?;
+            Some(Remark::new(Notice, "Kafka would not start with this: ", format!("{message}{more}")).at(file, *line))
         };
         by_cause.values().filter_map(format_remark).collect()
     }
@@ -104,7 +158,7 @@ impl ImportedCluster {
         Some(format!("`broker.rack`: `{a}` and `{b}` are two racks for Kafka; did you mean one?"))
     }
 
-    fn differences(&self) -> Vec<String> {
+    fn differences(&self) -> Vec<Remark> {
         let mut values: BTreeMap<&str, BTreeMap<String, Vec<String>>> = BTreeMap::new();
         for broker in &self.cluster.kafka.brokers {
             for (option, value) in broker.config.values() {
@@ -117,14 +171,14 @@ impl ImportedCluster {
                 values.iter().map(|(value, ids)| format!("{} on broker {}", shown(value), ids.join(", "))).collect();
             format!("brokers differ in `{option}`: {}", values.join("; "))
         };
-        differing.map(format_remark).collect()
+        differing.map(format_remark).map(Remark::notice).collect()
     }
 
     fn fewer_partitions(&self) -> Option<String> {
         let partitions = self.cluster.kafka.brokers.first()?.config.num_partitions;
         (partitions > MAX_PARTITIONS).then(|| {
             format!(
-                "assumed: {MAX_PARTITIONS} partitions per topic, although `num.partitions` is {partitions} (change with \
+                "{MAX_PARTITIONS} partitions per topic, although `num.partitions` is {partitions} (change with \
                  --partitions)"
             )
         })
@@ -134,8 +188,7 @@ impl ImportedCluster {
     /// with more.
     fn single_replicas(&self) -> Option<String> {
         let is_default = self.answers.replication_factor.is_none() && self.replication_factor() == 1;
-        let text =
-            "assumed: topics have one replica, from `default.replication.factor` (change with --replication-factor)";
+        let text = "topics have one replica, from `default.replication.factor` (change with --replication-factor)";
         (is_default && self.cluster.kafka.brokers.len() > 1).then(|| text.to_owned())
     }
 
@@ -144,14 +197,13 @@ impl ImportedCluster {
         let factor = u32::from(self.replication_factor());
         let is_raised = self.answers.replication_factor.is_none() && factor > config.default_replication_factor;
         is_raised.then(|| {
-            format!("assumed: topics have {factor} replicas, to match `min.insync.replicas` (change with --replication-factor)")
+            format!("topics have {factor} replicas, to match `min.insync.replicas` (change with --replication-factor)")
         })
     }
 
     fn start_up(&self) -> Option<String> {
         let (low, high) = (show_span(BROKER_START_UP.0), show_span(BROKER_START_UP.1));
-        let text =
-            format!("assumed: a restarted broker takes {low} to {high} to start (change with --broker-start-up)");
+        let text = format!("a restarted broker takes {low} to {high} to start (change with --broker-start-up)");
         self.answers.broker_start_up.is_none().then_some(text)
     }
 
@@ -166,54 +218,56 @@ impl ImportedCluster {
             (false, true) => ("ZooKeeper", "--zookeeper-version"),
             (false, false) => return None,
         };
-        Some(format!("assumed: idealised {what} with no known bugs (change with {flags})"))
+        Some(format!("idealised {what} with no known bugs (change with {flags})"))
     }
 }
 
-fn likely_typos(not_modelled: &[NotModelled]) -> Vec<String> {
+fn likely_typos(not_modelled: &[NotModelled]) -> Vec<Remark> {
     let likely_typos = not_modelled.iter().filter(|found| found.nearest.is_some());
-    dedup_by_subject(likely_typos, |slip| (&slip.option, &slip.file))
-        .map(|(slip, more)| format!("{slip}{more}"))
+    dedup_by_subject(likely_typos, |typo| (&typo.option, &typo.file))
+        .map(|(typo, more)| Remark::notice(typo.text() + &more).at(&typo.file, typo.line))
         .collect()
 }
 
-fn not_simulated(all: &[NotSimulatedAt]) -> Vec<String> {
+fn not_simulated(all: &[NotSimulatedAt]) -> Vec<Remark> {
     let line = |(found, more): (&NotSimulatedAt, String)| {
-        format!("not simulated: {}:{}: {}{more}", found.file, found.line, found.what)
+        Remark::new(Notice, "not simulated: ", format!("{}{more}", found.what)).at(&found.file, found.line)
     };
     dedup_by_subject(all.iter(), |found| (&found.what.setting, &found.file)).map(line).collect()
 }
 
 /// Returns the lines about what was not imported, as (lines for a short report, remaining lines).
-fn not_imported(all: &[Assumption]) -> (Vec<String>, Vec<String>) {
-    let found = all.iter().filter_map(|it| Some((it, it.text.strip_prefix(NOT_IMPORTED)?)));
+fn not_imported(all: &[Note]) -> (Vec<Remark>, Vec<Remark>) {
     // A field that several resources have is reported once, with the number of its other places.
     let mut places: BTreeMap<&str, BTreeSet<(&str, usize)>> = BTreeMap::new();
     let mut firsts = Vec::new();
-    for (it, what) in found {
-        let places = places.entry(what).or_default();
-        firsts.extend(places.is_empty().then_some((it, what)));
+    for it in all.iter().filter(|note| note.kind == NoteKind::NotImported) {
+        let places = places.entry(&it.text).or_default();
+        firsts.extend(places.is_empty().then_some(it));
         places.insert((&it.file, it.line));
     }
-    let lines = firsts.into_iter().enumerate().map(|(index, (Assumption { file, line, .. }, what))| {
-        let label = if index < MAX_NOT_IMPORTED { NOT_IMPORTED } else { ALSO_NOT_IMPORTED };
-        let more = Some(places[what].len()).filter(|count| *count > 1).map(|count| format!(" ({count} places in all)"));
-        format!("{label}{file}:{line}: {what}{}", more.unwrap_or_default())
+    let lines = firsts.into_iter().enumerate().map(|(index, Note { file, line, text, .. })| {
+        let (kind, label) = if index < MAX_NOT_IMPORTED { (Notice, NOT_IMPORTED) } else { (Detail, ALSO_NOT_IMPORTED) };
+        let more =
+            Some(places[&**text].len()).filter(|count| *count > 1).map(|count| format!(" ({count} places in all)"));
+        Remark::new(kind, label, format!("{text}{}", more.unwrap_or_default())).at(file, *line)
     });
-    let mut first: Vec<String> = lines.collect();
+    let mut first: Vec<Remark> = lines.collect();
     let further = first.split_off(first.len().min(MAX_NOT_IMPORTED));
     if !further.is_empty() {
-        first.push(format!("{NOT_IMPORTED}{} more (`sim import` and `sim run --verbose` list them)", further.len()));
+        let text = format!("{} more (`sim import` and `sim run --verbose` list them)", further.len());
+        first.push(Remark::new(Notice, NOT_IMPORTED, text));
     }
     (first, further)
 }
 
-fn assumed(all: &[Assumption]) -> Vec<String> {
-    let all = all.iter().filter(|assumption| !assumption.text.starts_with(NOT_IMPORTED));
-    let lines = dedup_by_subject(all, |assumption| (&assumption.text, &assumption.file));
-    let is_warning = |text: &str| [limits::LIMIT_PREFIX, NO_EFFECT].iter().any(|start| text.starts_with(start));
-    let label = |assumption: &Assumption| if is_warning(&assumption.text) { "warning" } else { "assumed" };
-    lines.map(|(assumption, more)| format!("{}: {assumption}{more}", label(assumption))).collect()
+fn assumed(all: &[Note]) -> Vec<Remark> {
+    let all = all.iter().filter(|note| note.kind != NoteKind::NotImported);
+    let remark = |(Note { kind, file, line, text }, more): (&Note, String)| match kind {
+        NoteKind::Warning => Remark::new(Notice, "warning: ", format!("{text}{more}")).at(file, *line),
+        _ => Remark::assumed(format!("{text}{more}")).at(file, *line),
+    };
+    dedup_by_subject(all, |note| (&note.text, &note.file)).map(remark).collect()
 }
 
 /// Keeps the first finding on each subject, with a note on how many other files have the same one. `key` returns a
@@ -234,11 +288,11 @@ fn dedup_by_subject<'a, T: 'a>(
 }
 
 /// Lists the unknown options that are neither likely typos nor able to change the result.
-fn ignored(not_modelled: &[NotModelled], not_simulated: &[NotSimulatedAt]) -> Option<String> {
+fn ignored(not_modelled: &[NotModelled], not_simulated: &[NotSimulatedAt]) -> Option<Remark> {
     let mut seen: BTreeSet<&str> = not_simulated.iter().map(|found| found.what.setting.as_str()).collect();
     let options = not_modelled.iter().filter(|found| found.nearest.is_none()).map(|found| found.option.as_str());
     let options: Vec<&str> = options.filter(|option| seen.insert(option)).collect();
-    (!options.is_empty()).then(|| format!("{IGNORED}{}", options.join(", ")))
+    (!options.is_empty()).then(|| Remark::new(Detail, IGNORED, options.join(", ")))
 }
 
 fn shown(value: &str) -> &str {
@@ -251,4 +305,22 @@ fn and_more(count: usize) -> String {
         2 => " (and in another file)".to_owned(),
         _ => format!(" (and in {} other files)", count - 1),
     }
+}
+
+#[test]
+fn only_the_listed_files_lose_their_line_numbers() {
+    let lines = ["broker 12", "old broker 12"].map(|file| {
+        let mut remark = Remark::assumed("the rack is `broker 1:30: a`".to_owned()).at(file, 3);
+        remark.omit_line_in(&["broker 12".to_owned()]);
+        remark.to_string()
+    });
+    assert_eq!(lines[0], "assumed: broker 12: the rack is `broker 1:30: a`");
+    assert_eq!(lines[1], "assumed: old broker 12:3: the rack is `broker 1:30: a`");
+}
+
+#[test]
+fn a_name_at_the_start_of_an_assumption_does_not_change_its_kind() {
+    let mut findings = Findings::default();
+    findings.assume(super::Place { file: "hosts", line: 1 }, "no effect.yml is read too");
+    assert_eq!(Remark::lines(&findings.remarks()), ["assumed: hosts:1: no effect.yml is read too"]);
 }

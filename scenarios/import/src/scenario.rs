@@ -4,13 +4,12 @@ use faultline_scenario::chaos::ChaosProfile;
 use faultline_scenario::expect::{Bound, Expect, Gauge};
 use faultline_scenario::monitoring::Monitoring;
 use faultline_scenario::scenario::{Phases, Restart, Rollback, Scenario, Tcp};
-use faultline_scenario::topology::{Clock, Disk, Host};
 use faultline_scenario::workload::{ClientGroup, Workload};
 use faultline_types::id::{ClusterId, HostId};
 use faultline_types::kafka::config::{ConsumerConfig, OffsetReset};
 use faultline_types::time::Span;
 
-use super::place::unused;
+use super::place::{push_host, unused};
 use super::{ImportedCluster, Sites, release};
 
 /// Assumed time from restarting a broker until it runs. It is an estimate for a JVM and a modest number of log
@@ -32,16 +31,7 @@ impl ImportedCluster {
             // Host names are ASCII; site names need not be.
             let site_name = Some(topology.site_name(site)).filter(|name| name.is_ascii());
             let name = site_name.map_or_else(|| format!("app-{}", site.0 + 1), |name| format!("app-{name}"));
-            let name = unused(&name, &topology);
-            hosts.push(HostId(topology.hosts.len() as u16));
-            topology.hosts.push(Host {
-                name,
-                site,
-                disk: Disk::default(),
-                clock: Clock::default(),
-                thread_delay: Host::THREAD_DELAY,
-                tcp: None,
-            });
+            hosts.push(push_host(unused(&name, &topology), site, &mut topology));
         }
         let earliest =
             ConsumerConfig { auto_offset_reset: OffsetReset::Earliest, ..self.cluster.kafka.consumer_defaults() };
@@ -59,8 +49,11 @@ impl ImportedCluster {
             skew: faultline_scenario::units::Share::NONE,
             record_size: first.map_or(1_000, |config| config.message_max_bytes.clamp(1, 1_000)),
             admin: hosts.first().copied().unwrap_or_default(),
-            producers: hosts.iter().map(|host| group(*host, self.cluster.kafka.producer_defaults())).collect(),
-            consumers: hosts.iter().map(|host| group(*host, earliest.clone())).collect(),
+            producers: hosts
+                .iter()
+                .map(|host| ClientGroup::new(*host, 1, self.cluster.kafka.producer_defaults()))
+                .collect(),
+            consumers: hosts.iter().map(|host| ClientGroup::new(*host, 1, earliest.clone())).collect(),
             sessions: Vec::new(),
             named_topics: Vec::new(),
         };
@@ -117,8 +110,4 @@ impl ImportedCluster {
         }
         profile
     }
-}
-
-fn group<C>(host: HostId, config: C) -> ClientGroup<C> {
-    ClientGroup::new(host, 1, config)
 }

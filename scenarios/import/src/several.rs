@@ -10,6 +10,7 @@ use faultline_scenario::workload::TopicSpec;
 use faultline_scenario::yaml::node;
 use faultline_types::kafka::dynamic_config::Properties;
 
+use super::assemble::import;
 use super::copies::{Copy, Replicator};
 use super::describe::{self, Read};
 use super::mirror_maker::{self, Flows};
@@ -18,8 +19,8 @@ use super::separate::{self, Group};
 use super::source::Source;
 use super::topics::Topics;
 use super::{
-    Answers, Assumption, Beside, Findings, ImportError, ImportedCluster, Place, ansible, ansible_files, folders,
-    import, is_values_of_known_chart, is_yaml, jinja, msk, placeholders, project, scripts, setup, terraform, written,
+    Answers, Beside, Findings, ImportError, ImportedCluster, Note, NoteKind, Place, Remark, ansible, ansible_files,
+    folders, is_values_of_known_chart, is_yaml, jinja, msk, placeholders, project, scripts, setup, terraform, written,
 };
 
 /// Path and text of a file.
@@ -48,12 +49,13 @@ pub struct Files<'a> {
 pub struct Imported {
     /// Each cluster with its name.
     pub clusters: Vec<(String, ImportedCluster)>,
+    /// The notes of each cluster.
+    pub(crate) notes: Vec<Vec<Note>>,
     /// Each cluster's `name/namespace` in its own description, by its name here.
     called: BTreeMap<String, String>,
     topics: Topics,
     flows: Vec<Flows>,
     copies: Vec<Copy>,
-    findings: Findings,
     between: Netem,
 }
 
@@ -81,7 +83,9 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
     {
         let text =
             format!("skipping the changes of scripts and tasks, since they do not yield a valid cluster: {message}");
-        cluster.assumptions.insert(0, Assumption { file, line, text });
+        let note = Note { kind: NoteKind::Assumed, file, line, text };
+        cluster.assumptions.insert(0, note.assumption());
+        imported.notes[0].insert(0, note);
     }
     Ok(imported)
 }
@@ -176,16 +180,14 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
     }
     // Map positions in concatenated files back to the original files.
     match &mut imported {
-        Ok(Imported { clusters, findings, .. }) => {
-            let refusals = clusters.iter_mut().flat_map(|(_, cluster)| &mut cluster.refusals);
-            refusals.for_each(|it| lines.place(&mut it.file, &mut it.line));
-            let own = clusters.iter_mut().map(|(_, cluster)| (&mut cluster.assumptions, &mut cluster.not_modelled));
-            for (assumptions, not_modelled) in own.chain([(&mut findings.assumptions, &mut findings.not_modelled)]) {
-                assumptions.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line));
-                not_modelled.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line));
+        Ok(Imported { clusters, notes, .. }) => {
+            for ((_, cluster), notes) in clusters.iter_mut().zip(notes) {
+                notes.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line));
+                cluster.assumptions = notes.iter().map(Note::assumption).collect();
+                cluster.refusals.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line));
+                cluster.not_modelled.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line));
+                cluster.not_simulated.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line));
             }
-            let not_simulated = clusters.iter_mut().flat_map(|(_, cluster)| &mut cluster.not_simulated);
-            not_simulated.for_each(|it| lines.place(&mut it.file, &mut it.line));
         }
         Err(errors) => errors.iter_mut().for_each(|it| lines.place(&mut it.file, &mut it.line)),
     }
@@ -271,11 +273,15 @@ fn assemble(
     let copies = others.into_iter().filter_map(|other| other.between(&parts, &mut findings)).collect();
     let called = parts.iter().filter_map(|(name, group)| Some((name.clone(), group.called.clone()?))).collect();
     let (mut clusters, mut errors) = (Vec::new(), Vec::new());
+    let mut notes = Vec::new();
     // The findings so far are reported with the first cluster.
     let mut so_far = Some(findings);
     for (name, group) in parts {
         match import(group.brokers, &group.ensemble, answers, so_far.take().unwrap_or_default()) {
-            Ok(cluster) => clusters.push((name, cluster)),
+            Ok((cluster, own)) => {
+                clusters.push((name, cluster));
+                notes.push(own);
+            }
             Err(more) => errors.extend(more),
         }
     }
@@ -284,69 +290,66 @@ fn assemble(
         return Err(errors);
     }
     let between = Netem::delay(answers.wan_delay.unwrap_or(mirror_maker::CROSS_CLUSTER_DELAY));
-    Ok(Imported { clusters, called, topics: Topics::default(), flows, copies, findings: Findings::default(), between })
+    Ok(Imported { clusters, notes, called, topics: Topics::default(), flows, copies, between })
 }
 
-impl Imported {
-    /// Returns one scenario with all clusters, each with its own workload, and the remarks to print, one per line.
-    ///
-    /// # Errors
-    /// The MirrorMaker file requests a flow that cannot work, or a cluster cannot hold its topics.
-    pub fn scenario(self, name: &str) -> Result<(Scenario, Vec<String>), Vec<ImportError>> {
-        let Self { clusters, called, mut topics, flows, copies, mut findings, between } = self;
-        let (mut parts, mut remark_lines) = (Vec::new(), Vec::new());
-        for (cluster_name, cluster) in &clusters {
-            let mut part = cluster.scenario(name);
-            let called = called.get(cluster_name).map(String::as_str);
-            let of_topics = topics.apply(&mut part, called, parts.is_empty(), &cluster.answers)?;
-            let of_cluster = cluster.remarks_for(!part.workload.named_topics.is_empty());
-            if clusters.len() == 1 {
-                return Ok((part, [of_topics, topics.finish(), of_cluster].concat()));
-            }
-            let labelled = |line: String| match line.strip_prefix("topics: ") {
-                Some(summary) => format!("topics of {cluster_name}: {summary}"),
-                None => line,
-            };
-            remark_lines.extend(of_topics.into_iter().map(labelled).chain(of_cluster));
-            // A cluster without racks still gets a site of its own.
-            if part.topology.sites.len() == 1 && part.topology.host(cluster_name).is_none() {
-                part.topology.sites[0].clone_from(cluster_name);
-            }
-            parts.push((cluster_name.clone(), part));
+/// Like [`Imported::scenario`], with typed remarks.
+///
+/// # Errors
+/// The MirrorMaker file requests a flow that cannot work, or a cluster cannot hold its topics.
+pub fn into_scenario(imported: Imported, name: &str) -> Result<(Scenario, Vec<Remark>), Vec<ImportError>> {
+    let Imported { clusters, notes, called, mut topics, flows, copies, between } = imported;
+    let mut findings = Findings::default();
+    let (mut parts, mut remarks) = (Vec::new(), Vec::new());
+    for ((cluster_name, cluster), notes) in clusters.iter().zip(&notes) {
+        let mut part = cluster.scenario(name);
+        let called = called.get(cluster_name).map(String::as_str);
+        let label = if clusters.len() == 1 { "topics".to_owned() } else { format!("topics of {cluster_name}") };
+        let of_topics = topics.apply(&mut part, &label, called, parts.is_empty(), &cluster.answers)?;
+        let of_cluster = cluster.remarks_for(notes, !part.workload.named_topics.is_empty());
+        if clusters.len() == 1 {
+            return Ok((part, [of_topics, topics.finish(), of_cluster].concat()));
         }
-        let mut scenario = Scenario::joined(parts, &between);
-        for flows in &flows {
-            // A file may be both passed explicitly and mounted into a container.
-            for mirror in flows.mirrors(&mut scenario, &mut findings) {
-                if !scenario.mirrors.iter().any(|known| (known.from, known.to) == (mirror.from, mirror.to)) {
-                    scenario.mirrors.push(mirror);
-                }
-            }
+        remarks.extend(of_topics.into_iter().chain(of_cluster));
+        // A cluster without racks still gets a site of its own.
+        if part.topology.sites.len() == 1 && part.topology.host(cluster_name).is_none() {
+            part.topology.sites[0].clone_from(cluster_name);
         }
-        for copy in &copies {
-            let mirror = copy.mirror(&mut scenario, &mut findings);
-            scenario.mirrors.extend(mirror);
-        }
-        if !findings.errors.is_empty() {
-            return Err(findings.errors);
-        }
-        remark_lines.extend(topics.finish());
-        remark_lines.extend(share_topics(&mut scenario));
-        let names: Vec<&str> = clusters.iter().map(|(name, _)| name.as_str()).collect();
-        let copied = if scenario.mirrors.is_empty() { "; nothing is mirrored between them" } else { "" };
-        remark_lines.insert(0, format!("the files describe {} clusters: {}{copied}", names.len(), names.join(", ")));
-        remark_lines.extend(findings.remarks());
-        scenario.add_not_simulated(findings.not_simulated.into_iter().map(|found| found.what));
-        // Remarks that apply to several clusters are printed once.
-        let mut once = BTreeSet::new();
-        remark_lines.retain(|remark| once.insert(remark.clone()));
-        Ok((scenario, remark_lines))
+        parts.push((cluster_name.clone(), part));
     }
+    let mut scenario = Scenario::joined(parts, &between);
+    for flows in &flows {
+        // A file may be both passed explicitly and mounted into a container.
+        for mirror in flows.mirrors(&mut scenario, &mut findings) {
+            if !scenario.mirrors.iter().any(|known| (known.from, known.to) == (mirror.from, mirror.to)) {
+                scenario.mirrors.push(mirror);
+            }
+        }
+    }
+    for copy in &copies {
+        let mirror = copy.mirror(&mut scenario, &mut findings);
+        scenario.mirrors.extend(mirror);
+    }
+    if !findings.errors.is_empty() {
+        return Err(findings.errors);
+    }
+    remarks.extend(topics.finish());
+    remarks.extend(share_topics(&mut scenario));
+    let names: Vec<&str> = clusters.iter().map(|(name, _)| name.as_str()).collect();
+    let copied = if scenario.mirrors.is_empty() { "; nothing is mirrored between them" } else { "" };
+    let summary = format!("the files describe {} clusters: {}{copied}", names.len(), names.join(", "));
+    remarks.insert(0, Remark::notice(summary));
+    remarks.extend(findings.remarks());
+    scenario.add_not_simulated(findings.not_simulated.into_iter().map(|found| found.what));
+    // Remarks that apply to several clusters are printed once.
+    let mut once = BTreeSet::new();
+    remarks.retain(|remark| once.insert(remark.clone()));
+    Ok((scenario, remarks))
 }
 
 /// Lists the named topics of each flow that keeps their names in both of its clusters, in the same order, as such a
 /// flow needs. Returns a remark for each cluster that gets topics.
-fn share_topics(scenario: &mut Scenario) -> Vec<String> {
+fn share_topics(scenario: &mut Scenario) -> Vec<Remark> {
     let flows: Vec<_> = scenario.mirrors.iter().filter(|it| it.keeps_names()).map(|it| (it.from, it.to)).collect();
     let mut remarks = Vec::new();
     for (from, to) in flows.iter().flat_map(|(from, to)| [(*from, *to), (*to, *from)]) {
@@ -372,7 +375,7 @@ fn share_topics(scenario: &mut Scenario) -> Vec<String> {
         topics.append(&mut own);
         remarks.extend((topics.len() > known).then(|| {
             let (target, source) = (&target.cluster_name, &source.cluster_name);
-            format!("assumed: {target} also has the topics of {source}, since the mirror keeps their names")
+            Remark::assumed(format!("{target} also has the topics of {source}, since the mirror keeps their names"))
         }));
         target.workload.set_topics(topics);
         *scenario = target.seen_from(scenario.cluster_id);

@@ -4,11 +4,20 @@ use std::io::{self, Write};
 
 use faultline_scenario::Scenario;
 use faultline_scenario::advice::{SessionsAtRisk, ineffective_settings};
+use faultline_scenario::node_options::Misplaced;
 
 /// Returns the warnings about settings that have no effect or make a network partition worse, each with its remedy.
 pub(super) fn warnings(scenario: &Scenario) -> Vec<String> {
+    further_warnings(scenario, &[])
+}
+
+/// Like [`warnings`], without the options that were already `reported`.
+pub(super) fn further_warnings(scenario: &Scenario, reported: &[Misplaced]) -> Vec<String> {
     let of = |cluster| {
-        let scenario = scenario.seen_from(cluster);
+        let mut scenario = scenario.seen_from(cluster);
+        if let Some(quorum) = &mut scenario.cluster.kafka.quorum {
+            quorum.misplaced.retain(|option| !reported.contains(option));
+        }
         let name = &scenario.cluster_name;
         let whose = if name.is_empty() { String::new() } else { format!("{name}: ") };
         let risk = SessionsAtRisk::of(&scenario).map(|risk| risk.to_string());
@@ -17,21 +26,16 @@ pub(super) fn warnings(scenario: &Scenario) -> Vec<String> {
     scenario.cluster_ids().flat_map(of).collect()
 }
 
-/// Returns the warnings that are not already in `remarks`. The importer reports some warnings itself, with file and
-/// line.
-pub(super) fn further_warnings(scenario: &Scenario, remarks: &[String]) -> Vec<String> {
-    let is_new = |warning: &String| {
-        // A warning may start with the name of its cluster.
-        let text = warning.find("no effect: ").map_or(warning.as_str(), |at| &warning[at..]);
-        !remarks.iter().any(|remark| remark.contains(text))
-    };
-    warnings(scenario).into_iter().filter(is_new).collect()
+/// Returns the options that are set on nodes which do not read them. The importer reports each with file and line.
+pub(super) fn misplaced(scenario: &Scenario) -> Vec<Misplaced> {
+    let quorums = scenario.cluster_ids().filter_map(|id| scenario.seen_from(id).cluster.kafka.quorum);
+    quorums.flat_map(|quorum| quorum.misplaced).collect()
 }
 
-/// Prints the warnings that are not in `remarks`, before a report.
+/// Prints the warnings that were not already `reported`, before a report.
 ///
 /// # Errors
 /// The output cannot be written.
-pub(super) fn print_remarks(scenario: &Scenario, remarks: &[String], out: &mut impl Write) -> io::Result<()> {
-    further_warnings(scenario, remarks).iter().try_for_each(|warning| writeln!(out, "warning: {warning}\n"))
+pub(super) fn print_remarks(scenario: &Scenario, reported: &[Misplaced], out: &mut impl Write) -> io::Result<()> {
+    further_warnings(scenario, reported).iter().try_for_each(|warning| writeln!(out, "warning: {warning}\n"))
 }

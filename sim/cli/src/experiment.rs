@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use faultline_experiments::{self as experiments, Experiment, Given, Question, Severity, Tool, Verdict};
 use faultline_import as import;
+use faultline_import::Remark;
 use faultline_record::base;
 use faultline_report::report::command::command;
 use faultline_scenario::Scenario;
@@ -89,7 +90,7 @@ pub(super) struct AppliedExperiment {
     /// Remarks about the cluster, and about how each line of the experiment was imported.
     pub remarks: Vec<String>,
     /// The same remarks, except that lines which were imported exactly are only counted.
-    pub differences: Vec<String>,
+    pub differences: Vec<Remark>,
 }
 
 impl File {
@@ -257,7 +258,7 @@ pub(super) fn place(
     cluster: &ClusterArgs,
     others: &[String],
 ) -> Result<AppliedExperiment, Failure> {
-    let (base, mut remarks) = match cluster.scenario(name, others)? {
+    let (base, of_cluster) = match cluster.scenario(name, others)? {
         Some(own) => own,
         None => (input::scenario(cluster.onto.on.as_deref().unwrap_or(DEFAULT_CLUSTER))?, Vec::new()),
     };
@@ -265,8 +266,9 @@ pub(super) fn place(
     let experiment = read(file, &given).map_err(Failure::Input)?;
     let placed = experiments::onto(&experiment, &base, &given)
         .map_err(|questions| Failure::Input(unknown_targets_message(file, &questions, &base)))?;
-    remarks.extend(placed.assumed.iter().map(|text| format!("{}: {text}", file.name)));
+    let mut remarks = Vec::from_iter(placed.assumed.iter().map(|text| format!("{}: {text}", file.name)));
     let mut differences = remarks.clone();
+    remarks.splice(0..0, Remark::lines(&of_cluster));
     let mut taken = 0;
     for line in &placed.lines {
         let text = format!("{}:{}: {}", file.name, line.line, line.text);
@@ -294,6 +296,7 @@ pub(super) fn place(
         remarks.push(format!("{}: the experiment has no effect on this cluster", file.name));
         return Err(Failure::Input(remarks.join("\n")));
     }
+    let differences = of_cluster.into_iter().chain(differences.into_iter().map(Remark::notice)).collect();
     Ok(AppliedExperiment { scenario, remarks, differences })
 }
 

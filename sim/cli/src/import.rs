@@ -4,6 +4,7 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Args;
+use faultline_import::Remark;
 use faultline_report::report::command::command;
 use faultline_report::report::text;
 use faultline_scenario::Scenario;
@@ -75,12 +76,15 @@ pub(super) fn import(args: &ImportArgs) -> Result<Exit, Failure> {
         Some(live) => Some(args.cluster.scenario_of_live(&name, &args.files, &live)?),
         None => args.cluster.scenario(&name, &args.files)?,
     };
-    let Some((scenario, mut remarks)) = imported else {
+    let Some((scenario, remarks)) = imported else {
         let what = "expected your cluster's files, as in `sim import conf/*.properties conf/zoo.cfg -o mine.yaml`";
         return Err(Failure::Input(what.to_owned()));
     };
+    let mut remarks = Remark::lines(&remarks);
+    let all = ClusterArgs { cluster: [&args.cluster.cluster[..], &args.files].concat(), ..args.cluster.clone() };
+    let reported = if all.has_only_topics() { Vec::new() } else { advice::misplaced(&scenario) };
     let scenario = args.cluster.apply_set(scenario, false, &mut remarks)?;
-    remarks.extend(advice::further_warnings(&scenario, &remarks).iter().map(|warning| format!("warning: {warning}")));
+    remarks.extend(advice::further_warnings(&scenario, &reported).iter().map(|warning| format!("warning: {warning}")));
     write(args, &scenario, &remarks)
 }
 

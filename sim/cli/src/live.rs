@@ -95,22 +95,3 @@ pub(crate) fn topic_listing(cluster: &Description) -> Option<(String, String)> {
 fn escape(text: &str) -> String {
     text.replace('\\', "\\\\").replace('\n', "\\n").replace('\r', "\\r")
 }
-
-/// Removes the line numbers of [`broker_files`] from an importer's remark, since the user has no such files.
-pub(crate) fn without_line_numbers(remark: &str) -> String {
-    let is_number = |text: &str| text.parse::<u32>().is_ok();
-    let shorten = |(index, part): (usize, &str)| {
-        let position = part.split_once(": ").and_then(|(at, rest)| Some((at.split_once(':')?, rest)));
-        match position {
-            Some(((id, line), rest)) if index > 0 && is_number(id) && is_number(line) => format!("{id}: {rest}"),
-            _ => part.to_owned(),
-        }
-    };
-    Vec::from_iter(remark.split("broker ").enumerate().map(shorten)).join("broker ")
-}
-
-#[test]
-fn a_remark_names_the_broker_without_a_line() {
-    let remark = "assumed: broker 12:3: each rack is a site; a broker starts at 1:30: late";
-    assert_eq!(without_line_numbers(remark), remark.replace("12:3", "12"));
-}

@@ -35,7 +35,7 @@ pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
     plan::check_memory(&scenario, 1, 1)?;
     args.flags.gate.check(&scenario)?;
     if args.flags.output.format == Format::Text && !args.flags.output.quiet {
-        advice::print_remarks(&scenario, &chosen.remarks, &mut notes)?;
+        advice::print_remarks(&scenario, &chosen.reported, &mut notes)?;
     }
     let seeds = args.flags.seeds(&scenario);
     let plan = Plan::new(scenario, seeds);

@@ -17,6 +17,20 @@ pub(super) const HEADING: &str = "Changes to the scenario";
 /// A key with its value.
 type Pair = (String, String);
 
+/// The names of overrides in errors and remarks. `sim compare` has flags of its own for them.
+pub(super) struct Wording<'a> {
+    /// The flag that gave the Kafka version.
+    pub version_flag: &'a str,
+    /// The settings that came from `--vary`.
+    pub varied: &'a [Pair],
+    /// Label of the remark that lists the changes; `None` omits that remark.
+    pub changed: Option<&'a str>,
+}
+
+impl Wording<'_> {
+    pub(super) const USUAL: Self = Self { version_flag: "--kafka-version", varied: &[], changed: Some("changed") };
+}
+
 /// `--set` for commands that take a scenario but no cluster files.
 #[derive(Clone, Debug, Default, Args)]
 pub struct SetArgs {
@@ -43,7 +57,7 @@ impl SetArgs {
             return Ok(scenario);
         }
         let changed = with_settings(&scenario, "--set", &self.set)?;
-        output::print_stderr(describe(&scenario, &changed));
+        output::print_stderr(describe("changed", &scenario, &changed));
         Ok(changed)
     }
 
@@ -68,12 +82,12 @@ impl SetArgs {
 ///
 /// # Errors
 /// A key or value is invalid for this scenario.
-pub(super) fn with_settings(scenario: &Scenario, flag: &str, pairs: &[Pair]) -> Result<Scenario, Failure> {
+fn with_settings(scenario: &Scenario, flag: &str, pairs: &[Pair]) -> Result<Scenario, Failure> {
     scenario.with_settings(pairs).map_err(|why| Failure::Input(format!("{flag} {why}")))
 }
 
 /// Describes the effect of overrides in one line, including the values that changed as a consequence.
-fn describe(before: &Scenario, after: &Scenario) -> String {
+fn describe(label: &str, before: &Scenario, after: &Scenario) -> String {
     let differences = settings::differences(&[before, after]);
     let change = |Difference { key, values }: &Difference| {
         let [was, is] = [0, 1].map(|index| values[index].as_deref().unwrap_or("unset"));
@@ -82,8 +96,8 @@ fn describe(before: &Scenario, after: &Scenario) -> String {
     // Omit the known bugs: they follow from the version, and the list is long.
     let changes: Vec<String> = differences.iter().filter(|it| !it.key.ends_with("known.bugs")).map(change).collect();
     match changes.is_empty() {
-        true => "changed: nothing, the scenario already has these values".to_owned(),
-        false => format!("changed: {}", changes.join("; ")),
+        true => format!("{label}: nothing, the scenario already has these values"),
+        false => format!("{label}: {}", changes.join("; ")),
     }
 }
 
@@ -102,6 +116,16 @@ impl ClusterArgs {
     /// # Errors
     /// There is no such scenario, a file cannot be read, or an override is invalid.
     pub(super) fn choose(&self, named: Option<&str>, default: &str) -> Result<Chosen, Failure> {
+        self.choose_as(named, default, &Wording::USUAL)
+    }
+
+    /// Like [`Self::choose`], with another wording of errors and remarks.
+    pub(super) fn choose_as(
+        &self,
+        named: Option<&str>,
+        default: &str,
+        wording: &Wording<'_>,
+    ) -> Result<Chosen, Failure> {
         let is_experiment = named.map(experiment::File::find).transpose()?.flatten().is_some();
         let (mut rest, flags) = (self.without_flags(), self.flags());
         let set = SetArgs { set: if is_experiment { Vec::new() } else { std::mem::take(&mut rest.onto.set) } };
@@ -116,7 +140,7 @@ impl ClusterArgs {
         // must be parsed again from its source text.
         if let Some(release) = self.kafka_version.filter(|_| has_source && before.cluster.has_kafka()) {
             let scenario = input::scenario_in_release(source, &before.name, &release.to_string())
-                .map_err(|why| Failure::Input(format!("--kafka-version {release}: {why}")))?;
+                .map_err(|why| Failure::Input(format!("{} {release}: {why}", wording.version_flag)))?;
             chosen.scenario = Scenario { description: before.description.clone(), ..scenario };
         }
         if self.has_only_topics() {
@@ -124,7 +148,8 @@ impl ClusterArgs {
             chosen.adopt(self.with_topics(chosen.scenario.clone())?);
             chosen.words.extend(self.words_of_topics());
         }
-        chosen.scenario = self.apply_overrides(&before, chosen.scenario, &flags, is_experiment, &mut chosen.remarks)?;
+        chosen.scenario =
+            self.apply_overrides(&before, chosen.scenario, &flags, is_experiment, wording, &mut chosen.remarks)?;
         Ok(chosen)
     }
 
@@ -138,7 +163,7 @@ impl ClusterArgs {
         is_experiment: bool,
         remarks: &mut Vec<String>,
     ) -> Result<Scenario, Failure> {
-        self.apply_overrides(&scenario.clone(), scenario, &[], is_experiment, remarks)
+        self.apply_overrides(&scenario.clone(), scenario, &[], is_experiment, &Wording::USUAL, remarks)
     }
 
     /// Applies the overrides to a command's own default scenario, and reports on standard error what they changed.
@@ -157,7 +182,8 @@ impl ClusterArgs {
             rest.choose_as_written(None, &scenario.name)?;
         }
         let mut remarks = Vec::new();
-        let changed = self.apply_overrides(&scenario.clone(), scenario, &self.flags(), false, &mut remarks)?;
+        let changed =
+            self.apply_overrides(&scenario.clone(), scenario, &self.flags(), false, &Wording::USUAL, &mut remarks)?;
         remarks.iter().for_each(output::print_stderr);
         Ok(changed)
     }
@@ -168,6 +194,7 @@ impl ClusterArgs {
         scenario: Scenario,
         flags: &[(&str, Pair)],
         is_experiment: bool,
+        wording: &Wording<'_>,
         remarks: &mut Vec<String>,
     ) -> Result<Scenario, Failure> {
         let mut pairs: Vec<Pair> = flags.iter().map(|(_, pair)| pair.clone()).collect();
@@ -186,12 +213,16 @@ impl ClusterArgs {
         if pairs.is_empty() {
             return Ok(scenario);
         }
+        let fixed: Vec<Pair> = pairs.iter().filter(|pair| !wording.varied.contains(pair)).cloned().collect();
         let flag = match flags {
+            [_] if pairs.len() == 1 && self.kafka_version.is_some() => format!("{}:", wording.version_flag),
             [(flag, _)] if pairs.len() == 1 => format!("{flag}:"),
+            // A varied value is to blame for an error if the other settings are valid without it.
+            _ if fixed.len() < pairs.len() && scenario.with_settings(&fixed).is_ok() => "--vary".to_owned(),
             _ => "--set".to_owned(),
         };
         let changed = with_settings(&scenario, &flag, &pairs)?;
-        remarks.push(describe(before, &changed));
+        remarks.extend(wording.changed.map(|label| describe(label, before, &changed)));
         Ok(changed)
     }
 

@@ -11,7 +11,7 @@ mod transactions;
 use faultline_scenario::scenario::Scenario;
 use faultline_types::options::OptionError;
 
-use super::{Findings, ImportError, Place};
+use super::{Findings, ImportError, Place, Remark};
 use file::ClientFile;
 
 /// Prefixes of properties that identify a client's file.
@@ -51,12 +51,11 @@ pub(super) fn is_client_file(has: impl Fn(&[&str]) -> bool) -> bool {
     has(MARKS) && !has(OTHER_PROGRAMS) && (!has(&["schema.registry.url"]) || has(APPLICATIONS))
 }
 
-/// Applies client property files, given as path and text, to the producers and consumers of `scenario.workload`.
-/// Returns the remarks to print, one line each.
+/// Like [`crate::clients()`], with typed remarks.
 ///
 /// # Errors
 /// Every value that a client rejects. The scenario may be partly changed then.
-pub fn clients(scenario: &mut Scenario, files: &[(&str, &str)]) -> Result<Vec<String>, Vec<ImportError>> {
+pub fn apply_clients(scenario: &mut Scenario, files: &[(&str, &str)]) -> Result<Vec<Remark>, Vec<ImportError>> {
     let mut findings = Findings::default();
     let files: Vec<ClientFile<'_>> =
         files.iter().map(|(name, text)| ClientFile::read(name, text, &mut findings)).collect();
@@ -87,8 +86,7 @@ pub fn clients(scenario: &mut Scenario, files: &[(&str, &str)]) -> Result<Vec<St
         return Err(findings.errors);
     }
     scenario.add_not_simulated(findings.not_simulated.iter().map(|found| found.what.clone()));
-    remarks.extend(findings.remarks());
-    Ok(remarks)
+    Ok(remarks.into_iter().map(Remark::notice).chain(findings.remarks()).collect())
 }
 
 /// One line of a client's file, translated for the Java client.

@@ -252,15 +252,7 @@ pub(super) fn worker_host(scenario: &mut Scenario, to: ClusterId, findings: &mut
         source.place("clusters"),
         format!("MirrorMaker runs in {place}, next to cluster {}", target.cluster_name),
     );
-    scenario.topology.hosts.push(Host {
-        name,
-        site,
-        disk: Disk::default(),
-        clock: Clock::default(),
-        thread_delay: Host::THREAD_DELAY,
-        tcp: None,
-    });
-    HostId(scenario.topology.hosts.len() as u16 - 1)
+    crate::place::push_host(name, site, &mut scenario.topology)
 }
 
 /// Reports settings with which the target's brokers would reject the flow.

@@ -14,7 +14,6 @@ use faultline_types::kafka::connect::{ConnectConfig, MirrorConfig, Reader, Sourc
 use faultline_types::options::{OptionError, OptionInfo};
 
 use crate::Findings;
-use crate::remarks::NO_EFFECT;
 use crate::source::{Source, has_placeholder};
 
 /// Properties that select what is mirrored. They name real topics and groups, so they apply only to imported topics.
@@ -238,12 +237,11 @@ impl<'a> File<'a> {
                 findings.assume(place, format!("`{key}` is a placeholder; using its default"));
             }
             AUTO_COMMIT if value.eq_ignore_ascii_case("false") => {}
-            AUTO_COMMIT => findings.assume(place, format!("{NO_EFFECT}: MirrorMaker always sets `{key}` to false")),
+            AUTO_COMMIT => findings.warn(place, format!("no effect: MirrorMaker always sets `{key}` to false")),
             // Only releases before 4.0 have a ZooKeeper mode, and so a `KafkaRelease`.
             COPY_HEARTBEATS if target.release().is_some() => {
-                let text =
-                    format!("{NO_EFFECT}: `{key}` needs MirrorMaker 4.0, and the target runs {}", target.version);
-                findings.assume(place, text);
+                let text = format!("no effect: `{key}` needs MirrorMaker 4.0, and the target runs {}", target.version);
+                findings.warn(place, text);
             }
             option => {
                 let factor =
@@ -268,10 +266,10 @@ impl<'a> File<'a> {
                 | (Scope::Flow(_), "enabled", _) => {}
                 (Scope::UnknownFlow, ..) => {
                     let text = format!(
-                        "{NO_EFFECT}: `{key}` does not match a pair of `clusters`; expected a prefix such as \
+                        "no effect: `{key}` does not match a pair of `clusters`; expected a prefix such as \
                          `{flow}.`"
                     );
-                    findings.assume(place, text);
+                    findings.warn(place, text);
                 }
                 (.., Some(reader)) => self.report_misplaced(line, flow, reader, findings),
                 (.., None) => self.not_simulated(line, findings),
@@ -312,7 +310,7 @@ impl<'a> File<'a> {
             };
         }
         if !line.reaches_auxiliary_part() {
-            return findings.assume(place, format!("{NO_EFFECT}: MirrorMaker ignores `{key}`; write {right}"));
+            return findings.warn(place, format!("no effect: MirrorMaker ignores `{key}`; write {right}"));
         }
         // Do not warn if the flow sets the option too, which suggests that this line is deliberate. Unsimulated
         // options, such as security settings, get no warning either.
@@ -323,7 +321,7 @@ impl<'a> File<'a> {
                 Reader::HeartbeatConnector => "the heartbeats written to the target, not those that are mirrored",
                 _ => "MirrorMaker's internal clients",
             };
-            findings.assume(place, format!("{NO_EFFECT} on {flow}: `{key}` reaches only {reached}; write {right}"));
+            findings.warn(place, format!("no effect on {flow}: `{key}` reaches only {reached}; write {right}"));
         } else if reader != Reader::Worker || !self.simulated.contains(&line.option) {
             findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), (key, ""), []);
         }

@@ -11,7 +11,7 @@ use super::text::{Origin, Text};
 use crate::images::Image;
 use crate::release::Named;
 use crate::several::File;
-use crate::{Assumption, Beside, Kind, kind_of_options, project};
+use crate::{Beside, Kind, Note, NoteKind, kind_of_options, project};
 
 /// Maximum number of files, and of started servers, across all hosts.
 const MAX_FILES: usize = 1_000;
@@ -41,7 +41,7 @@ pub(crate) struct Machines<'a> {
     pub(crate) beside: Beside<'a>,
     /// The user's files that were read.
     pub(crate) taken: BTreeSet<String>,
-    pub(crate) remarks: Vec<Assumption>,
+    pub(crate) remarks: Vec<Note>,
     /// Whether a command changed a server's configuration file in a way that could not be evaluated.
     pub(super) has_unknown_edit: bool,
     /// Location of the undecided condition around the current command, if any.
@@ -80,7 +80,7 @@ impl<'a> Machines<'a> {
 
     /// Reports a limit that leaves the import incomplete.
     pub(crate) fn limit(&mut self, origin: &Origin, what: impl std::fmt::Display) {
-        self.remark(origin, limits::reached(what));
+        self.note(NoteKind::Warning, origin, limits::reached(what));
     }
 
     /// Reports that `file` is dropped, at the place that wrote its last line.
@@ -91,7 +91,11 @@ impl<'a> Machines<'a> {
     }
 
     pub(crate) fn remark(&mut self, origin: &Origin, text: String) {
-        let remark = Assumption { file: origin.file.to_string(), line: origin.line, text };
+        self.note(NoteKind::Assumed, origin, text);
+    }
+
+    fn note(&mut self, kind: NoteKind, origin: &Origin, text: String) {
+        let remark = Note { kind, file: origin.file.to_string(), line: origin.line, text };
         if !self.remarks.contains(&remark) {
             self.remarks.push(remark);
         }

@@ -133,7 +133,7 @@ pub(super) fn source(text: &Text, findings: &mut Findings) -> Source {
     }
     let place = |line: usize| Place { file: &origin(line).file, line: origin(line).line };
     found.errors.into_iter().for_each(|it| findings.error(place(it.line), it.message));
-    found.assumptions.into_iter().for_each(|it| findings.assume(place(it.line), it.text));
+    found.assumptions.into_iter().for_each(|it| findings.note(it.kind, place(it.line), it.text));
     if text.is_shipped {
         let text = "settings that the set-up does not change keep the values that Kafka and ZooKeeper ship with";
         findings.assume(Place { file: &first.file, line: first.line }, text);

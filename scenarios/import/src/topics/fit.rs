@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_scenario::NotSimulated;
 use faultline_scenario::cluster::Kafka;
 use faultline_scenario::not_simulated::first_few;
 use faultline_scenario::scenario::Scenario;
@@ -14,7 +15,7 @@ use super::sample::{self, DEFAULT_MAX_PARTITIONS, MOST_PARTITIONS};
 use super::{Declared, scenario_knows};
 use crate::source::has_placeholder;
 use crate::summary::counted;
-use crate::{Answers, Findings, NotSimulated, Place, accepted, remarks};
+use crate::{Answers, Findings, Place, Remark, accepted, remarks};
 
 const ANY_TOPIC: Resource = Resource::Topic(Topic(0));
 
@@ -22,9 +23,10 @@ const ANY_TOPIC: Resource = Resource::Topic(Topic(0));
 pub(super) fn apply(
     declared: Vec<Declared>,
     scenario: &mut Scenario,
+    label: &str,
     answers: &Answers,
     findings: &mut Findings,
-) -> Vec<String> {
+) -> Vec<Remark> {
     let Some((file, line)) = declared.first().map(|first| (first.file.clone(), first.line)) else { return Vec::new() };
     let start = Place { file: &file, line };
     if !scenario.cluster.has_kafka() {
@@ -59,7 +61,7 @@ pub(super) fn apply(
     files.dedup();
     let names = first_few(&topics.iter().map(|topic| &topic.name).collect::<Vec<_>>());
     let (count, partitions) = (counted("topic", topics.len()), counted("partition", imported));
-    lines.insert(0, format!("topics: {count} with {partitions} from {}: {names}", first_few(&files)));
+    lines.insert(0, Remark::notice(format!("{label}: {count} with {partitions} from {}: {names}", first_few(&files))));
     if real > imported as u64 {
         let without = if removed.is_empty() { String::new() } else { format!(", without {}", first_few(&removed)) };
         let text = format_args!(
@@ -73,7 +75,7 @@ pub(super) fn apply(
     match scenario.with_topics(topics) {
         Ok((changed, more)) => {
             *scenario = changed;
-            lines.extend(more);
+            lines.extend(more.into_iter().map(Remark::notice));
         }
         Err(why) => findings.error(start, why),
     }
@@ -117,7 +119,7 @@ fn is_internal(name: &str) -> bool {
 
 /// Lists the internal topics, and gives the brokers the real size of `__consumer_offsets`, which their configuration
 /// decides only once. Returns the full list if the short one is incomplete.
-fn adopt_internal(internal: &[Declared], kafka: &mut Kafka, findings: &mut Findings) -> Option<String> {
+fn adopt_internal(internal: &[Declared], kafka: &mut Kafka, findings: &mut Findings) -> Option<Remark> {
     let (place, names) = named(internal)?;
     findings.not_imported(place, format_args!("internal topics, which the workload does not write to: {names}"));
     let offsets = internal.iter().find(|topic| topic.name == Topic::CONSUMER_OFFSETS.name());

@@ -21,7 +21,7 @@ use self::resource::{Cluster, Owner};
 pub use self::sample::{DEFAULT_MAX_PARTITIONS, MOST_PARTITIONS};
 use super::properties::Property;
 use super::several::File;
-use super::{Answers, Findings, ImportError, Place};
+use super::{Answers, Findings, ImportError, Place, Remark};
 
 /// A topic as a file describes it.
 #[derive(Clone, Debug, Default)]
@@ -60,14 +60,17 @@ pub fn is_topics(file: &str, text: &str) -> bool {
     resource::has_only_topics(text) || !super::is_yaml(file) && listing::is_listing(text)
 }
 
-/// Replaces the topics of a scenario's current cluster with those in `files`, each given as path and text. Faults and
-/// steps then refer to the new topics. Returns the remarks to print, one line each.
+/// Like [`crate::topics()`], with typed remarks.
 ///
 /// # Errors
 /// All errors in the files, and topics that the cluster cannot hold. The scenario may be partly changed then.
-pub fn topics(scenario: &mut Scenario, files: &[File<'_>], answers: &Answers) -> Result<Vec<String>, Vec<ImportError>> {
+pub fn apply_topics(
+    scenario: &mut Scenario,
+    files: &[File<'_>],
+    answers: &Answers,
+) -> Result<Vec<Remark>, Vec<ImportError>> {
     let mut topics = Topics::read(files, &[])?;
-    let remarks = topics.apply(scenario, None, true, answers)?;
+    let remarks = topics.apply(scenario, "topics", None, true, answers)?;
     Ok([remarks, topics.finish()].concat())
 }
 
@@ -91,14 +94,15 @@ impl Topics {
     }
 
     /// Gives a cluster its topics, if the files have any, and returns remarks. `called` is the cluster's
-    /// `name/namespace`. The first cluster also gets the topics that name no cluster.
+    /// `name/namespace`. The first cluster also gets the topics that name no cluster. `label` starts the summary.
     pub(super) fn apply(
         &mut self,
         scenario: &mut Scenario,
+        label: &str,
         called: Option<&str>,
         is_first: bool,
         answers: &Answers,
-    ) -> Result<Vec<String>, Vec<ImportError>> {
+    ) -> Result<Vec<Remark>, Vec<ImportError>> {
         let cluster = self.clusters.iter().find(|cluster| Some(cluster.called().as_str()) == called);
         let is_own = |topic: &mut Declared| match (&topic.owner, cluster) {
             (Some(owner), Some(cluster)) => cluster.manages(owner),
@@ -108,7 +112,7 @@ impl Topics {
         let own: Vec<Declared> = self.declared.extract_if(.., is_own).collect();
         let mut findings = Findings::default();
         check_single_owner(&own, &mut findings);
-        let summary = findings.errors.is_empty().then(|| fit::apply(own, scenario, answers, &mut findings));
+        let summary = findings.errors.is_empty().then(|| fit::apply(own, scenario, label, answers, &mut findings));
         if !findings.errors.is_empty() {
             return Err(findings.errors);
         }
@@ -120,7 +124,7 @@ impl Topics {
     }
 
     /// Returns the remarks about the files, and about the topics that no cluster has taken.
-    pub(super) fn finish(mut self) -> Vec<String> {
+    pub(super) fn finish(mut self) -> Vec<Remark> {
         if let Some(first) = self.declared.first() {
             let names = first_few(&self.declared.iter().map(|topic| &topic.name).collect::<Vec<_>>());
             let text = format_args!("topics of other clusters (see `strimzi.io/cluster` and the namespace): {names}");

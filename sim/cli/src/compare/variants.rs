@@ -8,6 +8,7 @@ use faultline_scenario::expect::Expect;
 use super::CompareArgs;
 use crate::cluster::Chosen;
 use crate::repeat::RepeatCommand;
+use crate::set::Wording;
 use crate::{Failure, plan};
 
 /// Maximum number of variants in a comparison.
@@ -59,7 +60,7 @@ pub(super) fn all(args: &CompareArgs) -> Result<(Vec<Variant>, Vec<String>), Fai
     let (mut variants, mut remarks) = (Vec::<Variant>::new(), Vec::new());
     for (label, named, release) in sources {
         for pairs in combinations(&args.vary)? {
-            let Chosen { mut scenario, words, remarks: mut own, .. } = choose(args, (label, named, release), &pairs)?;
+            let Chosen { mut scenario, words, remarks: mut own, .. } = choose(args, label, named, release, &pairs)?;
             let origin = named.filter(|_| !args.cluster.has_files());
             if args.second.is_some() && !scenario.others.is_empty() {
                 let what = "has several clusters; compare its settings with --vary, or write one cluster into a file of its own";
@@ -80,11 +81,7 @@ pub(super) fn all(args: &CompareArgs) -> Result<(Vec<Variant>, Vec<String>), Fai
             }
             let mut scenario = args.cut.apply(scenario, &mut own)?;
             plan::change(&mut scenario, &args.changes)?;
-            // With `--vary`, omit the "changed:" remarks, since the table of settings shows the same values.
-            for remark in own.into_iter().filter(|remark| pairs.is_empty() || !remark.starts_with("changed: ")) {
-                let is_own = args.second.is_some() && remark.starts_with("changed: ");
-                let remark =
-                    if is_own { remark.replacen("changed", &format!("changed in the {label}"), 1) } else { remark };
+            for remark in own {
                 remarks.extend((!remarks.contains(&remark)).then_some(remark));
             }
             let settings = pairs.iter().map(|(key, value)| format!("{key}={value}"));
@@ -172,8 +169,13 @@ fn combinations(varied: &[Varied]) -> Result<Vec<Vec<Pair>>, Failure> {
 }
 
 /// Loads one variant. The values of `--vary` are added to those of `--set`, so that both are validated together.
-fn choose(args: &CompareArgs, source: (&str, Option<&str>, Option<&str>), pairs: &[Pair]) -> Result<Chosen, Failure> {
-    let (label, named, release) = source;
+fn choose(
+    args: &CompareArgs,
+    label: &str,
+    named: Option<&str>,
+    release: Option<&str>,
+    pairs: &[Pair],
+) -> Result<Chosen, Failure> {
     let mut cluster = args.cluster.clone();
     cluster.onto.set.extend(pairs.iter().cloned());
     let flag = format!("--{label}-version");
@@ -181,13 +183,12 @@ fn choose(args: &CompareArgs, source: (&str, Option<&str>, Option<&str>), pairs:
         let version = Version::parse(release, AnyKafka::parse);
         cluster.kafka_version = Some(version.map_err(|why| Failure::Input(format!("{flag} {release}: {why}")))?);
     }
-    cluster.choose_with_wan(named, "", args.cut.cut.is_some()).map_err(|failure| match failure {
-        Failure::Input(why) if release.is_some() && why.starts_with("--kafka-version") => {
-            Failure::Input(why.replacen("--kafka-version", &flag, 1))
-        }
-        Failure::Input(why) if pairs.iter().any(|(key, _)| why.starts_with(&format!("--set {key}="))) => {
-            Failure::Input(why.replacen("--set", "--vary", 1))
-        }
-        other => other,
-    })
+    let changed = if args.second.is_some() { &format!("changed in the {label}") } else { "changed" };
+    let wording = Wording {
+        version_flag: if release.is_some() { &flag } else { Wording::USUAL.version_flag },
+        varied: pairs,
+        // With `--vary`, the table of settings shows the changes.
+        changed: pairs.is_empty().then_some(changed),
+    };
+    cluster.choose_with_wan_as(named, "", args.cut.cut.is_some(), &wording)
 }

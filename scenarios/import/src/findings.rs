@@ -1,0 +1,187 @@
+//! Collects errors, assumptions and warnings during an import.
+
+use std::fmt;
+
+use faultline_scenario::cluster::Cluster;
+use faultline_scenario::nearest::nearest;
+use faultline_scenario::topology::Topology;
+use faultline_scenario::{NotSimulated, limits};
+use faultline_types::options::OptionError;
+
+use crate::{Answers, ImportError, ImportedCluster, MAX_REPLICAS, NotModelled, NotSimulatedAt};
+
+/// A finding about a line that does not stop the import.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Note {
+    pub(crate) kind: NoteKind,
+    pub(crate) file: String,
+    pub(crate) line: usize,
+    pub(crate) text: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum NoteKind {
+    /// The files do not specify a value.
+    Assumed,
+    /// A line has no effect in the real system, or a limit leaves the import incomplete.
+    Warning,
+    /// The import does not reflect a field or a resource.
+    NotImported,
+}
+
+/// A cluster, and the notes that its `assumptions` show as text.
+pub(crate) type Assembled = (ImportedCluster, Vec<Note>);
+
+/// A line of a file.
+#[derive(Clone, Copy)]
+pub(crate) struct Place<'a> {
+    pub(crate) file: &'a str,
+    pub(crate) line: usize,
+}
+
+/// Errors, assumptions and warnings collected during an import.
+#[derive(Debug, Default)]
+pub(crate) struct Findings {
+    pub(crate) errors: Vec<ImportError>,
+    pub(crate) not_modelled: Vec<NotModelled>,
+    pub(crate) not_simulated: Vec<NotSimulatedAt>,
+    pub(crate) assumptions: Vec<Note>,
+    pub(crate) refusals: Vec<ImportError>,
+    /// Properties whose values are placeholders, each with its first occurrence.
+    pub(crate) filled_in: Vec<(String, usize, String)>,
+}
+
+impl Findings {
+    /// Returns the cluster, or the errors if there are any.
+    pub(crate) fn finish(
+        self,
+        topology: Topology,
+        cluster: Cluster,
+        answers: &Answers,
+    ) -> Result<Assembled, Vec<ImportError>> {
+        let filled_in = self.placeholder_remark();
+        let Self { mut errors, not_modelled, not_simulated, assumptions: mut notes, refusals, .. } = self;
+        notes.splice(0..0, filled_in);
+        let assumptions = notes.iter().map(Note::assumption).collect();
+        errors.sort();
+        // One template may produce the same error for many hosts.
+        errors.dedup();
+        let answers = answers.clone();
+        let imported =
+            ImportedCluster { topology, cluster, not_modelled, not_simulated, assumptions, refusals, answers };
+        if errors.is_empty() { Ok((imported, notes)) } else { Err(errors) }
+    }
+
+    /// Adds the errors and assumptions of `other`.
+    pub(crate) fn merge_errors_and_assumptions(&mut self, other: Self) {
+        self.errors.extend(other.errors);
+        self.assumptions.extend(other.assumptions);
+    }
+
+    /// Adds the findings about an optional mirror. Its errors become notes that it is skipped.
+    pub(crate) fn merge_optional(&mut self, other: Self) {
+        self.not_modelled.extend(other.not_modelled);
+        self.not_simulated.extend(other.not_simulated);
+        self.assumptions.extend(other.assumptions);
+        for ImportError { file, line, message } in other.errors {
+            self.assume(Place { file: &file, line }, format!("skipping this mirror: {message}"));
+        }
+    }
+
+    pub(crate) fn error(&mut self, place: Place<'_>, message: impl Into<String>) {
+        self.errors.push(ImportError { file: place.file.to_owned(), line: place.line, message: message.into() });
+    }
+
+    /// Records a problem that would stop Kafka from starting but does not affect the simulation.
+    pub(crate) fn would_not_start(&mut self, place: Place<'_>, message: String) {
+        self.refusals.push(ImportError { file: place.file.to_owned(), line: place.line, message });
+    }
+
+    pub(crate) fn invalid(&mut self, place: Place<'_>, option: &str, value: &str, expected: &str) {
+        let hint = if value.contains('#') { "; a comment needs a line of its own" } else { "" };
+        self.error(place, format!("`{option}`: `{value}` is not valid; expected {expected}{hint}"));
+    }
+
+    pub(crate) fn assume(&mut self, place: Place<'_>, text: impl Into<String>) {
+        self.note(NoteKind::Assumed, place, text.into());
+    }
+
+    pub(crate) fn warn(&mut self, place: Place<'_>, text: String) {
+        self.note(NoteKind::Warning, place, text);
+    }
+
+    pub(crate) fn note(&mut self, kind: NoteKind, place: Place<'_>, text: String) {
+        self.assumptions.push(Note { kind, file: place.file.to_owned(), line: place.line, text });
+    }
+
+    /// Reports a field or a resource that the import does not reflect.
+    pub(crate) fn not_imported(&mut self, place: Place<'_>, what: impl fmt::Display) {
+        self.note(NoteKind::NotImported, place, what.to_string());
+    }
+
+    /// Reports a limit that leaves the import incomplete.
+    pub(crate) fn limit(&mut self, place: Place<'_>, what: impl fmt::Display) {
+        self.warn(place, limits::reached(what));
+    }
+
+    /// Returns `count`, or [`MAX_REPLICAS`] if it is larger, which is reported.
+    pub(crate) fn replicas(&mut self, place: Place<'_>, count: usize) -> usize {
+        if count > MAX_REPLICAS {
+            self.limit(place, format_args!("only {MAX_REPLICAS} of {count} replicas are imported"));
+        }
+        count.min(MAX_REPLICAS)
+    }
+
+    /// Records an unsimulated setting that could change the result of a run.
+    pub(crate) fn unsimulated(&mut self, place: Place<'_>, what: NotSimulated) {
+        self.not_simulated.push(NotSimulatedAt { file: place.file.to_owned(), line: place.line, what });
+    }
+
+    /// Records a property whose value is a placeholder, so that its default applies.
+    pub(crate) fn filled_in(&mut self, place: Place<'_>, key: &str) {
+        if !self.filled_in.iter().any(|(.., known)| known == key) {
+            self.filled_in.push((place.file.to_owned(), place.line, key.to_owned()));
+        }
+    }
+
+    /// Returns one remark that lists all placeholder properties.
+    pub(crate) fn placeholder_remark(&self) -> Option<Note> {
+        let (file, line, _) = self.filled_in.first()?;
+        let names: Vec<String> = self.filled_in.iter().map(|(.., key)| format!("`{key}`")).collect();
+        let rest = if names.len() == 1 {
+            "is a placeholder; using its default"
+        } else {
+            "are placeholders; using their defaults"
+        };
+        let text = format!("{} {rest}", names.join(", "));
+        Some(Note { kind: NoteKind::Assumed, file: file.clone(), line: *line, text })
+    }
+
+    /// Records the result of setting a property.
+    pub(crate) fn applied<'n>(
+        &mut self,
+        place: Place<'_>,
+        result: Result<(), OptionError>,
+        (key, value): (&str, &str),
+        names: impl IntoIterator<Item = &'n str>,
+    ) {
+        match result {
+            Ok(()) => {}
+            Err(OptionError::Invalid { value, expected, .. }) => self.invalid(place, key, &value, &expected),
+            Err(OptionError::NotModelled(_)) => {
+                if let Some(what) = NotSimulated::of(key, value) {
+                    self.unsimulated(place, what);
+                }
+                // Suggest only likely typos. Most unknown properties are real ones that are not simulated.
+                let near = nearest(key, names).filter(|name| strsim::damerau_levenshtein(name, key) <= 2);
+                let (file, option) = (place.file.to_owned(), key.to_owned());
+                self.not_modelled.push(NotModelled {
+                    file,
+                    line: place.line,
+                    option,
+                    nearest: near.map(str::to_owned),
+                });
+            }
+        }
+    }
+}
