@@ -33,7 +33,8 @@ const LONG: &[&str] = &[
 /// The model has no such option, or the real system would refuse the value too.
 pub(super) fn set(
     place: Place<'_>,
-    (key, value): (&str, &str),
+    key: &str,
+    value: &str,
     mut set: impl FnMut(&str) -> Result<(), OptionError>,
     findings: &mut Findings,
 ) -> Result<(), OptionError> {

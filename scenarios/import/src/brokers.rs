@@ -74,7 +74,7 @@ impl BrokerFile {
             let (place, key, value) = (source.place(&property.key), &*property.key, &*property.value);
             if in_kraft && key == PROTOCOL {
                 // In KRaft mode `metadata.version` replaces this property, so any value is accepted (KIP-778).
-                findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), (key, value), []);
+                findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), key, value, []);
             } else {
                 apply(place, key, value, &mut config, findings);
             }
@@ -189,15 +189,15 @@ fn apply(place: Place<'_>, key: &str, value: &str, config: &mut BrokerConfig, fi
         _ if has_placeholder(value) && is_modelled(key) => {
             findings.filled_in(place, key);
         }
-        PROTOCOL => findings.applied(place, config.set(key, modelled_protocol(value)), (key, value), []),
+        PROTOCOL => findings.applied(place, config.set(key, modelled_protocol(value)), key, value, []),
         _ => {
-            let result = accepted::set(place, (key, value), |value| config.set(key, value), findings);
+            let result = accepted::set(place, key, value, |value| config.set(key, value), findings);
             if matches!(result, Err(OptionError::Invalid { .. })) && is_number_placeholder(value) {
                 return findings.filled_in(place, key);
             }
             let names = BrokerConfig::table();
             let names = names.iter().map(|option| option.name).chain(HANDLED_BY_IMPORTER.iter().copied());
-            findings.applied(place, result, (key, value), names);
+            findings.applied(place, result, key, value, names);
         }
     }
 }
@@ -232,7 +232,7 @@ fn read_id(source: &Source, findings: &mut Findings) -> Id {
         _ => match BrokerConfig::default().set("broker.id", &property.value) {
             Ok(()) => Id::Given(property.value.trim().parse().unwrap_or_default()),
             Err(error) => {
-                findings.applied(source.place(key), Err(error), (key, &property.value), []);
+                findings.applied(source.place(key), Err(error), key, &property.value, []);
                 Id::Open
             }
         },

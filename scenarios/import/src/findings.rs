@@ -162,7 +162,8 @@ impl Findings {
         &mut self,
         place: Place<'_>,
         result: Result<(), OptionError>,
-        (key, value): (&str, &str),
+        key: &str,
+        value: &str,
         names: impl IntoIterator<Item = &'n str>,
     ) {
         match result {

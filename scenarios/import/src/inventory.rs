@@ -119,7 +119,7 @@ impl Inventory {
                         .map(|(name, value)| (name.to_owned(), literal(value)))
                         .collect();
                     for name in self.expand(pattern, file, index + 1) {
-                        self.add(&name, &group, (file, index + 1), variables.clone());
+                        self.add(&name, &group, file, index + 1, variables.clone());
                     }
                 }
             }
@@ -137,7 +137,7 @@ impl Inventory {
         self.group(name).variables.extend(node.get("vars").map(variables).unwrap_or_default());
         for (key, host) in node.get("hosts").map(Node::entries).unwrap_or_default() {
             for host_name in self.expand(&key.name, file, key.at.line) {
-                self.add(&host_name, name, (file, key.at.line), variables(host));
+                self.add(&host_name, name, file, key.at.line, variables(host));
             }
         }
         for (key, child) in node.get("children").map(Node::entries).unwrap_or_default() {
@@ -157,7 +157,7 @@ impl Inventory {
         names
     }
 
-    fn add(&mut self, name: &str, group: &str, (file, line): (&str, usize), variables: Variables) {
+    fn add(&mut self, name: &str, group: &str, file: &str, line: usize, variables: Variables) {
         match self.hosts.iter_mut().find(|host| host.name == name) {
             Some(host) => host.variables.extend(variables),
             None => self.hosts.push(Host { name: name.to_owned(), file: file.to_owned(), line, variables }),

@@ -27,11 +27,11 @@ impl<'a> Node<'a> {
         for option in QuorumConfig::table() {
             let Some(value) = file.source.value(option.name) else { continue };
             let place = file.source.place(option.name);
-            match accepted::set(place, (option.name, value), |value| quorum.set(option.name, value), findings) {
+            match accepted::set(place, option.name, value, |value| quorum.set(option.name, value), findings) {
                 Err(OptionError::Invalid { .. }) if is_number_placeholder(value) => {
                     findings.filled_in(place, option.name);
                 }
-                result => findings.applied(place, result, (option.name, value), []),
+                result => findings.applied(place, result, option.name, value, []),
             }
         }
         Self { file, options: NodeOptions { broker: file.config.clone(), quorum } }

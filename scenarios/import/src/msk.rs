@@ -40,7 +40,7 @@ pub(super) fn read(named: &[several::File<'_>], beside: Beside<'_>, findings: &m
         let mut module = Module::new(all.collect(), beside);
         for file in own {
             for (kind, name, block) in file.resources() {
-                groups.extend(resource(file, (kind, name, block), &mut module, findings));
+                groups.extend(resource(file, kind, name, block, &mut module, findings));
             }
             for (source, block) in file.modules().filter(|(source, _)| is_related(source)) {
                 findings.not_imported(file.place(block), format_args!("module `{source}`: modules are not expanded"));
@@ -82,7 +82,9 @@ fn is_related(name: &str) -> bool {
 /// Imports a resource if it is a cluster, and reports it if it is another Kafka resource.
 fn resource<'a>(
     file: &'a File,
-    (kind, name, block): (&str, &str, &'a Block),
+    kind: &str,
+    name: &str,
+    block: &'a Block,
     module: &mut Module<'a>,
     findings: &mut Findings,
 ) -> Option<Group> {

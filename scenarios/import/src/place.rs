@@ -55,7 +55,7 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
                 let scheduled = broker.source.site.as_ref().filter(|_| is_scheduled);
                 scheduled.map(|site| site.name.as_str()).or(rack).unwrap_or(ONLY_SITE).to_owned()
             }
-            by => by.name(machine, (index, brokers.len()), 0, place, findings),
+            by => by.name(machine, index, brokers.len(), 0, place, findings),
         };
         let site = find_or_add_site(&site, &mut sites, &mut topology);
         hosts.push(host_in(site, machine, &mut parts, &mut topology));
@@ -83,12 +83,12 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
                         find_or_add_site(&site, &mut sites, &mut topology)
                     }
                     (None, None) => {
-                        let voters = (index, server_machines.len());
-                        guessed_site(voters, machine, broker_sites, &topology, (zoo.called, place), findings)
+                        let voters = server_machines.len();
+                        guessed_site(index, voters, machine, broker_sites, &topology, zoo.called, place, findings)
                     }
                 },
                 by => {
-                    let name = by.name(machine, (index, server_machines.len()), brokers.len(), place, findings);
+                    let name = by.name(machine, index, server_machines.len(), brokers.len(), place, findings);
                     find_or_add_site(&name, &mut sites, &mut topology)
                 }
             };
@@ -150,7 +150,8 @@ impl Sites {
     fn name(
         self,
         machine: &str,
-        (index, of): (usize, usize),
+        index: usize,
+        of: usize,
         before: usize,
         place: Place<'_>,
         findings: &mut Findings,
@@ -280,11 +281,13 @@ pub(super) fn push_host(name: String, site: SiteId, topology: &mut Topology) -> 
 /// in the voter's host name is preferred. Otherwise voters are distributed over the sites with brokers, whose number is
 /// `sites`.
 fn guessed_site(
-    (index, of): (usize, usize),
+    index: usize,
+    of: usize,
     host: &str,
     sites: usize,
     topology: &Topology,
-    (called, place): (&str, Place<'_>),
+    called: &str,
+    place: Place<'_>,
     findings: &mut Findings,
 ) -> SiteId {
     if sites < 2 {

@@ -172,7 +172,7 @@ fn resource(
     let rack = fields.text(kafka, &["rack", "topologyKey"]).zip(kafka.get("rack"));
     let (mut sets, mut has_racks) = (Vec::new(), false);
     for pool in &pools {
-        let mut constraints = pool.constraints((file, kafka), fields);
+        let mut constraints = pool.constraints(file, kafka, fields);
         if let Some((label, rack)) = rack {
             has_racks = constraints.spread_over(Place { file, line: rack.at.line }, label, None);
         }

@@ -187,7 +187,7 @@ impl ZooCfg {
             "peerType" => {}
             _ => {
                 // Keys that `QuorumPeerConfig` does not know become system properties with this prefix.
-                let known = match accepted::set(place, (key, value), |value| self.config.set(key, value), findings) {
+                let known = match accepted::set(place, key, value, |value| self.config.set(key, value), findings) {
                     Err(OptionError::NotModelled(_)) => self.config.set(&format!("zookeeper.{key}"), value),
                     result => result,
                 };
@@ -197,7 +197,7 @@ impl ZooCfg {
                     }
                     result => {
                         let names = ZooKeeperConfig::table();
-                        findings.applied(place, result, (key, value), names.iter().map(|option| option.name));
+                        findings.applied(place, result, key, value, names.iter().map(|option| option.name));
                     }
                 }
             }

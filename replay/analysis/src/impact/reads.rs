@@ -248,7 +248,7 @@ impl Reads {
         &mut self,
         diagnosis: &Diagnosis,
         is_rebalancing: impl Fn(&Reader) -> bool,
-        holds_back: impl Fn(ProcessId, (TopicPartition, u64)) -> Option<Reason>,
+        holds_back: impl Fn(ProcessId, TopicPartition, u64) -> Option<Reason>,
         now: Instant,
     ) {
         for ((reader, partition), cursor) in &mut self.cursors {
@@ -257,7 +257,7 @@ impl Reads {
                 let is_rebalancing = is_rebalancing(&self.readers[*reader]);
                 let reason = match diagnosis.read(cursor.consumer, cursor.source, *partition, is_rebalancing) {
                     own @ (Reason::ConsumerDown { .. } | Reason::SourceUnreachable { .. }) => own,
-                    other => holds_back(cursor.consumer, (*partition, cursor.unread)).unwrap_or(other),
+                    other => holds_back(cursor.consumer, *partition, cursor.unread).unwrap_or(other),
                 };
                 cursor.samples.add([reason], now);
             }

@@ -259,12 +259,13 @@ impl Cluster {
         for (producer, partition, since) in self.writes.open().filter(|(.., since)| now - *since >= SAMPLE / 2) {
             let samples = self.samples.entry((producer, partition, since)).or_default();
             let reasons = diagnosis.write(producer, partition, since);
-            samples.add(self.transactions.refine(producer, reasons, (&diagnosis, &self.state), ledger), now);
+            samples.add(self.transactions.refine(producer, reasons, &diagnosis, &self.state, ledger), now);
         }
         let control = &self.control;
         let is_rebalancing = |reader: &Reader| matches!(reader, Reader::Group(group) if control.is_rebalancing(group));
         self.transactions.sample(&diagnosis, &self.state, ledger);
-        let holds_back = |consumer, position| self.transactions.holds_back(consumer, position, ledger);
+        let holds_back =
+            |consumer, partition, position| self.transactions.holds_back(consumer, partition, position, ledger);
         self.reads.sample(&diagnosis, is_rebalancing, holds_back, now);
         self.applications.iter_mut().for_each(|applications| applications.sample(&diagnosis, now));
         self.control.sample(&diagnosis, now);
@@ -328,8 +329,8 @@ impl Cluster {
             }
         }
         causes.extend(unsettled(state, impact));
-        let measured = (state, self.figures.losses());
-        causes.extend(self.transactions.finish((self.id, now), measured, checks, &mut impact.transactions));
+        let losses = self.figures.losses();
+        causes.extend(self.transactions.finish(self.id, now, state, losses, checks, &mut impact.transactions));
 
         let all = [self.failed_steps, causes, loss_causes, read_causes, coordination.causes].into_iter().flatten();
         impact.causes.extend(all.map(|cause| Cause { cluster: self.id, ..cause }));

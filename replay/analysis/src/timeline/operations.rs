@@ -63,7 +63,7 @@ impl OperationTimeline {
         match change {
             Change::Reassigned { partition, stage, before, now } => {
                 let from = if *stage == Stage::Cancelled { before.target() } else { before.original() };
-                self.on_reassigned(at, *partition, *stage, (from, now.target()));
+                self.on_reassigned(at, *partition, *stage, from, now.target());
             }
             Change::PartitionAdded(partition) => {
                 let is_same = |it: &OperationEffect| matches!(it, OperationEffect::PartitionsAdded { topic, .. } if *topic == partition.topic);
@@ -92,7 +92,8 @@ impl OperationTimeline {
         at: Instant,
         first: TopicPartition,
         stage: Stage,
-        (from, to): (Arc<[BrokerId]>, Arc<[BrokerId]>),
+        from: Arc<[BrokerId]>,
+        to: Arc<[BrokerId]>,
     ) {
         let is_same =
             |it: &OperationEffect| matches!(it, OperationEffect::Reassignment { stage: other, .. } if *other == stage);

@@ -39,18 +39,13 @@ pub(super) fn apply(scenario: &mut Scenario, settings: &Settings<'_>, findings: 
             INSTANCE => {}
             REMOTE_ASSIGNOR if settings.named(REMOTE_ASSIGNOR).is_none() => {}
             PROTOCOL => {
-                set_if_supported(
-                    scenario,
-                    (setting, "KIP-848 rebalance protocol"),
-                    |_| setting.value.clone(),
-                    findings,
-                );
+                set_if_supported(scenario, setting, "KIP-848 rebalance protocol", |_| setting.value.clone(), findings);
             }
             GROUP => join_group(scenario, setting, findings),
             RACK => set_racks(scenario, setting, findings),
             ASSIGNORS => {
                 if let Some(value) = simulated_assignors(setting, findings) {
-                    set_if_supported(scenario, (setting, "these partition assignors"), |_| value.clone(), findings);
+                    set_if_supported(scenario, setting, "these partition assignors", |_| value.clone(), findings);
                 }
             }
             _ => set(scenario, setting, findings),
@@ -72,7 +67,8 @@ fn set(scenario: &mut Scenario, setting: &Setting<'_>, findings: &mut Findings) 
 /// returns the value for the entry with a given number, from 1. Returns whether it was set.
 fn set_if_supported(
     scenario: &mut Scenario,
-    (setting, feature): (&Setting<'_>, &str),
+    setting: &Setting<'_>,
+    feature: &str,
     value_for: impl Fn(usize) -> String,
     findings: &mut Findings,
 ) -> bool {
@@ -94,7 +90,7 @@ fn set_if_supported(
 /// of its own.
 fn set_instances(scenario: &mut Scenario, setting: &Setting<'_>, findings: &mut Findings) {
     let name = if has_placeholder(&setting.value) { DEFAULT_INSTANCE } else { &setting.value };
-    if set_if_supported(scenario, (setting, "static group membership"), |number| format!("{name}-{number}"), findings) {
+    if set_if_supported(scenario, setting, "static group membership", |number| format!("{name}-{number}"), findings) {
         findings.assume(setting.place, format!("each consumer has its own `{INSTANCE}`, which begins with `{name}`"));
     }
 }

@@ -86,5 +86,5 @@ fn unknown(place: Place<'_>, key: &str, value: &str, findings: &mut Findings) {
     let options = ProducerConfig::table().into_iter().chain(ConsumerConfig::table());
     let names = options.map(|option| option.name).chain([consumers::GROUP, transactions::ID]);
     let names = names.filter(|name| *name != key && !MODEL_ONLY.contains(name));
-    findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), (key, value), names);
+    findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), key, value, names);
 }

@@ -217,7 +217,7 @@ impl Flows {
             let ends = (ClusterId(clusters[from].part as u8), ClusterId(clusters[to].part as u8));
             let target = scenario.seen_from(ends.1).cluster.kafka;
             let topics = scenario.seen_from(ends.0).workload.named_topics;
-            let config = file.read(flow, scenario.mirror_defaults(ends.1), (&topics, &target), findings);
+            let config = file.read(flow, scenario.mirror_defaults(ends.1), &topics, &target, findings);
             let (from, to) = ends;
             let host = worker_host(scenario, to, findings, source);
             let mirror = Mirror { from, to, workers: vec![host], config, lag: LagBound::default(), stands_by: false };

@@ -171,7 +171,8 @@ impl<'a> File<'a> {
         &mut self,
         flow: Flow<'a>,
         mut config: MirrorConfig,
-        (topics, target): (&[TopicSpec], &Kafka),
+        topics: &[TopicSpec],
+        target: &Kafka,
         findings: &mut Findings,
     ) -> MirrorConfig {
         self.flows.push(flow);
@@ -205,7 +206,7 @@ impl<'a> File<'a> {
             let value = self.source.value(&key).map(str::to_owned).or_else(|| of(&defaults));
             if let Some(value) = value.filter(|value| Some(value) != of(&own).as_ref()) {
                 let result = config.set(&format!("{}{name}", SourceWorkerConfig::PREFIX), &value);
-                findings.applied(self.source.place(&key), result, (&key, &value), []);
+                findings.applied(self.source.place(&key), result, &key, &value, []);
             }
         }
     }
@@ -249,7 +250,7 @@ impl<'a> File<'a> {
                 let value = if (option, value) == ("replication.factor", "-1") { &factor } else { value };
                 match config.set(option, value) {
                     Err(OptionError::NotModelled(_)) => self.not_simulated(line, findings),
-                    result => findings.applied(place, result, (key, value), []),
+                    result => findings.applied(place, result, key, value, []),
                 }
             }
         }
@@ -323,7 +324,7 @@ impl<'a> File<'a> {
             };
             findings.warn(place, format!("no effect on {flow}: `{key}` reaches only {reached}; write {right}"));
         } else if reader != Reader::Worker || !self.simulated.contains(&line.option) {
-            findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), (key, ""), []);
+            findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), key, "", []);
         }
     }
 
@@ -337,6 +338,6 @@ impl<'a> File<'a> {
         let prefix = line.key.strip_suffix(line.option.as_str()).unwrap_or_default();
         let names: Vec<String> = self.simulated.iter().map(|name| format!("{prefix}{name}")).collect();
         let unknown = Err(OptionError::NotModelled(line.key.to_owned()));
-        findings.applied(place, unknown, (line.key, line.value), names.iter().map(String::as_str));
+        findings.applied(place, unknown, line.key, line.value, names.iter().map(String::as_str));
     }
 }

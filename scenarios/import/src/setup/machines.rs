@@ -242,7 +242,8 @@ impl<'a> Machines<'a> {
     /// Edits a file in place. A missing file starts empty if `creates` is set.
     pub(crate) fn change(
         &mut self,
-        (host, path): (&str, &str),
+        host: &str,
+        path: &str,
         by: &Origin,
         creates: bool,
         change: impl FnOnce(&mut Self, Text) -> Option<Text>,

@@ -57,7 +57,7 @@ impl Arguments {
 /// Applies one of [`EDITORS`] on a host.
 pub(crate) fn edit(machines: &mut Machines<'_>, host: &str, module: &str, arguments: &Arguments, origin: &Origin) {
     let path = arguments.path();
-    machines.change((host, path), origin, arguments.is_on("create") || module == "ini_file", |machines, old| {
+    machines.change(host, path, origin, arguments.is_on("create") || module == "ini_file", |machines, old| {
         let new = match module {
             "lineinfile" => line(arguments, &old, origin),
             "replace" => replaced(arguments, &old, origin),

@@ -200,8 +200,8 @@ fn properties(topic: &Declared, findings: &mut Findings) -> Properties {
             kept.insert(key.clone(), value.to_owned());
             Ok(())
         };
-        let result = accepted::set(place, (key, &whole_number(value)), &mut set, findings);
-        findings.applied(place, result, (key, value), ANY_TOPIC.properties());
+        let result = accepted::set(place, key, &whole_number(value), &mut set, findings);
+        findings.applied(place, result, key, value, ANY_TOPIC.properties());
         if scenario_knows(key) && NotSimulated::of(key, value).is_some() {
             kept.insert(key.clone(), value.to_owned());
         }

@@ -6,6 +6,7 @@ mod table;
 mod text;
 
 use std::io::Write;
+use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -98,7 +99,9 @@ pub(super) fn outcomes(args: &OutcomesArgs) -> Result<Exit, Failure> {
     out.flush()?;
     let seeds = args.seeds.1 - args.seeds.0;
     let work = Work::new(((rows.len() * durations.len()) as u64).saturating_mul(seeds), args.jobs)?;
-    let cells = |scenarios: Vec<Scenario>| scenarios.into_iter().map(|one| cell(&work, one, args.seeds)).collect();
+    let cells = |scenarios: Vec<Scenario>| {
+        scenarios.into_iter().map(|one| cell(&work, one, args.seeds.0..args.seeds.1)).collect()
+    };
     let rows = rows.into_iter().map(|(case, scenarios)| (case, cells(scenarios))).collect();
     let exit = work.end().unwrap_or(Exit::Clean);
     let subject = match &args.scenario {
@@ -142,10 +145,10 @@ fn load(scenario: &Scenario) -> String {
 }
 
 /// Runs a scenario with each seed.
-fn cell(work: &Work, scenario: Scenario, seeds: (u64, u64)) -> Cell {
+fn cell(work: &Work, scenario: Scenario, seeds: Range<u64>) -> Cell {
     let scenario = Arc::new(scenario);
     let mut cell = Cell::default();
-    let runs = work.map(seeds.0..seeds.1, |seed| Ended::of(&scenario, seed));
+    let runs = work.map(seeds, |seed| Ended::of(&scenario, seed));
     runs.into_iter().for_each(|(seed, ended)| cell.add(seed, ended));
     cell
 }

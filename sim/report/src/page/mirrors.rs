@@ -67,7 +67,7 @@ impl Mirrors {
                 more: more.to_owned(),
             };
             let lag = &verdict.figures.lag;
-            let stalls = past.into_iter().filter_map(|pause| stall(pause, lag));
+            let stalls = past.into_iter().filter_map(|(from, to)| stall(from, to, lag));
             let stalls: Vec<_> = stalls.map(|span| stretch("unavailable", "replicates nothing", span)).collect();
             let late = lag.split(|(_, lag)| lag.age < LATE).filter_map(|run| Some((run.first()?.0, run.last()?.0)));
             let late: Vec<_> = late.map(|span| stretch("degraded", "replication lags", span)).collect();
@@ -80,7 +80,7 @@ impl Mirrors {
 }
 
 /// Returns the part of a pause in which records were waiting, unless that was shorter than [`STALLED`].
-fn stall((from, to): (Instant, Instant), lag: &[(Instant, Lag)]) -> Option<(Instant, Instant)> {
+fn stall(from: Instant, to: Instant, lag: &[(Instant, Lag)]) -> Option<(Instant, Instant)> {
     let during = &lag[lag.partition_point(|(at, _)| *at <= from)..lag.partition_point(|(at, _)| *at <= to)];
     let (at, lag) = during.iter().rfind(|(_, lag)| lag.records > 0)?;
     let since = from.max(Instant::ZERO + (*at - Instant::ZERO).saturating_sub(lag.age));
@@ -110,8 +110,8 @@ fn a_pause_is_a_stall_only_while_records_wait() {
         (at(second), Lag { records: waited * 10, age: Span::from_secs(waited) })
     };
     let lag: Vec<_> = (0..40).map(sample).collect();
-    assert_eq!(stall((at(5), at(18)), &lag), None, "the source was idle");
-    assert_eq!(stall((at(5), at(21)), &lag), None, "the first record was replicated promptly");
-    assert_eq!(stall((at(5), at(30)), &lag), Some((at(20), at(30))));
-    assert_eq!(stall((at(25), at(30)), &lag), Some((at(25), at(30))));
+    assert_eq!(stall(at(5), at(18), &lag), None, "the source was idle");
+    assert_eq!(stall(at(5), at(21), &lag), None, "the first record was replicated promptly");
+    assert_eq!(stall(at(5), at(30), &lag), Some((at(20), at(30))));
+    assert_eq!(stall(at(25), at(30), &lag), Some((at(25), at(30))));
 }

@@ -46,22 +46,22 @@ impl Partitions {
             _ if self.metadata.is_obsolete(seen) => {}
             Observation::LeaderBegin { partition, leader_epoch, .. } => {
                 let isr = self.all.get(partition).map(|known| known.isr.clone()).unwrap_or_default();
-                self.change(at, *partition, (Some(who), *leader_epoch, isr), &name);
+                self.change(at, *partition, Some(who), *leader_epoch, isr, &name);
             }
             Observation::LeaderEnd { partition, leader_epoch } => {
                 let known = self.all.get(partition).filter(|known| known.leader == Some(who));
                 if let Some(isr) = known.filter(|known| known.epoch == *leader_epoch).map(|known| known.isr.clone()) {
-                    self.change(at, *partition, (None, *leader_epoch, isr), &name);
+                    self.change(at, *partition, None, *leader_epoch, isr, &name);
                 }
             }
             Observation::IsrLocal { partition, leader_epoch, isr, .. } => {
-                self.change(at, *partition, (Some(who), *leader_epoch, isr.to_vec()), &name);
+                self.change(at, *partition, Some(who), *leader_epoch, isr.to_vec(), &name);
             }
             Observation::Down { .. } => {
                 let led = self.all.iter().filter(|(_, known)| known.leader == Some(who));
                 let led: Vec<_> = led.map(|(partition, known)| (*partition, known.epoch, known.isr.clone())).collect();
                 for (partition, epoch, isr) in led {
-                    self.change(at, partition, (None, epoch, isr), &name);
+                    self.change(at, partition, None, epoch, isr, &name);
                 }
             }
             _ => {}
@@ -93,7 +93,9 @@ impl Partitions {
         &mut self,
         at: Instant,
         partition: TopicPartition,
-        (leader, epoch, isr): (Option<ProcessId>, i32, Vec<BrokerId>),
+        leader: Option<ProcessId>,
+        epoch: i32,
+        isr: Vec<BrokerId>,
         name: &impl Fn(ProcessId) -> String,
     ) {
         let start = self.start;

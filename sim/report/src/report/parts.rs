@@ -30,8 +30,8 @@ impl Parts {
         let not_simulated = answer.not_simulated.iter().map(|gap| format!("not simulated: {gap}"));
         let observed = [verdict::headline(answer)].into_iter().chain(effects).chain(not_simulated).collect();
         let plan = &Plan { schedule: as_run(&plan.schedule, &answer.impact.steps, finished.start), ..plan.clone() };
-        let observed = (observed, &answer.impact.steps[..]);
-        Self::assemble(plan, finished, observed, &answer.causes, warnings, answer.status == Status::Pass)
+        let steps = &answer.impact.steps;
+        Self::assemble(plan, finished, observed, steps, &answer.causes, warnings, answer.status == Status::Pass)
     }
 
     /// Like [`Self::of`], with `sentences` in place of a measured impact.
@@ -41,13 +41,14 @@ impl Parts {
             violations::effects(finished, &TopicNames::of(&plan.scenario)).into_iter().map(|effect| effect.text);
         let (observed, causes) =
             (failures.chain(sentences.to_vec()).collect(), violations::causes(&plan.scenario, finished));
-        Self::assemble(plan, finished, (observed, &[]), &causes, warnings, finished.judgement.is_clean())
+        Self::assemble(plan, finished, observed, &[], &causes, warnings, finished.judgement.is_clean())
     }
 
     fn assemble(
         plan: &Plan,
         finished: &Finished,
-        (mut observed, results): (Vec<String>, &[StepResult]),
+        mut observed: Vec<String>,
+        results: &[StepResult],
         causes: &[Cause],
         warnings: &[String],
         passed: bool,

@@ -249,11 +249,12 @@ impl Blocker {
     pub(super) fn fix_of_stall(
         &self,
         producer: ProcessId,
-        place: (TopicPartition, u64),
+        partition: TopicPartition,
+        offset: u64,
         state: &State,
     ) -> Option<String> {
         match self {
-            Self::Hanging => Some(abort_hanging(place, state)),
+            Self::Hanging => Some(abort_hanging(partition, offset, state)),
             Self::ProducerAbsent(_) | Self::Abandoned | Self::CutOff(_) => Some(format!(
                 "{} A successor with the same transactional.id ends the transaction at once.",
                 lower_timeout(producer, state)
@@ -265,7 +266,7 @@ impl Blocker {
 }
 
 /// Returns the commands that end a hanging transaction (KIP-664).
-pub(super) fn abort_hanging((partition, offset): (TopicPartition, u64), state: &State) -> String {
+pub(super) fn abort_hanging(partition: TopicPartition, offset: u64, state: &State) -> String {
     let place = format!("--topic {} --partition {}", state.topics.topic(partition.topic), partition.partition);
     format!(
         "Confirm with `kafka-transactions.sh find-hanging {place}`, then run `kafka-transactions.sh abort {place} \

@@ -48,7 +48,7 @@ pub(super) fn results(
             let unknown = outcome.is_none() && error.is_some();
             let forced_at = txn.decision.filter(|_| is_forced).map(|decision| decision.at);
             let at = forced_at.into_iter().chain(txn.end.map(|end| end.at)).min().unwrap_or(txn.began);
-            let mut cause = why(Some(txn), error, (txn.producer, at), state);
+            let mut cause = why(Some(txn), error, txn.producer, at, state);
             if unknown {
                 cause.text.push_str(&unknown_outcome(txn));
             }
@@ -81,7 +81,7 @@ impl Fatal {
         let Self { producer, at, call, error, stopped } = self;
         let latest = ledger.all().iter().rfind(|txn| txn.producer == producer && txn.began <= at);
         let txn = latest.filter(|_| call != Call::Init);
-        let mut cause = why(txn, Some(error), (producer, at), state);
+        let mut cause = why(txn, Some(error), producer, at, state);
         let is_java = state.producer_config(producer).is_some_and(|config| config.client == ClientProfile::Java);
         let fatal = FatalError {
             cluster,
@@ -116,7 +116,7 @@ impl Fatal {
 }
 
 /// Returns the cause of a failed transaction, or of a failed `initTransactions` if there is no transaction.
-fn why(txn: Option<&Txn>, error: Option<ErrorCode>, (producer, at): (ProcessId, Instant), state: &State) -> Cause {
+fn why(txn: Option<&Txn>, error: Option<ErrorCode>, producer: ProcessId, at: Instant, state: &State) -> Cause {
     let name = state.name(producer);
     let subject = txn.map_or_else(
         || format!("The producer of {name}"),

@@ -202,7 +202,7 @@ impl Events<'_> {
         );
         let fix = format!(
             "{} Keep transaction.partition.verification.enable=true, or use transaction.version=2.",
-            abort_hanging((place.partition, place.offset), self.state)
+            abort_hanging(place.partition, place.offset, self.state)
         );
         Some(Mechanism { defect, cause: cause(id, entry.at, text).with_fix(fix), from: txn.began })
     }

@@ -92,7 +92,8 @@ impl TransactionRecorder {
         &self,
         producer: ProcessId,
         reasons: Vec<Reason>,
-        (diagnosis, state): (&Diagnosis<'_>, &State),
+        diagnosis: &Diagnosis<'_>,
+        state: &State,
         ledger: &Ledger,
     ) -> Vec<Reason> {
         let Some(txn) = ledger.latest(producer).filter(|_| !reasons.iter().any(is_blocking)) else { return reasons };
@@ -107,7 +108,8 @@ impl TransactionRecorder {
     pub(super) fn holds_back(
         &self,
         consumer: ProcessId,
-        (partition, position): (TopicPartition, u64),
+        partition: TopicPartition,
+        position: u64,
         ledger: &Ledger,
     ) -> Option<Reason> {
         let txn = self.stalls.holder(partition, position).filter(|_| self.isolated.contains(&consumer))?;
@@ -117,8 +119,10 @@ impl TransactionRecorder {
     /// Adds the results of a run that ends `now` to `impact`, and returns their causes.
     pub(super) fn finish(
         self,
-        (cluster, now): (ClusterId, Instant),
-        (state, losses): (&State, &Losses),
+        cluster: ClusterId,
+        now: Instant,
+        state: &State,
+        losses: &Losses,
         checks: &CheckResults,
         impact: &mut TransactionImpact,
     ) -> Vec<Cause> {

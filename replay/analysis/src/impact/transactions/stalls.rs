@@ -63,7 +63,7 @@ impl Stalls {
                 TxnEvent::Unstable { partition, first_offset } if leads(partition) => {
                     self.release(*partition, seen.at);
                     if let Some(offset) = first_offset {
-                        self.hold((*partition, *offset), state, ledger);
+                        self.hold(*partition, *offset, state, ledger);
                     }
                 }
                 _ => {}
@@ -78,7 +78,7 @@ impl Stalls {
         }
     }
 
-    fn hold(&mut self, (partition, offset): (TopicPartition, u64), state: &State, ledger: &Ledger) {
+    fn hold(&mut self, partition: TopicPartition, offset: u64, state: &State, ledger: &Ledger) {
         let writer = self.writers.get(&partition).and_then(|writers| writers.range(..=offset).next_back());
         let Some((_, &txn)) = writer else { return };
         if let Some(hold) = self.latest.get_mut(&partition).filter(|it| (it.offset, it.txn) == (offset, txn)) {
@@ -157,7 +157,7 @@ impl Stall {
             about(stall.duration()),
             self.blocker.text(txn.producer, state),
         );
-        let fix = self.blocker.fix_of_stall(txn.producer, (stall.partition, stall.offset), state);
+        let fix = self.blocker.fix_of_stall(txn.producer, stall.partition, stall.offset, state);
         let duration = if explains == Symptom::Violation { Span::ZERO } else { stall.duration() };
         Cause { fix, duration, ..Cause::new(stall.cause, explains, stall.from, text) }
     }

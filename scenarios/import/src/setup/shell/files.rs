@@ -29,7 +29,7 @@ impl Shell<'_, '_> {
         }
         // Most files that scripts append to are unrelated to the servers, so their old contents are not looked up.
         if paths::is_configuration(&path) || self.machines.has(&self.host, &path) {
-            self.machines.change((&self.host, &path), &self.origin, true, |_, mut old| {
+            self.machines.change(&self.host, &path, &self.origin, true, |_, mut old| {
                 old.append(text);
                 Some(old)
             });
@@ -132,7 +132,7 @@ impl Shell<'_, '_> {
                 self.machines
                     .remark(&origin, format!("the file `{path}` is unknown, so this `sed` edit is not followed"));
             } else if paths::is_configuration(&path) || self.machines.has(&self.host, &path) {
-                self.machines.change((&self.host, &path), &origin, false, |machines, old| {
+                self.machines.change(&self.host, &path, &origin, false, |machines, old| {
                     let new = sed.apply(&old, &origin).inspect_err(|why| why.report_limit(machines, &origin)).ok();
                     match new {
                         None => machines.not_followed(&origin, "this `sed` command", &path),
