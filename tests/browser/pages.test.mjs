@@ -178,6 +178,15 @@ test("the topology shows who is cut from whom at the cursor", async () => {
   await page.close();
 });
 
+test("faults add up even if one label contains the other", async () => {
+  const { page } = await open("network.html");
+  const lanes = [0, 1].map((host) => ({ host_id: host, site: "dc1" }));
+  const faults = ["delay +5ms loss 1%", "loss 1%", "loss 1%"].map((label) => ({ kind: "slow", label, paths: [[[0], [1]]] }));
+  const label = await page.evaluate(`faultline.network(...${JSON.stringify([lanes, faults])}).between(0, 1).label`);
+  assert.equal(label, "delay +5ms loss 1%; loss 1%");
+  await page.close();
+});
+
 test("the header shows the verdict in its colour, with its causes", async () => {
   const colours = new Set();
   for (const [file, status] of [["passing.html", "PASS"], ["network.html", "DEGRADED"], ["failing.html", "FAIL"]]) {

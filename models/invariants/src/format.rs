@@ -16,7 +16,7 @@ pub(super) fn or_none(item: Option<impl Display>) -> String {
 }
 
 /// Formats a time in seconds relative to `start`, the end of the warm-up: `+12.345`.
-pub(super) fn moment(at: Instant, start: Instant) -> String {
+pub fn moment(at: Instant, start: Instant) -> String {
     let (sign, span) = if at >= start { ('+', at - start) } else { ('-', start - at) };
     format!("{sign}{}.{:03}", span.as_ms() / 1_000, span.as_ms() % 1_000)
 }

@@ -59,6 +59,7 @@ pub use checker::InvariantChecker;
 pub use config::{CheckerConfig, GroupInfo, OperationsInfo, PartitionInfo, ProcessInfo, ProcessKind, TransactionsInfo};
 pub use coverage::Coverage;
 pub use family::Family;
+pub use format::moment;
 pub use mirrors::{Heartbeats, Lag, MirrorChecker, MirrorFigures, MirrorInfo};
 pub use not_checked::NOT_CHECKED;
 pub use recovery::survivors::Damage;

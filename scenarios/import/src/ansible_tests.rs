@@ -1,5 +1,6 @@
 //! Tests for importing Ansible inventories and templates.
 
+use super::tests::detected;
 use super::{Answers, Files, ImportedCluster, Kind, clusters, kind};
 
 const INVENTORY: &str = "\
@@ -30,17 +31,9 @@ default.replication.factor={{ [replicas, groups.kafka | length] | min }}
 
 /// Imports `files`. `others` are neighbouring files that the importer may look up.
 fn read(files: &[(&str, &str)], others: &[(&str, &str)]) -> Result<ImportedCluster, Vec<String>> {
-    let of = |wanted: Kind| -> Vec<(&str, &str)> {
-        files.iter().copied().filter(|(file, text)| kind(file, text) == Some(wanted)).collect()
-    };
     let normal = |path: &str| path.replace("templates/../", "");
     let beside = |path: &str| others.iter().find(|(name, _)| *name == normal(path)).map(|(_, text)| (*text).to_owned());
-    let (brokers, ensembles, deployments) = (of(Kind::Broker), of(Kind::Ensemble), of(Kind::Deployment));
-    assert_eq!(brokers.len() + ensembles.len() + deployments.len(), files.len());
-    let files = Files { brokers: &brokers, ensembles: &ensembles, deployments: &deployments, ..Files::default() };
-    let imported = clusters(&files, &beside, &Answers::default());
-    let mut imported = imported.map_err(|errors| errors.iter().map(ToString::to_string).collect::<Vec<_>>())?;
-    Ok(imported.clusters.remove(0).1)
+    detected(files, &beside).map_err(|errors| errors.iter().map(ToString::to_string).collect())
 }
 
 /// Summarises brokers (with host and site), ZooKeeper servers, replication factor and version.

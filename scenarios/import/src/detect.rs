@@ -73,7 +73,7 @@ pub fn kind(file: &str, text: &str) -> Option<Kind> {
 }
 
 /// Like `kind`, but without interpreting scripts.
-fn kind_as_written(file: &str, text: &str) -> Option<Kind> {
+pub(crate) fn kind_as_written(file: &str, text: &str) -> Option<Kind> {
     if is_terraform(file) {
         return Some(Kind::Description);
     }

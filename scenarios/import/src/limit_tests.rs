@@ -1,19 +1,15 @@
 //! Every limit that shortens an import is reported.
 
-use super::{Answers, Files, Kind, clusters, kind};
+use super::Answers;
+use super::tests::detected;
 
 const TEMPLATE: &str = "broker.id={{ id }}\nzookeeper.connect=zk:2181\n";
 const INVENTORY: (&str, &str) = ("hosts.ini", "[kafka]\nk1\n");
 
 /// Imports `files`, with `others` next to them. Returns the number of brokers and the remarks on limits.
 fn imported(files: &[(&str, &str)], others: &[(&str, &str)]) -> (usize, Vec<String>) {
-    let of = |wanted| -> Vec<(&str, &str)> {
-        files.iter().copied().filter(|(file, text)| kind(file, text) == Some(wanted)).collect()
-    };
     let beside = |path: &str| others.iter().find(|(name, _)| *name == path).map(|(_, text)| (*text).to_owned());
-    let [brokers, descriptions, deployments] = [Kind::Broker, Kind::Description, Kind::Deployment].map(of);
-    let files = Files { brokers: &brokers, descriptions: &descriptions, deployments: &deployments, ..Files::default() };
-    let cluster = clusters(&files, &beside, &Answers::default()).unwrap().clusters.remove(0).1;
+    let cluster = detected(files, &beside).unwrap();
     let limits = cluster.remarks().into_iter().filter(|remark| remark.contains("limit reached")).collect();
     (cluster.cluster.kafka.brokers.len(), limits)
 }

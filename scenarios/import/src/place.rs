@@ -83,8 +83,7 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
                         find_or_add_site(&site, &mut sites, &mut topology)
                     }
                     (None, None) => {
-                        let voters = server_machines.len();
-                        guessed_site(index, voters, machine, broker_sites, &topology, zoo.called, place, findings)
+                        guessed_site(index, server_machines.len(), machine, broker_sites, &topology, zoo, findings)
                     }
                 },
                 by => {
@@ -286,8 +285,7 @@ fn guessed_site(
     host: &str,
     sites: usize,
     topology: &Topology,
-    called: &str,
-    place: Place<'_>,
+    zoo: &ZooCfg,
     findings: &mut Findings,
 ) -> SiteId {
     if sites < 2 {
@@ -298,8 +296,9 @@ fn guessed_site(
     if let (Some(site), None) = (named.next(), named.next()) {
         return site;
     }
+    let called = zoo.called;
     let text = format!("the files do not say which site each {called} is in; spreading them over the sites in order");
-    findings.assume(place, text);
+    findings.assume(zoo.servers[index].place(), text);
     SiteId((index * sites / of.max(1)) as u16)
 }
 

@@ -5,7 +5,7 @@ use faultline_scenario::expect::{Bound, Expect, Gauge};
 use faultline_scenario::monitoring::Monitoring;
 use faultline_scenario::scenario::{Phases, Restart, Rollback, Scenario, Tcp};
 use faultline_scenario::workload::{ClientGroup, Workload};
-use faultline_types::id::{ClusterId, HostId};
+use faultline_types::id::ClusterId;
 use faultline_types::kafka::config::{ConsumerConfig, OffsetReset};
 use faultline_types::time::Span;
 

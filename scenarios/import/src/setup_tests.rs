@@ -1,18 +1,13 @@
 //! Tests for scripts and Ansible tasks that generate configuration files.
 
-use super::{Answers, Files, ImportedCluster, Kind, clusters, is_setup, kind};
+use super::tests::detected;
+use super::{Answers, Files, ImportedCluster, clusters, is_setup};
 
 /// Imports `files`. `others` are neighbouring files that the importer may look up.
 fn read(files: &[(&str, &str)], others: &[(&str, &str)]) -> ImportedCluster {
-    let of = |wanted: Kind| -> Vec<(&str, &str)> {
-        files.iter().copied().filter(|(file, text)| kind(file, text) == Some(wanted)).collect()
-    };
     let beside =
         |path: &str| files.iter().chain(others).find(|(name, _)| *name == path).map(|(_, text)| (*text).to_owned());
-    let [brokers, ensembles, deployments] = [Kind::Broker, Kind::Ensemble, Kind::Deployment].map(of);
-    assert_eq!(brokers.len() + ensembles.len() + deployments.len(), files.len());
-    let files = Files { brokers: &brokers, ensembles: &ensembles, deployments: &deployments, ..Files::default() };
-    clusters(&files, &beside, &Answers::default()).unwrap().clusters.remove(0).1
+    detected(files, &beside).unwrap()
 }
 
 /// Summarises each broker with its host and the value of `option`, the ZooKeeper servers or controllers, and the

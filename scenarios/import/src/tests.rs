@@ -16,6 +16,19 @@ fn import(brokers: &[&str], zoo: &str) -> Result<ImportedCluster, Vec<ImportErro
     cluster(&files, ("zoo.cfg", zoo))
 }
 
+/// Imports the files as the kinds that are detected, and returns the first cluster.
+pub(super) fn detected(all: &[File<'_>], beside: Beside<'_>) -> Result<ImportedCluster, Vec<ImportError>> {
+    let of = |wanted| Vec::from_iter(all.iter().copied().filter(|(file, text)| kind(file, text) == Some(wanted)));
+    let lists = [Kind::Broker, Kind::Ensemble, Kind::Description, Kind::Deployment].map(of);
+    assert_eq!(lists.concat().len(), all.len());
+    let [brokers, ensembles, descriptions, deployments] = &lists;
+    let files = Files { brokers, ensembles, descriptions, deployments, ..Files::default() };
+    let mut imported = clusters(&files, beside, &Answers::default())?;
+    let (_, cluster) = imported.clusters.remove(0);
+    assert_eq!(super::Remark::lines(&cluster.remarks_for(&imported.notes[0], false)), cluster.remarks());
+    Ok(cluster)
+}
+
 /// Imports the descriptions and returns the first cluster.
 pub(super) fn descriptions(
     descriptions: &[File<'_>],

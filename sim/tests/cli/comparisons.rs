@@ -77,6 +77,8 @@ fn compare_refuses_invalid_comparisons() {
         ("three-zones", "--vary"),
         ("three-zones --vary acks=1", "two or more different values"),
         ("three-zones --vary acks=1,2", "--vary acks=2: expected 0, 1 or all"),
+        ("three-zones --set retries=1 --vary acks=1,2", "--vary acks=2:"),
+        ("three-zones --set acks=2 --vary acks=0,1", "--set acks=2:"),
         ("three-zones --vary acks=all,-1", "all variants are identical"),
         ("three-zones --vary acks=0,1 --vary acks=1,all", "given twice"),
         ("three-zones --vary rate=1,2,3,4,5,6 --vary topics=1,2,3,4,5,6", "36 combinations; at most 32"),

@@ -64,6 +64,13 @@ pub(super) struct Throttled {
     pub(super) step: StepName,
 }
 
+/// A process, and the id under which it has registered.
+#[derive(Clone, Copy)]
+pub(super) struct Identity {
+    pub(super) id: BrokerId,
+    pub(super) process: ProcessId,
+}
+
 impl Operations {
     /// Handles an observation, and returns its changes to the stored metadata.
     pub(super) fn observe(&mut self, seen: &Observed, kafka: &Kafka) -> Vec<Change> {
@@ -141,10 +148,10 @@ impl Operations {
 
     /// Returns the value of a property that topics and brokers share, as `broker` has applied it. For `None`, or a
     /// broker that has applied nothing yet, returns the stored value.
-    pub(super) fn property(&self, name: &str, topic: Topic, broker: Option<(BrokerId, ProcessId)>) -> Option<&str> {
-        let applied = broker.and_then(|(_, process)| self.applied.get(&process));
+    pub(super) fn property(&self, name: &str, topic: Topic, broker: Option<Identity>) -> Option<&str> {
+        let applied = broker.and_then(|broker| self.applied.get(&broker.process));
         let configs = applied.map_or(self.metadata.configs(), |configs| configs);
-        levels(topic, broker.map(|(id, _)| id)).find_map(|resource| configs.get(resource, name)).map(str::trim)
+        levels(topic, broker.map(|broker| broker.id)).find_map(|resource| configs.get(resource, name)).map(str::trim)
     }
 
     /// Returns the step that set the stored value of such a property.
@@ -172,8 +179,8 @@ impl Operations {
     pub(super) fn throttle(
         &self,
         partition: TopicPartition,
-        leader: (BrokerId, ProcessId),
-        follower: (BrokerId, ProcessId),
+        leader: Identity,
+        follower: Identity,
     ) -> Option<Throttled> {
         let sides = [(Throttle::Leader, leader), (Throttle::Follower, follower)];
         sides.into_iter().filter_map(|(side, broker)| self.side_throttle(side, partition, broker)).min()
@@ -184,7 +191,7 @@ impl Operations {
         &self,
         side: Throttle,
         partition: TopicPartition,
-        (id, process): (BrokerId, ProcessId),
+        Identity { id, process }: Identity,
     ) -> Option<Throttled> {
         let configs = self.applied.get(&process).filter(|configs| configs.is_throttled(side, partition, id))?;
         let step = self.setter(side.rate_property(), partition.topic, Some(id));

@@ -15,7 +15,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::Replication;
 use super::obstacle::Obstacle;
-use super::operations::{Operations, StepName};
+use super::operations::{Identity, Operations, StepName};
 use crate::timeline::faults::ActiveFaults;
 use crate::timeline::metadata::{Change, is_step};
 use crate::timeline::topics::TopicNames;
@@ -397,8 +397,8 @@ impl State {
     }
 
     /// Returns the id under which a process has registered, with the process.
-    pub(super) fn identity(&self, process: ProcessId) -> Option<(BrokerId, ProcessId)> {
-        self.brokers.iter().find(|(_, it)| **it == process).map(|(id, _)| (*id, process))
+    pub(super) fn identity(&self, process: ProcessId) -> Option<Identity> {
+        self.brokers.iter().find(|(_, it)| **it == process).map(|(id, _)| Identity { id: *id, process })
     }
 
     /// Returns the current process of a broker.
@@ -428,7 +428,7 @@ impl State {
         };
         let value = if self.is_strict(broker) { configured.min(self.replica_count(partition)) } else { configured };
         let step = (configured != self.configured_min_isr(partition.topic)).then(|| {
-            let setter = operations.setter(MIN_ISR, partition.topic, identity.map(|(id, _)| id));
+            let setter = operations.setter(MIN_ISR, partition.topic, identity.map(|broker| broker.id));
             setter.or(installed.map(|(_, step)| step.clone()))
         });
         MinIsr { value, step: step.flatten() }

@@ -6,7 +6,7 @@ use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::kafka::transaction::IsolationLevel;
 use faultline_types::time::Span;
 
-use super::super::{Answers, AnyKafka, Kind, Version, files, is_detail, kind};
+use super::super::{Answers, AnyKafka, Kind, Version, clients, files, is_detail, kind};
 use super::*;
 
 /// Three brokers in three racks, each with the lines in `more`.

@@ -7,7 +7,7 @@ mod options;
 
 use faultline_scenario::mirror::{LagBound, Mirror};
 use faultline_scenario::scenario::Scenario;
-use faultline_scenario::topology::{Clock, Disk, Host, SiteId};
+use faultline_scenario::topology::SiteId;
 use faultline_types::id::{ClusterId, HostId};
 use faultline_types::time::Span;
 

@@ -311,11 +311,7 @@ fn table(matrix: &[Outcome]) -> String {
 fn grid(title: &str, matrix: &[Outcome]) -> Part {
     let row = |outcome: &Outcome| {
         let mut cells = cells(outcome).map(|text| Cell { text, ..Cell::default() });
-        cells[0].tone = match outcome.status {
-            Status::Pass => Tone::Good,
-            Status::Degraded => Tone::Slight,
-            Status::Fail => Tone::Bad,
-        };
+        cells[0].tone = crate::tally::tone(outcome.status);
         cells[5].tone = outcome.meets_goal.map_or(Tone::None, |met| if met { Tone::Good } else { Tone::Bad });
         Row { name: outcome.failure.clone(), about: outcome.headline.clone(), cells: cells.into() }
     };

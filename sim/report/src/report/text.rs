@@ -8,6 +8,7 @@ use faultline_analysis::timeline::event::Event;
 use faultline_analysis::timeline::repeats::collapse_repeats;
 use faultline_analysis::timeline::{about, many};
 use faultline_analysis::verdict::checker;
+pub use faultline_invariants::moment;
 use faultline_record::record::Outcome;
 use faultline_run::run::Finished;
 use faultline_scenario::cluster::{Cluster, FIXED};
@@ -296,12 +297,6 @@ fn write_line(out: &mut String, line: &Line, start: Instant) {
     let lasted = line.until - line.at;
     let lasted = if lasted >= Span::from_ms(50) { format!(" (within {})", about(lasted)) } else { String::new() };
     let _ = writeln!(out, "  {:>10}  {:<10} {}{lasted}", moment(line.at, start), line.topic, line.text);
-}
-
-/// Formats a time in seconds from the end of the warm-up.
-pub fn moment(at: Instant, start: Instant) -> String {
-    let (sign, span) = if at >= start { ('+', at - start) } else { ('-', start - at) };
-    format!("{sign}{}.{:03}", span.as_ns() / 1_000_000_000, span.as_ms() % 1_000)
 }
 
 /// Formats the last lines: the fingerprint and the commands to run next. `again` is the command line that repeats the

@@ -234,6 +234,5 @@ const fn version_number(version: TxnVersion) -> u8 {
 
 /// Formats a moment as the timeline does: `+12.345 s`.
 fn moment(at: Instant, state: &State) -> String {
-    let (sign, span) = if at >= state.start { ('+', at - state.start) } else { ('-', state.start - at) };
-    format!("{sign}{}.{:03} s", span.as_ms() / 1_000, span.as_ms() % 1_000)
+    format!("{} s", faultline_invariants::moment(at, state.start))
 }

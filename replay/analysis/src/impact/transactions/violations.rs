@@ -71,24 +71,13 @@ impl Evidence<'_> {
             let fix = cause.fix.clone().or_else(|| Some(RESTART_COORDINATOR.to_owned()));
             return Some(finding(Cause { fix, ..cause }, None, Some(subject(&self.ledger.all()[stall.txn]))));
         }
-        if violation.law == Invariant::AbortedRead && !self.exposes_abort(violation) {
+        if violation.law == Invariant::AbortedRead && !exposes_abort(violation, self.ledger.all(), self.isolated) {
             return None;
         }
         let (text, fix) = consequence(violation)?;
         let cause = Cause::new(CauseId::BrokenTransaction, Symptom::Violation, violation.at, text.to_owned());
         let named = self.ledger.all().iter().rfind(|it| it.began <= violation.at && names(violation, &it.id));
         Some(finding(cause.with_fix(fix), None, named.map(subject)))
-    }
-
-    /// Returns whether an aborted read concerns a transaction, and not just a failed send. It shows either when a
-    /// `read_committed` consumer reads after an abort, or when an application aborts what was already read.
-    fn exposes_abort(&self, violation: &Violation) -> bool {
-        self.ledger.all().iter().filter(|txn| txn.began <= violation.at).any(|txn| {
-            let abort = txn.end.filter(|end| end.outcome == Some(Outcome::Abort));
-            let is_aborted = abort.is_some() || txn.decision.is_some_and(|it| it.outcome == Outcome::Abort);
-            is_aborted && self.isolated.contains(&violation.process)
-                || txn.producer == violation.process && abort.is_some_and(|end| end.at == violation.at)
-        })
     }
 
     /// Returns the latest mechanism that can lead to the violation, preferably of the id that the violation names.
@@ -191,4 +180,40 @@ fn consequence(violation: &Violation) -> Option<(&'static str, &'static str)> {
         ),
         _ => return None,
     })
+}
+
+/// Returns whether an aborted read concerns a transaction, and not just a failed send. It shows either when a
+/// `read_committed` consumer reads after an abort, or when an application aborts what was already read.
+fn exposes_abort(violation: &Violation, txns: &[Txn], isolated: &BTreeSet<ProcessId>) -> bool {
+    txns.iter().filter(|txn| txn.began <= violation.at).any(|txn| {
+        let abort = txn.end.filter(|end| end.outcome == Some(Outcome::Abort));
+        let is_aborted = abort.is_some() || txn.decision.is_some_and(|it| it.outcome == Outcome::Abort);
+        is_aborted && isolated.contains(&violation.process)
+            || txn.producer == violation.process && abort.is_some_and(|end| end.at == violation.at)
+    })
+}
+
+#[test]
+fn an_aborted_read_concerns_a_transaction_only_after_an_abort() {
+    let [producer, reader, other] = [0, 1, 2].map(ProcessId);
+    let at = Instant::ZERO;
+    let exposed = |outcome| {
+        let txns = [Txn {
+            producer,
+            id: TransactionalId("t".into()),
+            version: faultline_types::kafka::transaction::TxnVersion::V2,
+            began: at,
+            last_send: at,
+            partitions: Vec::new(),
+            end: Some(crate::verdict::ledger::End { at, outcome: Some(outcome), error: None }),
+            decision: None,
+        }];
+        [producer, reader, other].map(|process| {
+            let what = "(read_committed)".to_owned();
+            let violation = Violation { law: Invariant::AbortedRead, at, process, what, state: String::new() };
+            exposes_abort(&violation, &txns, &[reader].into())
+        })
+    };
+    assert_eq!(exposed(Outcome::Abort), [true, true, false]);
+    assert_eq!(exposed(Outcome::Commit), [false; 3]);
 }

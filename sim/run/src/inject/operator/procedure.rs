@@ -35,7 +35,7 @@ pub(super) struct Memory {
 pub(super) enum Then {
     /// Only checks for errors.
     Check,
-    /// Checks for errors, and reports the number of partitions that the request changed, with this participle.
+    /// Checks for errors, and reports the number of partitions that the request changed.
     Count(Change),
     /// Elects leaders for the described partitions.
     Elect(ElectionType, Partitions),
