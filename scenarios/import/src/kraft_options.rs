@@ -27,11 +27,11 @@ impl<'a> Node<'a> {
         for option in QuorumConfig::table() {
             let Some(value) = file.source.value(option.name) else { continue };
             let place = file.source.place(option.name);
-            match accepted::set(place, (option.name, value), |value| quorum.set(option.name, value), findings) {
+            match accepted::set(place, option.name, value, |value| quorum.set(option.name, value), findings) {
                 Err(OptionError::Invalid { .. }) if is_number_placeholder(value) => {
                     findings.filled_in(place, option.name);
                 }
-                result => findings.applied(place, result, (option.name, value), []),
+                result => findings.applied(place, result, option.name, value, []),
             }
         }
         Self { file, options: NodeOptions { broker: file.config.clone(), quorum } }
@@ -80,7 +80,7 @@ pub(super) fn read(files: &[BrokerFile], release: KraftRelease, findings: &mut F
     for (each, is_broker, other) in [(&brokers, true, &of_controllers), (&controllers, false, &of_brokers)] {
         for Node { file, options } in each.iter().filter(|node| roles(&node.file.source) == (is_broker, !is_broker)) {
             for misplaced in Misplaced::find(release, is_broker, [options, &defaults, other]) {
-                findings.assume(file.source.place(&misplaced.option), misplaced.to_string());
+                findings.warn(file.source.place(&misplaced.option), misplaced.to_string());
                 all.push(misplaced);
             }
         }

@@ -55,7 +55,7 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
                 let scheduled = broker.source.site.as_ref().filter(|_| is_scheduled);
                 scheduled.map(|site| site.name.as_str()).or(rack).unwrap_or(ONLY_SITE).to_owned()
             }
-            by => by.name(machine, (index, brokers.len()), 0, place, findings),
+            by => by.name(machine, index, brokers.len(), 0, place, findings),
         };
         let site = find_or_add_site(&site, &mut sites, &mut topology);
         hosts.push(host_in(site, machine, &mut parts, &mut topology));
@@ -79,16 +79,15 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
                     (Some(site), _) => find_or_add_site(site, &mut sites, &mut topology),
                     (None, Some(Named::Site(site))) => site,
                     (None, Some(Named::Tiebreaker(site))) => {
-                        findings.assume(place, format!("`{machine}` is in a site of its own, judging by its name"));
+                        findings.assume(place, format!("`{machine}` is in a site of its own, based on its name"));
                         find_or_add_site(&site, &mut sites, &mut topology)
                     }
                     (None, None) => {
-                        let voters = (index, server_machines.len());
-                        guessed_site(voters, machine, broker_sites, &topology, (zoo.called, place), findings)
+                        guessed_site(index, server_machines.len(), machine, broker_sites, &topology, zoo, findings)
                     }
                 },
                 by => {
-                    let name = by.name(machine, (index, server_machines.len()), brokers.len(), place, findings);
+                    let name = by.name(machine, index, server_machines.len(), brokers.len(), place, findings);
                     find_or_add_site(&name, &mut sites, &mut topology)
                 }
             };
@@ -150,7 +149,8 @@ impl Sites {
     fn name(
         self,
         machine: &str,
-        (index, of): (usize, usize),
+        index: usize,
+        of: usize,
         before: usize,
         place: Place<'_>,
         findings: &mut Findings,
@@ -260,7 +260,11 @@ fn host_in<'a>(site: SiteId, machine: &'a str, parts: &mut Vec<(&'a str, HostId)
 }
 
 fn add_host(name: &str, site: SiteId, topology: &mut Topology) -> HostId {
-    let name = unused(&word(name), topology);
+    push_host(unused(&word(name), topology), site, topology)
+}
+
+/// Adds a host with default hardware.
+pub(super) fn push_host(name: String, site: SiteId, topology: &mut Topology) -> HostId {
     topology.hosts.push(Host {
         name,
         site,
@@ -276,11 +280,12 @@ fn add_host(name: &str, site: SiteId, topology: &mut Topology) -> HostId {
 /// in the voter's host name is preferred. Otherwise voters are distributed over the sites with brokers, whose number is
 /// `sites`.
 fn guessed_site(
-    (index, of): (usize, usize),
+    index: usize,
+    of: usize,
     host: &str,
     sites: usize,
     topology: &Topology,
-    (called, place): (&str, Place<'_>),
+    zoo: &ZooCfg,
     findings: &mut Findings,
 ) -> SiteId {
     if sites < 2 {
@@ -291,8 +296,9 @@ fn guessed_site(
     if let (Some(site), None) = (named.next(), named.next()) {
         return site;
     }
+    let called = zoo.called;
     let text = format!("the files do not say which site each {called} is in; spreading them over the sites in order");
-    findings.assume(place, text);
+    findings.assume(zoo.servers[index].place(), text);
     SiteId((index * sites / of.max(1)) as u16)
 }
 

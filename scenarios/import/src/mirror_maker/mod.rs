@@ -7,7 +7,7 @@ mod options;
 
 use faultline_scenario::mirror::{LagBound, Mirror};
 use faultline_scenario::scenario::Scenario;
-use faultline_scenario::topology::{Clock, Disk, Host, SiteId};
+use faultline_scenario::topology::SiteId;
 use faultline_types::id::{ClusterId, HostId};
 use faultline_types::time::Span;
 
@@ -217,7 +217,7 @@ impl Flows {
             let ends = (ClusterId(clusters[from].part as u8), ClusterId(clusters[to].part as u8));
             let target = scenario.seen_from(ends.1).cluster.kafka;
             let topics = scenario.seen_from(ends.0).workload.named_topics;
-            let config = file.read(flow, scenario.mirror_defaults(ends.1), (&topics, &target), findings);
+            let config = file.read(flow, scenario.mirror_defaults(ends.1), &topics, &target, findings);
             let (from, to) = ends;
             let host = worker_host(scenario, to, findings, source);
             let mirror = Mirror { from, to, workers: vec![host], config, lag: LagBound::default(), stands_by: false };
@@ -252,15 +252,7 @@ pub(super) fn worker_host(scenario: &mut Scenario, to: ClusterId, findings: &mut
         source.place("clusters"),
         format!("MirrorMaker runs in {place}, next to cluster {}", target.cluster_name),
     );
-    scenario.topology.hosts.push(Host {
-        name,
-        site,
-        disk: Disk::default(),
-        clock: Clock::default(),
-        thread_delay: Host::THREAD_DELAY,
-        tcp: None,
-    });
-    HostId(scenario.topology.hosts.len() as u16 - 1)
+    crate::place::push_host(name, site, &mut scenario.topology)
 }
 
 /// Reports settings with which the target's brokers would reject the flow.

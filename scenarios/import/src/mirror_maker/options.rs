@@ -14,7 +14,6 @@ use faultline_types::kafka::connect::{ConnectConfig, MirrorConfig, Reader, Sourc
 use faultline_types::options::{OptionError, OptionInfo};
 
 use crate::Findings;
-use crate::remarks::NO_EFFECT;
 use crate::source::{Source, has_placeholder};
 
 /// Properties that select what is mirrored. They name real topics and groups, so they apply only to imported topics.
@@ -172,7 +171,8 @@ impl<'a> File<'a> {
         &mut self,
         flow: Flow<'a>,
         mut config: MirrorConfig,
-        (topics, target): (&[TopicSpec], &Kafka),
+        topics: &[TopicSpec],
+        target: &Kafka,
         findings: &mut Findings,
     ) -> MirrorConfig {
         self.flows.push(flow);
@@ -206,7 +206,7 @@ impl<'a> File<'a> {
             let value = self.source.value(&key).map(str::to_owned).or_else(|| of(&defaults));
             if let Some(value) = value.filter(|value| Some(value) != of(&own).as_ref()) {
                 let result = config.set(&format!("{}{name}", SourceWorkerConfig::PREFIX), &value);
-                findings.applied(self.source.place(&key), result, (&key, &value), []);
+                findings.applied(self.source.place(&key), result, &key, &value, []);
             }
         }
     }
@@ -238,12 +238,11 @@ impl<'a> File<'a> {
                 findings.assume(place, format!("`{key}` is a placeholder; using its default"));
             }
             AUTO_COMMIT if value.eq_ignore_ascii_case("false") => {}
-            AUTO_COMMIT => findings.assume(place, format!("{NO_EFFECT}: MirrorMaker always sets `{key}` to false")),
+            AUTO_COMMIT => findings.warn(place, format!("no effect: MirrorMaker always sets `{key}` to false")),
             // Only releases before 4.0 have a ZooKeeper mode, and so a `KafkaRelease`.
             COPY_HEARTBEATS if target.release().is_some() => {
-                let text =
-                    format!("{NO_EFFECT}: `{key}` needs MirrorMaker 4.0, and the target runs {}", target.version);
-                findings.assume(place, text);
+                let text = format!("no effect: `{key}` needs MirrorMaker 4.0, and the target runs {}", target.version);
+                findings.warn(place, text);
             }
             option => {
                 let factor =
@@ -251,7 +250,7 @@ impl<'a> File<'a> {
                 let value = if (option, value) == ("replication.factor", "-1") { &factor } else { value };
                 match config.set(option, value) {
                     Err(OptionError::NotModelled(_)) => self.not_simulated(line, findings),
-                    result => findings.applied(place, result, (key, value), []),
+                    result => findings.applied(place, result, key, value, []),
                 }
             }
         }
@@ -268,10 +267,10 @@ impl<'a> File<'a> {
                 | (Scope::Flow(_), "enabled", _) => {}
                 (Scope::UnknownFlow, ..) => {
                     let text = format!(
-                        "{NO_EFFECT}: `{key}` does not match a pair of `clusters`; expected a prefix such as \
+                        "no effect: `{key}` does not match a pair of `clusters`; expected a prefix such as \
                          `{flow}.`"
                     );
-                    findings.assume(place, text);
+                    findings.warn(place, text);
                 }
                 (.., Some(reader)) => self.report_misplaced(line, flow, reader, findings),
                 (.., None) => self.not_simulated(line, findings),
@@ -312,7 +311,7 @@ impl<'a> File<'a> {
             };
         }
         if !line.reaches_auxiliary_part() {
-            return findings.assume(place, format!("{NO_EFFECT}: MirrorMaker ignores `{key}`; write {right}"));
+            return findings.warn(place, format!("no effect: MirrorMaker ignores `{key}`; write {right}"));
         }
         // Do not warn if the flow sets the option too, which suggests that this line is deliberate. Unsimulated
         // options, such as security settings, get no warning either.
@@ -323,9 +322,9 @@ impl<'a> File<'a> {
                 Reader::HeartbeatConnector => "the heartbeats written to the target, not those that are mirrored",
                 _ => "MirrorMaker's internal clients",
             };
-            findings.assume(place, format!("{NO_EFFECT} on {flow}: `{key}` reaches only {reached}; write {right}"));
+            findings.warn(place, format!("no effect on {flow}: `{key}` reaches only {reached}; write {right}"));
         } else if reader != Reader::Worker || !self.simulated.contains(&line.option) {
-            findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), (key, ""), []);
+            findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), key, "", []);
         }
     }
 
@@ -339,6 +338,6 @@ impl<'a> File<'a> {
         let prefix = line.key.strip_suffix(line.option.as_str()).unwrap_or_default();
         let names: Vec<String> = self.simulated.iter().map(|name| format!("{prefix}{name}")).collect();
         let unknown = Err(OptionError::NotModelled(line.key.to_owned()));
-        findings.applied(place, unknown, (line.key, line.value), names.iter().map(String::as_str));
+        findings.applied(place, unknown, line.key, line.value, names.iter().map(String::as_str));
     }
 }

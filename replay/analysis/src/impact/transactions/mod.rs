@@ -13,7 +13,6 @@ mod waits;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use faultline_invariants::{Outcome as Checked, Violation};
 use faultline_scenario::advice::native_setting;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
@@ -38,7 +37,7 @@ use self::waits::Waits;
 use super::cause::{Cause, CauseId, Symptom};
 use super::diagnosis::{Diagnosis, Reason};
 use super::state::State;
-use crate::verdict::checker::CheckResults;
+use crate::verdict::checker::{CheckResults, in_order};
 use crate::verdict::ledger::Ledger;
 use crate::verdict::losses::Losses;
 
@@ -93,7 +92,8 @@ impl TransactionRecorder {
         &self,
         producer: ProcessId,
         reasons: Vec<Reason>,
-        (diagnosis, state): (&Diagnosis<'_>, &State),
+        diagnosis: &Diagnosis<'_>,
+        state: &State,
         ledger: &Ledger,
     ) -> Vec<Reason> {
         let Some(txn) = ledger.latest(producer).filter(|_| !reasons.iter().any(is_blocking)) else { return reasons };
@@ -108,7 +108,8 @@ impl TransactionRecorder {
     pub(super) fn holds_back(
         &self,
         consumer: ProcessId,
-        (partition, position): (TopicPartition, u64),
+        partition: TopicPartition,
+        position: u64,
         ledger: &Ledger,
     ) -> Option<Reason> {
         let txn = self.stalls.holder(partition, position).filter(|_| self.isolated.contains(&consumer))?;
@@ -118,8 +119,10 @@ impl TransactionRecorder {
     /// Adds the results of a run that ends `now` to `impact`, and returns their causes.
     pub(super) fn finish(
         self,
-        (cluster, now): (ClusterId, Instant),
-        (state, losses): (&State, &Losses),
+        cluster: ClusterId,
+        now: Instant,
+        state: &State,
+        losses: &Losses,
         checks: &CheckResults,
         impact: &mut TransactionImpact,
     ) -> Vec<Cause> {
@@ -128,8 +131,15 @@ impl TransactionRecorder {
         let (waits, wait_causes, unsent) = self.waits.finish(now, cluster, state);
         let (counts, failed) = failures::results(cluster, state, ledger);
         let fatal: Vec<_> = self.fatal.into_iter().map(|it| it.describe(cluster, state, ledger)).collect();
-        let evidence = Evidence { journal: &self.journal, stalls: &stalls, fatal: &fatal, ledger, state };
-        let finding = in_order(checks).into_iter().find_map(|it| Some((evidence.explain(it)?, it.at)));
+        let evidence = Evidence {
+            journal: &self.journal,
+            stalls: &stalls,
+            fatal: &fatal,
+            isolated: &self.isolated,
+            ledger,
+            state,
+        };
+        let finding = in_order(checks).into_iter().find_map(|(_, it)| Some((evidence.explain(it)?, it.at)));
 
         let worst = stalls.iter().max_by_key(|stall| stall.measured.weight());
         let of_stall = worst.map(|it| (&it.measured.transactional_id, ledger.all()[it.txn].began..=it.measured.until));
@@ -163,17 +173,6 @@ impl TransactionRecorder {
         impact.unsent += unsent;
         causes
     }
-}
-
-/// Returns the violations of a run, earliest first.
-fn in_order(checks: &CheckResults) -> Vec<&Violation> {
-    let violations = checks.reports.iter().filter_map(|report| match &report.outcome {
-        Checked::Broken(violation) => Some(violation),
-        _ => None,
-    });
-    let mut violations: Vec<_> = violations.collect();
-    violations.sort_by_key(|violation| violation.at);
-    violations
 }
 
 fn longest_of_each_kind(stalls: &[Stall]) -> impl Iterator<Item = &Stall> {
@@ -235,6 +234,5 @@ const fn version_number(version: TxnVersion) -> u8 {
 
 /// Formats a moment as the timeline does: `+12.345 s`.
 fn moment(at: Instant, state: &State) -> String {
-    let (sign, span) = if at >= state.start { ('+', at - state.start) } else { ('-', state.start - at) };
-    format!("{sign}{}.{:03} s", span.as_ms() / 1_000, span.as_ms() % 1_000)
+    format!("{} s", faultline_invariants::moment(at, state.start))
 }

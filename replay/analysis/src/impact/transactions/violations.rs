@@ -1,5 +1,7 @@
 //! Causes of violations that concern transactions.
 
+use std::collections::BTreeSet;
+
 use faultline_invariants::{Invariant, Violation};
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::ProcessId;
@@ -29,6 +31,8 @@ pub(super) struct Evidence<'a> {
     pub(super) journal: &'a Journal,
     pub(super) stalls: &'a [Stall],
     pub(super) fatal: &'a [(FatalError, Cause)],
+    /// The consumers with `isolation.level=read_committed`.
+    pub(super) isolated: &'a BTreeSet<ProcessId>,
     pub(super) ledger: &'a Ledger,
     pub(super) state: &'a State,
 }
@@ -66,6 +70,9 @@ impl Evidence<'_> {
             let cause = stall.cause(Symptom::Violation, self.state, self.ledger);
             let fix = cause.fix.clone().or_else(|| Some(RESTART_COORDINATOR.to_owned()));
             return Some(finding(Cause { fix, ..cause }, None, Some(subject(&self.ledger.all()[stall.txn]))));
+        }
+        if violation.law == Invariant::AbortedRead && !exposes_abort(violation, self.ledger.all(), self.isolated) {
+            return None;
         }
         let (text, fix) = consequence(violation)?;
         let cause = Cause::new(CauseId::BrokenTransaction, Symptom::Violation, violation.at, text.to_owned());
@@ -163,7 +170,7 @@ fn consequence(violation: &Violation) -> Option<(&'static str, &'static str)> {
             "A broker served a read_committed consumer beyond the last stable offset.",
             "Check the outcome of the transaction, and undo the effects of its records if it was aborted.",
         ),
-        Invariant::AbortedRead if violation.what.contains("(read_committed)") => {
+        Invariant::AbortedRead => {
             ("Records of an aborted transaction became visible to a read_committed consumer.", RECONCILE)
         }
         Invariant::TxnExactlyOnce => (
@@ -173,4 +180,40 @@ fn consequence(violation: &Violation) -> Option<(&'static str, &'static str)> {
         ),
         _ => return None,
     })
+}
+
+/// Returns whether an aborted read concerns a transaction, and not just a failed send. It shows either when a
+/// `read_committed` consumer reads after an abort, or when an application aborts what was already read.
+fn exposes_abort(violation: &Violation, txns: &[Txn], isolated: &BTreeSet<ProcessId>) -> bool {
+    txns.iter().filter(|txn| txn.began <= violation.at).any(|txn| {
+        let abort = txn.end.filter(|end| end.outcome == Some(Outcome::Abort));
+        let is_aborted = abort.is_some() || txn.decision.is_some_and(|it| it.outcome == Outcome::Abort);
+        is_aborted && isolated.contains(&violation.process)
+            || txn.producer == violation.process && abort.is_some_and(|end| end.at == violation.at)
+    })
+}
+
+#[test]
+fn an_aborted_read_concerns_a_transaction_only_after_an_abort() {
+    let [producer, reader, other] = [0, 1, 2].map(ProcessId);
+    let at = Instant::ZERO;
+    let exposed = |outcome| {
+        let txns = [Txn {
+            producer,
+            id: TransactionalId("t".into()),
+            version: faultline_types::kafka::transaction::TxnVersion::V2,
+            began: at,
+            last_send: at,
+            partitions: Vec::new(),
+            end: Some(crate::verdict::ledger::End { at, outcome: Some(outcome), error: None }),
+            decision: None,
+        }];
+        [producer, reader, other].map(|process| {
+            let what = "(read_committed)".to_owned();
+            let violation = Violation { law: Invariant::AbortedRead, at, process, what, state: String::new() };
+            exposes_abort(&violation, &txns, &[reader].into())
+        })
+    };
+    assert_eq!(exposed(Outcome::Abort), [true, true, false]);
+    assert_eq!(exposed(Outcome::Commit), [false; 3]);
 }
