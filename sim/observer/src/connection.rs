@@ -76,7 +76,12 @@ impl Dialer {
                 })?)
             }
         };
-        let mut connection = Connection { stream, encoder: Encoder::default(), metadata_version: None };
+        let mut connection = Connection {
+            stream,
+            encoder: Encoder::default(),
+            metadata_version: None,
+            finalized_metadata_version: None,
+        };
         connection.encoder.versions.insert(ApiKey::ApiVersions as i16, (3, 3));
         let request = ApiVersionsRequest::default()
             .with_client_software_name(text(CLIENT_ID))
@@ -87,6 +92,8 @@ impl Dialer {
             versions.api_keys.iter().map(|it| (it.api_key, (it.min_version, it.max_version))).collect();
         let feature = versions.supported_features.iter().find(|feature| feature.name.as_str() == "metadata.version");
         connection.metadata_version = feature.map(|feature| feature.max_version);
+        let feature = versions.finalized_features.iter().find(|feature| feature.name.as_str() == "metadata.version");
+        connection.finalized_metadata_version = feature.map(|feature| feature.max_version_level);
         if let Some(sasl) = &self.sasl {
             connection.authenticate(sasl).await?;
         }
@@ -120,6 +127,8 @@ pub(crate) struct Connection {
     pub(crate) encoder: Encoder,
     /// The highest `metadata.version` that the server supports; `None` in ZooKeeper mode.
     pub(crate) metadata_version: Option<i16>,
+    /// The `metadata.version` that the cluster uses.
+    pub(crate) finalized_metadata_version: Option<i16>,
 }
 
 impl Connection {
@@ -170,6 +179,11 @@ pub(crate) struct Encoder {
 }
 
 impl Encoder {
+    /// Returns the newest version of an API that the server supports.
+    pub(crate) fn newest_version(&self, api_key: i16) -> Option<i16> {
+        self.versions.get(&api_key).map(|(_, newest)| *newest)
+    }
+
     /// Returns the frame of a request in the newest version up to `newest`, with that version.
     pub(crate) fn encode<R: Request>(&mut self, newest: i16, request: &R) -> Result<(Bytes, i16), Error> {
         let api = || ApiKey::try_from(R::KEY).map_or_else(|_| R::KEY.to_string(), |key| format!("{key:?}"));

@@ -1,5 +1,6 @@
 //! One observer's part in a run. It follows the bridge's commands, and undoes its changes when its input ends.
 
+mod hazard;
 mod survey;
 
 use std::collections::BTreeMap;

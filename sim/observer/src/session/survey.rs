@@ -7,7 +7,7 @@ use faultline_bridge::observe::setup::Survey;
 use faultline_scenario::deployment::ProcessKind;
 use tokio::time::Instant;
 
-use super::Session;
+use super::{Session, hazard};
 use crate::cluster::{Cluster, retry};
 use crate::output::say;
 use crate::{Error, probes};
@@ -20,11 +20,16 @@ const SERVER_TIMEOUT: Duration = Duration::from_secs(10);
 const PROGRESS: Duration = Duration::from_secs(10);
 
 impl Session {
-    /// Checks that the clusters have the scenario's brokers, and finds out which other servers can be read.
+    /// Checks that the clusters have the scenario's brokers and that its steps are safe there, and finds out which
+    /// other servers can be read.
     pub(super) async fn survey(&self) -> Result<Survey, Error> {
         let mut survey = Survey::default();
         for cluster in self.clusters() {
-            await_brokers(&cluster, cluster.scenario.workload.admin == self.setup.host).await?;
+            let is_admin = cluster.scenario.workload.admin == self.setup.host;
+            await_brokers(&cluster, is_admin).await?;
+            if is_admin {
+                hazard::check(&cluster, &self.schedule).await?;
+            }
             for process in self.own(&cluster) {
                 let endpoint = self.endpoint(process);
                 let hidden = |error: Error| Some(format!("{} at {endpoint}: {error}", process.name));

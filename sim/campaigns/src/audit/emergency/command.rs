@@ -1,13 +1,14 @@
 //! An emergency step as an entry of a scenario file and as a command for a real cluster.
 
 use faultline_scenario::Scenario;
+use faultline_scenario::cluster::{FIXED, Kafka};
 use faultline_scenario::fault::Fault;
 use faultline_scenario::operation::Operation;
 use faultline_scenario::schedule::Planned;
 use faultline_scenario::units::{show_duration, show_span};
 use faultline_types::id::{BrokerId, Sid, TopicPartition};
 use faultline_types::kafka::admin::ElectionType;
-use faultline_types::kafka::dynamic_config::Resource;
+use faultline_types::kafka::dynamic_config::{MIN_ISR, Resource};
 use faultline_types::ports::KAFKA_PORT;
 use serde::Serialize;
 use serde_json::json;
@@ -50,6 +51,18 @@ fn force_quorum(survivors: &[Sid], scenario: &Scenario) -> String {
     )
 }
 
+/// Returns a shell comment if the version may have KAFKA-19497, so that the warning is copied with the command. The
+/// idealised version says nothing about the real cluster's.
+fn default_min_isr_warning(kafka: &Kafka) -> &'static str {
+    let release_line: Vec<&str> = kafka.version.split('.').take(2).collect();
+    match release_line[..] {
+        ["4", "0" | "1"] | [FIXED] if kafka.quorum.is_some() => {
+            "  # WARNING: can leave Kafka 4.0 and 4.1 unable to start (KAFKA-19497); set it on each topic instead"
+        }
+        _ => "",
+    }
+}
+
 fn tool(operation: &Operation, scenario: &Scenario, situation: &Situation) -> String {
     let workload = &scenario.workload;
     let host = |id: &BrokerId| scenario.cluster.kafka.broker(*id).map_or("", |it| scenario.topology.host_name(it.host));
@@ -63,7 +76,10 @@ fn tool(operation: &Operation, scenario: &Scenario, situation: &Situation) -> St
             };
             let set: Vec<_> =
                 changes.iter().filter_map(|(name, it)| Some(format!("{name}={}", it.as_ref()?))).collect();
-            format!("kafka-configs.sh {bootstrap} --alter --entity-type {entity} --add-config {}", set.join(","))
+            let set = set.join(",");
+            let changes_default = *resource == Resource::Cluster && changes.contains_key(MIN_ISR);
+            let warning = if changes_default { default_min_isr_warning(&scenario.cluster.kafka) } else { "" };
+            format!("kafka-configs.sh {bootstrap} --alter --entity-type {entity} --add-config {set}{warning}")
         }
         Operation::ElectLeaders { election, .. } => {
             let election = if *election == ElectionType::Preferred { "preferred" } else { "unclean" };

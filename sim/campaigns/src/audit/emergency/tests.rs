@@ -65,6 +65,18 @@ fn min_isr_is_lowered_only_for_the_blocked_topics_and_the_offsets() {
 }
 
 #[test]
+fn lowering_the_cluster_default_warns_where_kafka_may_not_start_again() {
+    let topics = ["a", "b", "c", "d"].map(|name| ORDERS.replace("orders", name)).join(", ");
+    for (version, warns) in [("3.9.1", false), ("4.0", true), ("4.1.1", true), ("4.2", false), ("fixed", true)] {
+        let cluster = cluster(&WITNESSED.replace("4.1.1", version), "", &topics);
+        let found = rehearse(&cluster, "a lost").expect("one replica is left");
+        let command = commands(&found)[0];
+        assert!(command.contains("--entity-default"), "{version}: {command}");
+        assert_eq!(command.contains("KAFKA-19497"), warns, "{version}: {command}");
+    }
+}
+
+#[test]
 fn a_standby_broker_is_preferred_to_less_redundancy_and_is_not_restarted() {
     let cluster = cluster(WITNESSED, ", 4: {host: k4, begins: by-hand}", ORDERS);
     let found = rehearse(&cluster, "a lost").expect("one replica is left");
