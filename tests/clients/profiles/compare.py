@@ -66,7 +66,7 @@ def run(*command: str | Path) -> str:
 
 
 def install() -> None:
-    run("go", "-C", HERE, "build", "-buildvcs=false", "-o", WORK / "probe", ".")
+    run("go", "-C", HERE.parent / "go", "build", "-buildvcs=false", "-o", WORK / "probe", "./probe")
     run(sys.executable, "-m", "venv", WORK / "python")
     run(WORK / "python/bin/pip", "install", "-c", HERE.parent / "python/requirements.txt", "confluent-kafka")
 
