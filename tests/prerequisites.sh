@@ -1,0 +1,22 @@
+# shellcheck shell=bash
+# Status 77 means only that this machine lacks a prerequisite, which the last line of output names.
+
+skip() { echo "skipped: $*"; exit 77; }
+
+needs() {
+  local tool
+  for tool; do command -v "$tool" >/dev/null || skip "\`$tool\` is missing"; done
+}
+
+# Usage: download WHAT COMMAND...
+# Runs Maven, pip, npm or Go. Skips if it cannot reach its registry; a time-out or a wrong manifest is a failure.
+download() {
+  local output status=0
+  local unreachable='Could not transfer|No plugin found for prefix|connection broken by|dial tcp|ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ENETUNREACH'
+  output=$(timeout --foreground 600 "${@:2}" 2>&1) || status=$?
+  [ "$status" != 0 ] || return 0
+  tail -n 20 <<<"$output" >&2
+  [[ $status == 124 || ! $output =~ $unreachable ]] || skip "cannot reach the registry to download $1"
+  echo "cannot install $1: \`$2\` exited with status $status" >&2
+  exit 1
+}
