@@ -66,22 +66,11 @@ pub fn draft_with(scenario: &Scenario, over: Transport, listeners: &BTreeMap<Pro
             Vec::new()
         }
     };
-    let mut numbers = vec![0; scenario.topology.sites.len()];
-    for (id, host) in scenario.topology.host_ids().zip(&scenario.topology.hosts) {
-        let site = usize::from(host.site.0);
-        numbers[site] += 1;
+    for id in scenario.topology.host_ids() {
         let servers = deployment.on_host(id).filter(|process| needs_service(process));
         let has_clients = clients.contains(&id);
         // Writing to a string cannot fail.
-        let _ = write_host(
-            &mut out,
-            scenario,
-            id,
-            (site, numbers[site]),
-            (over, has_clients),
-            servers.collect(),
-            listeners,
-        );
+        let _ = write_host(&mut out, scenario, id, over, has_clients, servers.collect(), listeners);
     }
     out
 }
@@ -103,8 +92,8 @@ fn write_host(
     out: &mut String,
     scenario: &Scenario,
     host: HostId,
-    (site, number): (usize, usize),
-    (over, has_clients): (Transport, bool),
+    over: Transport,
+    has_clients: bool,
     servers: Vec<&Process>,
     listeners: &BTreeMap<ProcessId, Listener>,
 ) -> std::fmt::Result {
@@ -115,8 +104,10 @@ fn write_host(
         Transport::Netns => "netns",
         Transport::Kubernetes => "kubernetes",
     };
+    let site = scenario.topology.hosts[usize::from(host.0)].site;
+    let number = scenario.topology.hosts_of(site).filter(|other| *other <= host).count();
     // 198.18.0.0/15 is reserved for benchmarks (RFC 2544). Use 250 hosts per subnet and adjacent subnets per site.
-    let subnet = (site % 50) * 5 + number / 250 % 5;
+    let subnet = (usize::from(site.0) % 50) * 5 + number / 250 % 5;
     let known: Vec<_> = servers.iter().filter_map(|server| Some((*server, listeners.get(&server.id)?))).collect();
     let target =
         known.first().filter(|_| over == Transport::Ssh).map_or_else(|| name.clone(), |(_, it)| scalar(&it.host));

@@ -146,7 +146,7 @@ impl Translator {
                         }
                     }
                 }
-                self.conclude(at, &path, data.as_deref(), (*zxid, *version), out);
+                self.conclude(at, &path, data.as_deref(), *zxid, *version, out);
             }
             Saw::Tells { partition, leader, leader_epoch, isr } => {
                 let reported: State =
@@ -187,7 +187,8 @@ impl Translator {
         at: Instant,
         path: &str,
         data: Option<&str>,
-        (zxid, version): (Zxid, i32),
+        zxid: Zxid,
+        version: i32,
         out: &mut Translated,
     ) {
         if path == znode::CONTROLLER {

@@ -70,7 +70,7 @@ impl Store {
         match (&process.kind, saw) {
             (ProcessKind::Broker { broker }, Saw::Serves { brokers, controller, partitions }) => {
                 if !self.reads_log {
-                    self.infer(id, *broker, (brokers, *controller), partitions, out);
+                    self.infer(id, *broker, brokers, *controller, partitions, out);
                 }
                 out.seen.push((id, Observation::AliveServed { brokers: ids(brokers) }));
                 partitions.iter().for_each(|state| self.on_served(id, *broker, state, out));
@@ -84,7 +84,7 @@ impl Store {
                 self.committed = self.committed.max(high_watermark);
             }
             (ProcessKind::Controller { node }, &Saw::Quorum { epoch, leader, leads_to }) => {
-                self.on_role(id, *node, (epoch, leader), leads_to, out);
+                self.on_role(id, *node, epoch, leader, leads_to, out);
             }
             (ProcessKind::Controller { .. }, Saw::Unreachable) => _ = self.unreachable.insert(id),
             (
@@ -127,7 +127,8 @@ impl Store {
         &mut self,
         process: ProcessId,
         node: BrokerId,
-        (epoch, leader): (i32, Option<i32>),
+        epoch: i32,
+        leader: Option<i32>,
         leads_to: Option<u64>,
         out: &mut Output,
     ) {
@@ -179,7 +180,8 @@ impl Store {
         &mut self,
         process: ProcessId,
         broker: BrokerId,
-        (live, controller): (&[i32], Option<i32>),
+        live: &[i32],
+        controller: Option<i32>,
         partitions: &[PartitionState],
         out: &mut Output,
     ) {
