@@ -31,7 +31,7 @@ public class CancelDeletesInSync {
     }
 
     public static void main(String[] args) {
-        Cluster.run(args[0], cluster -> {
+        Cluster.run(cluster -> {
             cluster.setConfig(Type.BROKER, "3", "follower.replication.throttled.rate", 1);
             new CancelDeletesInSync(cluster, "one-in-sync").withoutOriginalInIsr(List.of(2, 3), 1, Recovery.FENCE_LAST_ISR_MEMBER);
             new CancelDeletesInSync(cluster, "two-in-sync").withoutOriginalInIsr(List.of(2, 3, 4), 2, Recovery.REPEAT_REASSIGNMENT);
@@ -70,7 +70,7 @@ public class CancelDeletesInSync {
         show("broker 2 paused");
         cluster.elect(ElectionType.UNCLEAN, topic);
         cluster.check("the unclean election now succeeds", cluster.getsLeader(topic));
-        cluster.resume(2);
+        cluster.control("resume", 2);
         cluster.awaitLive(2, true);
         show("after the election");
         cluster.check("the records that broker 2 acknowledged are lost", cluster.countMissing(topic) == RECORDS_AFTER);
@@ -133,7 +133,7 @@ public class CancelDeletesInSync {
     }
 
     void resumeOriginalLeader() throws Exception {
-        cluster.resume(1);
+        cluster.control("resume", 1);
         cluster.awaitLive(1, true);
         Thread.sleep(2000);
         show("broker 1 resumed");

@@ -1,6 +1,5 @@
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.Future;
@@ -15,125 +14,47 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Brokers 1 to 4 as child processes on loopback: in ZooKeeper mode before Kafka 4.0, and in KRaft mode from then on.
- * Broker 4 is the controller and is never faulted. Every topic has one partition.
+ * Clients of brokers 1 to 4, which run in ZooKeeper mode before Kafka 4.0 and in KRaft mode from then on. Broker 4 is
+ * the controller and is never faulted. Every topic has one partition.
  */
 final class Cluster extends Lab {
     static final int CONTROLLER = 4;
     static final int NO_LEADER = -1;
-    private static final int ZOOKEEPER = 0;
 
-    final boolean kraft = Integer.parseInt(VERSION.split("\\.")[0]) >= 4;
+    final boolean kraft = !Files.exists(WORK.resolve("zk1"));
     Admin admin;
-    /** Ports by broker id. Index 0 is ZooKeeper's port, or that of the KRaft controller's listener. */
-    private int[] ports;
     private final Map<String, Set<String>> acknowledged = new HashMap<>();
 
-    private Cluster(String directory) {
-        super(directory);
-    }
-
-    static void run(String directory, Experiment<Cluster> experiment) {
-        conduct(new Cluster(directory), experiment);
+    static void run(Experiment<Cluster> experiment) {
+        conduct(new Cluster(), experiment);
     }
 
     @Override
-    void startAll() throws Exception {
-        ports = freePorts(CONTROLLER + 1);
-        String clusterId = Uuid.randomUuid().toString();
-        for (int id = 1; id <= CONTROLLER; id++) {
-            Files.writeString(Path.of(properties(id)), configuration(id));
-            if (kraft) {
-                var format = java("format", "kafka.tools.StorageTool", "format", "--cluster-id=" + clusterId, "-c", properties(id));
-                if (format.waitFor() != 0) {
-                    throw new IOException("cannot format broker " + id + "; see " + log("format"));
-                }
-            }
-        }
-        if (!kraft) {
-            var file = Files.writeString(work.resolve("zookeeper.properties"), """
-                dataDir=%s
-                clientPortAddress=127.0.0.1
-                clientPort=%d
-                tickTime=500
-                admin.enableServer=false
-                """.formatted(work.resolve("zookeeper"), ports[ZOOKEEPER]));
-            servers.put(ZOOKEEPER, java("zookeeper", "org.apache.zookeeper.server.ZooKeeperServerMain", file.toString()));
-        }
-        // In ZooKeeper mode, the first broker to start becomes the controller.
-        start(CONTROLLER);
+    void prepare() throws Exception {
         admin = Admin.create(client("request.timeout.ms", "2000", "default.api.timeout.ms", "20000"));
         await("the controller", () -> admin.describeCluster().controller().get() != null);
-        for (int id = 1; id < CONTROLLER; id++) {
-            start(id);
-        }
+        control("start", 1, 2, 3);
         await("all brokers", () -> liveBrokers().size() == CONTROLLER);
-        print("Kafka %s is running in %s mode", VERSION, kraft ? "KRaft" : "ZooKeeper");
     }
-
-    /** Short sessions save time. Small fetches keep a throttled follower from catching up in its first fetch. */
-    private String configuration(int id) {
-        String common = """
-            broker.id=%d
-            log.dirs=%s
-            unclean.leader.election.enable=false
-            auto.leader.rebalance.enable=false
-            auto.create.topics.enable=false
-            replica.fetch.max.bytes=32768
-            log.cleaner.dedupe.buffer.size=2097152
-            advertised.listeners=PLAINTEXT://%s
-            """.formatted(id, logDirectory(id), address(id));
-        if (!kraft) {
-            return common + """
-                listeners=PLAINTEXT://%s
-                zookeeper.connect=%s
-                zookeeper.session.timeout.ms=6000
-                zookeeper.connection.timeout.ms=60000
-                """.formatted(address(id), address(ZOOKEEPER));
-        }
-        boolean combined = id == CONTROLLER;
-        return common + """
-            process.roles=%s
-            listeners=PLAINTEXT://%s%s
-            controller.listener.names=CONTROLLER
-            controller.quorum.voters=%d@%s
-            broker.session.timeout.ms=6000
-            broker.heartbeat.interval.ms=1000
-            """.formatted(
-                combined ? "broker,controller" : "broker", address(id), combined ? ",CONTROLLER://" + address(0) : "",
-                CONTROLLER, address(0));
-    }
-
-    private String address(int id) { return "127.0.0.1:" + ports[id]; }
-    private String properties(int id) { return work.resolve("broker" + id + ".properties").toString(); }
-    private Path logDirectory(int id) { return work.resolve("broker" + id); }
 
     Map<String, Object> client(String... keysAndValues) {
-        var config = new HashMap<String, Object>(Map.of("bootstrap.servers", address(CONTROLLER)));
+        var config = new HashMap<String, Object>(Map.of("bootstrap.servers", "kafka" + CONTROLLER + ":9092"));
         for (int i = 0; i < keysAndValues.length; i += 2) {
             config.put(keysAndValues[i], keysAndValues[i + 1]);
         }
         return config;
     }
 
-    void start(int id) throws IOException {
-        servers.put(id, java("broker" + id, "kafka.Kafka", properties(id)));
-    }
-
     /** Shuts the broker down cleanly, and waits until it has exited. */
     void stop(int id) throws Exception {
-        terminate(id);
+        control("stop", id);
         awaitLive(id, false);
     }
 
     /** Pauses the broker, and waits until its session has expired. */
     void pause(int id) throws Exception {
-        signal("STOP", id);
+        control("pause", id);
         awaitLive(id, false);
-    }
-
-    void resume(int id) throws Exception {
-        signal("CONT", id);
     }
 
     void awaitLive(int id, boolean live) throws Exception {

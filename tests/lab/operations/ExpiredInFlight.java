@@ -28,7 +28,7 @@ public class ExpiredInFlight {
     static final int QUEUED_MS = 3_000;
 
     public static void main(String[] args) {
-        Cluster.run(args[0], cluster -> {
+        Cluster.run(cluster -> {
             logProducer(cluster);
             cluster.createTopic(TOPIC, List.of(1, 2, 3), 2);
             var config = cluster.client(
@@ -36,7 +36,7 @@ public class ExpiredInFlight {
             try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
                 var expiry = outcome("B", sendLateToPausedLeader(cluster, producer));
                 cluster.check("record B expires", expiry instanceof TimeoutException);
-                cluster.kill(1);
+                cluster.control("kill", 1);
                 Cluster.await("broker 2 to lead", () -> cluster.leader(TOPIC) == 2);
                 Cluster.print("broker 1 killed; broker 2 leads");
 
@@ -63,7 +63,7 @@ public class ExpiredInFlight {
         var late = new CompletableFuture<Future<RecordMetadata>>();
         var first = producer.send(record("A"), (metadata, failure) -> {
             try {
-                cluster.signal("STOP", 1);
+                cluster.control("pause", 1);
                 Cluster.print("broker 1 paused");
                 late.complete(producer.send(record("B")));
                 Thread.sleep(QUEUED_MS);

@@ -1,44 +1,34 @@
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.*;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.RetriableException;
 
-/** Servers as child processes on loopback, and the checks of one experiment. */
+/** The servers of {@code tests/lab/run}, and the checks of one experiment. */
 abstract class Lab {
-    static final String VERSION = System.getProperty("kafka.version");
+    static final Path WORK = Path.of(System.getenv("WORK"));
+    /** Exit status of {@code lab start} if a server exits instead of starting. */
+    private static final int SERVER_EXITED = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     interface Experiment<L extends Lab> {
         void run(L lab) throws Exception;
     }
 
-    /** Directory for the servers' configuration, data and logs. */
-    final Path work;
-    /** The latest process of each node id. */
-    final Map<Integer, Process> servers = new ConcurrentHashMap<>();
     private int failedChecks;
 
-    Lab(String directory) {
-        work = Path.of(directory);
-    }
+    void prepare() throws Exception { }
 
-    abstract void startAll() throws Exception;
-
-    /** Starts the servers, runs the experiment, and exits with status 1 unless all checks passed. */
+    /** Runs the experiment, and exits with status 1 unless all checks passed. */
     static <L extends Lab> void conduct(L subject, Experiment<L> experiment) {
         org.apache.log4j.Logger.getRootLogger().setLevel(org.apache.log4j.Level.OFF);
         Lab lab = subject;
-        // SIGKILL also ends a paused server.
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> lab.servers.values().forEach(Process::destroyForcibly)));
         try {
-            lab.startAll();
+            lab.prepare();
             experiment.run(subject);
         } catch (Throwable error) {
             error.printStackTrace();
@@ -48,52 +38,19 @@ abstract class Lab {
         System.exit(lab.failedChecks == 0 ? 0 : 1);
     }
 
-    static int[] freePorts(int count) throws IOException {
-        var sockets = new ArrayList<ServerSocket>();
-        while (sockets.size() < count) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
+    String name(int id) { return (Files.exists(WORK.resolve("broker" + id)) ? "broker" : "controller") + id; }
+    Path logDirectory(int id) { return WORK.resolve(name(id)).resolve("data0"); }
+    Path log(String name) { return WORK.resolve("logs").resolve(name); }
+
+    /** Starts, stops, kills, pauses or resumes nodes. Returns false if one of them exited instead of starting. */
+    boolean control(String action, int... ids) throws Exception {
+        var command = new ArrayList<>(List.of(System.getenv("LAB"), action));
+        Arrays.stream(ids).mapToObj(this::name).forEach(command::add);
+        int status = new ProcessBuilder(command).inheritIO().start().waitFor();
+        if (status != 0 && status != SERVER_EXITED) {
+            throw new IOException(command + " exited with status " + status);
         }
-        int[] ports = sockets.stream().mapToInt(ServerSocket::getLocalPort).toArray();
-        for (var socket : sockets) {
-            socket.close();
-        }
-        return ports;
-    }
-
-    /** Starts a JVM that appends its output to {@code log(name)}. */
-    Process java(String name, String... arguments) throws IOException {
-        var command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of(arguments));
-        var log = ProcessBuilder.Redirect.appendTo(log(name).toFile());
-        return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log).start();
-    }
-
-    Path log(String name) {
-        return work.resolve(name + ".log");
-    }
-
-    /** Signals the servers with one command, so that they all receive it at nearly the same time. */
-    void signal(String name, int... ids) throws Exception {
-        var command = new StringBuilder("kill -" + name);
-        for (int id : ids) {
-            command.append(' ').append(servers.get(id).pid());
-        }
-        if (new ProcessBuilder("sh", "-c", command.toString()).inheritIO().start().waitFor() != 0) {
-            throw new IOException("cannot send SIG" + name + " to nodes " + Arrays.toString(ids));
-        }
-    }
-
-    /** Sends SIGKILL, and waits until the server has exited. */
-    void kill(int id) throws InterruptedException {
-        servers.get(id).destroyForcibly().waitFor();
-    }
-
-    /** Sends SIGTERM, and waits until the server has exited. */
-    void terminate(int id) throws Exception {
-        servers.get(id).destroy();
-        await("node " + id + " to exit", () -> !servers.get(id).isAlive());
+        return status == 0;
     }
 
     /** Counts a failed check, but continues, so that the output shows what happens instead. */

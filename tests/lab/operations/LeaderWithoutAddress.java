@@ -12,8 +12,8 @@ public class LeaderWithoutAddress {
     static final int BROKER = 2;
 
     public static void main(String[] args) {
-        Lab.conduct(new Quorum(args[0], 1, 1, ""), quorum -> {
-            quorum.kill(BROKER);
+        Lab.conduct(new Quorum(), quorum -> {
+            quorum.control("kill", BROKER);
             quorum.check("the broker has stored the leader's id", quorum.state(BROKER).leaderId() == CONTROLLER);
             var segment = quorum.metadataFile(BROKER, "00000000000000000000.log");
             Lab.print("broker killed; discarding the %d bytes of its metadata log", Files.size(segment));

@@ -19,7 +19,7 @@ public class MinIsrChangeClearsElr {
     enum Change { NONE, LOWER_FOR_TOPIC, REWRITE_CLUSTER_DEFAULT }
 
     public static void main(String[] args) {
-        Cluster.run(args[0], cluster -> {
+        Cluster.run(cluster -> {
             var features = cluster.admin.describeFeatures().featureMetadata().get().finalizedFeatures();
             cluster.check("ELR is enabled", features.containsKey("eligible.leader.replicas.version"));
             cluster.setConfig(Type.BROKER, "", MIN_ISR, 2);
@@ -59,12 +59,7 @@ public class MinIsrChangeClearsElr {
             show(cluster, topic, "after the change");
         }
 
-        for (int id : REPLICAS) {
-            switch (outage) {
-                case PAUSE -> cluster.resume(id);
-                case CLEAN_SHUTDOWN -> cluster.start(id);
-            }
-        }
+        cluster.control(outage == Outage.PAUSE ? "resume" : "start", 1, 2, 3);
         for (int id : REPLICAS) {
             cluster.awaitLive(id, true);
         }

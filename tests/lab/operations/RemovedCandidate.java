@@ -8,19 +8,19 @@ import java.util.*;
  * <p>The experiment causes the split vote with signals alone, and edits no file before the workaround.
  */
 public class RemovedCandidate {
+    static final int[] CONTROLLERS = {1, 2, 3};
     static final int MAX_ELECTIONS = 20;
     /** Longer than the default {@code controller.quorum.fetch.timeout.ms}. */
     static final long FOLLOWER_PAUSE_MS = 2200;
     /** Long enough for a message to be handled, and shorter than {@code controller.quorum.election.timeout.ms}. */
     static final long SETTLE_MS = 300;
-    /** Without no-op records all logs are equally long, so every voter can win. */
-    static final String IDLE_LOG = "metadata.max.idle.interval.ms=0\n";
 
     public static void main(String[] args) {
-        Lab.conduct(new Quorum(args[0], 3, 0, IDLE_LOG), quorum -> {
+        Lab.conduct(new Quorum(), quorum -> {
+            quorum.control("start", CONTROLLERS);
             int loser = splitVote(quorum);
             remove(quorum, loser);
-            quorum.terminate(loser);
+            quorum.control("stop", loser);
             quorum.check("the removed controller still has its own vote", quorum.state(loser).votedId() == loser);
             quorum.checkStartsOnlyWithoutState(loser, "must be in the set of voters");
         });
@@ -32,7 +32,7 @@ public class RemovedCandidate {
             forceElection(quorum, awaitLeader(quorum));
             int leader = awaitLeader(quorum);
             Lab.print("election %d: %s", election, states(quorum));
-            for (int id : followers(quorum, leader)) {
+            for (int id : followers(leader)) {
                 if (quorum.state(id).votedId() == id) {
                     return id;
                 }
@@ -47,22 +47,24 @@ public class RemovedCandidate {
      */
     static void forceElection(Quorum quorum, int leader) throws Exception {
         int epoch = quorum.state(leader).leaderEpoch();
-        int[] followers = followers(quorum, leader);
-        quorum.signal("STOP", leader);
+        int[] followers = followers(leader);
+        quorum.control("pause", leader);
         // A fetch response that a follower handled after its pause would reset the timeout.
         Thread.sleep(SETTLE_MS);
-        quorum.signal("STOP", followers);
+        quorum.control("pause", followers);
         Thread.sleep(FOLLOWER_PAUSE_MS);
-        quorum.signal("CONT", followers);
+        quorum.control("resume", followers);
         Lab.await("an election", () -> quorum.state(followers[0]).leaderEpoch() > epoch);
         Thread.sleep(SETTLE_MS);
-        quorum.signal("CONT", leader);
+        quorum.control("resume", leader);
     }
 
     /** Removes the voter, and waits until its own log contains the removal. */
     static void remove(Quorum quorum, int id) throws Exception {
         try (var admin = quorum.admin(awaitLeader(quorum))) {
-            admin.removeRaftVoter(id, quorum.directoryId(id)).all().get();
+            var voters = admin.describeMetadataQuorum().quorumInfo().get().voters();
+            var voter = voters.stream().filter(replica -> replica.replicaId() == id).findAny().orElseThrow();
+            admin.removeRaftVoter(id, voter.replicaDirectoryId()).all().get();
             Lab.await("controller " + id + " to catch up as an observer", () -> {
                 var info = admin.describeMetadataQuorum().quorumInfo().get();
                 return info.observers().stream()
@@ -87,13 +89,13 @@ public class RemovedCandidate {
 
     static Map<Integer, Quorum.State> states(Quorum quorum) throws Exception {
         var states = new TreeMap<Integer, Quorum.State>();
-        for (int id : quorum.controllerIds().toArray()) {
+        for (int id : CONTROLLERS) {
             states.put(id, quorum.state(id));
         }
         return states;
     }
 
-    static int[] followers(Quorum quorum, int leader) {
-        return quorum.controllerIds().filter(id -> id != leader).toArray();
+    static int[] followers(int leader) {
+        return Arrays.stream(CONTROLLERS).filter(id -> id != leader).toArray();
     }
 }

@@ -1,81 +1,74 @@
-//! The configuration of KRaft nodes and MirrorMaker workers, and the commands that start them.
+//! The configuration of KRaft nodes and MirrorMaker workers.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::fs;
-use std::path::Path;
-use std::process::Command;
 
-use anyhow::{Context, Result, bail};
+use anyhow::Result;
 use models::id::{BrokerId, ClusterId};
 use models::kafka::kraft::config::QuorumConfig;
 use models::world::{CONTROLLER_PORT, KAFKA_PORT};
 use replay::bridge::observe::tasks::changed;
-use scenarios::deployment::{Process, ProcessKind};
+use scenarios::cluster::{Controller, Kafka, Quorum};
+use scenarios::deployment::Process;
 
 use crate::security;
-use crate::servers::{Servers, java};
+use crate::servers::Servers;
 
 /// Port of the listener between brokers, if the clients' listener needs credentials.
 const INTERNAL_PORT: u16 = 9094;
+/// Settings that Kafka takes as feature levels when the storage is formatted, and ignores as properties.
+const FEATURES: [&str; 3] = ["transaction.version", "group.version", "eligible.leader.replicas.version"];
 
 impl Servers<'_> {
-    /// Returns the commands that prepare and then run a process, or `None` for the controller of a combined node.
-    pub(crate) fn kraft_commands(
+    /// Returns the JVM's arguments for `kafka-storage format`, quoted for the shell.
+    pub(crate) fn format_storage(
         &self,
         process: &Process,
-        is_secure: bool,
-    ) -> Result<Option<(Option<Command>, Command)>> {
-        let folder = self.work.join(&process.name);
-        let file = folder.join("server.properties");
-        let command = |class: &str| {
-            let mut command = java(self.network, self.classes, process.host);
-            command.args(["-Xmx400m", class]);
-            command
-        };
-        let (text, class) = match process.kind {
-            ProcessKind::Controller { node }
-                if self.scenario.seen_from(process.cluster).cluster.kafka.broker(node).is_some() =>
-            {
-                return Ok(None);
+        node: BrokerId,
+        quorum: &Quorum,
+        settings: &str,
+    ) -> Result<String> {
+        let settings: BTreeMap<_, _> = settings.lines().filter_map(|line| line.split_once('=')).collect();
+        let feature = |name| Some(format!("--feature={name}={}", settings.get(name)?));
+        let mut flags = Vec::from_iter(FEATURES.into_iter().filter_map(feature));
+        flags.extend(self.setup.secure.then(security::scram_user));
+        match &quorum.initial {
+            Some(initial) if initial.contains(&node) => {
+                let voters = quorum.controllers.iter().filter(|it| initial.contains(&it.id));
+                let voters = voters.map(|it| format!("{0}@{1}:faultline-{0:011}A", it.id.0, self.endpoint(it)));
+                flags.push(format!("--initial-controllers={}", Vec::from_iter(voters).join(",")));
             }
-            ProcessKind::Controller { node } | ProcessKind::Broker { broker: node } => {
-                (self.node_properties(process, node, &folder, is_secure)?, "kafka.Kafka")
-            }
-            ProcessKind::Mirror { mirror, .. } => {
-                (self.mirror_properties(mirror)?, "org.apache.kafka.connect.mirror.MirrorMaker")
-            }
-            _ => bail!("{} is not a part of a KRaft cluster", process.name),
-        };
-        fs::create_dir_all(&folder)?;
-        fs::write(&file, text)?;
-        let format = process.is_server().then(|| {
-            let mut format = command("kafka.tools.StorageTool");
-            let id = format!("faultline-lab-{:07}A", process.cluster.0);
-            format.args(["format", "--ignore-formatted", "--cluster-id", &id, "--config"]).arg(&file);
-            format.args(is_secure.then(security::scram_user));
-            format
-        });
-        let mut server = command(class);
-        server.arg(&file);
-        Ok(Some((format, server)))
+            Some(_) => flags.push("--no-initial-controllers".to_owned()),
+            None => {}
+        }
+        // The controllers of a migration need the id that the brokers have stored in ZooKeeper.
+        let id = format!("\"${{LAB_CLUSTER_ID:-faultline-lab-{:07}A}}\"", process.cluster.0);
+        let flags = shlex::try_join(flags.iter().map(String::as_str))?;
+        Ok(format!("kafka.tools.StorageTool format --ignore-formatted -c server.properties --cluster-id={id} {flags}"))
     }
 
-    fn node_properties(&self, process: &Process, node: BrokerId, folder: &Path, is_secure: bool) -> Result<String> {
-        let scenario = self.scenario.seen_from(process.cluster);
-        let (kafka, topology) = (&scenario.cluster.kafka, &scenario.topology);
-        let quorum = kafka.quorum.as_ref().context("the cluster is not in KRaft mode")?;
-        if quorum.initial.is_some() {
-            bail!("`{}`: the lab supports only a static quorum", scenario.name);
-        }
-        let (host, broker) = (topology.host_name(process.host), kafka.broker(node));
+    fn endpoint(&self, controller: &Controller) -> String {
+        format!("{}:{CONTROLLER_PORT}", self.scenario.topology.host_name(controller.host))
+    }
+
+    /// Returns the properties that only KRaft mode has.
+    pub(crate) fn node_properties(
+        &self,
+        process: &Process,
+        node: BrokerId,
+        kafka: &Kafka,
+        quorum: &Quorum,
+    ) -> Result<String> {
+        let host = self.scenario.topology.host_name(process.host);
+        let is_secure = self.setup.secure;
         let (mut roles, mut listeners) = (Vec::new(), Vec::new());
         let mut text = format!("node.id={node}\ncontroller.listener.names=CONTROLLER\n");
-        if broker.is_some() {
+        if kafka.broker(node).is_some() {
             roles.push("broker");
             listeners.push(format!("CLIENT://{host}:{KAFKA_PORT}"));
             listeners.extend(is_secure.then(|| format!("INTERNAL://{host}:{INTERNAL_PORT}")));
             writeln!(text, "inter.broker.listener.name={}", if is_secure { "INTERNAL" } else { "CLIENT" })?;
-            text.extend(is_secure.then(|| security::listener(self.work)));
+            text.extend(is_secure.then(security::listener));
         }
         if kafka.is_controller(node) {
             roles.push("controller");
@@ -84,23 +77,22 @@ impl Servers<'_> {
         writeln!(text, "process.roles={}\nlisteners={}", roles.join(","), listeners.join(","))?;
         let protocol = if is_secure { "SASL_SSL" } else { "PLAINTEXT" };
         writeln!(text, "listener.security.protocol.map=CLIENT:{protocol},INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT")?;
-        let voters =
-            quorum.controllers.iter().map(|it| format!("{}@{}:{CONTROLLER_PORT}", it.id, topology.host_name(it.host)));
-        writeln!(text, "controller.quorum.voters={}", Vec::from_iter(voters).join(","))?;
-        // The log cleaner's default buffer would take a third of the heap.
-        writeln!(text, "log.dirs={}\nlog.cleaner.dedupe.buffer.size=2097152", folder.join("logs").display())?;
-        // A scenario stores the controllers' options with every broker.
-        let config = &broker.or(kafka.brokers.first()).context("the cluster has no broker")?.config;
-        let of_quorum = if kafka.is_controller(node) { &quorum.config } else { quorum.of_brokers() };
-        let mut options = changed(&config.values(), &kafka.broker_defaults().values());
-        options.extend(changed(&of_quorum.values(), &QuorumConfig::default().values()));
-        for (name, value) in options.into_iter().filter(|(name, _)| !["broker.id", "log.dirs"].contains(name)) {
+        if quorum.initial.is_some() {
+            let is_listed = |it: &&Controller| quorum.bootstrap.as_ref().is_none_or(|ids| ids.contains(&it.id));
+            let servers = quorum.controllers.iter().filter(is_listed).map(|it| self.endpoint(it));
+            writeln!(text, "controller.quorum.bootstrap.servers={}", Vec::from_iter(servers).join(","))?;
+        } else {
+            let voters = quorum.controllers.iter().map(|it| format!("{}@{}", it.id, self.endpoint(it)));
+            writeln!(text, "controller.quorum.voters={}", Vec::from_iter(voters).join(","))?;
+        }
+        let config = if kafka.is_controller(node) { &quorum.config } else { quorum.of_brokers() };
+        for (name, value) in changed(&config.values(), &QuorumConfig::default().values()) {
             writeln!(text, "{name}={value}")?;
         }
         Ok(text)
     }
 
-    fn mirror_properties(&self, index: usize) -> Result<String> {
+    pub(crate) fn mirror_properties(&self, index: usize) -> Result<String> {
         let (scenario, mirror) = (self.scenario, &self.scenario.mirrors[index]);
         let name = |id: ClusterId| scenario.name_of_cluster(id).unwrap_or_default();
         let (from, to) = (name(mirror.from), name(mirror.to));

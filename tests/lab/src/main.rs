@@ -1,146 +1,128 @@
-//! Starts a scenario's real servers in network namespaces of this machine, for `sim bridge run`. For faults that
-//! the bridge cannot apply, it also runs the scenario itself. Start it with `tests/lab/run`, which downloads the servers and cleans up afterwards.
+//! Runs a scenario's real servers in network namespaces of this machine. `tests/lab/run` downloads them, and creates
+//! the sandbox in which every command but `describe` runs.
 
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "real hosts run in real time")]
 
 mod faults;
+mod install;
 mod kraft;
 mod network;
 mod processes;
 mod security;
-mod serve;
 mod servers;
-mod session;
+mod setup;
 
 use std::io::Write;
+use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result};
 use clap::Parser;
-use models::kafka::release::KafkaRelease;
-use models::zk::release::ZooKeeperRelease;
-use replay::base;
 use scenarios::Scenario;
-use scenarios::schedule::Schedule;
+use scenarios::deployment::Process;
 
-/// Versions of the servers in ZooKeeper mode; they must match `pom.xml`.
-const KAFKA: &str = "3.6.2";
-const ZOOKEEPER: &str = "3.8.4";
+use crate::network::Network;
+use crate::setup::Setup;
 
-/// Runs a scenario on real servers. Started by `tests/lab/run`.
+/// Exit status of `start` if a server exited instead of starting.
+const SERVER_EXITED: u8 = 3;
+
+/// Controls the servers and the network inside `tests/lab/run SCENARIO -- COMMAND`.
 #[derive(Debug, Parser)]
-struct Args {
-    /// The name of a built-in scenario, or a scenario file.
-    scenario: String,
-    /// Seed from which the fault schedule is generated.
-    #[arg(long, default_value_t = 0)]
-    seed: u64,
-    /// File to write the history to.
-    #[arg(long, value_name = "FILE", required_unless_present_any = ["serve", "describe"])]
-    out: Option<PathBuf>,
-    /// Start the servers without injecting faults, and write their inventory to this file for `sim bridge`.
-    #[arg(long, value_name = "INVENTORY", conflicts_with = "out")]
-    serve: Option<PathBuf>,
-    /// Only print the Kafka version, `zookeeper` or `kraft`, and who injects the faults: `bridge` or `lab`.
-    #[arg(long)]
-    describe: bool,
-    /// Put the Java observer in the inventory instead of the built-in one.
-    #[arg(long)]
-    java_observer: bool,
-    /// Make clients use SASL/SCRAM over TLS, in KRaft mode.
-    #[arg(long)]
-    secure: bool,
-    /// Directory that contains all files of the Java class path.
-    #[arg(long, value_name = "DIR")]
-    classes: PathBuf,
-    /// Directory for data and logs, preferably on a tmpfs.
-    #[arg(long, value_name = "DIR")]
-    work: PathBuf,
+enum Command {
+    /// Print the Kafka version, what injects the faults (`bridge` or `lab`), and the Maven profile if one is needed.
+    #[command(hide = true)]
+    Describe(Setup),
+    /// Build the network, and configure and start the servers.
+    #[command(hide = true)]
+    Up(Setup),
+    /// Run the schedule, including the faults that `sim bridge run` skips, and write its history.
+    #[command(hide = true)]
+    Inject { seed: u64, history: PathBuf },
+    /// Start servers, and wait until they are ready. Exits with status 3 if one of them exits instead.
+    Start {
+        #[command(flatten)]
+        servers: Names,
+        /// Wait only until the processes exist, as for a broker that cannot reach a controller.
+        #[arg(long)]
+        no_wait: bool,
+    },
+    /// Send SIGTERM to servers, and wait until they have exited.
+    Stop(Names),
+    /// Send SIGKILL to servers, and wait until they have exited.
+    Kill(Names),
+    /// Send SIGSTOP to servers.
+    Pause(Names),
+    /// Send SIGCONT to servers.
+    Resume(Names),
+    /// Silently drop all packets between the two sides of each cut, and atomically heal all other links.
+    Partition {
+        /// Two lists of hosts, such as `kafka1,kafka2/kafka3`.
+        cuts: Vec<String>,
+    },
+    /// Run a program on a host.
+    Exec {
+        host: String,
+        #[arg(required = true, trailing_var_arg = true)]
+        command: Vec<String>,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+struct Names {
+    /// Servers of the scenario, such as `broker1`, `controller101` or `zk1`.
+    #[arg(required = true)]
+    names: Vec<String>,
+}
+
+impl Names {
+    fn find(&self) -> Result<Vec<Process>> {
+        processes::find(&running_scenario()?.deployment(), &self.names)
+    }
 }
 
 fn main() -> ExitCode {
-    match run(&Args::parse()) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            report(&format!("{error:#}"));
-            ExitCode::FAILURE
+    let Err(error) = run(Command::parse()) else { return ExitCode::SUCCESS };
+    report(&format!("{error:#}"));
+    if error.is::<processes::Exited>() { SERVER_EXITED.into() } else { ExitCode::FAILURE }
+}
+
+fn run(command: Command) -> Result<()> {
+    match command {
+        Command::Describe(setup) => {
+            let scenario = setup.scenario()?;
+            let injector = if faults::needs_lab(&scenario, setup.seed) { "lab" } else { "bridge" };
+            let profile = if scenario.mirrors.is_empty() { "" } else { "mirror" };
+            Ok(writeln!(std::io::stdout(), "{} {injector} {profile}", setup.version(&scenario))?)
+        }
+        Command::Up(setup) => install::up(&setup),
+        Command::Inject { seed, history } => faults::run(&running_scenario()?, seed, &history),
+        Command::Start { servers, no_wait } => processes::start(&servers.find()?, !no_wait),
+        Command::Stop(servers) => processes::end(&servers.find()?, "TERM"),
+        Command::Kill(servers) => processes::end(&servers.find()?, "KILL"),
+        Command::Pause(servers) => processes::signal(&servers.find()?, "STOP"),
+        Command::Resume(servers) => processes::signal(&servers.find()?, "CONT"),
+        Command::Partition { cuts } => Network(&running_scenario()?.topology).partition(&cuts),
+        Command::Exec { host, command } => {
+            let host = Network(&running_scenario()?.topology).host(&host)?;
+            Err(network::command(host).args(command).exec()).context("ip netns exec")
         }
     }
+}
+
+/// Returns a path in the directory that `tests/lab/run` mounts for its sandbox.
+fn work(name: &str) -> PathBuf {
+    Path::new("/run/faultline-lab").join(name)
+}
+
+fn running_scenario() -> Result<Scenario> {
+    setup::read(&work("scenario.yaml").to_string_lossy())
+        .context("this command works only inside `tests/lab/run SCENARIO -- COMMAND`")
 }
 
 /// Prints a progress or error message.
 fn report(line: &str) {
     // Ignore errors: if standard error is closed, there is nowhere to report them.
     let _ = writeln!(std::io::stderr(), "lab: {line}");
-}
-
-fn run(args: &Args) -> Result<()> {
-    let scenario = with_lab_versions(read(&args.scenario)?)?;
-    let kafka = &scenario.cluster.kafka;
-    if args.secure && (kafka.quorum.is_none() || !scenario.mirrors.is_empty()) {
-        bail!("--secure needs a scenario in KRaft mode without mirrors");
-    }
-    if args.describe {
-        let schedule = Schedule::draw(&scenario, args.seed);
-        let needs_lab = kafka.quorum.is_none() && schedule.faults.iter().any(|timed| faults::needs_lab(&timed.fault));
-        let mode = if kafka.quorum.is_some() { "kraft" } else { "zookeeper" };
-        return Ok(writeln!(
-            std::io::stdout(),
-            "{} {mode} {}",
-            kafka.version,
-            if needs_lab { "lab" } else { "bridge" }
-        )?);
-    }
-    if let Some(inventory) = &args.serve {
-        return serve::serve(&scenario, inventory, args);
-    }
-    if kafka.quorum.is_some() {
-        bail!("the lab injects faults itself only with ZooKeeper; leave out `--out`");
-    }
-    let out = args.out.as_deref().context("`--out` is required")?;
-    let schedule = Schedule::draw(&scenario, args.seed);
-    faults::check(&scenario, &schedule)?;
-    session::run(&schedule.written_into(&scenario), &schedule, out, args)
-}
-
-fn read(name: &str) -> Result<Scenario> {
-    let text = |errors: Vec<scenarios::ScenarioError>| {
-        let errors: Vec<_> = errors.iter().map(ToString::to_string).collect();
-        anyhow::Error::msg(errors.join("\n"))
-    };
-    if base::is_path(name) {
-        let file = std::fs::read_to_string(name).with_context(|| name.to_owned())?;
-        return base::parse(Path::new(name), &file).map_err(text);
-    }
-    scenarios::library::find(name).map_err(anyhow::Error::msg)?.scenario().map_err(text)
-}
-
-/// Gives the scenario the lab's server versions and their known bugs, so that a comparison simulates what really ran.
-fn with_lab_versions(mut scenario: Scenario) -> Result<Scenario> {
-    scenario.demonstrates = None;
-    let clusters = Vec::from_iter(scenario.cluster_ids().map(|id| scenario.seen_from(id).cluster.kafka));
-    if clusters.iter().all(|kafka| kafka.quorum.is_some()) {
-        let version = &scenario.cluster.kafka.version;
-        if !version.starts_with("4.") || clusters.iter().any(|kafka| kafka.version != *version) {
-            bail!("`{}`: in KRaft mode, all clusters need the same version of Kafka 4, such as 4.1.1", scenario.name);
-        }
-        return Ok(scenario);
-    }
-    if !scenario.others.is_empty() || !scenario.cluster.has_kafka() {
-        bail!("`{}`: with ZooKeeper, the lab supports only a single Kafka cluster", scenario.name);
-    }
-    let (kafka, zookeeper) = (KafkaRelease::parse(KAFKA), ZooKeeperRelease::parse(ZOOKEEPER));
-    let (kafka, zookeeper) = (kafka.map_err(anyhow::Error::msg)?, zookeeper.map_err(anyhow::Error::msg)?);
-    let cluster = &mut scenario.cluster;
-    (cluster.kafka.version, cluster.kafka.defects) = (KAFKA.to_owned(), kafka.defects());
-    (cluster.zookeeper.version, cluster.zookeeper.defects) = (ZOOKEEPER.to_owned(), zookeeper.defects());
-    Ok(scenario)
-}
-
-#[test]
-fn the_base_of_a_scenario_file_may_be_a_file_next_to_it() {
-    let scenario = read(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/short-flap.yaml")).expect("it is valid");
-    let base = read(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/short.yaml")).expect("it is valid");
-    assert_eq!((scenario.name.as_str(), &scenario.workload), ("short-flap", &base.workload));
 }

@@ -1,120 +1,98 @@
 //! The scenario's network: a namespace for each host and for each site's router, and a link between every two sites.
-//!
-//! All names begin with [`PREFIX`], which `run` uses to clean up. The machine's own interfaces are not touched.
 
-use std::collections::BTreeMap;
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Command, Stdio};
+use std::{fs, io};
 
 use anyhow::{Context, Result, bail};
 use models::id::HostId;
 use models::time::Span;
-use replay::bridge::inventory::{Inside, Inventory, RealHost, Way};
-use scenarios::Scenario;
-use scenarios::topology::SiteId;
+use scenarios::topology::{SiteId, Topology};
 
-use crate::report;
+use crate::{report, work};
 
-/// Prefix of every namespace.
-pub(crate) const PREFIX: &str = "faultline-lab-";
 /// The gateway of every host. Each host has its own link to its router.
 const GATEWAY: &str = "169.254.1.1";
 
-/// The hosts and routers that were built.
 #[derive(Debug)]
-pub(crate) struct Network {
-    hosts: Vec<Host>,
-    names: Vec<String>,
-    sites: Vec<String>,
+pub(crate) struct Network<'a>(pub(crate) &'a Topology);
+
+pub(crate) fn host_namespace(host: HostId) -> String {
+    format!("faultline-lab-h{}", host.0)
 }
 
-#[derive(Debug)]
-struct Host {
-    site: SiteId,
-    address: String,
+fn router_namespace(site: SiteId) -> String {
+    format!("faultline-lab-s{}", site.0)
 }
 
-/// Returns the namespace of a host.
-fn host_namespace(host: HostId) -> String {
-    format!("{PREFIX}h{}", host.0)
+/// Returns the file that replaces DNS for the lab's JVMs on a host.
+pub(crate) fn hosts_file(host: HostId) -> PathBuf {
+    work(&format!("h{}.hosts", host.0))
 }
 
-impl Network {
-    /// Builds the network. The links' sockets go in `work`.
-    pub(crate) fn build(scenario: &Scenario, work: &Path) -> Result<Self> {
-        let topology = &scenario.topology;
-        let sites: Vec<_> = (0..topology.sites.len()).map(|site| format!("{PREFIX}s{site}")).collect();
-        let hosts: Vec<_> = (1..)
-            .zip(&topology.hosts)
-            .map(|(number, host)| Host { site: host.site, address: format!("10.90.{}.{number}", host.site.0 + 1) })
-            .collect();
-        if hosts.len() > 250 || sites.len() > 250 {
-            bail!("`{}` is too large: the lab has addresses for at most 250 hosts and 250 sites", scenario.name);
+/// Returns a command that runs its arguments on a host.
+pub(crate) fn command(host: HostId) -> Command {
+    let mut command = Command::new("ip");
+    command.args(["netns", "exec", &host_namespace(host)]);
+    command
+}
+
+impl Network<'_> {
+    pub(crate) fn build(&self) -> Result<()> {
+        let topology = self.0;
+        if topology.hosts.len() > 250 || topology.sites.len() > 250 {
+            bail!("the scenario is too large: the lab has addresses for at most 250 hosts and 250 sites");
         }
-        let names = topology.hosts.iter().map(|host| host.name.clone()).collect();
-        let network = Self { hosts, names, sites };
-        for host in topology.host_ids() {
-            network.resolve(host, Some)?;
-        }
-        for namespace in network.sites.iter().cloned().chain(topology.host_ids().map(host_namespace)) {
+        // `tests/lab/run` mounts this file on `/etc/hosts`, for all other programs.
+        fs::write(work("etc-hosts"), self.names(Some)? + &fs::read_to_string("/etc/hosts")?)?;
+        for namespace in topology.site_ids().map(router_namespace).chain(topology.host_ids().map(host_namespace)) {
             ip(&format!("netns add {namespace}"))?;
             ip(&format!("-n {namespace} link set lo up"))?;
         }
-        for site in &network.sites {
-            inside(site, "sysctl -qw net.ipv4.ip_forward=1")?;
-            nft(site, "add table inet lab")?;
+        for site in topology.site_ids() {
+            inside(&router_namespace(site), "sysctl -qw net.ipv4.ip_forward=1")?;
         }
-        topology.host_ids().try_for_each(|host| network.connect(host))?;
-        for link in topology.links.iter().filter(|link| link.from < link.to) {
-            network.join(link.from, link.to, link.netem.delay, work)?;
+        for host in topology.host_ids() {
+            self.connect(host)?;
+            self.resolve(host, Some)?;
         }
-        Ok(network)
+        let mut links = topology.links.iter().filter(|link| link.from < link.to);
+        links.try_for_each(|link| Self::join(link.from, link.to, link.netem.delay))
     }
 
-    /// Returns the hosts as an inventory for `sim bridge`.
-    pub(crate) fn inventory(&self) -> Inventory {
-        let host = |((host, name), id): ((&Host, &String), HostId)| RealHost {
-            name: name.clone(),
-            way: Way { ssh: None, inside: Inside::Netns(host_namespace(id)) },
-            addresses: host.address.parse().into_iter().collect(),
-            interface: "eth0".to_owned(),
-            disk: None,
-            ports: Vec::new(),
-            processes: Vec::new(),
-            observer: None,
-        };
-        let hosts = self.hosts.iter().zip(&self.names).zip((0..).map(HostId)).map(host).collect();
-        Inventory { hosts, ..Inventory::default() }
+    pub(crate) fn host(&self, name: &str) -> Result<HostId> {
+        let known = Vec::from_iter(self.0.hosts.iter().map(|host| host.name.as_str())).join(", ");
+        self.0.host(name).with_context(|| format!("no host `{name}`; expected one of {known}"))
     }
 
-    /// Returns the address of a host.
-    pub(crate) fn address(&self, host: HostId) -> &str {
-        &self.hosts[usize::from(host.0)].address
+    fn site(&self, host: HostId) -> SiteId {
+        self.0.hosts[usize::from(host.0)].site
     }
 
-    /// Makes each host name resolve on `host` as `answer` specifies. Names come from a hosts file; there is no DNS
-    /// server.
-    pub(crate) fn resolve(&self, host: HostId, answer: impl Fn(HostId) -> Option<HostId>) -> Result<()> {
-        let folder = PathBuf::from("/etc/netns").join(host_namespace(host));
-        fs::create_dir_all(&folder).with_context(|| folder.display().to_string())?;
-        let mut names = "127.0.0.1 localhost\n".to_owned();
-        for (other, name) in (0..).map(HostId).zip(&self.names) {
-            if let Some(answer) = answer(other) {
-                names += &format!("{} {name}\n", self.address(answer));
-            }
-        }
-        // Write in place, because running processes have this file bind-mounted.
-        fs::write(folder.join("hosts"), names)?;
-        fs::write(folder.join("nsswitch.conf"), "passwd: files\ngroup: files\nhosts: files\n")?;
-        Ok(())
+    pub(crate) fn address(&self, host: HostId) -> String {
+        format!("10.90.{}.{}", self.site(host).0 + 1, host.0 + 1)
+    }
+
+    /// Makes each host name resolve on `host` as `answer` specifies.
+    pub(crate) fn resolve(&self, host: HostId, answer: impl Fn(HostId) -> Option<HostId>) -> io::Result<()> {
+        // A JVM may read the file at any time.
+        let new = hosts_file(host).with_extension("new");
+        fs::write(&new, self.names(answer)?)?;
+        fs::rename(new, hosts_file(host))
+    }
+
+    fn names(&self, answer: impl Fn(HostId) -> Option<HostId>) -> io::Result<String> {
+        let line = |host| Some(format!("{} {}\n", self.address(answer(host)?), self.0.host_name(host)));
+        let lines: String = self.0.host_ids().filter_map(line).collect();
+        Ok(format!("{lines}127.0.0.1 localhost {}", fs::read_to_string("/proc/sys/kernel/hostname")?))
     }
 
     /// Links a host to its site's router, so that a rule on the router can isolate it.
     fn connect(&self, host: HostId) -> Result<()> {
-        let Host { site, address } = &self.hosts[usize::from(host.0)];
-        let (router, namespace, line) =
-            (&self.sites[usize::from(site.0)], host_namespace(host), format!("h{}", host.0));
+        let address = self.address(host);
+        let router = router_namespace(self.site(host));
+        let namespace = host_namespace(host);
+        let line = format!("h{}", host.0);
         ip(&format!("-n {router} link add {line} type veth peer name eth0 netns {namespace}"))?;
         ip(&format!("-n {router} addr add {GATEWAY}/32 dev {line}"))?;
         ip(&format!("-n {router} link set {line} up"))?;
@@ -126,10 +104,10 @@ impl Network {
     }
 
     /// Links two routers, with a one-way `delay` if this machine supports it.
-    fn join(&self, a: SiteId, b: SiteId, delay: Span, work: &Path) -> Result<()> {
+    fn join(a: SiteId, b: SiteId, delay: Span) -> Result<()> {
         let line = format!("w{}x{}", a.0, b.0);
         let ends = [(a, b, 1), (b, a, 2)];
-        let [here, there] = [a, b].map(|site| &self.sites[usize::from(site.0)]);
+        let [here, there] = &[a, b].map(router_namespace);
         ip(&format!("-n {here} link add {line} type veth peer name {line} netns {there}"))?;
         let late = delay.as_ns().div_ceil(1_000);
         let delays = |site: &String| {
@@ -137,7 +115,7 @@ impl Network {
         };
         if delay > Span::ZERO && !(delays(here) && delays(there)) {
             ip(&format!("-n {here} link del {line}"))?;
-            if !delay_by_wire(&line, [here, there], delay, work)? {
+            if !delay_by_wire(&line, [here, there], delay)? {
                 report(
                     "this kernel lacks sch_netem, and vde's wirefilter is not installed: links between sites \
                      have no delay",
@@ -146,7 +124,7 @@ impl Network {
             }
         }
         for (site, other, end) in ends {
-            let router = &self.sites[usize::from(site.0)];
+            let router = router_namespace(site);
             let (own, peer) =
                 (format!("10.91.{}.{end}", a.0 * 16 + b.0), format!("10.91.{}.{}", a.0 * 16 + b.0, 3 - end));
             ip(&format!("-n {router} addr add {own} peer {peer} dev {line}"))?;
@@ -156,61 +134,36 @@ impl Network {
         Ok(())
     }
 
-    /// Returns a command that runs inside a host.
-    pub(crate) fn command(&self, host: HostId, program: &str) -> Command {
-        let mut command = Command::new("ip");
-        command.args(["netns", "exec", &host_namespace(host), program]);
-        command
-    }
-
-    /// Silently drops all packets between these directed pairs of hosts, until [`Network::heal`] is called with the
-    /// same arguments.
-    pub(crate) fn cut(&self, number: u32, links: &[(HostId, HostId)]) -> Result<()> {
-        for (site, links) in self.by_site(links) {
-            let pair = |(from, to): &(HostId, HostId)| format!("{} . {}", self.address(*from), self.address(*to));
-            let pairs = links.iter().map(pair).collect::<Vec<_>>().join(", ");
-            // One transaction, so that the cut begins for all of them at once.
-            let chain = format!("inet lab cut{number}");
-            nft(
-                site,
-                &format!(
-                    "add chain {chain} {{ type filter hook forward priority 0; }}; \
-                     add rule {chain} ip saddr . ip daddr {{ {pairs} }} drop"
-                ),
-            )?;
+    /// Replaces the routers' rules with these cuts, each of the form `HOST,HOST/HOST`.
+    pub(crate) fn partition(&self, cuts: &[String]) -> Result<()> {
+        let addresses = |side: &str| -> Result<String> {
+            let addresses = side.split(',').map(|name| Ok(self.address(self.host(name)?)));
+            Ok(addresses.collect::<Result<Vec<_>>>()?.join(","))
+        };
+        // One transaction, so that no packet passes between the old rules and the new ones.
+        let mut rules = "nft add table ip lab; add chain ip lab cuts { type filter hook forward priority 0; }; \
+                         flush chain ip lab cuts"
+            .to_owned();
+        for cut in cuts {
+            let (left, right) = cut.split_once('/').with_context(|| format!("`{cut}`: expected HOST,.../HOST,..."))?;
+            for (from, to) in [(left, right), (right, left)] {
+                rules += &format!("; add rule ip lab cuts ip saddr {{ {} }}", addresses(from)?);
+                rules += &format!(" ip daddr {{ {} }} drop", addresses(to)?);
+            }
         }
-        Ok(())
-    }
-
-    /// Ends a cut.
-    pub(crate) fn heal(&self, number: u32, links: &[(HostId, HostId)]) -> Result<()> {
-        for site in self.by_site(links).into_keys() {
-            let chain = format!("inet lab cut{number}");
-            nft(site, &format!("flush chain {chain}; delete chain {chain}"))?;
-        }
-        Ok(())
-    }
-
-    /// Groups directed pairs of hosts by the sender's router.
-    fn by_site(&self, links: &[(HostId, HostId)]) -> BTreeMap<&str, Vec<(HostId, HostId)>> {
-        let mut sites: BTreeMap<&str, Vec<_>> = BTreeMap::new();
-        for link in links {
-            let site = self.hosts[usize::from(link.0.0)].site;
-            sites.entry(&self.sites[usize::from(site.0)]).or_default().push(*link);
-        }
-        sites
+        self.0.site_ids().try_for_each(|site| inside(&router_namespace(site), &rules))
     }
 }
 
 /// Joins two namespaces with vde's `wirefilter`, which delays packets in user space. Returns false if it is not
 /// installed.
-fn delay_by_wire(line: &str, ends: [&String; 2], delay: Span, work: &Path) -> Result<bool> {
+fn delay_by_wire(line: &str, ends: [&String; 2], delay: Span) -> Result<bool> {
     let found =
         |program: &str| Command::new("which").arg(program).stdout(Stdio::null()).status().is_ok_and(|it| it.success());
     if !found("wirefilter") || !found("vde_switch") {
         return Ok(false);
     }
-    let sockets = ends.map(|end| work.join(format!("{line}-{end}")));
+    let sockets = ends.map(|end| work(&format!("{line}-{end}")));
     for (end, socket) in ends.iter().zip(&sockets) {
         inside(end, &format!("vde_switch -d -s {} -tap {line}", socket.display()))?;
     }
@@ -227,11 +180,8 @@ fn inside(namespace: &str, command: &str) -> Result<()> {
     run_checked(Command::new("ip").args(["netns", "exec", namespace]).args(command.split(' ')))
 }
 
-fn nft(namespace: &str, rules: &str) -> Result<()> {
-    run_checked(Command::new("ip").args(["netns", "exec", namespace, "nft", rules]))
-}
-
-fn run_checked(command: &mut Command) -> Result<()> {
+/// Runs a command, and fails with its error output.
+pub(crate) fn run_checked(command: &mut Command) -> Result<()> {
     let done = command.stdin(Stdio::null()).output().with_context(|| format!("{command:?}"))?;
     if !done.status.success() {
         bail!("{command:?}: {}", String::from_utf8_lossy(&done.stderr).trim());

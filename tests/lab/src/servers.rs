@@ -1,133 +1,131 @@
-//! The configuration files of ZooKeeper servers and brokers, and the commands that start them.
+//! The configuration files of the servers, and the commands that start them. `kraft` has the parts for KRaft mode.
 
-use std::fs::{self, File, OpenOptions};
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::fmt::Write as _;
+use std::fs;
 
-use anyhow::{Context, Result};
-use models::id::{BrokerId, HostId, Sid};
-use models::kafka::config::BrokerConfig;
+use anyhow::{Context, Result, bail};
+use models::id::{BrokerId, HostId};
 use models::world::{KAFKA_PORT, ZK_CLIENT_PORT};
+use models::zk::config::ZooKeeperConfig;
 use replay::bridge::observe::tasks::{JMX_PORT, changed};
 use scenarios::Scenario;
-use scenarios::cluster::Broker;
+use scenarios::cluster::{Cluster, Kafka, ZooKeeper};
 use scenarios::deployment::{Process, ProcessKind};
 
-use crate::network::Network;
+use crate::network::{Network, hosts_file};
+use crate::setup::Setup;
+use crate::{processes, work};
 
-/// Inputs for configuring and starting servers.
+/// Inputs for configuring servers.
 #[derive(Debug)]
 pub(crate) struct Servers<'a> {
     pub(crate) scenario: &'a Scenario,
-    pub(crate) network: &'a Network,
-    pub(crate) classes: &'a Path,
-    pub(crate) work: &'a Path,
+    pub(crate) setup: &'a Setup,
+    pub(crate) network: Network<'a>,
+    /// The directory of Kafka's jars, quoted for the shell.
+    pub(crate) jars: &'a str,
 }
 
 impl Servers<'_> {
-    /// Returns the command that starts a server. Its output goes to its own log.
-    pub(crate) fn command(&self, process: &Process) -> Result<Command> {
-        let folder = self.work.join(&process.name);
-        fs::create_dir_all(&folder)?;
-        let mut command = java(self.network, self.classes, process.host);
-        match &process.kind {
+    /// Creates a server's directory, with its `server.properties` and its start script.
+    pub(crate) fn configure(&self, process: &Process) -> Result<()> {
+        let directory = work(&process.name);
+        fs::create_dir(&directory)?;
+        let cluster = self.scenario.seen_from(process.cluster).cluster;
+        let java = format!("{} -Xmx400m", self.java(process.host));
+        let mut prepare = "true".to_owned();
+        let (properties, program) = match process.kind {
             ProcessKind::ZooKeeper { sid } => {
-                fs::write(folder.join("myid"), sid.0.to_string())?;
-                command.args(["-Xmx256m", "-Dzookeeper.jmx.log4j.disable=true"]);
-                command.arg("org.apache.zookeeper.server.quorum.QuorumPeerMain").arg(self.zoo_cfg(&folder)?);
+                fs::write(directory.join("myid"), sid.0.to_string())?;
+                let program = "-Dzookeeper.jmx.log4j.disable=true org.apache.zookeeper.server.quorum.QuorumPeerMain";
+                (self.zookeeper_properties(process, &cluster.zookeeper)?, program.to_owned())
             }
-            ProcessKind::Broker { broker } => {
-                let address = self.network.address(process.host);
-                command.arg("-Xmx400m").args([
-                    format!("-Dcom.sun.management.jmxremote.port={JMX_PORT}"),
-                    format!("-Dcom.sun.management.jmxremote.rmi.port={JMX_PORT}"),
-                    "-Dcom.sun.management.jmxremote.authenticate=false".to_owned(),
-                    "-Dcom.sun.management.jmxremote.ssl=false".to_owned(),
-                    format!("-Djava.rmi.server.hostname={address}"),
-                ]);
-                command.arg("kafka.Kafka").arg(self.server_properties(*broker, &folder)?);
+            ProcessKind::Controller { node }
+            | ProcessKind::Broker { broker: node }
+            | ProcessKind::Replacement { broker: node } => {
+                let settings = self.settings(process, node, &cluster.kafka)?;
+                if let Some(quorum) = &cluster.kafka.quorum {
+                    prepare = format!("{java} {}", self.format_storage(process, node, quorum, &settings)?);
+                    (self.node_properties(process, node, &cluster.kafka, quorum)? + &settings, "kafka.Kafka".to_owned())
+                } else {
+                    let program = format!("{} kafka.Kafka", self.jmx_options(process.host));
+                    (self.broker_properties(process, node, &cluster)? + &settings, program)
+                }
             }
-            _ => unreachable!("clients are run by the observers"),
-        }
-        command.stdin(Stdio::null()).stdout(log(&folder)?).stderr(Stdio::piped());
-        Ok(command)
+            ProcessKind::Mirror { mirror, .. } => {
+                (self.mirror_properties(mirror)?, "org.apache.kafka.connect.mirror.MirrorMaker".to_owned())
+            }
+            _ => bail!("{} is not a server", process.name),
+        };
+        fs::write(directory.join("server.properties"), properties)?;
+        let command = format!("{java} {program} \"$PWD/server.properties\"");
+        processes::write_script(process, &prepare, &command, self.scenario.supervisor)
     }
 
-    /// Returns the connect string for these ZooKeeper servers.
-    fn connect(&self, servers: &[Sid]) -> String {
-        let all = &self.scenario.cluster.zookeeper.servers;
-        let hosts = servers.iter().filter_map(|sid| all.iter().find(|server| server.sid == *sid));
-        hosts
-            .map(|server| format!("{}:{}", self.network.address(server.host), ZK_CLIENT_PORT))
-            .collect::<Vec<_>>()
-            .join(",")
+    /// Returns the shell command for a JVM on a host, tuned for a quick start because runs last only minutes. The class
+    /// data archive, which `tests/lab/run` makes with the Java observer, is optional.
+    pub(crate) fn java(&self, host: HostId) -> String {
+        format!(
+            "java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable \
+             -Xshare:auto -XX:SharedArchiveFile={jars}/lab.jsa -cp {jars}/'*' \
+             -Dlog4j.configuration=file:{jars}/log4j.properties -Djdk.net.hosts.file={hosts}",
+            jars = self.jars,
+            hosts = hosts_file(host).display()
+        )
     }
 
-    fn zoo_cfg(&self, folder: &Path) -> Result<PathBuf> {
-        let ensemble = &self.scenario.cluster.zookeeper;
-        let mut lines = changed(&ensemble.config.values(), &models::zk::config::ZooKeeperConfig::default().values());
+    fn jmx_options(&self, host: HostId) -> String {
+        let jmx = "-Dcom.sun.management.jmxremote";
+        format!(
+            "{jmx}.port={JMX_PORT} {jmx}.rmi.port={JMX_PORT} {jmx}.authenticate=false {jmx}.ssl=false \
+             -Djava.rmi.server.hostname={}",
+            self.network.address(host)
+        )
+    }
+
+    fn zookeeper_properties(&self, process: &Process, ensemble: &ZooKeeper) -> Result<String> {
+        let mut defaults = ZooKeeperConfig::default().values();
         // These have no default in ZooKeeper.
-        for (name, value) in ensemble.config.values() {
-            if ["tickTime", "initLimit", "syncLimit"].contains(&name) && !lines.iter().any(|(other, _)| *other == name)
-            {
-                lines.push((name, value));
-            }
-        }
-        let mut text =
-            format!("dataDir={}\nclientPort={}\nadmin.enableServer=false\n", folder.display(), ZK_CLIENT_PORT);
-        for (name, value) in lines {
-            // Keys in `zoo.cfg` lack the `zookeeper.` prefix of the system properties.
-            text += &format!("{}={value}\n", name.strip_prefix("zookeeper.").unwrap_or(name));
+        defaults.retain(|(name, _)| !["tickTime", "initLimit", "syncLimit"].contains(name));
+        let mut text = format!("dataDir={}\n", work(&process.name).display());
+        writeln!(text, "clientPort={ZK_CLIENT_PORT}\nadmin.enableServer=false")?;
+        for (name, value) in changed(&ensemble.config.values(), &defaults) {
+            // Keys in this file lack the `zookeeper.` prefix of the system properties.
+            writeln!(text, "{}={value}", name.strip_prefix("zookeeper.").unwrap_or(name))?;
         }
         for server in &ensemble.servers {
-            text += &format!("server.{}={}:2888:3888\n", server.sid.0, self.network.address(server.host));
+            writeln!(text, "server.{}={}:2888:3888", server.sid.0, self.network.address(server.host))?;
         }
-        write(folder.join("zoo.cfg"), &text)
+        Ok(text)
     }
 
-    fn server_properties(&self, id: BrokerId, folder: &Path) -> Result<PathBuf> {
-        let kafka = &self.scenario.cluster.kafka;
-        let broker =
-            kafka.brokers.iter().find(|broker| broker.id == id).context("the broker is not in the scenario")?;
-        let Broker { zookeeper_connect, config, .. } = broker;
+    /// Returns the properties that only ZooKeeper mode has.
+    fn broker_properties(&self, process: &Process, id: BrokerId, cluster: &Cluster) -> Result<String> {
+        let sids = &cluster.kafka.broker(id).context("the broker is not in the scenario")?.zookeeper_connect;
+        let servers = sids.iter().filter_map(|sid| cluster.zookeeper.servers.iter().find(|server| server.sid == *sid));
+        let servers = Vec::from_iter(servers.map(|it| format!("{}:{ZK_CLIENT_PORT}", self.network.address(it.host))));
         // Advertise a host name, so that DNS faults have an effect.
-        let name = self.scenario.topology.host_name(broker.host);
-        let mut text = format!("broker.id={id}\nlisteners=PLAINTEXT://{name}:{KAFKA_PORT}\n");
-        text += &format!("zookeeper.connect={}\n", self.connect(zookeeper_connect));
-        let directories =
-            (0..config.log_dirs.paths().len()).map(|dir| folder.join(format!("logs{dir}")).display().to_string());
-        text += &format!("log.dirs={}\n", directories.collect::<Vec<_>>().join(","));
-        for (name, value) in changed(&config.values(), &kafka_defaults(self.scenario).values()) {
+        let host = self.scenario.topology.host_name(process.host);
+        Ok(format!(
+            "broker.id={id}\nlisteners=PLAINTEXT://{host}:{KAFKA_PORT}\nzookeeper.connect={}\n",
+            servers.join(",")
+        ))
+    }
+
+    /// Returns the properties of both modes. Those of `--property` come last, and so take precedence.
+    fn settings(&self, process: &Process, node: BrokerId, kafka: &Kafka) -> Result<String> {
+        // A scenario stores the controllers' options with every broker.
+        let config = &kafka.broker(node).or(kafka.brokers.first()).context("the cluster has no broker")?.config;
+        let directory = |index| format!("{}/data{index}", work(&process.name).display());
+        let directories = Vec::from_iter((0..config.log_dirs.paths().len()).map(directory)).join(",");
+        // The log cleaner's default buffer would take a third of the heap.
+        let mut text = format!("log.dirs={directories}\nlog.cleaner.dedupe.buffer.size=2097152\n");
+        for (name, value) in changed(&config.values(), &kafka.broker_defaults().values()) {
             if !["broker.id", "log.dirs"].contains(&name) {
-                text += &format!("{name}={value}\n");
+                writeln!(text, "{name}={value}")?;
             }
         }
-        write(folder.join("server.properties"), &text)
+        text.extend(self.setup.properties.iter().map(|(name, value)| format!("{name}={value}\n")));
+        Ok(text)
     }
-}
-
-fn kafka_defaults(scenario: &Scenario) -> BrokerConfig {
-    scenario.cluster.kafka.broker_defaults()
-}
-
-/// Returns a command for a JVM on a host, tuned for a quick start because runs last only minutes.
-pub(crate) fn java(network: &Network, classes: &Path, host: HostId) -> Command {
-    let mut command = network.command(host, "java");
-    command.args(["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto", "-Xlog:disable"]);
-    let classes = classes.display();
-    // The class data archive comes from the one-time rehearsal in `tests/lab/run`. If it is missing, the JVM still
-    // works but starts more slowly.
-    command.arg(format!("-XX:SharedArchiveFile={classes}/lab.jsa")).args(["-cp", &format!("{classes}/*")]);
-    command.arg(format!("-Dlog4j.configuration=file:{classes}/log4j.properties"));
-    command
-}
-
-/// Opens the log in a process's directory for appending.
-pub(crate) fn log(folder: &Path) -> Result<File> {
-    Ok(OpenOptions::new().create(true).append(true).open(folder.join("log"))?)
-}
-
-fn write(path: PathBuf, text: &str) -> Result<PathBuf> {
-    fs::write(&path, text).with_context(|| path.display().to_string())?;
-    Ok(path)
 }

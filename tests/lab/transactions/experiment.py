@@ -2,9 +2,8 @@
 
 import sys
 import time
-from collections.abc import Callable
 
-from cluster import BROKERS, PRODUCER, Cluster, LabError, wait_for
+from cluster import BROKERS, Client, LabError, wait_for
 
 
 def joined(brokers: tuple[int, ...] | list[int]) -> str:
@@ -12,10 +11,10 @@ def joined(brokers: tuple[int, ...] | list[int]) -> str:
 
 
 class Experiment:
-    def __init__(self, cluster: Cluster) -> None:
-        self.cluster = cluster
-        self.admin = cluster.client("admin")
-        self.producer = cluster.client("producer", PRODUCER)
+    def __init__(self) -> None:
+        # No partition affects the host `admin`.
+        self.admin = Client("admin")
+        self.producer = Client("app")
         self.started = time.monotonic()
         self.failed_checks = 0
 
@@ -58,10 +57,9 @@ class Experiment:
         print(f"{time.monotonic() - self.started:6.1f} s  {message}")
 
 
-def conduct(start: Callable[[], Experiment]) -> int:
-    """Starts and runs an experiment, and returns the exit status."""
+def conduct(experiment: Experiment) -> int:
+    """Runs an experiment, and returns the exit status."""
     try:
-        experiment = start()
         experiment.run()
     except LabError as error:
         print(f"lab: {error}", file=sys.stderr)

@@ -7,9 +7,8 @@ at the new one, so `committed()` returns an offset that is older than the applic
 
 import sys
 import time
-from pathlib import Path
 
-from cluster import BROKERS, Cluster
+from cluster import BROKERS, partition
 from experiment import Experiment, conduct, joined
 from segments import TRANSACTION_STATE
 
@@ -22,9 +21,9 @@ FIRST, SECOND, END = 5, 10, 15
 
 
 class StaleOffsets(Experiment):
-    def __init__(self, cluster: Cluster, group_protocol: str, request_timeout_ms: int | None, control: bool) -> None:
+    def __init__(self, group_protocol: str, request_timeout_ms: int | None, control: bool) -> None:
         """With a request timeout the application keeps its producer. Without one, it replaces it after the failover."""
-        super().__init__(cluster)
+        super().__init__()
         self.group_protocol = group_protocol
         self.request_timeout_ms = request_timeout_ms
         self.control = control
@@ -55,7 +54,7 @@ class StaleOffsets(Experiment):
     def fail_over(self) -> None:
         self.started = time.monotonic()
         self.step("1. Partition broker 1 from the other brokers and the controller, but not from the application")
-        self.cluster.partition(([1], [broker for broker in BROKERS if broker != 1]))
+        partition(([1], [broker for broker in BROKERS if broker != 1]))
         if self.request_timeout_ms is None:
             self.await_leader(CONSUMER_OFFSETS, 2, [2, 3])
             self.producer.call("init")
@@ -79,7 +78,7 @@ class StaleOffsets(Experiment):
 
     def verify(self) -> None:
         self.step("5. Heal all links")
-        self.cluster.partition()
+        partition()
         self.await_leader(CONSUMER_OFFSETS, 2, [1, 2, 3])
         read = self.admin.call(f"read {OUTPUT} {END - 1}")
         self.report(f"read_committed, {OUTPUT}: {read}")
@@ -102,15 +101,9 @@ class StaleOffsets(Experiment):
 
 
 def main() -> int:
-    work, libs, group_protocol, producer, variant = sys.argv[1:]
+    group_protocol, producer, variant = sys.argv[1:]
     request_timeout_ms = None if producer == "new" else int(producer)
-
-    def start() -> Experiment:
-        cluster = Cluster(Path(work), Path(libs))
-        cluster.start()
-        return StaleOffsets(cluster, group_protocol, request_timeout_ms, control=variant == "control")
-
-    return conduct(start)
+    return conduct(StaleOffsets(group_protocol, request_timeout_ms, control=variant == "control"))
 
 
 if __name__ == "__main__":

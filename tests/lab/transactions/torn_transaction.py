@@ -6,9 +6,8 @@ A new transaction coordinator sends markers for a PrepareCommit record that is a
 
 import sys
 import time
-from pathlib import Path
 
-from cluster import HOSTS, PRODUCER, Cluster, wait_for
+from cluster import HOSTS, PRODUCER, partition, replica_log, wait_for
 from experiment import Experiment, conduct, joined
 from segments import MARKERS, TRANSACTION_STATE, Record
 
@@ -25,8 +24,8 @@ def isolate(host: int) -> tuple[list[int], list[int]]:
 
 
 class TornTransaction(Experiment):
-    def __init__(self, cluster: Cluster, transaction_version: int, control: bool) -> None:
-        super().__init__(cluster)
+    def __init__(self, transaction_version: int, control: bool) -> None:
+        super().__init__()
         self.transaction_version = transaction_version
         self.control = control
 
@@ -53,13 +52,13 @@ class TornTransaction(Experiment):
         self.started = time.monotonic()
 
         self.step("1. Partition broker 3 from brokers 1 and 2; call commitTransaction()")
-        self.cluster.partition(([1, 2], [3]))
+        partition(([1, 2], [3]))
         self.producer.send("commit")
         wait_for("PrepareCommit on broker 2", lambda: self.state(2) == "PrepareCommit")
         self.show(TRANSACTION_STATE)
 
         self.step("2. Isolate broker 1" + ("" if self.control else " and the producer"))
-        self.cluster.partition(([2], [3]), isolate(1), *producer_cut)
+        partition(([2], [3]), isolate(1), *producer_cut)
         self.await_leader(TRANSACTION_STATE, 2, [2, 3])
         wait_for("a marker in P", lambda: bool(self.markers("P")))
         self.show(*REPLICAS)
@@ -68,19 +67,19 @@ class TornTransaction(Experiment):
         self.report(f"read_committed, P: {self.admin.call(f'read P {VALUE}')}")
 
         self.step("3. Isolate broker 2")
-        self.cluster.partition(isolate(1), isolate(2), *producer_cut)
+        partition(isolate(1), isolate(2), *producer_cut)
         self.await_leader(TRANSACTION_STATE, 3, [3])
 
         # Broker 3 cannot write below min ISR. Broker 2 stays isolated, because it is still retrying its marker for Q.
         self.step("4. Reconnect broker 1")
-        self.cluster.partition(isolate(2), *producer_cut)
+        partition(isolate(2), *producer_cut)
         self.await_leader(TRANSACTION_STATE, 3, [1, 3])
         wait_for("the end of the transaction", lambda: self.state(3).startswith("Complete"))
         self.report(f"broker 3 wrote {self.state(3)}")
         self.show(*REPLICAS)
 
         self.step("5. Heal all links")
-        self.cluster.partition()
+        partition()
 
     def verify(self) -> None:
         result = self.commit_result()
@@ -94,7 +93,7 @@ class TornTransaction(Experiment):
             self.report(f"read_committed, {topic}: {values}")
 
         # Only transaction.version 2 bumps the producer epoch at each commit (KIP-890).
-        record, marker = self.cluster.log(REPLICAS["P"][0], "P")[:2]
+        record, marker = replica_log(REPLICAS["P"][0], "P")[:2]
         used_version = 2 if marker.producer_epoch > record.producer_epoch else 1
         self.check(f"the producer used version {self.transaction_version}", used_version == self.transaction_version)
         complete = f"before {VALUE} after"
@@ -125,12 +124,12 @@ class TornTransaction(Experiment):
 
     def state(self, broker: int) -> str:
         """Returns the last state in the broker's replica of the transaction log."""
-        log = self.cluster.log(broker, TRANSACTION_STATE)
+        log = replica_log(broker, TRANSACTION_STATE)
         return log[-1].content if log else ""
 
     def markers(self, topic: str) -> list[Record]:
         """Returns the markers in the leader's log that follow the record of the transaction under test."""
-        log = self.cluster.log(REPLICAS[topic][0], topic)
+        log = replica_log(REPLICAS[topic][0], topic)
         start = [record.content for record in log].index(VALUE)
         return [record for record in log[start:] if record.content in MARKERS]
 
@@ -139,28 +138,22 @@ class TornTransaction(Experiment):
         return [markers[0].content if markers else None for markers in map(self.markers, TOPICS)]
 
     def replicas_agree(self, topic: str) -> bool:
-        return len({tuple(self.cluster.log(broker, topic)) for broker in REPLICAS[topic]}) == 1
+        return len({tuple(replica_log(broker, topic)) for broker in REPLICAS[topic]}) == 1
 
     def show(self, *topics: str) -> None:
         """Prints each distinct log once, with the brokers that hold it."""
         for topic in topics:
             holders: dict[str, list[int]] = {}
             for broker in sorted(REPLICAS[topic]):
-                holders.setdefault(" ".join(map(str, self.cluster.log(broker, topic))), []).append(broker)
+                holders.setdefault(" ".join(map(str, replica_log(broker, topic))), []).append(broker)
             for log, brokers in holders.items():
                 self.report(f"{topic} on {joined(brokers)}: {log}")
 
 
 def main() -> int:
-    work, libs, transaction_version, variant = sys.argv[1:]
+    transaction_version, variant = sys.argv[1:]
     print("Records are printed as offset:content(p<producer epoch> c<coordinator epoch>).")
-
-    def start() -> Experiment:
-        cluster = Cluster(Path(work), Path(libs))
-        cluster.start(int(transaction_version))
-        return TornTransaction(cluster, int(transaction_version), control=variant == "control")
-
-    return conduct(start)
+    return conduct(TornTransaction(int(transaction_version), control=variant == "control"))
 
 
 if __name__ == "__main__":

@@ -21,7 +21,7 @@ use super::observe::history::Phase;
 use super::plan::{Holder, Plan, Step};
 use super::script::{self, events};
 pub use built_in::BuiltIn;
-pub use observed::{Subject, is_observed, run_observed, run_with_built_in};
+pub use observed::{Subject, is_observed, run_observed, run_with_built_in, run_with_injector};
 pub use session::apart;
 use session::{Answer, HostOutput, Said, Session};
 

@@ -56,7 +56,7 @@ pub fn is_observed(inventory: &Inventory) -> bool {
 /// # Errors
 /// Everything that went wrong. Changes may remain on a host only after [`Trouble::Left`].
 pub fn run_observed(subject: &Subject<'_>, history: File, frontend: &mut dyn Desk) -> Result<(), Vec<Trouble>> {
-    observe(subject, None, history, frontend)
+    observe(subject, None, &mut |_, _| Ok(()), history, frontend)
 }
 
 /// Like [`run_observed`], with the built-in observer. It deletes its topics and undoes the operator's steps afterwards.
@@ -69,12 +69,29 @@ pub fn run_with_built_in(
     history: File,
     frontend: &mut dyn Desk,
 ) -> Result<(), Vec<Trouble>> {
-    observe(subject, Some(built_in), history, frontend)
+    observe(subject, Some(built_in), &mut |_, _| Ok(()), history, frontend)
+}
+
+type Injector<'a> = &'a mut dyn FnMut(Span, &mut Watch) -> io::Result<()>;
+
+/// Like [`run_observed`], for the lab. `injector` applies and records the faults for which the plan has no steps. It is
+/// called several times a second, with the time since the fault phase began.
+///
+/// # Errors
+/// See [`run_observed`].
+pub fn run_with_injector(
+    subject: &Subject<'_>,
+    injector: Injector<'_>,
+    history: File,
+    frontend: &mut dyn Desk,
+) -> Result<(), Vec<Trouble>> {
+    observe(subject, None, injector, history, frontend)
 }
 
 fn observe(
     subject: &Subject<'_>,
     built_in: Option<&BuiltIn>,
+    injector: Injector<'_>,
     history: File,
     frontend: &mut dyn Desk,
 ) -> Result<(), Vec<Trouble>> {
@@ -85,7 +102,7 @@ fn observe(
     for warning in tasks::unobserved_sites(subject.scenario, &deployment) {
         frontend.remark(&format!("warning: {warning}"));
     }
-    let leader = ObservedRun::new(subject, built_in, &deployment, &hosts, history, frontend);
+    let leader = ObservedRun::new(subject, built_in, injector, &deployment, &hosts, history, frontend);
     let mut leader = leader.map_err(|error| vec![failure(&error)])?;
     let mut failures = leader.lead(&hosts).err().unwrap_or_default();
     if let Some(BuiltIn { prefix, .. }) = built_in {
@@ -146,6 +163,7 @@ struct ObservedRun<'a> {
     subject: &'a Subject<'a>,
     frontend: &'a mut dyn Desk,
     deployment: &'a Deployment,
+    injector: Injector<'a>,
     watch: Watch,
     /// The survey of the built-in observer; `None` with external observers.
     survey: Option<Survey>,
@@ -162,6 +180,7 @@ impl<'a> ObservedRun<'a> {
     fn new(
         subject: &'a Subject<'a>,
         built_in: Option<&BuiltIn>,
+        injector: Injector<'a>,
         deployment: &'a Deployment,
         hosts: &[(HostId, &RealHost)],
         history: File,
@@ -226,6 +245,7 @@ impl<'a> ObservedRun<'a> {
             subject,
             frontend,
             deployment,
+            injector,
             watch: Watch { observers, record },
             survey,
             faults: done.faults.iter().map(|timed| timed.id).collect(),
@@ -281,7 +301,7 @@ impl<'a> ObservedRun<'a> {
             let have_ended = |watch: &mut Watch| hosts.iter().all(|host| watch.observers.has_said(*host, "operated"));
             self.until("the operator's steps", STEPS, have_ended)?;
         }
-        self.note_ended_faults()?;
+        self.advance_faults()?;
         self.frontend.tell(&Event::Phase { phase: Phase::Quiet });
         self.recover()?;
         self.frontend.tell(&Event::Phase { phase: Phase::LastRead });
@@ -333,7 +353,7 @@ impl<'a> ObservedRun<'a> {
                         self.watch.record.see(name, saw.clone())?;
                     }
                 }
-                self.note_ended_faults()
+                self.advance_faults()
             }
             _ => Ok(()),
         }
@@ -344,8 +364,9 @@ impl<'a> ObservedRun<'a> {
         self.start.map(|start| Span::from_us(start.elapsed().as_micros() as u64))
     }
 
-    fn note_ended_faults(&mut self) -> io::Result<()> {
+    fn advance_faults(&mut self) -> io::Result<()> {
         let Some(now) = self.since_start() else { return Ok(()) };
+        (self.injector)(now, &mut self.watch)?;
         for fault in self.active.ended(now) {
             let fault = self.number(fault);
             self.watch.record.see(RUN, Saw::FaultEnds { fault })?;
@@ -379,7 +400,7 @@ impl Lead for ObservedRun<'_> {
         }
         self.watch.listen(Instant::now() + TICK)?;
         built_in::relay_notes(&mut self.watch.observers, self.frontend);
-        self.note_ended_faults()
+        self.advance_faults()
     }
 
     fn progress(&mut self, text: &str) {
@@ -410,7 +431,7 @@ impl Desk for ObservedRun<'_> {
 
     /// Also processes the observers' output, since this method is called repeatedly while steps execute.
     fn is_over(&mut self) -> bool {
-        let listen_result = self.watch.listen(Instant::now()).and_then(|_| self.note_ended_faults());
+        let listen_result = self.watch.listen(Instant::now()).and_then(|_| self.advance_faults());
         built_in::relay_notes(&mut self.watch.observers, self.frontend);
         self.failed = self.failed.take().or(listen_result.err());
         self.failed.is_some() || self.frontend.is_over()
