@@ -199,7 +199,7 @@ impl Service {
     }
 
     /// Returns the metrics up to `now`. J-REALTIME-LAG measures the stale reads.
-    pub(super) fn levels(&self, now: Instant, (stale_read_max, stale_read_p99): (Span, Span)) -> ServiceLevels {
+    pub(super) fn levels(&self, now: Instant, stale_read_max: Span, stale_read_p99: Span) -> ServiceLevels {
         let mut counted = self.clone();
         counted.count_to(now);
         counted.failovers.sort_unstable();
@@ -249,7 +249,7 @@ fn metrics_cover_the_run_up_to_the_given_time() {
     let interval = Some(Span::from_secs(1));
     let facts = CheckerConfig { partitions: partitions.into(), start: at(10), produce_interval: interval, ..facts };
     let mut service = Service::new(&facts);
-    assert_eq!(service.levels(at(20), (Span::ZERO, Span::ZERO)).unavailable_sum, Span::ZERO, "nothing was sent yet");
+    assert_eq!(service.levels(at(20), Span::ZERO, Span::ZERO).unavailable_sum, Span::ZERO, "nothing was sent yet");
     service.on_send(Some(0), at(9));
     [9, 11, 13].iter().for_each(|s| service.on_ack(0, at(*s)));
     service.on_reaction(at(13));
@@ -266,7 +266,7 @@ fn metrics_cover_the_run_up_to_the_given_time() {
     service.on_store(&store, at(20));
     service.on_store(&StoreSummary::default(), at(24));
     let seconds = |span: Span| span.as_ms() / 1_000;
-    let levels = service.levels(at(25), (Span::ZERO, Span::ZERO));
+    let levels = service.levels(at(25), Span::ZERO, Span::ZERO);
     assert_eq!(levels.detect.map(seconds), Some(2));
     assert_eq!((levels.failovers, levels.never_recovered, seconds(levels.failover_p50)), (1, 0, 10));
     // Partition 0 had gaps from 13 to 18 and from 18 to 23; partition 1 never acknowledged.
@@ -278,7 +278,7 @@ fn metrics_cover_the_run_up_to_the_given_time() {
     service.producers_stop(at(25));
     service.on_ack(0, at(60));
     service.on_leader_change(0, at(61));
-    let levels = service.levels(at(90), (Span::ZERO, Span::ZERO));
+    let levels = service.levels(at(90), Span::ZERO, Span::ZERO);
     assert_eq!((seconds(levels.unavailable_max), seconds(levels.unavailable_sum)), (15, 25));
     assert_eq!(levels.never_recovered, 0);
 }

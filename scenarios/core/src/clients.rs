@@ -52,13 +52,13 @@ impl ClientGroup<ProducerConfig> {
     /// Changes the library. Options that had their defaults get the new library's.
     pub fn set_client(&mut self, kafka: &Kafka, client: ClientProfile) {
         let is_transactional = self.transactions.is_some();
-        self.config = kafka.rebased(&self.config, is_transactional, (client, is_transactional));
+        self.config = kafka.rebased(&self.config, is_transactional, client, is_transactional);
     }
 
     /// Gives the producers default transactions if they have none, or removes their transactions. Options that had their
     /// defaults follow.
     pub fn set_transactional(&mut self, kafka: &Kafka, is_on: bool) {
-        self.config = kafka.rebased(&self.config, self.transactions.is_some(), (self.config.client, is_on));
+        self.config = kafka.rebased(&self.config, self.transactions.is_some(), self.config.client, is_on);
         self.transactions = is_on.then(|| self.transactions.take().unwrap_or_default());
     }
 }
@@ -74,7 +74,7 @@ impl ClientGroup<ConsumerConfig> {
         kafka.drop_unsupported_options(&mut config);
         self.config = config;
         if let Some(transform) = &mut self.transform {
-            transform.producer = kafka.rebased(&transform.producer, true, (client, true));
+            transform.producer = kafka.rebased(&transform.producer, true, client, true);
         }
     }
 
@@ -89,9 +89,15 @@ impl ClientGroup<ConsumerConfig> {
 
 impl Kafka {
     /// Returns the defaults of another library or use of transactions, overridden by the options that `config` sets.
-    fn rebased(&self, config: &ProducerConfig, is_transactional: bool, to: (ClientProfile, bool)) -> ProducerConfig {
-        let mut new = self.producer_defaults_of(to.0, to.1);
-        let before = self.producer_defaults_of(config.client, is_transactional);
+    fn rebased(
+        &self,
+        config: &ProducerConfig,
+        was_transactional: bool,
+        client: ClientProfile,
+        is_transactional: bool,
+    ) -> ProducerConfig {
+        let mut new = self.producer_defaults_of(client, is_transactional);
+        let before = self.producer_defaults_of(config.client, was_transactional);
         for (name, value) in own_options(config.values(), &before.values()) {
             new.set(name, &value).expect("it was the value of this option");
         }

@@ -164,16 +164,18 @@ pub fn differences(pairs: &[(Numbers, Numbers)]) -> Vec<Difference> {
     let of = |index: usize| {
         let values: Vec<(f64, f64)> = pairs.iter().map(|(first, second)| (first.0[index], second.0[index])).collect();
         let Metric { id, label, metric, .. } = METRICS[index];
-        Some(Difference { metric, ..difference((id, label), index, &values)? })
+        Some(Difference { metric, ..difference(id, label, index, &values)? })
     };
     let guests = pairs.iter().flat_map(|(first, second)| first.1.iter().chain(&second.1));
-    let of_guests = GuestMetrics::main_fields(guests).into_iter().filter_map(|it| guest_difference(pairs, it));
+    let of_guests = GuestMetrics::main_fields(guests)
+        .into_iter()
+        .filter_map(|(metric, field)| guest_difference(pairs, metric, field));
     of_guests.chain((0..METRICS.len()).filter_map(of)).collect()
 }
 
 /// Compares a statistic of a guests' metric, over the seeds in which both runs measured it.
-fn guest_difference(pairs: &[(Numbers, Numbers)], (metric, field): (&str, Field)) -> Option<Difference> {
-    let names = match field {
+fn guest_difference(pairs: &[(Numbers, Numbers)], metric: &str, field: Field) -> Option<Difference> {
+    let (id, label) = match field {
         Field::Count => ("guest_count", "count"),
         Field::Failures => ("guest_failures", "failures"),
         Field::SuccessPpm => ("guest_success", "success (%)"),
@@ -192,12 +194,12 @@ fn guest_difference(pairs: &[(Numbers, Numbers)], (metric, field): (&str, Field)
     };
     let value = |run: &Numbers| Some(run.1.as_ref()?.value(metric, field)? as f64 / per_unit);
     let values: Vec<(f64, f64)> = pairs.iter().filter_map(|(first, second)| value(first).zip(value(second))).collect();
-    let difference = difference(names, METRICS.len() + field as usize, &values)?;
+    let difference = difference(id, label, METRICS.len() + field as usize, &values)?;
     Some(Difference { guest_metric: Some(metric.to_owned()), ..difference })
 }
 
 /// Compares paired values; `None` if all are 0. `index` selects the random stream for resampling.
-fn difference((id, label): (&'static str, &'static str), index: usize, values: &[(f64, f64)]) -> Option<Difference> {
+fn difference(id: &'static str, label: &'static str, index: usize, values: &[(f64, f64)]) -> Option<Difference> {
     if values.iter().all(|pair| *pair == (0.0, 0.0)) {
         return None;
     }

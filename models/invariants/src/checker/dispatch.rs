@@ -63,7 +63,7 @@ impl InvariantChecker {
                     realtime::on_ack(partition, record, ack, self.seen.views(at, process), &mut self.check_log);
                     let by = if *acks == Acks::All { Evidence::Isr } else { Evidence::Leader };
                     if let Some(offset) = offset.filter(|_| *acks != Acks::None) {
-                        self.place(at, process, partition, (*value, offset), by);
+                        self.place(at, process, partition, *value, offset, by);
                     }
                 }
             }
@@ -134,14 +134,14 @@ impl InvariantChecker {
         let Read { base_offset, values, .. } = read;
         let mut first = None;
         for (offset, value) in (base_offset..).zip(values) {
-            let record = self.place(at, process, partition, (*value, offset), Evidence::Poll);
+            let record = self.place(at, process, partition, *value, offset, Evidence::Poll);
             first.get_or_insert(record);
             aborted_read::check(partition, *value, record.failed, self.seen.views(at, process), &mut self.check_log);
         }
         self.check_log.record_checks(Invariant::AbortedRead, values.len() as u64);
         self.check_log.record_checks(Invariant::Phantom, values.len() as u64);
         let (group, views) = (self.groups.group_of(process), self.seen.views(at, process));
-        self.transactions.on_poll((partition, read), group, views, &mut self.check_log);
+        self.transactions.on_poll(partition, read, group, views, &mut self.check_log);
         self.on_passed(at, process, partition, read, first);
     }
 
@@ -171,7 +171,7 @@ impl InvariantChecker {
             let (before, furthest) = records.move_to(process, end, true);
             position = before;
             if first.is_some() {
-                self.consume_count.on_poll((base_offset, end), furthest);
+                self.consume_count.on_poll(base_offset, end, furthest);
             }
             if let Some(first) = first.filter(|_| position.is_some() && at >= self.seen.roster.facts.start) {
                 self.realtime_lag.on_poll(first, at);
@@ -199,7 +199,8 @@ impl InvariantChecker {
         at: Instant,
         process: ProcessId,
         partition: usize,
-        (value, offset): (ValueId, u64),
+        value: ValueId,
+        offset: u64,
         by: Evidence,
     ) -> Value {
         let placement = self.records[partition].place(value, offset, by);
@@ -207,9 +208,9 @@ impl InvariantChecker {
         self.check_log.record_checks(Invariant::Duplicate, 1);
         self.check_log.record_checks(Invariant::InconsistentOffsets, u64::from(placement.before.is_some()));
         if by == Evidence::Poll {
-            phantom::check(partition, (value, offset), placement.value, views, &mut self.check_log);
+            phantom::check(partition, value, offset, placement.value, views, &mut self.check_log);
         }
-        duplicate::check(partition, (value, offset), placement, views, &mut self.check_log);
+        duplicate::check(partition, value, offset, placement, views, &mut self.check_log);
         let now = ObservedValue { value, by };
         inconsistent_offsets::check(partition, now, offset, placement, views, &mut self.check_log);
         placement.value
@@ -242,7 +243,7 @@ impl InvariantChecker {
             }
             Observation::ZkRole { role, epoch, last_zxid } => {
                 let Some(server) = self.seen.roster.server(process) else { return };
-                self.on_zk_leader_elected(*role, (*epoch, *last_zxid), process);
+                self.on_zk_leader_elected(*role, *epoch, *last_zxid, process);
                 if *role == ZkRole::Leading {
                     leader_completeness::on_established(
                         *epoch,
@@ -313,7 +314,8 @@ impl InvariantChecker {
             if let StoreEvent::PartitionState { partition, before, reserve, now } = event {
                 self.seen.preconditions.on_partition_state(
                     *partition,
-                    (before.as_ref(), reserve),
+                    before.as_ref(),
+                    reserve,
                     now,
                     &self.seen.roster,
                     at,
@@ -340,7 +342,7 @@ impl InvariantChecker {
                 let views = self.seen.views(at, process);
                 leader_in_isr::check(*partition, now, views, &mut self.check_log);
                 self.isr_members.on_partition_state(*partition, before.as_ref(), now, views, &mut self.check_log);
-                transitions::check(*partition, (before.as_ref(), reserve), now, views, &mut self.check_log);
+                transitions::check(*partition, before.as_ref(), reserve, now, views, &mut self.check_log);
                 quorum_superset::check(*partition, views, &mut self.check_log);
                 candidate_complete::check_all(*partition, views, &mut self.check_log);
                 isr_logs::check_all(*partition, views, &mut self.check_log);
@@ -354,7 +356,7 @@ impl InvariantChecker {
             }
             StoreEvent::PartitionAdded => {}
             StoreEvent::Reassigned { partition, before, isrs } => {
-                self.on_reassigned(*partition, (before, isrs), at, process);
+                self.on_reassigned(*partition, before, isrs, at, process);
             }
             StoreEvent::PartitionDeleted { partition } => self.on_partition_deleted(*partition, at),
             StoreEvent::TopicId { topic, id, history } => {

@@ -221,7 +221,8 @@ impl InvariantChecker {
 
     /// Returns the run's service metrics up to `now`.
     pub fn service_levels(&self, now: Instant) -> ServiceLevels {
-        self.service.levels(now, self.realtime_lag.figures())
+        let (stale_read_max, stale_read_p99) = self.realtime_lag.figures();
+        self.service.levels(now, stale_read_max, stale_read_p99)
     }
 
     /// Returns the notable events that occurred in the run.

@@ -72,8 +72,8 @@ impl InvariantChecker {
                 self.on_reconfigured(process, version, config);
                 self.apply_settings(at);
             }
-            Observation::LogCreated { partition, topic_id } => self.on_log(observed, (*partition, *topic_id), true),
-            Observation::LogDeleted { partition, topic_id } => self.on_log(observed, (*partition, *topic_id), false),
+            Observation::LogCreated { partition, topic_id } => self.on_log(observed, *partition, *topic_id, true),
+            Observation::LogDeleted { partition, topic_id } => self.on_log(observed, *partition, *topic_id, false),
             Observation::BrokerAdded => {
                 let processes = &mut Arc::make_mut(&mut self.seen.roster).facts.processes;
                 processes.get_mut(usize::from(process.0)).into_iter().for_each(|it| it.wanted = true);
@@ -86,7 +86,7 @@ impl InvariantChecker {
                 let follower = self.seen.roster.broker_number(*replica);
                 let is_live = follower.is_some_and(|follower| self.isr_members.believes_alive(leader, follower));
                 let views = self.seen.views(at, process);
-                read_replica::check(partition, leader, (*replica, is_live), views, &mut self.check_log);
+                read_replica::check(partition, leader, *replica, is_live, views, &mut self.check_log);
             }
             _ => {}
         }
@@ -114,7 +114,7 @@ impl InvariantChecker {
     }
 
     /// Handles the creation or deletion of a log.
-    fn on_log(&mut self, observed: &Observed, (name, topic_id): (TopicPartition, TopicId), exists: bool) {
+    fn on_log(&mut self, observed: &Observed, name: TopicPartition, topic_id: TopicId, exists: bool) {
         let Some(broker) = self.seen.roster.broker(observed.process) else { return };
         let partition = self.seen.store.incarnation(name, topic_id, &self.seen.roster);
         self.seen.holdings.set(broker, name, Holding { partition, exists });
@@ -189,7 +189,8 @@ impl InvariantChecker {
     pub(super) fn on_reassigned(
         &mut self,
         partition: usize,
-        (before, isrs): (&Assignment, &[Arc<[BrokerId]>; 2]),
+        before: &Assignment,
+        isrs: &[Arc<[BrokerId]>; 2],
         at: Instant,
         process: ProcessId,
     ) {

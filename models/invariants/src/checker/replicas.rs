@@ -31,13 +31,13 @@ impl InvariantChecker {
             }
             Observation::HighWatermark { partition, value, leader_epoch, role } => {
                 if let Some((broker, partition)) = self.replica(process, *partition) {
-                    self.on_high_watermark(at, broker, partition, *value, (*leader_epoch, *role));
+                    self.on_high_watermark(at, broker, partition, *value, *leader_epoch, *role);
                 }
             }
             Observation::Acknowledge { partition, base_offset, records, .. } => {
                 ack_rule::check(&observed.what, self.seen.views(at, process), &mut self.check_log);
                 if let Some((broker, partition)) = self.replica(process, *partition) {
-                    self.on_acknowledge(broker, partition, (*base_offset, *records));
+                    self.on_acknowledge(broker, partition, *base_offset, *records);
                 }
             }
             Observation::Truncate { partition, .. }
@@ -62,7 +62,7 @@ impl InvariantChecker {
         if self.has_several_incarnations(partition) {
             let views = self.seen.views(observed.at, observed.process);
             if *role == ReplicaRole::Follower
-                && incarnation::on_replicated(partition, (base_offset, epoch, values), views, &mut self.check_log)
+                && incarnation::on_replicated(partition, base_offset, epoch, values, views, &mut self.check_log)
             {
                 let incarnations = self.seen.roster.incarnations(self.seen.roster.name(partition));
                 incarnations.for_each(|index| self.seen.preconditions.on_mixed(index));
@@ -70,8 +70,9 @@ impl InvariantChecker {
             self.adopt_sends(partition, values);
         }
         let views = self.seen.views(observed.at, observed.process);
-        append_only::on_append(partition, broker, (base_offset, values), (epoch, *role), views, &mut self.check_log);
-        epoch_cache::on_append(partition, broker, (base_offset, epoch), views, &mut self.check_log);
+        let append = append_only::Append { base_offset, values, epoch, role: *role };
+        append_only::on_append(partition, broker, append, views, &mut self.check_log);
+        epoch_cache::on_append(partition, broker, base_offset, epoch, views, &mut self.check_log);
         if *role == ReplicaRole::Leader {
             let batch = Batch { base_offset, records: values.len() as u32, producer: *producer, at: observed.at };
             self.seen.epoch_logs.append(partition, epoch, batch, values);
@@ -93,12 +94,13 @@ impl InvariantChecker {
         broker: usize,
         partition: usize,
         value: u64,
-        (leader_epoch, role): (i32, ReplicaRole),
+        leader_epoch: i32,
+        role: ReplicaRole,
     ) {
         let process = self.seen.roster.brokers[broker].1;
         let views = self.seen.views(at, process);
         if role == ReplicaRole::Leader {
-            true_hw_monotonic::on_report(partition, broker, (value, leader_epoch), views, &mut self.check_log);
+            true_hw_monotonic::on_report(partition, broker, value, leader_epoch, views, &mut self.check_log);
         }
         self.hw_in_log.on_report(partition, broker, value, views, &mut self.check_log);
         self.seen.logs.high_watermark(broker, partition, value);
@@ -121,7 +123,7 @@ impl InvariantChecker {
         if self.seen.logs.commit(broker, partition, leader_epoch, value) {
             let views = self.seen.views(at, process);
             candidate_complete::check_all(partition, views, &mut self.check_log);
-            let range = (before, views.logs.committed(partition).true_hw());
+            let range = before..views.logs.committed(partition).true_hw();
             self.transactions.on_commit(partition, before, views, &mut self.check_log);
             if self.sequences.on_commit(partition, broker, range, views, &mut self.check_log) {
                 self.seen.preconditions.on_unknown_producer(partition);
@@ -130,7 +132,7 @@ impl InvariantChecker {
     }
 
     /// Records the leader epoch in which records were acknowledged, which determines their guarantees.
-    pub(super) fn on_acknowledge(&mut self, broker: usize, partition: usize, (base_offset, records): (u64, u32)) {
+    pub(super) fn on_acknowledge(&mut self, broker: usize, partition: usize, base_offset: u64, records: u32) {
         let Some(epoch) = self.seen.leaders.term(broker, partition).map(|term| term.epoch) else { return };
         let log = self.seen.logs.replica(broker, partition);
         for value in (base_offset..base_offset + u64::from(records)).filter_map(|offset| log.value(offset)) {
@@ -175,13 +177,13 @@ impl InvariantChecker {
                 self.seen.logs.load(broker, partition, *leo);
                 self.seen.preconditions.on_loaded(broker, partition, before, *leo, at);
                 self.seen.preconditions.on_log_changed(broker, partition, &self.seen.logs);
-                self.unclean_exclusion.on_loaded(partition, broker, (before, *leo), &mut self.check_log);
+                self.unclean_exclusion.on_loaded(partition, broker, before, *leo, &mut self.check_log);
                 let views = self.seen.views(at, process);
                 self.hw_in_log.on_report(partition, broker, *high_watermark, views, &mut self.check_log);
             }
             Observation::LogStart { log_start, .. } => self.seen.logs.log_start(partition, *log_start),
             Observation::LeaderBegin { leader_epoch, leo, .. } => {
-                self.on_leader_begin(broker, partition, (*leader_epoch, *leo), at);
+                self.on_leader_begin(broker, partition, *leader_epoch, *leo, at);
             }
             Observation::LeaderEnd { .. } => {
                 self.service.on_reaction(at);
@@ -202,7 +204,7 @@ impl InvariantChecker {
                 self.seen.leaders.change_ends(broker, partition);
                 if let Some(version) = stored {
                     let views = self.seen.views(at, process);
-                    self.isr_changes.on_stored(partition, (*version, isr), views, &mut self.check_log);
+                    self.isr_changes.on_stored(partition, *version, isr, views, &mut self.check_log);
                 }
             }
             Observation::IsrJoin { leader_epoch, fetch_offset, .. } => {
@@ -210,8 +212,7 @@ impl InvariantChecker {
             }
             Observation::EndOffsetAnswer { leader_epoch, offset, .. } => {
                 let known = self.records[partition].read_to.max(self.records[partition].acked_to());
-                let answer = (*offset, *leader_epoch);
-                self.offset_regress.on_answer(partition, answer, known, views, &mut self.check_log);
+                self.offset_regress.on_answer(partition, *offset, *leader_epoch, known, views, &mut self.check_log);
             }
             _ => {}
         }
@@ -223,32 +224,32 @@ impl InvariantChecker {
             return;
         };
         let views = self.seen.views(at, process);
-        trunc_below_hw::check(partition, broker, (from, to), (leader_epoch, reason), views, &mut self.check_log);
-        append_only::on_truncate(partition, (from, to), (role, reason), views, &mut self.check_log);
-        no_full_truncation::on_truncate(partition, (from, to), reason, views, &mut self.check_log);
+        trunc_below_hw::check(partition, broker, to..from, leader_epoch, reason, views, &mut self.check_log);
+        append_only::on_truncate(partition, from, to, role, reason, views, &mut self.check_log);
+        no_full_truncation::on_truncate(partition, from, to, reason, views, &mut self.check_log);
         match reason {
             TruncateReason::Recovery => {
                 let before = self.seen.logs.replica(broker, partition).leo();
                 self.seen.preconditions.on_loaded(broker, partition, before, to, at);
-                self.unclean_exclusion.on_loaded(partition, broker, (before, to), &mut self.check_log);
+                self.unclean_exclusion.on_loaded(partition, broker, before, to, &mut self.check_log);
                 self.seen.logs.truncate(broker, partition, to);
             }
             TruncateReason::Full => {
-                self.hw_in_log.on_truncate(partition, broker, (to, to), high_watermark, views);
+                self.hw_in_log.on_truncate(partition, broker, to, to, high_watermark, views);
                 self.seen.logs.restart(broker, partition, to);
             }
             _ => {
-                self.hw_in_log.on_truncate(partition, broker, (0, to), high_watermark, views);
+                self.hw_in_log.on_truncate(partition, broker, 0, to, high_watermark, views);
                 self.seen.logs.truncate(broker, partition, to);
             }
         }
         let views = self.seen.views(at, process);
         candidate_complete::check(partition, broker, views, &mut self.check_log);
-        true_hw_monotonic::on_log_end(partition, broker, (to, role), views, &mut self.check_log);
+        true_hw_monotonic::on_log_end(partition, broker, to, role, views, &mut self.check_log);
         isr_logs::check_member(partition, broker, views, &mut self.check_log);
     }
 
-    fn on_leader_begin(&mut self, broker: usize, partition: usize, (epoch, leo): (i32, u64), at: Instant) {
+    fn on_leader_begin(&mut self, broker: usize, partition: usize, epoch: i32, leo: u64, at: Instant) {
         let views = self.seen.views(at, self.seen.roster.brokers[broker].1);
         self.one_leader_per_epoch.on_leader_begin(partition, broker, epoch, views, &mut self.check_log);
         let read_to = self.records[partition].read_to;
@@ -257,16 +258,16 @@ impl InvariantChecker {
         let gives_way = leader_complete::check(partition, broker, epoch, views, &mut self.check_log);
         consistent_read::on_leader_begin(partition, broker, epoch, read_to, views, &mut self.check_log);
         if views.is_current(partition, epoch) && views.logs.counts(partition, epoch) {
-            true_hw_monotonic::on_log_end(partition, broker, (leo, ReplicaRole::Leader), views, &mut self.check_log);
+            true_hw_monotonic::on_log_end(partition, broker, leo, ReplicaRole::Leader, views, &mut self.check_log);
         }
         if views.roster.facts.sight.contains(Visibility::REPLICAS) {
-            epoch_cache::on_leader_begin(partition, broker, (epoch, leo), views, &mut self.check_log);
+            epoch_cache::on_leader_begin(partition, broker, epoch, leo, views, &mut self.check_log);
         }
         if gives_way {
             self.rebase(broker, partition, epoch);
         }
         self.service.on_leader_begin(partition);
         self.transactions.on_leader_begin(partition, broker, at);
-        self.seen.leaders.begin(broker, partition, (epoch, leo), at);
+        self.seen.leaders.begin(broker, partition, epoch, leo, at);
     }
 }

@@ -105,7 +105,7 @@ impl InvariantChecker {
             Observation::ZkTruncate { epoch, from, zxid } => {
                 let views = self.seen.views(at, process);
                 let delivered = views.history.delivered_by(server);
-                committed_monotonic::on_truncate((from, zxid), epoch, delivered, views, &mut self.check_log);
+                committed_monotonic::on_truncate(from, zxid, epoch, delivered, views, &mut self.check_log);
                 self.zookeeper.disks[server].on_truncate(zxid);
             }
             Observation::ZkLoaded { zxid, durable } => {
@@ -138,7 +138,7 @@ impl InvariantChecker {
     /// Handles a server becoming leader in `epoch` with a log that ends at `last`. If its quorum included a server that
     /// had lost acknowledged data, the transactions committed after `last` are lost. The guarantees that depend on them
     /// no longer apply.
-    pub(super) fn on_zk_leader_elected(&mut self, role: ZkRole, (epoch, last): (u32, Zxid), process: ProcessId) {
+    pub(super) fn on_zk_leader_elected(&mut self, role: ZkRole, epoch: u32, last: Zxid, process: ProcessId) {
         let missed = role == ZkRole::Leading
             && self.seen.history.committed_before(epoch).is_some_and(|committed| last < committed);
         let again = role == ZkRole::Synchronizing && self.zookeeper.leadership.led_by_another(epoch, process);

@@ -28,7 +28,7 @@ pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, chec
                 continue;
             }
             let permit =
-                views.preconditions.record(partition, Some(offset), ack.acks, (value.acked_in, ack.at), is_committed);
+                views.preconditions.record(partition, Some(offset), ack.acks, value.acked_in, ack.at, is_committed);
             check_log.record_violation(invariant, permit, views.at, ack.by, || {
                 let name = views.roster.name(partition);
                 let what =

@@ -14,7 +14,7 @@ pub(crate) struct ConsumeCount {
 
 impl ConsumeCount {
     /// Counts a poll of `base_offset..end`. This incarnation of the consumer had already read up to `furthest`.
-    pub(crate) fn on_poll(&mut self, (base_offset, end): (u64, u64), furthest: u64) {
+    pub(crate) fn on_poll(&mut self, base_offset: u64, end: u64, furthest: u64) {
         self.read += end - base_offset;
         self.again += end.min(furthest).saturating_sub(base_offset);
     }

@@ -11,7 +11,8 @@ pub(crate) const SOURCE: &str = "Jepsen tests/kafka, duplicate; KIP-98";
 /// Checks that `value`, seen at `offset`, has not been seen at another offset. The caller counts the check.
 pub(crate) fn check(
     partition: usize,
-    (value, offset): (ValueId, u64),
+    value: ValueId,
+    offset: u64,
     placement: Placement,
     views: Views<'_>,
     check_log: &mut CheckLog,

@@ -27,7 +27,8 @@ impl OffsetRegress {
     pub(crate) fn on_answer(
         &mut self,
         partition: usize,
-        (offset, epoch): (u64, i32),
+        offset: u64,
+        epoch: i32,
         known: u64,
         views: Views<'_>,
         check_log: &mut CheckLog,

@@ -11,7 +11,8 @@ pub(crate) const SOURCE: &str = "own; Jepsen's version log presumes it";
 /// Checks a poll of `id` at `offset`. The caller counts the check.
 pub(crate) fn check(
     partition: usize,
-    (id, offset): (ValueId, u64),
+    id: ValueId,
+    offset: u64,
     value: Value,
     views: Views<'_>,
     check_log: &mut CheckLog,

@@ -90,7 +90,7 @@ impl CommitDurable {
             Observation::OffsetsServed { partition, leader_epoch, group, offsets } => {
                 for (of, served) in offsets.iter() {
                     if let Some(committed) = self.positions.get(&(group.clone(), *of)) {
-                        let answer = (*of, *served, *leader_epoch);
+                        let answer = ServedOffset { of: *of, served: *served, leader_epoch: *leader_epoch };
                         committed.check(&group.0, *partition, answer, views, check_log);
                     }
                 }
@@ -98,6 +98,14 @@ impl CommitDurable {
             _ => {}
         }
     }
+}
+
+/// A committed offset as a coordinator returned it.
+struct ServedOffset {
+    of: TopicPartition,
+    served: Option<u64>,
+    /// The coordinator's epoch.
+    leader_epoch: i32,
 }
 
 impl Committed {
@@ -133,7 +141,7 @@ impl Committed {
         &self,
         group: &str,
         home: TopicPartition,
-        (of, served, leader_epoch): (TopicPartition, Option<u64>, i32),
+        ServedOffset { of, served, leader_epoch }: ServedOffset,
         views: Views<'_>,
         check_log: &mut CheckLog,
     ) {
@@ -154,7 +162,8 @@ impl Committed {
                 index,
                 Some(accepted.at_offset),
                 Acks::All,
-                (Some(accepted.leader_epoch), accepted.at),
+                Some(accepted.leader_epoch),
+                accepted.at,
                 committed,
             )
         });

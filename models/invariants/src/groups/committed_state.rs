@@ -56,7 +56,7 @@ impl CommittedState {
                     (it.coordinator, it.place.0) == (views.process, *leader_epoch) && it.place.1 < *base_offset
                 };
                 if let Some(committed) = self.groups.get(group).filter(is_previous) {
-                    check_commit(&committed.state, (*member, *generation), offsets, views, check_log);
+                    check_commit(&committed.state, *member, *generation, offsets, views, check_log);
                 }
             }
             // The group is gone, or has become a classic group.
@@ -123,7 +123,8 @@ fn check_epochs(
 
 fn check_commit(
     state: &ConsumerGroupState,
-    (id, epoch): (MemberId, i32),
+    id: MemberId,
+    epoch: i32,
     offsets: &[(TopicPartition, u64)],
     views: Views<'_>,
     check_log: &mut CheckLog,

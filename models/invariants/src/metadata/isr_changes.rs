@@ -40,7 +40,8 @@ impl IsrChanges {
     pub(crate) fn on_stored(
         &self,
         partition: usize,
-        (version, isr): (i32, &Arc<[BrokerId]>),
+        version: i32,
+        isr: &Arc<[BrokerId]>,
         views: Views<'_>,
         check_log: &mut CheckLog,
     ) {

@@ -38,7 +38,8 @@ impl Transitions {
 /// Checks a partition's new stored state.
 pub(crate) fn check(
     partition: usize,
-    (before, reserve): (Option<&LeaderAndIsr>, &EligibleLeaders),
+    before: Option<&LeaderAndIsr>,
+    reserve: &EligibleLeaders,
     now: &LeaderAndIsr,
     views: Views<'_>,
     check_log: &mut CheckLog,

@@ -32,8 +32,10 @@ pub(super) struct Checkpoint {
 /// Checks a newly written checkpoint.
 pub(super) fn on_checkpoint(
     copies: &MirroredPartition,
-    (group, name): (&Group, TopicPartition),
-    (before, new): (Option<Checkpoint>, Checkpoint),
+    group: &Group,
+    name: TopicPartition,
+    before: Option<Checkpoint>,
+    new: Checkpoint,
     seen: &Observed,
     check_log: &mut CheckLog,
 ) {
@@ -68,8 +70,10 @@ fn permit(copies: &MirroredPartition) -> Option<Permit> {
 /// Checks a group that starts reading a remote topic at its translated offset.
 pub(super) fn on_fail_over(
     copies: &MirroredPartition,
-    (group, name): (&Group, TopicPartition),
-    (upstream, downstream): (u64, u64),
+    group: &Group,
+    name: TopicPartition,
+    upstream: u64,
+    downstream: u64,
     seen: &Observed,
     check_log: &mut CheckLog,
 ) {
@@ -92,9 +96,11 @@ pub(super) fn on_fail_over(
 /// Checks a group's last checkpoint at the end of the run.
 pub(super) fn finish(
     copies: &MirroredPartition,
-    (group, name): (&Group, TopicPartition),
+    group: &Group,
+    name: TopicPartition,
     last: Checkpoint,
-    (now, start): (Instant, Instant),
+    now: Instant,
+    start: Instant,
     check_log: &mut CheckLog,
 ) {
     // Skip the check if records may be missing for other reasons. For example, a source that has lost records reuses

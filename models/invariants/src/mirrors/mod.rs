@@ -224,11 +224,12 @@ impl MirrorChecker {
                 let Some(key) = self.readers.get(&seen.process).map(|group| (group.clone(), at)) else { return };
                 if self.moved.contains(&key.0) && self.failed_over.insert(key.clone()) {
                     let upstream = self.positions.of(&key);
-                    let name = (&key.0, self.facts.partitions[at]);
                     checkpoint_safe::on_fail_over(
                         &self.copies[at],
-                        name,
-                        (upstream, *base_offset),
+                        &key.0,
+                        self.facts.partitions[at],
+                        upstream,
+                        *base_offset,
                         seen,
                         &mut self.check_log,
                     );
@@ -282,8 +283,15 @@ impl MirrorChecker {
                 let Some(at) = number(&self.facts.partitions, *partition) else { return };
                 let new = Checkpoint { upstream: *upstream, downstream: *downstream, at: seen.at };
                 let before = self.checkpoints.insert((group.clone(), at), new);
-                let key = (group, *partition);
-                checkpoint_safe::on_checkpoint(&self.copies[at], key, (before, new), seen, &mut self.check_log);
+                checkpoint_safe::on_checkpoint(
+                    &self.copies[at],
+                    group,
+                    *partition,
+                    before,
+                    new,
+                    seen,
+                    &mut self.check_log,
+                );
             }
             Observation::MirrorGroupSynced { group, refused: false } => {
                 self.moved.insert(group.clone());
@@ -336,8 +344,14 @@ impl MirrorChecker {
             self.behind = now;
             self.positions.drop_pending_checks();
         } else if now.since(self.behind) > reread_bound::STEADY {
-            let known = (self.copies.as_slice(), &self.checkpoints);
-            self.positions.look(&self.facts, known, self.looked.1, now, &mut self.check_log);
+            self.positions.look(
+                &self.facts,
+                self.copies.as_slice(),
+                &self.checkpoints,
+                self.looked.1,
+                now,
+                &mut self.check_log,
+            );
         }
         let (progress, start) = (self.progress, self.facts.start);
         lag_bounded::look(&self.facts, lag, now, || progress.words(now, start), &mut self.check_log);
@@ -393,8 +407,16 @@ impl MirrorChecker {
             self.check_log.not_checked(Invariant::MirrorCaughtUp, "the run had no recovery phase");
         } else {
             for ((group, at), last) in &self.checkpoints {
-                let key = (group, self.facts.partitions[*at]);
-                checkpoint_safe::finish(&self.copies[*at], key, *last, (now, self.facts.start), &mut self.check_log);
+                let name = self.facts.partitions[*at];
+                checkpoint_safe::finish(
+                    &self.copies[*at],
+                    group,
+                    name,
+                    *last,
+                    now,
+                    self.facts.start,
+                    &mut self.check_log,
+                );
             }
             caught_up::finish(self.lag(now), self.quiet, now, &why, &mut self.check_log);
         }

@@ -97,7 +97,8 @@ impl Positions {
     pub(super) fn look(
         &mut self,
         facts: &MirrorInfo,
-        (all, checkpoints): (&[MirroredPartition], &BTreeMap<GroupPartition, Checkpoint>),
+        all: &[MirroredPartition],
+        checkpoints: &BTreeMap<GroupPartition, Checkpoint>,
         recent: u64,
         now: Instant,
         check_log: &mut CheckLog,
@@ -124,26 +125,33 @@ impl Positions {
             }
             if position.served.is_some() {
                 let name = facts.partitions[key.1];
-                position.check(copies, (&key.0, name), checkpoint.downstream, (facts.lag_max, recent), now, check_log);
+                let limit = 2 * facts.lag_max + 4 * position.behind + recent;
+                let resume = Resume { group: &key.0, name, offset: checkpoint.downstream };
+                position.check(copies, resume, limit, now, check_log);
             }
             self.due.remove(key);
         }
     }
 }
 
+/// The offset at which a group would resume a partition after a failover.
+struct Resume<'a> {
+    group: &'a Group,
+    name: TopicPartition,
+    offset: u64,
+}
+
 impl Position {
     fn check(
         &self,
         copies: &MirroredPartition,
-        (group, name): (&Group, TopicPartition),
-        resume_offset: u64,
-        (lag_max, recent): (u64, u64),
+        Resume { group, name, offset: resume_offset }: Resume<'_>,
+        limit: u64,
         now: Instant,
         check_log: &mut CheckLog,
     ) {
         let Some((again, _)) = copies.read_again(self.upstream, resume_offset) else { return };
         check_log.record_checks(Invariant::RereadBound, 1);
-        let limit = 2 * lag_max + 4 * self.behind + recent;
         if again > limit {
             check_log.record_violation(Invariant::RereadBound, None, now, ProcessId(0), || {
                 let what =

@@ -27,7 +27,9 @@ pub(crate) fn on_topic_id(topic: Topic, id: TopicId, history: IdHistory, views: 
 /// another one, and the version allows that.
 pub(crate) fn on_replicated(
     partition: usize,
-    (base_offset, epoch, values): (u64, i32, &[ValueId]),
+    base_offset: u64,
+    epoch: i32,
+    values: &[ValueId],
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) -> bool {

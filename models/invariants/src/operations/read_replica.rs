@@ -13,7 +13,8 @@ pub(crate) const SOURCE: &str = "KIP-392; KAFKA-14372, KAFKA-15390";
 pub(crate) fn check(
     partition: usize,
     leader: usize,
-    (replica, is_live): (BrokerId, bool),
+    replica: BrokerId,
+    is_live: bool,
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) {

@@ -66,13 +66,7 @@ impl Committed {
     /// Checks a voter that becomes leader in `epoch` with a log up to `end`. A candidate with a slow disk can win after
     /// its successor has committed, and need not have those records (Raft, Leader Completeness). That applies only
     /// if it `is_first` to lead the epoch: a voter that resumes an epoch has won no election (KAFKA-10527).
-    pub(super) fn on_leader(
-        &self,
-        (epoch, end): (i32, u64),
-        is_first: bool,
-        views: Views<'_>,
-        check_log: &mut CheckLog,
-    ) {
+    pub(super) fn on_leader(&self, epoch: i32, end: u64, is_first: bool, views: Views<'_>, check_log: &mut CheckLog) {
         check_log.record_checks(Invariant::MetadataComplete, 1);
         let last_epoch = if is_first { epoch } else { i32::MAX };
         let committed = self.epoch_ends.range(..=last_epoch).map(|(_, end)| *end).max().unwrap_or(0);
@@ -88,7 +82,7 @@ impl Committed {
     }
 
     /// Checks a voter's truncation against its own high watermark.
-    pub(super) fn on_truncate(&mut self, (to, high_watermark): (u64, u64), views: Views<'_>, check_log: &mut CheckLog) {
+    pub(super) fn on_truncate(&mut self, to: u64, high_watermark: u64, views: Views<'_>, check_log: &mut CheckLog) {
         self.on_end(views.process, to);
         check_log.record_checks(Invariant::MetadataTruncation, 1);
         if to < high_watermark {

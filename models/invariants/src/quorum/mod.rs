@@ -86,7 +86,7 @@ impl QuorumInvariants {
                 if role == QuorumRole::Leader {
                     let is_first = !self.elections.has_leader(epoch);
                     self.elections.on_leader(epoch, views, check_log);
-                    self.committed.on_leader((epoch, end), is_first, views, check_log);
+                    self.committed.on_leader(epoch, end, is_first, views, check_log);
                 }
             }
             Observation::QuorumVote { epoch, candidate } => {
@@ -100,7 +100,7 @@ impl QuorumInvariants {
                 self.committed.on_snapshot(views.process, end, digest);
             }
             Observation::QuorumTruncate { to, high_watermark, .. } => {
-                self.committed.on_truncate((to, high_watermark), views, check_log);
+                self.committed.on_truncate(to, high_watermark, views, check_log);
             }
             Observation::QuorumHighWatermark { value, leads, epoch, .. } => {
                 self.committed.on_high_watermark(value, leads.then_some(epoch), views, check_log);

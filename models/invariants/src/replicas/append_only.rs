@@ -10,12 +10,19 @@ use crate::views::epoch_logs::Comparison;
 
 pub(crate) const SOURCE: &str = "own, Raft's LeaderAppendOnly; KAFKA-13207";
 
+/// A batch that a replica appends to its log.
+pub(crate) struct Append<'a> {
+    pub(crate) base_offset: u64,
+    pub(crate) values: &'a [ValueId],
+    pub(crate) epoch: i32,
+    pub(crate) role: ReplicaRole,
+}
+
 /// Checks an append before it is added to the views.
 pub(crate) fn on_append(
     partition: usize,
     broker: usize,
-    (base_offset, values): (u64, &[ValueId]),
-    (epoch, role): (i32, ReplicaRole),
+    Append { base_offset, values, epoch, role }: Append<'_>,
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) {
@@ -51,8 +58,10 @@ pub(crate) fn on_append(
 /// Checks a truncation.
 pub(crate) fn on_truncate(
     partition: usize,
-    (from, to): (u64, u64),
-    (role, reason): (ReplicaRole, TruncateReason),
+    from: u64,
+    to: u64,
+    role: ReplicaRole,
+    reason: TruncateReason,
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) {

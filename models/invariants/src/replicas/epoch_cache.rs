@@ -14,7 +14,8 @@ pub(crate) const SOURCE: &str = "KAFKA-7415, KAFKA-13790";
 pub(crate) fn on_append(
     partition: usize,
     broker: usize,
-    (base_offset, epoch): (u64, i32),
+    base_offset: u64,
+    epoch: i32,
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) {
@@ -34,7 +35,8 @@ pub(crate) fn on_append(
 pub(crate) fn on_leader_begin(
     partition: usize,
     broker: usize,
-    (epoch, start): (i32, u64),
+    epoch: i32,
+    start: u64,
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) {

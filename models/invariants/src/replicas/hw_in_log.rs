@@ -48,7 +48,8 @@ impl HwInLog {
         &mut self,
         partition: usize,
         broker: usize,
-        (start, end): (u64, u64),
+        start: u64,
+        end: u64,
         high_watermark: u64,
         views: Views<'_>,
     ) {

@@ -10,7 +10,8 @@ pub(crate) const SOURCE: &str = "KAFKA-2143";
 /// Checks a truncation. After a full one, the replica restarts at the leader's log start offset, `to`.
 pub(crate) fn on_truncate(
     partition: usize,
-    (from, to): (u64, u64),
+    from: u64,
+    to: u64,
     reason: TruncateReason,
     views: Views<'_>,
     check_log: &mut CheckLog,

@@ -1,6 +1,8 @@
 //! I-NO-DUPLICATES, I-ORDER and I-EPOCH-ORDER: in a partition's committed log, an idempotent producer's batches have no
 //! gaps or duplicates, and its epoch never decreases. J-ACK-STABLE checks that acknowledged records are present.
 
+use std::ops::Range;
+
 use faultline_types::id::ProducerId;
 use faultline_types::kafka::protocol::ProducerMark;
 use faultline_types::shared_vec::SharedVec;
@@ -32,14 +34,14 @@ impl Sequences {
         &mut self,
         partition: usize,
         broker: usize,
-        range: (u64, u64),
+        range: Range<u64>,
         views: Views<'_>,
         check_log: &mut CheckLog,
     ) -> bool {
         let mut has_unknown_producer = false;
         let producers = &mut self.partitions[partition];
         let replica = views.logs.replica(broker, partition);
-        views.epoch_logs.walk(partition, replica, range, |batch| {
+        views.epoch_logs.walk(partition, replica, range.start, range.end, |batch| {
             let Some(mark) = batch.producer else { return };
             [Invariant::ExactlyOnce, Invariant::Order, Invariant::EpochOrder].iter().for_each(|invariant| check_log.record_checks(*invariant, 1));
             let is_first = views.roster.is_added(partition) && producers.iter().all(|(id, ..)| *id != mark.id);
@@ -75,7 +77,7 @@ impl Sequences {
     pub(crate) fn on_rebase(&mut self, partition: usize, broker: usize, to: u64, views: Views<'_>) {
         let producers = &mut self.partitions[partition];
         producers.clear();
-        views.epoch_logs.walk(partition, views.logs.replica(broker, partition), (0, to), |batch| {
+        views.epoch_logs.walk(partition, views.logs.replica(broker, partition), 0, to, |batch| {
             if let Some(mark) = batch.producer {
                 take(producers, mark, batch.records);
             }
@@ -109,8 +111,7 @@ fn is_behind(sequence: u32, expected: u32) -> bool {
 /// Returns whether an earlier batch of the same log contains this batch's first sequence number.
 fn has_earlier_copy(partition: usize, broker: usize, batch: &Batch, mark: ProducerMark, views: Views<'_>) -> bool {
     let mut found = false;
-    let before = (0, batch.base_offset);
-    views.epoch_logs.walk(partition, views.logs.replica(broker, partition), before, |other| {
+    views.epoch_logs.walk(partition, views.logs.replica(broker, partition), 0, batch.base_offset, |other| {
         found |= other.producer.is_some_and(|other| (other.id, other.epoch) == (mark.id, mark.epoch))
             && other.producer.is_some_and(|first| {
                 let within = mark.base_sequence.wrapping_sub(first.base_sequence) & LAST_SEQUENCE;

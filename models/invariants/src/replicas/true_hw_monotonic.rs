@@ -13,7 +13,8 @@ pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, monotonicity of the a
 pub(crate) fn on_report(
     partition: usize,
     broker: usize,
-    (value, epoch): (u64, i32),
+    value: u64,
+    epoch: i32,
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) {
@@ -48,7 +49,8 @@ pub(crate) fn on_report(
 pub(crate) fn on_log_end(
     partition: usize,
     broker: usize,
-    (leo, role): (u64, ReplicaRole),
+    leo: u64,
+    role: ReplicaRole,
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) {

@@ -4,6 +4,8 @@
 //! A replica that has missed later elections may follow a deposed leader, which need not have the records that its
 //! successors committed. Such a replica is outside the ISR, or else R-CANDIDATE-COMPLETE reports the truncation.
 
+use std::ops::Range;
+
 use faultline_types::observation::TruncateReason;
 
 use crate::check_log::{CheckLog, Invariant};
@@ -15,11 +17,13 @@ pub(crate) const SOURCE: &str = "KAFKA-7414, KAFKA-14704";
 pub(crate) fn check(
     partition: usize,
     broker: usize,
-    (from, to): (u64, u64),
-    (leader_epoch, reason): (i32, TruncateReason),
+    removed: Range<u64>,
+    leader_epoch: i32,
+    reason: TruncateReason,
     views: Views<'_>,
     check_log: &mut CheckLog,
 ) {
+    let (from, to) = (removed.end, removed.start);
     // Exempt two kinds. A full truncation happens because the leader's log starts later. Log recovery removes only what
     // the crash had already lost.
     if from <= to || matches!(reason, TruncateReason::Full | TruncateReason::Recovery) {

@@ -58,7 +58,8 @@ impl UncleanExclusion {
         &mut self,
         partition: usize,
         broker: usize,
-        (before, after): (u64, u64),
+        before: u64,
+        after: u64,
         check_log: &mut CheckLog,
     ) {
         let Mark::Crashed { left, crossed } = self.mark(partition, broker) else { return };

@@ -57,11 +57,11 @@ impl History {
     }
 
     /// Observes a broker acknowledging a commit at this epoch and offset of the offsets partition.
-    fn accept(&mut self, broker: u16, place: (i32, u64), offset: u64) {
-        self.accept_in(1, broker, place, offset);
+    fn accept(&mut self, broker: u16, leader_epoch: i32, base_offset: u64, offset: u64) {
+        self.accept_in(1, broker, leader_epoch, base_offset, offset);
     }
 
-    fn accept_in(&mut self, generation: i32, broker: u16, (leader_epoch, base_offset): (i32, u64), offset: u64) {
+    fn accept_in(&mut self, generation: i32, broker: u16, leader_epoch: i32, base_offset: u64, offset: u64) {
         self.broker(
             broker,
             Observation::CommitAccepted {
@@ -130,9 +130,9 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.subscribe();
             h.told(0, 9);
             h.request_commit(3);
-            h.accept(1, (1, 0), 3);
+            h.accept(1, 1, 0, 3);
             h.request_commit(5);
-            h.accept(1, (1, 1), 5);
+            h.accept(1, 1, 1, 5);
             h.serve_offsets(2, 2, Some(3));
         },
         // An unacknowledged commit may have been written, and a deposed coordinator may be stale.
@@ -140,9 +140,9 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.subscribe();
             h.told(0, 9);
             h.request_commit(3);
-            h.accept(1, (1, 0), 3);
+            h.accept(1, 1, 0, 3);
             h.request_commit(5);
-            h.accept(2, (2, 1), 5);
+            h.accept(2, 2, 1, 5);
             h.request_commit(7);
             h.serve_offsets(2, 2, Some(7));
             h.serve_offsets(1, 1, Some(3));
@@ -155,7 +155,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.subscribe();
             h.told(0, 9);
             h.request_commit(3);
-            h.accept(1, (1, 0), 3);
+            h.accept(1, 1, 0, 3);
             h.serve_offsets(1, 1, None);
         },
         |h| h.serve_offsets(1, 1, None),
@@ -168,7 +168,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.told(0, 9_999);
             h.request_commit(5);
             h.request_commit(6);
-            h.accept(1, (1, 1), 6);
+            h.accept(1, 1, 1, 6);
             h.commit_unanswered(7, 500);
             h.serve_offsets(2, 2, Some(5));
         },
@@ -177,7 +177,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.subscribe();
             h.told(0, 9_999);
             h.request_commit(4);
-            h.accept(1, (1, 0), 4);
+            h.accept(1, 1, 0, 4);
             h.commit_unanswered(5, 500);
             h.serve_offsets(2, 2, Some(5));
             h.serve_offsets(2, 2, Some(6));
@@ -191,9 +191,9 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.subscribe();
             h.told(0, 9);
             h.request_commit(5);
-            h.accept(1, (1, 0), 5);
+            h.accept(1, 1, 0, 5);
             h.request_commit_as(6, 1, 4);
-            h.accept(1, (1, 1), 4);
+            h.accept(1, 1, 1, 4);
             h.serve_offsets(1, 1, Some(5));
         },
         // Legal: the commit was sent twice and acknowledged only once, so the repeat may be written later.
@@ -202,9 +202,9 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.told(0, 9);
             h.request_commit(5);
             h.request_commit(5);
-            h.accept(1, (1, 0), 5);
+            h.accept(1, 1, 0, 5);
             h.request_commit_as(6, 1, 4);
-            h.accept(1, (1, 1), 4);
+            h.accept(1, 1, 1, 4);
             h.serve_offsets(1, 1, Some(5));
         },
     ),
@@ -216,7 +216,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.told(0, 9);
             h.request_commit(5);
             h.request_commit_as(6, 2, 4);
-            h.accept_in(2, 1, (1, 1), 4);
+            h.accept_in(2, 1, 1, 1, 4);
             h.serve_offsets(1, 1, Some(5));
         },
         |h| {
@@ -224,7 +224,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.told(0, 9);
             h.request_commit_as(7, 2, 5);
             h.request_commit_as(6, 2, 4);
-            h.accept_in(2, 1, (1, 1), 4);
+            h.accept_in(2, 1, 1, 1, 4);
             h.serve_offsets(1, 1, Some(5));
         },
     ),
@@ -321,13 +321,13 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
     (
         Invariant::CoordinatorUnique,
         |h| {
-            h.accept(1, (1, 0), 0);
-            h.accept(2, (1, 1), 0);
+            h.accept(1, 1, 0, 0);
+            h.accept(2, 1, 1, 0);
         },
         |h| {
-            h.accept(1, (1, 0), 0);
-            h.accept(2, (2, 1), 0);
-            h.accept(1, (1, 2), 0);
+            h.accept(1, 1, 0, 0);
+            h.accept(2, 2, 1, 0);
+            h.accept(1, 1, 2, 0);
         },
     ),
     (
@@ -364,16 +364,16 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.told(0, 0);
             h.poll(0, &[1, 2]);
             h.request_commit(3);
-            h.accept(1, (1, 0), 3);
+            h.accept(1, 1, 0, 3);
         },
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.subscribe();
             h.told(0, 0);
             h.poll(0, &[1, 2]);
-            h.accept(1, (1, 0), 2);
+            h.accept(1, 1, 0, 2);
             h.told(2, 9);
-            h.accept(1, (1, 1), 9);
+            h.accept(1, 1, 1, 9);
         },
     ),
 ];

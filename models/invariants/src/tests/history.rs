@@ -378,7 +378,7 @@ impl History {
         (base_offset..).zip(values).for_each(|(offset, value)| self.ok(*value, Some(offset)));
     }
 
-    pub(crate) fn truncate(&mut self, broker: u16, (from, to): (u64, u64), leader_epoch: i32, reason: TruncateReason) {
+    pub(crate) fn truncate(&mut self, broker: u16, from: u64, to: u64, leader_epoch: i32, reason: TruncateReason) {
         self.step_down(broker, None);
         let role = ReplicaRole::Follower;
         let what = Observation::Truncate {

@@ -87,7 +87,7 @@ const CASES: &[(Invariant, Script, &str)] = &[
     (
         Invariant::FullyReplicated,
         |h| {
-            h.truncate(3, (1, 0), 0, TruncateReason::Recovery);
+            h.truncate(3, 1, 0, 0, TruncateReason::Recovery);
         },
         "broker 3 lacks the records of topic-0-0 from offset 0",
     ),

@@ -76,7 +76,7 @@ fn follow_deposed_leader(h: &mut History, to: u64) {
     h.state(Some(1), 2, &[1]);
     h.begin(1, 2);
     h.high_watermark(&[1], 2, 2);
-    h.truncate(3, (2, to), 1, TruncateReason::DivergingEpoch);
+    h.truncate(3, 2, to, 1, TruncateReason::DivergingEpoch);
 }
 
 type Script = fn(&mut History);
@@ -206,7 +206,7 @@ const CASES: &[Case] = &[
             h.begin(2, 1);
             h.append(2, 2, 1, &[4]);
             h.append(3, 2, 1, &[4]);
-            h.truncate(1, (3, 2), 1, TruncateReason::DivergingEpoch);
+            h.truncate(1, 3, 2, 1, TruncateReason::DivergingEpoch);
             h.append(1, 2, 1, &[4]);
             h.high_watermark(&[2, 1], 1, 3);
         },
@@ -259,7 +259,7 @@ const CASES: &[Case] = &[
         Invariant::TruncBelowHw,
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
-            h.truncate(3, (2, 1), 0, TruncateReason::DivergingEpoch);
+            h.truncate(3, 2, 1, 0, TruncateReason::DivergingEpoch);
         },
         // Legal: a deposed leader truncates records that lie below TrueHW but are not the committed ones.
         |h| {
@@ -267,7 +267,7 @@ const CASES: &[Case] = &[
             h.state(Some(2), 1, &[2, 3]);
             h.begin(2, 1);
             h.write(&[2, 3], 0, 1, &[3, 4]);
-            h.truncate(1, (2, 0), 1, TruncateReason::DivergingEpoch);
+            h.truncate(1, 2, 0, 1, TruncateReason::DivergingEpoch);
         },
     ),
     (
@@ -282,13 +282,13 @@ const CASES: &[Case] = &[
         |h| {
             h.append(3, 0, 0, &[1]);
             h.reports(3, 0, 1);
-            h.truncate(3, (1, 0), 0, TruncateReason::EpochQuery);
+            h.truncate(3, 1, 0, 0, TruncateReason::EpochQuery);
         },
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.append(1, 2, 0, &[3]);
             h.append(3, 2, 0, &[3]);
-            h.truncate(3, (3, 2), 0, TruncateReason::OutOfRange);
+            h.truncate(3, 3, 2, 0, TruncateReason::OutOfRange);
         },
     ),
     (

@@ -23,7 +23,7 @@ const SINGLE_COPY_LOST: Script = |h| {
     h.ok(2, Some(1));
     h.state(Some(2), 1, &[2, 3]);
     h.begin(2, 1);
-    h.truncate(1, (2, 1), 1, TruncateReason::DivergingEpoch);
+    h.truncate(1, 2, 1, 1, TruncateReason::DivergingEpoch);
     h.write(&[2, 3], 1, 1, &[3, 4]);
     h.poll(0, &[1, 3, 4]);
 };
@@ -39,7 +39,7 @@ const UNCLEAN_ELECTION: Script = |h| {
     h.write(&[3], 1, 2, &[4]);
     // A deposed leader continues in its old epoch.
     h.high_watermark(&[1], 0, 3);
-    h.truncate(1, (3, 1), 2, TruncateReason::DivergingEpoch);
+    h.truncate(1, 3, 1, 2, TruncateReason::DivergingEpoch);
     h.write(&[3], 2, 2, &[5, 6]);
     h.append(1, 1, 2, &[4, 5]);
     h.poll(0, &[1, 4, 5, 6]);
@@ -221,7 +221,7 @@ fn acknowledged_late(h: &mut History, elected_has_it: bool) {
         h.write(&[3, 1], 2, 2, &[4]);
         h.poll(2, &[4]);
     } else {
-        h.truncate(1, (2, 1), 2, TruncateReason::DivergingEpoch);
+        h.truncate(1, 2, 1, 2, TruncateReason::DivergingEpoch);
         h.write(&[3, 1], 1, 2, &[4]);
         h.poll(0, &[1, 4]);
     }
@@ -294,7 +294,7 @@ fn a_consumer_needs_a_reset_before_it_continues_in_a_diverged_log() {
     // The replica that served the record has since truncated it, so the committed log supplies its predecessor.
     let cut_off: Script = |h| {
         read_and_replaced(h);
-        h.truncate(1, (2, 1), 2, TruncateReason::DivergingEpoch);
+        h.truncate(1, 2, 1, 2, TruncateReason::DivergingEpoch);
         h.poll_from(1, 2, &[5]);
     };
     assert_eq!(skips(cut_off), (true, 0), "4 is skipped");
@@ -313,7 +313,7 @@ fn an_unclean_election_excuses_what_older_epochs_acknowledged_and_the_elected_le
         h.state(Some(3), 3, &[3]);
         h.begin(2, 1);
         h.begin(3, 3);
-        h.truncate(1, (2, 1), 3, TruncateReason::DivergingEpoch);
+        h.truncate(1, 2, 1, 3, TruncateReason::DivergingEpoch);
         h.write(&[3, 1], 1, 3, &[4]);
         h.poll(0, &[1, 4]);
     };
@@ -342,7 +342,7 @@ fn an_unclean_election_excuses_what_older_epochs_acknowledged_and_the_elected_le
         h.ok(2, Some(1));
         h.poll(0, &[1]);
         h.see(7, Observation::PositionReset { partition: P, from: 1, to: 2 });
-        h.truncate(1, (2, 1), 2, TruncateReason::DivergingEpoch);
+        h.truncate(1, 2, 1, 2, TruncateReason::DivergingEpoch);
         h.append(1, 1, 2, &[2]);
         h.write(&[3, 1], 2, 2, &[4]);
         h.poll(2, &[4]);
@@ -398,12 +398,12 @@ fn only_lost_offsets_are_excused_and_only_until_they_are_back() {
         h.append(2, 1, 0, &[2]);
         h.state(Some(1), 0, &[1, 2, 3]);
         h.register(2);
-        h.truncate(2, (2, 1), 0, TruncateReason::DivergingEpoch);
+        h.truncate(2, 2, 1, 0, TruncateReason::DivergingEpoch);
     };
     check("caught up", facts(), caught_up, &Expect { broken: Some(Invariant::TruncBelowHw), permitted: &[] });
     let below: Script = |h| {
         restart_in_isr(h, true);
-        h.truncate(3, (2, 0), 0, TruncateReason::DivergingEpoch);
+        h.truncate(3, 2, 0, 0, TruncateReason::DivergingEpoch);
     };
     let both = &[(Invariant::CandidateComplete, "KIP-903"), (Invariant::UncleanExclusion, "KIP-903")];
     let expect = Expect { broken: Some(Invariant::TruncBelowHw), permitted: both };

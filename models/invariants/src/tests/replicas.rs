@@ -9,13 +9,13 @@ use crate::tests::history::{History, P, create};
 use crate::tests::{Case, Invariant};
 
 /// A producer's batch is appended by all, the first broker leading, and committed.
-fn batch(h: &mut History, base_offset: u64, value: u64, (epoch, base_sequence): (u16, u32)) {
+fn batch(h: &mut History, base_offset: u64, value: u64, epoch: u16, base_sequence: u32) {
     let mark = ProducerMark { id: ProducerId(7), epoch, base_sequence };
     (1..=3).for_each(|broker| h.append_batch(broker, base_offset, 0, &[value], Some(mark)));
     h.high_watermark(&[1], 0, base_offset + 1);
 }
 
-fn cut(h: &mut History, broker: u16, to: u64, (role, reason): (ReplicaRole, TruncateReason), high_watermark: u64) {
+fn cut(h: &mut History, broker: u16, to: u64, role: ReplicaRole, reason: TruncateReason, high_watermark: u64) {
     let (partition, from, leader_epoch) = (P, 2, 0);
     h.broker(broker, Observation::Truncate { partition, from, to, high_watermark, leader_epoch, role, reason });
 }
@@ -51,11 +51,11 @@ pub(super) const CASES: &[Case] = &[
         Invariant::LeaderAppendOnly,
         |h| {
             h.append(1, 0, 0, &[1, 2]);
-            cut(h, 1, 1, (ReplicaRole::Leader, TruncateReason::DivergingEpoch), 0);
+            cut(h, 1, 1, ReplicaRole::Leader, TruncateReason::DivergingEpoch, 0);
         },
         |h| {
             h.append(1, 0, 0, &[1, 2]);
-            h.truncate(1, (2, 1), 1, TruncateReason::DivergingEpoch);
+            h.truncate(1, 2, 1, 1, TruncateReason::DivergingEpoch);
         },
     ),
     (
@@ -204,7 +204,7 @@ pub(super) const CASES: &[Case] = &[
         |h| {
             h.append(1, 0, 0, &[1, 2]);
             h.append(2, 0, 0, &[1, 2]);
-            cut(h, 2, 1, (ReplicaRole::Follower, TruncateReason::OutOfRange), 2);
+            cut(h, 2, 1, ReplicaRole::Follower, TruncateReason::OutOfRange, 2);
             h.pass(1);
             h.send(1);
         },
@@ -212,7 +212,7 @@ pub(super) const CASES: &[Case] = &[
             h.append(1, 0, 0, &[1, 2]);
             h.append(2, 0, 0, &[1, 2]);
             h.at_once(|h| {
-                cut(h, 2, 1, (ReplicaRole::Follower, TruncateReason::OutOfRange), 2);
+                cut(h, 2, 1, ReplicaRole::Follower, TruncateReason::OutOfRange, 2);
                 h.reports(2, 0, 1);
             });
             h.pass(1);
@@ -265,13 +265,13 @@ pub(super) const CASES: &[Case] = &[
         Invariant::NoFullTruncation,
         |h| {
             h.append(2, 0, 5, &[1, 2]);
-            cut(h, 2, 1, (ReplicaRole::Follower, TruncateReason::Full), 0);
+            cut(h, 2, 1, ReplicaRole::Follower, TruncateReason::Full, 0);
         },
         // Legal: the leader's log starts after the follower's log ends.
         |h| {
             h.append(2, 0, 5, &[1, 2]);
             h.at_once(|h| {
-                cut(h, 2, 3, (ReplicaRole::Follower, TruncateReason::Full), 0);
+                cut(h, 2, 3, ReplicaRole::Follower, TruncateReason::Full, 0);
                 h.reports(2, 0, 3);
             });
             h.append(2, 3, 5, &[4]);
@@ -382,16 +382,16 @@ pub(super) const CASES: &[Case] = &[
     (
         Invariant::ExactlyOnce,
         |h| {
-            batch(h, 0, 1, (0, 0));
-            batch(h, 1, 2, (0, 1));
-            batch(h, 2, 3, (0, 1));
+            batch(h, 0, 1, 0, 0);
+            batch(h, 1, 2, 0, 1);
+            batch(h, 2, 3, 0, 1);
         },
         // A new epoch restarts at sequence 0.
         |h| {
-            batch(h, 0, 1, (0, 0));
-            batch(h, 1, 2, (0, 1));
-            batch(h, 2, 3, (1, 0));
-            batch(h, 3, 4, (1, 1));
+            batch(h, 0, 1, 0, 0);
+            batch(h, 1, 2, 0, 1);
+            batch(h, 2, 3, 1, 0);
+            batch(h, 3, 4, 1, 1);
         },
     ),
     (
@@ -408,14 +408,14 @@ pub(super) const CASES: &[Case] = &[
     (
         Invariant::Order,
         |h| {
-            batch(h, 0, 1, (0, 0));
-            batch(h, 1, 3, (0, 2));
+            batch(h, 0, 1, 0, 0);
+            batch(h, 1, 3, 0, 2);
         },
         // Uncommitted batches may be in any order.
         |h| {
             let mark = |base_sequence| Some(ProducerMark { id: ProducerId(7), epoch: 0, base_sequence });
             h.append_batch(1, 0, 0, &[2], mark(1));
-            h.truncate(1, (1, 0), 1, TruncateReason::DivergingEpoch);
+            h.truncate(1, 1, 0, 1, TruncateReason::DivergingEpoch);
             h.begin(1, 1);
             (1..=3).for_each(|broker| h.append_batch(broker, 0, 1, &[1], mark(0)));
             h.high_watermark(&[1], 1, 1);
@@ -425,23 +425,23 @@ pub(super) const CASES: &[Case] = &[
         // The apparent duplicate is the missing batch.
         Invariant::Order,
         |h| {
-            batch(h, 0, 1, (0, 1));
-            batch(h, 1, 3, (0, 0));
+            batch(h, 0, 1, 0, 1);
+            batch(h, 1, 3, 0, 0);
         },
         |h| {
-            batch(h, 0, 1, (0, 0));
-            batch(h, 1, 3, (0, 1));
+            batch(h, 0, 1, 0, 0);
+            batch(h, 1, 3, 0, 1);
         },
     ),
     (
         Invariant::EpochOrder,
         |h| {
-            batch(h, 0, 1, (1, 0));
-            batch(h, 1, 2, (0, 0));
+            batch(h, 0, 1, 1, 0);
+            batch(h, 1, 2, 0, 0);
         },
         |h| {
-            batch(h, 0, 1, (1, 0));
-            batch(h, 1, 2, (3, 0));
+            batch(h, 0, 1, 1, 0);
+            batch(h, 1, 2, 3, 0);
         },
     ),
 ];

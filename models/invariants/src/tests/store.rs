@@ -82,16 +82,16 @@ fn coverage_counts_after_start_up_only() {
     let start = Instant::ZERO + Span::from_secs(10);
     let mut history = History::started(CheckerConfig { start, ..facts() });
     history.append(1, 0, 0, &[1]);
-    history.truncate(1, (1, 0), 0, TruncateReason::DivergingEpoch);
+    history.truncate(1, 1, 0, 0, TruncateReason::DivergingEpoch);
     assert_eq!(history.checker.coverage(), Coverage::default());
     history.pass(10);
-    history.truncate(1, (0, 0), 0, TruncateReason::DivergingEpoch);
+    history.truncate(1, 0, 0, 0, TruncateReason::DivergingEpoch);
     history.state(Some(1), 0, &[1, 2, 3]);
     history.role(2, ZkRole::Looking, 1, Zxid::ZERO);
     assert_eq!(history.checker.coverage(), Coverage::default());
 
     history.append(1, 0, 0, &[1]);
-    history.truncate(1, (1, 0), 0, TruncateReason::DivergingEpoch);
+    history.truncate(1, 1, 0, 0, TruncateReason::DivergingEpoch);
     history.state(Some(2), 1, &[2, 3]);
     history.expire(3);
     history.role(3, ZkRole::Looking, 1, Zxid::ZERO);

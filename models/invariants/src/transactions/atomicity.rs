@@ -19,11 +19,11 @@ pub(super) fn on_fate(txn: &mut Txn, outcome: Outcome, place: Place, findings: &
         let what = format!("{} is torn: {}, but {}", txn.name(views), part(first, first_place), part(outcome, place));
         (what, txn.state())
     });
-    check_outcome(txn, (outcome, place), findings);
+    check_outcome(txn, outcome, place, findings);
 }
 
 /// Compares a record's fate with the application's result, if it has one.
-pub(super) fn check_outcome(txn: &Txn, (fate, (partition, offset)): (Outcome, Place), findings: &mut Findings<'_, '_>) {
+pub(super) fn check_outcome(txn: &Txn, fate: Outcome, (partition, offset): Place, findings: &mut Findings<'_, '_>) {
     let Some(result) = txn.result else { return };
     findings.check(Invariant::TxnOutcome, fate == result, |views| {
         let (name, partition) = (txn.name(views), views.roster.name(partition));

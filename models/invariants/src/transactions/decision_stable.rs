@@ -29,7 +29,7 @@ impl DecisionStable {
     ) {
         match findings.ledger.state(producer) {
             Some(record) if record.state == TxnState::Ongoing => _ = self.0.insert(producer, (outcome, place)),
-            Some(record) => compare(record, (outcome, place), findings),
+            Some(record) => compare(record, outcome, place, findings),
             None => {}
         }
     }
@@ -37,14 +37,14 @@ impl DecisionStable {
     /// Handles a committed state.
     pub(super) fn on_state(&mut self, record: &TxnRecord, findings: &mut Findings<'_, '_>) {
         if record.state != TxnState::Ongoing
-            && let Some(marker) = self.0.remove(&record.producer.id)
+            && let Some((outcome, place)) = self.0.remove(&record.producer.id)
         {
-            compare(record, marker, findings);
+            compare(record, outcome, place, findings);
         }
     }
 }
 
-fn compare(record: &TxnRecord, (outcome, (partition, offset)): (Outcome, Place), findings: &mut Findings<'_, '_>) {
+fn compare(record: &TxnRecord, outcome: Outcome, (partition, offset): Place, findings: &mut Findings<'_, '_>) {
     let TxnState::Prepare(decision) = record.state else { return };
     findings.check(Invariant::DecisionStable, decision == outcome, |views| {
         let (id, name) = (&record.id, views.roster.name(partition));

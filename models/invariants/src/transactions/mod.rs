@@ -109,7 +109,7 @@ impl TxnInvariants {
                 let Some(index) = self.history.end(views.process, *outcome) else { return };
                 let (txn, findings) = (self.history.get(index), findings!(self, views, check_log));
                 isolation::check_result(txn, findings);
-                txn.fate.into_iter().for_each(|fate| atomicity::check_outcome(txn, fate, findings));
+                txn.fate.into_iter().for_each(|(fate, place)| atomicity::check_outcome(txn, fate, place, findings));
             }
             TxnEvent::Transformed { group, partition, offset, output } => {
                 self.exactly_once.on_output((group.clone(), *partition), *offset, *output);
@@ -154,7 +154,8 @@ impl TxnInvariants {
     /// Handles records that a consumer has returned. `group` is its group.
     pub(super) fn on_poll(
         &mut self,
-        (partition, read): (usize, Read<'_>),
+        partition: usize,
+        read: Read<'_>,
         group: Option<&Group>,
         views: Views<'_>,
         check_log: &mut CheckLog,

@@ -112,13 +112,7 @@ impl EpochLogs {
     }
 
     /// Visits, in order, the batches of a replica's log that start in `from..to`.
-    pub(crate) fn walk(
-        &self,
-        partition: usize,
-        replica: &Replica,
-        (from, to): (u64, u64),
-        mut visit: impl FnMut(&Batch),
-    ) {
+    pub(crate) fn walk(&self, partition: usize, replica: &Replica, from: u64, to: u64, mut visit: impl FnMut(&Batch)) {
         for (epoch, start, end) in replica.pieces(from, to) {
             let Some(log) = self.partitions[partition].iter().rfind(|log| log.epoch == epoch) else { continue };
             for index in log.first_batch(start).. {

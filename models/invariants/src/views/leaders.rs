@@ -46,7 +46,7 @@ impl LeaderView {
     }
 
     /// Starts a broker's term as leader.
-    pub(crate) fn begin(&mut self, broker: usize, partition: usize, (epoch, start): (i32, u64), since: Instant) {
+    pub(crate) fn begin(&mut self, broker: usize, partition: usize, epoch: i32, start: u64, since: Instant) {
         let empty: Arc<[BrokerId]> = Arc::new([]);
         let isr = Arc::clone(&empty);
         let term = LeaderTerm { epoch, start, isr, maximal_isr: empty, changing_since: None, since };

@@ -208,7 +208,8 @@ impl Preconditions {
     pub(crate) fn on_partition_state(
         &mut self,
         partition: usize,
-        (before, reserve): (Option<&LeaderAndIsr>, &EligibleLeaders),
+        before: Option<&LeaderAndIsr>,
+        reserve: &EligibleLeaders,
         now: &LeaderAndIsr,
         roster: &Roster,
         at: Instant,
@@ -305,7 +306,8 @@ impl Preconditions {
         partition: usize,
         offset: Option<u64>,
         acks: Acks,
-        (acked_in, acked_at): (Option<i32>, Instant),
+        acked_in: Option<i32>,
+        acked_at: Instant,
         committed: bool,
     ) -> Option<Permit> {
         match acks {

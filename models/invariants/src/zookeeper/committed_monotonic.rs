@@ -25,7 +25,8 @@ pub(crate) fn on_commit(zxid: Zxid, epoch: u32, views: Views<'_>, check_log: &mu
 /// after the request, and will then resend it. Truncating such a transaction is therefore a violation only if the
 /// server has delivered it.
 pub(crate) fn on_truncate(
-    (from, to): (Zxid, Zxid),
+    from: Zxid,
+    to: Zxid,
     epoch: u32,
     delivered: Option<Zxid>,
     views: Views<'_>,

@@ -54,7 +54,8 @@ impl ChaosProfile {
         kind: ChaosKind,
         scenario: &Scenario,
         targeting: &Targeting<'_>,
-        (at, duration): (Span, Span),
+        at: Span,
+        duration: Span,
         random: &mut Random,
     ) -> Vec<Planned> {
         let server = |random: &mut Random| targeting.server(random);
@@ -117,7 +118,7 @@ impl ChaosProfile {
                 Fault::RouteLost { route: mostly_both_ways(scenario, random), kind }
             }
             ChaosKind::Reset => Fault::ResetConnections(wan(scenario, true, random)),
-            ChaosKind::HostReset => return resets(scenario, targeting, (at, duration), random),
+            ChaosKind::HostReset => return resets(scenario, targeting, at, duration, random),
             ChaosKind::LinkDown => Fault::LinkDown { host: host(random) },
             ChaosKind::Dns => {
                 let servers = server_hosts(scenario);
@@ -149,7 +150,7 @@ impl ChaosProfile {
                 let delay = Span::from_ms(random.span(Span::ZERO, duration - grace).as_ms());
                 Fault::Restart { process: server(random), grace, delay }
             }
-            ChaosKind::RollingRestart => return rolling_restart(scenario, (at, duration)),
+            ChaosKind::RollingRestart => return rolling_restart(scenario, at, duration),
             ChaosKind::Pause => Fault::Pause { process: server(random) },
             ChaosKind::Gc => {
                 let (pause, work) = (log_span(GC, random), log_span(GC, random));
@@ -168,12 +169,12 @@ impl ChaosProfile {
                 Fault::LoseDisk { process: targeting.broker(random) }
             }
             ChaosKind::LoseDisk => Fault::LoseDisk { process: server(random) },
-            ChaosKind::ChangeVoters => return change_voters(scenario, (at, duration), random),
-            ChaosKind::ReplaceController => return replace_controller(scenario, (at, duration), random),
-            ChaosKind::UpgradeKraftVersion => return upgrade_kraft_version(scenario, (at, duration), random),
+            ChaosKind::ChangeVoters => return change_voters(scenario, at, duration, random),
+            ChaosKind::ReplaceController => return replace_controller(scenario, at, duration, random),
+            ChaosKind::UpgradeKraftVersion => return upgrade_kraft_version(scenario, at, duration, random),
 
             ChaosKind::HostCrash => Fault::HostCrash { host: host(random), unsynced: Unsynced::Torn },
-            ChaosKind::SiteCrash => return site_crash(scenario, (at, duration), random),
+            ChaosKind::SiteCrash => return site_crash(scenario, at, duration, random),
             ChaosKind::SlowDisk => {
                 let latency = log_span(self.disk_latency, random);
                 Fault::SlowDisk { host: host(random), read: latency, sync: latency }
@@ -255,7 +256,7 @@ fn controller(scenario: &Scenario, random: &mut Random) -> Option<(ProcessSelect
 }
 
 /// Removes a voter and adds it back later, or the reverse.
-fn change_voters(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
+fn change_voters(scenario: &Scenario, at: Span, duration: Span, random: &mut Random) -> Vec<Planned> {
     let Some((process, votes)) = controller(scenario, random) else { return Vec::new() };
     let (add, remove) = (Fault::AddController { process }, Fault::RemoveController { process });
     let (first, second) = if votes { (remove, add) } else { (add, remove) };
@@ -263,7 +264,7 @@ fn change_voters(scenario: &Scenario, (at, duration): (Span, Span), random: &mut
 }
 
 /// Upgrades `kraft.version` to a dynamic quorum, then removes a voter and adds it back.
-fn upgrade_kraft_version(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
+fn upgrade_kraft_version(scenario: &Scenario, at: Span, duration: Span, random: &mut Random) -> Vec<Planned> {
     let Some((process, _)) = controller(scenario, random) else { return Vec::new() };
     let third = Span::from_ms((duration / 3).as_ms().max(1));
     vec![
@@ -275,7 +276,7 @@ fn upgrade_kraft_version(scenario: &Scenario, (at, duration): (Span, Span), rand
 
 /// Wipes a controller's disk and removes its old voter identity. Adds the new identity once the controller has had time
 /// to catch up.
-fn replace_controller(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
+fn replace_controller(scenario: &Scenario, at: Span, duration: Span, random: &mut Random) -> Vec<Planned> {
     let Some((process, _)) = controller(scenario, random) else { return Vec::new() };
     let third = Span::from_ms((duration / 3).as_ms().max(1));
     vec![
@@ -286,7 +287,7 @@ fn replace_controller(scenario: &Scenario, (at, duration): (Span, Span), random:
 }
 
 /// Cuts power to all servers of a site.
-fn site_crash(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Random) -> Vec<Planned> {
+fn site_crash(scenario: &Scenario, at: Span, duration: Span, random: &mut Random) -> Vec<Planned> {
     let site = *random.pick(&scenario.topology.site_ids().collect::<Vec<_>>());
     let servers = server_hosts(scenario);
     let mut hosts: Vec<_> = scenario.topology.hosts_of(site).filter(|host| servers.contains(host)).collect();
@@ -299,7 +300,7 @@ fn site_crash(scenario: &Scenario, (at, duration): (Span, Span), random: &mut Ra
 }
 
 /// Restarts the brokers one after another.
-fn rolling_restart(scenario: &Scenario, (at, duration): (Span, Span)) -> Vec<Planned> {
+fn rolling_restart(scenario: &Scenario, at: Span, duration: Span) -> Vec<Planned> {
     let brokers = &scenario.cluster.kafka.brokers;
     // All times are whole milliseconds.
     let every = Span::from_ms((duration / brokers.len().max(1) as u64).as_ms().max(1));
@@ -439,7 +440,8 @@ pub(super) fn random_direction(from: Vec<Place>, to: Vec<Place>, random: &mut Ra
 fn resets(
     scenario: &Scenario,
     targeting: &Targeting<'_>,
-    (at, duration): (Span, Span),
+    at: Span,
+    duration: Span,
     random: &mut Random,
 ) -> Vec<Planned> {
     let route = if random.chance(1, 2) && scenario.cluster.has_kafka() {

@@ -126,13 +126,14 @@ impl ChaosProfile {
         let (mut at, duration) = self.window(targeting.stretch, scenario, &mut random);
         let linked = random.chance(1, 2);
         if linked && number > 1 {
-            let anchor = self.window(targeting.stretch, scenario, &mut Random::new(seed, Purpose::Schedule, 1));
-            at = self.after(anchor, scenario.phases.faults - duration, &mut random);
+            let (anchor, length) =
+                self.window(targeting.stretch, scenario, &mut Random::new(seed, Purpose::Schedule, 1));
+            at = self.after(anchor, length, scenario.phases.faults - duration, &mut random);
         }
         let (kinds, weights): (Vec<ChaosKind>, Vec<u64>) =
             self.weights.iter().map(|(kind, weight)| (kind, u64::from(weight))).unzip();
         let kind = kinds[random.weighted(&weights)];
-        let mut faults = self.generate_kind(kind, scenario, &targeting, (at, duration), &mut random);
+        let mut faults = self.generate_kind(kind, scenario, &targeting, at, duration, &mut random);
         // A single server has no peer, and a scenario file cannot express a route from a host to itself.
         if scenario.cluster.kafka.brokers.len() == 1 || !scenario.guests.is_empty() {
             let deployment = scenario.deployment();
@@ -143,7 +144,7 @@ impl ChaosProfile {
 
     /// Picks a start time during or shortly after the anchor. If the profile has a window, the time is close to the
     /// anchor's start or end.
-    fn after(&self, (anchor, length): (Span, Span), latest: Span, random: &mut Random) -> Span {
+    fn after(&self, anchor: Span, length: Span, latest: Span, random: &mut Random) -> Span {
         if self.stretch.is_none() {
             let latest = (anchor + length + AFTERMATH).min(latest);
             return Span::from_ms(random.span(anchor.min(latest), latest).as_ms());

@@ -129,7 +129,7 @@ impl Scenario {
         let mut faults = self.faults.clone();
         for planned in &mut faults {
             if led_partitions(planned).any(|partition| partition.topic.is_internal()) {
-                move_coordinators(planned, (&before.seen_from(planned.cluster), &self.seen_from(planned.cluster)));
+                move_coordinators(planned, &before.seen_from(planned.cluster), &self.seen_from(planned.cluster));
             }
         }
         self.faults = faults;

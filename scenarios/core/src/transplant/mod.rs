@@ -34,10 +34,10 @@ impl Scenario {
         let mut faults = Vec::new();
         for planned in &other.faults {
             if planned.fault.operation().is_some() {
-                faults.push(moved_step(planned, &moves, (other, self), &mut remarks)?);
+                faults.push(moved_step(planned, &moves, other, self, &mut remarks)?);
                 continue;
             }
-            match moved(planned, &moves, (other, self)) {
+            match moved(planned, &moves, other, self) {
                 Some(planned) => faults.push(planned),
                 None => {
                     remarks
@@ -99,9 +99,9 @@ impl Scenario {
         let mut faults = std::mem::take(&mut scenario.faults);
         for planned in faults.iter_mut().filter(|planned| planned.cluster == self.cluster_id) {
             if planned.fault.operation().is_some() {
-                *planned = moved_step(planned, &moves, (self, &scenario), &mut remarks)?;
+                *planned = moved_step(planned, &moves, self, &scenario, &mut remarks)?;
             }
-            move_leaders(planned, (self, &scenario));
+            move_leaders(planned, self, &scenario);
         }
         scenario.faults = faults;
         if !scenario.faults.is_empty() || !scenario.mirrors.is_empty() || scenario.workload.has_transactions() {
@@ -121,12 +121,13 @@ impl Scenario {
 fn moved_step(
     planned: &Planned,
     moves: &Renumbering,
-    (from, to): (&Scenario, &Scenario),
+    from: &Scenario,
+    to: &Scenario,
     remarks: &mut Vec<String>,
 ) -> Result<Planned, String> {
     let (mut moved, before) = (planned.clone(), planned.fault.text(from));
     if let Fault::Step(step) = &mut moved.fault {
-        steps::relocate(&mut step.operation, moves, (from, to))
+        steps::relocate(&mut step.operation, moves, from, to)
             .map_err(|why| format!("the step `{before}` of `{}` does not fit this cluster: {why}", from.name))?;
     }
     let after = moved.fault.text(to);
@@ -158,7 +159,7 @@ impl Scenario {
     }
 }
 
-fn moved(planned: &Planned, moves: &Renumbering, (from, scenario): (&Scenario, &Scenario)) -> Option<Planned> {
+fn moved(planned: &Planned, moves: &Renumbering, from: &Scenario, scenario: &Scenario) -> Option<Planned> {
     let is_zookeepers =
         matches!(planned.fault, Fault::DeleteController | Fault::AuthFailed { .. } | Fault::Reconfigure { .. });
     let is_quorums = matches!(
@@ -184,8 +185,8 @@ fn moved(planned: &Planned, moves: &Renumbering, (from, scenario): (&Scenario, &
             *process = deployment.process(*id).map_or(*process, Process::selector);
         }
     }
-    move_leaders(&mut planned, (from, scenario));
-    move_coordinators(&mut planned, (from, scenario)).then_some(planned)
+    move_leaders(&mut planned, from, scenario);
+    move_coordinators(&mut planned, from, scenario).then_some(planned)
 }
 
 /// Returns the partitions whose leaders a fault selects.
@@ -201,7 +202,7 @@ pub(crate) fn led_partitions(planned: &mut Planned) -> impl Iterator<Item = &mut
 }
 
 /// Makes each `leader-of` in a fault of `from` name a partition that `to` has.
-fn move_leaders(planned: &mut Planned, (from, to): (&Scenario, &Scenario)) {
+fn move_leaders(planned: &mut Planned, from: &Scenario, to: &Scenario) {
     for partition in led_partitions(planned).filter(|partition| !partition.topic.is_internal()) {
         partition.topic = steps::counterpart(partition.topic, from, to);
         partition.partition %= to.workload.partitions_of(partition.topic).max(1);
@@ -209,7 +210,7 @@ fn move_leaders(planned: &mut Planned, (from, to): (&Scenario, &Scenario)) {
 }
 
 /// Makes each `coordinator-of` in a fault of `from` name a group or an id of `to`. Returns false if it has none.
-pub(crate) fn move_coordinators(planned: &mut Planned, (from, to): (&Scenario, &Scenario)) -> bool {
+pub(crate) fn move_coordinators(planned: &mut Planned, from: &Scenario, to: &Scenario) -> bool {
     let mut internal = led_partitions(planned).filter(|partition| partition.topic.is_internal());
     internal.all(|partition| to.internal_counterpart(*partition, from).map(|new| *partition = new).is_some())
 }

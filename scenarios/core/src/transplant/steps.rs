@@ -24,7 +24,8 @@ pub(super) fn counterpart(topic: Topic, from: &Scenario, to: &Scenario) -> Topic
 pub(super) fn relocate(
     operation: &mut Operation,
     moves: &Renumbering,
-    (from, to): (&Scenario, &Scenario),
+    from: &Scenario,
+    to: &Scenario,
 ) -> Result<(), String> {
     let controllers = |scenario: &Scenario| -> Vec<BrokerId> {
         scenario.cluster.kafka.quorum.iter().flat_map(|quorum| &quorum.controllers).map(|it| it.id).collect()

@@ -13,10 +13,10 @@ use super::text::{duration, failback_downtime, spread};
 pub(super) fn html(cells: &[Cell], seeds: u64) -> String {
     let times = |title, of: fn(Strategy, &Figures) -> Option<Span>| {
         let value = |span: &Span| (*span != Span::MAX).then(|| span.as_ms() as f64 / 1_000.0);
-        dots(cells, (title, DotUnit::Seconds), of, value, duration)
+        dots(cells, title, DotUnit::Seconds, of, value, duration)
     };
     let counts = |title, of: fn(Strategy, &Figures) -> Option<u64>| {
-        dots(cells, (title, DotUnit::Records), of, |count| Some(*count as f64), grouped)
+        dots(cells, title, DotUnit::Records, of, |count| Some(*count as f64), grouped)
     };
     let never = cells.iter().flat_map(|cell| &cell.figures).filter(|(_, figures)| figures.rto.is_none()).count();
     let lost = cells.iter().flat_map(|cell| &cell.figures).filter(|(_, figures)| figures.lost > 0).count();
@@ -45,7 +45,8 @@ pub(super) fn html(cells: &[Cell], seeds: u64) -> String {
 /// Plots one dot per run that has the metric; `None` if no run has it.
 fn dots<T: Copy + Ord>(
     cells: &[Cell],
-    (title, unit): (&str, DotUnit),
+    title: &str,
+    unit: DotUnit,
     of: fn(Strategy, &Figures) -> Option<T>,
     value: impl Fn(&T) -> Option<f64>,
     text: impl Fn(T) -> String,

@@ -82,7 +82,7 @@ impl<P: Process> Simulation<P> {
             let (src, dst) = message.ports().unzip();
             Header { bytes, src, dst, flow, opens: false }
         };
-        let fate = self.network.transit(self.now, (from_host, to_host), bytes, header);
+        let fate = self.network.transit(self.now, from_host, to_host, bytes, header);
         if let Some(at) = fate.copy {
             self.schedule_copy(at, me, to, &message);
         }

@@ -29,7 +29,7 @@ impl<P: Process> Simulation<P> {
                 } else if !self.admit_data(conn, 1 - side, ack) {
                     return;
                 }
-                self.on_data(conn, side, (sequence, more), stamp);
+                self.on_data(conn, side, sequence, more, stamp);
             }
             Packet::Ack { ack, info } => match state {
                 EndState::Established | EndState::Orphaned => self.on_ack(conn, 1 - side, ack, info),
@@ -78,7 +78,7 @@ impl<P: Process> Simulation<P> {
     }
 
     /// Handles data that arrives from the end `side`.
-    fn on_data(&mut self, conn: ConnRef, side: Side, (sequence, more): (u32, u16), stamp: Stamp) {
+    fn on_data(&mut self, conn: ConnRef, side: Side, sequence: u32, more: u16, stamp: Stamp) {
         let now = self.now;
         let half = &mut self.conns[conn.index as usize].halves[usize::from(side)];
         half.update_echo(now, sequence, stamp);
@@ -232,7 +232,7 @@ impl<P: Process> Simulation<P> {
         // Pass the ACK through the link queues now, even if it is delayed, so that it does not block other packets.
         let ack = half.receipt();
         let header = || known.header(1 - side, IP_TCP_HEADERS, false);
-        let fate = self.network.transit(self.now, (from, to), IP_TCP_HEADERS, header);
+        let fate = self.network.transit(self.now, from, to, IP_TCP_HEADERS, header);
         let Some(at) = fate.at.map(|at| at + delay) else {
             self.counts.lost += 1;
             self.send_feedback(conn, 1 - side, fate.feedback, false);

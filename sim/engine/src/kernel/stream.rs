@@ -122,12 +122,12 @@ impl<P: Process> Simulation<P> {
         let (bytes, leaves) = (data.saturating_add(IP_TCP_HEADERS), half.departure(now, data));
         // Large data takes several packets, and the ACK of each restarts the timer. So the timeout counts from the last
         // packet.
-        let last_leaves = leaves + self.network.spread((from, to), bytes);
+        let last_leaves = leaves + self.network.spread(from, to, bytes);
         together.for_each(|sequence| half.segment(sequence).sent_at = last_leaves);
         if half.deadline == Instant::MAX {
             half.deadline = last_leaves + half.rtt.timeout(tcp);
         }
-        let fate = self.network.transit(now, (from, to), bytes, || known.header(side, bytes, false));
+        let fate = self.network.transit(now, from, to, bytes, || known.header(side, bytes, false));
         let Some(at) = fate.at else {
             self.counts.lost += 1;
             self.send_feedback(conn, side, fate.feedback, false);
@@ -368,7 +368,7 @@ impl<P: Process> Simulation<P> {
         let opens = packet == Packet::Syn;
         let header = || known.header(side, IP_TCP_HEADERS, opens);
         let fate =
-            if known.misdirected { LOST } else { self.network.transit(self.now, (from, to), IP_TCP_HEADERS, header) };
+            if known.misdirected { LOST } else { self.network.transit(self.now, from, to, IP_TCP_HEADERS, header) };
         let Some(at) = fate.at else {
             self.counts.lost += 1;
             // An RST never triggers a response.

@@ -210,12 +210,12 @@ impl Network {
     /// Returns the time between the first and the last packet of a message on a bandwidth-limited route. The links of a
     /// route work in parallel, so the slowest one decides.
     #[inline]
-    pub(crate) fn spread(&self, hosts: (HostId, HostId), bytes: u32) -> Span {
-        if bytes <= FULL_PACKET { Span::ZERO } else { self.transmission_time(hosts, u64::from(bytes - FULL_PACKET)) }
+    pub(crate) fn spread(&self, from: HostId, to: HostId, bytes: u32) -> Span {
+        if bytes <= FULL_PACKET { Span::ZERO } else { self.transmission_time(from, to, u64::from(bytes - FULL_PACKET)) }
     }
 
     /// Returns the time that `bytes` take on the slowest link between two hosts.
-    fn transmission_time(&self, (from, to): (HostId, HostId), bytes: u64) -> Span {
+    fn transmission_time(&self, from: HostId, to: HostId, bytes: u64) -> Span {
         let pair = &self.pairs[usize::from(from.0) * self.hosts + usize::from(to.0)];
         let route = self.routes[pair.route as usize].as_ref();
         let rules = pair.netems.iter().filter_map(|id| match self.rules[id].rule.effect {
@@ -233,7 +233,8 @@ impl Network {
     pub(crate) fn transit(
         &mut self,
         now: Instant,
-        (from, to): (HostId, HostId),
+        from: HostId,
+        to: HostId,
         bytes: u32,
         header: impl FnOnce() -> Header,
     ) -> Fate {
@@ -244,7 +245,7 @@ impl Network {
             return self.transit_under_rules(now, from, to, &header());
         }
         let draws = || Box::new(stream(self.seed, &self.streams, from, to, 0));
-        let way = sample(&pair.latency, (&mut pair.base, draws));
+        let way = sample(&pair.latency, &mut pair.base, draws);
         Fate { at: way.map(|way| now + way), ..LOST }
     }
 
@@ -267,19 +268,19 @@ impl Network {
         let draws = || Box::new(stream(self.seed, &self.streams, from, to, 0));
         let ordered = route.shapers.is_empty();
         let ways = if ordered {
-            let Some(way) = on_links(route, &mut self.lines, (&mut pair.base, draws), now, bytes) else { return LOST };
+            let Some(way) = on_links(route, &mut self.lines, &mut pair.base, draws, now, bytes) else { return LOST };
             [Some(way), None]
         } else {
             let random = pair.base.get_or_insert_with(draws);
             let leave = shape(route, &mut self.shapers, random, from, now, bytes);
             let mut arrive = leave.into_iter().flatten().filter_map(|leaves| {
-                let way = on_links(route, &mut self.lines, (&mut pair.base, draws), now, bytes)?;
+                let way = on_links(route, &mut self.lines, &mut pair.base, draws, now, bytes)?;
                 Some(way + (leaves - now))
             });
             [arrive.next(), arrive.next()]
         };
         if is_disturbed {
-            return self.disturb(index, from, to, (now, ways), packet);
+            return self.disturb(index, from, to, now, ways, packet);
         }
         let [at, copy] = ways.map(|way| way.map(|way| now + way));
         Fate { at, copy, ordered, feedback: SenderFeedback::Nothing }
@@ -322,7 +323,8 @@ impl Network {
         pair: usize,
         from: HostId,
         to: HostId,
-        (now, ways): (Instant, [Option<Span>; 2]),
+        now: Instant,
+        ways: [Option<Span>; 2],
         packet: &Header,
     ) -> Fate {
         let pair = &mut self.pairs[pair];
@@ -345,7 +347,7 @@ impl Network {
 
 /// Returns the latency of one packet; `None` if it is lost.
 #[inline(always)]
-fn sample(latency: &Latency, (base, draws): (&mut Option<Box<Random>>, impl FnOnce() -> Box<Random>)) -> Option<Span> {
+fn sample(latency: &Latency, base: &mut Option<Box<Random>>, draws: impl FnOnce() -> Box<Random>) -> Option<Span> {
     let Latency { delay, jitter, survival } = *latency;
     if jitter == Span::ZERO && survival >= CERTAIN {
         return Some(delay);
@@ -365,11 +367,12 @@ fn sample(latency: &Latency, (base, draws): (&mut Option<Box<Random>>, impl FnOn
 fn on_links(
     route: &Route,
     lines: &mut [Line],
-    random: (&mut Option<Box<Random>>, impl FnOnce() -> Box<Random>),
+    base: &mut Option<Box<Random>>,
+    draws: impl FnOnce() -> Box<Random>,
     now: Instant,
     bytes: u32,
 ) -> Option<Span> {
-    let mut way = sample(&route.latency, random)?;
+    let mut way = sample(&route.latency, base, draws)?;
     for line in &route.lines {
         let line = &mut lines[*line as usize];
         let start = line.free_at.max(now);

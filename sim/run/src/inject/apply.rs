@@ -29,7 +29,8 @@ impl Injector {
         index: usize,
         fault: &Fault,
         scope: &FaultScope,
-        (scenario, deployment): (&Scenario, &Deployment),
+        scenario: &Scenario,
+        deployment: &Deployment,
         sim: &mut Simulation<Node>,
     ) -> Vec<Undo> {
         match fault {

@@ -273,7 +273,7 @@ impl Injector {
 
     fn begin(&mut self, index: usize, sim: &mut Simulation<Node>, cluster: &Member) {
         let (fault, scope) = self.announce(index, sim, cluster);
-        let undo = self.apply(index, &fault, &scope, (&cluster.scenario, &cluster.deployment), sim);
+        let undo = self.apply(index, &fault, &scope, &cluster.scenario, &cluster.deployment, sim);
         self.undo.insert(index, undo);
     }
 

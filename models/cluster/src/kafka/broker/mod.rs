@@ -285,8 +285,10 @@ impl Broker {
             return mode.on_conn(ctx, parts, input);
         }
         let Some(input) = parts.replicas.on_conn(ctx, &parts.cache, input) else { return };
-        if let Some(link) = self.transactions.owner_of(&input) {
-            self.with_transactions(ctx, |transactions, host| transactions.on_link(host, link, LinkInput::Conn(input)));
+        if let Some((channel, to)) = self.transactions.owner_of(&input) {
+            self.with_transactions(ctx, |transactions, host| {
+                transactions.on_link(host, channel, to, LinkInput::Conn(input))
+            });
         } else if let Some(input) = self.on_controller_conn(ctx, input) {
             self.mode.on_conn(ctx, &mut self.parts, input);
         }
@@ -320,7 +322,7 @@ impl Broker {
                 self.after_allocate_ids(ctx, None);
             }
             ChannelId::Transaction(channel, to) => self.with_transactions(ctx, |transactions, host| {
-                transactions.on_link(host, (channel, to), LinkInput::Timer(timer.kind));
+                transactions.on_link(host, channel, to, LinkInput::Timer(timer.kind));
             }),
             _ => mode.on_timer(ctx, parts, Timer::Kafka(KafkaTimer::Channel(timer))),
         }

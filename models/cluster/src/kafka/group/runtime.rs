@@ -152,7 +152,7 @@ impl GroupCoordinator {
             let until = host.ctx.now + super::write_timeout(&self.config);
             runtime.waiting.push_back(Waiting { append, until, reply: Some((origin, group, reply)) });
         } else {
-            self.complete(host, (origin, group, reply), ErrorCode::None);
+            self.complete(host, origin, group, reply, ErrorCode::None);
         }
     }
 
@@ -207,8 +207,8 @@ impl GroupCoordinator {
         (released, runtime.waiting) = runtime.waiting.drain(..).partition(|waiting| waiting.append == append);
         // A write fails only if the broker has lost the partition's leadership or its disk.
         let error = if error == ErrorCode::None { error } else { ErrorCode::NotCoordinator };
-        for reply in released.into_iter().filter_map(|waiting| waiting.reply) {
-            self.complete(host, reply, error);
+        for (origin, group, reply) in released.into_iter().filter_map(|waiting| waiting.reply) {
+            self.complete(host, origin, group, reply, error);
         }
     }
 
@@ -224,8 +224,8 @@ impl GroupCoordinator {
         while let Some(runtime) = &mut self.appends.runtime
             && let Some(Waiting { append, reply, .. }) = runtime.waiting.pop_front_if(|waiting| waiting.until <= now)
         {
-            if let Some(reply) = reply {
-                self.complete(host, reply, ERROR);
+            if let Some((origin, group, reply)) = reply {
+                self.complete(host, origin, group, reply, ERROR);
             } else if let Some(Pending::Commit { origin, .. }) = self.appends.pending.get_mut(&append) {
                 if let Some(origin) = origin.take() {
                     host.respond(origin, GroupResponse::Commit(ERROR));
@@ -237,7 +237,7 @@ impl GroupCoordinator {
         }
     }
 
-    fn complete(&mut self, host: &mut Host<'_, '_>, (origin, group, reply): (Origin, Group, Reply), error: ErrorCode) {
+    fn complete(&mut self, host: &mut Host<'_, '_>, origin: Origin, group: Group, reply: Reply, error: ErrorCode) {
         let response = match (reply, error) {
             (Reply::Heartbeat(error), ErrorCode::None) | (Reply::Heartbeat(_), error) => {
                 GroupResponse::Heartbeat(error)

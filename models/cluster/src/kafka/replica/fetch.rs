@@ -46,6 +46,15 @@ impl Collected {
     }
 }
 
+/// The parameters of a fetch that apply to all of its partitions.
+#[derive(Clone, Copy)]
+struct Reader {
+    session_id: u32,
+    /// The fetching follower; `None` for a consumer.
+    replica: Option<BrokerId>,
+    max_bytes: u64,
+}
+
 impl ReplicaManager {
     /// Handles a fetch. Responds immediately if there is enough data, an error or a diverging epoch. Otherwise the
     /// fetch is delayed until one of those occurs or the maximum wait ends. Session epoch 0 replaces the connection's
@@ -113,6 +122,7 @@ impl ReplicaManager {
         let (replica, replica_epoch, max_bytes) = (session.replica, session.replica_epoch, session.max_bytes);
         let is_stale = self.shared.rejects_stale_fetches
             && replica.zip(replica_epoch).is_some_and(|(id, epoch)| cache.broker_epoch(id) > Some(epoch));
+        let reader = Reader { session_id: id, replica, max_bytes };
         let (mut next, mut near) = (session.first_dirty(), 0);
         while let Some(tp) = next {
             let Some(session) = self.shared.sessions.get(id) else { break };
@@ -120,7 +130,7 @@ impl ReplicaManager {
             let Some(known) = session.partitions.get(tp).copied() else { continue };
             let read = match is_stale {
                 true => Read::failed(ErrorCode::NotLeaderOrFollower),
-                false => self.read_one(ctx.now, cache, (id, replica), &known, &mut collected, max_bytes),
+                false => self.read_one(ctx.now, cache, reader, &known, &mut collected),
             };
             if read.error.is_none()
                 && let Some(partition) = self.partitions.get_mut(tp)
@@ -128,7 +138,7 @@ impl ReplicaManager {
                 // KAFKA-13141 (R09): a diverging fetch offset is not progress, but a leader with the bug records it.
                 let trusted = self.shared.defects.has(Defect::DivergingFetchCountsAsProgress);
                 if let Some(follower) = replica.filter(|_| trusted || read.diverging.is_none()) {
-                    partition.on_follower_fetch(ctx, cache, &mut self.shared, (follower, replica_epoch), &known.fetch);
+                    partition.on_follower_fetch(ctx, cache, &mut self.shared, follower, replica_epoch, &known.fetch);
                 }
                 if read.diverging.is_none() && read.preferred.is_none() && partition.is_quiet_for(&known, replica) {
                     if let Some(session) = self.shared.sessions.get_mut(id) {
@@ -153,13 +163,13 @@ impl ReplicaManager {
     fn read_again(&mut self, ctx: &Ctx<'_>, cache: &MetadataCache, id: u32) -> Collected {
         let mut collected = Collected::default();
         let Some(session) = self.shared.sessions.get(id) else { return collected };
-        let (replica, max_bytes) = (session.replica, session.max_bytes);
+        let reader = Reader { session_id: id, replica: session.replica, max_bytes: session.max_bytes };
         let (mut next, mut near) = (session.first_dirty(), 0);
         while let Some(tp) = next {
             let Some(session) = self.shared.sessions.get(id) else { break };
             next = session.next_dirty(tp, &mut near);
             let Some(known) = session.partitions.get(tp).copied() else { continue };
-            let read = self.read_one(ctx.now, cache, (id, replica), &known, &mut collected, max_bytes);
+            let read = self.read_one(ctx.now, cache, reader, &known, &mut collected);
             if read.has_update_for(&known) {
                 collected.add(tp, read);
             }
@@ -171,11 +181,11 @@ impl ReplicaManager {
         &mut self,
         now: Instant,
         cache: &MetadataCache,
-        (id, replica): (u32, Option<BrokerId>),
+        reader: Reader,
         known: &SessionPartition,
         collected: &mut Collected,
-        max_bytes: u64,
     ) -> Read {
+        let Reader { session_id: id, replica, max_bytes } = reader;
         let tp = known.fetch.partition;
         if !cache.contains(tp) {
             return Read::failed(ErrorCode::UnknownTopicOrPartition);
@@ -197,7 +207,7 @@ impl ReplicaManager {
         }
         let left = max_bytes.saturating_sub(collected.bytes);
         let isolation = self.shared.sessions.get(id).map(|session| session.isolation).unwrap_or_default();
-        let mut read = partition.read(&known.fetch, (replica, isolation), left, collected.bytes == 0);
+        let mut read = partition.read(&known.fetch, replica, isolation, left, collected.bytes == 0);
         if replica.is_some_and(|follower| partition.throttles(&self.shared, follower, now)) {
             read.records.clear();
         }

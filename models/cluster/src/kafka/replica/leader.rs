@@ -272,7 +272,8 @@ impl Partition {
         ctx: &mut Ctx<'_>,
         cache: &MetadataCache,
         shared: &mut Shared,
-        (follower, broker_epoch): (BrokerId, Option<i64>),
+        follower: BrokerId,
+        broker_epoch: Option<i64>,
         fetch: &FetchPartition,
     ) {
         let (offset, log_end) = (fetch.fetch_offset, self.log.log_end());

@@ -190,8 +190,8 @@ impl Log {
     /// Deletes the segments that are past retention (`UnifiedLog.deleteOldSegments`). Returns their size in bytes, or
     /// `None` if there are none.
     pub(super) fn delete_old_segments(&mut self, retention: Retention, wall: Instant) -> Option<u64> {
-        let bounds = (self.log_start, self.high_watermark, self.log_end);
-        let start = self.content.segments.retained_from(retention, bounds, wall)?;
+        let start =
+            self.content.segments.retained_from(retention, self.log_start, self.high_watermark, self.log_end, wall)?;
         let bytes = Shared::make_mut(&mut self.content).segments.delete_below(start, self.log_end);
         self.advance_log_start(start);
         Some(bytes)

@@ -237,7 +237,8 @@ impl Partition {
     pub(super) fn read(
         &self,
         fetch: &FetchPartition,
-        (replica, isolation): (Option<BrokerId>, IsolationLevel),
+        replica: Option<BrokerId>,
+        isolation: IsolationLevel,
         max_bytes: u64,
         min_one: bool,
     ) -> Read {

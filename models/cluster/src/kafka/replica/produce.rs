@@ -16,6 +16,14 @@ use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{ErrorCode, Origin, ProduceRequest, ProduceResult, RecordBatch};
 use crate::world::Ctx;
 
+/// The parameters of an append that apply to all of its batches.
+#[derive(Clone, Copy)]
+struct AppendParams {
+    requester: Requester,
+    acks: Acks,
+    deadline: Instant,
+}
+
 impl ReplicaManager {
     /// Handles a produce request. Responds immediately for `acks=1`, and once the high watermark reaches the records
     /// for `acks=all`. With `acks=0` there is no response, and an error closes the connection.
@@ -32,8 +40,9 @@ impl ReplicaManager {
         request: &ProduceRequest,
         refusals: &[(TopicPartition, ErrorCode)],
     ) {
-        let wait = (request.acks, ctx.now + request.timeout);
-        self.append_all(ctx, cache, Requester::Client(origin), wait, &request.batches, refusals);
+        let deadline = ctx.now + request.timeout;
+        let params = AppendParams { requester: Requester::Client(origin), acks: request.acks, deadline };
+        self.append_all(ctx, cache, params, &request.batches, refusals);
     }
 
     /// Appends for a client or for the broker's own coordinator (`ReplicaManager.appendRecords`).
@@ -46,18 +55,18 @@ impl ReplicaManager {
         deadline: Instant,
         batches: &[(TopicPartition, Arc<RecordBatch>)],
     ) {
-        self.append_all(ctx, cache, requester, (acks, deadline), batches, &[]);
+        self.append_all(ctx, cache, AppendParams { requester, acks, deadline }, batches, &[]);
     }
 
     fn append_all(
         &mut self,
         ctx: &mut Ctx<'_>,
         cache: &MetadataCache,
-        requester: Requester,
-        (acks, deadline): (Acks, Instant),
+        params: AppendParams,
         batches: &[(TopicPartition, Arc<RecordBatch>)],
         refusals: &[(TopicPartition, ErrorCode)],
     ) {
+        let AppendParams { requester, acks, deadline } = params;
         let mut slots = Vec::with_capacity(batches.len());
         let mut flushes = Vec::new();
         for (id, batch) in batches {
@@ -67,7 +76,7 @@ impl ReplicaManager {
             } else if let Some((_, error)) = refusals.iter().find(|(refused, _)| refused == id) {
                 (refused(*id, batch, *error), None)
             } else {
-                self.produce_one(ctx, cache, (*id, batch), requester, acks, slots.len() as u32)
+                self.produce_one(ctx, cache, *id, batch, params, slots.len() as u32)
             };
             slots.push(slot);
             flushes.extend(flush);
@@ -98,9 +107,9 @@ impl ReplicaManager {
         &mut self,
         ctx: &mut Ctx<'_>,
         cache: &MetadataCache,
-        (id, batch): (TopicPartition, &RecordBatch),
-        requester: Requester,
-        acks: Acks,
+        id: TopicPartition,
+        batch: &RecordBatch,
+        AppendParams { requester, acks, .. }: AppendParams,
         slot: u32,
     ) -> (ProduceSlot, Option<TopicPartition>) {
         let records = batch.values.len() as u32;

@@ -119,7 +119,9 @@ impl Segments {
     pub(super) fn retained_from(
         &self,
         retention: Retention,
-        (log_start, high_watermark, log_end): (u64, u64, u64),
+        log_start: u64,
+        high_watermark: u64,
+        log_end: u64,
         wall: Instant,
     ) -> Option<u64> {
         let mut excess = retention.bytes.and_then(|max_bytes| self.bytes().checked_sub(max_bytes));

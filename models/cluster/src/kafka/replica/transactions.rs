@@ -144,7 +144,8 @@ impl ReplicaManager {
         &mut self,
         ctx: &mut Ctx<'_>,
         cache: &MetadataCache,
-        (id, content): (TopicPartition, TxnAppend),
+        id: TopicPartition,
+        content: TxnAppend,
         timeout: Span,
         append: u64,
     ) -> Option<u64> {

@@ -194,7 +194,7 @@ impl Transactions {
         let content = TxnAppend::State(CoordinatorRecord::Transaction(Arc::clone(&record)));
         let timeout = record.timeout;
         let write = Write { record, coordinator_epoch: shard.epoch, cause, requester, is_first };
-        self.append(host, (partition, content), timeout, Append::State(write));
+        self.append(host, partition, content, timeout, Append::State(write));
     }
 
     /// Applies a state whose append has ended. A failed append leaves its record in the log, so it may still take

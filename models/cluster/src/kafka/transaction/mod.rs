@@ -254,7 +254,7 @@ impl Transactions {
     }
 
     /// Handles an event of a connection to another broker.
-    pub(super) fn on_link(&mut self, host: &mut Host<'_, '_>, (channel, to): (TxnChannel, BrokerId), input: LinkInput) {
+    pub(super) fn on_link(&mut self, host: &mut Host<'_, '_>, channel: TxnChannel, to: BrokerId, input: LinkInput) {
         match channel {
             TxnChannel::Markers => {
                 for (marker, error) in self.markers.on_input(host.ctx, to, input) {
@@ -284,13 +284,14 @@ impl Transactions {
     fn append(
         &mut self,
         host: &mut Host<'_, '_>,
-        content: (TopicPartition, TxnAppend),
+        partition: TopicPartition,
+        content: TxnAppend,
         timeout: Span,
         purpose: Append,
     ) -> Option<u64> {
         let number = self.next_number();
         self.appends.insert(number, purpose);
-        host.replicas.append_for_transactions(host.ctx, host.cache, content, timeout, number)
+        host.replicas.append_for_transactions(host.ctx, host.cache, partition, content, timeout, number)
     }
 
     fn gather(&mut self, origin: Origin, channel: TxnChannel, items: usize) {

@@ -37,7 +37,7 @@ impl Transactions {
             return self.resolve(host, item, ErrorCode::NotLeaderOrFollower);
         }
         let purpose = Append::Marker(MarkerAppend { item, marker, partition });
-        self.append(host, (partition, TxnAppend::Marker(marker)), ms(self.config.request_timeout_ms), purpose);
+        self.append(host, partition, TxnAppend::Marker(marker), ms(self.config.request_timeout_ms), purpose);
     }
 
     pub(super) fn marker_appended(
@@ -72,7 +72,7 @@ impl Transactions {
         let record = |&(partition, position)| CoordinatorRecord::Offset { group: group.clone(), partition, position };
         let content = TxnAppend::Offsets(producer, commit.offsets.iter().map(record).collect());
         let (partition, timeout) = (host.groups.partition_of(group), ms(self.config.offsets_commit_timeout_ms));
-        if let Some(offset) = self.append(host, (partition, content), timeout, Append::Offsets(OffsetsAppend(origin))) {
+        if let Some(offset) = self.append(host, partition, content, timeout, Append::Offsets(OffsetsAppend(origin))) {
             host.groups.add_pending_offsets(producer.id, commit, offset);
         }
     }

@@ -125,7 +125,7 @@ impl Server {
         cnx.expires = round_up(ctx.now + cnx.timeout, SESSIONLESS_CNXN_TIMEOUT);
         match (cnx.state, message) {
             (CnxState::Fresh, ClientMessage::ConnectRequest { last_zxid_seen, timeout, session, password }) => {
-                self.connect_request(ctx, conn, (last_zxid_seen, timeout), (session, password));
+                self.connect_request(ctx, conn, last_zxid_seen, timeout, session, password);
             }
             (CnxState::Established, message) => self.submit(ctx, conn, message),
             (CnxState::Connecting, message) => cnx.unread.push(message),
@@ -138,8 +138,10 @@ impl Server {
         &mut self,
         ctx: &mut Ctx<'_>,
         conn: ConnId,
-        (last_zxid_seen, requested_timeout): (Zxid, Span),
-        (session, given): (SessionId, u64),
+        last_zxid_seen: Zxid,
+        requested_timeout: Span,
+        session: SessionId,
+        given: u64,
     ) {
         if last_zxid_seen > self.tree.last_processed() {
             return self.close_client(ctx, conn);
@@ -306,7 +308,7 @@ impl Server {
         match message {
             ClientMessage::Ping => ctx.send(conn, Message::Zk(Box::new(ClientMessage::Pong))),
             ClientMessage::SetWatches { relative_zxid, data, exist, child } => {
-                self.set_watches(ctx, conn, relative_zxid, (&data, &exist, &child));
+                self.set_watches(ctx, conn, relative_zxid, &data, &exist, &child);
             }
             ClientMessage::Request { xid, op } => {
                 let result = self.read(conn, &op);
@@ -352,7 +354,9 @@ impl Server {
         ctx: &mut Ctx<'_>,
         conn: ConnId,
         relative: Zxid,
-        (data, exist, child): (&[Path], &[Path], &[Path]),
+        data: &[Path],
+        exist: &[Path],
+        child: &[Path],
     ) {
         let mut fire = |path: &Path, kind| {
             ctx.send(conn, Message::Zk(Box::new(ClientMessage::Event { path: path.clone(), kind })));

@@ -75,8 +75,8 @@ impl Server {
     /// Starts leading after winning an election (`Leader.lead`).
     pub(super) fn lead(&mut self, ctx: &mut Ctx<'_>) {
         self.generation += 1;
-        let summary = (self.storage.current_epoch, self.tree.last_processed());
-        self.role = Role::Leading(Box::new(self.new_leader(ctx, summary)));
+        self.role =
+            Role::Leading(Box::new(self.new_leader(ctx, self.storage.current_epoch, self.tree.last_processed())));
         // The constructor binds the port, so the kernel queues learners' connections before the acceptor runs.
         ctx.listen(ZK_QUORUM_PORT);
         // The snapshot is taken before there is a quorum (`ZooKeeperServer.loadData`).
@@ -103,11 +103,11 @@ impl Server {
         }
     }
 
-    fn new_leader(&self, ctx: &Ctx<'_>, summary: (u32, Zxid)) -> Leader {
+    fn new_leader(&self, ctx: &Ctx<'_>, current_epoch: u32, last_zxid: Zxid) -> Leader {
         Leader {
             phase: LeaderPhase::Discovery,
             epoch: 0,
-            summary,
+            summary: (current_epoch, last_zxid),
             connecting: BTreeSet::new(),
             electing: BTreeSet::new(),
             new_leader_acks: BTreeSet::new(),
@@ -128,7 +128,7 @@ impl Server {
     pub(super) fn serve_alone(&mut self, ctx: &mut Ctx<'_>) {
         self.generation += 1;
         let last = self.tree.last_processed();
-        let mut leader = self.new_leader(ctx, (0, last));
+        let mut leader = self.new_leader(ctx, 0, last);
         leader.phase = LeaderPhase::Broadcast;
         leader.epoch = last.epoch();
         leader.last_proposed = last;

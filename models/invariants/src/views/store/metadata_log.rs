@@ -81,7 +81,7 @@ impl StoreView {
                 self.read.leaving.retain(|leaving| leaving != broker);
                 self.read.supported.insert(*broker, None);
                 out.extend(self.read.level.map(|_| StoreEvent::MetadataVersion));
-                self.admit(at, (*broker, *broker_epoch), !fenced, roster, out);
+                self.admit(at, *broker, *broker_epoch, !fenced, roster, out);
             }
             Record::BrokerChange { broker, broker_epoch, fenced, shutting_down } => {
                 if *shutting_down {
@@ -93,7 +93,7 @@ impl StoreView {
                     self.summary.sessions_expired += 1;
                     out.push(StoreEvent::BrokerSessionExpired);
                 }
-                self.admit(at, (*broker, *broker_epoch), !fenced, roster, out);
+                self.admit(at, *broker, *broker_epoch, !fenced, roster, out);
             }
             Record::Partition { partition, replicas, state } => {
                 let assignment = Assignment::settled(Arc::clone(replicas));
@@ -153,7 +153,8 @@ impl StoreView {
     fn admit(
         &mut self,
         at: u64,
-        (broker, broker_epoch): (BrokerId, i64),
+        broker: BrokerId,
+        broker_epoch: i64,
         admitted: bool,
         roster: &mut Arc<Roster>,
         out: &mut Vec<StoreEvent>,

@@ -123,18 +123,19 @@ impl World {
     /// to start.
     fn on_a_busy_machine(processes: u16, thread_delay: Span) -> Self {
         let start_up = (Span::from_secs(2), Span::from_secs(3));
-        Self::built(processes, LinkProfile::default(), RestartPolicy::Never, (thread_delay, start_up))
+        Self::built(processes, LinkProfile::default(), RestartPolicy::Never, thread_delay, start_up)
     }
 
     fn with(processes: u16, link: LinkProfile, restart: RestartPolicy) -> Self {
-        Self::built(processes, link, restart, Default::default())
+        Self::built(processes, link, restart, Span::ZERO, Default::default())
     }
 
     fn built(
         processes: u16,
         link: LinkProfile,
         restart: RestartPolicy,
-        (thread_delay, start_up): (Span, (Span, Span)),
+        thread_delay: Span,
+        start_up: (Span, Span),
     ) -> Self {
         let mut sites = SiteGraph::new();
         let ids: Vec<_> =
@@ -144,19 +145,20 @@ impl World {
                 sites.add_edge(*from, *to, link);
             }
         }
-        Self::placed(sites, &(0..processes).collect::<Vec<_>>(), restart, (thread_delay, start_up))
+        Self::placed(sites, &(0..processes).collect::<Vec<_>>(), restart, thread_delay, start_up)
     }
 
     /// Creates one host and process for each site index in `of_hosts`.
     fn between(sites: SiteGraph, of_hosts: &[u16]) -> Self {
-        Self::placed(sites, of_hosts, RestartPolicy::default(), Default::default())
+        Self::placed(sites, of_hosts, RestartPolicy::default(), Span::ZERO, Default::default())
     }
 
     fn placed(
         sites: SiteGraph,
         of_hosts: &[u16],
         restart: RestartPolicy,
-        (thread_delay, start_up): (Span, (Span, Span)),
+        thread_delay: Span,
+        start_up: (Span, Span),
     ) -> Self {
         let spec = SimulationSpec {
             seed: 7,

@@ -226,7 +226,7 @@ impl NetemState {
             at
         };
         if let Some(slot) = netem.slot {
-            at = self.in_slot(slot, random, (now, at), bytes);
+            at = self.in_slot(slot, random, now, at, bytes);
         }
         if netem.limit > 0 {
             self.waiting.push(Reverse(at));
@@ -235,7 +235,7 @@ impl NetemState {
     }
 
     /// Returns when a packet due at `at` leaves: in the pending slot, or in a new one.
-    fn in_slot(&mut self, slot: Slot, random: &mut Random, (now, at): (Instant, Instant), bytes: u32) -> Instant {
+    fn in_slot(&mut self, slot: Slot, random: &mut Random, now: Instant, at: Instant, bytes: u32) -> Instant {
         if self.slot_at < at {
             self.next_slot(slot, random, now);
         }

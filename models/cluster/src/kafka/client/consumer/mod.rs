@@ -453,7 +453,7 @@ impl KafkaConsumer {
         let (Phase::Validate, Some(from)) = (partition.phase, partition.offset) else { return };
         let by_end_alone = self.spec.defects.has(Defect::ValidationByEndAlone);
         let known = end.filter(|(epoch, _)| *epoch >= 0);
-        match known.map_or(Validity::Lost, |end| partition.validity(from, end, by_end_alone)) {
+        match known.map_or(Validity::Lost, |(epoch, end)| partition.validity(from, epoch, end, by_end_alone)) {
             Validity::Valid => partition.phase = Phase::Fetch,
             Validity::DivergesAt { to, epoch, ask_again } if position::reset_spec(&self.spec.config).is_some() => {
                 partition.rewind(to, epoch, ask_again);

@@ -127,7 +127,7 @@ impl PartitionState {
     /// Validates the position `from` against the leader's response. `epoch` is the leader's largest epoch that does not
     /// exceed the epoch of the last record read, and `end` is that epoch's end offset. `by_end_alone` enables
     /// [`Defect::ValidationByEndAlone`](faultline_types::defect::Defect::ValidationByEndAlone).
-    pub(super) fn validity(&self, from: u64, (epoch, end): (i32, u64), by_end_alone: bool) -> Validity {
+    pub(super) fn validity(&self, from: u64, epoch: i32, end: u64, by_end_alone: bool) -> Validity {
         if by_end_alone || self.offset_epoch.is_none_or(|read| read <= epoch) {
             return match end >= from {
                 true => Validity::Valid,

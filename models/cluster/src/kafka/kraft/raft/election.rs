@@ -78,7 +78,7 @@ impl Raft {
                     // The request is for this node's previous disk.
                     return self.response(ErrorCode::InvalidVoterKey, RaftAnswer::Vote { granted: false });
                 }
-                let granted = self.on_vote_request(ctx, *candidate, (*last_epoch, *end), *pre_vote);
+                let granted = self.on_vote_request(ctx, *candidate, *last_epoch, *end, *pre_vote);
                 self.response(ErrorCode::None, RaftAnswer::Vote { granted })
             }
             RaftRequest::BeginQuorumEpoch { leader, epoch } => {
@@ -102,10 +102,17 @@ impl Raft {
         }
     }
 
-    /// `handleVoteRequest`. `log` is the last epoch and the end offset of the candidate's log.
-    fn on_vote_request(&mut self, ctx: &mut Ctx<'_>, candidate: BrokerId, log: (i32, u64), asks: bool) -> bool {
+    /// `handleVoteRequest`. `last_epoch` and `end` describe the candidate's log.
+    fn on_vote_request(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        candidate: BrokerId,
+        last_epoch: i32,
+        end: u64,
+        asks: bool,
+    ) -> bool {
         let own = self.disk.log();
-        let up_to_date = log >= (own.last_epoch(), own.end());
+        let up_to_date = (last_epoch, end) >= (own.last_epoch(), own.end());
         let Election { leader, voted, .. } = self.disk.election;
         if asks {
             // A node in contact with the leader rejects pre-votes.
