@@ -66,7 +66,7 @@ pub fn of(
     }
     // A step acts on the whole cluster, so it has no targets.
     if fault.operation().is_none() && scope.links.is_empty() && scope.processes.is_empty() && scope.hosts.is_empty() {
-        text = format!("{text}: nobody fills that role now, nothing happens");
+        text = format!("{text}: no effect, because no process currently has that role");
     }
     (scope, text)
 }

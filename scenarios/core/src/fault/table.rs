@@ -189,7 +189,7 @@ faults! {
         /// Length of each up period.
         up: Span,
     } hits Route(route) {
-        says: format!("flap {}: {} cut, {} sound", route.text(names), say_span(*down), say_span(*up)),
+        says: format!("flap {}: {} down, {} up", route.text(names), say_span(*down), say_span(*up)),
         writes: vec![span("down", *down), span("up", *up)],
         simpler: vec![Fault::cut(route.clone())],
         rounds: [down, up],
@@ -239,7 +239,7 @@ faults! {
         /// The resolver's answer.
         answer: DnsAnswer,
     } hits Host(host), HostId(name), Answer(answer) {
-        says: format!("DNS at {} says of {}: {}", names.host_text(*host), names.of_host(*name), text::answer(*answer, names)),
+        says: format!("DNS at {} for {}: {}", names.host_text(*host), names.of_host(*name), text::answer(*answer, names)),
         writes: vec![("name", written::host(*name, names)), ("answer", written::answer(*answer, names))],
         simpler: vec![],
         rounds: [],
@@ -343,7 +343,7 @@ faults! {
         /// Processing time per input.
         delay: Span,
     } hits Process(process) {
-        says: format!("busy CPU of {}: {} an input", names.process(*process), say_span(*delay)),
+        says: format!("busy CPU of {}: {} per input", names.process(*process), say_span(*delay)),
         writes: vec![span("delay", *delay)],
         simpler: vec![Fault::Pause { process: *process }],
         rounds: [delay],

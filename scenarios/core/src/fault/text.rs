@@ -48,8 +48,8 @@ impl Unsynced {
     pub(super) fn text(self) -> &'static str {
         match self {
             Self::Torn => "",
-            Self::Lose => ", nothing unsynced is left",
-            Self::Keep => ", all unsynced is left",
+            Self::Lose => ", unflushed data lost",
+            Self::Keep => ", unflushed data kept",
         }
     }
 }
@@ -71,7 +71,7 @@ pub(super) fn answer(answer: DnsAnswer, names: &Names<'_>) -> String {
         DnsAnswer::Host(other) => format!("the address of {}", names.of_host(other)),
         DnsAnswer::Error => "an error".to_owned(),
         DnsAnswer::Timeout => "no answer".to_owned(),
-        DnsAnswer::Stale => "an address of old".to_owned(),
+        DnsAnswer::Stale => "a stale address".to_owned(),
     }
 }
 
@@ -81,18 +81,18 @@ pub(super) fn restart(process: &str, grace: Span, delay: Span) -> String {
 
 pub(super) fn fail_over(first: Span, last: Span, names: &Names<'_>) -> String {
     let (first, last) = (say_span(first), say_span(last));
-    format!("an operator fails over{}; clients begin within {first}..{last}", names.to_cluster())
+    format!("an operator fails over{}; clients start within {first}..{last}", names.to_cluster())
 }
 
 pub(super) fn redirect(first: Span, last: Span, names: &Names<'_>) -> String {
     let (first, last) = (say_span(first), say_span(last));
-    format!("the clients' name leads{}; caches know it within {first}..{last}", names.to_cluster())
+    format!("the clients' DNS name switches{}; caches expire within {first}..{last}", names.to_cluster())
 }
 
 pub(super) fn fail_back(first: Span, last: Span, names: &Names<'_>) -> String {
     let (first, last) = (say_span(first), say_span(last));
     format!(
-        "an operator moves the clients back{}; they begin within {first}..{last} when all is copied",
+        "an operator moves the clients back{}; they start within {first}..{last} after the mirrors catch up",
         names.to_cluster()
     )
 }
@@ -127,7 +127,7 @@ pub(super) fn clock_strobe(host: &str, by_ns: i64, period: Span) -> String {
 
 pub(super) fn reconfigure(servers: &[Sid], names: &Names<'_>) -> String {
     let servers: Vec<String> = servers.iter().map(|sid| names.in_cluster(format!("zk{sid}"))).collect();
-    format!("reconfigure {} as an ensemble of their own", servers.join("+"))
+    format!("reconfigure {} as a separate ensemble", servers.join("+"))
 }
 
 /// Formats selectors with the names that scenario files use.

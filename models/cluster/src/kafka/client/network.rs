@@ -478,7 +478,7 @@ impl Network {
             // The bootstrap name now resolves to another cluster. The process exits, and restarts as a client of that
             // cluster.
             self.is_open = false;
-            ctx.exit("the name of its bootstrap servers leads to another cluster");
+            ctx.exit("the name of its bootstrap servers resolves to another cluster");
             return Vec::new();
         }
         let mut events = if is_late { self.close_nodes(ctx) } else { Vec::new() };

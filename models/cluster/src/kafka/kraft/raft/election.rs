@@ -414,8 +414,8 @@ impl Raft {
 /// `RETRY_BACKOFF_BASE_MS`.
 const ELECTION_BACKOFF: Span = Span::from_ms(100);
 /// `IllegalArgumentException` in the constructor of `CandidateState`.
-const NO_VOTER: &str = "it has stood for election in this epoch of the metadata quorum, and votes no longer";
+const NO_VOTER: &str = "a candidate in this epoch of the metadata quorum is no longer a voter";
 /// `IllegalStateException` in `QuorumState.followerStateOrThrow`.
-const NO_FOLLOWER: &str = "an answer of the metadata quorum's leader came to a node that does not follow it";
+const NO_FOLLOWER: &str = "a node that is not a follower got a response from the metadata quorum's leader";
 /// `IllegalStateException` in `maybeTransition`.
-const TWO_LEADERS: &str = "told of two leaders in one epoch of the metadata quorum";
+const TWO_LEADERS: &str = "two leaders reported for one epoch of the metadata quorum";

@@ -225,4 +225,4 @@ impl Raft {
 /// `MAX_FETCH_SIZE_BYTES`.
 const MAX_FETCH_BYTES: u32 = 8 * 1024 * 1024;
 /// `KafkaException` in `handleFetchResponse`.
-const TRUNCATED_TOO_FAR: &str = "told to cut the metadata log below its high watermark";
+const TRUNCATED_TOO_FAR: &str = "cannot truncate the metadata log below its high watermark";
