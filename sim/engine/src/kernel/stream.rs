@@ -122,7 +122,7 @@ impl<P: Process> Simulation<P> {
         let (bytes, leaves) = (data.saturating_add(IP_TCP_HEADERS), half.departure(now, data));
         // Large data takes several packets, and the ACK of each restarts the timer. So the timeout counts from the last
         // packet.
-        let last_leaves = leaves + self.network.spread((from, to), bytes);
+        let last_leaves = leaves + self.network.spread(from, to, bytes);
         together.for_each(|sequence| half.segment(sequence).sent_at = last_leaves);
         if half.deadline == Instant::MAX {
             half.deadline = last_leaves + half.rtt.timeout(tcp);
