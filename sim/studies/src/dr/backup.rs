@@ -17,11 +17,11 @@ pub(super) fn figures(
     alive: Figures,
     tracker: &RecordTracker,
     service: &Service,
-    course: &DisasterPlan,
+    plan: &DisasterPlan,
     operator: &Operator,
     seed: u64,
 ) -> Figures {
-    let restores = course.disaster.is_site_loss() || course.disaster == Disaster::Emptied;
+    let restores = plan.disaster.is_site_loss() || plan.disaster == Disaster::Emptied;
     let size = u64::from(service.scenario.workload.record_size);
     if !restores {
         return alive;
@@ -30,12 +30,12 @@ pub(super) fn figures(
     // its write rate.
     let missing = Operator::draw(seed, 2, (Span::ZERO, operator.backup_every));
     let gone = u64::from(service.scenario.workload.records_per_second) * missing.as_ms() / 1_000;
-    let kept = course.disaster_at - missing.min(course.disaster_at - faultline_types::time::Instant::ZERO);
+    let kept = plan.disaster_at - missing.min(plan.disaster_at - faultline_types::time::Instant::ZERO);
     let saved = tracker.acknowledged().filter(|at| *at < kept).count() as u64;
     let replay = Span::from_secs(1).scaled(saved * size, RESTORES_PER_SECOND);
     let provision = Operator::draw(seed, 3, operator.provision);
     let names = Operator::draw(seed, 4, operator.names);
-    let back = course.disaster == Disaster::SiteLost;
+    let back = plan.disaster == Disaster::SiteLost;
     let rto = operator.reacts_after(seed) + provision + replay + names;
     Figures {
         rto: Some(rto),

@@ -49,7 +49,7 @@ pub(super) struct Service {
     deployment: Deployment,
     pub(super) strategy: Strategy,
     /// The primary cluster: the first that producers write to.
-    pub(super) used: ClusterId,
+    pub(super) primary: ClusterId,
     /// The site that the disaster hits.
     pub(super) site: SiteId,
 }
@@ -77,7 +77,7 @@ pub(super) struct FailbackPlan {
 }
 
 /// Key times of a run, counted from the end of the warm-up.
-struct Moments {
+struct KeyTimes {
     begins: Span,
     disaster_at: Span,
     /// Time at which the operator fails over.
@@ -89,7 +89,7 @@ impl Service {
     pub(super) fn new(scenario: &Scenario, strategy: Strategy) -> Result<Self, String> {
         strategy.fits(scenario).map_err(|needs| format!("{} needs {needs}", strategy.word()))?;
         let mut scenario =
-            if strategy == Strategy::Backup { alone(scenario, used(scenario))? } else { scenario.clone() };
+            if strategy == Strategy::Backup { alone(scenario, primary(scenario))? } else { scenario.clone() };
         (scenario.faults, scenario.chaos) = (Vec::new(), None);
         scenario.phases.faults = ONE_DAY;
         match strategy {
@@ -97,9 +97,9 @@ impl Service {
             Strategy::DualWrite => add_reconciliation(&mut scenario),
             Strategy::Stretch | Strategy::Backup => {}
         }
-        let used = used(&scenario);
-        let site = site_of_brokers(&scenario.seen_from(used)).ok_or("there are no brokers")?;
-        Ok(Self { deployment: scenario.deployment(), scenario, strategy, used, site })
+        let primary = primary(&scenario);
+        let site = site_of_brokers(&scenario.seen_from(primary)).ok_or("there are no brokers")?;
+        Ok(Self { deployment: scenario.deployment(), scenario, strategy, primary, site })
     }
 
     /// Returns the time up to which runs with this seed are identical for all disasters.
@@ -112,14 +112,14 @@ impl Service {
     }
 
     /// Returns the schedule of `disaster` for this seed.
-    pub(super) fn course(&self, disaster: Disaster, operator: &Operator, seed: u64) -> DisasterPlan {
+    pub(super) fn plan(&self, disaster: Disaster, operator: &Operator, seed: u64) -> DisasterPlan {
         let begins = begins(seed);
         let disaster_at = if disaster == Disaster::NarrowThenDestroyed { begins + THROTTLE_DURATION } else { begins };
         let fails_over = self.strategy == Strategy::ActivePassive && disaster.is_site_loss();
-        let moments =
-            Moments { begins, disaster_at, acts: fails_over.then(|| disaster_at + operator.reacts_after(seed)) };
-        let (mut faults, returns) = self.disaster(disaster, &moments, operator, seed);
-        let failback = returns.and_then(|returns| self.plan_failback(returns, &moments, operator, &mut faults));
+        let times =
+            KeyTimes { begins, disaster_at, acts: fails_over.then(|| disaster_at + operator.reacts_after(seed)) };
+        let (mut faults, returns) = self.disaster(disaster, &times, operator, seed);
+        let failback = returns.and_then(|returns| self.plan_failback(returns, &times, operator, &mut faults));
         // Do not wait for permanent faults to end.
         let last = faults.iter().map(Planned::end).filter(|end| *end < ONE_DAY).max().unwrap_or(disaster_at);
         let ends = match failback {
@@ -141,27 +141,27 @@ impl Service {
     fn disaster(
         &self,
         disaster: Disaster,
-        moments: &Moments,
+        times: &KeyTimes,
         operator: &Operator,
         seed: u64,
     ) -> (Vec<Planned>, Option<Span>) {
-        let Moments { begins, disaster_at, acts } = *moments;
+        let KeyTimes { begins, disaster_at, acts } = *times;
         let around =
             || Route { from: vec![Place::Site(self.site)], to: vec![], both_ways: true, ports: Ports::default() };
-        let goes_home = matches!(self.strategy, Strategy::ActivePassive | Strategy::DualWrite);
+        let fails_back = matches!(self.strategy, Strategy::ActivePassive | Strategy::DualWrite);
         match disaster {
             Disaster::Cut(length) => {
                 let cut = Fault::Cut { route: around(), mode: Mode::Silent };
-                let apart = self.strategy == Strategy::DualWrite;
-                (vec![Planned::new(disaster_at, length, cut)], apart.then(|| disaster_at + length))
+                let diverges = self.strategy == Strategy::DualWrite;
+                (vec![Planned::new(disaster_at, length, cut)], diverges.then(|| disaster_at + length))
             }
             Disaster::SiteLost | Disaster::SiteDestroyed | Disaster::NarrowThenDestroyed => {
                 let since = acts.map_or(disaster_at, |acts| acts + operator.names.1);
-                let returns = goes_home.then(|| since + Operator::draw(seed, 6, operator.returns));
+                let returns = fails_back.then(|| since + Operator::draw(seed, 6, operator.returns));
                 let gone = returns.map_or(ONE_DAY, |returns| returns - disaster_at);
                 let mut faults = Vec::new();
                 if disaster == Disaster::NarrowThenDestroyed {
-                    let netem = throttled_link(&self.scenario.seen_from(self.used));
+                    let netem = throttled_link(&self.scenario.seen_from(self.primary));
                     faults.push(Planned::new(begins, THROTTLE_DURATION, Fault::Impair { route: around(), netem }));
                 }
                 let hosts: Vec<_> = self.scenario.topology.hosts_of(self.site).collect();
@@ -176,10 +176,10 @@ impl Service {
                 (faults, returns)
             }
             Disaster::Emptied => {
-                let deployment = self.deployment.seen_from(self.used);
+                let deployment = self.deployment.seen_from(self.primary);
                 let empty = |(_, process)| Planned::new(disaster_at, Span::from_secs(5), lose_disk(process));
-                let apart = self.strategy == Strategy::DualWrite;
-                (deployment.brokers().map(empty).collect(), apart.then(|| disaster_at + Span::from_secs(5)))
+                let diverges = self.strategy == Strategy::DualWrite;
+                (deployment.brokers().map(empty).collect(), diverges.then(|| disaster_at + Span::from_secs(5)))
             }
         }
     }
@@ -188,12 +188,12 @@ impl Service {
     fn plan_failback(
         &self,
         returns: Span,
-        moments: &Moments,
+        times: &KeyTimes,
         operator: &Operator,
         faults: &mut Vec<Planned>,
     ) -> Option<FailbackPlan> {
         let (first, last) = operator.names;
-        let way = |copies, moves: Option<Span>| FailbackPlan {
+        let failback = |copies, moves: Option<Span>| FailbackPlan {
             returns: self.at(returns),
             copies: self.at(copies),
             moves: moves.map(|moves| self.at(moves)),
@@ -204,18 +204,18 @@ impl Service {
             let workers = self.deployment.processes.iter().filter(|process| is_worker(&process.kind));
             let start = |id| Fault::Start { process: ProcessSelector::Process(id) };
             faults.extend(workers.map(|worker| Planned::new(copies, Span::ZERO, start(worker.id))));
-            return Some(way(copies, None));
+            return Some(failback(copies, None));
         }
         let standby = self.scenario.mirrors.first()?.to;
         let step = |at, cluster, fault| Planned { cluster, ..Planned::new(at, Span::ZERO, fault) };
-        let acts = moments.acts?;
+        let acts = times.acts?;
         let moves = returns + FAILBACK_DELAY;
         // After the failover, clients that start at the old site connect to the new site.
         faults.push(step(acts, standby, Fault::Redirect { first: Span::ZERO, last: Span::ZERO }));
         faults.push(step(acts, standby, Fault::FailOver { first, last }));
-        faults.push(step(moves, self.used, Fault::FailBack { first, last }));
+        faults.push(step(moves, self.primary, Fault::FailBack { first, last }));
         if !self.scenario.mirrors.iter().any(Mirror::keeps_names) {
-            return Some(way(returns, Some(moves)));
+            return Some(failback(returns, Some(moves)));
         }
         let copies = returns + MIRRORS_AFTER;
         for process in &self.deployment.processes {
@@ -226,7 +226,7 @@ impl Service {
                 false => Planned::new(acts, ONE_DAY, Fault::Kill { process }),
             });
         }
-        Some(way(copies, Some(moves)))
+        Some(failback(copies, Some(moves)))
     }
 
     /// Returns the clusters that lose all their brokers and disks.
@@ -257,7 +257,7 @@ fn add_failback_mirror(scenario: &mut Scenario) {
     if !scenario.mirrors.iter().any(is_back) {
         // Two mirrors that keep topic names would copy in a loop, so the reverse one starts only after the other has
         // stopped.
-        scenario.mirrors.push(mirror(scenario, (there.to, there.from), &there, there.keeps_names()));
+        scenario.mirrors.push(mirror(scenario, there.to, there.from, &there, there.keeps_names()));
     }
 }
 
@@ -273,11 +273,11 @@ fn add_reconciliation(scenario: &mut Scenario) {
         lag: LagBound::default(),
         stands_by: true,
     };
-    scenario.mirrors = pairs.map(|pair| mirror(scenario, pair, &like, true)).collect();
+    scenario.mirrors = pairs.map(|(from, to)| mirror(scenario, from, to, &like, true)).collect();
 }
 
 /// Returns a mirror with one worker, located at its target.
-fn mirror(scenario: &Scenario, (from, to): (ClusterId, ClusterId), like: &Mirror, stands_by: bool) -> Mirror {
+fn mirror(scenario: &Scenario, from: ClusterId, to: ClusterId, like: &Mirror, stands_by: bool) -> Mirror {
     let target = scenario.seen_from(to).workload;
     let mut config = like.config.clone();
     config.connect.replication_factor = target.replication_factor;
@@ -285,12 +285,12 @@ fn mirror(scenario: &Scenario, (from, to): (ClusterId, ClusterId), like: &Mirror
 }
 
 /// Returns the primary cluster: the first that is written to and is not a standby.
-fn used(scenario: &Scenario) -> ClusterId {
-    let is_used = |id: &ClusterId| {
+fn primary(scenario: &Scenario) -> ClusterId {
+    let is_primary = |id: &ClusterId| {
         let workload = scenario.seen_from(*id).workload;
         !workload.stands_by && workload.records_per_second > 0
     };
-    scenario.cluster_ids().find(is_used).unwrap_or(scenario.cluster_id)
+    scenario.cluster_ids().find(is_primary).unwrap_or(scenario.cluster_id)
 }
 
 /// Returns the scenario reduced to one cluster.

@@ -44,22 +44,22 @@ pub fn measure(
     // The backup strategy uses only one cluster. For the other strategies, count copies in the original scenario, since
     // the mirrors added for failback copy nothing until then.
     let copies = strategy.copies(if strategy == Strategy::Backup { &service.scenario } else { scenario });
-    let go_on = &mut |_| ControlFlow::Continue(());
-    let mut so_far = Observers { tracker: RecordTracker::new(&service), recorder: Recorder::new(&service.scenario) };
-    let mut calm = Run::new(service.scenario.clone(), seed, &Schedule::default()).without_invariants();
-    calm.advance_to(service.common_prefix_end(seed), &mut so_far, go_on);
+    let keep_running = &mut |_| ControlFlow::Continue(());
+    let mut before = Observers { tracker: RecordTracker::new(&service), recorder: Recorder::new(&service.scenario) };
+    let mut prefix = Run::new(service.scenario.clone(), seed, &Schedule::default()).without_invariants();
+    prefix.advance_to(service.common_prefix_end(seed), &mut before, keep_running);
     let after = |disaster: &Disaster| {
-        let course = service.course(*disaster, operator, seed);
+        let plan = service.plan(*disaster, operator, seed);
         let mut observers =
-            Observers { tracker: so_far.tracker.for_disaster(&course, &service), recorder: so_far.recorder.clone() };
-        let mut run = calm.with_schedule(&course.schedule);
-        run.advance_to(course.ends, &mut observers, &mut |_| ControlFlow::Continue(()));
+            Observers { tracker: before.tracker.for_disaster(&plan, &service), recorder: before.recorder.clone() };
+        let mut run = prefix.with_schedule(&plan.schedule);
+        run.advance_to(plan.ends, &mut observers, &mut |_| ControlFlow::Continue(()));
         let (end, bytes) = (run.now(), run.simulation().bytes_between_sites());
         let finished = run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Break(()));
         let Observers { tracker, recorder } = observers;
-        let measured = tracker.figures(&course, &recorder.finish(end, &finished.judgement, &finished.clusters), end);
+        let measured = tracker.figures(&plan, &recorder.finish(end, &finished.judgement, &finished.clusters), end);
         let figures = match strategy {
-            Strategy::Backup => backup::figures(measured, &tracker, &service, &course, operator, seed),
+            Strategy::Backup => backup::figures(measured, &tracker, &service, &plan, operator, seed),
             Strategy::ActivePassive | Strategy::DualWrite | Strategy::Stretch => measured,
         };
         let an_hour = Span::from_secs(3_600).scaled(bytes, (end - Instant::ZERO).as_ns().max(1));

@@ -70,7 +70,7 @@ pub(super) struct RecordTracker {
     /// failback.
     returns: Instant,
     moves: Instant,
-    used: ClusterId,
+    primary: ClusterId,
     /// Bit set of all clusters. `destroyed` and `emptied` hold those that lose their disks or their topics.
     clusters: u8,
     destroyed: u8,
@@ -90,7 +90,7 @@ pub(super) struct RecordTracker {
     /// First start of each producer.
     started: BTreeMap<ProcessId, Instant>,
     /// Acknowledgement time of the newest record that each cluster has in each partition.
-    youngest: BTreeMap<(ClusterId, TopicPartition), Instant>,
+    newest: BTreeMap<(ClusterId, TopicPartition), Instant>,
     /// Duplicates that mirrors copied during failback.
     duplicates: u64,
     reordered: u64,
@@ -134,7 +134,7 @@ impl RecordTracker {
             disaster_at: Instant::MAX,
             returns: Instant::MAX,
             moves: Instant::MAX,
-            used: service.used,
+            primary: service.primary,
             clusters: scenario.cluster_ids().fold(0, |all, id| all | bit(id)),
             destroyed: 0,
             emptied: 0,
@@ -146,7 +146,7 @@ impl RecordTracker {
             again: [0; 2],
             uncommitted: BTreeMap::new(),
             started: BTreeMap::new(),
-            youngest: BTreeMap::new(),
+            newest: BTreeMap::new(),
             duplicates: 0,
             reordered: 0,
             filled: None,
@@ -155,13 +155,13 @@ impl RecordTracker {
     }
 
     /// Returns a copy of the tracker for the given disaster.
-    pub(super) fn for_disaster(&self, course: &DisasterPlan, service: &Service) -> Self {
+    pub(super) fn for_disaster(&self, plan: &DisasterPlan, service: &Service) -> Self {
         Self {
-            disaster_at: course.disaster_at,
-            returns: course.failback.map_or(Instant::MAX, |way| way.returns),
-            moves: course.failback.and_then(|way| way.moves).unwrap_or(Instant::MAX),
-            destroyed: service.destroyed_by(course.disaster).fold(0, |all, id| all | bit(id)),
-            emptied: if course.disaster == Disaster::Emptied { bit(service.used) } else { 0 },
+            disaster_at: plan.disaster_at,
+            returns: plan.failback.map_or(Instant::MAX, |failback| failback.returns),
+            moves: plan.failback.and_then(|failback| failback.moves).unwrap_or(Instant::MAX),
+            destroyed: service.destroyed_by(plan.disaster).fold(0, |all, id| all | bit(id)),
+            emptied: if plan.disaster == Disaster::Emptied { bit(service.primary) } else { 0 },
             ..self.clone()
         }
     }
@@ -175,64 +175,65 @@ impl RecordTracker {
     /// Returns the bit for a kind of reader. The kind depends on three things: whether the read was before the
     /// disaster, whether the reader is in the affected site, and whether it reads the primary cluster.
     fn reader(&self, member: &Member, at: Instant) -> Readers {
-        let kind =
-            u8::from(at < self.disaster_at) << 2 | u8::from(member.is_hit) << 1 | u8::from(member.cluster == self.used);
+        let kind = u8::from(at < self.disaster_at) << 2
+            | u8::from(member.is_hit) << 1
+            | u8::from(member.cluster == self.primary);
         if at < self.returns { 1 << kind } else { 0 }
     }
 
     /// Returns whether a surviving reader read the record from a cluster that still has it.
-    fn stands(&self, fate: &RecordState, course: &DisasterPlan) -> bool {
+    fn survives(&self, state: &RecordState, plan: &DisasterPlan) -> bool {
         let counts = |kind: &u8| {
-            let is_gone = course.disaster.is_site_loss() && kind & 2 != 0;
+            let is_gone = plan.disaster.is_site_loss() && kind & 2 != 0;
             // Records read before the topics were emptied no longer exist.
             let is_emptied = self.emptied != 0 && kind & 4 != 0 && kind & 1 != 0;
             !is_gone && !is_emptied
         };
-        (0..8).filter(counts).any(|kind| fate.readers & 1 << kind != 0)
+        (0..8).filter(counts).any(|kind| state.readers & 1 << kind != 0)
     }
 
     /// Returns the acknowledgement times of records from before the disaster, for the backup strategy.
     pub(super) fn acknowledged(&self) -> impl Iterator<Item = Instant> {
-        let times = self.records.values().filter_map(|fate| fate.acknowledged);
+        let times = self.records.values().filter_map(|state| state.acknowledged);
         times.filter(|at| *at < self.disaster_at)
     }
 
     /// Returns the results of a run that ended at `end`, except for traffic and copies.
-    pub(super) fn figures(&self, course: &DisasterPlan, impact: &Impact, end: Instant) -> Figures {
+    pub(super) fn figures(&self, plan: &DisasterPlan, impact: &Impact, end: Instant) -> Figures {
         let outages = Outages::new(impact, &self.started, self.pause, end);
         let (rto, write_outage) = (outages.recovery_time(self.disaster_at), impact.write_outage());
         let mut figures = Figures { rto, write_outage, again: self.again[0], ..Figures::default() };
         let mut oldest: Option<Instant> = None;
-        for fate in self.records.values() {
-            let Some(acknowledged) = fate.acknowledged else { continue };
-            let is_there = self.stands(fate, course) || fate.copied.is_some_and(|copied| copied < self.returns);
+        for state in self.records.values() {
+            let Some(acknowledged) = state.acknowledged else { continue };
+            let is_there = self.survives(state, plan) || state.copied.is_some_and(|copied| copied < self.returns);
             if is_there {
-                figures.skipped += u64::from(!fate.read);
+                figures.skipped += u64::from(!state.read);
             } else if acknowledged < self.disaster_at {
                 oldest = Some(oldest.map_or(acknowledged, |oldest| oldest.min(acknowledged)));
-                match course.disaster {
+                match plan.disaster {
                     Disaster::SiteLost => figures.stranded += 1,
                     _ => figures.lost += 1,
                 }
             }
-            figures.apart += u64::from(self.is_apart(self.kept(fate)));
+            figures.apart += u64::from(self.is_unreconciled(self.kept(state)));
         }
         figures.rpo = oldest.map_or(Span::ZERO, |oldest| self.disaster_at - oldest);
-        if let Disaster::Cut(length) = course.disaster {
+        if let Disaster::Cut(length) = plan.disaster {
             figures.behind = self.behind(self.disaster_at + length);
         }
-        figures.back = course.failback.map(|way| self.failback(way, &outages));
+        figures.back = plan.failback.map(|failback| self.failback(failback, &outages));
         figures
     }
 
-    fn failback(&self, way: FailbackPlan, outages: &Outages) -> Failback {
+    fn failback(&self, failback: FailbackPlan, outages: &Outages) -> Failback {
         // Ignore the latest records, which are still in flight when the run ends.
-        let settled = way.moves.unwrap_or(way.copies);
-        let is_left = |fate: &&RecordState| self.is_apart(self.kept(fate) | fate.since);
-        let old = self.records.values().filter(|fate| fate.acknowledged.is_some_and(|at| at < settled));
+        let settled = failback.moves.unwrap_or(failback.copies);
+        let is_left = |state: &&RecordState| self.is_unreconciled(self.kept(state) | state.since);
+        let old = self.records.values().filter(|state| state.acknowledged.is_some_and(|at| at < settled));
         Failback {
-            copied: self.filled.map(|filled| filled.since(way.copies)),
-            rto: way.moves.and_then(|moves| outages.recovery_time(moves)),
+            copied: self.filled.map(|filled| filled.since(failback.copies)),
+            rto: failback.moves.and_then(|moves| outages.recovery_time(moves)),
             left: old.filter(is_left).count() as u64,
             duplicates: self.duplicates,
             reordered: self.reordered,
@@ -241,13 +242,13 @@ impl RecordTracker {
     }
 
     /// Returns the clusters that received a record before the site returned and still have it.
-    fn kept(&self, fate: &RecordState) -> u8 {
-        let is_old = fate.acknowledged.is_some_and(|at| at < self.disaster_at);
-        fate.before & !self.destroyed & !if is_old { self.emptied } else { 0 }
+    fn kept(&self, state: &RecordState) -> u8 {
+        let is_old = state.acknowledged.is_some_and(|at| at < self.disaster_at);
+        state.before & !self.destroyed & !if is_old { self.emptied } else { 0 }
     }
 
     /// Returns whether a bit set contains some of the clusters but not all.
-    fn is_apart(&self, has: u8) -> bool {
+    fn is_unreconciled(&self, has: u8) -> bool {
         has != 0 && has != self.clusters
     }
 
@@ -256,40 +257,36 @@ impl RecordTracker {
         if self.is_written_twice || !self.members.iter().any(|member| matches!(member.part, Part::Mirror(_))) {
             return None;
         }
-        let waits = |fate: &&RecordState| fate.copied.is_none_or(|copied| copied > now);
-        let missing = self.records.values().filter(waits).filter_map(|fate| fate.acknowledged).filter(|at| *at <= now);
+        let waits = |state: &&RecordState| state.copied.is_none_or(|copied| copied > now);
+        let missing =
+            self.records.values().filter(waits).filter_map(|state| state.acknowledged).filter(|at| *at <= now);
         let (count, oldest) = missing.fold((0, now), |(count, oldest), at| (count + 1, oldest.min(at)));
         Some((count, now - oldest))
     }
 
     /// Notes that a record reached a cluster, from a producer or through a mirror.
-    fn arrived(
-        &mut self,
-        (cluster, partition): (ClusterId, TopicPartition),
-        record: Record,
-        seen: &Observed,
-        copied: bool,
-    ) {
-        let fate = self.records.get(&record).copied().unwrap_or_default();
-        let is_new = (self.kept(&fate) | fate.since) & bit(cluster) == 0;
+    fn arrived(&mut self, cluster: ClusterId, partition: TopicPartition, value: ValueId, at: Instant, copied: bool) {
+        let record = self.record(cluster, partition.topic, value);
+        let state = self.records.get(&record).copied().unwrap_or_default();
+        let is_new = (self.kept(&state) | state.since) & bit(cluster) == 0;
         let partition = TopicPartition { topic: partition.topic.original(), ..partition };
-        let youngest = self.youngest.entry((cluster, partition)).or_default();
-        let acknowledged = fate.acknowledged.unwrap_or(seen.at);
-        if copied && seen.at >= self.returns {
+        let newest = self.newest.entry((cluster, partition)).or_default();
+        let acknowledged = state.acknowledged.unwrap_or(at);
+        if copied && at >= self.returns {
             self.duplicates += u64::from(!is_new);
             if is_new && acknowledged < self.returns {
-                self.filled = Some(seen.at);
-                self.reordered += u64::from(acknowledged < *youngest);
+                self.filled = Some(at);
+                self.reordered += u64::from(acknowledged < *newest);
             }
         }
-        *youngest = acknowledged.max(*youngest);
-        let before = seen.at < self.returns;
-        let fate = self.records.entry(record).or_default();
-        *(if before { &mut fate.before } else { &mut fate.since }) |= bit(cluster);
+        *newest = acknowledged.max(*newest);
+        let before = at < self.returns;
+        let state = self.records.entry(record).or_default();
+        *(if before { &mut state.before } else { &mut state.since }) |= bit(cluster);
         if copied {
-            fate.copied.get_or_insert(seen.at);
+            state.copied.get_or_insert(at);
         } else {
-            fate.acknowledged.get_or_insert(seen.at);
+            state.acknowledged.get_or_insert(at);
         }
     }
 }
@@ -308,16 +305,14 @@ impl Observer for RecordTracker {
             (Observation::SendOk { partition, value, .. }, Part::Producer) => {
                 match self.uncommitted.get_mut(&seen.process) {
                     Some(records) => records.push((*partition, *value)),
-                    None => {
-                        self.arrived((cluster, *partition), self.record(cluster, partition.topic, *value), seen, false);
-                    }
+                    None => self.arrived(cluster, *partition, *value, seen.at, false),
                 }
             }
             (Observation::Transaction { event }, Part::Producer) => match **event {
                 TxnEvent::Began { .. } => _ = self.uncommitted.insert(seen.process, Vec::new()),
                 TxnEvent::Ended { outcome: Some(Outcome::Commit), .. } => {
                     for (partition, value) in self.uncommitted.remove(&seen.process).unwrap_or_default() {
-                        self.arrived((cluster, partition), self.record(cluster, partition.topic, value), seen, false);
+                        self.arrived(cluster, partition, value, seen.at, false);
                     }
                 }
                 _ => {}
@@ -329,16 +324,15 @@ impl Observer for RecordTracker {
             (Observation::SendOk { partition, value, .. }, Part::Mirror(from))
                 if partition.topic.source() == Some(from) || self.keeps_names && partition.topic.0 < Topic::MOST =>
             {
-                let record = self.record(cluster, partition.topic, *value);
-                self.arrived((cluster, *partition), record, seen, true);
+                self.arrived(cluster, *partition, *value, seen.at, true);
             }
             (Observation::Poll { partition, values, .. }, Part::Consumer) => {
                 let reader = self.reader(&member, seen.at);
                 for value in values.iter() {
                     let record = self.record(cluster, partition.topic, *value);
-                    let fate = self.records.entry(record).or_default();
-                    fate.read = true;
-                    fate.readers |= reader;
+                    let state = self.records.entry(record).or_default();
+                    state.read = true;
+                    state.readers |= reader;
                     let is_new = self.got.insert((member.application, record));
                     if !is_new && seen.at >= self.disaster_at {
                         self.again[usize::from(seen.at >= self.moves)] += 1;

@@ -107,14 +107,14 @@ impl CaseReport {
             p: None,
         }));
         findings.push(branches(real, simulated));
-        let courses: BTreeSet<Branch> = real.iter().chain(simulated).map(|run| run.branch).collect();
-        let race = courses.len() > 1;
+        let taken: BTreeSet<Branch> = real.iter().chain(simulated).map(|run| run.branch).collect();
+        let race = taken.len() > 1;
         for category in categories(real).union(&categories(simulated)).filter(|it| !it.is_per_branch()) {
             findings.extend(self::category(*category, real, simulated, race));
         }
-        for course in courses {
-            let of = |runs: &[Measures]| runs.iter().filter(|run| run.branch == course).cloned().collect::<Vec<_>>();
-            findings.extend(branch_findings(&of(real), &of(simulated), race.then_some(course)));
+        for branch in taken {
+            let of = |runs: &[Measures]| runs.iter().filter(|run| run.branch == branch).cloned().collect::<Vec<_>>();
+            findings.extend(branch_findings(&of(real), &of(simulated), race.then_some(branch)));
         }
         Self { case: case.to_owned(), real_runs: real.len(), simulated_runs: simulated.len(), findings }
     }
@@ -133,15 +133,15 @@ impl CaseReport {
 /// Compares the shares of the branches.
 fn branches(real: &[Measures], simulated: &[Measures]) -> Finding {
     let count =
-        |runs: &[Measures]| Branch::ALL.map(|course| runs.iter().filter(|run| run.branch == course).count() as u64);
+        |runs: &[Measures]| Branch::ALL.map(|branch| runs.iter().filter(|run| run.branch == branch).count() as u64);
     let (first, second) = (count(real), count(simulated));
     let text = |counts: &[u64]| {
         let shown = Branch::ALL.iter().zip(counts).filter(|(_, count)| **count > 0);
-        shown.map(|(course, count)| format!("{count} {}", course.name())).collect::<Vec<_>>().join(", ")
+        shown.map(|(branch, count)| format!("{count} {}", branch.name())).collect::<Vec<_>>().join(", ")
     };
     let p = exact::p_value(&first, &second);
     Finding {
-        metric: "course of the run".to_owned(),
+        metric: "outcome of the run".to_owned(),
         real: text(&first),
         simulated: text(&second),
         agree: p >= SIGNIFICANCE,
@@ -187,25 +187,25 @@ fn category(category: Category, real: &[Measures], simulated: &[Measures], race:
     })
 }
 
-fn branch_findings(real: &[Measures], simulated: &[Measures], course: Option<Branch>) -> Vec<Finding> {
+fn branch_findings(real: &[Measures], simulated: &[Measures], branch: Option<Branch>) -> Vec<Finding> {
     if real.is_empty() || simulated.is_empty() {
         // A branch that only one side took is already covered by the comparison of the branch shares.
         return Vec::new();
     }
     let metrics: BTreeSet<Metric> = real.iter().chain(simulated).flat_map(|run| run.numbers.keys().copied()).collect();
-    let numbers = metrics.into_iter().map(|metric| number(metric, real, simulated, course));
+    let numbers = metrics.into_iter().map(|metric| number(metric, real, simulated, branch));
     let shared = &categories(real) & &categories(simulated);
     let exact =
         shared.into_iter().filter(|it| it.is_per_branch()).filter_map(|it| category(it, real, simulated, false));
-    exact.map(|finding| Finding { metric: within(course, &finding.metric), ..finding }).chain(numbers).collect()
+    exact.map(|finding| Finding { metric: within(branch, &finding.metric), ..finding }).chain(numbers).collect()
 }
 
 /// Returns the name of a metric that is compared within one branch of a race.
-fn within(course: Option<Branch>, name: &str) -> String {
-    course.map_or_else(|| name.to_owned(), |course| format!("{}: {name}", course.name()))
+fn within(branch: Option<Branch>, name: &str) -> String {
+    branch.map_or_else(|| name.to_owned(), |branch| format!("{}: {name}", branch.name()))
 }
 
-fn number(metric: Metric, real: &[Measures], simulated: &[Measures], course: Option<Branch>) -> Finding {
+fn number(metric: Metric, real: &[Measures], simulated: &[Measures], branch: Option<Branch>) -> Finding {
     let sample =
         |runs: &[Measures]| Sample::of(runs.iter().filter_map(|run| run.numbers.get(&metric).copied()).collect());
     let (first, second) = (sample(real), sample(simulated));
@@ -213,9 +213,9 @@ fn number(metric: Metric, real: &[Measures], simulated: &[Measures], course: Opt
     let shown = |sample: &Option<Sample>| sample.map_or(0, |s| s.runs as u64);
     let presence = |sample: &Option<Sample>, of: usize| [shown(sample), of as u64 - shown(sample)];
     let mut p = exact::p_value(&presence(&first, real.len()), &presence(&second, simulated.len()));
-    let mut faults = Vec::new();
+    let mut reasons = Vec::new();
     if p < SIGNIFICANCE {
-        faults.push(format!("occurs in a different share of runs (p = {p:.3})"));
+        reasons.push(format!("occurs in a different share of runs (p = {p:.3})"));
     }
     let mut remark = String::new();
     match (first, second) {
@@ -230,23 +230,23 @@ fn number(metric: Metric, real: &[Measures], simulated: &[Measures], course: Opt
             let most = if metric.may_be_early() { first.max } else { first.median };
             let nearest = second.median.clamp(least - grain, most + grain);
             let measured = Sample { median: nearest, ..first };
-            faults.extend(differences(metric, &measured, &second, grain, course.is_some()));
-            if !faults.is_empty() {
+            reasons.extend(differences(metric, &measured, &second, grain, branch.is_some()));
+            if !reasons.is_empty() {
                 let values: Vec<f64> = simulated.iter().filter_map(|run| run.numbers.get(&metric).copied()).collect();
                 let median = exact::median_p_value(&values, first.runs, nearest);
-                faults.push(format!("a median of {} simulated runs is as far off with p = {median:.2}", first.runs));
+                reasons.push(format!("a median of {} simulated runs is as far off with p = {median:.2}", first.runs));
                 p = p.min(median);
             }
         }
         _ => {}
     }
-    let agree = faults.is_empty();
+    let agree = reasons.is_empty();
     Finding {
-        metric: within(course, &metric.name()),
+        metric: within(branch, &metric.name()),
         real: text(&first, real.len()),
         simulated: text(&second, simulated.len()),
         agree,
-        remark: if agree { remark } else { faults.join("; ") },
+        remark: if agree { remark } else { reasons.join("; ") },
         p: Some(p),
     }
 }
@@ -255,18 +255,18 @@ fn number(metric: Metric, real: &[Measures], simulated: &[Measures], course: Opt
 fn differences(metric: Metric, real: &Sample, simulated: &Sample, grain: f64, race: bool) -> Vec<String> {
     let (least, widening) = if metric.is_count() { (MEDIAN_COUNT, 2.0 * MEDIAN_COUNT) } else { (MEDIAN_MS, RANGE_MS) };
     let widening = widening.max(2.0 * grain);
-    let mut faults = Vec::new();
+    let mut reasons = Vec::new();
     if (simulated.median - real.median).abs() > (real.median.abs() * MEDIAN_SHARE).max(least) {
-        faults.push("medians differ".to_owned());
+        reasons.push("medians differ".to_owned());
     }
     if race {
-        return faults;
+        return reasons;
     }
     if real.median < simulated.low || real.median > simulated.high {
-        faults.push(format!("measured median outside {:.0}..{:.0}", simulated.low, simulated.high));
+        reasons.push(format!("measured median outside {:.0}..{:.0}", simulated.low, simulated.high));
     }
     if simulated.high - simulated.low > RANGE_FACTOR * (real.max - real.min) + widening {
-        faults.push(format!("too wide: {:.0}..{:.0}", simulated.low, simulated.high));
+        reasons.push(format!("too wide: {:.0}..{:.0}", simulated.low, simulated.high));
     }
-    faults
+    reasons
 }

@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
+use serde::de::Error as _;
+use serde_json::Error;
 
-use super::story::{Role, RunEvents, SessionEvents, Side};
+use super::events::{Role, RunEvents, SessionEvents, Side};
 
 /// A measured run.
 #[derive(Clone, Debug, Deserialize)]
@@ -90,21 +92,36 @@ pub struct Measured {
 impl Measured {
     /// Reads a file of measurements, skipping lines that are not a complete run.
     pub fn read(text: &str) -> Self {
-        let mut measured = Self::default();
-        for (number, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
-            match serde_json::from_str::<LabRun>(line) {
-                Ok(run) if run.sites.contains_key(&run.leader0) => {
-                    measured.cases.entry(run.case.clone()).or_default().push(run);
-                }
-                Ok(_) => measured.skipped.push(format!("line {}: `leader0` is not among the servers", number + 1)),
-                Err(error) => measured.skipped.push(format!("line {}: {error}", number + 1)),
-            }
-        }
-        measured
+        let (cases, skipped) = read_cases(text, |line| LabRun::read(line).map(|run| (run.case.clone(), run)));
+        Self { cases, skipped }
     }
 }
 
+/// Reads each line as a case and a run. Returns the runs by case, and the reasons for which lines were skipped.
+pub(super) fn read_cases<Case: Ord, Run>(
+    text: &str,
+    read: impl Fn(&str) -> Result<(Case, Run), Error>,
+) -> (BTreeMap<Case, Vec<Run>>, Vec<String>) {
+    let mut cases: BTreeMap<Case, Vec<Run>> = BTreeMap::new();
+    let mut skipped = Vec::new();
+    for (number, line) in (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty()) {
+        match read(line) {
+            Ok((case, run)) => cases.entry(case).or_default().push(run),
+            Err(error) => skipped.push(format!("line {number}: {error}")),
+        }
+    }
+    (cases, skipped)
+}
+
 impl LabRun {
+    pub(super) fn read(line: &str) -> Result<Self, Error> {
+        let run: Self = serde_json::from_str(line)?;
+        if !run.sites.contains_key(&run.leader0) {
+            return Err(Error::custom("`leader0` is not among the servers"));
+        }
+        Ok(run)
+    }
+
     /// Returns the start of the fault in ms since the Unix epoch.
     pub fn fault_at_ms(&self) -> f64 {
         self.t_fault + self.late("fault")
@@ -188,39 +205,38 @@ impl LabRun {
         order
     }
 
+    /// Returns a summary without events, which the measured and the simulated run have in common.
+    pub(super) fn initial_state(&self) -> RunEvents {
+        let far = self.servers().iter().map(|(_, site)| *site != self.leader_site()).collect();
+        RunEvents { far, leader: self.leader(), paused: self.pauses(), ..RunEvents::default() }
+    }
+
     /// Returns the summary of the run's events.
     pub fn story(&self) -> RunEvents {
         let servers = self.servers();
         let position = |name: &str| servers.iter().position(|(server, _)| *server == name);
-        let mut story = RunEvents {
-            far: servers.iter().map(|(_, site)| *site != self.leader_site()).collect(),
-            leader: self.leader(),
-            heal: self.duration_ms(),
-            paused: self.pauses(),
-            recovered: self.recovered,
-            ..RunEvents::default()
-        };
+        let mut summary = RunEvents { heal: self.duration_ms(), recovered: self.recovered, ..self.initial_state() };
         if self.kills() {
-            story.roles.push((0.0, self.leader(), Role::Down));
+            summary.roles.push((0.0, self.leader(), Role::Down));
         }
         let begun = self.late("fault");
-        let end = begun + story.heal + CLIENTS_END;
+        let end = begun + summary.heal + CLIENTS_END;
         let events = self.events.iter().filter(|event| event.kind == "log" && event.dt > 0.0 && event.dt < end);
         for (event, server) in events.filter_map(|event| Some((event, position(&event.src)?))) {
             if event.msg.starts_with("Expiring session") {
-                story.expiring.push(event.dt - begun);
+                summary.expiring.push(event.dt - begun);
             } else if let Some(role) = role(&event.msg) {
-                story.roles.push((event.dt - begun, server, role));
+                summary.roles.push((event.dt - begun, server, role));
             }
         }
-        story.roles.sort_by(|a, b| a.0.total_cmp(&b.0));
-        story.expiring.sort_by(f64::total_cmp);
+        summary.roles.sort_by(|a, b| a.0.total_cmp(&b.0));
+        summary.expiring.sort_by(f64::total_cmp);
         for (name, client) in &self.clients {
             let (site, kind) = name.split_once('-').unwrap_or((name, ""));
             let side = Side { far: site != self.leader_site(), local: kind == "local" };
-            story.sessions.insert(side, client.story(begun));
+            summary.sessions.insert(side, client.summary(begun));
         }
-        story
+        summary
     }
 }
 
@@ -236,7 +252,7 @@ impl Event {
 
 impl Client {
     /// `begun` is the delay between the recorded and the actual start of the fault.
-    fn story(&self, begun: f64) -> SessionEvents {
+    fn summary(&self, begun: f64) -> SessionEvents {
         SessionEvents {
             first_contact: self.first_ok_completed_after_heal_ms,
             longest_gap: self.max_ok_gap_ms,

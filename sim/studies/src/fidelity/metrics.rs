@@ -2,100 +2,86 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::story::{Role, RunEvents, Side};
+use super::events::{Role, RunEvents, Side};
+use super::table::labelled;
+use super::time::track;
 use super::{groups, kafka, kraft, mirror, operations, transactions};
 
-/// A numeric metric of a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Metric {
-    /// The first follower outside the leader's site goes LOOKING, ms after the fault.
-    FarLooking,
-    /// The first follower at the leader's site goes LOOKING, ms after the fault.
-    NearLooking,
-    /// The leader steps down, ms after the fault.
-    StepDown,
-    /// The first new leader serves while the fault lasts, ms after the fault.
-    NewLeader,
-    /// The first new leader serves after the heal, ms after the heal.
-    ElectedAfterHeal,
-    /// All servers serve under one leader permanently, ms after the heal.
-    AllServing,
-    /// Total time for which two running servers both serve as leader, ms.
-    Overlap,
-    /// A leader expires the first session, ms after the fault.
-    FirstExpiry,
-    /// Sessions expired by leaders.
-    Expiring,
-    /// The first write completed after the recorded end of the fault, ms after that time.
-    FirstContact(Side),
-    /// The longest time between two acknowledged writes, ms.
-    LongestGap(Side),
-    /// The first loss of the connection, ms after the fault.
-    Disconnected(Side),
-    /// Indeterminate writes, summed over all clients.
-    Unknown,
-    /// Indeterminate writes that were applied.
-    UnknownApplied,
-    /// A metric of a Kafka run.
-    Kafka(kafka::metrics::Metric),
-    /// A metric of a MirrorMaker run.
-    Mirror(mirror::metrics::Metric),
-    /// A metric of a KRaft run.
-    Kraft(kraft::metrics::Metric),
-    /// A metric of a reassignment or of follower fetching.
-    Operations(operations::metrics::Metric),
-    /// A metric of transactions.
-    Transactions(transactions::metrics::Metric),
-    /// A metric of a consumer group.
-    Groups(groups::metrics::Metric),
+labelled! {
+    /// A numeric metric of a run.
+    pub enum Metric -> String {
+        /// The first follower outside the leader's site goes LOOKING, ms after the fault.
+        FarLooking => "far follower LOOKING (ms after fault)",
+        /// The first follower at the leader's site goes LOOKING, ms after the fault.
+        NearLooking => "near follower LOOKING (ms after fault)",
+        StepDown => "leader steps down (ms after fault)",
+        NewLeader => "new leader serves during the fault (ms after fault)",
+        ElectedAfterHeal => "new leader serves after heal (ms after heal)",
+        AllServing => "all servers have recovered (ms after heal)",
+        Overlap => "two running leaders (ms)",
+        FirstExpiry => "first session expired by a leader (ms after fault)",
+        Expiring => "sessions expired by leaders (count)",
+        /// The first write completed after the recorded end of the fault, ms after that time.
+        FirstContact(side: Side) => "{side}: first write after heal (ms)",
+        LongestGap(side: Side) => "{side}: longest write gap (ms)",
+        Disconnected(side: Side) => "{side}: first disconnect (ms after fault)",
+        /// Indeterminate writes, summed over all clients.
+        Unknown => "indeterminate writes (count)",
+        UnknownApplied => "indeterminate writes that were applied (count)",
+        /// A metric of Kafka in ZooKeeper mode.
+        Kafka(metric: kafka::metrics::Metric) => "{metric}",
+        /// A metric of MirrorMaker.
+        Mirror(metric: mirror::metrics::Metric) => "{metric}",
+        /// A metric of Kafka in KRaft mode.
+        Kraft(metric: kraft::metrics::Metric) => "{metric}",
+        /// A metric of a reassignment or of follower fetching.
+        Operations(metric: operations::metrics::Metric) => "{metric}",
+        /// A metric of transactions.
+        Transactions(metric: transactions::metrics::Metric) => "{metric}",
+        /// A metric of a consumer group.
+        Groups(metric: groups::metrics::Metric) => "{metric}",
+    }
 }
 
-/// The overall outcome of a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Branch {
-    /// No election took place.
-    NoElection,
-    /// One leader was elected.
-    NewElection,
-    /// The first elected leader did not start serving promptly, so its followers went LOOKING again.
-    SecondElection,
-    /// Writes never resumed.
-    Stall,
-    /// Kafka: all broker sessions survived.
-    NothingMoved,
-    /// Kafka: some broker sessions expired, but not the controller's.
-    SessionsEnded,
-    /// Kafka: another controller was elected.
-    ControllerMoved,
-    /// MirrorMaker: the worker kept its tasks.
-    TasksKept,
-    /// MirrorMaker: the worker dropped its tasks.
-    TasksDropped,
-    /// Transactions: every transaction of a stream committed.
-    AllCommitted,
-    /// Transactions: one of them failed.
-    TransactionFailed,
-    /// Groups: every member kept its partitions.
-    NoRebalance,
-    /// Groups: partitions were revoked or assigned.
-    Rebalanced,
+labelled! {
+    /// The overall outcome of a run.
+    pub enum Branch -> str {
+        NoElection => "no election",
+        NewElection => "new election",
+        /// The first elected leader did not start serving promptly, so its followers went LOOKING again.
+        SecondElection => "second election",
+        /// Writes never resumed.
+        Stall => "stall",
+        /// Kafka: all broker sessions survived.
+        NothingMoved => "all sessions kept",
+        /// Kafka: some broker sessions expired, but not the controller's.
+        SessionsEnded => "sessions ended",
+        ControllerMoved => "controller moved",
+        /// MirrorMaker: the worker kept its tasks.
+        TasksKept => "tasks kept",
+        TasksDropped => "tasks dropped",
+        /// Transactions: every transaction of a stream committed.
+        AllCommitted => "all committed",
+        TransactionFailed => "one failed",
+        /// Groups: every member kept its partitions.
+        NoRebalance => "no rebalance",
+        Rebalanced => "rebalance",
+    }
 }
 
-/// A categorical metric, which is compared for equality.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Category {
-    /// Sessions that a client lost.
-    SessionsLost(Side),
-    /// Acknowledged writes lost.
-    AcknowledgedLost,
-    /// The servers that led after the fault, as a set of sids.
-    Leaders,
-    /// A result of a reassignment or of follower fetching.
-    Operations(operations::metrics::Category),
-    /// A result of transactions.
-    Transactions(transactions::metrics::Category),
-    /// A result of a consumer group.
-    Groups(groups::metrics::Category),
+labelled! {
+    /// A categorical metric, which is compared for equality.
+    pub enum Category -> String {
+        SessionsLost(side: Side) => "{side}: sessions lost",
+        AcknowledgedLost => "acknowledged writes lost",
+        Leaders => "servers that led after the fault",
+        /// A category of a reassignment or of follower fetching.
+        Operations(category: operations::metrics::Category) => "{category}",
+        /// A category of transactions.
+        Transactions(category: transactions::metrics::Category) => "{category}",
+        /// A category of a consumer group.
+        Groups(category: groups::metrics::Category) => "{category}",
+    }
 }
 
 /// The metrics of a run.
@@ -111,33 +97,37 @@ pub struct Measures {
     pub resolution: f64,
 }
 
-impl Metric {
-    /// Returns the metric's name in reports.
-    pub fn name(self) -> String {
-        match self {
-            Self::FarLooking => "far follower LOOKING (ms after fault)".to_owned(),
-            Self::NearLooking => "near follower LOOKING (ms after fault)".to_owned(),
-            Self::StepDown => "leader steps down (ms after fault)".to_owned(),
-            Self::NewLeader => "new leader serves during the fault (ms after fault)".to_owned(),
-            Self::ElectedAfterHeal => "new leader serves after heal (ms after heal)".to_owned(),
-            Self::AllServing => "all serve for good (ms after heal)".to_owned(),
-            Self::Overlap => "two running leaders (ms)".to_owned(),
-            Self::FirstExpiry => "first session expired by a leader (ms after fault)".to_owned(),
-            Self::Expiring => "sessions expired by leaders (count)".to_owned(),
-            Self::FirstContact(side) => format!("{}: first write after heal (ms)", side.name()),
-            Self::LongestGap(side) => format!("{}: longest write gap (ms)", side.name()),
-            Self::Disconnected(side) => format!("{}: first disconnect (ms after fault)", side.name()),
-            Self::Unknown => "writes of unknown outcome (count)".to_owned(),
-            Self::UnknownApplied => "of those, applied (count)".to_owned(),
-            Self::Kafka(metric) => metric.name(),
-            Self::Mirror(metric) => metric.name().to_owned(),
-            Self::Kraft(metric) => metric.name().to_owned(),
-            Self::Operations(metric) => metric.name().to_owned(),
-            Self::Transactions(metric) => metric.name(),
-            Self::Groups(metric) => metric.name().to_owned(),
-        }
+impl Measures {
+    /// Collects the numeric metrics of the events that happened. `system` is the variant of [`Metric`] that holds them.
+    pub(super) fn new<M>(
+        branch: Branch,
+        system: fn(M) -> Metric,
+        numbers: impl IntoIterator<Item = (M, Option<f64>)>,
+    ) -> Self {
+        let numbers = numbers.into_iter().filter_map(|(metric, value)| Some((system(metric), value?))).collect();
+        Self { branch, numbers, categories: BTreeMap::new(), resolution: 0.0 }
     }
 
+    /// Adds categorical metrics.
+    pub(super) fn with<C>(mut self, system: fn(C) -> Category, values: impl IntoIterator<Item = (C, String)>) -> Self {
+        self.categories.extend(values.into_iter().map(|(category, value)| (system(category), value)));
+        self
+    }
+
+    /// Adds the number of acknowledged writes that were lost, if it is known.
+    pub(super) fn with_lost(mut self, lost: Option<u64>) -> Self {
+        self.categories.extend(lost.map(|lost| (Category::AcknowledgedLost, lost.to_string())));
+        self
+    }
+}
+
+/// Joins `items` with commas, or returns "none".
+pub(super) fn list(items: impl IntoIterator<Item = impl ToString>) -> String {
+    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
+    if items.is_empty() { "none".to_owned() } else { items.join(", ") }
+}
+
+impl Metric {
     /// Returns whether it is a count rather than a time.
     pub fn is_count(self) -> bool {
         match self {
@@ -198,40 +188,9 @@ impl Branch {
         Self::NoRebalance,
         Self::Rebalanced,
     ];
-
-    /// Returns the branch's name in reports.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::NoElection => "no election",
-            Self::NewElection => "new election",
-            Self::SecondElection => "second election",
-            Self::Stall => "stall",
-            Self::NothingMoved => "all sessions kept",
-            Self::SessionsEnded => "sessions ended",
-            Self::ControllerMoved => "controller moved",
-            Self::TasksKept => "tasks kept",
-            Self::TasksDropped => "tasks dropped",
-            Self::AllCommitted => "all committed",
-            Self::TransactionFailed => "one failed",
-            Self::NoRebalance => "no rebalance",
-            Self::Rebalanced => "rebalance",
-        }
-    }
 }
 
 impl Category {
-    /// Returns the category's name in reports.
-    pub fn name(self) -> String {
-        match self {
-            Self::SessionsLost(side) => format!("{}: sessions lost", side.name()),
-            Self::AcknowledgedLost => "acknowledged writes lost".to_owned(),
-            Self::Leaders => "servers that led after the fault".to_owned(),
-            Self::Operations(category) => category.name().to_owned(),
-            Self::Transactions(category) => category.name(),
-            Self::Groups(category) => category.name().to_owned(),
-        }
-    }
-
     /// Returns whether it is compared within each branch, among the runs that have it. Other categories are compared
     /// only if all runs take the same branch.
     pub fn is_per_branch(self) -> bool {
@@ -240,14 +199,14 @@ impl Category {
 }
 
 /// Computes the metrics of a ZooKeeper run.
-pub fn measure(story: &RunEvents) -> Measures {
+pub fn measure(events: &RunEvents) -> Measures {
     let first = |after: f64, wanted: &dyn Fn(usize, Role) -> bool| {
-        let found = story.roles.iter().find(|(at, server, role)| *at >= after && wanted(*server, *role));
+        let found = events.roles.iter().find(|(at, server, role)| *at >= after && wanted(*server, *role));
         found.map(|(at, ..)| *at)
     };
     let follower = |far: bool| {
         move |server: usize, role: Role| {
-            role == Role::Looking && server != story.leader && story.far.get(server) == Some(&far)
+            role == Role::Looking && server != events.leader && events.far.get(server) == Some(&far)
         }
     };
     let mut numbers = BTreeMap::new();
@@ -256,39 +215,40 @@ pub fn measure(story: &RunEvents) -> Measures {
     };
     put(Metric::FarLooking, first(0.0, &follower(true)));
     put(Metric::NearLooking, first(0.0, &follower(false)));
-    let killed = story.roles.iter().any(|(_, server, role)| *server == story.leader && *role == Role::Down);
+    let killed = events.roles.iter().any(|(_, server, role)| *server == events.leader && *role == Role::Down);
     if !killed {
-        put(Metric::StepDown, first(0.0, &|server, role| server == story.leader && role == Role::Looking));
+        put(Metric::StepDown, first(0.0, &|server, role| server == events.leader && role == Role::Looking));
     }
     let leads = |_: usize, role: Role| role == Role::Leading;
-    put(Metric::NewLeader, first(0.0, &leads).filter(|at| *at < story.heal));
-    if first(0.0, &leads).is_none_or(|at| at >= story.heal) {
-        put(Metric::ElectedAfterHeal, first(story.heal, &leads).map(|at| at - story.heal));
+    put(Metric::NewLeader, first(0.0, &leads).filter(|at| *at < events.heal));
+    if first(0.0, &leads).is_none_or(|at| at >= events.heal) {
+        put(Metric::ElectedAfterHeal, first(events.heal, &leads).map(|at| at - events.heal));
     }
-    let course = RoleSummary::of(story);
-    put(Metric::AllServing, course.healthy_since.map(|at| (at - story.heal).max(0.0)).filter(|_| story.recovered));
-    put(Metric::Overlap, Some(course.overlap));
-    put(Metric::FirstExpiry, story.expiring.first().copied());
-    put(Metric::Expiring, Some(story.expiring.len() as f64));
-    for (side, session) in &story.sessions {
+    let summary = RoleSummary::of(events);
+    put(Metric::AllServing, summary.healthy_since.map(|at| (at - events.heal).max(0.0)).filter(|_| events.recovered));
+    put(Metric::Overlap, Some(summary.overlap));
+    put(Metric::FirstExpiry, events.expiring.first().copied());
+    put(Metric::Expiring, Some(events.expiring.len() as f64));
+    for (side, session) in &events.sessions {
         put(Metric::FirstContact(*side), session.first_contact);
         put(Metric::LongestGap(*side), session.longest_gap);
         put(Metric::Disconnected(*side), session.disconnected);
     }
-    let sessions = story.sessions.values();
+    let sessions = events.sessions.values();
     put(Metric::Unknown, Some(sessions.clone().map(|session| session.unknown).sum::<u64>() as f64));
     let applied: Option<u64> = sessions.map(|session| session.unknown_applied).sum();
     put(Metric::UnknownApplied, applied.map(|count| count as f64));
-    Measures { branch: branch(story), numbers, categories: categories(story), resolution: 0.0 }
+    let lost = events.sessions.values().map(|session| session.lost).sum();
+    Measures { branch: branch(events), numbers, categories: categories(events), resolution: 0.0 }.with_lost(lost)
 }
 
-fn branch(story: &RunEvents) -> Branch {
-    let elections = story.roles.iter().filter(|(.., role)| *role == Role::Elected).count();
-    let elected = story.roles.iter().find(|(.., role)| *role == Role::Elected).map(|(at, ..)| *at);
-    let serves = story.roles.iter().find(|(.., role)| *role == Role::Leading).map(|(at, ..)| *at);
+fn branch(events: &RunEvents) -> Branch {
+    let elections = events.roles.iter().filter(|(.., role)| *role == Role::Elected).count();
+    let elected = events.roles.iter().find(|(.., role)| *role == Role::Elected).map(|(at, ..)| *at);
+    let serves = events.roles.iter().find(|(.., role)| *role == Role::Leading).map(|(at, ..)| *at);
     let late = elected.zip(serves).is_some_and(|(elected, serves)| serves - elected > ACTIVATION_LIMIT_MS);
     match elections {
-        _ if !story.recovered => Branch::Stall,
+        _ if !events.recovered => Branch::Stall,
         0 => Branch::NoElection,
         1 if !late => Branch::NewElection,
         _ => Branch::SecondElection,
@@ -298,16 +258,12 @@ fn branch(story: &RunEvents) -> Branch {
 /// Time in ms within which an elected leader starts serving, unless its followers fail to join.
 const ACTIVATION_LIMIT_MS: f64 = 5_000.0;
 
-fn categories(story: &RunEvents) -> BTreeMap<Category, String> {
+fn categories(events: &RunEvents) -> BTreeMap<Category, String> {
     let mut categories = BTreeMap::new();
-    for (side, session) in &story.sessions {
+    for (side, session) in &events.sessions {
         categories.insert(Category::SessionsLost(*side), session.expired.to_string());
     }
-    let lost: Option<u64> = story.sessions.values().map(|session| session.lost).sum();
-    if let Some(lost) = lost {
-        categories.insert(Category::AcknowledgedLost, lost.to_string());
-    }
-    let led = story.roles.iter().filter(|(.., role)| *role == Role::Leading).map(|(_, server, _)| server + 1);
+    let led = events.roles.iter().filter(|(.., role)| *role == Role::Leading).map(|(_, server, _)| server + 1);
     let led: BTreeSet<String> = led.map(|sid| sid.to_string()).collect();
     let led = if led.is_empty() { "none".to_owned() } else { led.into_iter().collect::<Vec<_>>().join("+") };
     categories.insert(Category::Leaders, led);
@@ -323,25 +279,25 @@ struct RoleSummary {
 }
 
 impl RoleSummary {
-    fn of(story: &RunEvents) -> Self {
+    fn of(events: &RunEvents) -> Self {
         let mut roles: Vec<Role> =
-            (0..story.far.len()).map(|s| if s == story.leader { Role::Leading } else { Role::Following }).collect();
-        let mut course = Self { healthy_since: Some(story.heal), overlap: 0.0 };
+            (0..events.far.len()).map(|s| if s == events.leader { Role::Leading } else { Role::Following }).collect();
+        let mut summary = Self { healthy_since: Some(events.heal), overlap: 0.0 };
         let mut two_since: Option<f64> = None;
-        for (at, server, role) in &story.roles {
+        for (at, server, role) in &events.roles {
             let Some(place) = roles.get_mut(*server) else { continue };
             *place = *role;
             let leading = roles.iter().filter(|role| **role == Role::Leading).count();
-            let well = leading == 1 && roles.iter().all(|role| matches!(role, Role::Leading | Role::Following));
-            course.healthy_since = well.then(|| course.healthy_since.unwrap_or(*at));
+            let is_healthy = leading == 1 && roles.iter().all(|role| matches!(role, Role::Leading | Role::Following));
+            track(&mut summary.healthy_since, *at, is_healthy);
             if leading > 1 {
                 two_since = two_since.or(Some(*at));
             } else if let Some(since) = two_since.take() {
                 // A paused leader does not count.
-                let from = if story.paused { since.max(story.heal) } else { since };
-                course.overlap += (at - from).max(0.0);
+                let from = if events.paused { since.max(events.heal) } else { since };
+                summary.overlap += (at - from).max(0.0);
             }
         }
-        course
+        summary
     }
 }

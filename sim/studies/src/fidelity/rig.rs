@@ -7,39 +7,24 @@
 
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::{Cluster, FIXED, Kafka, ZooKeeper, ZooKeeperServer};
-use faultline_scenario::expect::Expect;
-use faultline_scenario::fault::{Fault, Place, ProcessSelector, Route};
-use faultline_scenario::monitoring::Monitoring;
+use faultline_scenario::fault::{Fault, ProcessSelector, Route};
 use faultline_scenario::netem::Netem;
-use faultline_scenario::scenario::{Phases, Restart, Rollback, Tcp};
+use faultline_scenario::scenario::{Phases, Tcp};
 use faultline_scenario::schedule::Planned;
-use faultline_scenario::topology::{Clock, Disk, Host, Link, SiteId, Topology};
-use faultline_scenario::units::Share;
+use faultline_scenario::topology::{Clock, Host, SiteId, Topology};
 use faultline_scenario::workload::{ClientGroup, SessionConfig, Workload};
-use faultline_types::id::{ClusterId, HostId, Sid};
+use faultline_types::defect::Defects;
+use faultline_types::id::{HostId, Sid};
 use faultline_types::time::Span;
 use faultline_types::zk::config::ZooKeeperConfig;
 use faultline_types::zk::release::ZooKeeperRelease;
 
 use super::lab::LabRun;
+use super::testbed::{self, BRIDGE, HEAD_START, RAM_DISK};
+use super::time::span_us;
 
 /// Time from the start until faults begin. All servers and clients are up after 12 s, and write for a few more seconds.
 const WARM_UP: Span = Span::from_secs(20);
-/// The intended leader is started first; the others this much later.
-pub(super) const HEAD_START: Span = Span::from_secs(4);
-/// Range of process startup times: a JVM loading on a shared machine.
-pub(super) const START_UP: (Span, Span) = (Span::from_ms(1_000), Span::from_ms(3_000));
-/// One-way latency between two network namespaces on one machine.
-pub(super) const BRIDGE: Span = Span::from_us(50);
-/// The rig kept its data on tmpfs.
-pub(super) const RAM_DISK: Disk = Disk {
-    fsync: Span::from_us(20),
-    fsync_jitter: Span::from_us(10),
-    read: Span::from_us(10),
-    bandwidth: 1_000_000_000,
-    capacity: 100_000_000_000,
-    block: 4_096,
-};
 /// Boot time of the lab machine on its wall clock, modulo [`UPTIME_PERIOD`]. All runs fall within 37 minutes. The boot
 /// time is inferred from two observations:
 ///
@@ -71,7 +56,7 @@ pub fn scenario(run: &LabRun, at: Span) -> Result<Scenario, String> {
         return Err(format!("{DNS_BLACKHOLE}: DNS lookups that time out are not modelled"));
     }
     let config = config(run)?;
-    let duration = Span::from_us((run.duration_ms().max(0.0) * 1_000.0) as u64);
+    let duration = span_us(run.duration_ms());
     let topology = topology(run, uptime(run, WARM_UP + at), tcp(run)?);
     let version = &run.conf.zk;
     let release = ZooKeeperRelease::parse(version).map_err(|known| format!("ZooKeeper {version} is not {known}"))?;
@@ -89,22 +74,8 @@ pub fn scenario(run: &LabRun, at: Span) -> Result<Scenario, String> {
         config,
         servers: (0..servers.len()).map(place).collect(),
     };
-    let kafka = Kafka {
-        version: FIXED.to_owned(),
-        defects: faultline_types::defect::Defects::NONE,
-        brokers: Vec::new(),
-        quorum: None,
-    };
+    let kafka = Kafka { version: FIXED.to_owned(), defects: Defects::NONE, brokers: Vec::new(), quorum: None };
     Ok(Scenario {
-        name: "rig".to_owned(),
-        description: format!("The rig of the measured case {}.", run.case),
-        workload: workload(run),
-        topology,
-        cluster: Cluster { zookeeper, kafka },
-        supervisor: Restart::Never,
-        start_up: START_UP,
-        broker_start_up: None,
-        tcp: Tcp::default(),
         phases: Phases {
             warm_up: WARM_UP,
             faults: at + duration,
@@ -113,18 +84,7 @@ pub fn scenario(run: &LabRun, at: Span) -> Result<Scenario, String> {
             random_timers: false,
         },
         faults: vec![Planned::new(at, duration, fault)],
-        chaos: None,
-        expect: Expect::default(),
-        monitoring: Monitoring { hosts: Some(Vec::new()), ..Monitoring::default() },
-        rollback: Rollback::default(),
-        demonstrates: None,
-        not_simulated: Vec::new(),
-        cluster_id: ClusterId::default(),
-        cluster_name: String::new(),
-        others: Vec::new(),
-        mirrors: Vec::new(),
-        applications: None,
-        guests: Default::default(),
+        ..testbed::assemble(&run.case, topology, Cluster { zookeeper, kafka }, workload(run))
     })
 }
 
@@ -171,15 +131,8 @@ fn topology(run: &LabRun, uptime: Span, tcp: Option<Tcp>) -> Topology {
         .map(|(name, place)| host(format!("{name}.{}", place.to_lowercase()), site(place), tcp.clone()))
         .collect();
     hosts.extend(SITES.iter().map(|name| host(format!("client.{}", name.to_lowercase()), site(name), None)));
-    let wan = BRIDGE * 2 + Span::from_us((run.rtt_ms.max(0.0) * 500.0) as u64);
-    let link = |from, to| Link { from: SiteId(from), to: SiteId(to), netem: Netem::delay(wan) };
-    Topology {
-        sites: SITES.iter().map(|name| name.to_lowercase()).collect(),
-        hosts,
-        lan: Netem::delay(BRIDGE),
-        loopback: Netem::delay(Topology::LOOPBACK_DELAY),
-        links: vec![link(0, 1), link(1, 0)],
-    }
+    let wan = Netem::delay(BRIDGE * 2 + span_us(run.rtt_ms / 2.0));
+    testbed::two_sites(SITES, hosts, BRIDGE, &wan)
 }
 
 /// Returns the servers in the order in which the client tried them, followed by those that it never tried. Also returns
@@ -213,27 +166,11 @@ fn workload(run: &LabRun) -> Workload {
             sessions.push(ClientGroup::new(host, 1, config));
         }
     }
-    Workload {
-        topics: 0,
-        partitions: 0,
-        replication_factor: 0,
-        records_per_second: 0,
-        bursts: None,
-        record_size: 1,
-        end_offsets_every: None,
-        skew: Share::NONE,
-        auto_create_topics: false,
-        stands_by: false,
-        admin: HostId(0),
-        producers: Vec::new(),
-        consumers: Vec::new(),
-        sessions,
-        named_topics: Vec::new(),
-    }
+    Workload { sessions, ..testbed::no_workload() }
 }
 
 fn fault(run: &LabRun, leader: Sid) -> Result<Fault, String> {
-    let [a, b] = [Place::Site(SiteId(0)), Place::Site(SiteId(1))];
+    let [a, b] = testbed::SITES;
     let process = ProcessSelector::ZooKeeper(leader);
     Ok(match run.fault.as_str() {
         "cut" => Fault::cut(Route::between(a, b)),

@@ -1,24 +1,21 @@
 //! Simulates the rig of a measured ZooKeeper run and records its events.
 
-use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use faultline_cluster::zk::session_client::write_path;
-use faultline_run::run::{Finished, Run};
 use faultline_scenario::Scenario;
-use faultline_scenario::deployment::{Deployment, ProcessKind};
-use faultline_scenario::schedule::Schedule;
-use faultline_types::defect::Defects;
+use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::ProcessId;
 use faultline_types::observation::{Observation, Observed, ZkClientState, ZkRole};
 use faultline_types::time::{Instant, Span};
 use faultline_types::zk::protocol::{TxnBody, ZkError};
 
+use super::events::{Role, RunEvents, SessionEvents, Side};
 use super::lab::LabRun;
+use super::recorder::{self, Monitor, Recorder};
 use super::rig;
-use super::story::{Role, RunEvents, SessionEvents, Side};
+use super::time::{arbitrary, ms, span_us};
 
 /// Time allowed for recovery after the fault ends, as in the measured runs.
 const RECOVERY_TIMEOUT: Span = Span::from_secs(155);
@@ -38,25 +35,13 @@ pub fn scenario(run: &LabRun, seed: u64) -> Result<Scenario, String> {
     let tick = early.cluster.zookeeper.config.tick();
     let Some(measured) = run.led_since() else { return rig::scenario(run, arbitrary(tick, seed)) };
     let start = Instant::ZERO + early.phases.warm_up;
-    let mut led_since = Instant::ZERO;
-    Run::new(early, seed, &Schedule::default()).finish(
-        &mut |seen: &Observed| {
-            if matches!(seen.what, Observation::ZkRole { role: ZkRole::Leading, .. }) {
-                led_since = seen.at;
-            }
-        },
-        &mut |checkpoint| if checkpoint.at >= start { ControlFlow::Break(()) } else { ControlFlow::Continue(()) },
-    );
-    let ahead = Span::from_us((measured * 1_000.0) as u64).as_ns() % tick.as_ns();
+    let mut probe = Recorder::probe(&early, seed);
+    probe.advance_to(start);
+    let leads = |seen: &Observed| matches!(seen.what, Observation::ZkRole { role: ZkRole::Leading, .. });
+    let led_since = probe.observations().rfind(|(_, seen)| leads(seen)).map_or(Instant::ZERO, |(_, seen)| seen.at);
+    let ahead = span_us(measured).as_ns() % tick.as_ns();
     let now = (start - led_since).as_ns() % tick.as_ns();
     rig::scenario(run, Span::from_ns((ahead + tick.as_ns() - now) % tick.as_ns()))
-}
-
-/// Returns an offset within `tick`. Offsets are spread evenly and without pattern over the seeds (multiples of the
-/// golden ratio modulo one).
-pub(super) fn arbitrary(tick: Span, seed: u64) -> Span {
-    const GOLDEN: u64 = 618_034;
-    tick.scaled(seed * GOLDEN % 1_000_000, 1_000_000)
 }
 
 /// Simulates the rig of a measured run and returns the summary of its events.
@@ -66,54 +51,19 @@ pub(super) fn arbitrary(tick: Span, seed: u64) -> Span {
 /// violated.
 pub fn story(run: &LabRun, seed: u64) -> Result<RunEvents, String> {
     let scenario = scenario(run, seed)?;
-    let schedule = Schedule::draw(&scenario, seed);
-    let deployment = scenario.deployment();
-    let defects = scenario.cluster.zookeeper.defects;
-    let mut recorder = Recorder::new(&scenario, &deployment, run);
-    let finished = watch(Run::new(scenario, seed, &schedule), &mut recorder);
-    if recorder.leader_at_fault != Some(recorder.story.leader) {
+    let mut ensemble = Ensemble::new(&scenario, run);
+    let mut recorder = Recorder::of(recorder::start(&scenario, seed.into()), ensemble.fault);
+    recorder.follow(&mut ensemble);
+    if ensemble.leader_at_fault != Some(run.leader()) {
         return Err("the intended server was not the leader when the fault began".to_owned());
     }
-    match unexpected(&finished, defects) {
-        Some(what) => Err(what),
-        None => Ok(recorder.finish()),
-    }
-}
-
-/// Records the events of a run and decides when it can end.
-pub(super) trait Record {
-    /// Records an observation.
-    fn observe(&mut self, seen: &Observed);
-
-    /// Returns whether the run can end: the system has been healthy for long enough, or failed to recover in time.
-    fn is_over(&mut self, now: Instant) -> bool;
-}
-
-/// Runs until the recorder ends the run.
-pub(super) fn watch(run: Run, recorder: &mut impl Record) -> Finished {
-    let recorder = RefCell::new(recorder);
-    run.finish(&mut |seen: &Observed| recorder.borrow_mut().observe(seen), &mut |checkpoint| {
-        let over = recorder.borrow_mut().is_over(checkpoint.at);
-        if over { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-    })
-}
-
-/// Returns the first invariant violation that indicates an error in the models, if any.
-pub(super) fn unexpected(finished: &Finished, defects: Defects) -> Option<String> {
-    // An expected violation may have come first.
-    let broken = finished.judgement.broken().filter(|(invariant, _)| !is_expected(invariant, defects));
-    let (invariant, violation) = broken.min_by_key(|(_, violation)| violation.at)?;
-    Some(format!("invariant {invariant} was violated: {}", violation.what))
-}
-
-/// Returns whether a violation is expected. Liveness violations are expected, because liveness is what these runs
-/// measure. Violations caused by known bugs of the measured version are expected too.
-fn is_expected(invariant: &str, defects: Defects) -> bool {
-    invariant.starts_with("L-") || defects.iter().any(|defect| defect.facts().laws.contains(&invariant))
+    recorder.check()?;
+    Ok(ensemble.finish())
 }
 
 /// Builds a run's summary from its observations.
-struct Recorder {
+#[derive(Default)]
+struct Ensemble {
     fault: Instant,
     heal: Instant,
     /// The time at which the lab would have recorded the end of the fault.
@@ -128,7 +78,7 @@ struct Recorder {
     /// Paths that some server knows to be committed.
     committed: BTreeSet<Arc<str>>,
     healthy_since: Option<Instant>,
-    story: RunEvents,
+    events: RunEvents,
 }
 
 /// A client application and its results.
@@ -143,8 +93,9 @@ struct Client {
     session: SessionEvents,
 }
 
-impl Recorder {
-    fn new(scenario: &Scenario, deployment: &Deployment, run: &LabRun) -> Self {
+impl Ensemble {
+    fn new(scenario: &Scenario, run: &LabRun) -> Self {
+        let deployment = scenario.deployment();
         let fault = Instant::ZERO + scenario.phases.warm_up + scenario.faults[0].at;
         let heal = fault + scenario.faults[0].duration;
         let near = run.leader_site().to_lowercase();
@@ -161,41 +112,31 @@ impl Recorder {
         }
         let servers: BTreeMap<ProcessId, usize> =
             deployment.zookeepers().enumerate().map(|(index, (_, process))| (process, index)).collect();
-        let story = RunEvents {
-            far: run.servers().iter().map(|(_, site)| *site != run.leader_site()).collect(),
-            leader: run.leader(),
-            heal: ms(heal - fault),
-            paused: run.pauses(),
-            ..RunEvents::default()
-        };
         Self {
             fault,
             heal,
-            heal_recorded: heal - Span::from_us((run.heal_recorded_early_ms() * 1_000.0) as u64),
+            heal_recorded: heal - span_us(run.heal_recorded_early_ms()),
             kills: run.kills(),
             serving: vec![None; servers.len()],
             servers,
             clients,
-            leader: None,
-            leader_at_fault: None,
-            committed: BTreeSet::new(),
-            healthy_since: None,
-            story,
+            events: RunEvents { heal: ms(heal - fault), ..run.initial_state() },
+            ..Self::default()
         }
     }
 
     fn finish(mut self) -> RunEvents {
-        self.story.recovered = self.healthy_since.is_some();
-        assert!(!self.kills || self.story.roles.iter().any(|(.., role)| *role == Role::Down));
+        self.events.recovered = self.healthy_since.is_some();
+        assert!(!self.kills || self.events.roles.iter().any(|(.., role)| *role == Role::Down));
         for client in self.clients.into_values() {
-            let (side, session) = client.finish(&self.committed, self.story.recovered);
-            self.story.sessions.insert(side, session);
+            let (side, session) = client.finish(&self.committed, self.events.recovered);
+            self.events.sessions.insert(side, session);
         }
-        self.story
+        self.events
     }
 }
 
-impl Record for Recorder {
+impl Monitor for Ensemble {
     fn observe(&mut self, seen: &Observed) {
         let faulty = seen.at >= self.fault;
         match &seen.what {
@@ -208,17 +149,17 @@ impl Record for Recorder {
                 }
                 if faulty {
                     let role = logged_role(*role).map(|role| (ms(seen.at - self.fault), server, role));
-                    self.story.roles.extend(role);
+                    self.events.roles.extend(role);
                 }
             }
             Observation::Down { .. } => {
                 let Some(&server) = self.servers.get(&seen.process) else { return };
                 self.serving[server] = None;
                 if faulty {
-                    self.story.roles.push((ms(seen.at - self.fault), server, Role::Down));
+                    self.events.roles.push((ms(seen.at - self.fault), server, Role::Down));
                 }
             }
-            Observation::ZkSessionExpiring { .. } if faulty => self.story.expiring.push(ms(seen.at - self.fault)),
+            Observation::ZkSessionExpiring { .. } if faulty => self.events.expiring.push(ms(seen.at - self.fault)),
             Observation::ZkApply { txn, .. } => {
                 if let TxnBody::Create { path, .. } = &txn.body {
                     self.committed.insert(path.clone());
@@ -233,14 +174,15 @@ impl Record for Recorder {
             }
             Observation::ZkWrite { number, took, error, .. } => {
                 if let Some(client) = self.clients.get_mut(&seen.process) {
-                    client.wrote(seen.at, self.heal_recorded, (*number, *took), *error);
+                    client.wrote(seen.at, self.heal_recorded, *number, *took, *error);
                 }
             }
             _ => {}
         }
     }
 
-    fn is_over(&mut self, now: Instant) -> bool {
+    fn is_over(&mut self, recorder: &Recorder) -> bool {
+        let now = recorder.run.now();
         if now < self.heal + Span::from_secs(1) {
             return false;
         }
@@ -270,7 +212,7 @@ impl Client {
         }
     }
 
-    fn wrote(&mut self, at: Instant, heal: Instant, (number, took): (u64, Span), error: Option<ZkError>) {
+    fn wrote(&mut self, at: Instant, heal: Instant, number: u64, took: Span, error: Option<ZkError>) {
         match error {
             None => {
                 self.acknowledged.push(number);
@@ -311,16 +253,4 @@ fn logged_role(role: ZkRole) -> Option<Role> {
         ZkRole::Leading => Some(Role::Leading),
         ZkRole::Following => Some(Role::Following),
     }
-}
-
-pub(super) fn ms(span: Span) -> f64 {
-    span.as_ns() as f64 / 1e6
-}
-
-#[test]
-fn only_violations_explained_by_a_known_bug_of_the_release_are_expected() {
-    let retained = Defects::NONE.with(faultline_types::defect::Defect::SyncThreadSurvivesShutdown);
-    assert!(is_expected("Z-HONEST-ZXID", retained) && !is_expected("Z-HONEST-ZXID", Defects::NONE));
-    assert!(!is_expected("Z-COMMITTED-MONOTONIC", retained));
-    assert!(is_expected("L-ZK-QUORUM", Defects::NONE));
 }

@@ -1,15 +1,18 @@
 //! Measured runs of all systems, by case.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::fmt;
 
 use faultline_scenario::Scenario;
 use serde::Deserialize;
+use serde::de::Error as _;
+use serde_json::{Error, Value, from_str};
 
 use super::groups::{self, lab::GroupsRun};
 use super::kafka::{self, lab::KafkaRun};
 use super::kraft::{self, lab::KraftRun};
-use super::lab::{LabRun, Measured};
+use super::lab::{LabRun, read_cases};
 use super::metrics::{self, Measures};
 use super::mirror::{self, lab::MirrorRun};
 use super::operations::{self, lab::OperationsRun};
@@ -63,13 +66,11 @@ pub struct Suite {
     pub skipped: Vec<String>,
 }
 
+/// The fields that determine the format of a line. A line without a known `schema` is a ZooKeeper run.
 #[derive(Deserialize)]
-struct Schema {
-    schema: String,
-}
-
-#[derive(Deserialize)]
-struct Case {
+struct Header {
+    #[serde(default)]
+    schema: Value,
     case: String,
 }
 
@@ -95,65 +96,46 @@ impl Suite {
 
     /// Reads a file of measurements, skipping lines that are not a complete run.
     pub fn read(text: &str) -> Self {
-        let schema = |line: &str| serde_json::from_str(line).map_or_else(|_| String::new(), |Schema { schema }| schema);
-        let schemas: Vec<String> = text.lines().map(schema).collect();
-        let mirrors: Vec<MirrorRun> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
+        let mirrors: Vec<MirrorRun> = text.lines().filter_map(|line| from_str(line).ok()).collect();
         // The input may be a subset of the built-in runs, so look up earlier faults in the built-in runs too.
-        let krafts = if schemas.iter().any(|schema| schema == kraft::lab::SCHEMA) {
-            text.lines().chain(kraft::KRAFT_4_1_1.lines()).filter_map(|line| serde_json::from_str(line).ok()).collect()
-        } else {
-            Vec::new()
-        };
-        let mut suite = Self::default();
-        // Blank out the lines of other systems, so that line numbers are preserved.
-        let of_others = [kafka::lab::SCHEMA, mirror::lab::SCHEMA, kraft::lab::SCHEMA, operations::lab::SCHEMA];
-        let lines = text.lines().zip(&schemas);
-        let own = lines.clone().map(|(line, schema)| if of_others.contains(&schema.as_str()) { "" } else { line });
-        let Measured { cases, skipped } = Measured::read(&own.collect::<Vec<_>>().join("\n"));
-        suite.skipped = skipped;
-        for (case, runs) in cases {
-            let runs = runs.into_iter().map(|run| MeasuredRun::ZooKeeper(Box::new(run))).collect();
-            suite.cases.insert((System::ZooKeeper, case), runs);
-        }
-        for (number, (line, schema)) in (1..).zip(lines) {
-            let read = match schema.as_str() {
-                kafka::lab::SCHEMA => serde_json::from_str::<KafkaRun>(line).map(|run| {
-                    let of = (System::Kafka, run.case.clone());
-                    (of, run.unfit(), MeasuredRun::Kafka(Box::new(run)))
-                }),
-                mirror::lab::SCHEMA => serde_json::from_str::<MirrorRun>(line).map(|run| {
-                    let of = (System::MirrorMaker, run.case.clone());
-                    (of, run.unfit(), MeasuredRun::MirrorMaker(Box::new(run.after(&mirrors))))
-                }),
-                kraft::lab::SCHEMA => serde_json::from_str::<KraftRun>(line).map(|run| {
-                    let of = (System::Kraft, run.case.clone());
-                    (of, None, MeasuredRun::Kraft(Box::new(run.after(&krafts))))
-                }),
-                operations::lab::SCHEMA => read_feature(line).map(|(of, run)| (of, None, run)),
-                _ => continue,
+        let krafts = LazyCell::new(|| {
+            let lines = text.lines().chain(kraft::KRAFT_4_1_1.lines());
+            lines.filter_map(|line| from_str(line).ok()).collect::<Vec<KraftRun>>()
+        });
+        let (cases, skipped) = read_cases(text, |line| {
+            let Header { schema, case } = from_str(line)?;
+            let reject = |why: Option<&str>| why.map_or(Ok(()), |why| Err(Error::custom(format!("{case}: {why}"))));
+            let (system, run) = match schema.as_str().unwrap_or_default() {
+                kafka::lab::SCHEMA => {
+                    let run: KafkaRun = from_str(line)?;
+                    reject(run.unfit())?;
+                    (System::Kafka, MeasuredRun::Kafka(run.into()))
+                }
+                mirror::lab::SCHEMA => {
+                    let run: MirrorRun = from_str(line)?;
+                    reject(run.unfit())?;
+                    (System::MirrorMaker, MeasuredRun::MirrorMaker(run.after(&mirrors).into()))
+                }
+                kraft::lab::SCHEMA => {
+                    (System::Kraft, MeasuredRun::Kraft(from_str::<KraftRun>(line)?.after(&krafts).into()))
+                }
+                operations::lab::SCHEMA => read_feature(&case, line)?,
+                _ => (System::ZooKeeper, MeasuredRun::ZooKeeper(LabRun::read(line)?.into())),
             };
-            match read {
-                Ok(((_, case), Some(why), _)) => suite.skipped.push(format!("line {number}: {case}: {why}")),
-                Ok((of, None, run)) => suite.cases.entry(of).or_default().push(run),
-                Err(error) => suite.skipped.push(format!("line {number}: {error}")),
-            }
-        }
-        suite
+            Ok(((system, case), run))
+        });
+        Self { cases, skipped }
     }
 }
 
 /// Reads a run of the schema that several systems share. The first letter of its case names the system.
-fn read_feature(line: &str) -> Result<((System, String), MeasuredRun), serde_json::Error> {
-    let Case { case } = serde_json::from_str(line)?;
-    let (system, run) = match case.split('-').next() {
-        Some("a" | "b" | "c" | "d") => {
-            (System::Transactions, MeasuredRun::Transactions(Box::new(TransactionsRun::read(line)?)))
-        }
-        Some("e" | "f") => (System::Operations, MeasuredRun::Operations(Box::new(OperationsRun::read(line)?))),
-        Some("g") => (System::Groups, MeasuredRun::Groups(Box::new(GroupsRun::read(line)?))),
-        _ => return Err(serde::de::Error::custom(format!("{case}: expected a case from `a-...` to `g-...`"))),
-    };
-    Ok(((system, case), run))
+fn read_feature(case: &str, line: &str) -> Result<(System, MeasuredRun), Error> {
+    Ok(match case.split('-').next().unwrap_or_default() {
+        "a" | "b" | "c" | "d" => (System::Transactions, MeasuredRun::Transactions(TransactionsRun::read(line)?.into())),
+        "e" | "f" => (System::Operations, MeasuredRun::Operations(OperationsRun::read(line)?.into())),
+        "g" => (System::Groups, MeasuredRun::Groups(GroupsRun::read(line)?.into())),
+        _ => return Err(Error::custom(format!("{case}: expected a case from `a-...` to `g-...`"))),
+    })
 }
 
 impl MeasuredRun {
@@ -193,8 +175,8 @@ impl MeasuredRun {
     /// violated.
     pub fn simulate(&self, seed: u64) -> Result<Measures, String> {
         match self {
-            Self::ZooKeeper(run) => simulate::story(run, seed).map(|story| metrics::measure(&story)),
-            Self::Kafka(run) => kafka::simulate::story(run, seed).map(|story| kafka::metrics::measure(&story)),
+            Self::ZooKeeper(run) => simulate::story(run, seed).map(|events| metrics::measure(&events)),
+            Self::Kafka(run) => kafka::simulate::story(run, seed).map(|events| kafka::metrics::measure(&events)),
             Self::MirrorMaker(run) => mirror::simulate::measures(run, seed),
             Self::Kraft(run) => kraft::simulate::measures(run, seed),
             Self::Operations(run) => operations::simulate::measures(run, seed),

@@ -1,4 +1,5 @@
-# Three combined nodes and the client hosts on one bridge, as the lab had them. The workload and schedule are appended.
+# Three combined nodes and the client hosts on one bridge, as the lab had them.
+# Further broker options, the workload and the schedule are appended.
 name: rig
 topology:
   sites: [lab]
@@ -7,7 +8,7 @@ topology:
     node2: {site: lab}
     node3: {site: lab}
     app: {site: lab}
-    remote: {site: lab}
+    CLIENTS
 cluster:
   kafka:
     mode: kraft
@@ -20,6 +21,3 @@ cluster:
     options:
       auto.create.topics.enable: false
       auto.leader.rebalance.enable: false
-      offsets.topic.num.partitions: 6
-      transaction.state.log.num.partitions: 6
-      transaction.version: LEVEL

@@ -9,8 +9,9 @@ use serde_json::Error;
 
 use super::metrics::{self, Callback, Change, Member, Partition, RunEvents};
 use super::rig::PROTOCOLS;
-use crate::fidelity::combined::{LabResponses, LabStall, MAX_SECONDS, POLL_MS, to_ms};
+use crate::fidelity::combined::{LabResponses, LabStall, MAX_SECONDS, POLL_MS};
 use crate::fidelity::metrics::Measures;
+use crate::fidelity::time::to_ms;
 
 /// A measured run.
 #[derive(Clone, Debug)]

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
 
-use crate::fidelity::combined::list;
-use crate::fidelity::metrics::{self, Branch, Measures};
+use crate::fidelity::metrics::{self, Branch, Measures, list};
 use crate::fidelity::operations::events::Stall;
+use crate::fidelity::table::labelled;
 
 /// The lab counted a time without progress as a stall if it was longer than this, in ms. Records arrive every 250 ms.
 const STALL_MS: f64 = 1_500.0;
@@ -74,64 +74,33 @@ pub enum Change {
     Lost,
 }
 
-/// A numeric metric; it is absent if the event did not happen. "The member" is the one that is cut off.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Metric {
-    /// The longest time without progress in one of the member's partitions, ms.
-    OwnStall,
-    /// The same for the other partitions.
-    OthersStall,
-    /// Another member is first assigned a partition, ms after the fault.
-    Reassigned,
-    /// The most records of one partition that other members read again.
-    ReadAgainByOthers,
-    /// The most records of one partition that the member reads again.
-    ReadAgainByMember,
-    /// The member's `onPartitionsLost` is called, ms after the heal.
-    Lost,
-    /// It is assigned partitions again, ms after the heal.
-    Rejoined,
+labelled! {
+    /// A numeric metric; it is absent if the event did not happen.
+    pub enum Metric -> str {
+        OwnStall => "cut-off member's partitions: longest stall (ms)",
+        OthersStall => "other partitions: longest stall (ms)",
+        Reassigned => "other members get partitions (ms after fault)",
+        /// The most records of one partition that other members read again.
+        ReadAgainByOthers => "other members: duplicate reads of a partition (count)",
+        ReadAgainByMember => "cut-off member: duplicate reads of a partition (count)",
+        Lost => "cut-off member: onPartitionsLost (ms after heal)",
+        Rejoined => "cut-off member: has partitions again (ms after heal)",
+    }
 }
 
-/// A result that must match exactly.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Category {
-    /// The rebalance callbacks of the member that is cut off.
-    Callbacks,
-    /// The error codes of its commits.
-    CommitErrors,
-    /// Number of records that the group skipped.
-    Skipped,
+labelled! {
+    /// A result that must match exactly.
+    pub enum Category -> str {
+        Callbacks => "cut-off member: rebalance callbacks",
+        CommitErrors => "cut-off member: errors of its commits",
+        Skipped => "records skipped",
+    }
 }
 
 impl Metric {
-    /// Returns the metric's name in reports.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::OwnStall => "cut-off member's partitions: longest stall (ms)",
-            Self::OthersStall => "other partitions: longest stall (ms)",
-            Self::Reassigned => "other members get partitions (ms after fault)",
-            Self::ReadAgainByOthers => "other members: records of a partition read again (count)",
-            Self::ReadAgainByMember => "cut-off member: records of a partition read again (count)",
-            Self::Lost => "cut-off member: onPartitionsLost (ms after heal)",
-            Self::Rejoined => "cut-off member: has partitions again (ms after heal)",
-        }
-    }
-
     /// Returns whether it is a count rather than a time.
     pub fn is_count(self) -> bool {
         matches!(self, Self::ReadAgainByOthers | Self::ReadAgainByMember)
-    }
-}
-
-impl Category {
-    /// Returns the category's name in reports.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Callbacks => "cut-off member: rebalance callbacks",
-            Self::CommitErrors => "cut-off member: errors of its commits",
-            Self::Skipped => "records skipped",
-        }
     }
 }
 
@@ -168,10 +137,6 @@ pub fn measure(run: &RunEvents) -> Measures {
         (Category::CommitErrors, list(&run.commit_errors)),
         (Category::Skipped, run.partitions.iter().map(|it| it.skipped).sum::<u64>().to_string()),
     ];
-    Measures {
-        branch: if run.callbacks.is_empty() { Branch::NoRebalance } else { Branch::Rebalanced },
-        numbers: numbers.into_iter().filter_map(|(it, value)| Some((metrics::Metric::Groups(it), value?))).collect(),
-        categories: categories.into_iter().map(|(it, value)| (metrics::Category::Groups(it), value)).collect(),
-        resolution: 0.0,
-    }
+    let branch = if run.callbacks.is_empty() { Branch::NoRebalance } else { Branch::Rebalanced };
+    Measures::new(branch, metrics::Metric::Groups, numbers).with(metrics::Category::Groups, categories)
 }

@@ -12,7 +12,8 @@ use faultline_types::time::{Instant, Span};
 
 use super::lab::GroupsRun;
 use super::metrics::Member;
-use crate::fidelity::combined::{self, REMOTE_CUT, span};
+use crate::fidelity::combined::{self, REMOTE_CUT};
+use crate::fidelity::time::span;
 
 /// The rebalance protocols, each with the consumer property that selects it.
 pub const PROTOCOLS: [(&str, &str); 3] = [
@@ -87,7 +88,8 @@ workload:
             show_span(at),
             show_span(length),
         );
-        let scenario = combined::scenario(&run.case, &run.kafka, TxnVersion::V2, &rest)?;
+        let options = combined::coordinator_options(TxnVersion::V2);
+        let scenario = combined::scenario(&run.case, &run.kafka, &["remote"], &options, &rest)?;
         let group = groups[run.protocol].clone();
         let members = scenario.deployment().processes.into_iter().filter(
             |it| matches!(&it.kind, ProcessKind::Consumer { group: Some(own), .. } if own.to_string() == group),

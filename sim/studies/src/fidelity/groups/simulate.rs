@@ -1,20 +1,20 @@
 //! Simulates the rig of a measured run, and summarises it as the lab summarised the real one.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use faultline_scenario::deployment::Deployment;
-use faultline_types::id::{ProcessId, Topic, TopicPartition};
+use faultline_types::id::{Topic, TopicPartition};
 use faultline_types::kafka::protocol::ErrorCode;
-use faultline_types::observation::{Observation, Observed};
+use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
 use super::lab::GroupsRun;
 use super::metrics::{Callback, Change, Member, Partition, RunEvents, measure};
 use super::rig::{PARTITIONS, PROTOCOLS, Rig};
-use crate::fidelity::combined::{self, Leaders, Watch, ms_after};
+use crate::fidelity::combined;
 use crate::fidelity::metrics::Measures;
 use crate::fidelity::operations::events::Stall;
-use crate::fidelity::simulate::arbitrary;
+use crate::fidelity::recorder::Recorder;
+use crate::fidelity::time::arbitrary;
 
 /// Time by which every member must have read a record.
 const READY_BY: Span = Span::from_secs(90);
@@ -23,46 +23,26 @@ const STEADY: Span = Span::from_secs(12);
 /// Longest time that the lab's script took on top of that, to notice the reads and to apply the packet filters.
 const SCRIPT_DELAY: Span = Span::from_ms(500);
 
-/// Watches a start-up until the three members of every group have read a record.
-struct StartUp {
-    deployment: Deployment,
-    leaders: Leaders,
-    first_reads: BTreeMap<ProcessId, Instant>,
-}
-
-impl StartUp {
-    fn ready(&self) -> Option<Instant> {
-        self.first_reads.values().max().copied().filter(|_| self.first_reads.len() >= 3 * PROTOCOLS.len())
-    }
-}
-
-impl Watch for StartUp {
-    fn observe(&mut self, seen: &Observed) {
-        self.leaders.observe(&self.deployment, seen);
-        if matches!(seen.what, Observation::Poll { .. }) {
-            self.first_reads.entry(seen.process).or_insert(seen.at);
-        }
-    }
-
-    fn is_done(&self, now: Instant) -> bool {
-        self.ready().is_some() || now >= Instant::ZERO + READY_BY
-    }
-}
-
 /// Returns the rig of a measured run, with the coordinator and the time of the fault that result from this seed's
 /// start-up.
 ///
 /// # Errors
 /// The rig cannot be expressed, or the groups do not start.
 pub fn rig(run: &GroupsRun, seed: u64) -> Result<Rig, String> {
-    let trial = Rig::new(run, &PROTOCOLS.map(|(name, _)| format!("{name}-0")), Instant::ZERO + READY_BY)?.scenario;
-    let mut start_up =
-        StartUp { deployment: trial.deployment(), leaders: Leaders::default(), first_reads: BTreeMap::new() };
-    combined::probe(&trial, seed, &mut start_up);
-    let ready = start_up.ready().ok_or("a member read no record")?;
-    let [.., coordinator] = start_up.leaders.nodes()?;
-    let groups = PROTOCOLS.iter().map(|(name, _)| start_up.leaders.key_at(Topic::CONSUMER_OFFSETS, name, coordinator));
+    let draft = Rig::new(run, &PROTOCOLS.map(|(name, _)| format!("{name}-0")), Instant::ZERO + READY_BY)?.scenario;
+    let mut probe = Recorder::probe(&draft, seed);
+    probe.run_until(|probe| ready(probe).is_some() || probe.run.now() >= Instant::ZERO + READY_BY);
+    let ready = ready(&probe).ok_or("a member read no record")?;
+    let [.., coordinator] = combined::nodes(probe.leaders.active_controller()?);
+    let groups = PROTOCOLS.iter().map(|(name, _)| probe.leaders.key_at(Topic::CONSUMER_OFFSETS, name, coordinator));
     Rig::new(run, &groups.collect::<Result<Vec<_>, _>>()?, ready + STEADY + arbitrary(SCRIPT_DELAY, seed))
+}
+
+/// Returns the time by which the three members of every group had read a record.
+fn ready(probe: &Recorder) -> Option<Instant> {
+    let mut readers = BTreeSet::new();
+    let polls = probe.observations().map(|(_, seen)| seen).filter(|seen| matches!(seen.what, Observation::Poll { .. }));
+    polls.filter(|seen| readers.insert(seen.process)).nth(3 * PROTOCOLS.len() - 1).map(|seen| seen.at)
 }
 
 /// Simulates the rig of a measured run and computes its metrics.
@@ -71,20 +51,22 @@ pub fn rig(run: &GroupsRun, seed: u64) -> Result<Rig, String> {
 /// The rig cannot be expressed, or an invariant was violated that no known bug of the measured version explains.
 pub fn measures(run: &GroupsRun, seed: u64) -> Result<Measures, String> {
     let rig = rig(run, seed)?;
-    let mut recorder = Recorder {
-        rig: &rig,
-        logs: (0..PARTITIONS).map(|_| Log::default()).collect(),
-        owned: BTreeSet::new(),
-        events: RunEvents { heal: run.events.heal, ..RunEvents::default() },
-    };
-    let end = ms_after(rig.cut, combined::run(&rig.scenario, seed, &mut recorder)?);
-    let partitions = recorder.logs.into_iter().map(|log| log.summary(end)).collect();
-    Ok(measure(&RunEvents { partitions, ..recorder.events }))
+    let mut recorder = Recorder::new(&rig.scenario, seed, rig.cut);
+    recorder.advance_to(recorder.run.faults_end());
+    recorder.check()?;
+    let mut group = Group::default();
+    for (at, seen) in recorder.observations() {
+        if let Some(member) = rig.members.get(&seen.process) {
+            group.observe(at, *member, &seen.what);
+        }
+    }
+    let partitions = group.logs.map(|log| log.summary(recorder.now())).into();
+    Ok(measure(&RunEvents { heal: run.events.heal, partitions, ..group.events }))
 }
 
-struct Recorder<'a> {
-    rig: &'a Rig,
-    logs: Vec<Log>,
+#[derive(Default)]
+struct Group {
+    logs: [Log; PARTITIONS],
     /// The partitions that each member has.
     owned: BTreeSet<(Member, TopicPartition)>,
     events: RunEvents,
@@ -117,11 +99,10 @@ impl Log {
     }
 }
 
-impl Watch for Recorder<'_> {
-    fn observe(&mut self, seen: &Observed) {
-        let Some(&member) = self.rig.members.get(&seen.process) else { return };
-        let (at, owned) = (ms_after(self.rig.cut, seen.at), self.owned.len());
-        let change = match &seen.what {
+impl Group {
+    fn observe(&mut self, at: f64, member: Member, what: &Observation) {
+        let owned = self.owned.len();
+        let change = match what {
             Observation::Assigned { partitions, .. } => {
                 self.owned.extend(partitions.iter().map(|partition| (member, *partition)));
                 Change::Assigned
@@ -145,9 +126,5 @@ impl Watch for Recorder<'_> {
         if at > 0.0 && self.owned.len() != owned {
             self.events.callbacks.push(Callback { at, member, change });
         }
-    }
-
-    fn is_done(&self, _now: Instant) -> bool {
-        false
     }
 }

@@ -1,11 +1,10 @@
-use faultline_scenario::Scenario;
-
 use super::GROUPS_4_1_1;
 use super::lab::GroupsRun;
 use super::metrics::{Category, Member, Metric};
 use super::simulate;
 use crate::fidelity::metrics::{self, Measures};
-use crate::fidelity::suite::{Suite, System};
+use crate::fidelity::suite::System;
+use crate::fidelity::testing::{assert_round_trips, assert_skipped, cases};
 
 fn line(case: &str) -> &'static str {
     GROUPS_4_1_1.lines().find(|line| line.contains(case)).expect("it was measured")
@@ -26,11 +25,7 @@ fn the_metrics_of_a_measured_run_are_those_of_its_record() {
 
 #[test]
 fn every_measured_case_is_repeated_by_its_rig() {
-    let suite = Suite::read(GROUPS_4_1_1);
-    assert_eq!(suite.skipped, Vec::<String>::new());
-    assert_eq!(suite.cases.values().map(Vec::len).sum::<usize>(), 18);
-    for (seed, ((system, case), runs)) in (0..).zip(&suite.cases) {
-        assert_eq!(*system, System::Groups);
+    for (seed, (case, runs)) in (0..).zip(cases(GROUPS_4_1_1, System::Groups, 18)) {
         let (real, simulated) =
             (runs[0].measures(), runs[0].simulate(seed).unwrap_or_else(|it| panic!("{case}: {it}")));
         assert_eq!((simulated.branch, &simulated.categories), (real.branch, &real.categories), "{case}");
@@ -49,7 +44,7 @@ fn the_name_of_a_case_adds_a_member_that_joins_during_the_fault() {
     let run = GroupsRun::read(&line("60s-consumer").replace("60s-consumer", "60s-join-consumer")).expect("it is a run");
     let rig = simulate::rig(&run, 0).expect("it has a rig");
     assert!(rig.members.values().eq(&[Member::A, Member::B, Member::C, Member::D]));
-    assert_eq!(Scenario::parse("rig.yaml", &rig.scenario.to_yaml()).as_ref(), Ok(&rig.scenario));
+    assert_round_trips(&rig.scenario);
     let simulated = simulate::measures(&run, 0).expect("it has a rig");
     assert!((10_000.0..45_000.0).contains(&number(&simulated, Metric::Reassigned)), "{simulated:?}");
 }
@@ -61,7 +56,6 @@ fn a_line_that_cannot_be_simulated_is_skipped_with_the_reason() {
         ("\"t_heal\":60.04", "\"t_heal\":0", "expected 0 < `t_heal`"),
         ("\"owner\":\"C\"", "\"owner\":\"E\"", "unknown variant `E`"),
     ] {
-        let Suite { cases, skipped } = Suite::read(&line("60s-consumer").replace(from, to));
-        assert!(cases.is_empty() && skipped.len() == 1 && skipped[0].contains(reason), "{to}: {skipped:?}");
+        assert_skipped(&line("60s-consumer").replace(from, to), reason);
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::story::{AfterHeal, Clients, RunEvents, Site, Znodes};
+use super::events::{AfterHeal, Clients, RunEvents, Site, Znodes};
 
 /// The `schema` of such runs.
 pub const SCHEMA: &str = "kafka-run/1";

@@ -6,16 +6,13 @@ use std::collections::BTreeMap;
 
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::{Broker, Cluster, Kafka, ZooKeeper, ZooKeeperServer};
-use faultline_scenario::expect::Expect;
 use faultline_scenario::fault::{Fault, HostSelector, Place, Ports, ProcessSelector, Route};
-use faultline_scenario::monitoring::Monitoring;
 use faultline_scenario::netem::Netem;
-use faultline_scenario::scenario::{Phases, Restart, Rollback, Tcp};
+use faultline_scenario::scenario::{Phases, Restart, Rollback};
 use faultline_scenario::schedule::Planned;
-use faultline_scenario::topology::{Clock, Disk, Host, Link, SiteId, Topology};
-use faultline_scenario::units::Share;
+use faultline_scenario::topology::{Clock, Disk, Host, SiteId, Topology};
 use faultline_scenario::workload::{ClientGroup, Workload};
-use faultline_types::id::{BrokerId, ClusterId, HostId, Sid};
+use faultline_types::id::{BrokerId, HostId, Sid};
 use faultline_types::kafka::config::{BrokerConfig, ConsumerConfig, ProducerConfig};
 use faultline_types::kafka::release::KafkaRelease;
 use faultline_types::ports::KAFKA_PORT;
@@ -23,9 +20,10 @@ use faultline_types::time::Span;
 use faultline_types::zk::config::ZooKeeperConfig;
 use faultline_types::zk::release::ZooKeeperRelease;
 
+use super::events::Site;
 use super::lab::{KafkaRun, Starts};
-use super::story::Site;
-use crate::fidelity::rig::{BRIDGE, HEAD_START, RAM_DISK, START_UP};
+use crate::fidelity::testbed::{self, BRIDGE, HEAD_START, RAM_DISK, START_UP};
+use crate::fidelity::time::{span, span_us};
 
 /// Time from the last process start until faults begin. Topics are created, and traffic flows for 10 s.
 const STEADY: Span = Span::from_secs(20);
@@ -58,9 +56,9 @@ const EARLIER_CUT: (Span, Span) = (Span::from_secs(46), Span::from_secs(60));
 /// # Errors
 /// The run cannot be expressed as a scenario.
 pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
-    let duration = Span::from_us((run.duration_ms().max(0.0) * 1_000.0) as u64);
+    let duration = span_us(run.duration_ms());
     let starts = run.starts();
-    let least = starts.least().map_or(Span::ZERO, |took| beyond(took, START_UP));
+    let least = beyond(starts.least(), Span::ZERO);
     let start_up = (START_UP.0 + least, START_UP.1 + least);
     let Events { faults, supervised, started } = events(run)?;
     let earlier = run.nth_in_cluster.is_some_and(|nth| nth > 1).then(|| {
@@ -70,27 +68,14 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
         Planned::new(Span::ZERO, EARLIER_CUT.0, same.cloned().unwrap_or_else(cut_between_brokers))
     });
     let at = if earlier.is_some() { at + EARLIER_CUT.0 + EARLIER_CUT.1 } else { at };
-    let faults: Vec<Planned> = faults
-        .into_iter()
-        .map(|fault| {
-            let late = extra_downtime(&fault, &starts, start_up);
-            Planned::new(at, duration + late, fault)
-        })
-        .collect();
-    let late =
-        started.and_then(|broker| starts.brokers.get(&broker)).map_or(Span::ZERO, |took| beyond(*took, start_up));
+    let plan = |fault| Planned::new(at, duration + beyond(start_up_after(&fault, &starts), least), fault);
+    let faults: Vec<Planned> = faults.into_iter().map(plan).collect();
+    let late = beyond(started.and_then(|broker| starts.brokers.get(&broker).copied()), least);
     let longest = faults.iter().map(|fault| fault.duration).max().unwrap_or(duration);
-    let supervisor = SUPERVISOR + starts.later.map_or(Span::ZERO, |took| beyond(took, start_up));
+    let supervisor = SUPERVISOR + beyond(starts.later, least);
     Ok(Scenario {
-        name: "rig".to_owned(),
-        description: format!("The rig of the measured case {}.", run.case),
-        topology: topology(run),
-        cluster: cluster(run)?,
-        workload: workload(run)?,
         supervisor: if supervised { Restart::After(supervisor) } else { Restart::Never },
         start_up,
-        broker_start_up: None,
-        tcp: Tcp::default(),
         phases: Phases {
             warm_up: HEAD_START + start_up.1 + STEADY,
             faults: at + longest.max(duration + late),
@@ -100,34 +85,24 @@ pub fn scenario(run: &KafkaRun, at: Span) -> Result<Scenario, String> {
             random_timers: false,
         },
         faults: earlier.into_iter().chain(faults).collect(),
-        chaos: None,
-        expect: Expect::default(),
-        monitoring: Monitoring { hosts: Some(Vec::new()), ..Monitoring::default() },
         rollback: Rollback { restart: started.map(broker).into_iter().collect() },
-        demonstrates: None,
-        not_simulated: Vec::new(),
-        cluster_id: ClusterId::default(),
-        cluster_name: String::new(),
-        others: Vec::new(),
-        mirrors: Vec::new(),
-        applications: None,
-        guests: Default::default(),
+        ..testbed::assemble(&run.case, topology(run), cluster(run)?, workload(run)?)
     })
 }
 
-/// Returns the amount by which a startup of `ms` exceeds the mean of `start_up`.
-fn beyond(ms: f64, start_up: (Span, Span)) -> Span {
-    Span::from_ms(ms.max(0.0) as u64).saturating_sub((start_up.0 + start_up.1).scaled(1, 2))
+/// Returns the amount by which a startup of `ms` exceeds the mean of [`START_UP`], once that is delayed by `delay`.
+fn beyond(ms: Option<f64>, delay: Span) -> Span {
+    ms.map_or(Span::ZERO, span).saturating_sub((START_UP.0 + START_UP.1) / 2 + delay)
 }
 
-/// Returns the extra downtime that makes a killed process come back when it did in the measured run.
-fn extra_downtime(fault: &Fault, starts: &Starts, start_up: (Span, Span)) -> Span {
-    let took = match fault {
-        Fault::Kill { process: ProcessSelector::Broker(id) } => starts.brokers.get(&(id.0 as u8)),
-        Fault::Kill { process: ProcessSelector::ZooKeeper(sid) } => starts.servers.get(&sid.0),
+/// Returns the measured startup time of the process that `fault` kills. The rig keeps a slow process down for longer,
+/// so that it comes back when it did in the measured run.
+fn start_up_after(fault: &Fault, starts: &Starts) -> Option<f64> {
+    match fault {
+        Fault::Kill { process: ProcessSelector::Broker(id) } => starts.brokers.get(&(id.0 as u8)).copied(),
+        Fault::Kill { process: ProcessSelector::ZooKeeper(sid) } => starts.servers.get(&sid.0).copied(),
         _ => None,
-    };
-    took.map_or(Span::ZERO, |took| beyond(*took, start_up))
+    }
 }
 
 fn broker(id: u8) -> ProcessSelector {
@@ -148,16 +123,9 @@ fn topology(run: &KafkaRun) -> Topology {
     let brokers = run.topology.brokers.iter().map(|(id, site)| host(format!("kafka{id}"), *site));
     let servers = run.topology.zookeepers.iter().map(|(id, site)| host(format!("zk{id}"), *site));
     let clients = Site::ALL.iter().map(|site| host("app".to_owned(), *site));
-    let delay = BRIDGE * 2 + Span::from_us((run.topology.one_way_ms.max(0.0) * 1_000.0) as u64);
+    let delay = BRIDGE * 2 + span_us(run.topology.one_way_ms);
     let wan = Netem { jitter: JITTER, keep_order: true, ..Netem::delay(delay) };
-    let link = |from, to| Link { from: SiteId(from), to: SiteId(to), netem: wan.clone() };
-    Topology {
-        sites: Site::ALL.iter().map(|site| site.name().to_lowercase()).collect(),
-        hosts: brokers.chain(servers).chain(clients).collect(),
-        lan: Netem::delay(BRIDGE * 2),
-        loopback: Netem::delay(Topology::LOOPBACK_DELAY),
-        links: vec![link(0, 1), link(1, 0)],
-    }
+    testbed::two_sites(Site::ALL.map(Site::name), brokers.chain(servers).chain(clients).collect(), BRIDGE * 2, &wan)
 }
 
 /// Returns a site's client host.
@@ -194,10 +162,9 @@ fn cluster(run: &KafkaRun) -> Result<Cluster, String> {
     let zookeeper_release = ZooKeeperRelease::parse(&run.versions.zookeeper).map_err(unknown)?;
     let kafka_release = KafkaRelease::parse(&run.versions.kafka).map_err(unknown)?;
     let servers = servers(run);
-    let (mut zookeeper, mut config) = (
-        ZooKeeperConfig { tick_time: 2_000, init_limit: LIMITS.0, sync_limit: LIMITS.1, ..zookeeper_release.server() },
-        kafka_release.broker(),
-    );
+    let mut zookeeper =
+        ZooKeeperConfig { tick_time: 2_000, init_limit: LIMITS.0, sync_limit: LIMITS.1, ..zookeeper_release.server() };
+    let mut config = kafka_release.broker();
     for (name, value) in settings(run) {
         if name.contains('.') {
             config.set(name, &value).map_err(|error| error.to_string())?;
@@ -267,17 +234,11 @@ fn workload(run: &KafkaRun) -> Result<Workload, String> {
         partitions: number("partitions")? as u16,
         replication_factor: number("rf")? as u16,
         records_per_second: number("records_per_s")?,
-        bursts: None,
         record_size: number("record_bytes")?,
-        end_offsets_every: None,
-        skew: Share::NONE,
-        auto_create_topics: false,
-        stands_by: false,
         admin: clients(run, Site::London),
         producers: Site::ALL.iter().flat_map(producers).collect(),
         consumers: Site::ALL.iter().map(consumer).collect(),
-        sessions: Vec::new(),
-        named_topics: Vec::new(),
+        ..testbed::no_workload()
     })
 }
 
@@ -290,20 +251,16 @@ struct Events {
     started: Option<u8>,
 }
 
-fn sites() -> [Place; 2] {
-    Site::ALL.map(|site| Place::Site(SiteId(site as u16)))
-}
-
 /// Returns a partition between the sites on the Kafka port only; ZooKeeper stays reachable.
 fn cut_between_brokers() -> Fault {
-    let [london, frankfurt] = sites();
+    let [london, frankfurt] = testbed::SITES;
     let ports = Ports { src: vec![KAFKA_PORT], dst: vec![KAFKA_PORT] };
     Fault::cut(Route { ports, ..Route::between(london, frankfurt) })
 }
 
 /// Derives the faults from the case name, since the measurements record them nowhere else.
 fn events(run: &KafkaRun) -> Result<Events, String> {
-    let [london, frankfurt] = sites();
+    let [london, frankfurt] = testbed::SITES;
     let victim = || {
         let id = run.victim.ok_or_else(|| "the run has no `victim`".to_owned())?;
         let host =

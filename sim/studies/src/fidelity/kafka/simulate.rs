@@ -1,24 +1,20 @@
 //! Simulates the rig of a measured Kafka run and reports what the lab would have recorded.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::ControlFlow;
-use std::sync::Arc;
 
 use faultline_analysis::verdict::losses::Losses;
-use faultline_run::run::Run;
-use faultline_scenario::deployment::{Deployment, ProcessKind};
-use faultline_scenario::schedule::Schedule;
 use faultline_scenario::{Scenario, Seeds};
-use faultline_types::id::{BrokerId, HostId, ProcessId, TopicPartition};
+use faultline_types::id::{BrokerId, ProcessId, TopicPartition};
 use faultline_types::observation::{Observation, Observed, ServedState, ZkRole};
 use faultline_types::time::{Instant, Span};
 
-use super::clients::{Consumed, Produced};
+use super::events::{Clients, Producer, RunEvents, Site};
 use super::lab::KafkaRun;
 use super::rig;
 use super::store::Store;
-use super::story::{AfterHeal, Clients, RunEvents, Site};
-use crate::fidelity::simulate::{Record, arbitrary, ms, unexpected, watch};
+use crate::fidelity::operations::events::Stall;
+use crate::fidelity::recorder::{Monitor, Progress, Recorder};
+use crate::fidelity::time::{arbitrary, longest_gap, ms, span, track};
 
 /// Time allowed for recovery after the fault ends, as in the measured runs. The first value applies to faults shorter
 /// than [`LONG_FAULT`], the second to longer faults.
@@ -28,6 +24,10 @@ const LONG_FAULT: Span = Span::from_secs(100);
 /// Time the cluster must stay healthy before a run ends, because ISR shrinks that waited for ZooKeeper are written
 /// late.
 const QUIET: Span = Span::from_secs(7);
+/// A producer records gaps from this time on, in ms after the fault.
+const PRODUCER_GAPS_FROM: f64 = -5_000.0;
+/// A consumer records only gaps longer than this, in ms.
+const MIN_CONSUMER_GAP: f64 = 1_000.0;
 /// Period of an idle broker's slowest timer, the check for lagging replicas. A fault begins at a random point of this
 /// period.
 const PERIOD: Span = Span::from_secs(15);
@@ -43,10 +43,9 @@ const START_UP_STEP: u64 = 1_000_000;
 /// The rig cannot be expressed, or no startup seed makes that broker the controller.
 pub fn scenario(run: &KafkaRun, seed: u64) -> Result<(Scenario, Seeds), String> {
     let mut scenario = rig::scenario(run, arbitrary(PERIOD, seed))?;
-    let (shared, deployment) = (Arc::new(scenario.clone()), scenario.deployment());
-    let wanted = deployment.broker(BrokerId(i32::from(run.controller0)));
+    let wanted = scenario.deployment().broker(BrokerId(i32::from(run.controller0)));
     let seeds = (0..START_UPS).map(|attempt| seed + attempt * START_UP_STEP);
-    let start_up = seeds.into_iter().find(|start_up| first_controller(&shared, *start_up) == wanted);
+    let start_up = seeds.into_iter().find(|start_up| first_controller(&scenario, *start_up) == wanted);
     let start_up = start_up.ok_or_else(|| format!("broker {} never becomes the controller", run.controller0))?;
     let hint = format!(" Broker {} is the controller with `--start-up-seed {start_up}`.", run.controller0);
     scenario.description.push_str(&hint);
@@ -54,20 +53,9 @@ pub fn scenario(run: &KafkaRun, seed: u64) -> Result<(Scenario, Seeds), String> 
 }
 
 /// Returns the process that first becomes the controller.
-fn first_controller(scenario: &Arc<Scenario>, start_up: u64) -> Option<ProcessId> {
-    let first = std::cell::Cell::new(None);
-    Run::new(Arc::clone(scenario), start_up, &Schedule::default()).finish(
-        &mut |seen: &Observed| {
-            if first.get().is_none() && matches!(seen.what, Observation::ActiveController { active: true }) {
-                first.set(Some(seen.process));
-            }
-        },
-        &mut |checkpoint| {
-            let over = first.get().is_some() || checkpoint.at >= Instant::ZERO + scenario.phases.warm_up;
-            if over { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-        },
-    );
-    first.get()
+fn first_controller(scenario: &Scenario, start_up: u64) -> Option<ProcessId> {
+    let is_elected = |what: &Observation| matches!(what, Observation::ActiveController { active: true });
+    Recorder::probe(scenario, start_up).find(scenario.phases.warm_up, is_elected).map(|seen| seen.process)
 }
 
 /// Simulates the rig of a measured run and returns the summary of its events.
@@ -77,39 +65,49 @@ fn first_controller(scenario: &Arc<Scenario>, start_up: u64) -> Option<ProcessId
 /// known bug of the measured versions explains.
 pub fn story(run: &KafkaRun, seed: u64) -> Result<RunEvents, String> {
     let (scenario, seeds) = scenario(run, seed)?;
-    let schedule = Schedule::draw(&scenario, seed);
-    let deployment = scenario.deployment();
-    let defects = scenario.cluster.zookeeper.defects.union(scenario.cluster.kafka.defects);
-    let mut recorder = Recorder::new(&scenario, &deployment, run);
-    let finished = watch(Run::new(scenario, seeds, &schedule).beyond_violations(), &mut recorder);
-    if recorder.controller_at_fault != deployment.broker(BrokerId(i32::from(run.controller0))) {
+    let mut health = Health::new(&scenario, run);
+    let mut recorder = Recorder::new(&scenario, seeds, health.fault);
+    recorder.follow(&mut health);
+    if health.controller_at_fault != recorder.run.deployment().broker(BrokerId(i32::from(run.controller0))) {
         return Err("the intended broker was not the controller when the fault began".to_owned());
     }
-    match unexpected(&finished, defects) {
-        Some(what) => Err(what),
-        None => Ok(recorder.finish()),
+    recorder.check()?;
+    Ok(RunEvents {
+        recovered: health.events.after_heal.everything().is_some(),
+        all_started_anew: run.all_started_anew(),
+        znodes: health.store.since,
+        stale: Some(health.stale()),
+        missing: Some(health.losses.count()),
+        clients: clients(&recorder),
+        ..health.events
+    })
+}
+
+/// Returns the results of each site's clients, which the rig lists in the order of the sites.
+fn clients(recorder: &Recorder) -> BTreeMap<Site, Clients> {
+    let mut producers = recorder.producers().map(|(_, progress)| producer(progress));
+    let counts = |gap: &Stall| gap.ends >= 0.0 && gap.length() > MIN_CONSUMER_GAP;
+    let clients = recorder.consumers().map(|(_, consumer)| Clients {
+        consumer_outage_ms: longest_gap(&consumer.times, counts).unwrap_or(0.0),
+        patient: producers.next().unwrap_or_default(),
+        impatient: producers.next().unwrap_or_default(),
+    });
+    Site::ALL.into_iter().zip(clients).collect()
+}
+
+fn producer(progress: &Progress) -> Producer {
+    let outage = |times: &Vec<f64>| longest_gap(times, |gap| gap.begins >= PRODUCER_GAPS_FROM).unwrap_or(0.0);
+    Producer {
+        outage_ms: outage(&progress.times),
+        longest_outage_of_a_partition_ms: progress.by_partition.values().map(outage).fold(0.0, f64::max),
+        failed: progress.failures.len() as u64,
+        first_error: progress.failures.first().cloned(),
     }
 }
 
-/// Tracks whether a condition holds, and since when.
-#[derive(Clone, Copy, Debug, Default)]
-struct Held {
-    /// Start of the current period in which it holds, which may precede the fault.
-    since: Option<Instant>,
-}
-
-impl Held {
-    fn set(&mut self, at: Instant, holds: bool) {
-        self.since = if holds { self.since.or(Some(at)) } else { None };
-    }
-
-    /// Returns the time at which the condition began to hold, in ms after `heal`; 0 if it already held then.
-    fn after(self, heal: Instant) -> Option<f64> {
-        self.since.map(|since| if since > heal { ms(since - heal) } else { 0.0 })
-    }
-}
-
-struct Recorder {
+/// The state of the brokers and ZooKeeper servers.
+#[derive(Default)]
+struct Health {
     fault: Instant,
     heal: Instant,
     recovery_deadline: Instant,
@@ -124,38 +122,18 @@ struct Recorder {
     store: Store,
     /// The partition states that each broker serves to clients.
     served: BTreeMap<ProcessId, BTreeMap<TopicPartition, ServedState>>,
-    producers: BTreeMap<ProcessId, (Site, bool, Produced)>,
-    consumers: BTreeMap<ProcessId, (Site, Consumed)>,
     losses: Losses,
-    quorum: Held,
-    all_serve: Held,
-    registered: Held,
-    one_controller: Held,
-    full: Held,
-    healthy: Held,
-    story: RunEvents,
+    healthy_since: Option<Instant>,
+    events: RunEvents,
 }
 
-impl Recorder {
-    fn new(scenario: &Scenario, deployment: &Deployment, run: &KafkaRun) -> Self {
+impl Health {
+    fn new(scenario: &Scenario, run: &KafkaRun) -> Self {
+        let deployment = scenario.deployment();
         let at = scenario.faults.iter().map(|fault| fault.at).max().unwrap_or_default();
         let fault = Instant::ZERO + scenario.phases.warm_up + at;
-        let duration = Span::from_ms(run.duration_ms().max(0.0) as u64);
+        let duration = span(run.duration_ms());
         let heal = fault + duration;
-        let site = |host: HostId| Site::ALL[usize::from(scenario.topology.hosts[usize::from(host.0)].site.0)];
-        let (mut producers, mut consumers) = (BTreeMap::new(), BTreeMap::new());
-        for process in &deployment.processes {
-            match &process.kind {
-                ProcessKind::Producer { ordinal, .. } => {
-                    let patient = ordinal % 2 == 0;
-                    producers.insert(process.id, (site(process.host), patient, Produced::default()));
-                }
-                ProcessKind::Consumer { .. } => {
-                    consumers.insert(process.id, (site(process.host), Consumed::default()));
-                }
-                _ => {}
-            }
-        }
         Self {
             fault,
             heal,
@@ -163,21 +141,9 @@ impl Recorder {
             partitions: scenario.workload.all_partitions().count(),
             brokers: scenario.cluster.kafka.brokers.len(),
             servers: deployment.zookeepers().map(|(_, process)| (process, None)).collect(),
-            controllers: BTreeSet::new(),
             counted: fault,
-            controller_at_fault: None,
-            store: Store::default(),
             served: deployment.brokers().map(|(_, process)| (process, BTreeMap::new())).collect(),
-            producers,
-            consumers,
-            losses: Losses::default(),
-            quorum: Held::default(),
-            all_serve: Held::default(),
-            registered: Held::default(),
-            one_controller: Held::default(),
-            full: Held::default(),
-            healthy: Held::default(),
-            story: RunEvents { all_started_anew: run.all_started_anew(), ..RunEvents::default() },
+            ..Self::default()
         }
     }
 
@@ -186,9 +152,9 @@ impl Recorder {
         if now > self.counted {
             let past = ms(now - self.counted);
             match self.controllers.len() {
-                0 => self.story.no_controller += past,
+                0 => self.events.no_controller += past,
                 1 => {}
-                _ => self.story.two_controllers += past,
+                _ => self.events.two_controllers += past,
             }
             self.counted = now;
         }
@@ -201,7 +167,7 @@ impl Recorder {
         } else {
             self.controllers.remove(&broker);
         }
-        self.one_controller.set(at, self.controllers.len() == 1);
+        track(&mut self.events.after_heal.one_controller, ms(at.since(self.heal)), self.controllers.len() == 1);
     }
 
     fn set_role(&mut self, at: Instant, server: ProcessId, role: Option<ZkRole>) {
@@ -209,10 +175,10 @@ impl Recorder {
         let serving = |role: &&Option<ZkRole>| matches!(role, Some(ZkRole::Leading | ZkRole::Following));
         let (count, all) = (self.servers.values().filter(serving).count(), self.servers.len());
         let led = self.servers.values().any(|role| *role == Some(ZkRole::Leading));
-        self.quorum.set(at, led && count > all / 2);
-        self.all_serve.set(at, led && count == all);
-        if at >= self.fault && self.quorum.since.is_none() {
-            self.story.quorum_lost.get_or_insert(ms(at - self.fault));
+        track(&mut self.events.after_heal.zookeeper_quorum, ms(at.since(self.heal)), led && count > all / 2);
+        track(&mut self.events.after_heal.zookeeper_all, ms(at.since(self.heal)), led && count == all);
+        if at >= self.fault && self.events.after_heal.zookeeper_quorum.is_none() {
+            self.events.quorum_lost.get_or_insert(ms(at - self.fault));
         }
     }
 
@@ -227,46 +193,21 @@ impl Recorder {
         self.served.values().map(|states| states.values().filter(is_old).count() as u64).sum()
     }
 
-    fn written(&self) -> Option<f64> {
-        let last = self.producers.values().map(|(.., produced)| produced.written(self.partitions));
-        let last = last.collect::<Option<Vec<_>>>()?.into_iter().max()?;
-        Some(ms(last - self.heal))
-    }
-
-    fn after_heal(&self) -> AfterHeal {
-        AfterHeal {
-            zookeeper_quorum: self.quorum.after(self.heal),
-            zookeeper_all: self.all_serve.after(self.heal),
-            brokers_registered: self.registered.after(self.heal),
-            one_controller: self.one_controller.after(self.heal),
-            isr_full: self.full.after(self.heal),
-            all_partitions_written: self.written(),
-        }
-    }
-
-    fn finish(mut self) -> RunEvents {
-        self.story.after_heal = self.after_heal();
-        self.story.recovered = self.story.after_heal.everything().is_some();
-        self.story.znodes = self.store.since;
-        self.story.stale = Some(self.stale());
-        self.story.missing = Some(self.losses.count());
-        let mut clients: BTreeMap<Site, Clients> = BTreeMap::new();
-        for (site, patient, produced) in self.producers.into_values() {
-            let clients = clients.entry(site).or_default();
-            *(if patient { &mut clients.patient } else { &mut clients.impatient }) = produced.into_events();
-        }
-        for (site, consumed) in self.consumers.into_values() {
-            clients.entry(site).or_default().consumer_outage_ms = ms(consumed.outage);
-        }
-        self.story.clients = clients;
-        self.story
+    /// Returns the time after the heal by which every partition had acknowledged a record to every producer.
+    fn written(&self, recorder: &Recorder) -> Option<f64> {
+        let heal = recorder.time(self.heal);
+        let partitions = recorder.producers().flat_map(|(_, progress)| progress.by_partition.values());
+        let first: Vec<&f64> =
+            partitions.filter_map(|times| times.get(times.partition_point(|at| *at < heal))).collect();
+        let is_complete = first.len() == self.partitions * recorder.producers().count();
+        first.into_iter().map(|at| at - heal).reduce(f64::max).filter(|_| is_complete)
     }
 }
 
-impl Record for Recorder {
+impl Monitor for Health {
     fn observe(&mut self, seen: &Observed) {
         self.losses.observe(seen);
-        let (at, process) = (seen.at, seen.process);
+        let Observed { at, process, .. } = *seen;
         match &seen.what {
             // Ignore the replayed earlier fault, if any.
             Observation::FaultBegin { .. } if at >= self.fault => {
@@ -286,39 +227,34 @@ impl Record for Recorder {
             Observation::ActiveController { active } => self.set_controller(at, process, *active),
             Observation::ZkApply { txn, .. } => {
                 self.store.apply(txn);
-                self.registered.set(at, self.store.has_registered(self.brokers));
-                self.full.set(at, self.store.is_full(self.partitions, self.brokers));
+                track(
+                    &mut self.events.after_heal.brokers_registered,
+                    ms(at.since(self.heal)),
+                    self.store.has_registered(self.brokers),
+                );
+                track(
+                    &mut self.events.after_heal.isr_full,
+                    ms(at.since(self.heal)),
+                    self.store.is_full(self.partitions, self.brokers),
+                );
             }
             Observation::MetadataServed { states } => {
                 let served = self.served.entry(process).or_default();
                 served.extend(states.iter().map(|state| (state.partition, state.clone())));
             }
-            Observation::SendOk { partition, .. } => {
-                if let Some((.., produced)) = self.producers.get_mut(&process) {
-                    produced.acknowledged(at, *partition, (self.fault, self.heal));
-                }
-            }
-            Observation::SendFail { error, .. } | Observation::SendUnknown { error, .. } => {
-                if let Some((.., produced)) = self.producers.get_mut(&process) {
-                    produced.failed(at, &format!("{error:?}"), self.fault);
-                }
-            }
-            Observation::Poll { .. } => {
-                if let Some((_, consumed)) = self.consumers.get_mut(&process) {
-                    consumed.polled(at, self.fault);
-                }
-            }
             _ => {}
         }
     }
 
-    fn is_over(&mut self, now: Instant) -> bool {
+    fn is_over(&mut self, recorder: &Recorder) -> bool {
+        let now = recorder.run.now();
         if now <= self.heal {
             return false;
         }
         self.count_controllers(now);
-        let read = self.consumers.values().all(|(_, consumed)| consumed.has_read_since(self.heal));
-        self.healthy.set(now, read && self.after_heal().everything().is_some());
-        now >= self.healthy.since.map_or(self.recovery_deadline, |since| since + QUIET)
+        self.events.after_heal.all_partitions_written = self.written(recorder);
+        let all_read = recorder.consumers().all(|(_, progress)| progress.has_any_after(recorder.time(self.heal)));
+        track(&mut self.healthy_since, now, all_read && self.events.after_heal.everything().is_some());
+        now >= self.healthy_since.map_or(self.recovery_deadline, |since| since + QUIET)
     }
 }

@@ -8,7 +8,7 @@ use faultline_types::id::{BrokerId, TopicPartition, Zxid};
 use faultline_types::kafka::znode::{self, PartitionStateZnode};
 use faultline_types::zk::protocol::{Txn, TxnBody};
 
-use super::story::Znodes;
+use super::events::Znodes;
 
 /// Kafka's state in ZooKeeper, reconstructed from applied transactions.
 #[derive(Clone, Debug, Default)]

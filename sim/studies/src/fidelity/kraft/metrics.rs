@@ -1,33 +1,28 @@
 //! The metrics computed from a KRaft run.
 
-use std::collections::BTreeMap;
-
 use crate::fidelity::metrics::{self, Branch, Measures};
+use crate::fidelity::table::labelled;
 
-/// A metric of a KRaft run; it is absent if the event did not happen. Each time counts from the preceding event, so
-/// that one late step does not affect all later ones.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Metric {
-    /// The quorum leader steps down, ms after the fault.
-    StepDown,
-    /// Another node becomes leader, ms after the fault.
-    NewLeader,
-    /// Another controller is active, ms after the quorum has elected it.
-    NewController,
-    /// Total increase of the epoch.
-    Epochs,
-    /// The first cut-off broker is fenced, in ms after the fault. If another controller became active first, the time
-    /// counts from then.
-    FirstFenced,
-    /// The last such broker is fenced, counted the same way.
-    LastFenced,
-    /// The last cut-off broker is unfenced, in ms after the heal or after the quorum leader known to that broker has
-    /// stepped down.
-    LastAdmitted,
-    /// The producer next to the surviving brokers gets its first acknowledgement, ms after the last broker is fenced.
-    FirstAnswer,
-    /// The median over partitions of the time without an acknowledgement, ms.
-    Gap,
+labelled! {
+    /// A metric of a KRaft run; it is absent if the event did not happen. Each time counts from the preceding event, so
+    /// that one late step does not affect all later ones.
+    pub enum Metric -> str {
+        StepDown => "quorum leader steps down (ms after fault)",
+        NewLeader => "new quorum leader is elected (ms after fault)",
+        NewController => "it is the active controller (ms after that)",
+        Epochs => "epochs begun (count)",
+        /// The first cut-off broker is fenced, in ms after the fault. If another controller became active first, the
+        /// time counts from then.
+        FirstFenced => "first broker is fenced (ms after fault, new controller)",
+        LastFenced => "last broker is fenced (ms after fault, new controller)",
+        /// The last cut-off broker is unfenced, in ms after the heal or after the quorum leader known to that broker
+        /// has stepped down.
+        LastAdmitted => "last broker is unfenced (ms after heal or step-down)",
+        /// The producer next to the surviving brokers gets its first acknowledgement, ms after the last broker is
+        /// fenced.
+        FirstAnswer => "surviving side: a write is acknowledged (ms after that)",
+        Gap => "surviving side: write stall of a partition, median (ms)",
+    }
 }
 
 /// The events of a measured or simulated KRaft run.
@@ -72,21 +67,6 @@ pub enum Event {
 }
 
 impl Metric {
-    /// Returns the metric's name in reports.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::StepDown => "leader of the quorum gives up (ms after fault)",
-            Self::NewLeader => "another one leads (ms after fault)",
-            Self::NewController => "it is the active controller (ms after that)",
-            Self::Epochs => "epochs begun (count)",
-            Self::FirstFenced => "first broker is fenced (ms after fault, new controller)",
-            Self::LastFenced => "last broker is fenced (ms after fault, new controller)",
-            Self::LastAdmitted => "last broker is back (ms after heal, end of its controller)",
-            Self::FirstAnswer => "surviving side: a write is acknowledged (ms after that)",
-            Self::Gap => "surviving side: a partition takes no writes, median (ms)",
-        }
-    }
-
     /// Returns whether it is a count rather than a time.
     pub fn is_count(self) -> bool {
         self == Self::Epochs
@@ -107,55 +87,52 @@ impl Metric {
 }
 
 /// Computes the metrics of a run.
-pub fn measure(run_events: &RunEvents) -> Measures {
-    let first =
-        |wanted: &dyn Fn(&Event) -> bool| run_events.events.iter().find(|(_, event)| wanted(event)).map(|(at, _)| *at);
+pub fn measure(run: &RunEvents) -> Measures {
+    let first = |wanted: &dyn Fn(&Event) -> bool| run.events.iter().find(|(_, event)| wanted(event)).map(|(at, _)| *at);
     let times = |wanted: fn(i32) -> Event| -> Vec<f64> {
-        let events = run_events.cut_off.iter().map(|broker| wanted(*broker));
+        let events = run.cut_off.iter().map(|broker| wanted(*broker));
         events.filter_map(|event| first(&|other| *other == event)).collect()
     };
     let fenced = times(Event::Fenced);
     let min_of = |times: &[f64]| times.iter().copied().reduce(f64::min);
     let max_of = |times: &[f64]| times.iter().copied().reduce(f64::max);
-    let claim = first(&|event| matches!(event, Event::Active(node) if *node != run_events.leader));
+    let claim = first(&|event| matches!(event, Event::Active(node) if *node != run.leader));
     // A new controller gives every broker a new session, so count from the time at which it became active.
     let after_claim = |at: f64| at - claim.filter(|claim| *claim < at).unwrap_or(0.0);
-    let left = |event: &Event| matches!(event, Event::Role { node, leads: false, .. } if *node == run_events.leader);
-    let led = |event: &Event| matches!(event, Event::Role { node, leads: true, .. } if *node != run_events.leader);
-    let epochs = run_events.events.iter().filter_map(|(_, event)| match event {
+    let left = |event: &Event| matches!(event, Event::Role { node, leads: false, .. } if *node == run.leader);
+    let led = |event: &Event| matches!(event, Event::Role { node, leads: true, .. } if *node != run.leader);
+    let epochs = run.events.iter().filter_map(|(_, event)| match event {
         Event::Role { epoch, .. } => Some(*epoch),
         _ => None,
     });
-    let given_up = first(&left);
+    let stepped_down = first(&left);
     let elected = claim.and_then(|claim| {
         let leads = |event: &Event| matches!(event, Event::Role { leads: true, .. });
-        let before = run_events.events.iter().rev().find(|(at, event)| *at <= claim && leads(event));
+        let before = run.events.iter().rev().find(|(at, event)| *at <= claim && leads(event));
         before.map(|(at, _)| claim - at)
     });
     let back = max_of(&times(Event::Admitted)).map(|at| {
-        let from = given_up.filter(|end| *end < at).map_or(run_events.heal, |end| end.max(run_events.heal));
+        let from = stepped_down.filter(|end| *end < at).map_or(run.heal, |end| end.max(run.heal));
         at - from
     });
-    let elections =
-        run_events.events.iter().filter(|(_, event)| matches!(event, Event::Role { leads: true, .. })).count();
+    let elections = run.events.iter().filter(|(_, event)| matches!(event, Event::Role { leads: true, .. })).count();
     let found = [
-        (Metric::StepDown, given_up.filter(|_| !run_events.is_killed)),
+        (Metric::StepDown, stepped_down.filter(|_| !run.is_killed)),
         (Metric::NewLeader, first(&led)),
         (Metric::NewController, elected),
-        (Metric::Epochs, Some(f64::from(epochs.max().map_or(0, |epoch| epoch - run_events.epoch)))),
+        (Metric::Epochs, Some(f64::from(epochs.max().map_or(0, |epoch| epoch - run.epoch)))),
         (Metric::FirstFenced, min_of(&fenced).map(after_claim)),
         (Metric::LastFenced, max_of(&fenced).map(after_claim)),
         (Metric::LastAdmitted, back),
-        (Metric::FirstAnswer, run_events.silence.zip(max_of(&fenced)).map(|(silence, fenced)| silence - fenced)),
-        (Metric::Gap, run_events.gap),
+        (Metric::FirstAnswer, run.silence.zip(max_of(&fenced)).map(|(silence, fenced)| silence - fenced)),
+        (Metric::Gap, run.gap),
     ];
-    let numbers = found.into_iter().filter_map(|(metric, value)| Some((metrics::Metric::Kraft(metric), value?)));
     let branch = match elections {
         0 => Branch::NoElection,
         1 => Branch::NewElection,
         _ => Branch::SecondElection,
     };
-    Measures { branch, numbers: numbers.collect(), categories: BTreeMap::new(), resolution: 0.0 }
+    Measures::new(branch, metrics::Metric::Kraft, found)
 }
 
 // Former names, kept for compatibility.

@@ -1,9 +1,7 @@
 //! Builds a scenario from the test rig of a measured KRaft run.
 
 use faultline_scenario::Scenario;
-use faultline_scenario::expect::Expect;
 use faultline_scenario::fault::{Fault, HostSelector, Place, ProcessSelector, Route};
-use faultline_scenario::monitoring::Monitoring;
 use faultline_scenario::netem::Netem;
 use faultline_scenario::schedule::Planned;
 use faultline_scenario::topology::SiteId;
@@ -12,7 +10,8 @@ use faultline_types::kafka::kraft::rules::KraftRelease;
 use faultline_types::time::Span;
 
 use super::lab::{KraftRun, site};
-use crate::fidelity::rig::RAM_DISK;
+use crate::fidelity::testbed;
+use crate::fidelity::time::span_us;
 
 /// The scenario template shared by all runs.
 const RIG: &str = include_str!("rig.yaml");
@@ -33,12 +32,8 @@ const DISPLACE: (Span, Span) = (Span::from_secs(5), Span::from_secs(20));
 pub fn scenario(run: &KraftRun, moves: u32, leader: Option<(BrokerId, Span)>) -> Result<Scenario, String> {
     let release =
         KraftRelease::parse(&run.versions.kafka).map_err(|known| format!("`versions`: expected {known}"))?.to_string();
-    let text =
-        |errors: Vec<faultline_scenario::ScenarioError>| errors.first().map_or_else(String::new, ToString::to_string);
-    let mut scenario = Scenario::parse("rig.yaml", &RIG.replace("RELEASE", &release)).map_err(text)?;
-    scenario.description = format!("The rig of the measured case {}.", run.case);
-    scenario.topology.hosts.iter_mut().for_each(|host| host.disk = RAM_DISK);
-    let delay = Span::from_us((run.params.delay_ms_one_way.max(0.0) * 1_000.0) as u64);
+    let mut scenario = testbed::parse(&run.case, &RIG.replace("RELEASE", &release))?;
+    let delay = span_us(run.params.delay_ms_one_way);
     scenario.topology.links.iter_mut().for_each(|link| link.netem = Netem::delay(delay));
     scenario.workload.partitions = run.params.partitions;
     scenario.workload.records_per_second = 2 * run.params.rate_per_topic_and_client;
@@ -56,12 +51,10 @@ pub fn scenario(run: &KraftRun, moves: u32, leader: Option<(BrokerId, Span)>) ->
             scenario.faults.extend(displaced.iter().map(|broker| Planned::new(ready, DISPLACE.0, stop(broker))));
             ready += DISPLACE.1;
         }
-        let (at, duration) = (ready + after, Span::from_us((run.t_heal.max(0.0) * 1_000.0) as u64));
+        let (at, duration) = (ready + after, span_us(run.t_heal));
         scenario.faults.push(Planned::new(at, duration, fault(run, here)?));
         scenario.phases.faults = at + duration + OBSERVATION_PERIOD;
     }
-    scenario.expect = Expect::default();
-    scenario.monitoring = Monitoring { hosts: Some(Vec::new()), ..Monitoring::default() };
     Ok(scenario)
 }
 

@@ -1,19 +1,14 @@
-use faultline_scenario::Scenario;
-
 use super::KRAFT_4_1_1;
 use super::metrics::Metric;
 use crate::fidelity::metrics::{self, Branch};
 use crate::fidelity::suite::{MeasuredRun, Suite, System};
+use crate::fidelity::testing::{assert_round_trips, cases};
 
 #[test]
 fn every_measured_case_is_repeated_by_its_rig() {
-    let suite = Suite::read(KRAFT_4_1_1);
-    assert_eq!(suite.skipped, Vec::<String>::new());
-    assert_eq!(suite.cases.values().map(Vec::len).sum::<usize>(), 24);
-    for ((system, case), runs) in &suite.cases {
-        assert_eq!(*system, System::Kraft);
+    for (case, runs) in cases(KRAFT_4_1_1, System::Kraft, 24) {
         let rig = runs[0].scenario(0).unwrap_or_else(|what| panic!("{case}: {what}"));
-        assert_eq!(Scenario::parse("rig.yaml", &rig.to_yaml()).as_ref(), Ok(&rig), "{case}: an ordinary scenario");
+        assert_round_trips(&rig);
         let simulated = runs[0].simulate(0).unwrap_or_else(|what| panic!("{case}: {what}"));
         let number = |metric: Metric| simulated.numbers.get(&metrics::Metric::Kraft(metric)).copied();
         let within = |metric, from: f64, to: f64| {

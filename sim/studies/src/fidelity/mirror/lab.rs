@@ -75,8 +75,8 @@ impl MirrorRun {
             let is_same = !self.session.is_empty() && other.session == self.session;
             is_same && other.since_replicating_ms < self.since_replicating_ms && !other.fault().starts_with("kill")
         };
-        let told = |other: &Self| Some((other.fault().to_owned(), other.since_replicating_ms, other.t_heal?));
-        self.earlier = all.iter().filter(before).filter_map(told).collect();
+        let fault = |other: &Self| Some((other.fault().to_owned(), other.since_replicating_ms, other.t_heal?));
+        self.earlier = all.iter().filter(before).filter_map(fault).collect();
         self
     }
 

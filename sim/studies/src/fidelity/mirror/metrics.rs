@@ -1,34 +1,28 @@
 //! The metrics computed from a MirrorMaker run.
 
-/// A metric of a MirrorMaker run. It is absent if the event did not happen.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Metric {
-    /// Median number of acknowledged records that the target does not have yet.
-    Lag,
-    /// Median time from a record's acknowledgement on the source to its replication, ms.
-    Latency,
-    /// The lag when the fault ends.
-    BehindAtHeal,
-    /// The last record is mirrored, ms after the fault. Applies to faults that do not stop the flow immediately.
-    LastCopy,
-    /// The first record mirrored, ms after the heal.
-    FirstCopy,
-    /// The worker drops its tasks after losing its group, ms after the fault.
-    TasksDropped,
-    /// The worker rejoins its group, ms after the heal.
-    Rejoined,
-    /// The worker is assigned tasks, ms after the heal.
-    TasksGiven,
-    /// Duplicates on the target although the worker kept its tasks.
-    Duplicates,
-    /// Duplicates written by a restarted task.
-    CopiedAgain,
-    /// Acknowledged records that existed only at the lost site.
-    Lost,
-    /// Records that a group re-reads after a failover, in ms of traffic.
-    ReadAgain,
-    /// The same if the group resumes from its newest checkpoint.
-    ReadAgainByCheckpoint,
+use crate::fidelity::table::labelled;
+
+labelled! {
+    /// A metric of a MirrorMaker run. It is absent if the event did not happen.
+    pub enum Metric -> str {
+        /// Median number of acknowledged records that the target does not have yet.
+        Lag => "lag, median (records)",
+        Latency => "replication latency, median (ms)",
+        BehindAtHeal => "lag at the heal (records)",
+        /// The last record is mirrored, ms after the fault. Applies to faults that do not stop the flow immediately.
+        LastCopy => "last record mirrored during the fault (ms after fault)",
+        FirstCopy => "first record mirrored (ms after heal)",
+        TasksDropped => "worker drops its tasks (ms after fault)",
+        Rejoined => "worker back in its group (ms after heal)",
+        TasksGiven => "worker given tasks (ms after heal)",
+        /// Duplicates on the target although the worker kept its tasks.
+        Duplicates => "duplicates on the target (count)",
+        CopiedAgain => "duplicates written by a restarted task (count)",
+        Lost => "acknowledged but not mirrored at the site loss (records)",
+        /// Records that a group re-reads after a failover, in ms of traffic.
+        ReadAgain => "duplicate reads after a failover (ms of records)",
+        ReadAgainByCheckpoint => "duplicate reads from the newest checkpoint (ms of records)",
+    }
 }
 
 /// Maps the keys in a measured run's `metrics` to metrics, with the factor that converts each to ms or records.
@@ -49,25 +43,6 @@ pub const NAMES: [(&str, Metric, f64); 13] = [
 ];
 
 impl Metric {
-    /// Returns the metric's name in reports.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Lag => "lag, median (records)",
-            Self::Latency => "from acknowledgement to copy, median (ms)",
-            Self::BehindAtHeal => "lag at the heal (records)",
-            Self::LastCopy => "last copy during the fault (ms after fault)",
-            Self::FirstCopy => "first copy (ms after heal)",
-            Self::TasksDropped => "worker drops its tasks (ms after fault)",
-            Self::Rejoined => "worker back in its group (ms after heal)",
-            Self::TasksGiven => "worker given tasks (ms after heal)",
-            Self::Duplicates => "records copied twice (count)",
-            Self::CopiedAgain => "records copied again by a new task (count)",
-            Self::Lost => "acknowledged and not copied when the site was lost (records)",
-            Self::ReadAgain => "read again after a fail-over (ms of records)",
-            Self::ReadAgainByCheckpoint => "read again from the newest checkpoint on (ms of records)",
-        }
-    }
-
     /// Returns whether it is a count rather than a time.
     pub fn is_count(self) -> bool {
         matches!(self, Self::Lag | Self::BehindAtHeal | Self::Duplicates | Self::CopiedAgain | Self::Lost)

@@ -2,18 +2,17 @@
 
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::ProcessKind;
-use faultline_scenario::expect::Expect;
 use faultline_scenario::fault::{Fault, Place, ProcessSelector, Route};
-use faultline_scenario::monitoring::Monitoring;
 use faultline_scenario::netem::Netem;
 use faultline_scenario::schedule::Planned;
 use faultline_scenario::topology::{SiteId, Topology};
-use faultline_types::id::BrokerId;
+use faultline_types::id::{BrokerId, HostId};
 use faultline_types::kafka::release::KafkaRelease;
 use faultline_types::time::Span;
 
 use super::lab::MirrorRun;
-use crate::fidelity::rig::RAM_DISK;
+use crate::fidelity::testbed;
+use crate::fidelity::time::span_us;
 
 /// The scenario template shared by all runs.
 const RIG: &str = include_str!("rig.yaml");
@@ -30,10 +29,7 @@ pub const OBSERVATION_PERIOD: Span = Span::from_secs(420);
 /// # Errors
 /// The run cannot be expressed as a scenario.
 pub fn scenario(run: &MirrorRun, at: Span) -> Result<Scenario, String> {
-    let text =
-        |errors: Vec<faultline_scenario::ScenarioError>| errors.first().map_or_else(String::new, ToString::to_string);
-    let mut scenario = Scenario::parse("rig.yaml", RIG).map_err(text)?;
-    scenario.description = format!("The rig of the measured case {}.", run.case);
+    let mut scenario = testbed::parse(&run.case, RIG)?;
     let release = KafkaRelease::parse(&run.versions.kafka).map_err(|known| format!("`versions`: expected {known}"))?;
     if release.to_string() != scenario.cluster.kafka.version {
         return Err(format!(
@@ -41,8 +37,7 @@ pub fn scenario(run: &MirrorRun, at: Span) -> Result<Scenario, String> {
             scenario.cluster.kafka.version
         ));
     }
-    scenario.topology.hosts.iter_mut().for_each(|host| host.disk = RAM_DISK);
-    let delay = Span::from_us((run.params.delay_ms_one_way.max(0.0) * 1_000.0) as u64);
+    let delay = span_us(run.params.delay_ms_one_way);
     scenario.topology.links.iter_mut().for_each(|link| link.netem = Netem::delay(delay));
     let workload = &mut scenario.workload;
     workload.partitions = run.params.partitions;
@@ -57,30 +52,28 @@ pub fn scenario(run: &MirrorRun, at: Span) -> Result<Scenario, String> {
             mirror.config.set(name, value).map_err(|error| error.to_string())?;
         }
     }
-    let duration = run.t_heal.map_or(OBSERVATION_PERIOD, |heal| Span::from_us((heal.max(0.0) * 1_000.0) as u64));
-    let ms = |ms: f64| Span::from_us((ms.max(0.0) * 1_000.0) as u64);
+    let duration = run.t_heal.map_or(OBSERVATION_PERIOD, span_us);
     let mut planned = Vec::new();
     for (fault, since, length) in &run.earlier {
-        let at = at.saturating_sub(ms(run.since_replicating_ms - since));
-        planned.extend(faults(fault, &scenario)?.into_iter().map(|(_, fault)| Planned::new(at, ms(*length), fault)));
+        let at = at.saturating_sub(span_us(run.since_replicating_ms - since));
+        planned
+            .extend(faults(fault, &scenario)?.into_iter().map(|(_, fault)| Planned::new(at, span_us(*length), fault)));
     }
     let own = faults(run.fault(), &scenario)?.into_iter();
     planned.extend(own.map(|(before, fault)| Planned::new(at.saturating_sub(before), duration + before, fault)));
     scenario.faults = planned;
     scenario.phases.faults = at + duration + OBSERVATION_PERIOD;
-    scenario.expect = Expect::default();
-    scenario.monitoring = Monitoring { hosts: Some(Vec::new()), ..Monitoring::default() };
     Ok(scenario)
 }
 
-fn host(topology: &Topology, name: &str) -> Result<faultline_types::id::HostId, String> {
+fn host(topology: &Topology, name: &str) -> Result<HostId, String> {
     let position = topology.hosts.iter().position(|host| host.name == name);
-    position.map(|host| faultline_types::id::HostId(host as u16)).ok_or_else(|| format!("the rig has no host {name}"))
+    position.map(|host| HostId(host as u16)).ok_or_else(|| format!("the rig has no host {name}"))
 }
 
 /// Returns the faults for a fault name, each with its lead time before the recorded start.
 fn faults(word: &str, scenario: &Scenario) -> Result<Vec<(Span, Fault)>, String> {
-    let line = || Route::between(Place::Site(SiteId(0)), Place::Site(SiteId(1)));
+    let link = || Route::between(Place::Site(SiteId(0)), Place::Site(SiteId(1)));
     let mirror = || {
         let deployment = scenario.deployment();
         let process = deployment.processes.iter().find(|process| matches!(process.kind, ProcessKind::Mirror { .. }));
@@ -91,20 +84,20 @@ fn faults(word: &str, scenario: &Scenario) -> Result<Vec<(Span, Fault)>, String>
     let number = |unit: &str| words.iter().find_map(|word| word.strip_suffix(unit)?.parse::<u64>().ok());
     Ok(match words[0] {
         "steady" => Vec::new(),
-        "cut" => now(Fault::cut(line())),
+        "cut" => now(Fault::cut(link())),
         "kill" => now(Fault::Kill { process: mirror()? }),
         "stop" | "stopped" | "pause" | "paused" => now(Fault::Pause { process: mirror()? }),
         "rate" => {
             let kbit = number("kbit").ok_or_else(|| format!("`{word}` names no rate"))?;
             let limit = (kbit * QUEUE_MS / 8).div_ceil(PACKET).max(1) as u32;
             let netem = Netem { rate: Some(kbit * 1_000), limit: Some(limit), shared: true, ..Netem::default() };
-            now(Fault::Impair { route: line(), netem })
+            now(Fault::Impair { route: link(), netem })
         }
         // The site may have been cut off for some time before: `site-lost-after-cut-30s`.
         "site" => {
             let before = if words.contains(&"cut") { number("s").unwrap_or_default() } else { 0 };
             let kill = Fault::Kill { process: ProcessSelector::Broker(BrokerId(1)) };
-            vec![(Span::from_secs(before), Fault::cut(line())), (Span::ZERO, kill)]
+            vec![(Span::from_secs(before), Fault::cut(link())), (Span::ZERO, kill)]
         }
         _ => return Err(format!("unknown fault `{word}`; valid: steady, cut, kill, stop, pause, rate, site")),
     })

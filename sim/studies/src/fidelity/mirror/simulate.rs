@@ -1,12 +1,9 @@
 //! Simulates the rig of a measured MirrorMaker run and computes its metrics.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::ControlFlow;
 
-use faultline_run::run::Run;
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::ProcessKind;
-use faultline_scenario::schedule::Schedule;
 use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition, ValueId};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -16,7 +13,8 @@ use super::metrics::Metric;
 use super::rig::{self, OBSERVATION_PERIOD};
 use crate::fidelity::compare::Sample;
 use crate::fidelity::metrics::{self, Measures};
-use crate::fidelity::simulate::{Record, arbitrary, ms, unexpected, watch};
+use crate::fidelity::recorder::{Monitor, Recorder};
+use crate::fidelity::time::{arbitrary, ms, span_us, track};
 
 /// Heartbeat interval of a worker. A fault begins at a random point of this interval.
 const HEARTBEAT: Span = Span::from_secs(3);
@@ -36,22 +34,11 @@ const QUIET: Span = Span::from_secs(5);
 /// # Errors
 /// The rig cannot be expressed, or mirroring does not start.
 pub fn scenario(run: &MirrorRun, seed: u64) -> Result<Scenario, String> {
-    let early = rig::scenario(run, Span::ZERO)?;
+    let early = Scenario { faults: Vec::new(), ..rig::scenario(run, Span::ZERO)? };
     let warm_up = early.phases.warm_up;
-    let begins = std::cell::Cell::new(None);
-    Run::new(early, seed, &Schedule::default()).finish(
-        &mut |seen: &Observed| {
-            if begins.get().is_none() && matches!(seen.what, Observation::MirrorBegins { .. }) {
-                begins.set(Some(seen.at));
-            }
-        },
-        &mut |checkpoint| {
-            let over = begins.get().is_some() || checkpoint.at >= Instant::ZERO + warm_up + STEADY;
-            if over { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-        },
-    );
-    let begins = begins.get().ok_or("mirroring does not start")?;
-    let since = Span::from_us((run.since_replicating_ms.max(0.0) * 1_000.0) as u64);
+    let is_start = |what: &Observation| matches!(what, Observation::MirrorBegins { .. });
+    let begins = Recorder::probe(&early, seed).find(warm_up + STEADY, is_start).ok_or("mirroring does not start")?.at;
+    let since = span_us(run.since_replicating_ms);
     let at = ((begins + since) - Instant::ZERO).saturating_sub(warm_up) + arbitrary(HEARTBEAT, seed);
     rig::scenario(run, at)
 }
@@ -62,14 +49,11 @@ pub fn scenario(run: &MirrorRun, seed: u64) -> Result<Scenario, String> {
 /// The rig cannot be expressed, or an invariant was violated that no known bug of the measured version explains.
 pub fn measures(run: &MirrorRun, seed: u64) -> Result<Measures, String> {
     let scenario = scenario(run, seed)?;
-    let schedule = Schedule::draw(&scenario, seed);
-    let defects = scenario.defects();
-    let mut recorder = Recorder::new(&scenario, run)?;
-    let finished = watch(Run::new(scenario, seed, &schedule).beyond_violations(), &mut recorder);
-    match unexpected(&finished, defects) {
-        Some(what) => Err(what),
-        None => Ok(recorder.finish(run)),
-    }
+    let mut flow = Flow::new(&scenario, run)?;
+    let mut recorder = Recorder::new(&scenario, seed, flow.fault);
+    recorder.follow(&mut flow);
+    recorder.check()?;
+    Ok(flow.finish(run))
 }
 
 /// The role of a process in the rig.
@@ -80,7 +64,9 @@ enum Part {
     Other,
 }
 
-struct Recorder {
+/// The records and offsets that the mirror has replicated so far.
+#[derive(Default)]
+struct Flow {
     parts: Vec<Part>,
     from: ClusterId,
     fault: Instant,
@@ -96,15 +82,13 @@ struct Recorder {
     ends: BTreeMap<TopicPartition, u64>,
     checkpoints: BTreeMap<(Group, TopicPartition), u64>,
     synced: BTreeMap<(Group, TopicPartition), u64>,
-    /// Whether the end of the fault has been recorded.
-    is_healed: bool,
     numbers: BTreeMap<Metric, f64>,
     /// Time since which the flow has been caught up again.
     caught_up_since: Option<Instant>,
     over: Instant,
 }
 
-impl Recorder {
+impl Flow {
     fn new(scenario: &Scenario, run: &MirrorRun) -> Result<Self, String> {
         let mirror = scenario.mirrors.first().ok_or("the rig has no mirror")?;
         let part = |process: &faultline_scenario::deployment::Process| match process.kind {
@@ -114,30 +98,16 @@ impl Recorder {
         };
         let at = scenario.phases.faults.saturating_sub(OBSERVATION_PERIOD);
         let begin = Instant::ZERO + scenario.phases.warm_up;
-        let fault = begin
-            + at.saturating_sub(
-                run.t_heal.map_or(OBSERVATION_PERIOD, |heal| Span::from_us((heal.max(0.0) * 1_000.0) as u64)),
-            );
+        let fault = begin + at.saturating_sub(run.t_heal.map_or(OBSERVATION_PERIOD, span_us));
         let heal = run.t_heal.map(|_| begin + at);
+        let without_heal = if run.fault() == "steady" { STEADY } else { IN_FLIGHT };
         Ok(Self {
             parts: scenario.deployment().processes.iter().map(part).collect(),
             from: mirror.from,
             fault,
             heal,
-            missing: BTreeMap::new(),
-            copied: BTreeSet::new(),
-            duplicates: 0,
-            lags: Vec::new(),
-            latencies: Vec::new(),
-            ends: BTreeMap::new(),
-            checkpoints: BTreeMap::new(),
-            synced: BTreeMap::new(),
-            is_healed: false,
-            numbers: BTreeMap::new(),
-            caught_up_since: None,
-            over: heal.map_or(fault + if run.fault() == "steady" { STEADY } else { IN_FLIGHT }, |heal| {
-                heal + OBSERVATION_PERIOD
-            }),
+            over: heal.map_or(fault + without_heal, |heal| heal + OBSERVATION_PERIOD),
+            ..Self::default()
         })
     }
 
@@ -154,12 +124,12 @@ impl Recorder {
     }
 
     /// Returns the records that a group resuming at these offsets re-reads, in ms of traffic.
-    fn read_again(&self, positions: &BTreeMap<(Group, TopicPartition), u64>, rate: f64) -> Option<f64> {
-        let again = |((_, partition), position): (&(Group, TopicPartition), &u64)| {
+    fn read_again(&self, offsets: &BTreeMap<(Group, TopicPartition), u64>, rate: f64) -> Option<f64> {
+        let again = |((_, partition), offset): (&(Group, TopicPartition), &u64)| {
             let copy = TopicPartition { topic: partition.topic.mirrored_from(self.from)?, ..*partition };
-            Some(self.ends.get(&copy)?.saturating_sub(*position) as f64)
+            Some(self.ends.get(&copy)?.saturating_sub(*offset) as f64)
         };
-        let records: Vec<f64> = positions.iter().filter_map(again).collect();
+        let records: Vec<f64> = offsets.iter().filter_map(again).collect();
         (!records.is_empty()).then(|| records.iter().sum::<f64>() / rate * 1_000.0)
     }
 
@@ -216,10 +186,9 @@ impl Recorder {
     }
 }
 
-impl Record for Recorder {
+impl Monitor for Flow {
     fn observe(&mut self, seen: &Observed) {
-        if self.is_after_heal(seen.at) && !self.is_healed {
-            self.is_healed = true;
+        if self.is_after_heal(seen.at) {
             self.note(Metric::BehindAtHeal, self.missing.len() as f64);
         }
         let ProcessId(process) = seen.process;
@@ -247,10 +216,11 @@ impl Record for Recorder {
         }
     }
 
-    fn is_over(&mut self, now: Instant) -> bool {
+    fn is_over(&mut self, recorder: &Recorder) -> bool {
+        let now = recorder.run.now();
         let waits = self.missing.values().any(|at| now.since(*at) > CAUGHT_UP);
         let is_caught_up = self.numbers.contains_key(&Metric::FirstCopy) && !waits;
-        self.caught_up_since = if is_caught_up { self.caught_up_since.or(Some(now)) } else { None };
+        track(&mut self.caught_up_since, now, is_caught_up);
         now >= self.over || self.caught_up_since.is_some_and(|since| now >= since + QUIET)
     }
 }

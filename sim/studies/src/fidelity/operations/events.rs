@@ -2,15 +2,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The part that a node plays. Node ids differ between runs, because any node may win the first election.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Role {
-    /// The active controller.
-    Controller,
-    /// The node that is cut off.
-    CutOff,
-    /// The remaining node.
-    Third,
+use crate::fidelity::table::labelled;
+
+labelled! {
+    /// The part that a node plays. Node ids differ between runs, because any node may win the first election.
+    pub enum Role -> str {
+        /// The active controller.
+        Controller => "controller",
+        /// The node that is cut off.
+        CutOff => "cut-off",
+        /// The remaining node.
+        Third => "third",
+    }
 }
 
 /// The events of a run.
@@ -37,7 +40,7 @@ pub enum Subject {
     Fetch(Fetch),
 }
 
-/// The course of a reassignment.
+/// The events of a reassignment.
 #[derive(Clone, Debug, Default)]
 pub struct Move {
     /// The operator's requests, in order.
@@ -125,16 +128,5 @@ impl Stall {
     /// Returns its length in ms.
     pub fn length(self) -> f64 {
         self.ends - self.begins
-    }
-}
-
-impl Role {
-    /// Returns the role's name in reports.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Controller => "controller",
-            Self::CutOff => "cut-off",
-            Self::Third => "third",
-        }
     }
 }

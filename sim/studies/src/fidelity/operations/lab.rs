@@ -9,14 +9,14 @@ use serde_json::{Error, Value};
 
 use super::events::{self, Fetch, Move, Role, Roles, RunEvents, Subject};
 use super::metrics;
+use crate::fidelity::combined::{LabStall, POLL_MS};
 use crate::fidelity::metrics::Measures;
+use crate::fidelity::time::to_ms;
 
 /// The `schema` of such runs.
 pub const SCHEMA: &str = "features/1";
 /// Size of the partition that moves, in megabytes.
 pub const PARTITION_MB: u64 = 20;
-/// Interval at which the rig polled metadata and disks, in ms.
-const POLL_MS: f64 = 200.0;
 /// The consumers' default `metadata.max.age.ms`.
 const DEFAULT_MAX_AGE_MS: f64 = 300_000.0;
 /// Longest run that is accepted, in seconds.
@@ -92,14 +92,14 @@ struct Producer {
 
 #[derive(Deserialize)]
 struct FetchMetrics {
-    no_acknowledgement: Stall,
+    no_acknowledgement: LabStall,
     consumers: Vec<Consumer>,
-    consumer_without_rack: Stall,
+    consumer_without_rack: LabStall,
 }
 
 #[derive(Deserialize)]
 struct Consumer {
-    stall: Stall,
+    stall: LabStall,
     duplicates: u64,
     /// Time and node of each metadata response.
     metadata_from: Vec<(f64, i64)>,
@@ -110,12 +110,6 @@ struct Consumer {
 #[derive(Deserialize)]
 struct ErrorResponse {
     codes: Vec<i16>,
-}
-
-#[derive(Deserialize)]
-struct Stall {
-    begins: f64,
-    ends: f64,
 }
 
 impl OperationsRun {
@@ -130,7 +124,7 @@ impl OperationsRun {
             return Err(invalid("only reassignments (`e-...`) and follower fetching (`f-...`) are simulated"));
         }
         let heal = t_heal.filter(|heal| *heal > 0.0 && *heal <= t_end && t_end <= MAX_SECONDS);
-        let heal = ms(heal.ok_or_else(|| invalid("expected 0 < `t_heal` <= `t_end` <= 3600"))?);
+        let heal = to_ms(heal.ok_or_else(|| invalid("expected 0 < `t_heal` <= `t_end` <= 3600"))?);
         let nodes = Nodes::deserialize(&nodes)?;
         let roles = Roles::from([
             (nodes.controller, Role::Controller),
@@ -148,11 +142,11 @@ impl OperationsRun {
         let events = RunEvents {
             has_election: nodes.controller_after != nodes.controller,
             heal,
-            fenced: fenced.map(ms),
-            unfenced: unfenced.map(ms),
+            fenced: fenced.map(to_ms),
+            unfenced: unfenced.map(to_ms),
             subject: subject.map_err(invalid)?,
         };
-        Ok(Self { case, kafka, end: ms(t_end), events })
+        Ok(Self { case, kafka, end: to_ms(t_end), events })
     }
 
     /// Returns whether the partition's replication was throttled.
@@ -174,25 +168,25 @@ impl MoveMetrics {
         };
         let request = |it: &Request| {
             let target = it.to.as_deref().map(roles_of).transpose()?;
-            Ok(events::Request { at: ms(it.t), target, result: error_name(it.code) })
+            Ok(events::Request { at: to_ms(it.t), target, result: error_name(it.code) })
         };
         let last = self.metadata.last().ok_or("`metadata` is empty")?;
         let sizes = self.megabytes_on_disk.get(&target).ok_or("`megabytes_on_disk` lacks the cut-off node")?;
         let first = |wanted: &dyn Fn(f64, u64) -> bool| {
-            sizes.iter().find(|(at, size)| size.is_some_and(|size| wanted(ms(*at), size))).map(|(at, _)| ms(*at))
+            sizes.iter().find(|(at, size)| size.is_some_and(|size| wanted(to_ms(*at), size))).map(|(at, _)| to_ms(*at))
         };
         let mut changes = self.megabytes_on_disk.values().flat_map(|sizes| sizes.windows(2));
         Ok(Move {
             requests: self.requests.iter().map(request).collect::<Result<_, &str>>()?,
-            unlisted: self.over.map(ms),
-            copied_before_cut: sizes.iter().rfind(|(at, _)| ms(*at) < heal).and_then(|(_, size)| *size),
+            unlisted: self.over.map(to_ms),
+            copied_before_cut: sizes.iter().rfind(|(at, _)| to_ms(*at) < heal).and_then(|(_, size)| *size),
             copy_resumed: first(&|at, _| at >= heal),
             copy_ended: first(&|_, size| size >= PARTITION_MB),
-            log_deleted: changes.find(|pair| pair[0].1 > Some(0) && pair[1].1.is_none()).map(|pair| ms(pair[1].0)),
+            log_deleted: changes.find(|pair| pair[0].1 > Some(0) && pair[1].1.is_none()).map(|pair| to_ms(pair[1].0)),
             replicas: roles_of(&last.replicas)?,
             leader: roles.get(&last.leader).copied(),
             leader_epoch: last.leader_epoch,
-            slowest_write: ms(self.producer.slowest),
+            slowest_write: to_ms(self.producer.slowest),
             failed_writes: self.producer.failed,
         })
     }
@@ -203,26 +197,21 @@ impl FetchMetrics {
         if self.consumers.is_empty() || self.consumers.iter().any(|it| it.metadata_from.is_empty()) {
             return Err("expected consumers, each with its first metadata response in `metadata_from`");
         }
-        let seconds = |rest: &str| rest.split_once('s')?.0.parse::<u16>().ok().map(|seconds| ms(seconds.into()));
+        let seconds = |rest: &str| rest.split_once('s')?.0.parse::<u16>().ok().map(|seconds| to_ms(seconds.into()));
         let max_age = case.split_once("max-age-").map_or(Some(DEFAULT_MAX_AGE_MS), |(_, rest)| seconds(rest));
-        let stall = |it: &Stall| events::Stall { begins: ms(it.begins), ends: ms(it.ends) };
         let consumer = |it: &Consumer| events::Consumer {
-            stall: stall(&it.stall),
-            metadata: it.metadata_from.iter().map(|(at, _)| ms(*at)).collect(),
+            stall: it.stall.in_ms(),
+            metadata: it.metadata_from.iter().map(|(at, _)| to_ms(*at)).collect(),
             errors: it.error_responses.iter().flat_map(|it| &it.codes).map(|code| error_name(*code)).collect(),
             duplicates: it.duplicates,
         };
         Ok(Fetch {
             metadata_max_age: max_age.ok_or("expected whole seconds after `max-age-`, such as `max-age-30s`")?,
             consumers: self.consumers.iter().map(consumer).collect(),
-            without_rack: stall(&self.consumer_without_rack),
-            writes: stall(&self.no_acknowledgement),
+            without_rack: self.consumer_without_rack.in_ms(),
+            writes: self.no_acknowledgement.in_ms(),
         })
     }
-}
-
-fn ms(seconds: f64) -> f64 {
-    (seconds * 1_000.0).round()
 }
 
 /// Returns the name of an error code that a reassignment or a fetch can get (`Errors`).

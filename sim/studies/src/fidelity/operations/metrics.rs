@@ -4,86 +4,52 @@ use std::collections::BTreeSet;
 
 use super::events::{Consumer, Fetch, Move, RunEvents, Subject};
 use crate::fidelity::compare::Sample;
-use crate::fidelity::metrics::{self, Branch, Measures};
+use crate::fidelity::metrics::{self, Branch, Measures, list};
+use crate::fidelity::table::labelled;
 
 /// Time within which two events of a consumer count as one, in ms. It covers a metadata request and a long poll.
 const COINCIDENT_MS: f64 = 1_000.0;
 
-/// A numeric metric; it is absent if the event did not happen. Consumers' metrics are the median over the consumers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Metric {
-    /// The cut-off node is fenced, ms after the fault.
-    Fenced,
-    /// It is unfenced, ms after the heal.
-    Unfenced,
-    /// Whole megabytes that the target had copied when it was cut off.
-    CopiedBeforeCut,
-    /// The target's log grows, ms after the heal.
-    CopyResumed,
-    /// The target has the whole log, ms after the heal.
-    CopyEnded,
-    /// The reassignment is no longer listed, ms after its cancellation, or else after the target has the whole log and
-    /// is unfenced.
-    Unlisted,
-    /// A replica that is no longer assigned deletes its log, ms after the reassignment is no longer listed.
-    LogDeleted,
-    /// The longest time from a send to its result, ms.
-    SlowestWrite,
-    /// The longest time without an acknowledgement, ms.
-    WriteStall,
-    /// The longest time without a record for a consumer in the follower's rack, ms.
-    RackStall,
-    /// The same for the consumer without a rack.
-    NoRackStall,
-    /// Metadata responses to a consumer in the follower's rack during the network partition.
-    MetadataRequests,
-    /// The first of them, ms after the fault.
-    FirstMetadata,
+labelled! {
+    /// A numeric metric; it is absent if the event did not happen. Consumers' metrics are the median over the
+    /// consumers.
+    pub enum Metric -> str {
+        Fenced => "node is fenced (ms after fault)",
+        Unfenced => "node is unfenced (ms after heal)",
+        CopiedBeforeCut => "copied before the fault (MB)",
+        CopyResumed => "copy resumes (ms after heal)",
+        CopyEnded => "copy ends (ms after heal)",
+        /// The reassignment is no longer listed, ms after its cancellation, or else after the target has the whole log
+        /// and is unfenced.
+        Unlisted => "move no longer listed (ms after copy and unfencing, or cancel)",
+        LogDeleted => "removed replica deletes its log (ms after that)",
+        SlowestWrite => "slowest write (ms)",
+        WriteStall => "producer: longest stall (ms)",
+        /// The longest time without a record for a consumer in the follower's rack, ms.
+        RackStall => "rack consumers: longest stall (ms)",
+        NoRackStall => "consumer without a rack: longest stall (ms)",
+        MetadataRequests => "rack consumers: metadata requests during the fault (count)",
+        FirstMetadata => "rack consumers: first of them (ms after fault)",
+    }
 }
 
-/// A result that must match exactly.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Category {
-    /// The error code of each request.
-    Requests,
-    /// Whether the reassignment ended while its target was fenced.
-    EndsWhileFenced,
-    /// The final replicas.
-    Replicas,
-    /// The final leader and its epoch.
-    Leader,
-    /// Number of failed sends.
-    FailedWrites,
-    /// The event with which the stall of the consumers in the follower's rack ends.
-    StallEnd,
-    /// Whether they request metadata while they stall.
-    AsksWhileStalled,
-    /// The error codes that they receive.
-    ConsumerErrors,
-    /// Number of records that they read again.
-    Duplicates,
+labelled! {
+    /// A result that must match exactly.
+    pub enum Category -> str {
+        Requests => "results of the requests",
+        EndsWhileFenced => "move ends while its target is fenced",
+        Replicas => "final replicas",
+        Leader => "final leader and leader epoch",
+        FailedWrites => "failed writes",
+        /// The event with which the stall of the consumers in the follower's rack ends.
+        StallEnd => "rack consumers: stall ends",
+        AsksWhileStalled => "rack consumers: request metadata while stalled",
+        ConsumerErrors => "rack consumers: error codes",
+        Duplicates => "rack consumers: duplicate reads",
+    }
 }
 
 impl Metric {
-    /// Returns the metric's name in reports.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Fenced => "node is fenced (ms after fault)",
-            Self::Unfenced => "node is unfenced (ms after heal)",
-            Self::CopiedBeforeCut => "copied before the fault (MB)",
-            Self::CopyResumed => "copy resumes (ms after heal)",
-            Self::CopyEnded => "copy ends (ms after heal)",
-            Self::Unlisted => "move no longer listed (ms after copy and unfencing, or cancel)",
-            Self::LogDeleted => "removed replica deletes its log (ms after that)",
-            Self::SlowestWrite => "slowest write (ms)",
-            Self::WriteStall => "producer: longest stall (ms)",
-            Self::RackStall => "rack consumers: longest stall (ms)",
-            Self::NoRackStall => "consumer without a rack: longest stall (ms)",
-            Self::MetadataRequests => "rack consumers: metadata requests during the fault (count)",
-            Self::FirstMetadata => "rack consumers: first of them (ms after fault)",
-        }
-    }
-
     /// Returns whether it is a count rather than a time.
     pub fn is_count(self) -> bool {
         matches!(self, Self::CopiedBeforeCut | Self::MetadataRequests)
@@ -94,23 +60,6 @@ impl Metric {
     /// backs off for `replica.fetch.backoff.ms`.
     pub fn may_be_late(self) -> bool {
         self == Self::SlowestWrite
-    }
-}
-
-impl Category {
-    /// Returns the category's name in reports.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Requests => "results of the requests",
-            Self::EndsWhileFenced => "move ends while its target is fenced",
-            Self::Replicas => "final replicas",
-            Self::Leader => "final leader and leader epoch",
-            Self::FailedWrites => "failed writes",
-            Self::StallEnd => "rack consumers: stall ends",
-            Self::AsksWhileStalled => "rack consumers: request metadata while stalled",
-            Self::ConsumerErrors => "rack consumers: error codes",
-            Self::Duplicates => "rack consumers: records read again",
-        }
     }
 }
 
@@ -125,12 +74,8 @@ pub fn measure(run: &RunEvents) -> Measures {
     };
     let fencing = [(Metric::Fenced, run.fenced), (Metric::Unfenced, run.unfenced.map(|at| at - run.heal))];
     let numbers = fencing.into_iter().chain(numbers);
-    Measures {
-        branch: if run.has_election { Branch::NewElection } else { Branch::NoElection },
-        numbers: numbers.filter_map(|(metric, value)| Some((metrics::Metric::Operations(metric), value?))).collect(),
-        categories: categories.into_iter().map(|(it, value)| (metrics::Category::Operations(it), value)).collect(),
-        resolution: 0.0,
-    }
+    let branch = if run.has_election { Branch::NewElection } else { Branch::NoElection };
+    Measures::new(branch, metrics::Metric::Operations, numbers).with(metrics::Category::Operations, categories)
 }
 
 fn of_move(run: &RunEvents, subject: &Move) -> Found {
@@ -150,7 +95,7 @@ fn of_move(run: &RunEvents, subject: &Move) -> Found {
     let categories = vec![
         (Category::Requests, list(subject.requests.iter().map(|request| request.result.as_str()))),
         (Category::EndsWhileFenced, subject.unlisted.map_or("never ends", |at| yes_or_no(is_fenced(at))).to_owned()),
-        (Category::Replicas, list(subject.replicas.iter().map(|role| role.name()))),
+        (Category::Replicas, list(&subject.replicas)),
         (Category::Leader, format!("{leader}, epoch {}", subject.leader_epoch)),
         (Category::FailedWrites, subject.failed_writes.to_string()),
     ];
@@ -192,9 +137,4 @@ fn of_fetch(run: &RunEvents, subject: &Fetch) -> Found {
 
 fn yes_or_no(is: bool) -> &'static str {
     if is { "yes" } else { "no" }
-}
-
-fn list<'a>(items: impl IntoIterator<Item = &'a str>) -> String {
-    let items: Vec<&str> = items.into_iter().collect();
-    if items.is_empty() { "none".to_owned() } else { items.join(", ") }
 }

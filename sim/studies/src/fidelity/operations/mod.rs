@@ -7,9 +7,9 @@
 pub mod events;
 pub mod lab;
 pub mod metrics;
-mod recorder;
 pub mod rig;
 pub mod simulate;
+mod summary;
 #[cfg(test)]
 mod tests;
 

@@ -3,20 +3,17 @@
 use std::fmt::Write as _;
 
 use faultline_scenario::Scenario;
-use faultline_scenario::expect::Expect;
-use faultline_scenario::monitoring::Monitoring;
 use faultline_scenario::units::show_span;
 use faultline_types::id::BrokerId;
-use faultline_types::kafka::kraft::rules::KraftRelease;
 use faultline_types::time::{Instant, Span};
 
 use super::events::{Fetch, Move, Role, Subject};
 use super::lab::{OperationsRun, PARTITION_MB};
-use crate::fidelity::rig::RAM_DISK;
-use crate::fidelity::simulate::arbitrary;
+use crate::fidelity::combined;
+use crate::fidelity::time::{arbitrary, span};
 
-/// The cluster shared by all runs.
-const RIG: &str = include_str!("rig.yaml");
+/// The broker option that enables follower fetching.
+const SELECTOR: &str = "replica.selector.class: org.apache.kafka.common.replica.RackAwareReplicaSelector";
 /// Longest time for which a run is observed after the heal.
 pub const OBSERVATION_PERIOD: Span = Span::from_secs(45);
 /// Earliest start of the network partition after the warm-up. Earlier requests and the consumers' start must fit before
@@ -61,22 +58,15 @@ impl Rig {
     /// # Errors
     /// The run cannot be expressed as a scenario.
     pub fn new(run: &OperationsRun, controller: BrokerId, seed: u64) -> Result<Self, String> {
-        let release = KraftRelease::parse(&run.kafka).map_err(|known| format!("`kafka`: expected {known}"))?;
-        let nodes = [0, 1, 2].map(|offset| BrokerId((controller.0 - 1 + offset) % 3 + 1));
-        let (cut, length) =
-            (EARLIEST_CUT + Span::from_ms(arbitrary(TIMER_PERIOD, seed).as_ms()), span(run.events.heal));
+        let nodes = combined::nodes(controller);
+        let cut = EARLIEST_CUT + Span::from_ms(arbitrary(TIMER_PERIOD, seed).as_ms());
+        let length = span(run.events.heal);
         let (rest, repeated) = match &run.events.subject {
             Subject::Move(subject) => reassignment(run, subject, cut, nodes)?,
             Subject::Fetch(subject) => (follower_fetching(subject, cut, length, nodes)?, Vec::new()),
         };
-        let phases = format!("phases: {{faults: {}}}\n", show_span(cut + length + OBSERVATION_PERIOD));
-        let text = RIG.replace("RELEASE", &release.to_string()) + &phases + &rest;
-        let mut scenario = Scenario::parse("rig.yaml", &text)
-            .map_err(|errors| errors.first().map_or_else(String::new, ToString::to_string))?;
-        scenario.description = format!("The rig of the measured case {}.", run.case);
-        scenario.topology.hosts.iter_mut().for_each(|host| host.disk = RAM_DISK);
-        scenario.expect = Expect::default();
-        scenario.monitoring = Monitoring { hosts: Some(Vec::new()), ..Monitoring::default() };
+        let rest = format!("phases: {{faults: {}}}\n{rest}", show_span(cut + length + OBSERVATION_PERIOD));
+        let scenario = combined::scenario(&run.case, &run.kafka, &["filler", "operator"], &[SELECTOR.into()], &rest)?;
         let start = Instant::ZERO + scenario.phases.warm_up;
         let repeated_cancellations = repeated.into_iter().map(|at| start + at).collect();
         Ok(Self { scenario, nodes, cut: start + cut, heal: start + cut + length, repeated_cancellations })
@@ -193,8 +183,4 @@ schedule:
 fn since_warm_up(cut: Span, ms: f64, what: &str) -> Result<Span, String> {
     let since = cut.as_ms() as f64 + ms;
     (since > 0.0).then(|| span(since)).ok_or_else(|| format!("{what} is more than {} before the fault", show_span(cut)))
-}
-
-fn span(ms: f64) -> Span {
-    Span::from_ms(u64::from(ms as u32))
 }

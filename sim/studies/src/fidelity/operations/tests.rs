@@ -1,9 +1,8 @@
-use faultline_scenario::Scenario;
-
 use super::OPERATIONS_4_1_1;
 use super::metrics::{Category, Metric};
 use crate::fidelity::metrics::{self, Measures};
 use crate::fidelity::suite::{MeasuredRun, Suite, System};
+use crate::fidelity::testing::{assert_round_trips, assert_skipped, cases};
 
 fn line(case: &str) -> &'static str {
     OPERATIONS_4_1_1.lines().find(|line| line.contains(case)).expect("it was measured")
@@ -39,13 +38,9 @@ fn the_metrics_of_a_measured_run_are_those_of_its_record() {
 
 #[test]
 fn every_measured_case_is_repeated_by_its_rig() {
-    let suite = Suite::read(OPERATIONS_4_1_1);
-    assert_eq!(suite.skipped, Vec::<String>::new());
-    assert_eq!(suite.cases.values().map(Vec::len).sum::<usize>(), 21);
-    for (seed, ((system, case), runs)) in (0..).zip(&suite.cases) {
-        assert_eq!(*system, System::Operations);
+    for (seed, (case, runs)) in (0..).zip(cases(OPERATIONS_4_1_1, System::Operations, 21)) {
         let rig = runs[0].scenario(seed).unwrap_or_else(|what| panic!("{case}: {what}"));
-        assert_eq!(Scenario::parse("rig.yaml", &rig.to_yaml()).as_ref(), Ok(&rig), "{case}: an ordinary scenario");
+        assert_round_trips(&rig);
         let (real, simulated) =
             (runs[0].measures(), runs[0].simulate(seed).unwrap_or_else(|it| panic!("{case}: {it}")));
         assert_eq!(simulated.categories, real.categories, "{case}");
@@ -79,7 +74,6 @@ fn a_line_that_cannot_be_simulated_is_skipped_with_the_reason() {
         ("cut-60s", "f-default", "f-max-age-x", "whole seconds"),
         ("cut-60s", "consumer_without_rack", "other", "missing field `consumer_without_rack`"),
     ] {
-        let Suite { cases, skipped } = Suite::read(&line(case).replace(from, to));
-        assert!(cases.is_empty() && skipped.len() == 1 && skipped[0].contains(reason), "{to}: {skipped:?}");
+        assert_skipped(&line(case).replace(from, to), reason);
     }
 }

@@ -12,8 +12,9 @@ use serde_json::{Error, Value};
 use super::events::{Client, Marker, Reader, Returned, RunEvents, Script, Stream, TIMED_OUT, constant_case};
 use super::metrics;
 use super::procedure::{Failure, Kind, Op, Procedure, Step, Victim};
-use crate::fidelity::combined::{LabResponses, LabStall, MAX_SECONDS, POLL_MS, to_ms};
+use crate::fidelity::combined::{LabResponses, LabStall, MAX_SECONDS, POLL_MS};
 use crate::fidelity::metrics::Measures;
+use crate::fidelity::time::to_ms;
 
 /// `transaction.timeout.ms` of the cases `c` and `d`, unless their name has one.
 const LONG_TIMEOUT: Span = Span::from_secs(60);
@@ -26,8 +27,9 @@ const FOLLOWS_WITHIN: f64 = 0.25;
 #[derive(Clone, Debug)]
 pub struct TransactionsRun {
     /// `a-VARIANT` for a producer that is cut off, `b-between-markers` or `b-stream` for a coordinator that is killed,
-    /// `c-VARIANT` for a zombie, and `d-isolated` or `d-apart` for a leader that is cut off. A stream's name may go on
-    /// with `-timeout-Ns`, and with `-leader-too`, `-coordinator-too` or `-controller-too` for the node's other role.
+    /// `c-VARIANT` for a zombie, and `d-isolated` or `d-apart` for a leader that is cut off. A stream's name may
+    /// continue with `-timeout-Ns`, and with `-leader-too`, `-coordinator-too` or `-controller-too` for the node's
+    /// other role.
     pub case: String,
     /// The Kafka version.
     pub kafka: String,

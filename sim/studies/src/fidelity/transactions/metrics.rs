@@ -8,8 +8,8 @@ use faultline_types::kafka::transaction::{Outcome, TxnVersion};
 
 use super::events::{Client, Reader, Returned, RunEvents, Script, Stream};
 use super::procedure::{Failure, Kind, Procedure};
-use crate::fidelity::combined::list;
-use crate::fidelity::metrics::{self, Branch, Measures};
+use crate::fidelity::metrics::{self, Branch, Measures, list};
+use crate::fidelity::table::labelled;
 
 /// The error for a request that overtakes the markers of the previous transaction.
 const CONCURRENT: &str = "CONCURRENT_TRANSACTIONS";
@@ -27,71 +27,41 @@ const RETRIED: [&str; 8] = [
 /// The isolation levels, in the order of a run's consumers.
 const LEVELS: [&str; 2] = ["read_committed", "read_uncommitted"];
 
-/// A numeric metric; it is absent if the event did not happen.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Metric {
-    /// The node is fenced, ms after the fault.
-    Fenced,
-    /// The node that was cut off is unfenced, ms after the heal.
-    Unfenced,
-    /// The coordinator aborts a transaction that timed out, ms after the fault.
-    Aborted,
-    /// The first commit of a script that has a result after the fault returns, ms after the fault.
-    CommitReturns,
-    /// Duration of the successor's `initTransactions`, ms.
-    SuccessorInit,
-    /// Time for which `read_committed` sees a transaction in one partition and not in the other, ms.
-    PartlyVisible,
-    /// The longest time without a commit, ms.
-    NoCommit,
-    /// The longest time without a record for a consumer with this isolation level, in this partition, ms.
-    ReadStall(&'static str, u16),
-    /// Calls that `max.block.ms` ended.
-    Timeouts,
-    /// Responses with this retriable error, under this protocol version.
-    Retried(TxnVersion, &'static str),
+labelled! {
+    /// A numeric metric; it is absent if the event did not happen.
+    pub enum Metric -> String {
+        Fenced => "node is fenced (ms after fault)",
+        Unfenced => "node is unfenced (ms after heal)",
+        /// The coordinator aborts a transaction that timed out, ms after the fault.
+        Aborted => "abort marker (ms after fault)",
+        /// The first commit of a script that has a result after the fault returns, ms after the fault.
+        CommitReturns => "commit returns (ms after fault)",
+        SuccessorInit => "successor: initTransactions takes (ms)",
+        /// Time for which `read_committed` sees a transaction in one partition and not in the other, ms.
+        PartlyVisible => "transaction visible in one partition only (ms)",
+        NoCommit => "longest time without a commit (ms)",
+        ReadStall(level: &'static str, partition: u16) => "{level}: longest stall of p{partition} (ms)",
+        Timeouts => "calls ended by max.block.ms (count)",
+        Retried(version: TxnVersion, error: &'static str) => "T{version:?}: {error} responses (count)",
+    }
 }
 
-/// A result that must match exactly.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Category {
-    /// The blocking calls of the producer, with the errors that the application sees.
-    Calls(TxnVersion),
-    /// Those of its successor.
-    SuccessorCalls(TxnVersion),
-    /// The error responses that the producers do not retry.
-    Errors(TxnVersion),
-    /// The states that the coordinator stores, with their producer epochs.
-    States(TxnVersion),
-    /// The markers in the logs, with their producer epochs.
-    Markers(TxnVersion),
-    /// The producer epochs of the records in the logs.
-    Records(TxnVersion),
-    /// The records that a consumer with this isolation level reads.
-    Reads(&'static str),
-    /// Number of records that `read_committed` reads again.
-    Duplicates,
-    /// Number of records of failed transactions that it reads.
-    AbortedReads,
+labelled! {
+    /// A result that must match exactly.
+    pub enum Category -> String {
+        Calls(version: TxnVersion) => "T{version:?}: results of the producer's calls",
+        SuccessorCalls(version: TxnVersion) => "T{version:?}: results of the successor's calls",
+        Errors(version: TxnVersion) => "T{version:?}: error responses that are not retried",
+        States(version: TxnVersion) => "T{version:?}: coordinator's states and producer epochs",
+        Markers(version: TxnVersion) => "T{version:?}: markers and their producer epochs",
+        Records(version: TxnVersion) => "T{version:?}: producer epochs of the records",
+        Reads(level: &'static str) => "{level}: records read",
+        Duplicates => "read_committed: duplicate reads",
+        AbortedReads => "read_committed: aborted records read",
+    }
 }
 
 impl Metric {
-    /// Returns the metric's name in reports.
-    pub fn name(self) -> String {
-        match self {
-            Self::Fenced => "node is fenced (ms after fault)".to_owned(),
-            Self::Unfenced => "node is unfenced (ms after heal)".to_owned(),
-            Self::Aborted => "abort marker (ms after fault)".to_owned(),
-            Self::CommitReturns => "commit returns (ms after fault)".to_owned(),
-            Self::SuccessorInit => "successor: initTransactions takes (ms)".to_owned(),
-            Self::PartlyVisible => "transaction visible in one partition only (ms)".to_owned(),
-            Self::NoCommit => "longest time without a commit (ms)".to_owned(),
-            Self::ReadStall(level, partition) => format!("{level}: longest stall of p{partition} (ms)"),
-            Self::Timeouts => "calls ended by max.block.ms (count)".to_owned(),
-            Self::Retried(version, error) => format!("T{version:?}: {error} responses (count)"),
-        }
-    }
-
     /// Returns whether it is a count rather than a time.
     pub fn is_count(self) -> bool {
         matches!(self, Self::Timeouts | Self::Retried(..))
@@ -101,23 +71,6 @@ impl Metric {
     /// of the median. The successor may be the first producer of its JVM, which then loads the client's classes.
     pub fn may_be_late(self) -> bool {
         self == Self::SuccessorInit
-    }
-}
-
-impl Category {
-    /// Returns the category's name in reports.
-    pub fn name(self) -> String {
-        match self {
-            Self::Calls(version) => format!("T{version:?}: results of the producer's calls"),
-            Self::SuccessorCalls(version) => format!("T{version:?}: results of the successor's calls"),
-            Self::Errors(version) => format!("T{version:?}: error responses that are not retried"),
-            Self::States(version) => format!("T{version:?}: coordinator's states and producer epochs"),
-            Self::Markers(version) => format!("T{version:?}: markers and their producer epochs"),
-            Self::Records(version) => format!("T{version:?}: producer epochs of the records"),
-            Self::Reads(level) => format!("{level}: records read"),
-            Self::Duplicates => "read_committed: records read again".to_owned(),
-            Self::AbortedReads => "read_committed: aborted records read".to_owned(),
-        }
     }
 }
 
@@ -141,10 +94,9 @@ pub fn measure(procedure: &Procedure, run: &RunEvents) -> Measures {
         None if run.has_election => Branch::NewElection,
         None => Branch::NoElection,
     };
-    let numbers = found.numbers.into_iter().filter_map(|(it, value)| Some((metrics::Metric::Transactions(it), value?)));
-    let categories = found.categories.into_iter().map(|(it, value)| (metrics::Category::Transactions(it), value));
-    let lost = run.stream.as_ref().map(|stream| (metrics::Category::AcknowledgedLost, stream.lost.to_string()));
-    Measures { branch, numbers: numbers.collect(), categories: categories.chain(lost).collect(), resolution: 0.0 }
+    Measures::new(branch, metrics::Metric::Transactions, found.numbers)
+        .with(metrics::Category::Transactions, found.categories)
+        .with_lost(run.stream.as_ref().map(|stream| stream.lost))
 }
 
 impl Found {

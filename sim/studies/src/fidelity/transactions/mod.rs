@@ -8,9 +8,9 @@ pub mod events;
 pub mod lab;
 pub mod metrics;
 pub mod procedure;
-mod recorder;
 pub mod rig;
 pub mod simulate;
+mod summary;
 #[cfg(test)]
 mod tests;
 

@@ -87,6 +87,10 @@ pub enum Op {
 }
 
 impl Kind {
+    pub(super) fn is_stream(&self) -> bool {
+        matches!(self, Self::Stream { .. })
+    }
+
     /// Returns the number of partitions that the transactions write to.
     pub fn partitions(&self) -> u16 {
         match self {

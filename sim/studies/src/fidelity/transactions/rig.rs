@@ -9,8 +9,8 @@ use faultline_types::time::{Instant, Span};
 
 use super::lab::TransactionsRun;
 use super::procedure::{Failure, Kind, Op, Step};
-use crate::fidelity::combined::{self, REMOTE_CUT, span};
-use crate::fidelity::simulate::{arbitrary, ms};
+use crate::fidelity::combined::{self, REMOTE_CUT};
+use crate::fidelity::time::{arbitrary, ms, span};
 
 /// Length of the warm-up. Clients begin after 10 s.
 const WARM_UP: Span = Span::from_secs(15);
@@ -98,7 +98,8 @@ schedule:
             show_span(end),
             schedule.unwrap_or_else(|| "  faults: []\n".to_owned()),
         );
-        let mut scenario = combined::scenario(&run.case, &run.kafka, procedure.version, &rest)?;
+        let options = combined::coordinator_options(procedure.version);
+        let mut scenario = combined::scenario(&run.case, &run.kafka, &["remote"], &options, &rest)?;
         let mut labels = Vec::new();
         for ((transactions, _), steps) in scenario.workload.transactional_mut().zip(&scripts) {
             let (calls, sent) = calls(steps, procedure.kind.partitions(), fault, end)?;

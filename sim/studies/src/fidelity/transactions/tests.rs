@@ -1,4 +1,3 @@
-use faultline_scenario::Scenario;
 use faultline_types::kafka::transaction::TxnVersion::{V1, V2};
 
 use super::TRANSACTIONS_4_1_1;
@@ -8,7 +7,8 @@ use super::procedure::{Kind, Op};
 use super::simulate;
 use crate::fidelity::compare::CaseReport;
 use crate::fidelity::metrics::{self, Branch, Measures};
-use crate::fidelity::suite::{MeasuredRun, Suite, System};
+use crate::fidelity::suite::{MeasuredRun, System};
+use crate::fidelity::testing::{assert_round_trips, assert_skipped, cases};
 
 fn line(case: &str, version: u8) -> &'static str {
     let key = format!("\"{case}\",\"transaction_version\":{version}");
@@ -53,11 +53,7 @@ fn a_script_has_neither_the_reactions_to_errors_nor_the_time_that_calls_blocked(
 
 #[test]
 fn the_application_sees_the_measured_errors_of_every_script_in_both_versions() {
-    let suite = Suite::read(TRANSACTIONS_4_1_1);
-    assert_eq!(suite.skipped, Vec::<String>::new());
-    assert_eq!(suite.cases.values().map(Vec::len).sum::<usize>(), 48);
-    for (seed, ((system, case), runs)) in (0..).zip(&suite.cases) {
-        assert_eq!(*system, System::Transactions);
+    for (seed, (case, runs)) in (0..).zip(cases(TRANSACTIONS_4_1_1, System::Transactions, 48)) {
         let is_script = |run: &&MeasuredRun| matches!(run, MeasuredRun::Transactions(it) if it.events.script.is_some());
         for run in [runs.first(), runs.last()].into_iter().flatten().filter(is_script) {
             let simulated = run.simulate(seed).unwrap_or_else(|what| panic!("{case}: {what}"));
@@ -88,7 +84,7 @@ fn a_leader_that_has_lost_the_other_nodes_can_hold_a_producer_for_the_whole_faul
 fn a_rig_is_an_ordinary_scenario() {
     for case in ["a-idle-then-send", "b-between-markers", "c-cut-send-under-way", "d-isolated-timeout-20s"] {
         let rig = simulate::rig(&run(case, 1), 2).expect("it has a rig").scenario;
-        assert_eq!(Scenario::parse("rig.yaml", &rig.to_yaml()).as_ref(), Ok(&rig), "{case}");
+        assert_round_trips(&rig);
     }
 }
 
@@ -115,7 +111,6 @@ fn a_line_that_cannot_be_simulated_is_skipped_with_the_reason() {
         ("a-idle-then-send", "\"flush\"", "\"sleep\"", "only the calls"),
         ("c-open-then-send", "\"successor\"", "\"other\"", "of each producer"),
     ] {
-        let Suite { cases, skipped } = Suite::read(&line(case, 2).replace(from, to));
-        assert!(cases.is_empty() && skipped.len() == 1 && skipped[0].contains(reason), "{to}: {skipped:?}");
+        assert_skipped(&line(case, 2).replace(from, to), reason);
     }
 }

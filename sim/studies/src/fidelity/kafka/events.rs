@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
+use crate::fidelity::table::labelled;
+
 /// The summary of a measured or simulated Kafka run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct RunEvents {
@@ -34,16 +36,16 @@ pub struct RunEvents {
     pub stale: Option<u64>,
 }
 
-/// A site of the rig.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Site {
-    /// Site `A`.
-    #[serde(alias = "A")]
-    London,
-    /// Site `B`.
-    #[serde(alias = "B")]
-    Frankfurt,
+labelled! {
+    /// A site of the rig.
+    #[derive(Deserialize)]
+    #[serde(rename_all = "lowercase")]
+    pub enum Site -> str {
+        #[serde(alias = "A")]
+        London => "London",
+        #[serde(alias = "B")]
+        Frankfurt => "Frankfurt",
+    }
 }
 
 /// Time from the end of the fault until each condition held permanently, in ms. It is 0 if the condition always held,
@@ -109,14 +111,6 @@ pub struct Producer {
 impl Site {
     /// Both sites.
     pub const ALL: [Self; 2] = [Self::London, Self::Frankfurt];
-
-    /// Returns the site's name.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::London => "London",
-            Self::Frankfurt => "Frankfurt",
-        }
-    }
 }
 
 impl AfterHeal {

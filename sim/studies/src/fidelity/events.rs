@@ -2,6 +2,7 @@
 //! the start of the fault.
 
 use std::collections::BTreeMap;
+use std::fmt;
 
 /// A role that a server took.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,6 +74,12 @@ impl Side {
     pub fn name(self) -> String {
         let place = if self.far { "far-side" } else { "leader-side" };
         format!("{place} client ({})", if self.local { "local" } else { "all" })
+    }
+}
+
+impl fmt::Display for Side {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name())
     }
 }
 
