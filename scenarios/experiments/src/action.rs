@@ -54,3 +54,36 @@ impl ToolAction {
         self
     }
 }
+
+/// The reason why a command or an action is skipped.
+#[derive(Clone, Debug)]
+pub(super) struct Refusal {
+    /// `Error` if the real tool would also reject the command.
+    pub severity: Severity,
+    pub text: String,
+}
+
+impl Refusal {
+    /// Creates the refusal for a valid command that is not simulated.
+    pub(super) fn unmodelled(text: impl Into<String>) -> Self {
+        Self { severity: Severity::Notice, text: text.into() }
+    }
+
+    /// Returns the remark to report, unless the command is valid.
+    pub(super) fn remark(&self) -> Option<Remark> {
+        (self.severity > Severity::Notice).then(|| Remark { severity: self.severity, text: self.text.clone() })
+    }
+}
+
+/// A plain message describes a mistake.
+impl From<String> for Refusal {
+    fn from(text: String) -> Self {
+        Self { severity: Severity::Error, text }
+    }
+}
+
+impl From<&str> for Refusal {
+    fn from(text: &str) -> Self {
+        text.to_owned().into()
+    }
+}

@@ -4,8 +4,11 @@ use std::borrow::Cow;
 
 use faultline_scenario::nearest::nearest;
 use faultline_scenario::yaml::node::{self, Node, Position, Value};
+use faultline_types::time::Span;
 
+use super::action::{Refusal, ToolAction};
 use super::step::{Hit, Remark, Severity, Step, Verdict};
+use super::timeline::Effect;
 use super::{Given, Problem};
 
 /// A file of resources, with the steps and faults found in it so far.
@@ -139,6 +142,23 @@ impl<'a> Source<'a> {
         // Its faults were recorded just before.
         self.hits.iter_mut().rev().take_while(|hit| hit.words.is_empty()).for_each(|hit| hit.words.clone_from(&words));
         self.steps.push(Step { line: at.line, words, verdict, remarks: Vec::new() });
+    }
+
+    /// Records the faults of the action at `place`.
+    pub(super) fn inject(&mut self, place: Position, action: &ToolAction, at: Span, until: Option<Span>) {
+        for Effect { fault, whom, toward } in action.effects.iter().cloned() {
+            self.hits.push(Hit { line: place.line, words: String::new(), at, until, fault, whom, toward });
+        }
+    }
+
+    /// Records the outcome of importing an action, with its remarks.
+    pub(super) fn outcome(&mut self, at: Position, words: String, action: Result<ToolAction, Refusal>) {
+        let (remarks, verdict) = match action {
+            Ok(action) => (action.remarks, Verdict::imported(&action.differences)),
+            Err(refusal) => (Vec::from_iter(refusal.remark()), Verdict::Refused(refusal.text)),
+        };
+        remarks.into_iter().for_each(|remark| self.remark(at, remark.severity, remark.text));
+        self.step(at, words, verdict);
     }
 
     /// Records a resource that injects nothing. An unknown kind in the tool's own API `group` is an error.

@@ -10,10 +10,9 @@ use faultline_scenario::yaml::node::Node;
 use faultline_types::id::HostId;
 use faultline_types::time::Span;
 
-use super::action::{MEMORY, ToolAction};
+use super::action::{MEMORY, Refusal, ToolAction};
 use super::document::{self, Source, items};
-use super::step::{Experiment, Hit, NO_HOST, NO_PROCESS, Pick, Severity, TargetSelector, Verdict};
-use super::timeline::Effect;
+use super::step::{Experiment, NO_HOST, NO_PROCESS, Pick, Severity, TargetSelector, Verdict};
 use super::units::{milliseconds, percent, seconds, tc_rate};
 use super::{Given, Problem, ports};
 
@@ -264,42 +263,23 @@ fn engine(source: &mut Source<'_>, document: &Node, now: Span, line: Option<usiz
                 source.warn(place(experiment), format!("`{name}` ignores `{key}`{meant}"));
             }
         }
-        match tool_action(&name, &label, &values, &declared) {
-            Ok(tool_action) => {
-                // Kills repeat until the duration has elapsed.
-                let interval = values.get("CHAOS_INTERVAL").and_then(|text| seconds(text)).unwrap_or(INTERVAL);
-                let interval = if REPEATED.contains(&name.as_str()) { interval } else { duration };
-                let interval = interval.max(Span::from_secs(1));
-                let rounds = duration.as_ns().div_ceil(interval.as_ns());
-                if rounds > MAX_ROUNDS {
-                    let what = format_args!("only the first {MAX_ROUNDS} of {rounds} rounds are imported");
-                    source.give_up(place(experiment), what);
-                }
-                for at in (0..rounds.clamp(1, MAX_ROUNDS)).map(|round| now + interval * round) {
-                    let until = Some(at + tool_action.length.unwrap_or(duration));
-                    let hit = |effect: &Effect| {
-                        let Effect { fault, whom, toward } = effect.clone();
-                        Hit { line: place(experiment).line, words: String::new(), at, until, fault, whom, toward }
-                    };
-                    source.hits.extend(tool_action.effects.iter().map(hit));
-                }
-                for remark in tool_action.remarks {
-                    source.remark(place(experiment), remark.severity, remark.text);
-                }
-                let verdict = if tool_action.differences.is_empty() {
-                    Verdict::Taken
-                } else {
-                    Verdict::Differs(tool_action.differences.join("; "))
-                };
-                source.step(place(experiment), name, verdict);
+        let imported = tool_action(&name, &label, &values, &declared);
+        if let Ok(tool_action) = &imported {
+            // Kills repeat until the duration has elapsed.
+            let interval = values.get("CHAOS_INTERVAL").and_then(|text| seconds(text)).unwrap_or(INTERVAL);
+            let interval = if REPEATED.contains(&name.as_str()) { interval } else { duration };
+            let interval = interval.max(Span::from_secs(1));
+            let rounds = duration.as_ns().div_ceil(interval.as_ns());
+            if rounds > MAX_ROUNDS {
+                let what = format_args!("only the first {MAX_ROUNDS} of {rounds} rounds are imported");
+                source.give_up(place(experiment), what);
             }
-            Err((severity, text)) => {
-                if severity > Severity::Notice {
-                    source.remark(place(experiment), severity, text.clone());
-                }
-                source.step(place(experiment), name, Verdict::Refused(text));
+            for at in (0..rounds.clamp(1, MAX_ROUNDS)).map(|round| now + interval * round) {
+                let until = Some(at + tool_action.length.unwrap_or(duration));
+                source.inject(place(experiment), tool_action, at, until);
             }
         }
+        source.outcome(place(experiment), name, imported);
         now += duration;
     }
     now
@@ -311,8 +291,7 @@ fn tool_action(
     label: &str,
     values: &BTreeMap<&str, &str>,
     declared: &[&str],
-) -> Result<ToolAction, (Severity, String)> {
-    let wrong = |text: String| (Severity::Error, text);
+) -> Result<ToolAction, Refusal> {
     if !EXPERIMENTS.contains(&name) {
         // Hubs have custom experiments, so only a near match suggests a typo.
         let longer = EXPERIMENTS.iter().find(|known| name.len() > 4 && known.ends_with(name));
@@ -320,10 +299,10 @@ fn tool_action(
             Some(known) => format!("; did you mean `{known}`?"),
             None => hint(name, EXPERIMENTS.iter().copied()),
         };
-        return Err((Severity::Notice, format!("`{name}` is not a known experiment{near}")));
+        return Err(Refusal::unmodelled(format!("`{name}` is not a known experiment{near}")));
     }
     if let Some((_, why)) = OTHERS.iter().find(|(start, _)| name.starts_with(start)) {
-        return Err((Severity::Notice, (*why).to_owned()));
+        return Err(Refusal::unmodelled(*why));
     }
     let names = |key: &str, prefix: &str| -> Vec<String> {
         values
@@ -345,7 +324,7 @@ fn tool_action(
         if whom.names.is_empty() {
             let empty: Vec<&str> = MACHINES.iter().copied().filter(|key| declared.contains(key)).collect();
             let keys = if empty.is_empty() { MACHINES.join(" or ") } else { empty.join(" or ") };
-            return Err(wrong(format!("`{name}` has no target instance: set {keys}")));
+            return Err(format!("`{name}` has no target instance: set {keys}").into());
         }
     } else if !pods_given && !label.is_empty() {
         whom.names = vec![label.to_owned()];
@@ -366,7 +345,7 @@ fn tool_action(
         correlation: values.get("CORRELATION").and_then(|text| percent(text)).unwrap_or_default(),
     };
     let ms = |key: &str, otherwise: u64| match values.get(key) {
-        Some(text) => milliseconds(text).ok_or_else(|| wrong(format!("`{key}: {text}`: expected whole milliseconds"))),
+        Some(text) => milliseconds(text).ok_or_else(|| format!("`{key}: {text}`: expected whole milliseconds")),
         None => Ok(Span::from_ms(otherwise)),
     };
     let netem = match name {
@@ -383,10 +362,7 @@ fn tool_action(
         },
         "pod-network-rate-limit" => {
             let text = values.get("NETWORK_BANDWIDTH").copied().unwrap_or("1mbit");
-            Netem {
-                rate: Some(tc_rate(text).ok_or_else(|| wrong(format!("`{text}` is not a rate")))?.0),
-                ..Netem::default()
-            }
+            Netem { rate: Some(tc_rate(text).ok_or_else(|| format!("`{text}` is not a rate"))?.0), ..Netem::default() }
         }
         "pod-dns-error" | "pod-dns-spoof" => return dns_fault(name, whom, values),
         _ => return other(name, whom, values),
@@ -394,7 +370,7 @@ fn tool_action(
     let mut ports = Ports::default();
     for (key, list) in [("DESTINATION_PORTS", &mut ports.dst), ("SOURCE_PORTS", &mut ports.src)] {
         if let Some(text) = values.get(key) {
-            ports::read(text, list).map_err(|text| (Severity::Notice, text))?;
+            ports::read(text, list).map_err(Refusal::unmodelled)?;
         }
     }
     let peers = [names("DESTINATION_IPS", ""), names("DESTINATION_HOSTS", "")].concat();
@@ -413,11 +389,7 @@ fn first_target(targets: &str) -> Option<String> {
 }
 
 /// Translates a DNS experiment, whose names look like `["kafka-1"]` or `{"kafka-1": "elsewhere"}`.
-fn dns_fault(
-    name: &str,
-    whom: TargetSelector,
-    values: &BTreeMap<&str, &str>,
-) -> Result<ToolAction, (Severity, String)> {
+fn dns_fault(name: &str, whom: TargetSelector, values: &BTreeMap<&str, &str>) -> Result<ToolAction, Refusal> {
     let text = ["TARGET_HOSTNAMES", "SPOOF_MAP"].iter().find_map(|key| values.get(key)).copied().unwrap_or_default();
     let entries = text.trim_matches(['[', ']', '{', '}']).split(',');
     let hosts =
@@ -436,7 +408,7 @@ fn is_cloud_experiment(name: &str) -> bool {
         || name.starts_with("ebs-")
 }
 
-fn other(name: &str, whom: TargetSelector, values: &BTreeMap<&str, &str>) -> Result<ToolAction, (Severity, String)> {
+fn other(name: &str, whom: TargetSelector, values: &BTreeMap<&str, &str>) -> Result<ToolAction, Refusal> {
     let busy = || Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
     let crash = Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Torn };
     Ok(match name {
@@ -471,6 +443,6 @@ fn other(name: &str, whom: TargetSelector, values: &BTreeMap<&str, &str>) -> Res
             ToolAction::one(Fault::StallDisk { host: NO_HOST }, whom).differs("all I/O on the detached disk hangs")
         }
         name if is_cloud_experiment(name) => ToolAction::one(crash, whom),
-        name => return Err((Severity::Notice, format!("`{name}` is not simulated"))),
+        name => return Err(Refusal::unmodelled(format!("`{name}` is not simulated"))),
     })
 }

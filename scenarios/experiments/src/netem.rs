@@ -5,6 +5,7 @@ use faultline_scenario::netem::{Correlated, Distribution, Loss, Netem, Slot};
 use faultline_scenario::units::Share;
 use faultline_types::time::Span;
 
+use super::action::Refusal;
 use super::step::{Remark, Severity};
 use super::units::{percent, tc_rate, tc_time};
 
@@ -25,9 +26,6 @@ const OPTIONS: &[&str] = &[
     "slot",
     "seed",
 ];
-
-/// Prefix of the error for an unresolved variable.
-const OPEN: &str = "no value is known for";
 
 /// A rate at or above this adds no delay.
 const UNLIMITED_RATE: u64 = 100_000_000_000;
@@ -51,7 +49,7 @@ struct Words<'a> {
 ///
 /// # Errors
 /// tc would reject the arguments. The message describes the valid input.
-pub(super) fn read(words: &[String]) -> Result<Read, String> {
+pub(super) fn read(words: &[String]) -> Result<Read, Refusal> {
     let mut words = Words { rest: words, read: Read::default() };
     let (mut losses, mut distribution, mut gap) = (0, None, false);
     while let Some(option) = words.next() {
@@ -85,20 +83,18 @@ pub(super) fn read(words: &[String]) -> Result<Read, String> {
                 words.expect("a seed")?;
                 words.read.differences.push("the run's seed is used instead of tc's".to_owned());
             }
-            _ => return Err(format!("netem has no `{option}`")),
+            _ => return Err(format!("netem has no `{option}`").into()),
         }
     }
     if losses > 1 {
-        return Err("netem accepts only one loss model".to_owned());
+        return Err("netem accepts only one loss model".into());
     }
     let Read { netem, .. } = &mut words.read;
     if netem.reorder.share != Share::NONE && netem.delay == Span::ZERO {
-        return Err(
-            "`reorder` needs a delay: packets overtake those that wait, as in `delay 10ms reorder 25%`".to_owned()
-        );
+        return Err("`reorder` needs a delay: packets overtake those that wait, as in `delay 10ms reorder 25%`".into());
     }
     if gap && netem.reorder.share == Share::NONE {
-        return Err("`gap` needs a `reorder`, as in `reorder 100% gap 5`".to_owned());
+        return Err("`gap` needs a `reorder`, as in `reorder 100% gap 5`".into());
     }
     if let Some(name) = distribution {
         netem.distribution = self::distribution(&name, netem)?;
@@ -164,17 +160,17 @@ impl Words<'_> {
         text.parse().map_err(|_| format!("`{what} {text}`: expected a whole number"))
     }
 
-    fn time(&mut self, what: &str) -> Result<Span, String> {
+    fn time(&mut self, what: &str) -> Result<Span, Refusal> {
         let text = self.expect(what)?;
         self.time_of(&text)
     }
 
-    fn time_if_any(&mut self) -> Result<Option<Span>, String> {
+    fn time_if_any(&mut self) -> Result<Option<Span>, Refusal> {
         let Some(text) = self.number_if_any() else { return Ok(None) };
         self.time_of(&text).map(Some)
     }
 
-    fn time_of(&mut self, text: &str) -> Result<Span, String> {
+    fn time_of(&mut self, text: &str) -> Result<Span, Refusal> {
         unknown(text)?;
         let (span, bare) = tc_time(text).ok_or_else(|| {
             format!("`{text}` is not a valid time for tc; expected a number with s, ms, us or ns, such as 100ms")
@@ -188,20 +184,20 @@ impl Words<'_> {
         Ok(span)
     }
 
-    fn share(&mut self, what: &str) -> Result<Share, String> {
+    fn share(&mut self, what: &str) -> Result<Share, Refusal> {
         let text = self.expect(what)?;
         share_of(&text)
     }
 
-    fn share_if_any(&mut self) -> Result<Option<Share>, String> {
+    fn share_if_any(&mut self) -> Result<Option<Share>, Refusal> {
         self.number_if_any().map(|text| share_of(&text)).transpose()
     }
 
-    fn correlated(&mut self) -> Result<Correlated, String> {
+    fn correlated(&mut self) -> Result<Correlated, Refusal> {
         Ok(Correlated { share: self.share("a percentage")?, correlation: self.share_if_any()?.unwrap_or_default() })
     }
 
-    fn loss(&mut self) -> Result<Loss, String> {
+    fn loss(&mut self) -> Result<Loss, Refusal> {
         let all = Share::ALL;
         let rest = |share: Share| Share::from_ppm(all.ppm() - share.ppm());
         match self.rest.first().map(String::as_str) {
@@ -230,7 +226,7 @@ impl Words<'_> {
         }
     }
 
-    fn rate(&mut self) -> Result<(), String> {
+    fn rate(&mut self) -> Result<(), Refusal> {
         let text = self.expect("a rate")?;
         unknown(&text)?;
         let (rate, bytes) = tc_rate(&text).ok_or_else(|| {
@@ -260,14 +256,14 @@ impl Words<'_> {
         if self.rest.first().is_some_and(is_negative) { self.next() } else { self.number_if_any() }
     }
 
-    fn slot(&mut self) -> Result<(), String> {
+    fn slot(&mut self) -> Result<(), Refusal> {
         if self.rest.first().is_some_and(|word| word == "distribution") {
-            return Err("slot distributions are not simulated; expected `slot MIN MAX`".to_owned());
+            return Err("slot distributions are not simulated; expected `slot MIN MAX`".into());
         }
         let min = self.time("the minimum slot time")?;
         let max = self.time_if_any()?.unwrap_or(min);
         if max < min {
-            return Err("the maximum slot time is less than the minimum".to_owned());
+            return Err("the maximum slot time is less than the minimum".into());
         }
         let mut slot = Slot { min, max, packets: 0, bytes: 0 };
         while let Some(word @ ("packets" | "bytes")) = self.rest.first().map(String::as_str) {
@@ -290,22 +286,20 @@ pub(super) fn variable(text: &str) -> &str {
     if name.is_empty() { "NAME" } else { name }
 }
 
-/// Fails if the text contains an unresolved variable.
-pub(super) fn unknown(text: &str) -> Result<(), String> {
+/// Fails if the text contains an unresolved variable. Leaving a value to the script's caller is not a mistake.
+pub(super) fn unknown(text: &str) -> Result<(), Refusal> {
     match text.contains('$') {
-        true => Err(format!("{OPEN} `{text}`; specify it with `--set {}=VALUE`", variable(text))),
+        true => Err(Refusal::unmodelled(format!(
+            "no value is known for `{text}`; specify it with `--set {}=VALUE`",
+            variable(text)
+        ))),
         false => Ok(()),
     }
 }
 
-/// Returns the severity of an error. Leaving a value to the script's caller is not a mistake.
-pub(super) fn severity_of(refusal: &str) -> Severity {
-    if refusal.contains(OPEN) { Severity::Notice } else { Severity::Error }
-}
-
-fn share_of(text: &str) -> Result<Share, String> {
+fn share_of(text: &str) -> Result<Share, Refusal> {
     unknown(text)?;
-    percent(text).ok_or_else(|| format!("`{text}` is not a valid percentage for tc; expected 0% to 100%"))
+    percent(text).ok_or_else(|| format!("`{text}` is not a valid percentage for tc; expected 0% to 100%").into())
 }
 
 impl Read {
@@ -373,6 +367,13 @@ fn options_mean_what_tc_means_by_them() {
         ("delay", "missing"),
     ] {
         let error = read(bad).unwrap_err();
-        assert!(error.contains(why), "{bad}: {error}");
+        assert!(error.text.contains(why), "{bad}: {error:?}");
     }
+}
+
+#[test]
+fn only_an_unresolved_variable_is_not_a_mistake() {
+    let severity = |delay: &str| read(&["delay".to_owned(), delay.to_owned()]).unwrap_err().severity;
+    assert_eq!(severity("$DELAY"), Severity::Notice);
+    assert_eq!(severity("no value is known for"), Severity::Error);
 }

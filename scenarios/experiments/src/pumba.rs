@@ -6,7 +6,7 @@ use faultline_scenario::netem::{Correlated, Distribution, Loss, Netem};
 use faultline_scenario::units::Share;
 use faultline_types::time::Span;
 
-use super::action::ToolAction;
+use super::action::{Refusal, ToolAction};
 use super::blade::Flags;
 use super::netem::unknown;
 use super::ports;
@@ -43,7 +43,7 @@ struct Typed<'a> {
     names: Vec<&'a str>,
 }
 
-fn typed(words: &[String]) -> Result<Typed<'_>, (Severity, String)> {
+fn typed(words: &[String]) -> Result<Typed<'_>, Refusal> {
     let mut typed = Typed { flags: Flags::new(), command: "", shape: "", names: Vec::new() };
     let mut words = words.iter().take_while(|word| *word != ">");
     while let Some(word) = words.next() {
@@ -63,22 +63,17 @@ fn typed(words: &[String]) -> Result<Typed<'_>, (Severity, String)> {
             }
         } else if typed.command.is_empty() {
             if !COMMANDS.contains(&word.as_str()) {
-                return Err((
-                    Severity::Error,
-                    format!("pumba has no command `{word}`{}", hint(word, COMMANDS.iter().copied())),
-                ));
+                return Err(format!("pumba has no command `{word}`{}", hint(word, COMMANDS.iter().copied())).into());
             }
             typed.command = word;
         } else if typed.shape.is_empty() && matches!(typed.command, "netem" | "iptables") {
             if typed.command == "netem" && !SHAPES.contains(&word.as_str()) {
-                return Err((
-                    Severity::Error,
-                    format!(
-                        "`pumba netem` has no `{word}`{}; expected one of {}",
-                        hint(word, SHAPES.iter().copied()),
-                        SHAPES.join(", ")
-                    ),
-                ));
+                return Err(format!(
+                    "`pumba netem` has no `{word}`{}; expected one of {}",
+                    hint(word, SHAPES.iter().copied()),
+                    SHAPES.join(", ")
+                )
+                .into());
             }
             typed.shape = word;
         } else {
@@ -92,12 +87,12 @@ fn typed(words: &[String]) -> Result<Typed<'_>, (Severity, String)> {
 ///
 /// # Errors
 /// The severity and the reason if the tool rejects the command or the action is not simulated.
-pub(super) fn run(words: &[String]) -> Result<ToolAction, (Severity, String)> {
+pub(super) fn run(words: &[String]) -> Result<ToolAction, Refusal> {
     let Typed { flags, command, shape, names } = typed(words)?;
-    flags.values().try_for_each(|value| unknown(value)).map_err(|text| (Severity::Notice, text))?;
+    flags.values().try_for_each(|value| unknown(value))?;
     let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).map(String::as_str);
     if names.is_empty() {
-        return Err((Severity::Error, "no container is specified; use `re2:.*` for all".to_owned()));
+        return Err("no container is specified; use `re2:.*` for all".into());
     }
     // Approximate a regular expression by its literal characters.
     let plain = |name: &&str| match name.strip_prefix("re2:") {
@@ -111,9 +106,7 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, (Severity, String)> {
         None => Ok(None),
         Some(text) => {
             let span = seconds(text).filter(|_| !text.bytes().all(|b| b.is_ascii_digit()) || names[0] == "time");
-            span.map(Some).ok_or_else(|| {
-                (Severity::Error, format!("`--{} {text}`: expected a duration such as 30s or 5m", names[0]))
-            })
+            span.map(Some).ok_or_else(|| format!("`--{} {text}`: expected a duration such as 30s or 5m", names[0]))
         }
     };
     let duration = span(&["duration", "d"]);
@@ -124,7 +117,7 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, (Severity, String)> {
                 "SIGKILL" => Fault::Kill { process: NO_PROCESS },
                 "SIGTERM" | "SIGINT" => Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) },
                 "SIGSTOP" => Fault::Pause { process: NO_PROCESS },
-                other => return Err((Severity::Notice, format!("{other} does not stop a server"))),
+                other => return Err(Refusal::unmodelled(format!("{other} does not stop a server"))),
             };
             ToolAction::one(fault, whom)
         }
@@ -142,7 +135,7 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, (Severity, String)> {
         "rm" => ToolAction::one(Fault::LoseDisk { process: NO_PROCESS }, whom),
         "pause" => match duration? {
             Some(duration) => ToolAction::one(Fault::Pause { process: NO_PROCESS }, whom).lasting(duration),
-            None => return Err((Severity::Error, "`pumba pause` needs `--duration`".to_owned())),
+            None => return Err("`pumba pause` needs `--duration`".into()),
         },
         "stress" => {
             let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
@@ -150,11 +143,11 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, (Severity, String)> {
             tool_action.differs("CPU load is simulated as 1ms of extra processing time per event")
         }
         "exec" | "" => {
-            return Err((Severity::Notice, "the command that it runs in the container is not imported".to_owned()));
+            return Err(Refusal::unmodelled("the command that it runs in the container is not imported"));
         }
         _ => {
             let Some(duration) = duration? else {
-                return Err((Severity::Error, format!("`pumba {command}` needs `--duration`")));
+                return Err(format!("`pumba {command}` needs `--duration`").into());
             };
             packets(&flags, command, shape, whom)?.lasting(duration)
         }
@@ -162,11 +155,10 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, (Severity, String)> {
     Ok(tool_action)
 }
 
-fn packets(flags: &Flags, command: &str, shape: &str, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
+fn packets(flags: &Flags, command: &str, shape: &str, whom: TargetSelector) -> Result<ToolAction, Refusal> {
     let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).map(String::as_str);
-    let wrong = |text: String| (Severity::Error, text);
     let share = |names: &[&str], otherwise: u32| match get(names) {
-        Some(text) => percent(text).ok_or_else(|| wrong(format!("`--{} {text}`: expected 0 to 100", names[0]))),
+        Some(text) => percent(text).ok_or_else(|| format!("`--{} {text}`: expected 0 to 100", names[0])),
         None => Ok(Share::from_ppm(otherwise * 10_000)),
     };
     let peers = |names: &[&str]| -> Vec<String> {
@@ -176,13 +168,13 @@ fn packets(flags: &Flags, command: &str, shape: &str, whom: TargetSelector) -> R
     for (names, list) in [(["egress-port", "dst-port"], &mut ports.dst), (["ingress-port", "src-port"], &mut ports.src)]
     {
         if let Some(text) = get(&names) {
-            ports::read(text, list).map_err(|text| (Severity::Notice, text))?;
+            ports::read(text, list).map_err(Refusal::unmodelled)?;
         }
     }
     let route = Route { ports, ..Route::default() };
     if command == "iptables" {
         let share = match get(&["probability"]) {
-            Some(text) => fraction(text).ok_or_else(|| wrong(format!("`--probability {text}`: expected 0 to 1")))?,
+            Some(text) => fraction(text).ok_or_else(|| format!("`--probability {text}`: expected 0 to 1"))?,
             None => match get(&["every"]).and_then(|every| every.parse::<u32>().ok()).filter(|every| *every > 0) {
                 Some(every) => Share::from_ppm(1_000_000 / every),
                 None => Share::ALL,
@@ -196,13 +188,11 @@ fn packets(flags: &Flags, command: &str, shape: &str, whom: TargetSelector) -> R
             whom,
         ));
     }
-    let correlated = || -> Result<Correlated, (Severity, String)> {
+    let correlated = || -> Result<Correlated, Refusal> {
         Ok(Correlated { share: share(&["percent", "p"], 0)?, correlation: share(&["correlation", "c"], 0)? })
     };
     let ms = |names: &[&str], otherwise: u64| match get(names) {
-        Some(text) => {
-            milliseconds(text).ok_or_else(|| wrong(format!("`--{} {text}`: expected whole milliseconds", names[0])))
-        }
+        Some(text) => milliseconds(text).ok_or_else(|| format!("`--{} {text}`: expected whole milliseconds", names[0])),
         None => Ok(Span::from_ms(otherwise)),
     };
     let mut remark = None;
@@ -237,13 +227,12 @@ fn packets(flags: &Flags, command: &str, shape: &str, whom: TargetSelector) -> R
         "corrupt" => Netem { corrupt: correlated()?, ..Netem::default() },
         _ => {
             let text = get(&["rate", "r"]).unwrap_or("100kbit");
-            let (rate, _) =
-                tc_rate(text).ok_or_else(|| wrong(format!("`--rate {text}`: expected a rate such as 1mbit")))?;
+            let (rate, _) = tc_rate(text).ok_or_else(|| format!("`--rate {text}`: expected a rate such as 1mbit"))?;
             Netem { rate: Some(rate), ..Netem::default() }
         }
     };
     if netem == Netem::default() {
-        return Err((Severity::Error, format!("`pumba netem {shape}` without `--percent` does nothing")));
+        return Err(format!("`pumba netem {shape}` without `--percent` does nothing").into());
     }
     // After `delay`, `-t` is a time.
     let target: &[&str] = if shape == "delay" { &["target"] } else { &["target", "t"] };

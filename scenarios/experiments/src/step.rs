@@ -86,6 +86,12 @@ pub enum Verdict {
     Aside,
 }
 
+impl Verdict {
+    pub(crate) fn imported(differences: &[String]) -> Self {
+        if differences.is_empty() { Self::Taken } else { Self::Differs(differences.join("; ")) }
+    }
+}
+
 /// A diagnostic about a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remark {

@@ -8,11 +8,11 @@ use faultline_scenario::netem::Netem;
 use faultline_scenario::yaml::node::Node;
 use faultline_types::time::Span;
 
-use super::action::ToolAction;
+use super::action::{Refusal, ToolAction};
 use super::blade::flags;
 use super::document::{self, Source, items};
 use super::role_names::is_server_name;
-use super::step::{Experiment, Hit, Severity, TargetSelector, Verdict};
+use super::step::{Experiment, TargetSelector, Verdict};
 use super::{Given, Problem, ports};
 
 const TYPES: &[&str] = &["latency", "bandwidth", "slow_close", "timeout", "reset_peer", "slicer", "limit_data"];
@@ -33,13 +33,13 @@ pub(super) fn toxic(
     upstream: bool,
     proxy: &str,
     attribute: impl Fn(&str) -> Option<u64>,
-) -> Result<ToolAction, (Severity, String)> {
+) -> Result<ToolAction, Refusal> {
     let server = TargetSelector::named(proxy);
     let mut ports = Vec::new();
     // A proxy covers one port, which is inferred from the kind of server in its name.
     let port =
         if proxy.to_lowercase().contains("zoo") || proxy.to_lowercase().starts_with("zk") { "2181" } else { "9092" };
-    ports::read(port, &mut ports).map_err(|text| (Severity::Notice, text))?;
+    ports::read(port, &mut ports).map_err(Refusal::unmodelled)?;
     let ports =
         if upstream { Ports { dst: ports, ..Ports::default() } } else { Ports { src: ports, ..Ports::default() } };
     let route = Route { ports, ..Route::default() };
@@ -55,26 +55,23 @@ pub(super) fn toxic(
         "latency" => {
             let netem = Netem { delay: ms("latency"), jitter: ms("jitter"), keep_order: true, ..Netem::default() };
             if netem.delay == Span::ZERO && netem.jitter == Span::ZERO {
-                return Err((Severity::Error, "`latency` without the attribute `latency` does nothing".to_owned()));
+                return Err("`latency` without the attribute `latency` does nothing".into());
             }
             Ok(on(Fault::Impair { route, netem }))
         }
         "bandwidth" => {
             let rate = attribute("rate").filter(|rate| *rate > 0).and_then(|rate| rate.checked_mul(8_000));
-            let rate = rate.ok_or((Severity::Error, "`bandwidth` needs the attribute `rate` in KB/s".to_owned()))?;
+            let rate = rate.ok_or("`bandwidth` needs the attribute `rate` in KB/s")?;
             Ok(on(Fault::Impair { route, netem: Netem { rate: Some(rate), ..Netem::default() } }))
         }
         "timeout" => {
             Ok(on(Fault::cut(route)).differs("data in flight arrives after the cut, whereas toxiproxy discards it"))
         }
         "reset_peer" => Ok(on(Fault::Cut { route, mode: Mode::Reset })),
-        "slow_close" | "slicer" | "limit_data" => Err((
-            Severity::Notice,
-            format!("`{kind}` acts on parts of a stream, which the simulated TCP does not model"),
-        )),
-        other => {
-            Err((Severity::Error, format!("toxiproxy has no toxic `{other}`{}", hint(other, TYPES.iter().copied()))))
-        }
+        "slow_close" | "slicer" | "limit_data" => Err(Refusal::unmodelled(format!(
+            "`{kind}` acts on parts of a stream, which the simulated TCP does not model"
+        ))),
+        other => Err(format!("toxiproxy has no toxic `{other}`{}", hint(other, TYPES.iter().copied())).into()),
     }
 }
 
@@ -101,7 +98,7 @@ pub(super) enum Command {
 ///
 /// # Errors
 /// The tool rejects the command, or it is not simulated.
-pub(super) fn command(words: &[String]) -> Result<Command, (Severity, String)> {
+pub(super) fn command(words: &[String]) -> Result<Command, Refusal> {
     let (flags, operands) = flags(words);
     let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).map(String::as_str);
     let mut operands = operands.into_iter();
@@ -176,38 +173,14 @@ pub(super) fn read(text: &str, _given: &Given) -> Result<Experiment, Problem> {
             let upstream = toxic.text("stream") == Some("upstream");
             all.push((toxic, self::toxic(toxic.text("type").unwrap_or_default(), upstream, &name, attribute)));
         }
-        for (node, tool_action) in &all {
-            match tool_action {
-                Ok(tool_action) => {
-                    for effect in tool_action.effects.clone() {
-                        let (fault, whom, toward) = (effect.fault, effect.whom, effect.toward);
-                        source.hits.push(Hit {
-                            line: node.at.line,
-                            words: String::new(),
-                            at: Span::ZERO,
-                            until: None,
-                            fault,
-                            whom,
-                            toward,
-                        });
-                    }
-                    let verdict = if tool_action.differences.is_empty() {
-                        Verdict::Taken
-                    } else {
-                        Verdict::Differs(tool_action.differences.join("; "))
-                    };
-                    source.step(node.at, format!("proxy {name}"), verdict);
-                }
-                Err((severity, text)) => {
-                    if *severity > Severity::Notice {
-                        source.remark(node.at, *severity, text.clone());
-                    }
-                    source.step(node.at, format!("proxy {name}"), Verdict::Refused(text.clone()));
-                }
-            }
-        }
         if all.is_empty() {
             source.step(proxy.at, format!("proxy {name}"), Verdict::Aside);
+        }
+        for (node, imported) in all {
+            if let Ok(action) = &imported {
+                source.inject(node.at, action, Span::ZERO, None);
+            }
+            source.outcome(node.at, format!("proxy {name}"), imported);
         }
     }
     let Source { steps, hits, .. } = source;

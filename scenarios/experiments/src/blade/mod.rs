@@ -12,11 +12,11 @@ use faultline_types::id::HostId;
 use faultline_types::time::Span;
 
 use self::known::{ACTIONS, COMMON, SHAPING};
-use super::action::{MEMORY, ToolAction};
+use super::action::{MEMORY, Refusal, ToolAction};
 use super::document::{self, Source, items, list};
 use super::netem::unknown;
 use super::role_names::is_server_name;
-use super::step::{Experiment, Hit, NO_HOST, NO_PROCESS, Pick, Severity, TargetSelector, Verdict};
+use super::step::{Experiment, NO_HOST, NO_PROCESS, Pick, Severity, TargetSelector};
 use super::units::{milliseconds, percent, seconds};
 use super::{Given, Problem, ports};
 
@@ -51,7 +51,7 @@ fn is_value(word: &str) -> bool {
 ///
 /// # Errors
 /// The severity and the reason if the tool rejects the command or the action is not simulated.
-pub(super) fn create(words: &[String], here: &str) -> Result<ToolAction, (Severity, String)> {
+pub(super) fn create(words: &[String], here: &str) -> Result<ToolAction, Refusal> {
     let (flags, operands) = flags(words);
     let mut operands = operands.into_iter();
     let mut target = operands.next().unwrap_or_default();
@@ -88,13 +88,8 @@ fn whom(flags: &Flags, here: &str) -> TargetSelector {
     TargetSelector { names, program: None, pick }
 }
 
-fn tool_action(
-    target: &str,
-    action: &str,
-    flags: &Flags,
-    whom: TargetSelector,
-) -> Result<ToolAction, (Severity, String)> {
-    let wrong = |text: String| Err((Severity::Error, text));
+fn tool_action(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, Refusal> {
+    let wrong = |text: String| Err(text.into());
     let Some((_, _, own, shapes)) = ACTIONS.iter().find(|(t, a, ..)| *t == target && *a == action) else {
         let of_target: Vec<&str> = ACTIONS.iter().filter(|(t, ..)| *t == target).map(|(_, a, ..)| *a).collect();
         if target == "process" && action == "delay" {
@@ -126,7 +121,7 @@ fn tool_action(
     if !unknown.is_empty() {
         return wrong(format!("`blade create {target} {action}` has no flag {}", unknown.join(", and no ")));
     }
-    flags.get("timeout").map_or(Ok(()), |text| super::netem::unknown(text)).map_err(|text| (Severity::Notice, text))?;
+    flags.get("timeout").map_or(Ok(()), |text| super::netem::unknown(text))?;
     let length = match flags.get("timeout") {
         Some(text) => match seconds(text) {
             Some(length) => Some(length),
@@ -152,27 +147,26 @@ fn tool_action(
     Ok(ToolAction { length: tool_action.length.or(length), ..tool_action })
 }
 
-fn needed<'a>(flags: &'a Flags, name: &str) -> Result<&'a str, (Severity, String)> {
+fn needed<'a>(flags: &'a Flags, name: &str) -> Result<&'a str, Refusal> {
     let value = flags.get(name).map(String::as_str).unwrap_or_default();
-    unknown(value).map_err(|text| (Severity::Notice, text))?;
-    if value.is_empty() { Err((Severity::Error, format!("`--{name}` is missing"))) } else { Ok(value) }
+    unknown(value)?;
+    if value.is_empty() { Err(format!("`--{name}` is missing").into()) } else { Ok(value) }
 }
 
-fn whole_percent(flags: &Flags, name: &str) -> Result<Share, (Severity, String)> {
+fn whole_percent(flags: &Flags, name: &str) -> Result<Share, Refusal> {
     let text = needed(flags, name)?;
     let valid = text.bytes().all(|b| b.is_ascii_digit());
     percent(text)
         .filter(|_| valid)
-        .ok_or_else(|| (Severity::Error, format!("`--{name} {text}`: expected a whole percentage from 0 to 100")))
+        .ok_or_else(|| format!("`--{name} {text}`: expected a whole percentage from 0 to 100").into())
 }
 
-fn whole_ms(flags: &Flags, name: &str) -> Result<Span, (Severity, String)> {
+fn whole_ms(flags: &Flags, name: &str) -> Result<Span, Refusal> {
     let text = needed(flags, name)?;
-    milliseconds(text)
-        .ok_or_else(|| (Severity::Error, format!("`--{name} {text}`: expected whole milliseconds, without a unit")))
+    milliseconds(text).ok_or_else(|| format!("`--{name} {text}`: expected whole milliseconds, without a unit").into())
 }
 
-fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
+fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, Refusal> {
     let get = |name: &str| flags.get(name).map(String::as_str).filter(|value| !value.is_empty());
     let peers = |name: &str| -> Vec<String> {
         get(name).into_iter().flat_map(|text| text.split(',')).map(str::to_owned).collect()
@@ -184,7 +178,7 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
                 differences.extend(different);
                 Ok(())
             }
-            Some(Err(text)) => Err((Severity::Notice, text)),
+            Some(Err(text)) => Err(Refusal::unmodelled(text)),
             None => Ok(()),
         };
     let mut ports = Ports::default();
@@ -193,7 +187,7 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
         port("destination-port", &mut ports.dst)?;
         let selectors = ["source-ip", "destination-ip", "source-port", "destination-port", "string-pattern"];
         if selectors.iter().all(|name| get(name).is_none()) {
-            return Err((Severity::Error, format!("`network drop` needs one of --{}", selectors.join(", --"))));
+            return Err(format!("`network drop` needs one of --{}", selectors.join(", --")).into());
         }
         let peers = TargetSelector {
             names: [peers("source-ip"), peers("destination-ip")].concat(),
@@ -210,7 +204,7 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
     if matches!(action, "dns" | "dns_down") {
         let name = get("domain").unwrap_or_default();
         if !is_server_name(name) {
-            return Err((Severity::Notice, format!("no process in a Kafka cluster looks up the name `{name}`")));
+            return Err(Refusal::unmodelled(format!("no process in a Kafka cluster looks up the name `{name}`")));
         }
         let answer = if action == "dns" { DnsAnswer::Stale } else { DnsAnswer::Error };
         return Ok(ToolAction::on(
@@ -220,7 +214,7 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
         ));
     }
     if action == "occupy" {
-        return Err((Severity::Notice, "a port that a server already listens on cannot be occupied".to_owned()));
+        return Err(Refusal::unmodelled("a port that a server already listens on cannot be occupied"));
     }
     needed(flags, "interface")?;
     // A packet matches if it has either the local or the remote port.
@@ -259,15 +253,12 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
     Ok(tool_action)
 }
 
-fn process(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
+fn process(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, Refusal> {
     let program = ["process", "process-cmd"].iter().find_map(|name| flags.get(*name)).cloned();
     let by_port =
         flags.get("local-port").map(|port| if port.starts_with("21") { "zookeeper" } else { "kafka" }.to_owned());
     if program.is_none() && by_port.is_none() && !flags.contains_key("pid") {
-        return Err((
-            Severity::Error,
-            format!("`process {action}` needs one of --process, --process-cmd, --pid, --local-port"),
-        ));
+        return Err(format!("`process {action}` needs one of --process, --process-cmd, --pid, --local-port").into());
     }
     let whom = TargetSelector { program: program.or(by_port), ..whom };
     if action == "stop" {
@@ -279,11 +270,11 @@ fn process(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
             Ok(ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) }, whom)
                 .lasting(Span::ZERO))
         }
-        other => Err((Severity::Notice, format!("signal {other} does not stop a server"))),
+        other => Err(Refusal::unmodelled(format!("signal {other} does not stop a server"))),
     }
 }
 
-fn machine(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, (Severity, String)> {
+fn machine(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, Refusal> {
     match (target, action) {
         ("disk", "fill") => {
             Ok(ToolAction::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom)
@@ -296,17 +287,16 @@ fn machine(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> R
         ("time", _) => {
             let text = needed(flags, "offset")?;
             let ns = seconds(text.trim_start_matches(['-', '+'])).and_then(|span| i64::try_from(span.as_ns()).ok());
-            let ns =
-                ns.ok_or_else(|| (Severity::Error, format!("`--offset {text}`: expected a duration such as 5m30s")))?;
+            let ns = ns.ok_or_else(|| format!("`--offset {text}`: expected a duration such as 5m30s"))?;
             let by_ns = if text.starts_with('-') { -ns } else { ns };
             Ok(ToolAction::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom))
         }
         ("disk", _) => Ok(ToolAction::busy_disk(whom)),
-        ("mem", _) => Err((Severity::Notice, MEMORY.to_owned())),
+        ("mem", _) => Err(Refusal::unmodelled(MEMORY)),
         ("strace", "delay") | ("pod", "IO") => {
             let text = needed(flags, if target == "pod" { "delay" } else { "time" })?;
             let delay = milliseconds(text).or_else(|| seconds(text));
-            let delay = delay.ok_or_else(|| (Severity::Error, format!("`{text}` is not a duration")))?;
+            let delay = delay.ok_or_else(|| format!("`{text}` is not a duration"))?;
             let call =
                 flags.get("syscall-name").or_else(|| flags.get("method")).map(String::as_str).unwrap_or_default();
             let only = |meant: bool| if meant { delay } else { Span::ZERO };
@@ -320,7 +310,7 @@ fn machine(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> R
             }
             Ok(tool_action)
         }
-        _ => Err((Severity::Notice, format!("`{target} {action}` is not simulated"))),
+        _ => Err(Refusal::unmodelled(format!("`{target} {action}` is not simulated"))),
     }
 }
 
@@ -367,38 +357,11 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
                 .map(|name| if name.contains('=') { name.clone() } else { format!("{prefix}{name}") })
                 .collect();
             let words = format!("{scope} {target} {action}");
-            match tool_action(target, action, &flags, whom) {
-                Ok(tool_action) => {
-                    let until = tool_action.length;
-                    for effect in tool_action.effects {
-                        let (fault, whom, toward) = (effect.fault, effect.whom, effect.toward);
-                        source.hits.push(Hit {
-                            line: experiment.at.line,
-                            words: String::new(),
-                            at: Span::ZERO,
-                            until,
-                            fault,
-                            whom,
-                            toward,
-                        });
-                    }
-                    for remark in tool_action.remarks {
-                        source.remark(experiment.at, remark.severity, remark.text);
-                    }
-                    let verdict = if tool_action.differences.is_empty() {
-                        Verdict::Taken
-                    } else {
-                        Verdict::Differs(tool_action.differences.join("; "))
-                    };
-                    source.step(experiment.at, words, verdict);
-                }
-                Err((severity, text)) => {
-                    if severity > Severity::Notice {
-                        source.remark(experiment.at, severity, text.clone());
-                    }
-                    source.step(experiment.at, words, Verdict::Refused(text));
-                }
+            let imported = tool_action(target, action, &flags, whom);
+            if let Ok(action) = &imported {
+                source.inject(experiment.at, action, Span::ZERO, action.length);
             }
+            source.outcome(experiment.at, words, imported);
         }
     }
     let Source { steps, hits, .. } = source;

@@ -15,8 +15,7 @@ use faultline_scenario::yaml::node::Node;
 use faultline_types::time::Span;
 
 use super::document::{self, Source};
-use super::step::{Experiment, Hit, Verdict};
-use super::timeline::Effect;
+use super::step::{Experiment, Verdict};
 use super::units::seconds;
 use super::{Given, Problem};
 
@@ -225,17 +224,11 @@ fn chaos(source: &mut Source<'_>, kind: &str, spec: &Node, at: faultline_scenari
         source.warn(at, "without `duration` the fault lasts until the resource is deleted");
     }
     let length = tool_action.length.or(when.length).or(duration);
-    for Effect { fault, whom, toward } in tool_action.effects {
-        let until = length.map(|length| when.at + length);
-        // A deadline cannot cut a one-off action short.
-        let until = if tool_action.length.is_some() { until } else { when.limited(until) };
-        source.hits.push(Hit { line: at.line, words: String::new(), at: when.at, until, fault, whom, toward });
-    }
-    let verdict = match tool_action.differences.is_empty() {
-        true => Verdict::Taken,
-        false => Verdict::Differs(tool_action.differences.join("; ")),
-    };
-    source.step(at, words, verdict);
+    let until = length.map(|length| when.at + length);
+    // A deadline cannot cut a one-off action short.
+    let until = if tool_action.length.is_some() { until } else { when.limited(until) };
+    source.inject(at, &tool_action, when.at, until);
+    source.step(at, words, Verdict::imported(&tool_action.differences));
 }
 
 #[cfg(test)]

@@ -32,7 +32,7 @@ use faultline_shell::parse::{self, Node};
 use faultline_shell::{Interpreter, State, lex, placeholder};
 use faultline_types::time::Span;
 
-use super::netem::severity_of;
+use super::action::Refusal;
 use super::step::{Experiment, HERE, Remark, Severity, Step, Verdict};
 use super::timeline::{MAX_HITS, Timeline};
 use super::{Given, Problem};
@@ -90,32 +90,6 @@ pub(super) struct Shell {
     progress: run::LoopProgress,
     /// Number of faults when the innermost loop started. `None` during the loop's first iteration.
     waits_since: Option<usize>,
-}
-
-/// The reason why a command is skipped.
-struct Refusal {
-    /// `Error` if the real tool would also reject the command.
-    severity: Severity,
-    text: String,
-}
-
-impl Refusal {
-    /// Creates the refusal for a valid command that is not simulated.
-    fn unmodelled(text: impl Into<String>) -> Self {
-        Self { severity: Severity::Notice, text: text.into() }
-    }
-}
-
-impl From<String> for Refusal {
-    fn from(text: String) -> Self {
-        Self { severity: severity_of(&text), text }
-    }
-}
-
-impl From<&str> for Refusal {
-    fn from(text: &str) -> Self {
-        text.to_owned().into()
-    }
 }
 
 /// The outcome of a command: imported, or without effect on the cluster.
@@ -276,15 +250,12 @@ impl Shell {
         let mut remarks = std::mem::replace(&mut self.remarks, before.0);
         let differences = std::mem::replace(&mut self.differences, before.1);
         let verdict = match done {
-            Err(Refusal { severity, text }) => {
-                if severity > Severity::Notice {
-                    remarks.push(Remark { severity, text: text.clone() });
-                }
-                Verdict::Refused(text)
+            Err(refusal) => {
+                remarks.extend(refusal.remark());
+                Verdict::Refused(refusal.text)
             }
             Ok(Done::Aside) if differences.is_empty() => Verdict::Aside,
-            Ok(_) if differences.is_empty() => Verdict::Taken,
-            Ok(_) => Verdict::Differs(differences.join("; ")),
+            Ok(_) => Verdict::imported(&differences),
         };
         if verdict != Verdict::Aside || !remarks.is_empty() || self.steps.len() == place {
             self.steps.push(Step { line, words: told, verdict, remarks });

@@ -17,7 +17,11 @@ fn cluster() -> Scenario {
 fn schedule(text: &str, targets: &[(&str, &str)]) -> Vec<String> {
     let targets = targets.iter().map(|(name, who)| ((*name).to_owned(), (*who).to_owned())).collect();
     let given = Given { targets, ..Given::default() };
-    let placed = onto(&read(text, &given).unwrap(), &cluster(), &given).unwrap();
+    faults(&read(text, &given).unwrap(), &given)
+}
+
+fn faults(experiment: &Experiment, given: &Given) -> Vec<String> {
+    let placed = onto(experiment, &cluster(), given).unwrap();
     let written = placed.scenario.to_yaml();
     let again = Scenario::parse("x.yaml", &written).unwrap_or_else(|errors| panic!("{errors:?}\n{written}"));
     assert_eq!(again.faults, placed.scenario.faults);
@@ -235,12 +239,7 @@ fn with_files(text: &str, files: &[(&str, &str)], arguments: &[&str]) -> Vec<Str
         experiment.steps.iter().all(|step| step.remarks.iter().all(|r| r.severity < Severity::Error)),
         "{experiment:?}"
     );
-    let placed = onto(&experiment, &cluster(), &given).unwrap();
-    let show = |planned: &faultline_scenario::schedule::Planned| {
-        let seconds = |span: Span| span.as_ns() / 1_000_000_000;
-        format!("{}..{} {}", seconds(planned.at), seconds(planned.end()), planned.fault.text(&placed.scenario))
-    };
-    placed.scenario.faults.iter().map(show).collect()
+    faults(&experiment, &given)
 }
 
 #[test]

@@ -14,10 +14,6 @@ use crate::{blade, ports, pumba, toxiproxy};
 /// Prefix of the timeline key of a ChaosBlade experiment. The arguments of `blade create` follow it.
 const BLADE: &str = "blade:";
 
-fn refused<T>((severity, text): (Severity, String)) -> Result<T> {
-    Err(Refusal { severity, text })
-}
-
 /// The interface for importers of other formats that contain shell commands.
 impl Shell {
     /// Advances the simulated time.
@@ -68,13 +64,7 @@ impl Shell {
     }
 
     /// Records an action that is not a shell command. `state` is its timeline key.
-    pub(crate) fn tool_action(
-        &mut self,
-        line: usize,
-        words: &str,
-        state: &str,
-        tool_action: std::result::Result<ToolAction, (Severity, String)>,
-    ) {
+    pub(crate) fn tool_action(&mut self, line: usize, words: &str, state: &str, tool_action: Result<ToolAction>) {
         self.timeline.words = crate::shortened(words);
         let (verdict, remarks) = match tool_action {
             Ok(tool_action) => {
@@ -83,11 +73,9 @@ impl Shell {
                 if std::mem::take(&mut self.timeline.assumed) {
                     differences.push(super::ASSUMED_DURATION.to_owned());
                 }
-                let differences = differences.join("; ");
-                (if differences.is_empty() { Verdict::Taken } else { Verdict::Differs(differences) }, remarks)
+                (Verdict::imported(&differences), remarks)
             }
-            Err((Severity::Notice, text)) => (Verdict::Refused(text), Vec::new()),
-            Err((severity, text)) => (Verdict::Refused(text.clone()), vec![Remark { severity, text }]),
+            Err(refusal) => (Verdict::Refused(refusal.text.clone()), Vec::from_iter(refusal.remark())),
         };
         let words = std::mem::take(&mut self.timeline.words);
         self.steps.push(Step { line, words, verdict, remarks });
@@ -109,7 +97,7 @@ pub(super) fn blade(shell: &mut Shell, line: usize, words: &[String]) -> Result 
     match words.first().map(String::as_str) {
         Some("create" | "c") => {
             let here = shell.here.clone();
-            let tool_action = blade::create(&words[1..], &here).or_else(refused)?;
+            let tool_action = blade::create(&words[1..], &here)?;
             shell.does(line, &format!("{BLADE}{}", words[1..].join(" ")), tool_action);
             Ok(Done::Taken)
         }
@@ -143,7 +131,7 @@ const PERMANENT: Span = Span::from_secs(24 * 3_600);
 
 /// Simulates a command such as `pumba netem --duration 5m delay ...`, which blocks for its duration.
 pub(super) fn pumba(shell: &mut Shell, line: usize, words: &[String]) -> Result {
-    let tool_action = pumba::run(&pumba_words(words)).or_else(refused)?;
+    let tool_action = pumba::run(&pumba_words(words))?;
     let every = match super::command::option(words, &["--interval", "-i"]) {
         Some(text) => {
             Some(seconds(text).ok_or_else(|| format!("`--interval {text}`: expected a duration such as 30s"))?)
@@ -231,7 +219,7 @@ pub(super) fn unknown(shell: &mut Shell, line: usize, name: &str, words: &[Strin
 
 /// Simulates a command such as `toxiproxy-cli toxic add ...`.
 pub(super) fn toxiproxy(shell: &mut Shell, line: usize, words: &[String]) -> Result {
-    match toxiproxy::command(words).or_else(refused)? {
+    match toxiproxy::command(words)? {
         toxiproxy::Command::Begin(state, tool_action) => shell.does(line, &state, tool_action),
         toxiproxy::Command::End(state) => {
             if shell.timeline.of(&state).is_empty() {
@@ -279,7 +267,7 @@ pub(super) fn curl(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         (Some("toxics"), None, "POST") => {
             let (kind, upstream) = (text("type"), text("stream") == "upstream");
             let attribute = |name: &str| body?.get("attributes")?.text(name)?.parse().ok();
-            let tool_action = toxiproxy::toxic(kind, upstream, proxy, attribute).or_else(refused)?;
+            let tool_action = toxiproxy::toxic(kind, upstream, proxy, attribute)?;
             let way = if upstream { "upstream" } else { "downstream" };
             let name = if text("name").is_empty() { format!("{kind}_{way}") } else { text("name").to_owned() };
             shell.does(line, &format!("toxic:{proxy}:{name}"), tool_action);

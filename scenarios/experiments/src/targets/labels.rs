@@ -6,8 +6,8 @@ use super::{Found, TargetResolver};
 use crate::role_names::{Kind, kind_of};
 
 /// Whether all pods of a cluster carry a label: brokers, controllers and ZooKeeper servers.
-fn is_cluster_wide((key, value): &(&str, &str)) -> bool {
-    names_cluster(key) || key.ends_with("/managed-by") || (*key, *value) == ("strimzi.io/kind", "Kafka")
+fn is_cluster_wide(key: &str, value: &str) -> bool {
+    names_cluster(key) || key.ends_with("/managed-by") || (key, value) == ("strimzi.io/kind", "Kafka")
 }
 
 fn names_cluster(key: &str) -> bool {
@@ -18,8 +18,9 @@ impl TargetResolver<'_> {
     /// Returns the servers that have all of the labels that can be interpreted, as in `app=kafka,zone=london`.
     pub(super) fn labelled(&self, labels: &str) -> Option<Found> {
         let labels = labels.split(',').filter_map(|label| label.trim().split_once('='));
-        let (wide, own): (Vec<_>, Vec<_>) =
-            labels.map(|(key, value)| (key, value.trim_matches('='))).partition(is_cluster_wide);
+        let (wide, own): (Vec<_>, Vec<_>) = labels
+            .map(|(key, value)| (key, value.trim_matches('=')))
+            .partition(|(key, value)| is_cluster_wide(key, value));
         let mut found: Option<Vec<ProcessSelector>> = None;
         for (key, value) in &own {
             let these = match self.selected(key, value) {

@@ -7,9 +7,9 @@ use faultline_scenario::netem::{Correlated, Loss, Netem};
 use faultline_scenario::units::Share;
 use faultline_types::time::Span;
 
-use crate::action::ToolAction;
+use crate::action::{Refusal, ToolAction};
 use crate::shell::Shell;
-use crate::step::{NO_HOST, NO_PROCESS, Pick, Severity, TargetSelector};
+use crate::step::{NO_HOST, NO_PROCESS, Pick, TargetSelector};
 use crate::toxiproxy;
 use crate::units::{percent, seconds, tc_rate};
 
@@ -170,7 +170,7 @@ pub(super) fn refusal(module: &str, function: &str) -> String {
 }
 
 type Get<'a> = dyn Fn(&[&str]) -> Option<&'a str> + 'a;
-type StateAndAction = (String, Result<ToolAction, (Severity, String)>);
+type StateAndAction = (String, Result<ToolAction, Refusal>);
 
 fn kubernetes(function: &str, get: &Get<'_>) -> Option<StateAndAction> {
     let name = get(&["name", "name_pattern"]).unwrap_or_default();
