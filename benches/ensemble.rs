@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use models::defect::Defects;
 use models::fingerprint::Fingerprint;
-use models::id::{Address, HostId, ProcessId, Sid};
+use models::id::{Address, ProcessId, Sid};
 use models::kafka::{self, client::ClientTimer};
 use models::observation::Observed;
 use models::process::{Input, Loss, Process};
@@ -19,9 +19,8 @@ use models::zk::client::{ClientCnxnSocket, ZkClientEvent, ZkClientSpec, ZooKeepe
 use models::zk::config::ZooKeeperConfig;
 use models::zk::protocol::{ANY_VERSION, CreateMode, Op, Path};
 use models::zk::server::{Server, ServerSpec};
-use sim::kernel::{HostSpec, LOOPBACK, ProcessSpec, RestartPolicy, Simulation, SimulationSpec};
-use sim::net::tcp::TcpConfig;
-use sim::net::topology::{LinkProfile, Site, SiteGraph};
+use sim::kernel::Simulation;
+use sim::net::topology::LinkProfile;
 
 /// Number of servers. The client has the next process id.
 pub const SERVERS: u8 = 4;
@@ -149,30 +148,7 @@ pub fn simulation(seed: u64) -> Simulation<Member> {
     let members = ensemble.keys().map(server).chain([Member::Writer(Writer::new(addresses))]);
     let inside = LinkProfile { delay: Span::from_us(250), jitter: Span::from_us(50), ..LinkProfile::default() };
     let across = LinkProfile { delay: Span::from_ms(15), jitter: Span::from_us(200), ..LinkProfile::default() };
-    let mut sites = SiteGraph::new();
-    let [a, b] = ["a", "b"].map(|name| sites.add_node(Site { name: Arc::from(name), inside }));
-    sites.add_edge(a, b, across);
-    sites.add_edge(b, a, across);
-    Simulation::new(SimulationSpec {
-        seed,
-        sites,
-        loopback: LOOPBACK,
-        tcp: TcpConfig::default(),
-        hosts: (0..=CLIENT)
-            .map(|id| HostSpec { site: u16::from((2..CLIENT).contains(&id)), ..HostSpec::default() })
-            .collect(),
-        processes: (0..=CLIENT)
-            .zip(members)
-            .map(|(id, process)| ProcessSpec {
-                stream: None,
-                process,
-                host: HostId(id),
-                restart: RestartPolicy::default(),
-                start_at: Instant::ZERO,
-                start_up: Default::default(),
-            })
-            .collect(),
-    })
+    crate::two_sites(seed, inside, across, members.collect(), |id| (2..CLIENT).contains(&id))
 }
 
 /// The result of a run.

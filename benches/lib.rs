@@ -27,3 +27,45 @@
 
 pub mod ensemble;
 pub mod w1;
+
+use std::sync::Arc;
+
+use models::id::HostId;
+use models::process::Process;
+use models::time::Instant;
+use sim::kernel::{HostSpec, LOOPBACK, ProcessSpec, RestartPolicy, Simulation, SimulationSpec};
+use sim::net::tcp::TcpConfig;
+use sim::net::topology::{LinkProfile, Site, SiteGraph};
+
+/// Places each process on a host of its own, which is at the second site if `is_far` holds for its id.
+fn two_sites<P: Process>(
+    seed: u64,
+    near: LinkProfile,
+    far: LinkProfile,
+    processes: Vec<P>,
+    is_far: fn(u16) -> bool,
+) -> Simulation<P> {
+    let count = processes.len() as u16;
+    let mut sites = SiteGraph::new();
+    let [a, b] = ["a", "b"].map(|name| sites.add_node(Site { name: Arc::from(name), inside: near }));
+    sites.add_edge(a, b, far);
+    sites.add_edge(b, a, far);
+    Simulation::new(SimulationSpec {
+        seed,
+        sites,
+        loopback: LOOPBACK,
+        tcp: TcpConfig::default(),
+        hosts: (0..count).map(|id| HostSpec { site: u16::from(is_far(id)), ..HostSpec::default() }).collect(),
+        processes: (0..count)
+            .zip(processes)
+            .map(|(id, process)| ProcessSpec {
+                stream: None,
+                process,
+                host: HostId(id),
+                restart: RestartPolicy::default(),
+                start_at: Instant::ZERO,
+                start_up: Default::default(),
+            })
+            .collect(),
+    })
+}

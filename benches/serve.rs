@@ -69,7 +69,7 @@ fn batch() -> Bytes {
 }
 
 /// Returns each batch's latency, counted from the time at which it was due.
-fn produce(leader: &str, (topic, index): (TopicName, i32), first: Instant) -> Vec<Duration> {
+fn produce(leader: &str, topic: TopicName, index: i32, first: Instant) -> Vec<Duration> {
     let stream = TcpStream::connect(leader).unwrap();
     let data = PartitionProduceData::default().with_index(index).with_records(Some(batch()));
     let data = TopicProduceData::default().with_name(topic).with_partition_data(vec![data]);
@@ -83,7 +83,7 @@ fn produce(leader: &str, (topic, index): (TopicName, i32), first: Instant) -> Ve
     (0..BATCHES).map(send).collect()
 }
 
-fn consume(leader: &str, (topic, index): (TopicName, i32)) {
+fn consume(leader: &str, topic: TopicName, index: i32) {
     let (stream, size, mut offset) = (TcpStream::connect(leader).unwrap(), batch().len(), 0);
     while offset < BATCH * i64::from(BATCHES) {
         let position = FetchPartition::default().with_partition(index).with_fetch_offset(offset);
@@ -117,9 +117,10 @@ fn load(brokers: &BTreeMap<BrokerId, String>) -> Vec<Duration> {
         let mut producers = Vec::new();
         for (number, (topic, partition)) in (0..).zip(partitions) {
             let leader = &brokers[&BrokerId(partition.leader_id.0)];
-            let id = || (topic.name.clone().unwrap(), partition.partition_index);
-            producers.push(scope.spawn(move || produce(leader, id(), began + INTERVAL * number / 100)));
-            scope.spawn(move || consume(leader, id()));
+            let name = || topic.name.clone().unwrap();
+            let index = partition.partition_index;
+            producers.push(scope.spawn(move || produce(leader, name(), index, began + INTERVAL * number / 100)));
+            scope.spawn(move || consume(leader, name(), index));
         }
         producers.into_iter().flat_map(|producer| producer.join().unwrap()).collect()
     });

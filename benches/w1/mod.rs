@@ -8,8 +8,6 @@
 pub mod on_nexosim;
 pub mod on_turmoil;
 
-use std::sync::Arc;
-
 use models::fingerprint::Fingerprint;
 use models::id::{Address, ConnId, HostId, Port, ProcessId};
 use models::observation::Observed;
@@ -17,10 +15,9 @@ use models::process::{Context, Input, Loss, Payload, Process};
 use models::random::Random;
 use models::time::{Instant, Span};
 use serde::{Deserialize, Serialize};
-use sim::kernel::{HostSpec, LOOPBACK, ProcessSpec, QueueKind, RestartPolicy, Simulation, SimulationSpec};
+use sim::kernel::{QueueKind, Simulation};
 use sim::net::rule::Rule;
-use sim::net::tcp::TcpConfig;
-use sim::net::topology::{LinkProfile, Site, SiteGraph};
+use sim::net::topology::LinkProfile;
 
 /// Number of nodes. The client has the next process id.
 pub const NODES: u16 = 8;
@@ -298,27 +295,8 @@ fn peers(id: u16) -> impl Iterator<Item = u16> {
 pub fn simulation(seed: u64, transport: Transport, plan: Plan) -> Simulation<Participant> {
     let near = LinkProfile { delay: Span::from_us(500), ..LinkProfile::default() };
     let far = LinkProfile { delay: Span::from_ms(15), jitter: Span::from_ms(2), ..LinkProfile::default() };
-    let mut sites = SiteGraph::new();
-    let [a, b] = ["a", "b"].map(|name| sites.add_node(Site { name: Arc::from(name), inside: near }));
-    sites.add_edge(a, b, far);
-    sites.add_edge(b, a, far);
-    Simulation::new(SimulationSpec {
-        seed,
-        sites,
-        loopback: LOOPBACK,
-        tcp: TcpConfig::default(),
-        hosts: (0..=CLIENT).map(|id| HostSpec { site: u16::from(is_far(id)), ..HostSpec::default() }).collect(),
-        processes: (0..=CLIENT)
-            .map(|id| ProcessSpec {
-                stream: None,
-                process: Participant::new(id, transport, plan),
-                host: HostId(id),
-                restart: RestartPolicy::default(),
-                start_at: Instant::ZERO,
-                start_up: Default::default(),
-            })
-            .collect(),
-    })
+    let participants = (0..=CLIENT).map(|id| Participant::new(id, transport, plan));
+    crate::two_sites(seed, near, far, participants.collect(), is_far)
 }
 
 /// The result of a run.
@@ -355,7 +333,7 @@ struct Tally {
 
 impl Tally {
     /// Counts a delivery at `now` (nanoseconds) and folds it into the trace, as our kernel does.
-    fn note(&mut self, now: u64, (from, to): (u16, u16), Message { kind, id }: Message) {
+    fn note(&mut self, now: u64, from: u16, to: u16, Message { kind, id }: Message) {
         self.delivered += 1;
         self.committed += u64::from(kind == Kind::Committed);
         self.trace.fold(now);

@@ -57,7 +57,7 @@ impl ParticipantEnv {
     fn note(&self, envelope: Envelope, now: Duration) {
         let mut tally = self.tally.lock().unwrap_or_else(PoisonError::into_inner);
         let Envelope { from, kind, id } = envelope;
-        tally.note(now.as_nanos() as u64, (from, self.id), Message { kind, id });
+        tally.note(now.as_nanos() as u64, from, self.id, Message { kind, id });
     }
 }
 

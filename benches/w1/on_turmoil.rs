@@ -91,7 +91,7 @@ impl Participant {
         // An unknown sender would change the trace.
         let from = self.addresses.iter().position(|address| *address == from).unwrap_or(usize::from(u16::MAX));
         let now = turmoil::elapsed().as_nanos() as u64;
-        self.tally.borrow_mut().note(now, (from as u16, self.id), Message { kind, id });
+        self.tally.borrow_mut().note(now, from as u16, self.id, Message { kind, id });
     }
 }
 

@@ -31,7 +31,8 @@ const CHUNK: usize = 1 << 20;
 pub(super) async fn run(
     mut stream: TcpStream,
     socket: Socket,
-    (site, broker): (usize, BrokerId),
+    site: usize,
+    broker: BrokerId,
     events: mpsc::Sender<Event>,
 ) {
     let (out, outgoing) = mpsc::unbounded_channel();

@@ -192,7 +192,7 @@ impl Server {
             tokio::spawn(listener::run(listener, follower, move |accepted| match accepted {
                 Ok(stream) => {
                     let socket = Socket(last_socket.fetch_add(1, Ordering::Relaxed));
-                    tokio::spawn(connection::run(stream, socket, (site, broker), events.clone()));
+                    tokio::spawn(connection::run(stream, socket, site, broker, events.clone()));
                 }
                 // If the queue is full, the listener's next attempt reports the error.
                 Err(error) => drop(events.try_send(Event::ListenerFailed(error))),

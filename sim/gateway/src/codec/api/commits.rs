@@ -36,7 +36,9 @@ impl Offsets {
         codec: &mut Codec,
         topic: &str,
         index: i32,
-        (offset, leader_epoch, metadata): (i64, i32, Option<&str>),
+        offset: i64,
+        leader_epoch: i32,
+        metadata: Option<&str>,
     ) -> Result<(), ResponseError> {
         let (partition, metadata) = (codec.topics.partition(topic, index)?, metadata.unwrap_or_default());
         if metadata.len() > MAX_METADATA {
@@ -61,8 +63,12 @@ pub(super) fn commit(codec: &mut Codec, header: &Header, request: OffsetCommitRe
     let (mut offsets, mut topics) = (Offsets::default(), Vec::new());
     for topic in request.topics {
         let admit = |it: &OffsetCommitRequestPartition| {
-            let position = (it.committed_offset, it.committed_leader_epoch, it.committed_metadata.as_deref());
-            (it.partition_index, offsets.add(codec, &topic.name, it.partition_index, position).err())
+            let index = it.partition_index;
+            let metadata = it.committed_metadata.as_deref();
+            (
+                index,
+                offsets.add(codec, &topic.name, index, it.committed_offset, it.committed_leader_epoch, metadata).err(),
+            )
         };
         let refused: Vec<_> = topic.partitions.iter().map(admit).collect();
         topics.push((topic.name, refused));

@@ -180,8 +180,12 @@ pub(super) fn commit_offsets(codec: &mut Codec, header: &Header, request: TxnOff
     let (mut offsets, mut topics) = (Offsets::default(), Vec::new());
     for topic in request.topics {
         let admit = |it: &TxnOffsetCommitRequestPartition| {
-            let position = (it.committed_offset, it.committed_leader_epoch, it.committed_metadata.as_deref());
-            (it.partition_index, offsets.add(codec, &topic.name, it.partition_index, position).err())
+            let index = it.partition_index;
+            let metadata = it.committed_metadata.as_deref();
+            (
+                index,
+                offsets.add(codec, &topic.name, index, it.committed_offset, it.committed_leader_epoch, metadata).err(),
+            )
         };
         let refused: Vec<_> = topic.partitions.iter().map(admit).collect();
         topics.push((topic.name, refused));
