@@ -11,19 +11,15 @@ use scenarios::schedule::Schedule;
 use sim::report::answer::{Answer, Status};
 use sim::run::Run;
 
-use crate::{failures, watch};
+use crate::{failures, parse, replaced, watch};
 
 const GROUP: &str = include_str!("data/kraft-group.yaml");
 const MIRROR: &str = include_str!("data/kraft-mirror.yaml");
 
 /// Parses a scenario after replacing text in it, with the given faults and a fault phase of `seconds`.
 fn variant(text: &str, changes: &[(&str, &str)], seconds: u64, faults: &[&str]) -> Scenario {
-    let text = changes.iter().fold(text.to_owned(), |text, (from, to)| {
-        assert!(text.contains(from), "`{from}` is not in {text}");
-        text.replace(from, to)
-    });
-    let text = format!("{text}phases: {{faults: {seconds}s}}\nschedule:\n  faults: [{}]\n", faults.join(", "));
-    Scenario::parse("variant.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
+    let text = replaced(text, changes);
+    parse(&format!("{text}phases: {{faults: {seconds}s}}\nschedule:\n  faults: [{}]\n", faults.join(", ")))
 }
 
 /// Returns the seconds after the warm-up at which `picks` matches an observation. The run must pass.
@@ -114,7 +110,7 @@ fn below_min_isr_a_4_x_coordinator_writes_commits_and_keeps_its_members() {
 fn the_clients_of_a_mirror_have_the_defaults_of_the_target_unless_a_version_is_given() {
     let defaults = |changes: &[(&str, &str)]| {
         let scenario = variant(MIRROR, changes, 10, &[]);
-        assert_eq!(Scenario::parse("again.yaml", &scenario.to_yaml()).expect("valid").mirrors, scenario.mirrors);
+        assert_eq!(parse(&scenario.to_yaml()).mirrors, scenario.mirrors);
         let config = &scenario.mirrors[0].config;
         let strategy = config.values().into_iter().find(|(name, _)| name == "consumer.metadata.recovery.strategy");
         (
@@ -192,7 +188,7 @@ schedule:
 ",
         steps.join(", ")
     );
-    let scenario = Scenario::parse("topics.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"));
+    let scenario = parse(&text);
     assert_eq!(Scenario::parse("topics.yaml", &scenario.to_yaml()).as_ref(), Ok(&scenario));
     scenario
 }
@@ -237,7 +233,7 @@ fn records_without_keys_avoid_offline_partitions() {
     let stalled = |producer| {
         let changes = [("replication_factor: 3", "replication_factor: 1"), ("[{host: app}]", producer)];
         let scenario = variant(GROUP, &changes, 80, &["{at: 10s, for: 60s, fault: stop, process: broker2}"]);
-        assert_eq!(Scenario::parse("again.yaml", &scenario.to_yaml()).expect("valid").workload, scenario.workload);
+        assert_eq!(parse(&scenario.to_yaml()).workload, scenario.workload);
         let is_slow = |what: &_| matches!(what, Observation::SendOk { latency, .. } if *latency > Span::from_secs(5));
         seconds_of(&scenario, is_slow).len()
     };
@@ -254,7 +250,7 @@ fn a_consumer_that_closes_leaves_its_group_at_once() {
     ] {
         let faults = ["{at: 10s, fault: restart, process: consumer-a-1, grace: 10s, delay: 2s}"];
         let scenario = variant(GROUP, &[("group: orders", entry)], 70, &faults);
-        assert_eq!(Scenario::parse("again.yaml", &scenario.to_yaml()).expect("valid").workload, scenario.workload);
+        assert_eq!(parse(&scenario.to_yaml()).workload, scenario.workload);
         let removed = seconds_of(
             &scenario,
             |what| matches!(what, Observation::MemberRemoved { reason: it, .. } if *it == reason),

@@ -11,15 +11,14 @@ use scenarios::schedule::Schedule;
 use scenarios::swarm::{Configuration, Profile, Swarm};
 use sim::run::{Run, Simulator};
 
-use crate::{failures, run, scenario};
+use crate::{failures, parse, run, scenario};
 
 /// Returns `two-clusters` with these faults, in YAML, instead of random ones.
 fn with_faults(faults: &str) -> Scenario {
     let text = scenario("two-clusters").to_yaml();
     let (before, rest) = text.split_once("schedule:\n").expect("a scenario has a schedule");
     let after = rest.lines().skip_while(|line| line.starts_with(' ')).collect::<Vec<_>>().join("\n");
-    let text = format!("{before}schedule:\n  faults: [{faults}]\n{after}\n");
-    Scenario::parse("two.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
+    parse(&format!("{before}schedule:\n  faults: [{faults}]\n{after}\n"))
 }
 
 #[test]

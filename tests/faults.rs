@@ -5,7 +5,7 @@ use models::invariants::Outcome;
 use models::observation::{DownCause, Observation, Observed, RemovalReason};
 use scenarios::Scenario;
 
-use crate::watch;
+use crate::{parse, watch};
 
 /// Returns three brokers, one ZooKeeper server and the clients on separate hosts, with `fault` at 10 s.
 fn scenario(fault: &str) -> Scenario {
@@ -37,7 +37,7 @@ schedule:
     - {{at: 10s, {fault}}}
 "
     );
-    Scenario::parse("one-fault.yaml", &text).unwrap_or_else(|errors| panic!("{fault}: {errors:?}"))
+    parse(&text)
 }
 
 /// Observed effects of a run.

@@ -2,12 +2,13 @@
 
 use models::observation::{Observation, ZkRole};
 use models::time::Span;
-use scenarios::Scenario;
 use scenarios::fault::Fault;
 use sim::fidelity::lab::Measured;
 use sim::fidelity::metrics::{Branch, Category, Measures, measure};
 use sim::fidelity::suite::{Suite, System};
 use sim::fidelity::{ZOOKEEPER_3_8_0, exact, kafka, rig, simulate};
+
+use crate::parse;
 
 /// Seeds per case. `sim fidelity` runs the full set.
 const SEEDS: u64 = 4;
@@ -20,8 +21,8 @@ fn every_zookeeper_case_follows_a_measured_branch_and_loses_nothing() {
     for (case, runs) in &measured.cases {
         let real: Vec<Measures> = runs.iter().map(|run| measure(&run.story())).collect();
         for seed in 0..SEEDS {
-            let story = simulate::story(&runs[seed as usize % runs.len()], seed);
-            let simulated = measure(&story.unwrap_or_else(|what| panic!("{case}, seed {seed}: {what}")));
+            let events = simulate::story(&runs[seed as usize % runs.len()], seed);
+            let simulated = measure(&events.unwrap_or_else(|what| panic!("{case}, seed {seed}: {what}")));
             if simulated.branch < Branch::SecondElection {
                 let known = real.iter().any(|real| real.branch == simulated.branch);
                 assert!(known, "{case}, seed {seed}: {:?} was never measured", simulated.branch);
@@ -55,10 +56,10 @@ fn a_rig_is_built_from_what_a_run_recorded_and_is_an_ordinary_scenario() {
     assert_eq!(rig.topology.links[0].netem.delay, Span::from_us(40_100), "half the round trip, and the bridges");
     let servers: Vec<usize> = rig.workload.sessions.iter().map(|group| group.config.servers.len()).collect();
     assert_eq!(servers, [5, 3, 5, 2]);
-    let again = Scenario::parse("rig.yaml", &rig.to_yaml()).unwrap_or_else(|errors| panic!("{errors:?}"));
+    let again = parse(&rig.to_yaml());
     assert_eq!(again, rig);
-    let story = simulate::story(run, 1).unwrap_or_else(|what| panic!("{what}"));
-    assert!(story.recovered, "the ensemble recovers");
+    let events = simulate::story(run, 1).unwrap_or_else(|what| panic!("{what}"));
+    assert!(events.recovered, "the ensemble recovers");
 }
 
 #[test]
@@ -75,7 +76,7 @@ fn every_measured_case_of_kafka_is_repeated_by_its_rig_and_loses_nothing() {
     for ((system, case), runs) in &suite.cases {
         assert_eq!(*system, System::Kafka);
         let rig = runs[0].scenario(0).unwrap_or_else(|what| panic!("{case}: {what}"));
-        let again = Scenario::parse("rig.yaml", &rig.to_yaml()).unwrap_or_else(|errors| panic!("{case}: {errors:?}"));
+        let again = parse(&rig.to_yaml());
         assert_eq!(again, rig, "{case}: an ordinary scenario");
         let simulated = runs[0].simulate(0).unwrap_or_else(|what| panic!("{case}: {what}"));
         assert_ne!(simulated.branch, Branch::Stall, "{case}");

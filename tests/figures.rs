@@ -6,7 +6,7 @@ use sim::report::figures::{Figures, Summary};
 use sim::report::names::Names;
 use sim::report::timeline::Timeline;
 
-use crate::{failures, run, watch};
+use crate::{failures, parse, run, watch};
 
 /// Parses a scenario from `tests/data/figures`.
 fn scenario(name: &str) -> Scenario {
@@ -63,7 +63,7 @@ fn a_graceful_shutdown_closes_the_session_and_a_kill_lets_it_expire() {
 
     let killed =
         text("clean-restart-sessions").replace("fault: restart", "for: 20s, fault: kill").replace(", grace: 20s", "");
-    let killed = Scenario::parse("killed", &killed).expect("a broker can be killed too");
+    let killed = parse(&killed);
     let failures = failures(&run(&killed, 1));
     assert!(failures.iter().any(|what| what.contains("sessions_expired 0; measured 1")), "{failures:?}");
     assert_eq!(figures(&killed), 1);
@@ -81,7 +81,7 @@ fn the_timeline_shows_when_and_where_records_are_lost() {
 fn an_isolated_leader_does_not_expand_the_isr() {
     // Longer than `replica.lag.time.max.ms`: the leader requests a smaller ISR, but the request never arrives.
     let longer = text("end-of-run-outage").replace("for: 20s", "for: 45s").replace("faults: 40s", "faults: 60s");
-    let (report_text, _) = report(&Scenario::parse("longer", &longer).expect("the cut fits its phase"), 1);
+    let (report_text, _) = report(&parse(&longer), 1);
     let first = |words: &str| report_text.iter().position(|line| line.contains(words));
     assert!(first("f0 ends").is_some() && first("f0 ends") < first("expands the ISR"), "{report_text:#?}");
 }

@@ -11,17 +11,7 @@ use scenarios::swarm::{Configuration, Profile, SEEDS_PER_WORLD, Swarm};
 use scenarios::{Scenario, Seeds};
 use sim::run::{Finished, Phase, Run};
 
-use crate::scenario;
-
-/// Returns a stretch cluster that is small enough to run many times.
-fn small() -> Arc<Scenario> {
-    let mut scenario = scenario("stretch-cluster");
-    scenario.phases.faults = Span::from_secs(40);
-    scenario.workload.topics = 1;
-    scenario.workload.partitions = 4;
-    scenario.workload.records_per_second = 40;
-    Arc::new(scenario)
-}
+use crate::{parse, small_cluster};
 
 fn finish(run: Run) -> Finished {
     run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()))
@@ -34,7 +24,7 @@ fn debug_text(finished: &Finished) -> String {
 
 #[test]
 fn a_fork_is_the_run_from_the_start() {
-    let scenario = small();
+    let scenario = Arc::new(small_cluster());
     for start_up in [3, 9] {
         let prefix = Run::start_up(scenario.clone(), start_up);
         assert_eq!((prefix.phase(), prefix.now()), (Phase::StartUp, prefix.start()));
@@ -55,7 +45,11 @@ fn a_fork_is_the_run_from_the_start() {
 /// A varied case has its own fault phase and bursts, which the shared warm-up must not depend on.
 #[test]
 fn a_fork_for_a_varied_case_is_the_run_from_the_start() {
-    let swarm = Swarm { base: (*small()).clone(), profile: Profile::Everything, configuration: Configuration::Varied };
+    let swarm = Swarm {
+        base: (*Arc::new(small_cluster())).clone(),
+        profile: Profile::Everything,
+        configuration: Configuration::Varied,
+    };
     let worlds = (0..).map(|number| (number, Arc::new(swarm.world(number))));
     for (number, world) in worlds.filter(|(_, world)| world.workload.bursts.is_some()).take(2) {
         let prefix = Run::start_up(world.clone(), number);
@@ -74,7 +68,7 @@ fn bursts_add_records_around_both_ends_of_a_fault_and_nowhere_else() {
 workload: {topics: 1, partitions: 2, records_per_second: 4, bursts: {records_per_second: 100, before: 500ms, after: 1s}}
 phases: {faults: 20s}
 schedule: {faults: [{at: 5s, for: 10s, fault: pause, process: zk1}]}";
-    let scenario = Scenario::parse("bursts.yaml", text).unwrap_or_else(|errors| panic!("{errors:?}"));
+    let scenario = parse(text);
     let run = Run::new(scenario.clone(), 1, &Schedule::draw(&scenario, 1));
     let (start, mut sent) = (run.start(), [0u32; 20]);
     let mut count = |seen: &Observed| {
@@ -90,7 +84,7 @@ schedule: {faults: [{at: 5s, for: 10s, fault: pause, process: zk1}]}";
 /// A fork does not affect its parent or its siblings, although they share state.
 #[test]
 fn forks_do_not_touch_each_other() {
-    let scenario = small();
+    let scenario = Arc::new(small_cluster());
     let prefix = Run::start_up(scenario.clone(), 1);
     let schedule = Schedule::draw(&scenario, 5);
     let first = debug_text(&finish(prefix.fork(5, &schedule)));
@@ -101,7 +95,7 @@ fn forks_do_not_touch_each_other() {
 /// Forking with the warm-up's seed continues the same RNG streams. Another seed reseeds them, even without faults.
 #[test]
 fn one_seed_is_one_stream() {
-    let scenario = small();
+    let scenario = Arc::new(small_cluster());
     let plain = finish(Run::new(scenario.clone(), 4, &Schedule::default()));
     let forked = finish(Run::start_up(scenario.clone(), 4).fork(4, &Schedule::default()));
     let other = finish(Run::start_up(scenario, 4).fork(5, &Schedule::default()));
@@ -112,7 +106,7 @@ fn one_seed_is_one_stream() {
 /// Stepping event by event, cloning and stopping between events do not change a run.
 #[test]
 fn a_run_can_be_stopped_anywhere() {
-    let scenario = small();
+    let scenario = Arc::new(small_cluster());
     let schedule = Schedule::draw(&scenario, 8);
     let mut checkpoints = Vec::new();
     let whole = Run::new(scenario.clone(), 8, &schedule).finish(&mut |_: &Observed| {}, &mut |checkpoint| {
@@ -142,7 +136,7 @@ fn a_run_can_be_stopped_anywhere() {
 /// Reseeding changes the future of a run, but not its current state.
 #[test]
 fn a_branch_has_the_same_past_and_another_future() {
-    let scenario = small();
+    let scenario = Arc::new(small_cluster());
     let schedule = Schedule::draw(&scenario, 2);
     let mut run = Run::new(scenario, 2, &schedule);
     run.advance_to(run.start() + Span::from_secs(7), &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
@@ -174,7 +168,7 @@ fn removing_a_process_leaves_the_other_rng_streams_unchanged() {
         );
         up
     };
-    let whole = Scenario::clone(&small());
+    let whole = Scenario::clone(&Arc::new(small_cluster()));
     let mut less = whole.clone();
     let gone = less.cluster.kafka.brokers.remove(0);
     let (whole, less) = (started(&whole), started(&less));

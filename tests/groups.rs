@@ -4,9 +4,8 @@ use models::kafka::group::events::MembershipEvent;
 use models::kafka::protocol::ErrorCode;
 use models::observation::{Observation, Observed};
 use models::time::Instant;
-use scenarios::Scenario;
 
-use crate::{failures, watch};
+use crate::{failures, parse, watch};
 
 const EAGER: &str = "group.protocol: classic";
 const COOPERATIVE: &str = "partition.assignment.strategy: CooperativeStickyAssignor";
@@ -73,10 +72,6 @@ schedule: {{faults: [{faults}]}}
         let fatal = MembershipEvent::Fatal { error: Some(error) };
         self.times(|what| matches!(what, Observation::Membership { event, .. } if **event == fatal))
     }
-}
-
-fn parse(text: &str) -> Scenario {
-    Scenario::parse("groups.yaml", text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
 }
 
 #[test]

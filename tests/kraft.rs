@@ -9,7 +9,7 @@ use scenarios::import::{Answers, files};
 use scenarios::swarm::{Configuration, Profile, Swarm};
 use sim::run::Run;
 
-use crate::{failures, scenario, watch};
+use crate::{failures, parse, scenario, watch};
 
 #[test]
 fn generated_configurations_violate_no_invariant() {
@@ -84,7 +84,7 @@ schedule:
 
 #[test]
 fn a_controller_does_not_expose_uncommitted_state() {
-    let scenario = Scenario::parse("stalled.yaml", STALLED_CONTROLLERS).expect("it is valid");
+    let scenario = parse(STALLED_CONTROLLERS);
     let finished = watch(&scenario, 0, |_| {});
     assert_eq!(failures(&finished), Vec::<String>::new());
 }
@@ -104,8 +104,7 @@ fn combined(faults: &str) -> Scenario {
     scenario.chaos = None;
     (scenario.workload.topics, scenario.workload.records_per_second) = (1, 20);
     let text = scenario.to_yaml();
-    let text = format!("{text}\nschedule:\n  faults: [{faults}]\n");
-    Scenario::parse("combined.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
+    parse(&format!("{text}\nschedule:\n  faults: [{faults}]\n"))
 }
 
 #[test]
@@ -151,7 +150,7 @@ fn a_combined_node_stops_and_starts_both_of_its_processes() {
 /// election.
 #[test]
 fn an_unclean_election_behind_another_change_of_its_batch_is_permitted() {
-    let scenario = Scenario::parse("fenced-together.yaml", include_str!("data/fenced-together.yaml")).unwrap();
+    let scenario = parse(include_str!("data/fenced-together.yaml"));
     let mut permitted = 0;
     for seed in 0..8 {
         let finished = crate::run(&scenario, seed);

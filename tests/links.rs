@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use scenarios::Scenario;
 
-use crate::{failures, run};
+use crate::{failures, parse, run};
 
 fn text(link: &str, lan: &str, loopback: &str) -> String {
     format!(
@@ -64,7 +64,7 @@ const WORDS: &[&str] = &[
 fn check(of: impl Fn(&str) -> String) {
     let mut seen = BTreeMap::new();
     for words in WORDS {
-        let scenario = Scenario::parse("links.yaml", &of(words)).unwrap_or_else(|errors| panic!("{words}: {errors:?}"));
+        let scenario = parse(&of(words));
         let finished = run(&scenario, 1);
         assert_eq!(failures(&finished), [] as [String; 0], "{words}");
         if let Some(other) = seen.insert(finished.outcome.fingerprint, words) {

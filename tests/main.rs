@@ -28,6 +28,7 @@ mod page;
 mod permanent;
 mod profile;
 mod public_api;
+mod reported;
 mod runbook_reports;
 mod shrink;
 mod tape;
@@ -39,6 +40,7 @@ mod visibility;
 use std::ops::ControlFlow;
 
 use models::observation::Observed;
+use models::time::Span;
 use scenarios::schedule::Schedule;
 use scenarios::{Scenario, Seeds};
 use sim::run::{Finished, Run};
@@ -47,6 +49,28 @@ use sim::run::{Finished, Run};
 fn scenario(name: &str) -> Scenario {
     let entry = scenarios::library::find(name).expect("the test names a scenario of the library");
     entry.scenario().expect("every scenario of the library is valid")
+}
+
+/// Returns a stretch cluster that is small enough to run many times.
+fn small_cluster() -> Scenario {
+    let mut scenario = scenario("stretch-cluster");
+    scenario.phases.faults = Span::from_secs(40);
+    scenario.workload.topics = 1;
+    scenario.workload.partitions = 4;
+    scenario.workload.records_per_second = 40;
+    scenario
+}
+
+fn parse(text: &str) -> Scenario {
+    Scenario::parse("test.yaml", text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
+}
+
+/// Applies replacements to `text`. Each of them must match.
+fn replaced(text: &str, replacements: &[(&str, &str)]) -> String {
+    replacements.iter().fold(text.to_owned(), |text, (from, to)| {
+        assert!(text.contains(from), "`{from}` is not in {text}");
+        text.replace(from, to)
+    })
 }
 
 /// Runs a scenario with its own schedule.

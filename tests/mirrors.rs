@@ -8,7 +8,7 @@ use scenarios::mirror::Mirror;
 use scenarios::{Scenario, Seeds};
 use sim::run::Finished;
 
-use crate::{failures, run, scenario, watch, watch_seeds};
+use crate::{failures, parse, replaced, run, scenario, watch, watch_seeds};
 
 /// The cut of `mirror-wan-cut`, as it appears in YAML.
 const CUT: &str = "fault: cut, from: london, to: frankfurt, direction: both";
@@ -19,11 +19,7 @@ fn mirror(finished: &Finished) -> &MirrorFigures {
 
 /// Returns a built-in scenario after replacing text in its YAML.
 fn with(name: &str, changes: &[(&str, &str)]) -> Scenario {
-    let text = changes.iter().fold(scenario(name).to_yaml(), |text, (from, to)| {
-        assert!(text.contains(from), "`{from}` is not in {text}");
-        text.replace(from, to)
-    });
-    Scenario::parse("changed.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
+    parse(&replaced(&scenario(name).to_yaml(), changes))
 }
 
 /// Returns the first and last second after the warm-up in which the mirror lagged by more than 1 s.
@@ -188,7 +184,7 @@ fn two_mirrors_with_identity_policy_form_a_loop() {
 #[test]
 fn checkpoints_may_fall_behind_while_the_offset_syncs_are_unavailable() {
     let text = include_str!("data/stale-offset-syncs.yaml");
-    let scenario = Scenario::parse("stale-offset-syncs.yaml", text).unwrap_or_else(|errors| panic!("{errors:?}"));
+    let scenario = parse(text);
     let (mut last_read, mut longest_gap) = (Instant::ZERO + scenario.phases.warm_up, Span::ZERO);
     let follow = |seen: &Observed| {
         if matches!(&seen.what, Observation::Poll { partition, .. } if partition.topic.is_offset_syncs()) {

@@ -5,11 +5,10 @@ use std::ops::ControlFlow;
 
 use models::observation::{Observation, Observed};
 use models::time::Span;
-use scenarios::Scenario;
 use scenarios::schedule::Schedule;
 use sim::run::Run;
 
-use crate::scenario;
+use crate::{parse, scenario};
 
 /// Returns each client's first and last active second, counted from the end of the warm-up. A client is active when a
 /// send is acknowledged or it reads records.
@@ -17,7 +16,7 @@ fn active_seconds(schedule: &str, strategy: &str, seconds: u64) -> BTreeMap<Stri
     let text = scenario("dr-active-passive").to_yaml();
     let begin = text.find("schedule:").expect("it has a schedule");
     let text = format!("{}schedule:\n  faults:\n{schedule}", &text[..begin]);
-    let mut scenario = Scenario::parse("moved.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"));
+    let mut scenario = parse(&text);
     for consumer in &mut scenario.workload.consumers {
         consumer.config.set("metadata.recovery.strategy", strategy).expect("the strategy is valid");
     }

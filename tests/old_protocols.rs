@@ -6,9 +6,9 @@ use models::kafka::znode;
 use models::observation::{Observation, TruncateReason};
 use models::options::OptionValue;
 use models::zk::protocol::{Txn, TxnBody};
-use scenarios::{Scenario, Seeds};
+use scenarios::Seeds;
 
-use crate::{failures, run, scenario, watch, watch_seeds};
+use crate::{failures, parse, run, scenario, watch, watch_seeds};
 
 /// Counts of the mechanisms that distinguish the protocols.
 #[derive(Default)]
@@ -97,7 +97,7 @@ schedule:
 
 #[test]
 fn an_isr_write_from_stale_metadata_is_reported_but_allowed() {
-    let scenario = Scenario::parse("untold-leader.yaml", STALE_LEADER).expect("a valid scenario");
+    let scenario = parse(STALE_LEADER);
     let mut permitted = 0;
     for seed in 0..4 {
         let finished = run(&scenario, seed);
@@ -146,7 +146,7 @@ schedule:
 fn a_leader_that_waits_for_zookeeper_accepts_no_writes_up_to_3_0() {
     let lost = |version: &str| {
         let text = LEADER_WITHOUT_ZOOKEEPER.replace("VERSION", version);
-        let finished = run(&Scenario::parse("leader-without-zookeeper.yaml", &text).expect("a valid scenario"), 1);
+        let finished = run(&parse(&text), 1);
         assert_eq!(failures(&finished), Vec::<String>::new(), "{version}");
         let reports = finished.judgement.reports.iter().filter(|report| report.name == "J-UNSEEN");
         reports.map(|report| report.permitted).sum::<u64>()
@@ -164,7 +164,7 @@ fn a_leader_that_waits_for_zookeeper_accepts_no_writes_up_to_3_0() {
 #[test]
 fn a_leader_may_keep_a_dead_member_that_a_slow_controller_has_not_removed_yet() {
     let text = include_str!("data/slow-controller.yaml");
-    let scenario = Scenario::parse("slow-controller.yaml", text).unwrap_or_else(|errors| panic!("{errors:?}"));
+    let scenario = parse(text);
     let finished = watch_seeds(&scenario, Seeds { start_up: 536_870_939, faults: 4_294_967_514 }, |_| {});
     assert_eq!(finished.outcome.violation, None);
     let report = finished.judgement.reports.iter().find(|report| report.name == "R-NO-FENCED-IN-ISR");

@@ -8,7 +8,7 @@ use models::time::{Instant, Span};
 use scenarios::Scenario;
 use sim::run::Finished;
 
-use crate::{failures, scenario, watch};
+use crate::{failures, parse, scenario, watch};
 
 use StepOutcome::{Done, Failed, Skipped, TimedOut};
 
@@ -49,7 +49,7 @@ schedule: {{steps: [{}], faults: [{}]}}",
         list(steps),
         list(faults)
     );
-    observe(Scenario::parse("test.yaml", &text).unwrap_or_else(|errors| panic!("{}\n{text}", errors[0])))
+    observe(parse(&text))
 }
 
 fn observe(scenario: Scenario) -> Rehearsal {

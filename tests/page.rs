@@ -10,7 +10,7 @@ use sim::page::export::OpenMetrics;
 use sim::page::{self, Collector, Page};
 use sim::report::answer::Status;
 
-use crate::{scenario, watch};
+use crate::{parse, scenario, watch};
 
 fn page(name: &str, seed: u64) -> Page {
     let scenario = scenario(name);
@@ -68,7 +68,7 @@ fn seconds_in(page: &Page, process: &str, state: &str) -> f64 {
 
 /// Two data centres and a witness in KRaft mode, with the link between the data centres cut from 10 s to 90 s.
 fn two_and_a_half_sites() -> Scenario {
-    let mut scenario = Scenario::parse("network-faults.yaml", include_str!("browser/network-faults.yaml")).unwrap();
+    let mut scenario = parse(include_str!("browser/network-faults.yaml"));
     scenario.faults.truncate(1);
     scenario.phases.faults = Span::from_secs(100);
     scenario

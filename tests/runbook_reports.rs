@@ -1,25 +1,21 @@
 //! Reports of runs with an operator's steps, named topics and follower fetching.
 
-use std::ops::ControlFlow;
-
 use models::time::Span;
-use replay::impact::{Cause, CauseId, Symptom};
+use replay::impact::{CauseId, Symptom};
+use scenarios::Seeds;
 use scenarios::schedule::Schedule;
-use scenarios::{Scenario, Seeds};
 use serde_json::Value;
 use sim::page::Collector;
 use sim::report::answer::Status;
-use sim::report::json::JsonLines;
-use sim::report::outcome::{Report, Reporter};
-use sim::report::{text, verdict};
-use sim::run::{Finished, Run};
+use sim::run::Run;
+
+use crate::parse;
+use crate::reported::Ran;
 
 const KRAFT: &str = include_str!("data/runbooks/kraft.yaml");
 const ZOOKEEPER: &str = include_str!("data/runbooks/zookeeper.yaml");
 
-const MAINTENANCE: (&str, &str) = (
-    KRAFT,
-    "  consumers: [{host: app, group: topic-0, options: {auto.offset.reset: earliest}}]
+const MAINTENANCE: &str = "  consumers: [{host: app, group: topic-0, options: {auto.offset.reset: earliest}}]
 schedule:
   steps:
     - {at: 5s, step: add-broker, broker: 4}
@@ -31,23 +27,17 @@ schedule:
     - {step: replace-broker, broker: 2}
     - {step: rolling-upgrade, version: 4.2.0}
     - {step: finalize-upgrade}
-",
-);
+";
 
-const TIMEOUT: (&str, &str) = (
-    KRAFT,
-    "  consumers: []
+const TIMEOUT: &str = "  consumers: []
 schedule:
   faults: [{at: 1s, for: 25s, fault: kill, process: broker3}]
   steps:
     - {at: 12s, step: wait, until: no-under-replicated, timeout: 5s}
     - {step: delete-topic, topic: orders}
-",
-);
+";
 
-const MANUAL_ELECTION: (&str, &str) = (
-    KRAFT,
-    "  consumers: []
+const MANUAL_ELECTION: &str = "  consumers: []
 schedule:
   faults:
     - {at: 1s, for: 54s, fault: kill, process: [broker2, broker3]}
@@ -55,122 +45,57 @@ schedule:
   steps:
     - {at: 15s, step: set-config, options: {min.insync.replicas: 1}}
     - {at: 65s, step: elect-leaders, type: unclean, topic: orders}
-",
-);
+";
 
-const CLEARED_ELR: (&str, &str) = (
-    KRAFT,
-    "  consumers: []
+const CLEARED_ELR: &str = "  consumers: []
 schedule:
   faults: [{at: 1s, for: 30s, fault: cut, from: [k1, k2, k3], to: [c1], direction: both}]
   steps:
     - {at: 1s, step: add-broker, broker: 4}
     - {at: 20s, step: set-config, topic: orders, options: {min.insync.replicas: 1}}
-",
-);
+";
 
-const CANCELLATION: (&str, &str) = (
-    ZOOKEEPER,
-    "schedule:
+const CANCELLATION: &str = "schedule:
   faults:
     - {at: 2s, for: 60s, fault: cut, from: [k3], to: [k1, k2], direction: both}
     - {at: 10s, for: 60s, fault: kill, process: broker1}
   steps:
     - {at: 3s, step: reassign, topic: orders, partitions: 0, replicas: [2, 3]}
     - {at: 45s, step: cancel-reassignment}
-",
-);
+";
 
-const REMOVAL: (&str, &str) = (
-    ZOOKEEPER,
-    "schedule:
+const REMOVAL: &str = "schedule:
   steps: [{at: 3s, step: remove-broker, broker: 3}]
-",
-);
+";
 
-const THROTTLE: (&str, &str) = (
-    KRAFT,
-    "  consumers: []
+const THROTTLE: &str = "  consumers: []
   record_size: 50kB
 schedule:
   steps:
     - {at: 1s, step: add-broker, broker: 4}
     - {step: reassign, topic: orders, partitions: 0, replicas: [1, 2, 4], throttle: 1kB/s}
     - {step: verify-reassignment, timeout: 20s}
-",
-);
+";
 
-const RECREATION: (&str, &str) = (
-    KRAFT,
-    "  consumers: [{host: app, group: g, options: {auto.offset.reset: earliest}}]
+const RECREATION: &str = "  consumers: [{host: app, group: g, options: {auto.offset.reset: earliest}}]
 schedule:
   steps:
     - {at: 5s, step: delete-topic, topic: orders}
     - {at: 45s, step: create-topic, topic: orders}
-",
-);
+";
 
-const STALE_FOLLOWER: (&str, &str) = (
-    KRAFT,
-    "  consumers: [{host: app, options: {client.rack: r3}}]
+const STALE_FOLLOWER: &str = "  consumers: [{host: app, options: {client.rack: r3}}]
 schedule:
   faults: [{at: 5s, for: 60s, fault: cut, from: [k3], to: [k1, k2, c1], direction: both}]
-",
-);
+";
 
-struct Ran {
-    scenario: Scenario,
-    schedule: Schedule,
-    finished: Finished,
-    report: Report,
-}
-
-fn parse((cluster, rest): (&str, &str)) -> Scenario {
-    Scenario::parse("runbook.yaml", &format!("{cluster}{rest}")).unwrap()
-}
-
-fn run(file: (&str, &str)) -> Ran {
-    let scenario = parse(file);
-    let schedule = Schedule::draw(&scenario, 0);
-    let mut reporter = Reporter::new(&scenario).with_schedule(&schedule);
-    let run = Run::new(scenario.clone(), 0, &schedule).beyond_violations();
-    let finished = run.finish(&mut reporter, &mut |_| ControlFlow::Continue(()));
-    Ran { report: reporter.finish(&finished), scenario, schedule, finished }
-}
-
-impl Ran {
-    fn text(&self) -> String {
-        verdict::text(&self.report.answer, &self.finished.judgement, false)
-            + &text::header(&self.scenario, 0.into(), &self.schedule)
-            + &self.report.details(&self.finished, false)
-    }
-
-    #[track_caller]
-    fn assert_prints(&self, phrases: &[&str]) {
-        let text = self.text();
-        phrases.iter().for_each(|phrase| assert!(text.contains(phrase), "no `{phrase}` in\n{text}"));
-    }
-
-    /// Returns a main cause, which must have a remedy.
-    #[track_caller]
-    fn cause(&self, id: CauseId) -> &Cause {
-        let cause = self.report.answer.causes.iter().find(|cause| cause.id == id && cause.fix.is_some());
-        cause.unwrap_or_else(|| panic!("no {id:?} in\n{}", self.text()))
-    }
-
-    fn json(&self, kind: &str) -> Value {
-        let mut out = Vec::new();
-        let mut lines = JsonLines::new(&mut out);
-        lines.run(&self.scenario, &self.scenario.deployment(), 0.into(), &self.schedule, &[]);
-        lines.report(&self.finished, &self.report, None, 0);
-        lines.finish().unwrap();
-        serde_json::Deserializer::from_slice(&out).into_iter::<Value>().flatten().find(|it| it["type"] == kind).unwrap()
-    }
+fn run(cluster: &str, rest: &str) -> Ran {
+    Ran::new(parse(&format!("{cluster}{rest}")), Run::beyond_violations)
 }
 
 #[test]
 fn the_report_shows_each_step_and_its_effects_under_the_users_names() {
-    let ran = run(MAINTENANCE);
+    let ran = run(KRAFT, MAINTENANCE);
     ran.assert_prints(&[
         "all 9 steps succeeded",
         "workload   2 topics with 3 partitions in total",
@@ -194,12 +119,12 @@ fn the_report_shows_each_step_and_its_effects_under_the_users_names() {
 
 #[test]
 fn a_step_that_times_out_degrades_the_run_and_has_a_cause() {
-    let ran = run(TIMEOUT);
+    let ran = run(KRAFT, TIMEOUT);
     assert_eq!(ran.report.answer.status, Status::Degraded);
     assert!(
         ran.report.answer.headline().starts_with("step f1 (wait until no partition is under-replicated) timed out")
     );
-    assert!(ran.cause(CauseId::StepFailed).text.ends_with("broker3, a replica of topic-1-0, was killed."));
+    assert!(ran.cause_with_fix(CauseId::StepFailed).text.ends_with("broker3, a replica of topic-1-0, was killed."));
     ran.assert_prints(&["step f2 (delete orders) was skipped"]);
     let summary = ran.json("summary");
     let (waited, skipped) = (&summary["steps"][0], &summary["steps"][1]);
@@ -210,13 +135,13 @@ fn a_step_that_times_out_degrades_the_run_and_has_a_cause() {
 
 #[test]
 fn an_expectation_fails_a_run_with_a_failed_step() {
-    let finished = crate::run(&parse((TIMEOUT.0, &format!("{}expect: {{failed_steps: 0}}", TIMEOUT.1))), 0);
+    let finished = crate::run(&parse(&format!("{KRAFT}{TIMEOUT}expect: {{failed_steps: 0}}")), 0);
     assert_eq!(crate::failures(&finished), ["totals: failed_steps 0; measured 2 (over the run)"]);
 }
 
 #[test]
 fn the_page_shows_steps_apart_from_faults_for_as_long_as_they_ran() {
-    let scenario = parse(TIMEOUT);
+    let scenario = parse(&format!("{KRAFT}{TIMEOUT}"));
     let collector = Collector::new(&scenario, &scenario.deployment(), Seeds::from(0));
     let mut collector = collector.with_schedule(&Schedule::draw(&scenario, 0));
     let finished = crate::watch(&scenario, 0, |seen| sim::kernel::Observer::observe(&mut collector, seen));
@@ -229,26 +154,34 @@ fn the_page_shows_steps_apart_from_faults_for_as_long_as_they_ran() {
 
 #[test]
 fn a_loss_is_attributed_to_the_lowered_min_isr_and_the_manual_election() {
-    let ran = run(MANUAL_ELECTION);
-    assert!(ran.cause(CauseId::MinIsrLowered).text.contains("step f2"));
-    assert!(ran.cause(CauseId::ManualElection).text.contains("step f4"));
+    let ran = run(KRAFT, MANUAL_ELECTION);
+    assert!(ran.cause_with_fix(CauseId::MinIsrLowered).text.contains("step f2"));
+    assert!(ran.cause_with_fix(CauseId::ManualElection).text.contains("step f4"));
     assert_eq!(ran.json("loss")["partition_name"], "orders-0");
 }
 
 #[test]
 fn a_loss_is_attributed_to_the_cancellation_that_deleted_the_isr() {
-    assert_eq!(run(CANCELLATION).cause(CauseId::ReassignmentCancelled).explains, Symptom::LostRecords);
+    assert_eq!(
+        run(ZOOKEEPER, CANCELLATION).cause_with_fix(CauseId::ReassignmentCancelled).explains,
+        Symptom::LostRecords
+    );
 }
 
 #[test]
 fn an_outage_is_attributed_to_the_step_that_cleared_the_eligible_leaders() {
-    assert!(run(CLEARED_ELR).cause(CauseId::EligibleLeadersCleared).text.starts_with("orders-0 had no leader"));
+    assert!(
+        run(KRAFT, CLEARED_ELR)
+            .cause_with_fix(CauseId::EligibleLeadersCleared)
+            .text
+            .starts_with("orders-0 had no leader")
+    );
 }
 
 #[test]
 fn a_removed_broker_that_still_had_replicas_is_named() {
-    let ran = run(REMOVAL);
-    assert!(ran.cause(CauseId::BrokerRemoved).text.starts_with("broker3 was removed by step f0"));
+    let ran = run(ZOOKEEPER, REMOVAL);
+    assert!(ran.cause_with_fix(CauseId::BrokerRemoved).text.starts_with("broker3 was removed by step f0"));
     ran.assert_prints(&["Only 1 of 2 replicas was running, fewer than min.insync.replicas=2"]);
     assert_eq!(ran.report.answer.impact.impaired_partitions, 2);
     assert!(ran.report.answer.effects.iter().all(|effect| effect.id != "no-loss"));
@@ -256,32 +189,32 @@ fn a_removed_broker_that_still_had_replicas_is_named() {
 
 #[test]
 fn a_throttle_that_keeps_a_reassignment_from_completing_is_named() {
-    let ran = run(THROTTLE);
-    assert!(ran.cause(CauseId::StepFailed).text.contains("throttle of 1.0 kB/s from step f1"));
+    let ran = run(KRAFT, THROTTLE);
+    assert!(ran.cause_with_fix(CauseId::StepFailed).text.contains("throttle of 1.0 kB/s from step f1"));
     assert_eq!(ran.report.answer.impact.open_reassignments, 1);
 }
 
 #[test]
 fn a_deleted_topic_stalls_its_writes_and_loses_nothing() {
-    let ran = run(RECREATION);
-    assert_eq!(ran.cause(CauseId::TopicDeleted).explains, Symptom::WriteOutage);
-    assert_eq!(ran.cause(CauseId::TopicRecreated).explains, Symptom::SkippedRecords);
+    let ran = run(KRAFT, RECREATION);
+    assert_eq!(ran.cause_with_fix(CauseId::TopicDeleted).explains, Symptom::WriteOutage);
+    assert_eq!(ran.cause_with_fix(CauseId::TopicRecreated).explains, Symptom::SkippedRecords);
     assert_eq!(ran.report.answer.impact.lost_records(), 0);
 }
 
 #[test]
 fn a_consumer_that_stalls_on_a_cut_off_follower_degrades_the_run() {
-    let ran = run(STALE_FOLLOWER);
+    let ran = run(KRAFT, STALE_FOLLOWER);
     assert_eq!(ran.report.answer.status, Status::Degraded);
     assert!(ran.report.answer.impact.consumer_delay() >= Span::from_secs(59));
-    assert!(ran.cause(CauseId::StaleFollower).text.contains("metadata.max.age.ms=300000"));
+    assert!(ran.cause_with_fix(CauseId::StaleFollower).text.contains("metadata.max.age.ms=300000"));
 }
 
 #[test]
 fn a_throttle_that_delays_an_isr_member_is_named() {
     let text = scenarios::library::find("reassignment-over-flapping-wan").unwrap().text;
-    let ran = run((text.split_once("\n  faults:").unwrap().0, "\n"));
-    assert_eq!(ran.cause(CauseId::Throttle).explains, Symptom::WriteOutage);
+    let ran = run(text.split_once("\n  faults:").unwrap().0, "\n");
+    assert_eq!(ran.cause_with_fix(CauseId::Throttle).explains, Symptom::WriteOutage);
     ran.assert_prints(&["Raise the throttle"]);
 }
 
@@ -293,7 +226,7 @@ fn records_whose_only_replica_was_removed_are_lost() {
     - {step: verify-reassignment}
     - {step: remove-broker, broker: 3}
 ";
-    let ran = run((ZOOKEEPER, steps));
+    let ran = run(ZOOKEEPER, steps);
     let losses = &ran.report.answer.impact.losses;
     assert!(
         losses.iter().any(|loss| loss.records > 0 && loss.causes.contains(&CauseId::BrokerRemoved)),

@@ -9,7 +9,7 @@ use scenarios::workload::{ClientGroup, SessionConfig};
 use scenarios::{Scenario, Seeds};
 use sim::run::Simulator;
 
-use crate::{run, scenario};
+use crate::{parse, run, scenario};
 
 /// Returns the stretch cluster as campaigns run it, with a known bug enabled.
 fn with_defect(defect: Defect) -> Scenario {
@@ -60,7 +60,7 @@ fn check(defect: Defect, max_faults: usize) -> Shrunk {
     assert!(!shrunk.cut && shrunk.minimal.is_some(), "{context}");
     assert!(small.faults.len() <= max_faults, "{context}");
     assert!(small.topology.hosts.len() < whole.topology.hosts.len(), "{context}");
-    let read = Scenario::parse("small.yaml", &small.to_yaml()).unwrap_or_else(|errors| panic!("{errors:?}\n{context}"));
+    let read = parse(&small.to_yaml());
     assert_eq!(invariant_of(&read, seed).as_ref(), Some(&broken.law), "{context}");
     assert!(shrunk.robustness.is_some_and(|robustness| robustness.stands), "{context}");
     assert_eq!(

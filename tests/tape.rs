@@ -10,14 +10,10 @@ use sim::kernel::trace::What;
 use sim::run::Run;
 use sim::travel::tape::{Head, NodeNoted, Tape};
 
-use crate::scenario;
+use crate::small_cluster;
 
 fn run() -> Run {
-    let mut scenario = scenario("stretch-cluster");
-    scenario.phases.faults = Span::from_secs(40);
-    scenario.workload.topics = 1;
-    scenario.workload.partitions = 4;
-    scenario.workload.records_per_second = 40;
+    let scenario = small_cluster();
     let schedule = Schedule::draw(&scenario, 12);
     Run::new(scenario, 12, &schedule)
 }

@@ -1,17 +1,12 @@
 //! Reports of runs with transactions.
 
-use std::ops::ControlFlow;
-
 use models::time::Span;
-use replay::impact::{Cause, CauseId, Ending, Symptom};
+use replay::impact::{CauseId, Ending, Symptom};
 use scenarios::Scenario;
-use scenarios::schedule::Schedule;
-use serde_json::Value;
 use sim::report::answer::Status;
-use sim::report::json::JsonLines;
-use sim::report::outcome::{Report, Reporter};
-use sim::report::verdict;
-use sim::run::{Finished, Run};
+
+use crate::parse;
+use crate::reported::Ran;
 
 /// Two transactional producers that share their partitions, and a `read_committed` consumer. `FIRST` stands for the
 /// transactions of the producer on the host `first`.
@@ -46,50 +41,12 @@ phases: {faults: 100s, quiet_hold: 10s}
 
 const PRODUCER_CUT: &str = "schedule: {faults: [{at: 5s, for: 90s, fault: cut, between: [first, brokers]}]}";
 
-struct Ran {
-    scenario: Scenario,
-    schedule: Schedule,
-    finished: Finished,
-    report: Report,
-}
-
 fn run(scenario: Scenario) -> Ran {
-    let schedule = Schedule::draw(&scenario, 0);
-    let mut reporter = Reporter::new(&scenario).with_schedule(&schedule);
-    let finished = Run::new(scenario.clone(), 0, &schedule).finish(&mut reporter, &mut |_| ControlFlow::Continue(()));
-    Ran { report: reporter.finish(&finished), scenario, schedule, finished }
+    Ran::new(scenario, |run| run)
 }
 
 fn run_with(transactions: &str, schedule: &str) -> Ran {
-    run(Scenario::parse("transactions.yaml", &(CLUSTER.replace("FIRST", transactions) + schedule)).unwrap())
-}
-
-impl Ran {
-    fn text(&self) -> String {
-        verdict::text(&self.report.answer, &self.finished.judgement, false)
-            + &self.report.details(&self.finished, false)
-    }
-
-    #[track_caller]
-    fn assert_prints(&self, phrases: &[&str]) {
-        let text = self.text();
-        phrases.iter().for_each(|phrase| assert!(text.contains(phrase), "no `{phrase}` in\n{text}"));
-    }
-
-    #[track_caller]
-    fn cause(&self, id: CauseId) -> &Cause {
-        let cause = self.report.answer.causes.iter().find(|cause| cause.id == id);
-        cause.unwrap_or_else(|| panic!("no {id:?} in\n{}", self.text()))
-    }
-
-    fn json(&self, kind: &str) -> Value {
-        let mut out = Vec::new();
-        let mut lines = JsonLines::new(&mut out);
-        lines.run(&self.scenario, &self.scenario.deployment(), 0.into(), &self.schedule, &[]);
-        lines.report(&self.finished, &self.report, None, 0);
-        lines.finish().unwrap();
-        serde_json::Deserializer::from_slice(&out).into_iter::<Value>().flatten().find(|it| it["type"] == kind).unwrap()
-    }
+    run(parse(&(CLUSTER.replace("FIRST", transactions) + schedule)))
 }
 
 #[test]

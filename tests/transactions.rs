@@ -8,7 +8,7 @@ use models::observation::{Observation, Observed};
 use models::time::Instant;
 use scenarios::{Scenario, Seeds};
 
-use crate::{failures, run, scenario, watch, watch_seeds};
+use crate::{failures, parse, replaced, run, scenario, watch, watch_seeds};
 
 /// The transaction events of a run that violated no invariant, with their times in seconds after the warm-up.
 struct Events(Vec<(u64, TxnEvent)>);
@@ -48,11 +48,7 @@ impl Events {
 /// Returns a built-in scenario with some of its text replaced.
 fn edited(name: &str, replacements: &[(&str, &str)]) -> Scenario {
     let entry = scenarios::library::find(name).expect("the test names a built-in scenario");
-    let text = replacements.iter().fold(entry.text.to_owned(), |text, (from, to)| {
-        assert!(text.contains(from), "{name} has no `{from}`");
-        text.replace(from, to)
-    });
-    Scenario::parse("edited.yaml", &text).unwrap_or_else(|errors| panic!("{errors:?}\n{text}"))
+    parse(&replaced(entry.text, replacements))
 }
 
 fn violated(scenario: &Scenario, seed: u64) -> Option<String> {
@@ -153,7 +149,7 @@ fn concurrent_writers_cause_write_cycles_that_are_allowed() {
 /// The only broker loses an epoch bump in a power loss, and acknowledges new batches as duplicates of old ones.
 #[test]
 fn an_allowed_loss_in_the_transaction_log_allows_false_acknowledgements() {
-    let scenario = Scenario::parse("reissued-epoch.yaml", include_str!("data/reissued-epoch.yaml")).unwrap();
+    let scenario = parse(include_str!("data/reissued-epoch.yaml"));
     let finished = watch_seeds(&scenario, Seeds { start_up: 404, faults: 3235 }, |_| {});
     assert_eq!(failures(&finished), [""; 0]);
     assert!(finished.judgement.reports.iter().any(|it| it.name == "J-INCONSISTENT-OFFSETS" && it.permitted > 0));
@@ -163,6 +159,6 @@ fn an_allowed_loss_in_the_transaction_log_allows_false_acknowledgements() {
 #[test]
 fn the_leader_epoch_of_a_committed_offset_outdates_stale_metadata() {
     let text = include_str!("data/committed-offset-of-newer-epoch.yaml");
-    let scenario = Scenario::parse("committed-offset-of-newer-epoch.yaml", text).unwrap();
+    let scenario = parse(text);
     assert_eq!(failures(&watch_seeds(&scenario, Seeds { start_up: 412, faults: 3300 }, |_| {})), [""; 0]);
 }

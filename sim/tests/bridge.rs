@@ -8,10 +8,14 @@ mod kraft;
 #[path = "bridge/observer.rs"]
 mod observer;
 
-use std::io::{BufRead, BufReader, Write};
+mod common;
+
+use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Output, Stdio};
 use std::time::{Duration, Instant};
+
+use crate::common::{assert_contains, errors, folder, skipped, text};
 
 /// Seconds that a host waits for a heartbeat before it rolls back. Heartbeats are sent every 3 s.
 const LEASE: u64 = 8;
@@ -47,8 +51,7 @@ impl Lab {
             return None;
         }
         let name = format!("fl{name}{}", std::process::id() % 100_000);
-        let lab =
-            Self { name: name.clone(), folder: tempfile::tempdir().expect("a temporary directory can be created") };
+        let lab = Self { name: name.clone(), folder: folder() };
         let wire = format!(
             "ip netns add {name}a && ip netns add {name}b && ip -n {name}a link add eth0 type veth peer name eth0 netns {name}b && \
              ip -n {name}a addr add 10.77.0.1/24 dev eth0 && ip -n {name}b addr add 10.77.0.2/24 dev eth0 && \
@@ -98,7 +101,7 @@ impl Lab {
             format!("ip netns exec {}{host} nft list ruleset; ls -d /run/faultline/{}{host}", self.name, self.name)
         };
         let found = output(Command::new("sh").args(["-c", &format!("{}; {}", look("a"), look("b"))]));
-        String::from_utf8_lossy(&found.stdout).into_owned()
+        text(&found)
     }
 }
 
@@ -106,11 +109,6 @@ impl Drop for Lab {
     fn drop(&mut self) {
         succeeds(&format!("ip netns del {0}a; ip netns del {0}b; rm -rf /run/faultline/{0}*", self.name));
     }
-}
-
-/// Reports a skipped test on the real standard error, which the test harness does not capture.
-fn skipped(why: &str) {
-    std::io::stderr().write_all(format!("skipped: {why}\n").as_bytes()).expect("standard error is writable");
 }
 
 /// Reads up to the first line that contains `text`, and returns everything read.
@@ -178,14 +176,12 @@ fn failed_preconditions_are_reported_before_any_fault() {
         let args = ["bridge", "run", "lab.yaml", "--inventory", "hosts.yaml"];
         let run = output(sim().args(args).env("CONTROL", from).current_dir(lab.path()));
         assert_eq!((run.status.code(), lab.left()), (Some(2), String::new()), "{run:?}");
-        String::from_utf8_lossy(&run.stderr).into_owned()
+        errors(&run)
     };
     let printed = run("");
     assert!(printed.contains("b: 10.77.0.3 is not an address of this host: check the inventory"), "{printed}");
     lab.write("hosts.yaml", &hosts);
     let printed = run("10.77.0.1 40000 10.77.0.2 22");
-    assert!(
-        printed.contains("b: you are connected from 10.77.0.1, which these steps cut off: run from another host"),
-        "{printed}"
-    );
+    let parts = ["b: you are connected from 10.77.0.1, which these steps cut off: run from another host"];
+    assert_contains(&printed, &parts);
 }

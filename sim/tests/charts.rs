@@ -2,10 +2,14 @@
 
 #![cfg(unix)]
 
+mod common;
+
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
-use std::process::{Command, Output};
+use std::process::Output;
+
+use crate::common::{assert_exit, command, errors, folder, text, write};
 
 /// A `helm` stub that logs its arguments and prints a `StatefulSet` with the replica count of the last values file.
 const HELM: &str = r#"#!/bin/sh
@@ -17,19 +21,14 @@ printf '  template: {spec: {containers: [{image: "apache/kafka:3.7.0", env: [{na
 "#;
 
 fn import(folder: &Path, path: &str, files: &[&str]) -> Output {
-    let mut sim = Command::new(env!("CARGO_BIN_EXE_sim"));
-    sim.current_dir(folder).env("PATH", path).arg("import").args(files).output().expect("the binary runs")
+    command(folder).env("PATH", path).arg("import").args(files).output().expect("the binary runs")
 }
 
 #[test]
 fn a_chart_is_rendered_by_helm() {
-    let folder = tempfile::tempdir().expect("a temporary directory can be created");
+    let folder = folder();
     let folder = folder.path();
-    let write = |name: &str, text: &str| {
-        let path = folder.join(name);
-        fs::create_dir_all(path.parent().expect("the path has a parent")).expect("a directory can be created");
-        fs::write(path, text).expect("a file can be written");
-    };
+    let write = |name: &str, text: &str| write(folder, name, text);
     write("own/Chart.yaml", "apiVersion: v2\nname: own\n");
     write("own/values.yaml", "replicas: 2\n");
     write("prod.yaml", "replicas: 4\n");
@@ -39,9 +38,7 @@ fn a_chart_is_rendered_by_helm() {
     fs::set_permissions(folder.join("bin/helm"), fs::Permissions::from_mode(0o755)).expect("permissions can be set");
     let path = format!("{}/bin:/usr/bin:/bin", folder.display());
     let brokers = |files: &[&str]| {
-        let output = import(folder, &path, files);
-        let text = String::from_utf8_lossy(&output.stdout).into_owned();
-        assert!(output.status.success(), "{files:?}: {}", String::from_utf8_lossy(&output.stderr));
+        let text = assert_exit(&import(folder, &path, files), 0);
         text.lines().filter(|line| line.trim_start().starts_with("kafka-")).count()
     };
     for files in [&["own"][..], &["own/Chart.yaml"], &["own/values.yaml"], &["own/templates/*"]] {
@@ -60,29 +57,24 @@ fn a_chart_is_rendered_by_helm() {
     assert!(asked.ends_with("template own own --skip-tests\ntemplate other other --skip-tests\n"), "{asked}");
 
     write("broken", "");
-    let refused = String::from_utf8_lossy(&import(folder, &path, &["own"]).stderr).into_owned();
+    let refused = errors(&import(folder, &path, &["own"]));
     assert!(refused.contains("own: `helm template own own` failed: Error: missing in charts/"), "{refused}");
-    let missing = String::from_utf8_lossy(&import(folder, "/nowhere", &["own"]).stderr).into_owned();
+    let missing = errors(&import(folder, "/nowhere", &["own"]));
     assert!(missing.contains("own: a Helm chart must be rendered first: install `helm`"), "{missing}");
-    let template =
-        String::from_utf8_lossy(&import(folder, "/nowhere", &["own/templates/set.yaml"]).stderr).into_owned();
+    let template = errors(&import(folder, "/nowhere", &["own/templates/set.yaml"]));
     assert!(template.contains("own/templates/set.yaml:1: this is a Helm template, not YAML"), "{template}");
 }
 
 #[test]
 fn a_directory_is_imported_as_the_files_in_it() {
-    let folder = tempfile::tempdir().expect("a temporary directory can be created");
-    let write = |name: &str, text: &str| fs::write(folder.path().join(name), text).expect("a file can be written");
+    let folder = folder();
+    let write = |name: &str, text: &str| write(folder.path(), name, text);
     let refused = import(folder.path(), "/nowhere", &["."]);
-    assert!(
-        String::from_utf8_lossy(&refused.stderr).contains(".: no file in this directory configures"),
-        "{refused:?}"
-    );
+    assert!(errors(&refused).contains(".: no file in this directory configures"), "{refused:?}");
     write("notes.txt", "broker.id=9\n");
     write("log4j.properties", "log4j.rootLogger=INFO\n");
     write("one.properties", "broker.id=1\nlisteners=PLAINTEXT://a:9092\nzookeeper.connect=zk:2181\n");
     write("two.properties", "broker.id=2\nlisteners=PLAINTEXT://b:9092\nzookeeper.connect=zk:2181\n");
-    let text = |output: &Output| String::from_utf8_lossy(&output.stdout).into_owned();
     let both = text(&import(folder.path(), "/nowhere", &["."]));
     assert!(both.contains("host: a") && both.contains("host: b"), "{both}");
     write("compose.yaml", "services: {kafka: {image: 'apache/kafka:3.7.0'}}\n");
@@ -94,14 +86,13 @@ fn a_directory_is_imported_as_the_files_in_it() {
 
 #[test]
 fn values_of_a_vendored_chart_need_no_helm() {
-    let folder = tempfile::tempdir().expect("a temporary directory can be created");
-    fs::write(folder.path().join("Chart.yaml"), "apiVersion: v2\nname: all\n").expect("a file can be written");
+    let folder = folder();
+    write(folder.path(), "Chart.yaml", "apiVersion: v2\nname: all\n");
     let values = "kafka:\n  replicaCount: 3\n  zookeeper: {replicaCount: 1}\n";
-    fs::write(folder.path().join("values.yaml"), values).expect("a file can be written");
-    fs::create_dir_all(folder.path().join("charts/kafka")).expect("a directory can be created");
-    fs::write(folder.path().join("charts/kafka/Chart.yaml"), "name: kafka\n").expect("a file can be written");
+    write(folder.path(), "values.yaml", values);
+    write(folder.path(), "charts/kafka/Chart.yaml", "name: kafka\n");
     for files in [&["."][..], &["values.yaml", "charts/kafka"]] {
         let output = import(folder.path(), "/nowhere", files);
-        assert!(String::from_utf8_lossy(&output.stdout).contains("kafka-2:"), "{output:?}");
+        assert!(text(&output).contains("kafka-2:"), "{output:?}");
     }
 }

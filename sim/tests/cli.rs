@@ -6,8 +6,14 @@ mod audit;
 #[path = "cli/inputs.rs"]
 mod inputs;
 
+mod common;
+
 use std::path::Path;
-use std::process::{Command, Output};
+use std::process::Command;
+
+use crate::common::{
+    all_output, assert_contains, assert_exit, assert_refused, errors, folder, parse_lines, sim, text, write,
+};
 
 #[path = "cli/pages.rs"]
 mod pages;
@@ -33,33 +39,15 @@ mod recomputed_summary;
 #[path = "cli/serve.rs"]
 mod serve;
 
-fn sim(folder: &Path, args: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(folder).args(args).output().expect("the binary runs")
-}
-
-fn text(output: &Output) -> String {
-    String::from_utf8(output.stdout.clone()).expect("output is UTF-8")
-}
-
-fn errors(output: &Output) -> String {
-    String::from_utf8(output.stderr.clone()).expect("errors are UTF-8")
-}
-
-fn folder() -> tempfile::TempDir {
-    tempfile::tempdir().expect("a temporary directory can be created")
-}
-
 #[test]
 fn a_passing_run_prints_its_report_and_its_recording_replays() {
     let folder = folder();
     let run = sim(folder.path(), &["--seed", "7", "--duration", "60s", "--record", "seven.flt"]);
-    let report_text = text(&run);
-    assert_eq!(run.status.code(), Some(0), "{report_text}{}", errors(&run));
-    for part in ["scenario   stretch-cluster (seed 7)", "\nTimeline (", "\nMetrics (", "fingerprint "] {
-        assert!(report_text.contains(part), "`{part}` is missing in:\n{report_text}");
-    }
+    let report_text = assert_exit(&run, 0);
+    let parts = ["scenario   stretch-cluster (seed 7)", "\nTimeline (", "\nMetrics (", "fingerprint "];
+    assert_contains(&report_text, &parts);
     let replay = sim(folder.path(), &["replay", "seven.flt"]);
-    assert_eq!(replay.status.code(), Some(0), "{}", errors(&replay));
+    assert_exit(&replay, 0);
     let fingerprint = |text: &str| {
         let at = text.find("fingerprint ").expect("a fingerprint is printed") + "fingerprint ".len();
         text[at..at + 16].to_owned()
@@ -89,9 +77,7 @@ fn a_run_that_loses_data_exits_with_1_and_writes_a_replay_file() {
 fn explain_lists_the_necessary_faults_and_the_events_before_a_violation() {
     let folder = folder();
     sim(folder.path(), &["run", "hw-truncation", "--seed", "1", "-q"]);
-    let explained = sim(folder.path(), &["explain", "hw-truncation-1.flt"]);
-    let printed = text(&explained);
-    assert_eq!(explained.status.code(), Some(1), "{printed}{}", errors(&explained));
+    let printed = assert_exit(&sim(folder.path(), &["explain", "hw-truncation-1.flt"]), 1);
     for part in [
         "FAIL  R-CANDIDATE-COMPLETE violated",
         "needed       f0 at +2.000",
@@ -101,9 +87,7 @@ fn explain_lists_the_necessary_faults_and_the_events_before_a_violation() {
     ] {
         assert!(printed.contains(part), "`{part}` is missing in:\n{printed}");
     }
-    let clean = sim(folder.path(), &["explain", "rolling-restart"]);
-    assert_eq!(clean.status.code(), Some(2));
-    assert!(errors(&clean).contains("nothing to explain"), "{}", errors(&clean));
+    assert_refused(&sim(folder.path(), &["explain", "rolling-restart"]), "nothing to explain");
 }
 
 #[test]
@@ -113,21 +97,18 @@ fn diff_reports_the_differing_inputs_and_the_first_divergence() {
     let same = diff("three-zookeepers-2-1@3", "three-zookeepers-2-1@3");
     assert!(same.contains("the same run"), "{same}");
     let seeds = diff("three-zookeepers-2-1@3", "three-zookeepers-2-1@4");
-    for part in ["  seed\n    first    3\n    second   4\n", "The seeds differ", "Timeline of the second run"] {
-        assert!(seeds.contains(part), "`{part}` is missing in:\n{seeds}");
-    }
+    let parts = ["  seed\n    first    3\n    second   4\n", "The seeds differ", "Timeline of the second run"];
+    assert_contains(&seeds, &parts);
     let setting = text(&sim(folder.path(), &["diff", "acks-1-loss", "--set", "acks=all"]));
     // The partition begins at +20 s. The stall starts slightly earlier, with the sends that were in flight then.
-    for part in ["  acks\n    first    1\n    second   all\n", "The timelines first differ at +19.9"] {
-        assert!(setting.contains(part), "`{part}` is missing in:\n{setting}");
-    }
+    assert_contains(&setting, &["  acks\n    first    1\n    second   all\n", "The timelines first differ at +19.9"]);
 }
 
 #[test]
 fn bad_input_exits_with_2_and_says_what_would_be_valid() {
     let folder = folder();
-    std::fs::write(folder.path().join("bad.yaml"), "name: x\ntopolgy: {}\n").expect("a file can be written");
-    std::fs::write(folder.path().join("foreign.flt"), "PK").expect("a file can be written");
+    write(folder.path(), "bad.yaml", "name: x\ntopolgy: {}\n");
+    write(folder.path(), "foreign.flt", "PK");
     let table: &[(&[&str], &str)] = &[
         (&["run", "strech-cluster"], "stretch-cluster"),
         (&["run", "missing.yaml"], "missing.yaml: "),
@@ -149,9 +130,7 @@ fn bad_input_exits_with_2_and_says_what_would_be_valid() {
         (&["run", "--server-properties", "no/*.properties", "--zoo-cfg", "zoo.cfg"], "no such file"),
     ];
     for (args, expected) in table {
-        let output = sim(folder.path(), args);
-        assert_eq!(output.status.code(), Some(2), "{args:?}: {}", errors(&output));
-        assert!(errors(&output).contains(expected), "{args:?}: `{expected}` is missing in:\n{}", errors(&output));
+        assert_refused(&sim(folder.path(), args), expected);
     }
 }
 
@@ -168,10 +147,7 @@ fn a_known_violation_is_counted_and_other_violations_still_fail() {
     assert!(report_text.contains("FAIL  R-NO-FULL-TRUNCATION violated"), "{report_text}");
     let (code, report_text) = run(&["--known-breach", "R-NO-FULL-TRUNCATION"]);
     assert_eq!(code, Some(0), "{report_text}");
-    assert!(
-        report_text.contains("the scenario lists this as a known violation\n    R-NO-FULL-TRUNCATION "),
-        "{report_text}"
-    );
+    assert_contains(&report_text, &["the scenario lists this as a known violation\n    R-NO-FULL-TRUNCATION "]);
     // The replay file stores the known violations.
     assert_eq!(sim(folder.path(), &["replay", "it.flt"]).status.code(), Some(0));
     let output = sim(folder.path(), &["run", "hw-truncation", "--known-breach", "R-CANDIDATE-COMPLETE"]);
@@ -182,11 +158,7 @@ fn a_known_violation_is_counted_and_other_violations_still_fail() {
 #[test]
 fn a_survey_has_the_same_result_with_every_queue_and_any_number_of_jobs() {
     let base = ["survey", "--seeds", "0..3", "--duration", "20s", "--topics", "1", "--partitions", "4", "--rate", "50"];
-    let survey = |more: &[&str]| {
-        let output = sim(folder().path(), &[&base, more].concat());
-        assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
-        text(&output)
-    };
+    let survey = |more: &[&str]| assert_exit(&sim(folder().path(), &[&base, more].concat()), 0);
     let expected = survey(&["--jobs", "1"]);
     assert!(expected.contains("campaign fingerprint"), "{expected}");
     for jobs in ["2", "4294967295"] {
@@ -203,9 +175,7 @@ fn a_cluster_runs_from_its_own_configuration_files() {
     let pattern = library.join("broker-*.properties").display().to_string();
     let zoo = library.join("zoo.cfg").display().to_string();
     let args = ["run", "--server-properties", &pattern, "--zoo-cfg", &zoo, "--seed", "1", "--duration", "10s"];
-    let run = sim(folder().path(), &args);
-    let report_text = text(&run);
-    assert_eq!(run.status.code(), Some(0), "{report_text}{}", errors(&run));
+    let report_text = assert_exit(&sim(folder().path(), &args), 0);
     assert!(report_text.contains("assumed: "), "{report_text}");
     assert!(report_text.contains("4 brokers"), "{report_text}");
 }
@@ -217,7 +187,7 @@ const TEMPLATE: &[u8] =
 #[test]
 fn an_imported_cluster_is_a_scenario_like_any_other() {
     let folder = folder();
-    std::fs::write(folder.path().join("server.properties"), TEMPLATE).expect("a file can be written");
+    write(folder.path(), "server.properties", TEMPLATE);
     let run = |args: &[&str]| {
         let output = sim(folder.path(), args);
         assert_eq!(output.status.code(), Some(0), "{args:?}: {}{}", text(&output), errors(&output));
@@ -226,7 +196,7 @@ fn an_imported_cluster_is_a_scenario_like_any_other() {
     let written = run(&["import", "server.properties", "--sites", "2", "-o", "My cluster.yaml"]);
     assert!(written.contains("assumed: ") && written.contains(" run 'My cluster.yaml'`"), "{written}");
     // Kafka's `config` directory has many files that configure other things.
-    std::fs::write(folder.path().join("log4j.properties"), "log4j.rootLogger=INFO\n").expect("a file can be written");
+    write(folder.path(), "log4j.properties", "log4j.rootLogger=INFO\n");
     let whole = run(&["import", "*.properties", "--sites", "2", "-o", "whole.yaml"]);
     assert!(whole.contains("Skipped (not a broker") && whole.contains("log4j.properties"), "{whole}");
     let light = ["--topics", "1", "--rate", "10", "--duration", "12s"];
@@ -241,8 +211,7 @@ fn an_imported_cluster_is_a_scenario_like_any_other() {
 #[test]
 fn json_lines_are_json_and_end_with_the_verdict() {
     let output = sim(folder().path(), &["run", "three-zookeepers-2-1", "--format", "json"]);
-    let lines: Vec<serde_json::Value> =
-        text(&output).lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect();
+    let lines = parse_lines(&text(&output));
     assert_eq!(lines[0]["type"], "run");
     assert_eq!(lines[lines.len() - 1]["type"], "end");
     assert_eq!(lines[lines.len() - 1]["exit"], 0);
@@ -256,9 +225,8 @@ fn json_lines_are_json_and_end_with_the_verdict() {
 fn a_scenario_of_the_library_can_be_printed_checked_and_run() {
     let folder = folder();
     let shown = sim(folder.path(), &["scenarios", "show", "one-way-wan-cut"]);
-    std::fs::write(folder.path().join("mine.yaml"), &shown.stdout).expect("a file can be written");
-    let checked = sim(folder.path(), &["scenarios", "check", "mine.yaml"]);
-    assert_eq!(checked.status.code(), Some(0), "{}", errors(&checked));
+    write(folder.path(), "mine.yaml", &shown.stdout);
+    assert_exit(&sim(folder.path(), &["scenarios", "check", "mine.yaml"]), 0);
     let list = text(&sim(folder.path(), &["scenarios", "list"]));
     assert!(list.lines().count() >= 6, "{list}");
     let from_file = text(&sim(folder.path(), &["run", "mine.yaml", "--seed", "3", "--quiet"]));
@@ -270,26 +238,19 @@ fn a_scenario_of_the_library_can_be_printed_checked_and_run() {
 #[test]
 fn a_failing_run_shrinks_to_a_replay_file_and_a_scenario_with_the_same_failure() {
     let folder = folder();
-    let run = sim(folder.path(), &["run", "hw-truncation", "--seed", "0", "--quiet"]);
-    assert_eq!(run.status.code(), Some(1), "{}{}", text(&run), errors(&run));
+    assert_exit(&sim(folder.path(), &["run", "hw-truncation", "--seed", "0", "--quiet"]), 1);
     let shrunk = sim(folder.path(), &["shrink", "hw-truncation-0.flt", "--jobs", "2"]);
-    let report_text = text(&shrunk);
-    assert_eq!(shrunk.status.code(), Some(0), "{report_text}{}", errors(&shrunk));
-    for part in ["before", "after", "1-minimal: ", "robust: ", " replay hw-truncation-0.min.flt"] {
-        assert!(report_text.contains(part), "`{part}` is missing in:\n{report_text}");
-    }
+    let report_text = assert_exit(&shrunk, 0);
+    assert_contains(&report_text, &["before", "after", "1-minimal: ", "robust: ", " replay hw-truncation-0.min.flt"]);
     assert!(errors(&shrunk).starts_with("shrinking  hw-truncation (seed 0): "), "{}", errors(&shrunk));
     let invariant = report_text.lines().find_map(|line| line.strip_prefix("FAIL  ")).expect("the invariant is named");
     let invariant = invariant.split(' ').next().expect("the invariant has a name").to_owned();
     let replay = sim(folder.path(), &["replay", "hw-truncation-0.min.flt"]);
-    assert_eq!(replay.status.code(), Some(1), "{}", errors(&replay));
+    assert_exit(&replay, 1);
     let replayed = text(&replay);
-    assert!(
-        replayed.contains("the same run") && replayed.contains(&format!("FAIL  {invariant} violated")),
-        "{replayed}"
-    );
+    assert_contains(&replayed, &["the same run", &format!("FAIL  {invariant} violated")]);
     let again = sim(folder.path(), &["run", "hw-truncation-0.min.yaml", "--seed", "0"]);
-    assert_eq!(again.status.code(), Some(1), "{}", errors(&again));
+    assert_exit(&again, 1);
     assert!(text(&again).contains(&invariant), "{}", text(&again));
     let fingerprint = |text: &str| text.split("fingerprint ").nth(1).map(|rest| rest[..16].to_owned());
     assert_eq!(
@@ -306,8 +267,7 @@ fn a_failing_run_shrinks_to_a_replay_file_and_a_scenario_with_the_same_failure()
 #[test]
 fn shrink_distinguishes_a_passing_run_from_bad_input() {
     let folder = folder();
-    let clean = sim(folder.path(), &["--seed", "7", "--duration", "20s", "--record", "clean.flt"]);
-    assert_eq!(clean.status.code(), Some(0), "{}", errors(&clean));
+    assert_exit(&sim(folder.path(), &["--seed", "7", "--duration", "20s", "--record", "clean.flt"]), 0);
     let table: &[(&[&str], i32, &str)] = &[
         (
             &["shrink", "clean.flt"],
@@ -339,15 +299,13 @@ fn compound_faults_need_brokers() {
         let text = scenario.to_yaml();
         let text = text.split("schedule:").next().expect("the part before");
         let text = format!("{text}\nschedule:\n  chaos: {{faults: 1, weights: {{{kinds}}}}}\n");
-        std::fs::write(folder.path().join("story.yaml"), text).expect("the file can be written");
+        write(folder.path(), "story.yaml", text);
         sim(folder.path(), &["run", "story.yaml", "--seed", "2", "--duration", "60s"])
     };
     let see_saw = output_text("stretch-cluster", "see-saw: 1");
     let begun = text(&see_saw).lines().filter(|line| line.starts_with("schedule   f")).count();
     assert!(begun >= 2, "a compound fault consists of several faults: {}{}", text(&see_saw), errors(&see_saw));
-    let refused = output_text("zookeeper-2-2-cut", "see-saw: 1");
-    assert_eq!(refused.status.code(), Some(2), "{}", text(&refused));
-    assert!(errors(&refused).contains("see-saw need brokers; set their weights to 0"), "{}", errors(&refused));
+    assert_refused(&output_text("zookeeper-2-2-cut", "see-saw: 1"), "see-saw need brokers; set their weights to 0");
 }
 
 #[test]
@@ -372,7 +330,7 @@ fn every_command_that_takes_a_cluster_names_the_setting_to_fix() {
         zoo.lines().filter(|line| !line.starts_with("tickTime")).fold(String::new(), |text, line| text + line + "\n");
     std::fs::create_dir(folder.path().join("stretch-cluster")).expect("a directory can be created");
     for (path, text) in scenarios::library::STRETCH_CLUSTER_BROKERS.iter().chain([&(zoo_path, &*without_tick_time)]) {
-        std::fs::write(folder.path().join(path), text).expect("a file can be written");
+        write(folder.path(), path, text);
     }
     let own = ["--server-properties", "stretch-cluster/broker-*.properties", "--zoo-cfg", zoo_path];
     let remedy = "`tickTime=2000` in zoo.cfg prevents it";
@@ -385,7 +343,7 @@ fn every_command_that_takes_a_cluster_names_the_setting_to_fix() {
         "fuzz --seeds 1 --duration 1s --rate 1 --json fuzz.json",
     ] {
         let output = sim(folder.path(), &[&typed.split(' ').collect::<Vec<_>>()[..], &own].concat());
-        let printed = text(&output) + &errors(&output);
+        let printed = all_output(&output);
         assert_eq!(output.status.code(), Some(0), "{typed}: {printed}");
         assert_eq!(printed.matches(remedy).count(), 1, "{typed}: {printed}");
     }
@@ -425,10 +383,8 @@ fn invalid_measurements_are_refused_with_their_line() {
         ("\n{}\n".to_owned(), "contains no complete measured run"),
         (String::new(), "contains no complete measured run"),
     ] {
-        std::fs::write(folder.path().join("m.jsonl"), &content).expect("the file can be written");
-        let output = sim(folder.path(), &["fidelity", "--data", "m.jsonl", "--seeds", "1"]);
-        assert_eq!(output.status.code(), Some(2), "{content:.40}: {}", text(&output));
-        assert!(errors(&output).contains(expected), "{content:.40}: {}", errors(&output));
+        write(folder.path(), "m.jsonl", &content);
+        assert_refused(&sim(folder.path(), &["fidelity", "--data", "m.jsonl", "--seeds", "1"]), expected);
     }
 }
 
@@ -438,7 +394,7 @@ fn a_known_gap_to_measured_runs_is_kept_from_growing() {
     let runs = include_str!("../data/zookeeper-3.8.0.jsonl").lines();
     let runs: Vec<_> = runs.filter(|run| run.contains("2+2/cut-30s/nomaj")).take(4).collect();
     let other = runs.join("\n").replace("\"tickTime\":2000", "\"tickTime\":6000");
-    std::fs::write(folder.path().join("m.jsonl"), other).expect("the file can be written");
+    write(folder.path(), "m.jsonl", other);
     for (floor, status) in [("10%", 0), ("100", 1)] {
         let output = sim(folder.path(), &["fidelity", "--data", "m.jsonl", "--seeds", "8", "--at-least", floor]);
         assert_eq!(output.status.code(), Some(status), "{floor}: {}", text(&output));
@@ -469,7 +425,7 @@ fn a_compose_file_includes_its_env_file_and_manifests_are_read_together() {
         ("kafka.yaml", workload("kafka", "bitnami/kafka:2.8.1", connect)),
         ("zk.yaml", workload("zk", "zookeeper:3.6.3", "")),
     ] {
-        std::fs::write(folder.path().join(name), text).expect("the file can be written");
+        write(folder.path(), name, text);
     }
     for (files, part) in [(&["compose.yml"][..], "num.partitions: 6"), (&["kafka.yaml", "zk.yaml"], "3: {host: zk-2}")]
     {
@@ -492,16 +448,12 @@ fn an_experiment_runs_unmodified_and_writes_a_journal_and_a_result() {
  "method": [{"type": "action", "name": "stop", "pauses": {"after": 20},
   "provider": {"type": "process", "path": "ssh", "arguments": ["broker2", "systemctl stop kafka"]}}],
  "rollbacks": [{"type": "action", "name": "start", "provider": {"type": "process", "path": "ssh", "arguments": ["broker2", "systemctl start kafka"]}}]}"#;
-    std::fs::write(folder.path().join("less.json"), experiment).expect("a file can be written");
+    write(folder.path(), "less.json", experiment);
     let load = ["--duration", "30s", "--topics", "1", "--partitions", "4", "--rate", "20"];
     let files = ["--journal", "journal.json", "--result", "result.txt"];
     let run = sim(folder.path(), &[&["run", "less.json", "--seed", "1"][..], &load, &files].concat());
-    let output_text = text(&run);
-    assert_eq!(run.status.code(), Some(1), "{output_text}{}", errors(&run));
-    assert!(
-        output_text.contains("expectation not met: in sync: under_replicated 0 at 20s; measured "),
-        "{output_text}"
-    );
+    let output_text = assert_exit(&run, 1);
+    assert_contains(&output_text, &["expectation not met: in sync: under_replicated 0 at 20s; measured "]);
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).expect("it is there");
     let journal: serde_json::Value = serde_json::from_str(&read("journal.json")).expect("it is JSON");
     let met = |moment: &str| &journal["steady_states"][moment]["steady_state_met"];
@@ -513,33 +465,24 @@ fn an_experiment_runs_unmodified_and_writes_a_journal_and_a_result() {
     assert_eq!(journal["run"][0]["activity"]["name"], "stop", "{journal:#}");
     assert_eq!(journal["rollbacks"][0]["start"], "1970-01-01T00:00:50+00:00", "{journal:#}");
     let result = read("result.txt");
-    for part in ["scenario  less (seed 1)", "steps ", "expected ", "observed ", "cause ", "remedy "] {
-        assert!(result.contains(part), "`{part}` is missing in:\n{result}");
-    }
+    assert_contains(&result, &["scenario  less (seed 1)", "steps ", "expected ", "observed ", "cause ", "remedy "]);
     let other = sim(folder.path(), &["run", "three-zookeepers-2-1", "--journal", "journal.json"]);
-    assert_eq!(other.status.code(), Some(2));
-    assert!(errors(&other).contains("needs a Chaos Toolkit experiment"), "{}", errors(&other));
+    assert_refused(&other, "needs a Chaos Toolkit experiment");
 }
 
 #[test]
 fn two_releases_of_one_cluster_are_compared_without_a_file() {
     let folder = folder();
     let file = "name: mine\nbase: kraft-stretch-cluster\ncluster: {kafka: {version: 3.9}}\n";
-    std::fs::write(folder.path().join("mine.yaml"), file).expect("the file can be written");
+    write(folder.path(), "mine.yaml", file);
     let compare = |second: &str, flags: &[&str]| {
         let common = ["--cut", "20s", "--duration", "40s", "--seeds", "0..1", "--topics", "1", "--rate", "20"];
         let args = [&["compare", "mine.yaml", second], &common[..], flags].concat();
         sim(folder.path(), &args)
     };
-    let compared = compare("mine.yaml", &["--second-version", "4.1.0"]);
-    let table = text(&compared);
-    assert_eq!(compared.status.code(), Some(0), "{table}{}", errors(&compared));
+    let table = assert_exit(&compare("mine.yaml", &["--second-version", "4.1.0"]), 0);
     assert!(table.contains("(Kafka 3.9.2)") && table.contains("(Kafka 4.1.0)"), "{table}");
     let refused = compare("kraft-stretch-cluster", &["--second-version", "2.8"]);
-    assert!(
-        errors(&refused)
-            .contains("--second-version 2.8.2: `2.8.2` is not valid; expected `fixed`, or a Kafka version from 3.6"),
-        "{}",
-        errors(&refused)
-    );
+    let parts = ["--second-version 2.8.2: `2.8.2` is not valid; expected `fixed`, or a Kafka version from 3.6"];
+    assert_contains(&errors(&refused), &parts);
 }

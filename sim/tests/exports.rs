@@ -11,8 +11,12 @@ mod formats;
 #[path = "exports/namespaces.rs"]
 mod namespaces;
 
+mod common;
+
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Command;
+
+use crate::common::{errors, folder, text};
 
 /// The exit status and output of a program.
 struct ProcessOutput {
@@ -22,9 +26,8 @@ struct ProcessOutput {
 }
 
 fn run(command: &mut Command) -> ProcessOutput {
-    let Output { status, stdout, stderr } = command.output().expect("the program starts");
-    let text = |bytes| String::from_utf8(bytes).expect("output is UTF-8");
-    ProcessOutput { status: status.code(), out: text(stdout), err: text(stderr) }
+    let output = command.output().expect("the program starts");
+    ProcessOutput { status: output.status.code(), out: text(&output), err: errors(&output) }
 }
 
 /// A temporary directory in which programs run, with its `bin` first on their path.
@@ -32,7 +35,7 @@ struct Directory(tempfile::TempDir);
 
 impl Directory {
     fn new() -> Self {
-        let directory = Self(tempfile::tempdir().expect("a temporary directory can be created"));
+        let directory = Self(folder());
         std::fs::create_dir(directory.path("bin")).expect("it is writable");
         directory
     }

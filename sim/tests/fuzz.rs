@@ -1,10 +1,12 @@
 //! End-to-end tests of campaigns: finished cases are kept, and each depends only on its seed.
 
+mod common;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::ops::ControlFlow;
 use std::path::Path;
-use std::process::{Command, Output};
+use std::process::Output;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
@@ -22,22 +24,15 @@ use sim::guard::PANIC;
 use sim::kernel::Observer;
 use sim::run::{Finished, Run, Simulator};
 
+use crate::common::{
+    all_output, assert_exit, assert_refused, command, folder, parse_lines, sim, sim_line, text, write,
+};
+
 /// Flags for a campaign of a second or two: short fault phases and little traffic.
 const SMALL: &[&str] = &["--duration", "10s", "--partitions", "2", "--rate", "20"];
 
 fn fuzz(folder: &Path, args: &[&str]) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
-    command.current_dir(folder).env_remove("GITHUB_ACTIONS").arg("fuzz").args(args).args(SMALL);
-    command.output().expect("the binary runs")
-}
-
-fn text(output: &Output) -> String {
-    let both = [&output.stdout[..], &output.stderr[..]].concat();
-    String::from_utf8(both).expect("output is UTF-8")
-}
-
-fn folder() -> tempfile::TempDir {
-    tempfile::tempdir().expect("a temporary directory can be created")
+    sim(folder, &[&["fuzz"], args, SMALL].concat())
 }
 
 /// Returns the result lines of a campaign, by seed.
@@ -54,8 +49,7 @@ fn results(out: &Path) -> BTreeMap<u64, String> {
 fn results_depend_on_the_seed_alone() {
     let folder = folder();
     let at = |name: &str| folder.path().join(name);
-    let whole = fuzz(folder.path(), &["--seeds", "0..20", "--jobs", "1", "--out", "whole"]);
-    assert_eq!(whole.status.code(), Some(0), "{}", text(&whole));
+    assert_exit(&fuzz(folder.path(), &["--seeds", "0..20", "--jobs", "1", "--out", "whole"]), 0);
     let whole = results(&at("whole"));
     assert_eq!(whole.keys().copied().collect::<Vec<_>>(), (0..20).collect::<Vec<_>>());
     let fingerprints: std::collections::BTreeSet<&String> = whole.values().collect();
@@ -80,7 +74,7 @@ fn results_depend_on_the_seed_alone() {
 fn a_killed_campaign_resumes_and_has_the_same_results() {
     let folder = folder();
     let args = ["--seeds", "0..20", "--defect", "no-min-isr", "--profile", "disk", "--out", "out"];
-    let first = text(&fuzz(folder.path(), &args));
+    let first = all_output(&fuzz(folder.path(), &args));
     let out = folder.path().join("out");
     let whole = results(&out);
     // Truncate the file as a kill in the middle of a write would.
@@ -88,7 +82,7 @@ fn a_killed_campaign_resumes_and_has_the_same_results() {
     let lines: Vec<&str> = text_then.lines().collect();
     let torn = format!("{}\n{}", lines[..7].join("\n"), &lines[7][..lines[7].len() / 2]);
     fs::write(out.join("results.jsonl"), torn).unwrap();
-    let again = text(&fuzz(folder.path(), &args));
+    let again = all_output(&fuzz(folder.path(), &args));
     assert_eq!(results(&out), whole);
     let last = |text: &str| text.lines().find(|line| line.starts_with("campaign fingerprint")).map(str::to_owned);
     assert!(last(&first).is_some(), "{first}");
@@ -98,16 +92,20 @@ fn a_killed_campaign_resumes_and_has_the_same_results() {
         assert!(out.join(name.replay.expect("a failure has a replay file")).exists());
     }
     // Nothing is left to do.
-    assert!(!text(&fuzz(folder.path(), &args)).contains("run now"));
+    assert!(!all_output(&fuzz(folder.path(), &args)).contains("run now"));
 
     let other =
         fuzz(folder.path(), &["--seeds", "0..21", "--defect", "no-min-isr", "--profile", "wan", "--out", "out"]);
     assert_eq!(other.status.code(), Some(2));
-    assert!(text(&other).contains("profile: was disk, now wan; seeds: was 0..20, now 0..21"), "{}", text(&other));
+    assert!(
+        all_output(&other).contains("profile: was disk, now wan; seeds: was 0..20, now 0..21"),
+        "{}",
+        all_output(&other)
+    );
     fs::write(out.join("results.jsonl"), "{\"seed\":1}\n").unwrap();
     let damaged = fuzz(folder.path(), &args);
     assert_eq!(damaged.status.code(), Some(2));
-    assert!(text(&damaged).contains("results.jsonl:1: invalid case result"), "{}", text(&damaged));
+    assert!(all_output(&damaged).contains("results.jsonl:1: invalid case result"), "{}", all_output(&damaged));
 }
 
 #[test]
@@ -115,12 +113,8 @@ fn a_defect_is_found_grouped_and_its_replay_verifies() {
     let folder = folder();
     let args = ["--seeds", "0..60", "--defect", "R17a", "--out", "out"];
     let reports = ["--json", "summary.json", "--junit", "junit.xml", "--annotate", "github", "--duration", "60s"];
-    let found = {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
-        command.current_dir(folder.path()).arg("fuzz").args(args).args(reports);
-        command.args(["--partitions", "2", "--rate", "20"]).output().expect("the binary runs")
-    };
-    let report_text = text(&found);
+    let found = sim(folder.path(), &[&["fuzz"][..], &args, &reports, &["--partitions", "2", "--rate", "20"]].concat());
+    let report_text = all_output(&found);
     assert_eq!(found.status.code(), Some(1), "{report_text}");
     let summary: serde_json::Value =
         serde_json::from_str(&fs::read_to_string(folder.path().join("summary.json")).unwrap()).expect("JSON");
@@ -132,10 +126,10 @@ fn a_defect_is_found_grouped_and_its_replay_verifies() {
         assert!(report_text.contains(&format!("::error title={invariant} (seed {seed})::")), "{report_text}");
         assert!(report_text.contains(&format!(" --seeds {seed}..{}", seed + 1)), "{report_text}");
         let file = format!("out/{}", group["replay"].as_str().unwrap());
-        let mut replay = Command::new(env!("CARGO_BIN_EXE_sim"));
-        let replay = replay.current_dir(folder.path()).args(["replay", &file]).output().unwrap();
+        let replay = sim(folder.path(), &["replay", &file]);
         assert!(
-            text(&replay).contains("the same run") && text(&replay).contains(&format!("FAIL  {invariant} violated"))
+            all_output(&replay).contains("the same run")
+                && all_output(&replay).contains(&format!("FAIL  {invariant} violated"))
         );
         assert_eq!(replay.status.code(), Some(1));
     }
@@ -153,12 +147,10 @@ fn a_case_can_be_printed_and_run_alone() {
     fuzz(folder.path(), &["--seeds", "11..12", "--out", "out"]);
     let result: CaseResult = serde_json::from_str(&results(&folder.path().join("out"))[&11]).unwrap();
     let shown = fuzz(folder.path(), &["--seeds", "11..12", "--show"]);
-    fs::write(folder.path().join("case.yaml"), &shown.stdout).unwrap();
-    let mut run = Command::new(env!("CARGO_BIN_EXE_sim"));
-    let args = ["run", "case.yaml", "--seed", "11", "--start-up-seed", "1"];
-    let run = run.current_dir(folder.path()).args(args).output().unwrap();
+    write(folder.path(), "case.yaml", &shown.stdout);
+    let run = sim_line(folder.path(), "run case.yaml --seed 11 --start-up-seed 1");
     // The warm-up that a campaign shares among seeds is identical to that of a single run.
-    assert!(text(&run).contains(&format!("fingerprint {:016x}", result.fingerprint)), "{}", text(&run));
+    assert!(all_output(&run).contains(&format!("fingerprint {:016x}", result.fingerprint)), "{}", all_output(&run));
 }
 
 #[test]
@@ -167,8 +159,7 @@ fn guided_search_depends_neither_on_jobs_nor_on_kills() {
     let at = |name: &str| folder.path().join(name);
     let args = ["--seeds", "0..40", "--strategy", "guided", "--out"];
     let run = |jobs: &str, out: &str| fuzz(folder.path(), &[&args[..], &[out, "--jobs", jobs]].concat());
-    let one = run("1", "one");
-    assert_eq!(one.status.code(), Some(0), "{}", text(&one));
+    assert_exit(&run("1", "one"), 0);
     let whole = results(&at("one"));
     assert_eq!(whole.len(), 40);
     run("2", "two");
@@ -190,10 +181,8 @@ fn guided_search_depends_neither_on_jobs_nor_on_kills() {
     assert_eq!(results(&at("random"))[&0], whole[&0]);
     let kept = fs::read_dir(at("one").join("corpus")).unwrap().count();
     assert!(kept > 10, "{kept} schedules");
-    let mut check = Command::new(env!("CARGO_BIN_EXE_sim"));
     let some = fs::read_dir(at("one").join("corpus")).unwrap().next().unwrap().unwrap().path();
-    let check = check.args(["scenarios", "check"]).arg(some).output().unwrap();
-    assert_eq!(check.status.code(), Some(0), "{}", text(&check));
+    assert_exit(&command(folder.path()).args(["scenarios", "check"]).arg(some).output().unwrap(), 0);
 }
 
 #[test]
@@ -211,11 +200,9 @@ fn bad_options_are_named_with_what_would_be_valid() {
         (&["--out", "file"], "file"),
         (&["--strategy", "clever"], "random, guided"),
     ];
-    fs::write(folder.path().join("file"), "").unwrap();
+    write(folder.path(), "file", "");
     for (args, expected) in table {
-        let output = fuzz(folder.path(), args);
-        assert_eq!(output.status.code(), Some(2), "{args:?}: {}", text(&output));
-        assert!(text(&output).contains(expected), "{args:?}: `{expected}` is missing in:\n{}", text(&output));
+        assert_refused(&fuzz(folder.path(), args), expected);
     }
 }
 
@@ -336,43 +323,32 @@ fn a_panic_is_a_replayable_failure_and_the_campaign_continues() {
 #[test]
 fn a_hunt_counts_only_the_failures_that_its_bug_causes() {
     let folder = folder();
-    let hunt = |args: &[&str]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
-        let fixed = ["--within", "16", "--at-least", "16", "--shrink", "0s"];
-        let output = command.current_dir(folder.path()).args(["defects", "hunt"]).args(args).args(fixed).output();
-        output.expect("the binary runs")
-    };
-    let found = hunt(&["no-min-isr"]);
-    assert_eq!(found.status.code(), Some(0), "{}", text(&found));
+    let fixed = ["--within", "16", "--at-least", "16", "--shrink", "0s"];
+    let hunt = |args: &[&str]| sim(folder.path(), &[&["defects", "hunt"], args, &fixed].concat());
+    assert_exit(&hunt(&["no-min-isr"]), 0);
     // The same failures, while hunting an unrelated bug.
     let scenario = library::find("stretch-cluster").expect("it is the default").scenario();
     let mut scenario = scenario.unwrap_or_else(|errors| panic!("{errors:?}"));
     scenario.cluster.kafka.defects = scenario.cluster.kafka.defects.with(models::defect::Defect::NoMinIsr);
-    fs::write(folder.path().join("both.yaml"), scenario.to_yaml()).expect("the file can be written");
+    write(folder.path(), "both.yaml", scenario.to_yaml());
     let other = hunt(&["late-update-metadata", "--scenario", "both.yaml", "--partitions", "10", "--topics", "1"]);
-    assert_eq!(other.status.code(), Some(1), "{}", text(&other));
-    assert!(text(&other).contains("more also failed without the bug"), "{}", text(&other));
+    assert_exit(&other, 1);
+    assert!(all_output(&other).contains("more also failed without the bug"), "{}", all_output(&other));
     // This bug implies `hw-truncation`, which violates its own invariants in half of these schedules. The hunt ignores
     // those invariants, but not the ones that `hw-truncation` violates only incidentally.
     let implied = hunt(&["reset-to-start-on-out-of-range"]);
-    assert_eq!(implied.status.code(), Some(1), "{}", text(&implied));
-    assert!(text(&implied).contains("0 of 16"), "{}", text(&implied));
-    let incidental = text(&implied).split_once(" more also failed without the bug").map_or(0, |(before, _)| {
+    assert_exit(&implied, 1);
+    assert!(all_output(&implied).contains("0 of 16"), "{}", all_output(&implied));
+    let incidental = all_output(&implied).split_once(" more also failed without the bug").map_or(0, |(before, _)| {
         before.rsplit('(').next().and_then(|number| number.parse::<u32>().ok()).expect("a number")
     });
-    assert!(incidental <= 2, "{}", text(&implied));
-}
-
-/// Runs `sim` with exactly these words.
-fn typed(folder: &Path, words: &str) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
-    command.current_dir(folder).args(words.split(' ')).output().expect("the binary runs")
+    assert!(incidental <= 2, "{}", all_output(&implied));
 }
 
 #[test]
 fn the_load_is_varied_unless_the_user_sets_it() {
     let folder = folder();
-    let shown = |options: &str| text(&typed(folder.path(), &format!("fuzz --seeds 9..10 --show{options}")));
+    let shown = |options: &str| all_output(&sim_line(folder.path(), &format!("fuzz --seeds 9..10 --show{options}")));
     let varied = shown("");
     assert!(varied.contains("bursts:") && !varied.contains("\n  records_per_second: 100\n"), "{varied}");
     for (options, rate) in [(" --steady", 100), (" --rate 70", 70), (" --partitions 4", 100)] {
@@ -385,18 +361,17 @@ fn the_load_is_varied_unless_the_user_sets_it() {
 #[test]
 fn a_varied_failure_repeats_from_its_scenario_and_its_replay_file() {
     let folder = folder();
-    let found = typed(folder.path(), "fuzz --seeds 24..32 --defect no-min-isr --out out --json out.json");
-    assert_eq!(found.status.code(), Some(1), "{}", text(&found));
+    assert_exit(&sim_line(folder.path(), "fuzz --seeds 24..32 --defect no-min-isr --out out --json out.json"), 1);
     let json: serde_json::Value = serde_json::from_slice(&fs::read(folder.path().join("out.json")).unwrap()).unwrap();
     assert_eq!((json["configuration"].as_str(), json["load"].as_str()), (Some("drawn"), Some("varied")));
     let (seed, what) = (&json["groups"][0]["smallest_seed"], json["groups"][0]["what"].as_str().unwrap());
     let seed = seed.as_u64().unwrap();
-    let replayed = text(&typed(folder.path(), &format!("replay out/failures/{seed}.flt --format json")));
+    let replayed = all_output(&sim_line(folder.path(), &format!("replay out/failures/{seed}.flt --format json")));
     assert!(replayed.contains(r#""same":true"#), "{replayed}");
-    let shown = typed(folder.path(), &format!("fuzz --seeds {seed}..{} --defect no-min-isr --show", seed + 1));
-    fs::write(folder.path().join("case.yaml"), &shown.stdout).unwrap();
+    let shown = sim_line(folder.path(), &format!("fuzz --seeds {seed}..{} --defect no-min-isr --show", seed + 1));
+    write(folder.path(), "case.yaml", &shown.stdout);
     let run = format!("run case.yaml --seed {seed} --start-up-seed 3 --format json --no-observations");
-    let run = text(&typed(folder.path(), &run));
+    let run = all_output(&sim_line(folder.path(), &run));
     assert!(run.contains(what), "{what}\n{run}");
 }
 
@@ -404,11 +379,11 @@ fn a_varied_failure_repeats_from_its_scenario_and_its_replay_file() {
 fn a_campaign_that_was_stored_with_a_steady_load_resumes_with_it() {
     let folder = folder();
     let command = "fuzz --seeds 0..2 --duration 20s --defect no-min-isr --out out";
-    let steady = text(&typed(folder.path(), &format!("{command} --steady")));
+    let steady = all_output(&sim_line(folder.path(), &format!("{command} --steady")));
     let results = folder.path().join("out/results.jsonl");
     let first = fs::read_to_string(&results).unwrap().lines().next().unwrap().to_owned();
     fs::write(&results, first + "\n").unwrap();
-    let resumed = text(&typed(folder.path(), command));
+    let resumed = all_output(&sim_line(folder.path(), command));
     let last = |text: &str| text.lines().find(|line| line.starts_with("campaign fingerprint")).map(str::to_owned);
     assert_eq!(last(&resumed).expect("it has a fingerprint"), last(&steady).unwrap());
     assert!(resumed.contains("1 run now") && resumed.contains(" --steady --seeds "), "{resumed}");
@@ -418,10 +393,9 @@ fn a_campaign_that_was_stored_with_a_steady_load_resumes_with_it() {
 fn a_hunt_reports_the_cpu_time_of_bugs_in_every_mode() {
     let folder = folder();
     let bugs = "no-min-isr leader-resumes-same-epoch commit-before-flush";
-    let output = typed(folder.path(), &format!("defects hunt {bugs} --campaigns 2 --at-least 1 --format json"));
-    assert_eq!(output.status.code(), Some(0), "{}", text(&output));
-    let lines = String::from_utf8(output.stdout).unwrap();
-    let lines: Vec<serde_json::Value> = lines.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let output = sim_line(folder.path(), &format!("defects hunt {bugs} --campaigns 2 --at-least 1 --format json"));
+    assert_exit(&output, 0);
+    let lines = parse_lines(&text(&output));
     let (summary, defects) = lines.split_last().unwrap();
     let seconds = |line: &serde_json::Value| line["cpu_seconds"].as_f64().unwrap();
     for defect in defects {
@@ -437,8 +411,7 @@ fn a_hunt_reports_the_cpu_time_of_bugs_in_every_mode() {
 fn a_kept_schedule_keeps_its_steps_and_gets_more_faults() {
     let shown = |extra: &[&str]| {
         let args = ["fuzz", "--scenario", "lower-min-isr-after-site-loss", "--seeds", "3..4", "--show"];
-        let output = Command::new(env!("CARGO_BIN_EXE_sim")).args(args).args(extra).output().expect("the binary runs");
-        let yaml = String::from_utf8(output.stdout).expect("output is UTF-8");
+        let yaml = text(&sim(folder().path(), &[&args, extra].concat()));
         Scenario::parse("shown.yaml", &yaml).unwrap_or_else(|errors| panic!("{errors:?}\n{yaml}"))
     };
     let steps = |scenario: &Scenario| {
@@ -458,8 +431,12 @@ fn applications_are_generated_for_any_version_and_needed_in_a_kept_cluster() {
         fuzz(folder().path(), &[&["kraft-stretch-cluster", "--profile", "applications", "--show"], extra].concat())
     };
     let generated = show(&["--kafka-version", "fixed"]);
-    let scenario = Scenario::parse("shown.yaml", &String::from_utf8_lossy(&generated.stdout)).unwrap();
+    let scenario = Scenario::parse("shown.yaml", &text(&generated)).unwrap();
     assert!(scenario.workload.internal_topics().next().is_some() && scenario.cluster.kafka.version == "fixed");
     let kept = show(&["--keep-configuration"]);
-    assert!(kept.status.code() == Some(2) && text(&kept).contains("--set transactions=true"), "{}", text(&kept));
+    assert!(
+        kept.status.code() == Some(2) && all_output(&kept).contains("--set transactions=true"),
+        "{}",
+        all_output(&kept)
+    );
 }

@@ -1,19 +1,10 @@
 //! Flags that ask a question about a cluster beyond what its scenario specifies.
 
-use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+mod common;
 
-fn sim(folder: &Path, args: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(folder).args(args).output().expect("the binary runs")
-}
+use std::path::PathBuf;
 
-fn text(output: &Output) -> String {
-    String::from_utf8(output.stdout.clone()).expect("output is UTF-8")
-}
-
-fn folder() -> tempfile::TempDir {
-    tempfile::tempdir().expect("a temporary directory can be created")
-}
+use crate::common::{all_output, assert_contains, assert_exit, assert_refused, errors, folder, sim, text, write};
 
 /// Returns the path of one of the example configuration files.
 fn sample(name: &str) -> String {
@@ -26,8 +17,7 @@ fn a_wan_cut_is_the_only_fault_of_an_imported_cluster() {
     let folder = folder();
     let files = ["--server-properties", &sample("broker-*.properties"), "--zoo-cfg", &sample("zoo.cfg")];
     let run = sim(folder.path(), &[&["run"], &files[..], &["--cut", "40s", "--seed", "1"]].concat());
-    let report_text = text(&run);
-    assert_eq!(run.status.code(), Some(0), "{report_text}");
+    let report_text = assert_exit(&run, 0);
     let schedule: Vec<&str> = report_text.lines().filter(|line| line.starts_with("schedule ")).collect();
     assert_eq!(schedule, ["schedule   f0 at +10.000 for 40.000 s: wan: cut london <-> frankfurt"]);
 }
@@ -36,7 +26,7 @@ fn a_wan_cut_is_the_only_fault_of_an_imported_cluster() {
 /// unrelated files.
 fn tutorial() -> tempfile::TempDir {
     let folder = folder();
-    let write = |name: &str, text: &str| std::fs::write(folder.path().join(name), text).expect("a file can be written");
+    let write = |name: &str, text: &str| write(folder.path(), name, text);
     let servers: String = (1..=3).map(|id| format!("server.{id}=localhost:288{id}:388{id}\n")).collect();
     for id in 1..=3 {
         let connect = "zookeeper.connect=localhost:2181,localhost:2182,localhost:2183";
@@ -59,7 +49,7 @@ fn files_without_sites_get_two_when_a_wan_is_needed() {
     let folder = tutorial();
     let run_small = |args: &[&str]| {
         let output = sim(folder.path(), &[args, &["--rate", "5", "--topics", "1"]].concat());
-        (output.status.code(), text(&output) + &String::from_utf8_lossy(&output.stderr))
+        (output.status.code(), all_output(&output))
     };
     let assumed = "assumed: two sites, since the files name none";
     for args in
@@ -77,7 +67,7 @@ fn files_without_sites_get_two_when_a_wan_is_needed() {
         Some(2),
         "an explicit --sites wins"
     );
-    std::fs::write(folder.path().join("one.properties"), "broker.id=1\nzookeeper.connect=localhost:2181\n").unwrap();
+    write(folder.path(), "one.properties", "broker.id=1\nzookeeper.connect=localhost:2181\n");
     let (status, report_text) = run_small(&["run", "--cut", "20s", "--cluster", "one.properties"]);
     assert!(status == Some(2) && report_text.contains("--brokers 3"), "{report_text}");
     assert_eq!(run_small(&["run", "--cut", "20s", "--cluster", "one.properties", "--brokers", "3"]).0, Some(0));
@@ -91,7 +81,7 @@ fn each_class_of_finding_is_reported_when_it_occurs() {
             "base: kraft-stretch-cluster\nexpect:\ncluster: {{kafka: {{options: {{{options}}}}}}}\nphases: {{faults: 130s}}\n\
              workload: {{topics: 1, records_per_second: 10}}\nschedule: {{faults: [{faults}]}}\n"
         );
-        std::fs::write(folder.path().join("it.yaml"), scenario).expect("a file can be written");
+        write(folder.path(), "it.yaml", scenario);
         let report_text = text(&sim(folder.path(), &["run", "it.yaml"]));
         assert!(report_text.contains("\nMetrics ("), "{faults}");
         report_text
@@ -128,7 +118,7 @@ fn an_experiment_in_yaml_is_not_mistaken_for_a_cluster() {
     let folder = folder();
     let object = "apiVersion: chaos-mesh.org/v1alpha1\nkind: PodChaos\nmetadata: {name: it}\n\
                   spec: {action: pod-kill, mode: all, selector: {labelSelectors: {app: kafka}}}\n";
-    std::fs::write(folder.path().join("it.yaml"), object).expect("a file can be written");
+    write(folder.path(), "it.yaml", object);
     let output = sim(folder.path(), &["import", "it.yaml"]);
     assert!(output.status.success() && text(&output).contains("fault: kill"), "{output:?}");
 }
@@ -137,10 +127,7 @@ fn an_experiment_in_yaml_is_not_mistaken_for_a_cluster() {
 fn refuses(table: &[(&[&str], &str)]) {
     let folder = folder();
     for (args, expected) in table {
-        let output = sim(folder.path(), args);
-        let errors = String::from_utf8_lossy(&output.stderr);
-        assert_eq!(output.status.code(), Some(2), "{args:?}: {errors}");
-        assert!(errors.contains(expected), "{args:?}: `{expected}` is missing in:\n{errors}");
+        assert_refused(&sim(folder.path(), args), expected);
     }
 }
 
@@ -187,7 +174,7 @@ fn an_empty_set_of_seeds_is_refused() {
 fn an_error_about_a_flag_names_the_flag_and_not_a_generated_file() {
     let folder = folder();
     let run = sim(folder.path(), &["run", "no-min-isr", "--duration", "1"]);
-    let errors = String::from_utf8_lossy(&run.stderr);
+    let errors = errors(&run);
     assert_eq!(run.status.code(), Some(2), "{errors}");
     assert!(errors.starts_with("--duration 1: too short for the faults of `no-min-isr`"), "{errors}");
     // A campaign generates its own faults.
@@ -195,17 +182,17 @@ fn an_error_about_a_flag_names_the_flag_and_not_a_generated_file() {
         folder.path(),
         &["fuzz", "--scenario", "no-min-isr", "--keep-configuration", "--duration", "1s", "--seeds", "0..2", "--show"],
     );
-    assert_eq!(show.status.code(), Some(0), "{}", String::from_utf8_lossy(&show.stderr));
+    assert_exit(&show, 0);
 }
 
 #[test]
 fn all_files_are_checked_even_if_the_first_is_invalid() {
     let folder = folder();
     let good = text(&sim(folder.path(), &["scenarios", "show", "no-min-isr"]));
-    std::fs::write(folder.path().join("good.yaml"), good).unwrap();
-    std::fs::write(folder.path().join("bad.yaml"), "name: bad").unwrap();
+    write(folder.path(), "good.yaml", good);
+    write(folder.path(), "bad.yaml", "name: bad");
     let check = sim(folder.path(), &["scenarios", "check", "bad.yaml", "good.yaml", "missing.yaml"]);
-    let errors = String::from_utf8_lossy(&check.stderr);
+    let errors = errors(&check);
     assert_eq!((check.status.code(), text(&check).as_str()), (Some(2), "good.yaml: a valid scenario\n"));
     assert!(errors.contains("bad.yaml:1:1: ") && errors.contains("missing.yaml: "), "{errors}");
 }
@@ -215,12 +202,9 @@ fn a_survey_writes_ci_reports_and_resumes() {
     let folder = folder();
     let args =
         ["survey", "no-min-isr", "--verbose", "--seeds", "2", "--out", "kept", "--junit", "s.xml", "--json", "s.json"];
-    let first = sim(folder.path(), &[&args[..], &["--annotate", "github"]].concat());
-    let report_text = text(&first);
-    assert_eq!(first.status.code(), Some(1), "{report_text}{}", String::from_utf8_lossy(&first.stderr));
-    for part in ["2 of 2 runs failed", "run no-min-isr --seed 0", "::error title=R-ACK-RULE", "invariants: checks"] {
-        assert!(report_text.contains(part), "`{part}` is missing in:\n{report_text}");
-    }
+    let report_text = assert_exit(&sim(folder.path(), &[&args[..], &["--annotate", "github"]].concat()), 1);
+    let parts = ["2 of 2 runs failed", "run no-min-isr --seed 0", "::error title=R-ACK-RULE", "invariants: checks"];
+    assert_contains(&report_text, &parts);
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap();
     assert!(read("s.xml").contains("<testsuite name=\"sim survey no-min-isr\" tests=\"2\""), "{}", read("s.xml"));
     let summary: serde_json::Value = serde_json::from_str(&read("s.json")).unwrap();

@@ -7,8 +7,11 @@ mod kubernetes;
 #[path = "shards/merge.rs"]
 mod merge;
 
+mod common;
+
 use std::path::Path;
-use std::process::Command;
+
+use crate::common::{command, errors, text};
 
 /// Flags that make a run take a few milliseconds.
 const SMALL: &str = "--duration 10s --partitions 2 --rate 10";
@@ -36,13 +39,7 @@ impl Ran {
 
 /// Runs `sim` without a `PATH` that leads to `kubectl`, so that no test can reach a cluster.
 fn sim(directory: &Path, line: &str) -> Ran {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
-    command.current_dir(directory).env("PATH", directory).env_remove("GITHUB_ACTIONS");
-    let output = command.args(shlex::split(line).expect("quotes are balanced")).output().expect("the binary runs");
-    let [stdout, stderr] = [output.stdout, output.stderr].map(|text| String::from_utf8(text).expect("output is UTF-8"));
-    Ran { status: output.status.code(), stdout, stderr }
-}
-
-fn directory() -> tempfile::TempDir {
-    tempfile::tempdir().expect("a temporary directory can be created")
+    let args = shlex::split(line).expect("quotes are balanced");
+    let output = command(directory).env("PATH", directory).args(args).output().expect("the binary runs");
+    Ran { status: output.status.code(), stdout: text(&output), stderr: errors(&output) }
 }

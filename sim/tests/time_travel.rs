@@ -1,48 +1,36 @@
 //! `sim replay --at/--until/--step`, `sim odds` and `sim run --check-determinism`, as a user runs them.
 
+mod common;
+
 use std::io::Write;
 use std::path::Path;
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 
-fn sim(folder: &Path, args: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(folder).args(args).output().expect("the binary runs")
-}
+use crate::common::{assert_exit, assert_refused, command, folder, parse_lines, sim, text, write};
 
 fn sim_with_input(folder: &Path, args: &[&str], input: &str) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
-    let command = command.current_dir(folder).args(args).stdin(Stdio::piped()).stdout(Stdio::piped());
-    let mut child = command.spawn().expect("the binary runs");
+    let child = command(folder).args(args).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+    let mut child = child.expect("the binary runs");
     child.stdin.take().expect("it is piped").write_all(input.as_bytes()).expect("it reads its commands");
     child.wait_with_output().expect("the process exits")
 }
 
-fn text(output: &Output) -> String {
-    String::from_utf8(output.stdout.clone()).expect("output is UTF-8")
-}
-
-fn errors(output: &Output) -> String {
-    String::from_utf8(output.stderr.clone()).expect("errors are UTF-8")
-}
-
 /// Returns a directory with a recorded run of a small stretch cluster whose WAN is cut at +5 s for 12 s.
 fn recorded() -> tempfile::TempDir {
-    let folder = tempfile::tempdir().expect("a temporary directory can be created");
+    let folder = folder();
     let library = text(&sim(folder.path(), &["scenarios", "show", "acks-1-loss"]));
     let (head, _) = library.split_once("schedule:").expect("the scenario has a schedule");
     let cut = "schedule:\n  faults:\n    - {at: 5s, for: 12s, fault: cut, between: [london, frankfurt]}\n";
-    std::fs::write(folder.path().join("cut.yaml"), format!("{head}{cut}")).expect("a file can be written");
+    write(folder.path(), "cut.yaml", format!("{head}{cut}"));
     let args = ["run", "cut.yaml", "--seed", "3", "--duration", "20s", "--topics", "1", "--partitions", "3"];
-    let run = sim(folder.path(), &[&args[..], &["--rate", "20", "--record", "cut.flt", "-q"]].concat());
-    assert_eq!(run.status.code(), Some(0), "{}{}", text(&run), errors(&run));
+    assert_exit(&sim(folder.path(), &[&args[..], &["--rate", "20", "--record", "cut.flt", "-q"]].concat()), 0);
     folder
 }
 
 #[test]
 fn a_jump_shows_the_state_and_what_comes_next() {
     let folder = recorded();
-    let output = sim(folder.path(), &["replay", "cut.flt", "--at", "16s", "--at", "8s", "--at", "-1s"]);
-    let shown = text(&output);
-    assert_eq!(output.status.code(), Some(0), "{shown}{}", errors(&output));
+    let shown = assert_exit(&sim(folder.path(), &["replay", "cut.flt", "--at", "16s", "--at", "8s", "--at", "-1s"]), 0);
     let (later, shown) = shown.split_once("At +8.000s").expect("moments are shown in their order");
     assert!(later.contains("half-open: the peer is gone"), "{later}");
     let shown = format!("At +8.000s{shown}");
@@ -67,9 +55,7 @@ fn a_jump_shows_the_state_and_what_comes_next() {
 #[test]
 fn until_prints_the_timeline_up_to_a_moment() {
     let folder = recorded();
-    let output = sim(folder.path(), &["replay", "cut.flt", "--until", "6s"]);
-    let shown = text(&output);
-    assert_eq!(output.status.code(), Some(0), "{shown}{}", errors(&output));
+    let shown = assert_exit(&sim(folder.path(), &["replay", "cut.flt", "--until", "6s"]), 0);
     assert!(shown.contains("f0 begins: cut london <-> frankfurt"), "{shown}");
     assert!(!shown.contains("f0 ends"), "{shown}");
     assert!(shown.contains("At +6.000s (fault phase)"), "{shown}");
@@ -83,8 +69,7 @@ fn a_run_can_be_stepped_both_ways() {
         &["replay", "cut.flt", "--step"],
         "n\nn 2\nb\nb 2\n@1s\n+1500ms\n-0.5s\n/fault_begin\no\np\n?zk_role\nxyzzy\n+soon\n@9s\ns\nq\n",
     );
-    let shown = text(&output);
-    assert_eq!(output.status.code(), Some(0), "{shown}{}", errors(&output));
+    let shown = assert_exit(&output, 0);
     let places: Vec<_> = shown.lines().filter(|line| line.starts_with("At ")).collect();
     let step = |place: &str| {
         let (_, step) = place.split_once("step ").expect("a position includes its step");
@@ -116,9 +101,7 @@ fn bad_moments_are_refused() {
         (&["--step", "--format", "json"], "--at, --until and --step print text only"),
     ];
     for (args, expected) in table {
-        let output = sim(folder.path(), &[&["replay", "cut.flt"], *args].concat());
-        assert_eq!(output.status.code(), Some(2), "{args:?}: {}", errors(&output));
-        assert!(errors(&output).contains(expected), "{args:?}: `{expected}` is missing in:\n{}", errors(&output));
+        assert_refused(&sim(folder.path(), &[&["replay", "cut.flt"], *args].concat()), expected);
     }
 }
 
@@ -141,12 +124,10 @@ fn a_diverging_replay_is_distinguished_from_nondeterminism() {
 
 #[test]
 fn the_determinism_check_passes_on_this_build() {
-    let folder = tempfile::tempdir().expect("a temporary directory can be created");
+    let folder = folder();
     let args = ["run", "--seed", "5", "--duration", "20s", "--topics", "1", "--partitions", "4", "--rate", "20"];
     let run = text(&sim(folder.path(), &args));
-    let output = sim(folder.path(), &[&args[..], &["--check-determinism"]].concat());
-    let shown = text(&output);
-    assert_eq!(output.status.code(), Some(0), "{shown}{}", errors(&output));
+    let shown = assert_exit(&sim(folder.path(), &[&args[..], &["--check-determinism"]].concat()), 0);
     let (_, fingerprint) = run.split_once("fingerprint ").expect("a run prints its fingerprint");
     let expected = format!("inputs, effects and observations, fingerprint {}", &fingerprint[..16]);
     assert!(shown.contains("deterministic: two runs agree in "), "{shown}");
@@ -156,7 +137,7 @@ fn the_determinism_check_passes_on_this_build() {
 /// The warm-up may have its own seed, which is reported and reproduces the run.
 #[test]
 fn both_seeds_can_be_given_and_are_reported() {
-    let folder = tempfile::tempdir().expect("a temporary directory can be created");
+    let folder = folder();
     let args = ["run", "--duration", "20s", "--topics", "1", "--partitions", "2", "--rate", "10", "--seed", "5"];
     let fingerprint = |more: &[&str]| {
         let shown = text(&sim(folder.path(), &[&args[..], more].concat()));
@@ -173,7 +154,7 @@ fn both_seeds_can_be_given_and_are_reported() {
 /// The violation depends on millisecond timing: it is unlikely before the power loss and certain well after it.
 #[test]
 fn odds_name_the_moment_at_which_a_loss_became_likely() {
-    let folder = tempfile::tempdir().expect("a temporary directory can be created");
+    let folder = folder();
     let scenario = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/last-moment.yaml").display().to_string();
     let lossy = (0..30).find(|seed: &u64| {
         let args = ["run", &scenario, "--duration", "36s", "-q", "--seed", &seed.to_string()];
@@ -182,14 +163,11 @@ fn odds_name_the_moment_at_which_a_loss_became_likely() {
     let file = format!("last-moment-{}.flt", lossy.expect("one seed of thirty loses a record"));
     let ask = |jobs: &str, format: &str| {
         let args = ["odds", &file, "--futures", "40", "--moments", "4", "--refine", "3", "--jobs", jobs];
-        let output = sim(folder.path(), &[&args[..], &["--format", format]].concat());
-        assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
-        text(&output)
+        assert_exit(&sim(folder.path(), &[&args[..], &["--format", format]].concat()), 0)
     };
     let lines = ask("1", "json");
     assert_eq!(lines, ask("3", "json"), "the answer does not depend on the threads");
-    let lines: Vec<serde_json::Value> =
-        lines.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect();
+    let lines = parse_lines(&lines);
     let (odds, moments) = lines.split_last().expect("there is a last line");
     let broke = |line: &serde_json::Value| line["broke"].as_u64().expect("a count");
     assert!(broke(&moments[0]) <= 32, "the failure is uncertain at first: {}", moments[0]);
@@ -210,10 +188,5 @@ fn odds_name_the_moment_at_which_a_loss_became_likely() {
 fn odds_needs_a_failing_run() {
     let folder = recorded();
     let output = sim(folder.path(), &["odds", "cut.flt"]);
-    assert_eq!(output.status.code(), Some(2));
-    assert!(
-        errors(&output).contains("cut.flt: the recorded run violated no invariant or expectation"),
-        "{}",
-        errors(&output)
-    );
+    assert_refused(&output, "cut.flt: the recorded run violated no invariant or expectation");
 }

@@ -3,6 +3,8 @@
 
 use serde_json::Value;
 
+use crate::common::{all_output, folder, write};
+
 /// The WAN is down for 12 s and up for 3 s, from +3 s to +63 s. zk3 in Frankfurt leads at first, and the only observer
 /// is in London. Nothing is written to ZooKeeper after zk2 is elected. The recovery phase is trimmed to 13 s.
 const FLAPPING: &str = include_str!("data/flapping-wan.jsonl");
@@ -11,11 +13,10 @@ const APART: &str = include_str!("data/two-brokers-apart.jsonl");
 
 /// Runs `sim bridge` on a history, and returns the exit status and everything that it printed.
 pub(super) fn bridge(command: &str, history: &str, flags: &[&str]) -> (i32, String) {
-    let directory = tempfile::tempdir().expect("a temporary directory can be created");
-    std::fs::write(directory.path().join("h.jsonl"), history).expect("the file can be written");
+    let directory = folder();
+    write(directory.path(), "h.jsonl", history);
     let output = super::output(super::sim().args(["bridge", command, "h.jsonl"]).args(flags).current_dir(&directory));
-    let text = String::from_utf8([output.stdout, output.stderr].concat()).expect("output is UTF-8");
-    (output.status.code().expect("it exits"), text)
+    (output.status.code().expect("it exits"), all_output(&output))
 }
 
 #[track_caller]

@@ -7,6 +7,7 @@ use std::path::Path;
 use tempfile::TempDir;
 
 use super::histories::line;
+use crate::common::{all_output, errors, folder, write};
 
 const SCENARIOS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/lab/scenarios");
 
@@ -16,20 +17,19 @@ fn sim(directory: &Path, args: &[&str]) -> (i32, String) {
     let mut sim = super::sim();
     let output =
         super::output(sim.args(args).current_dir(directory).env("PATH", path).env("XDG_CACHE_HOME", directory));
-    let text = String::from_utf8([output.stdout, output.stderr].concat()).expect("output is UTF-8");
-    (output.status.code().expect("it exits"), text)
+    (output.status.code().expect("it exits"), all_output(&output))
 }
 
 /// Returns a directory with an inventory of the lab's KRaft scenarios, whose client hosts have this observer.
 fn directory(observer: &str) -> TempDir {
-    let directory = tempfile::tempdir().expect("a temporary directory can be created");
+    let directory = folder();
     let server = |id| {
         let processes = format!("{{broker{id}: {{systemd: kafka}}, controller{id}: {{systemd: kafka}}}}");
         format!("  kafka{id}: {{ssh: kafka{id}, address: 192.0.2.{id}, processes: {processes}}}\n")
     };
     let client = |(id, name)| format!("  {name}: {{ssh: {name}, address: 192.0.2.{id}, observer: {observer}}}\n");
     let hosts = [[1, 2, 3].map(server).concat(), [(4, "app.lon"), (5, "app.fra")].map(client).concat()].concat();
-    std::fs::write(directory.path().join("hosts.yaml"), format!("hosts:\n{hosts}")).expect("it can be written");
+    write(directory.path(), "hosts.yaml", format!("hosts:\n{hosts}"));
     directory
 }
 
@@ -58,7 +58,7 @@ fn steps_need_the_built_in_observer() {
 fn a_step_that_acts_on_processes_is_refused() {
     let directory = directory("built-in");
     let scenario = format!("base: {SCENARIOS}/kraft-short.yaml\nschedule: {{steps: [{{step: rolling-restart}}]}}");
-    std::fs::write(directory.path().join("roll.yaml"), scenario).expect("it can be written");
+    write(directory.path(), "roll.yaml", scenario);
     let (status, text) = sim(directory.path(), &["bridge", "plan", "roll.yaml", "--inventory", "hosts.yaml"]);
     assert!(status == 2 && text.contains("it runs only settings, elections, reassignments and waits"), "{text}");
 }
@@ -98,6 +98,6 @@ fn the_observer_does_not_echo_a_malformed_command() {
     let (reader, mut writer) = std::io::pipe().expect("a pipe can be created");
     std::io::Write::write_all(&mut writer, b"setup {\"password\": hunter2}\n").expect("the pipe has room");
     let output = super::output(super::sim().args(["bridge", "observe"]).current_dir(&directory).stdin(reader));
-    let text = String::from_utf8_lossy(&output.stderr);
+    let text = errors(&output);
     assert!(output.status.code() == Some(2) && text.contains("malformed") && !text.contains("hunter2"), "{text}");
 }

@@ -1,9 +1,10 @@
 //! The answer to a run, end to end: the verdict, the impact on clients, its causes, and the CI gates.
 
 use std::ops::RangeInclusive;
-use std::process::Command;
 
 use serde_json::Value;
+
+use crate::common::{assert_exit, folder, line_with, sim_line, write};
 
 const SMALL: &str = "--topics 1 --partitions 2 --rate 10";
 const FILES: [(&str, &str); 8] = [
@@ -28,20 +29,16 @@ struct Summary(Value);
 
 impl Directory {
     fn new() -> Self {
-        let directory = tempfile::tempdir().expect("a temporary directory can be created");
+        let directory = folder();
         for (name, text) in FILES {
-            std::fs::write(directory.path().join(name), text).expect("the file can be written");
+            write(directory.path(), name, text);
         }
         Self(directory)
     }
 
     #[track_caller]
     fn sim(&self, args: &str, exit: i32) -> Text {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
-        let output = command.current_dir(self.0.path()).args(args.split(' ')).output().expect("the binary runs");
-        let text = String::from_utf8(output.stdout).expect("output is UTF-8");
-        assert_eq!(output.status.code(), Some(exit), "sim {args}:\n{text}{}", String::from_utf8_lossy(&output.stderr));
-        Text(text)
+        Text(assert_exit(&sim_line(self.0.path(), args), exit))
     }
 }
 
@@ -58,9 +55,7 @@ impl Text {
     /// The first line that contains all `parts`. Panics if there is none.
     #[track_caller]
     fn line(&self, parts: &[&str]) -> &str {
-        let line = self.0.lines().find(|line| parts.iter().all(|part| line.contains(part)));
-        let Some(line) = line else { panic!("no line contains {parts:?} in:\n{}", self.0) };
-        line
+        line_with(&self.0, parts)
     }
 
     /// Everything before the first empty line.

@@ -5,12 +5,11 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use super::{errors, folder, sim, text};
+use crate::common::{assert_exit, errors, folder, parse_lines, sim, text, write};
 
 fn json(folder: &Path, args: &[&str]) -> Vec<Value> {
     let output = sim(folder, &[&["audit", "--seeds", "0..1", "--format", "json"], args].concat());
-    assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
-    text(&output).lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect()
+    parse_lines(&assert_exit(&output, 0))
 }
 
 fn line<'a>(lines: &'a [Value], kind: &str) -> Option<&'a Value> {
@@ -23,7 +22,7 @@ fn the_stretch_cluster_has_two_causes_and_meets_the_goal_after_the_recommended_e
     let files =
         scenarios::library::STRETCH_CLUSTER_BROKERS.iter().chain([&scenarios::library::STRETCH_CLUSTER_ZOO_CFG]);
     fs::create_dir(folder.path().join("stretch-cluster")).unwrap();
-    files.for_each(|(path, content)| fs::write(folder.path().join(path), content).unwrap());
+    files.for_each(|(path, content)| write(folder.path(), path, content));
     let before = json(folder.path(), &["--cluster", "stretch-cluster/*", "--page", "audit.html"]);
     assert_eq!(line(&before, "audit").unwrap()["goal_met"], false);
     let lost = line(&before, "failure").unwrap();
@@ -105,9 +104,9 @@ fn the_emergency_steps_restore_writes_when_their_scenario_is_run() {
     assert_eq!(remedy["measures"], serde_json::json!(["force-quorum", "lower-min-isr"]));
     assert_eq!((remedy["lost_records"].as_u64(), remedy["in_sync_replicas"].as_u64()), (Some(0), Some(2)));
 
-    fs::write(folder.path().join("remedy.yaml"), remedy["scenario"].as_str().unwrap()).unwrap();
+    write(folder.path(), "remedy.yaml", remedy["scenario"].as_str().unwrap());
     let run = text(&sim(folder.path(), &["run", "remedy.yaml", "--seed", "0", "--keep-going", "--format", "json"]));
-    let run: Vec<Value> = run.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect();
+    let run = parse_lines(&run);
     let expected = 60_000_000_000 + remedy["resumes_after_ns"].as_u64().unwrap();
     let outage = line(&run, "summary").unwrap()["write_outage_ns"].as_u64().unwrap();
     assert!(outage.abs_diff(expected) < 2_000_000_000, "{outage} ns, expected {expected}");

@@ -2,8 +2,8 @@
 
 use serde_json::Value;
 
-use super::what_if::{assert_contains, typed};
-use super::{errors, folder, sim, text};
+use super::what_if::typed;
+use crate::common::{assert_contains, assert_exit, folder, sim, text};
 
 const SMALL: &str = "--topics 1 --partitions 4 --rate 10";
 
@@ -65,7 +65,7 @@ fn vary_takes_cluster_files_and_writes_a_page() {
         format!("--set replication.factor=2 --vary min.insync.replicas=1,2 --cut 5s --seeds 1 --page c.html {SMALL}");
     let words: Vec<&str> = ["compare", "--cluster", files].into_iter().chain(flags.split(' ')).collect();
     let output = sim(folder.path(), &words);
-    assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
+    assert_exit(&output, 0);
     assert_contains(&text(&output).replace('\'', ""), &["--set replication.factor=2 --set min.insync.replicas=2"]);
     let page = std::fs::read_to_string(folder.path().join("c.html")).expect("the page was written");
     assert_contains(&page, &["Settings that differ", "min.insync.replicas=1"]);

@@ -1,12 +1,11 @@
 //! Imported files: what is assumed, what is not simulated, and which limits apply.
 
-use std::fs;
 use std::path::Path;
 
 use scenarios::Scenario;
 use tempfile::TempDir;
 
-use super::{errors, folder, sim, text};
+use crate::common::{all_output, assert_refused, folder, parse_lines, sim, write};
 
 const NODES: [&str; 3] = ["1.properties", "2.properties", "3.properties"];
 const SMALL: [&str; 6] = ["--topics", "1", "--partitions", "3", "--rate", "10"];
@@ -21,16 +20,16 @@ fn zones(more: &[(&str, &str)]) -> TempDir {
              listeners=PLAINTEXT://kafka{id}:9092,CONTROLLER://kafka{id}:9093\n\
              default.replication.factor=3\nmin.insync.replicas=2\noffsets.topic.num.partitions=2\nnum.network.threads=8\n"
         );
-        fs::write(folder.path().join(name), node).unwrap();
+        write(folder.path(), name, node);
     }
-    more.iter().for_each(|(name, text)| fs::write(folder.path().join(name), text).unwrap());
+    more.iter().for_each(|(name, text)| write(folder.path(), name, text));
     folder
 }
 
 /// Runs a command that must exit with `status`, and returns both of its outputs.
 fn exits(status: i32, folder: &Path, args: &[&[&str]]) -> String {
     let output = sim(folder, &args.concat());
-    let all = text(&output) + &errors(&output);
+    let all = all_output(&output);
     assert_eq!(output.status.code(), Some(status), "{args:?}:\n{all}");
     all
 }
@@ -97,7 +96,7 @@ fn seconds_down(flags: &[&str]) -> u64 {
         "{imported}"
     );
     let json = exits(0, folder.path(), &[&["run", "restart.yaml", "--format", "json"], &SMALL]);
-    let lines: Vec<serde_json::Value> = json.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let lines = parse_lines(&json);
     let broker = lines[0]["processes"].as_array().unwrap().iter().find(|process| process["name"] == "broker1").unwrap();
     let of_broker: Vec<_> = lines.iter().filter(|line| line["process"] == broker["id"]).collect();
     let last =
@@ -135,9 +134,7 @@ fn too_many_partitions_are_refused_before_they_are_listed() {
         // be rejected first.
         let mut limited = std::process::Command::new("sh");
         limited.args(["-c", "ulimit -d 400000; exec \"$@\"", "sh", env!("CARGO_BIN_EXE_sim")]).args(args);
-        let output = limited.current_dir(folder.path()).output().unwrap();
-        assert_eq!(output.status.code(), Some(2), "{}", errors(&output));
-        assert!(errors(&output).contains("more than 100000 partitions"), "{}", errors(&output));
+        assert_refused(&limited.current_dir(folder.path()).output().unwrap(), "more than 100000 partitions");
     }
 }
 

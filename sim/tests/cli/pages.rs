@@ -1,14 +1,13 @@
 //! `sim report` and `sim dr` as users run them.
 
-use super::{errors, folder, sim, text};
+use crate::common::{assert_exit, folder, sim, text};
 
 #[test]
 fn the_report_of_a_failing_run_exits_with_1_unless_asked_not_to() {
     let folder = folder();
     for (file, flags, status) in [("plain.html", &[][..], 1), ("zero.html", &["--exit-zero"][..], 0)] {
         let output = sim(folder.path(), &[&["report", "hw-truncation", "--seed", "1", "-o", file], flags].concat());
-        let printed = text(&output);
-        assert_eq!(output.status.code(), Some(status), "{printed}{}", errors(&output));
+        let printed = assert_exit(&output, status);
         let [verdict, wrote] = printed.lines().collect::<Vec<_>>()[..] else { panic!("two lines: {printed}") };
         assert!(verdict.starts_with("FAIL  R-CANDIDATE-COMPLETE"), "{verdict}");
         assert_eq!(wrote, format!("Wrote {file}"));

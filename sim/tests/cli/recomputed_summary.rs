@@ -4,9 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::process::{Command, Output};
+use std::process::Output;
 
 use serde_json::{Value, json};
+
+use crate::common::{assert_exit, errors, folder, sim, write};
 
 const SECOND: u64 = 1_000_000_000;
 const SMALL: [&str; 6] = ["--topics", "1", "--partitions", "2", "--rate", "10"];
@@ -311,7 +313,7 @@ impl Run {
 
 /// Compares the summary of a run with the recomputed one, and returns the summary.
 fn check(label: &str, output: &Output, scenario: &str) -> Value {
-    assert!(matches!(output.status.code(), Some(0 | 1)), "{label}: {}", String::from_utf8_lossy(&output.stderr));
+    assert!(matches!(output.status.code(), Some(0 | 1)), "{label}: {}", errors(&output));
     let run = Run::parse(str::from_utf8(&output.stdout).expect("output is UTF-8"));
     let summary = run.lines("summary").next().expect("a run has a summary");
     let outage = run.longest_stall().max(run.longest_without_producer(scenario.contains("begins: fail-over")));
@@ -384,19 +386,13 @@ fn check_consistency(label: &str, run: &Run, summary: &Value) {
     }
 }
 
-fn sim(folder: &Path, args: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(folder).args(args).output().expect("the binary runs")
-}
-
 fn printed(folder: &Path, args: &[&str]) -> String {
-    let output = sim(folder, args);
-    assert!(output.status.success(), "{args:?}: {}", String::from_utf8_lossy(&output.stderr));
-    String::from_utf8(output.stdout).expect("output is UTF-8")
+    assert_exit(&sim(folder, args), 0)
 }
 
 #[test]
 fn the_summary_of_every_built_in_scenario_follows_from_its_observations() {
-    let folder = tempfile::tempdir().expect("a temporary directory can be created");
+    let folder = folder();
     let mut summaries = Vec::new();
     for name in printed(folder.path(), &["scenarios", "list"]).lines().filter_map(|line| line.split(' ').next()) {
         let scenario = printed(folder.path(), &["scenarios", "show", name]);
@@ -416,7 +412,7 @@ fn the_summary_of_every_built_in_scenario_follows_from_its_observations() {
     }
     // No built-in scenario writes duplicates under so small a workload.
     let scenario = include_str!("data/duplicates-and-records-read.yaml");
-    std::fs::write(folder.path().join("retries.yaml"), scenario).expect("the file can be written");
+    write(folder.path(), "retries.yaml", scenario);
     let args = ["run", "retries.yaml", "--seed", "1", "--partitions", "2", "--rate", "100", "--format", "json"];
     summaries.push(check("retries.yaml", &sim(folder.path(), &args), scenario));
     for figure in FIGURES {
@@ -426,14 +422,14 @@ fn the_summary_of_every_built_in_scenario_follows_from_its_observations() {
 
 #[test]
 fn the_summary_of_a_fuzzed_schedule_follows_from_its_observations() {
-    let folder = tempfile::tempdir().expect("a temporary directory can be created");
+    let folder = folder();
     for seed in 0..8 {
         let (base, seeds) = (["stretch-cluster", "kraft-stretch-cluster"][seed % 2], format!("{seed}..{}", seed + 1));
         let scenario = printed(
             folder.path(),
             &[&["fuzz", "--scenario", base, "--show", "--seeds", &seeds, "--duration", "150s"][..], &SMALL].concat(),
         );
-        std::fs::write(folder.path().join("fuzzed.yaml"), &scenario).expect("the file can be written");
+        write(folder.path(), "fuzzed.yaml", &scenario);
         let flags = scenario.split_once("`sim run FILE ").and_then(|(_, rest)| rest.split('`').next());
         let flags = flags.expect("the header names the seeds").split(' ');
         let args: Vec<_> = ["run", "fuzzed.yaml", "--format", "json"].into_iter().chain(flags).collect();

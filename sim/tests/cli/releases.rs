@@ -4,6 +4,8 @@ use std::process::Command;
 
 use serde_json::Value;
 
+use crate::common::{all_output, folder, line_with, sim_line, write};
+
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cli/data/releases");
 const BROKERS: &str = "broker1.properties broker2.properties broker3.properties";
 
@@ -15,16 +17,15 @@ struct Run {
 
 /// Runs `sim` in a copy of [`DATA`] with the `extra` files. Returns the exit status and everything printed.
 fn sim(args: &str, extra: &[(&str, &str)]) -> (Option<i32>, String) {
-    let directory = tempfile::tempdir().expect("a temporary directory can be created");
+    let directory = folder();
     for entry in std::fs::read_dir(DATA).expect("the data is in the repository").map(Result::unwrap) {
         std::fs::copy(entry.path(), directory.path().join(entry.file_name())).expect("the file can be copied");
     }
     for (name, text) in extra {
-        std::fs::write(directory.path().join(name), text).expect("the file can be written");
+        write(directory.path(), name, text);
     }
-    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
-    let output = command.current_dir(directory.path()).args(args.split(' ')).output().expect("the binary runs");
-    (output.status.code(), String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
+    let output = sim_line(directory.path(), args);
+    (output.status.code(), all_output(&output))
 }
 
 #[track_caller]
@@ -44,8 +45,7 @@ fn run(args: &str) -> Run {
 impl Run {
     #[track_caller]
     fn line(&self, parts: &[&str]) -> &str {
-        let line = self.text.lines().find(|line| parts.iter().all(|part| line.contains(part)));
-        line.unwrap_or_else(|| panic!("no line contains {parts:?} in:\n{}", self.text))
+        line_with(&self.text, parts)
     }
 
     /// Time of the first timeline entry that contains all `parts`, in seconds.

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use serde_json::Value;
 
-use super::{errors, folder, sim, text};
+use crate::common::{assert_contains, errors, folder, sim, text};
 
 /// ApiVersions version 0 with correlation id 7 and the client id `<b>`.
 const API_VERSIONS: &[u8] = b"\0\0\0\x0d\0\x12\0\0\0\0\0\x07\0\x03<b>";
@@ -112,11 +112,7 @@ fn a_session_follows_the_api_and_its_recording_replays_but_does_not_shrink() {
     assert_eq!((status, &verdict["type"], &verdict["replay"]), (Some(0), &"verdict".into(), &"session.flt".into()));
     assert!(lines.iter().any(|line| line["text"] == "f0 begins: cut frankfurt <-> london"), "{lines:?}");
     let replay = sim(folder.path(), &["replay", "session.flt"]);
-    assert!(
-        text(&replay).contains(&format!("fingerprint {} over", verdict["fingerprint"].as_str().unwrap())),
-        "{}",
-        text(&replay)
-    );
+    assert_contains(&text(&replay), &[&format!("fingerprint {} over", verdict["fingerprint"].as_str().unwrap())]);
     assert!(sim(folder.path(), &["replay", "session.flt", "--at", "0.1s"]).status.success());
     assert!(sim(folder.path(), &["report", "session.flt", "-o", "page.html"]).status.success());
     let page = std::fs::read_to_string(folder.path().join("page.html")).unwrap();

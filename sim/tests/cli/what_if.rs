@@ -3,18 +3,12 @@
 use clap::CommandFactory;
 use sim::cli::args::Cli;
 
-use super::{errors, folder, sim, text};
+use crate::common::{all_output, assert_contains, folder, sim, sim_line, text, write};
 
 /// Runs a command line whose words contain no spaces. Returns the exit status, and stdout followed by stderr.
 pub(super) fn typed(line: &str) -> (Option<i32>, String) {
-    let output = sim(folder().path(), &line.split_whitespace().collect::<Vec<_>>());
-    (output.status.code(), text(&output) + &errors(&output))
-}
-
-pub(super) fn assert_contains(printed: &str, parts: &[&str]) {
-    for part in parts {
-        assert!(printed.contains(part), "`{part}` is missing in:\n{printed}");
-    }
+    let output = sim_line(folder().path(), line);
+    (output.status.code(), all_output(&output))
 }
 
 const SMALL: &str = "--topics 1 --partitions 2 --rate 10";
@@ -78,9 +72,9 @@ fn import_flags_also_change_a_scenario() {
 #[test]
 fn an_experiment_takes_variables_and_settings() {
     let folder = folder();
-    std::fs::write(folder.path().join("drill.sh"), "tc qdisc add dev eth0 root netem delay $rate\nsleep 5\n").unwrap();
+    write(folder.path(), "drill.sh", "tc qdisc add dev eth0 root netem delay $rate\nsleep 5\n");
     let imported = sim(folder.path(), &["import", "drill.sh", "--set", "rate=70ms", "--set", "producer.acks=1"]);
-    assert_contains(&(text(&imported) + &errors(&imported)), &["delay: 70ms", "acks: 1", "records_per_second: 200"]);
+    assert_contains(&all_output(&imported), &["delay: 70ms", "acks: 1", "records_per_second: 200"]);
 }
 
 #[test]

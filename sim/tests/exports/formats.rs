@@ -1,6 +1,7 @@
 //! The content of each export format. Scripts run only against stubs that record their arguments.
 
 use super::{Directory, ProcessOutput, run};
+use crate::common::assert_contains;
 
 const CRASH: &str = "at: 0s, for: 1m, fault: host-crash, host: b";
 const CUT: &str = "at: 0s, for: 1s, fault: cut, between: [a, b]";
@@ -88,9 +89,7 @@ fn chaos_mesh_kills_with_sigkill_and_stops_gracefully() {
         let workflow = exported("chaos-mesh", &[fault], &["--container", "server"]).out;
         let (kill, failure) = workflow.split_once("fault-1-2-wait\n").expect("there are two nodes");
         assert!(kill.contains("action: container-kill\n      containerNames: [\"server\"]"), "{workflow}");
-        for part in ["deadline: 6s", "deadline: 19s", "action: pod-failure"] {
-            assert!(failure.contains(part), "{part}: {workflow}");
-        }
+        assert_contains(failure, &["deadline: 6s", "deadline: 19s", "action: pod-failure"]);
     }
     let stop = exported("chaos-mesh", &["at: 0s, for: 1m, fault: stop, process: broker2, grace: 30s"], &[]);
     assert!(stop.status == Some(0) && stop.out.contains("pod-failure") && !stop.out.contains("-kill"), "{}", stop.err);
@@ -133,10 +132,8 @@ fn pumba_and_chaosblade_get_addresses() {
     }
     assert_eq!(calls(&directory, &script("pumba"), "pumba").0, Some(1), "a failure in the background is not lost");
     let (_, blade) = calls(&directory, &script("chaosblade"), "");
-    assert!(
-        blade.contains("-- a blade create network loss --percent 100 --interface eth0 --destination-ip 10.0.0.9 "),
-        "{blade}"
-    );
+    let parts = ["-- a blade create network loss --percent 100 --interface eth0 --destination-ip 10.0.0.9 "];
+    assert_contains(&blade, &parts);
     let overlapping = exported("pumba", &[CUT, "at: 0s, for: 1s, fault: cut, between: [a, c]"], &[]);
     assert!(overlapping.status == Some(1) && overlapping.err.contains("root qdisc"), "{}", overlapping.err);
 }
@@ -175,10 +172,7 @@ fn names_and_paths_stay_text_in_every_format() {
     assert_eq!(toolkit["rollbacks"][0]["provider"]["arguments"][4], evil.replace('$', "$$"));
     let workflow = export(&directory, "chaos-mesh", &flags).out;
     let quoted = serde_json::Value::from(evil);
-    assert!(
-        workflow.contains(&format!("namespace: {quoted}\n")) && workflow.contains(&format!("{quoted}: [{quoted}]")),
-        "{workflow}"
-    );
+    assert_contains(&workflow, &[&format!("namespace: {quoted}\n"), &format!("{quoted}: [{quoted}]")]);
 }
 
 #[test]

@@ -3,12 +3,13 @@
 //! Routes, qdiscs and nftables are real. Everything that would change the machine itself is a stub that logs its call.
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "these hosts run in real time")]
 
-use std::io::{BufRead, BufReader, Write};
+use std::io::{BufRead, BufReader};
 use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use super::{Directory, ProcessOutput, run};
+use crate::common::skipped;
 
 /// Makes the hosts. `a` has what an operator would have set up, including a root qdisc; `b` has the default qdisc.
 const SET_UP: &str = r#"set -e
@@ -68,11 +69,6 @@ echo "$ON systemctl $*" >>"$HERE/calls""#,
 const TC_WITHOUT_NETEM: &str = r#"words="$*"
 case $words in *' netem '*) set -- ${words%% netem *} pfifo ;; esac
 PATH=${PATH#*:} exec tc "$@""#;
-
-/// Reports a skipped test on the real standard error, which the test harness does not capture.
-fn skipped(why: &str) {
-    std::io::stderr().write_all(format!("skipped: {why}\n").as_bytes()).expect("standard error is writable");
-}
 
 struct Lab {
     /// Prefix of the namespaces' names.

@@ -8,12 +8,15 @@ mod topics;
 mod unread;
 mod values;
 
-use std::fs;
+#[path = "../common/mod.rs"]
+mod common;
+
 use std::path::Path;
-use std::process::Command;
 
 use models::kafka::config::BrokerConfig;
 use scenarios::Scenario;
+
+use crate::common::{assert_exit, errors, folder, write};
 
 /// The output of a successful import.
 struct Import {
@@ -49,13 +52,8 @@ impl Import {
 
 /// Runs `sim` in a directory. Returns its standard output, or its standard error if it refuses the input.
 fn sim(directory: &Path, args: &[&str]) -> Result<String, String> {
-    let output = Command::new(env!("CARGO_BIN_EXE_sim")).current_dir(directory).args(args).output().unwrap();
-    let [out, errors] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
-    match output.status.code() {
-        Some(0) => Ok(out),
-        Some(2) => Err(errors),
-        other => panic!("{args:?} exits with {other:?}:\n{out}{errors}"),
-    }
+    let output = common::sim(directory, args);
+    if output.status.code() == Some(2) { Err(errors(&output)) } else { Ok(assert_exit(&output, 0)) }
 }
 
 fn import_in(directory: &Path, args: &[&str]) -> Result<Import, String> {
@@ -66,11 +64,9 @@ fn import_in(directory: &Path, args: &[&str]) -> Result<Import, String> {
 
 /// Writes `files` into a new directory and runs `sim import ARGS` there.
 fn try_import(files: &[(&str, &str)], args: &[&str]) -> Result<Import, String> {
-    let directory = tempfile::tempdir().unwrap();
+    let directory = folder();
     for (name, text) in files {
-        let path = directory.path().join(name);
-        fs::create_dir_all(path.parent().unwrap()).unwrap();
-        fs::write(path, text).unwrap();
+        write(directory.path(), name, text);
     }
     import_in(directory.path(), args)
 }

@@ -8,7 +8,7 @@ const COMBINED: &str =
 const SHOP: &str = "name: shop";
 
 /// A stateful set of KRaft nodes whose ids count from `first`. `pod` has further fields of the pod.
-fn stateful_set(metadata: &str, replicas: u8, (roles, first): (&str, u8), voters: &str, pod: &str) -> String {
+fn stateful_set(metadata: &str, replicas: u8, roles: &str, first: u8, voters: &str, pod: &str) -> String {
     let env = [
         ("NODE_ID", &*format!("$((${{HOSTNAME##*-}}+{first}))")),
         ("PROCESS_ROLES", roles),
@@ -35,7 +35,7 @@ fn in_each_format(pod: &str) -> [String; 5] {
              spec: {{strimziOverrides: {{kafka: {{}}, nodePools: [{{name: a, {pool}, {template}}}]}}}}\n"
         ),
         format!("kraft: {{enabled: true}}\ncontroller: {{replicaCount: 3, {pod}}}\n"),
-        stateful_set("name: kafka", 3, ("broker,controller", 0), "0@kafka-0:9093,1@kafka-1:9093,2@kafka-2:9093", pod),
+        stateful_set("name: kafka", 3, "broker,controller", 0, "0@kafka-0:9093,1@kafka-1:9093,2@kafka-2:9093", pod),
     ]
 }
 
@@ -159,7 +159,7 @@ fn stateful_sets_of_different_namespaces_are_different_sites() {
     let voters = "10@kafka-0.kafka.east.svc:9093,20@kafka-0.kafka.west.svc:9093,30@kafka-0.kafka.hub.svc:9093";
     let sets = [("east", "broker,controller", 10), ("west", "broker,controller", 20), ("hub", "controller", 30)].map(
         |(namespace, roles, id)| {
-            stateful_set(&format!("name: kafka, namespace: {namespace}"), 1, (roles, id), voters, "")
+            stateful_set(&format!("name: kafka, namespace: {namespace}"), 1, roles, id, voters, "")
         },
     );
     let import = import(&[("k.yaml", &sets.concat())]);
@@ -195,7 +195,7 @@ fn independent_clusters_in_two_namespaces_stay_apart() {
         strimzi("Kafka", &metadata("kafka", it), "kafka: {}")
             + &strimzi("KafkaNodePool", &metadata("a", it), "replicas: 1, roles: [broker, controller]")
     };
-    let of_sets = |it| stateful_set(&metadata("kafka", it), 1, ("broker,controller", 0), "0@kafka-0:9093", "");
+    let of_sets = |it| stateful_set(&metadata("kafka", it), 1, "broker,controller", 0, "0@kafka-0:9093", "");
     for text in [["east", "west"].map(of_confluent), ["east", "west"].map(of_strimzi), ["east", "west"].map(of_sets)] {
         let import = import(&[("k.yaml", &text.concat())]);
         assert_eq!(import.sites().replace("999", ""), "east: broker 0; controller 0 | west: broker 0; controller 0");

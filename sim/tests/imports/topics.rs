@@ -1,8 +1,7 @@
 //! Real topics and reassignment plans on the command line.
 
-use std::fs;
-
 use super::{import, sim, try_import};
+use crate::common::{folder, write};
 
 const LISTING: &str = include_str!("../data/imports/topic-listing/topics.txt");
 
@@ -21,17 +20,17 @@ fn topics_without_a_cluster_get_that_of_a_scenario() {
 
 #[test]
 fn a_runbook_keeps_its_steps_under_a_cut_and_on_real_hosts() {
-    let directory = tempfile::tempdir().unwrap();
+    let directory = folder();
     let plan = r#"{"version":1,"partitions":[{"topic":"topic-0","partition":0,"replicas":[3,2,1]}]}"#;
     let runbook = "base: three-zones\nworkload: {topics: 1, partitions: 1, records_per_second: 5}\n\
                    schedule: {steps: [{at: 1s, step: reassign, plan: plan.json}]}";
     for (name, text) in [("plan.json", plan), ("runbook.yaml", runbook)] {
-        fs::write(directory.path().join(name), text).unwrap();
+        write(directory.path(), name, text);
     }
     let report = sim(directory.path(), &["run", "runbook.yaml", "--cut", "1s", "--verbose"]).unwrap();
     assert!(report.contains("reassign topic-0-0 to brokers 3, 2, 1"), "{report}");
     let inventory = sim(directory.path(), &["bridge", "inventory", "runbook.yaml"]).unwrap();
-    fs::write(directory.path().join("hosts.yaml"), inventory).unwrap();
+    write(directory.path(), "hosts.yaml", inventory);
     let plan = sim(directory.path(), &["bridge", "plan", "runbook.yaml", "--inventory", "hosts.yaml"]).unwrap();
     assert!(plan.contains("reassign topic-0-0 to brokers 3, 2, 1  by the observer"), "{plan}");
 }

@@ -5,7 +5,8 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use super::{SMALL, directory, sim};
+use super::{SMALL, sim};
+use crate::common::{folder, write};
 
 /// Returns the ConfigMap and the Job.
 fn manifest(directory: &Path, line: &str) -> [Value; 2] {
@@ -23,7 +24,7 @@ fn write_scenario(directory: &Path, description: &str) {
 
 #[test]
 fn the_job_is_indexed_restricted_and_has_the_requested_resources() {
-    let directory = directory();
+    let directory = folder();
     let flags = "--shards 200 --parallelism 50 -n ci --cpu 1500m --memory 1Gi --node-selector pool=spot --out out";
     let [config_map, job] = manifest(directory.path(), &format!("fuzz --seeds 0..1000000 {flags}"));
     assert!(!directory.path().join("out").exists());
@@ -47,7 +48,7 @@ fn the_job_is_indexed_restricted_and_has_the_requested_resources() {
 
 #[test]
 fn the_name_of_the_job_follows_from_the_campaign() {
-    let directory = directory();
+    let directory = folder();
     let name = |line: &str| manifest(directory.path(), line)[1]["metadata"]["name"].clone();
     assert_eq!(name("fuzz"), name("fuzz --parallelism 3 --shards 2 --out elsewhere"));
     for other in ["fuzz --seeds 1..100", "fuzz --rate 7", "fuzz --max-lost 0", "fuzz --job-prefix ci", "survey"] {
@@ -57,7 +58,7 @@ fn the_name_of_the_job_follows_from_the_campaign() {
 
 #[test]
 fn a_pod_runs_its_shard_from_the_config_map_alone() {
-    let directory = directory();
+    let directory = folder();
     let text = "$(HOME) \"quoted\" --- kind: Secret";
     write_scenario(directory.path(), text);
     let campaign = format!("fuzz --scenario mine.yaml --topics 1 --seeds 7..10 {SMALL} --shards 2");
@@ -72,7 +73,7 @@ fn a_pod_runs_its_shard_from_the_config_map_alone() {
     let words = ["command", "args"].into_iter().flat_map(|key| container[key].as_array().unwrap());
     let line = words.skip(1).map(|word| word.as_str().unwrap()).collect::<Vec<_>>().join(" ").replace("/campaign/", "");
     let pod = |index: &str, task: &str| {
-        fs::write(directory.path().join("task.json"), task).unwrap();
+        write(directory.path(), "task.json", task);
         sim(directory.path(), &line.replace("$(JOB_COMPLETION_INDEX)", index))
     };
     let ran = pod("1", task).exits_with(0);
@@ -84,7 +85,7 @@ fn a_pod_runs_its_shard_from_the_config_map_alone() {
 
 #[test]
 fn campaigns_that_a_job_cannot_run_are_refused() {
-    let directory = directory();
+    let directory = folder();
     write_scenario(directory.path(), &"x".repeat(1 << 20));
     let table = [
         ("fuzz --for 1m", "--for cannot be used with --kubernetes"),

@@ -1,0 +1,84 @@
+//! Helpers for the test targets that run the `sim` binary.
+#![allow(dead_code, reason = "each test target uses only some of them")]
+
+use std::io::Write;
+use std::path::Path;
+use std::process::{Command, Output};
+
+pub(crate) fn folder() -> tempfile::TempDir {
+    tempfile::tempdir().expect("a temporary directory can be created")
+}
+
+/// Writes a file, and creates the directories that lead to it.
+pub(crate) fn write(directory: &Path, name: &str, contents: impl AsRef<[u8]>) {
+    let path = directory.join(name);
+    std::fs::create_dir_all(path.parent().unwrap_or(directory)).expect("a directory can be created");
+    std::fs::write(path, contents).expect("a file can be written");
+}
+
+/// Returns a command that runs `sim` in `directory`, with the same output on GitHub as elsewhere.
+pub(crate) fn command(directory: &Path) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
+    command.current_dir(directory).env_remove("GITHUB_ACTIONS");
+    command
+}
+
+pub(crate) fn sim(directory: &Path, args: &[&str]) -> Output {
+    command(directory).args(args).output().expect("the binary runs")
+}
+
+/// Runs `sim` with the space-separated words of `line`.
+pub(crate) fn sim_line(directory: &Path, line: &str) -> Output {
+    sim(directory, &line.split_whitespace().collect::<Vec<_>>())
+}
+
+pub(crate) fn text(output: &Output) -> String {
+    String::from_utf8(output.stdout.clone()).expect("output is UTF-8")
+}
+
+pub(crate) fn errors(output: &Output) -> String {
+    String::from_utf8(output.stderr.clone()).expect("errors are UTF-8")
+}
+
+/// Returns standard output, followed by standard error.
+pub(crate) fn all_output(output: &Output) -> String {
+    text(output) + &errors(output)
+}
+
+pub(crate) fn parse_lines(text: &str) -> Vec<serde_json::Value> {
+    text.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect()
+}
+
+/// Asserts the exit status, and returns standard output.
+#[track_caller]
+pub(crate) fn assert_exit(output: &Output, status: i32) -> String {
+    assert_eq!(output.status.code(), Some(status), "{}", all_output(output));
+    text(output)
+}
+
+/// Asserts exit status 2, with `expected` in standard error.
+#[track_caller]
+pub(crate) fn assert_refused(output: &Output, expected: &str) {
+    assert_eq!(output.status.code(), Some(2), "expected `{expected}`:\n{}", all_output(output));
+    assert_contains(&errors(output), &[expected]);
+}
+
+#[track_caller]
+pub(crate) fn assert_contains(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "`{part}` is missing in:\n{text}");
+    }
+}
+
+/// Returns the first line that contains all `parts`.
+#[track_caller]
+pub(crate) fn line_with<'a>(text: &'a str, parts: &[&str]) -> &'a str {
+    let line = text.lines().find(|line| parts.iter().all(|part| line.contains(part)));
+    let Some(line) = line else { panic!("no line contains {parts:?} in:\n{text}") };
+    line
+}
+
+/// Reports a skipped test on the real standard error, which the test harness does not capture.
+pub(crate) fn skipped(why: &str) {
+    std::io::stderr().write_all(format!("skipped: {why}\n").as_bytes()).expect("standard error is writable");
+}
