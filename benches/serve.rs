@@ -118,11 +118,9 @@ fn load(brokers: &BTreeMap<BrokerId, String>) -> Vec<Duration> {
         for (number, (topic, partition)) in (0..).zip(partitions) {
             let leader = &brokers[&BrokerId(partition.leader_id.0)];
             let name = || topic.name.clone().unwrap();
-            producers
-                .push(scope.spawn(move || {
-                    produce(leader, name(), partition.partition_index, began + INTERVAL * number / 100)
-                }));
-            scope.spawn(move || consume(leader, name(), partition.partition_index));
+            let index = partition.partition_index;
+            producers.push(scope.spawn(move || produce(leader, name(), index, began + INTERVAL * number / 100)));
+            scope.spawn(move || consume(leader, name(), index));
         }
         producers.into_iter().flat_map(|producer| producer.join().unwrap()).collect()
     });

@@ -63,19 +63,11 @@ pub(super) fn commit(codec: &mut Codec, header: &Header, request: OffsetCommitRe
     let (mut offsets, mut topics) = (Offsets::default(), Vec::new());
     for topic in request.topics {
         let admit = |it: &OffsetCommitRequestPartition| {
+            let index = it.partition_index;
             let metadata = it.committed_metadata.as_deref();
             (
-                it.partition_index,
-                offsets
-                    .add(
-                        codec,
-                        &topic.name,
-                        it.partition_index,
-                        it.committed_offset,
-                        it.committed_leader_epoch,
-                        metadata,
-                    )
-                    .err(),
+                index,
+                offsets.add(codec, &topic.name, index, it.committed_offset, it.committed_leader_epoch, metadata).err(),
             )
         };
         let refused: Vec<_> = topic.partitions.iter().map(admit).collect();
