@@ -9,10 +9,10 @@ needs() {
 }
 
 # Usage: download WHAT COMMAND...
-# Runs Maven, pip, npm or Go. Skips if it cannot reach its registry; a time-out or a wrong manifest is a failure.
+# Runs Maven, pip, npm, Go or micromamba. Skips if it cannot reach its registry; a time-out or a wrong manifest is a failure.
 download() {
   local output status=0
-  local unreachable='Could not transfer|No plugin found for prefix|connection broken by|dial tcp|ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ENETUNREACH'
+  local unreachable='Could not transfer|No plugin found for prefix|connection broken by|dial tcp|ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ENETUNREACH|Download error'
   output=$(timeout --foreground 600 "${@:2}" 2>&1) || status=$?
   [ "$status" != 0 ] || return 0
   tail -n 20 <<<"$output" >&2

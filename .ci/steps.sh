@@ -1,0 +1,43 @@
+# shellcheck shell=bash
+# Runs the steps of the gate. A step is a function that passes, fails, or prints `skipped: REASON` and exits with 77.
+
+passed=0 failures=() skips=() running=''
+log=$(mktemp)
+trap 'rm -f "$log"; [ -z "$running" ] || kill "$running"' EXIT
+trap 'exit 130' INT
+trap 'exit 143' TERM
+
+# Usage: step FUNCTION LIMIT
+# LIMIT is a duration of timeout(1). A step that exceeds it fails, and its process group is killed.
+step() {
+  local name=$1 limit=$2 began=$SECONDS status=0 reasons
+  printf '\n== %s\n' "$name"
+  : >"$log"
+  # The output goes to a file, because a process that outlives the step would keep a pipe open.
+  timeout --kill-after 30 "$limit" bash -euo pipefail -c "$(declare -f); $name" </dev/null >>"$log" 2>&1 &
+  running=$!
+  tail --lines +1 --follow --sleep-interval 0.1 --pid "$running" "$log" &
+  wait "$running" || status=$?
+  running=''
+  wait
+  echo "-- $name: $((SECONDS - began)) s"
+  # Tests can skip too. With one thread, Rust's test harness prints the test's name on the same line.
+  mapfile -t reasons < <(sed -nE "s/^(test .* \.\.\. )?skipped: /$name: /p" "$log" | sort -u)
+  skips+=("${reasons[@]}")
+  case $status in
+    0) passed=$((passed + 1)) ;;
+    77) [ ${#reasons[@]} -gt 0 ] || failures+=("$name: exit status 77 without a reason") ;;
+    124) failures+=("$name: ran out of time") ;;
+    *) failures+=("$name: exit status $status") ;;
+  esac
+}
+
+# Lists the skips and the failures. Fails if a step has failed, or if NO_SKIPS is set and anything was skipped.
+summary() {
+  local line
+  printf '\n== summary, after %d min\n' $((SECONDS / 60))
+  for line in "${skips[@]}"; do echo "SKIPPED  $line"; done
+  for line in "${failures[@]}"; do echo "FAILED   $line"; done
+  echo "steps: $passed passed, ${#failures[@]} failed, ${#skips[@]} skipped"
+  [[ ${#failures[@]} == 0 && (-z ${NO_SKIPS:-} || ${#skips[@]} == 0) ]]
+}
