@@ -62,6 +62,10 @@ def trial(sim, engine):
     with tempfile.TemporaryDirectory() as folder:
         try:
             run(engine, "import", "-", name, input=image(), stderr=subprocess.DEVNULL)
+            probe = sh(f"{engine} run --rm --network=none {' '.join(LIMITS)} {name} /busybox true")
+            if probe.returncode:
+                print(f"skipped: {engine} cannot start a container here:", *probe.stderr.split())
+                sys.exit(77)
             for host in "ab":
                 # Its engine would start it at once, were it not told who has ended it.
                 run(engine, "run", "--detach", "--network=none", "--restart=always", f"--name={name}{host}", *LIMITS, name, *PROGRAM)
