@@ -287,10 +287,10 @@ fn is_main(cause: &Cause, impact: &Impact) -> bool {
     }
 }
 
-/// Prefixes the cause with its cluster's name, unless the text already names a process of that cluster.
+/// Prefixes the cause with its cluster's name, if there are several clusters.
 fn with_cluster(cause: &Cause, scenario: &Scenario) -> Cause {
     let name = scenario.name_of_cluster(cause.cluster).unwrap_or_default();
-    if name.is_empty() || cause.text.contains(&format!("{name}.")) {
+    if name.is_empty() {
         return cause.clone();
     }
     Cause { text: format!("{name}: {}", cause.text), ..cause.clone() }
