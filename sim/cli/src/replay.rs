@@ -100,7 +100,7 @@ pub(super) fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
         }
     }
     Ok(match comparison.outcome().violation {
-        _ if error.is_some() => Exit::Internal,
+        _ if matches!(comparison.verdict, Verdict::Diverged(_)) => Exit::Internal,
         Some(_) => Exit::Broken,
         None => Exit::Clean,
     })

@@ -62,7 +62,7 @@ impl<'a> Check<'a> {
         let mut rows = vec![("Events", format!("The run diverges before {}.", moment(at, start)))];
         rows.extend(divergence::advice(self.file));
         write!(out, "{}", divergence::notice(self.file, rows))?;
-        Ok(if self.file.is_of_this_build() { Exit::Internal } else { Exit::Clean })
+        Ok(Exit::Internal)
     }
 }
 

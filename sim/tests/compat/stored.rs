@@ -9,6 +9,8 @@ use serde_json::json;
 use super::release::{Directory, assert_has};
 
 const NOTICE: &str = "This run differs from the recording";
+/// Exit status of a replay that differs from its recording, as those of all earlier releases do.
+const DIVERGED: i32 = 3;
 const LOSS: Option<&str> = Some("expect.permitted_losses");
 const ODDS: &str = "--futures 1 --moments 2 --refine 0 --jobs 1";
 
@@ -29,7 +31,7 @@ fn check_recordings(data: &str, commit: &str, files: &[(&str, Option<&str>)]) {
     let directory = &Directory::of(data);
     for &(file, violation) in files {
         let record = replay::file::read(&directory.path(file)).unwrap();
-        let line = directory.line(&format!("replay {file}"), violation.is_some().into(), "replay");
+        let line = directory.line(&format!("replay {file}"), DIVERGED, "replay");
         assert_eq!(line["recorded_violation"], json!(violation), "{file}");
         assert_eq!(line["violation"], json!(violation), "{file}");
         assert_eq!(line["recorded_by"], record.build, "{file}");
@@ -65,7 +67,7 @@ impl Recording<'_> {
             assert_has(&self.sim("explain", "--jobs 1", status), &[verdict.split_once("  ").unwrap().1]);
         }
         assert_has(&self.sim("diff", self.file, 0), &["They are the same run"]);
-        assert_has(&self.sim("replay", "--at 0s", 0), &["controller"]);
+        assert_has(&self.sim("replay", "--at 0s", DIVERGED), &["controller"]);
     }
 
     fn check_searches(&self) {
@@ -197,12 +199,12 @@ fn shrink_names_the_field_that_a_scenario_file_rejects() {
 #[test]
 fn a_failure_that_is_gone_is_reported_with_the_build_that_has_it() {
     let directory = with_changed_loss(|record| record.schedule.faults.clear());
-    for (command, status) in [("replay", 0), ("report", 0), ("explain", 2), ("shrink", 1), ("odds", 2)] {
+    for (command, status) in [("replay", DIVERGED), ("report", 0), ("explain", 2), ("shrink", 1), ("odds", 2)] {
         let printed = directory.sim(&format!("{command} loss.flt"), &[status]);
         assert_has(&printed, &[NOTICE, "permitted_losses", "no invariant or expectation failed", "check out 83fc46e"]);
     }
     for flags in ["--until 1s", "--step"] {
-        assert_has(&directory.sim(&format!("replay loss.flt {flags}"), &[0]), &[NOTICE, "check out 83fc46e"]);
+        assert_has(&directory.sim(&format!("replay loss.flt {flags}"), &[DIVERGED]), &[NOTICE, "check out 83fc46e"]);
     }
 }
 
