@@ -7,18 +7,18 @@ use crate::{run, scenario};
 
 /// Scenario, seed, length of the fault phase in seconds, fingerprint.
 const GOLDEN: &[(&str, u64, u64, u64)] = &[
-    ("stretch-cluster", 4, 120, 0x6385_d8b1_fef3_7420),
-    ("stretch-cluster", 7, 300, 0x34d5_738a_e2e8_1f10),
-    ("stretch-cluster", 101, 300, 0x78d4_1728_9979_ed67),
-    ("wan-cut-zero-controllers", 1, 300, 0x5912_ee1e_1ba3_a0fb),
-    ("one-way-wan-cut", 2, 300, 0x1f13_4c05_ab2d_11f5),
-    ("three-zookeepers-2-1", 3, 300, 0x495d_7246_d6d5_a775),
-    ("kraft-stretch-cluster", 1, 300, 0xb1f1_74b0_4685_b861),
-    ("dynamic-quorum-without-volumes", 1, 300, 0x4b02_4ed1_4181_df7e),
-    ("consumer-group-wan-cut", 1, 300, 0x3dab_23b2_eb70_a911),
-    ("two-sites-witness", 1, 300, 0x7c31_3dd2_acfe_6442),
-    ("mirror-wan-cut", 1, 300, 0xe0cc_8599_482d_3887),
-    ("unclean-election-loss", 0, 300, 0xe35e_fd50_9026_193c),
+    ("stretch-cluster", 4, 120, 0x319f_5f38_992b_e71c),
+    ("stretch-cluster", 7, 300, 0x78e1_a238_9734_34fb),
+    ("stretch-cluster", 101, 300, 0xa43c_895e_049a_aaf1),
+    ("wan-cut-zero-controllers", 1, 300, 0xd156_afcd_3d41_401b),
+    ("one-way-wan-cut", 2, 300, 0x328f_13f5_484b_92de),
+    ("three-zookeepers-2-1", 3, 300, 0x67f3_4942_ecd3_7e9e),
+    ("kraft-stretch-cluster", 1, 300, 0x6b9f_ac03_ca66_7e55),
+    ("dynamic-quorum-without-volumes", 1, 300, 0xd35b_f0d2_3a98_b936),
+    ("consumer-group-wan-cut", 1, 300, 0x3179_0907_7bbb_6875),
+    ("two-sites-witness", 1, 300, 0xa572_f4ea_258d_6f3a),
+    ("mirror-wan-cut", 1, 300, 0x6b43_7b81_bc60_4153),
+    ("unclean-election-loss", 0, 300, 0x171f_8169_28ab_b6b9),
 ];
 
 #[test]

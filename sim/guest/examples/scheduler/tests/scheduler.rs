@@ -76,7 +76,7 @@ fn an_early_acknowledgement_loses_a_task_in_some_schedules_and_one_fault_suffice
 
 #[test]
 fn golden_fingerprint_is_the_same_in_five_processes() {
-    const FINGERPRINT: &str = "ae8fe2c2ffe88e3e";
+    const FINGERPRINT: &str = "cc2210182193be55";
     for _ in 0..5 {
         let output = run("chaos", &["--format", "json", "--no-observations"]);
         assert_success(&output);
