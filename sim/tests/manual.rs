@@ -91,7 +91,7 @@ fn ci_runs_the_test_command_of_the_readme() {
     let commands = blocks(&readme, "sh").next().expect("it begins with commands").lines();
     let commands: Vec<&str> = commands.map(|line| line.split('#').next().unwrap_or(line).trim_end()).collect();
     let [_, test] = commands[..] else { panic!("two commands are enough to begin with: {commands:?}") };
-    assert!(test.starts_with("cargo test") && read(".ci/run").lines().any(|line| line == test), "{test}");
+    assert!(test.starts_with("cargo test") && read(".ci/run").lines().any(|line| line.trim() == test), "{test}");
 }
 
 #[test]

@@ -98,7 +98,7 @@ pub(super) fn read(
     let brokers = for_roles(files.brokers).brokers(&played, findings);
     let ensemble = for_roles(files.ensembles).ensemble(&brokers, &played, findings);
     for (text, origin) in loaded.limits().take() {
-        findings.assume(Place { file: &origin.file, line: origin.line }, text);
+        findings.warn(Place { file: &origin.file, line: origin.line }, text);
     }
     Some((brokers, ensemble))
 }

@@ -17,10 +17,21 @@ pub(super) struct ReplayFile {
     pub record: Record,
 }
 
+fn is_campaign(path: &Path) -> bool {
+    path.join("campaign.json").is_file()
+}
+
 impl ReplayFile {
     /// Reads a replay file. For a scenario file, the error explains how to record it.
     pub(super) fn open(path: &Path) -> Result<Self, Failure> {
         let typed = path.display().to_string();
+        if is_campaign(path) {
+            return Err(Failure::Input(format!(
+                "{typed}: this is a campaign directory; its replay files are in {}, and its report is {}",
+                path.join("failures").display(),
+                path.join("index.html").display()
+            )));
+        }
         let record = file::read(path).map_err(|error| {
             let is_scenario = path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
             let hint = format!("; `{} {} --record FILE` records a scenario", name(), quoted(["run", &typed]));
@@ -36,7 +47,8 @@ impl ReplayFile {
         let path = Path::new(named);
         // A pipe can be read only once, so only its name can identify it.
         let has_magic = || path.is_file() && std::fs::read(path).is_ok_and(|bytes| file::is_replay(&bytes));
-        if !named.ends_with(".flt") && !has_magic() {
+        let means_campaign = || is_campaign(path) && faultline_scenario::library::find(named).is_err();
+        if !named.ends_with(".flt") && !has_magic() && !means_campaign() {
             return Ok(None);
         }
         Self::open(path)?.refuse_changes(seed, has_changes).map(Some)

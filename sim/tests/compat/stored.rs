@@ -253,3 +253,11 @@ fn an_old_inventory_experiment_and_imported_cluster_are_read() {
     assert_has(&directory.sim("import experiment.yaml", &[0]), &["fault: "]);
     assert_has(&directory.sim("scenarios show imported-cluster.yaml", &[0]), &["brokers:"]);
 }
+
+#[test]
+fn a_campaign_directory_in_place_of_a_replay_file_points_to_its_files() {
+    let directory = Directory::of("83fc46e");
+    for command in ["replay shard-1", "report shard-1"] {
+        assert_has(&directory.sim(command, &[2]), &["this is a campaign directory", "index.html"]);
+    }
+}

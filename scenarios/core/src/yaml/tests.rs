@@ -275,7 +275,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
     (
         "permitted_losses: 0",
         "known_violations: [J-LOST-WRITE, J-UNSEEN, J-LOST-WRITE]",
-        "58:44: expect.known_violations[2]: J-LOST-WRITE is listed twice",
+        "58:46: expect.known_violations[2]: J-LOST-WRITE is listed twice",
     ),
     (
         "controller_changes: \"<= 3\"",

@@ -361,10 +361,19 @@ impl Effects<'_> {
         }
         let is_permanent = self.scenario.faults.iter().any(Planned::is_permanent);
         let is_settled = impact.impaired_partitions + impact.open_reassignments == 0;
-        if let Some(text) = recovered(&finished.judgement, is_permanent, impact.disturbances().0).filter(|_| is_settled)
+        if let Some(text) = recovered(&finished.judgement, is_permanent, disturbance(impact)).filter(|_| is_settled)
         {
             self.add("recovered", false, text);
         }
+    }
+}
+
+/// Names the events from which detection and recovery are measured. A `wait` step is not among them.
+pub(super) fn disturbance(impact: &Impact) -> &'static str {
+    match (impact.steps.iter().any(|step| &*step.kind == "wait"), impact.has_faults) {
+        (false, _) => impact.disturbances().0,
+        (true, true) => "fault or change",
+        (true, false) => "change",
     }
 }
 

@@ -41,7 +41,8 @@ pub(super) fn metrics(
         }
     };
     let service = &judgement.service;
-    let (one, several) = impact.map_or(("fault", "faults"), |(impact, _)| impact.disturbances());
+    let one = impact.map_or("fault", |(impact, _)| super::effects::disturbance(impact));
+    let several = impact.map_or("faults", |(impact, _)| impact.disturbances().1);
     // List the metrics of the whole run under a cluster only if the run has no other cluster.
     let whole = impact.map(|(impact, _)| impact).filter(|impact| impact.clusters.is_empty());
     let of_transactions = impact.and_then(|(impact, cluster)| impact.transactions.counts.get(cluster));
