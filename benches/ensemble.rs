@@ -53,12 +53,14 @@ impl Writer {
             gives_up: false,
             thread_delay: Span::ZERO,
         };
-        let (path, data) = ("/written".into(), "0123456789".repeat(10).into());
+        let path = "/written".into();
+        let data = "0123456789".repeat(10).into();
         Self { zookeeper: ZooKeeper::new(1, spec), path, data, created: false, written: 0 }
     }
 
     fn write(&mut self, ctx: &mut Ctx<'_>, out: &mut Vec<ZkClientEvent>) {
-        let (path, data) = (self.path.clone(), self.data.clone());
+        let path = self.path.clone();
+        let data = self.data.clone();
         let op = if self.created {
             Op::SetData { path, data, version: ANY_VERSION }
         } else {
@@ -136,7 +138,8 @@ pub fn simulation(seed: u64) -> Simulation<Member> {
     let config = Arc::new(ZooKeeperConfig::default());
     let addresses = ensemble.values().map(|process| Address { process: *process, port: ZK_CLIENT_PORT }).collect();
     let server = |sid: &Sid| {
-        let (ensemble, config) = (ensemble.clone(), config.clone());
+        let ensemble = ensemble.clone();
+        let config = config.clone();
         Member::Server(Server::new(ServerSpec {
             sid: *sid,
             ensemble,

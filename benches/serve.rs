@@ -63,7 +63,8 @@ fn batch() -> Bytes {
         value: Some(vec![b'x'; RECORD_BYTES].into()),
         headers: Default::default(),
     };
-    let (mut bytes, options) = (BytesMut::new(), RecordEncodeOptions { version: 2, compression: Compression::None });
+    let mut bytes = BytesMut::new();
+    let options = RecordEncodeOptions { version: 2, compression: Compression::None };
     RecordBatchEncoder::encode(&mut bytes, &(0..BATCH).map(record).collect::<Vec<_>>(), &options).unwrap();
     bytes.freeze()
 }
@@ -84,7 +85,9 @@ fn produce(leader: &str, topic: TopicName, index: i32, first: Instant) -> Vec<Du
 }
 
 fn consume(leader: &str, topic: TopicName, index: i32) {
-    let (stream, size, mut offset) = (TcpStream::connect(leader).unwrap(), batch().len(), 0);
+    let stream = TcpStream::connect(leader).unwrap();
+    let size = batch().len();
+    let mut offset = 0;
     while offset < BATCH * i64::from(BATCHES) {
         let position = FetchPartition::default().with_partition(index).with_fetch_offset(offset);
         let wanted = FetchTopic::default()
@@ -130,7 +133,8 @@ fn load(brokers: &BTreeMap<BrokerId, String>) -> Vec<Duration> {
 
 fn main() {
     let scenario = Scenario { faults: Vec::new(), ..Scenario::library("kraft-stretch-cluster").unwrap() };
-    let (bind, limits) = (Ipv4Addr::LOCALHOST.into(), Default::default());
+    let bind = Ipv4Addr::LOCALHOST.into();
+    let limits = Default::default();
     let options = Options {
         seed: 0,
         bind,
@@ -141,8 +145,10 @@ fn main() {
         limits,
     };
     let server = Server::bind(&scenario.for_applications(0).unwrap(), options).unwrap();
-    let (brokers, is_done) = (server.addresses().sites[0].brokers.clone(), AtomicBool::new(false));
-    let (began, cpu) = (Instant::now(), ThreadTime::now());
+    let brokers = server.addresses().sites[0].brokers.clone();
+    let is_done = AtomicBool::new(false);
+    let began = Instant::now();
+    let cpu = ThreadTime::now();
     let (recording, latencies) = thread::scope(|scope| {
         let clients = scope.spawn(|| {
             let latencies = std::panic::catch_unwind(|| load(&brokers));
@@ -151,7 +157,8 @@ fn main() {
         });
         (server.run(&mut Until(&is_done)).unwrap(), clients.join().unwrap())
     });
-    let (took, busy) = (began.elapsed().as_secs_f64(), cpu.elapsed().as_secs_f64());
+    let took = began.elapsed().as_secs_f64();
+    let busy = cpu.elapsed().as_secs_f64();
     let checking = Instant::now();
     let verdict = Verdict::of(recording, 0, &limits).unwrap();
     let client = &verdict.report.answer.impact.applications[0];

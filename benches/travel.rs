@@ -32,9 +32,10 @@ fn resident_mib() -> Option<u64> {
 #[expect(clippy::print_stdout, reason = "a benchmark reports its figures")]
 fn travel(criterion: &mut Criterion) {
     let before = resident_mib();
-    let mut tape = Tape::record(run(), SNAPSHOTS, &mut |_| {});
-    let (snapshots, distance) = tape.density();
-    let (steps, end) = (tape.steps(), tape.end());
+    let mut recording = Tape::record(run(), SNAPSHOTS, &mut |_| {});
+    let (snapshots, distance) = recording.density();
+    let steps = recording.steps();
+    let end = recording.end();
     println!("{steps} steps, {snapshots} snapshots, one every {distance} steps");
     if let (Some(before), Some(after)) = (before, resident_mib()) {
         println!("resident: {before} MiB before, {after} MiB with all snapshots");
@@ -43,21 +44,21 @@ fn travel(criterion: &mut Criterion) {
     let mut random = Random::new(SEED, Purpose::Schedule, 0);
     group.sample_size(50).bench_function("jump-to-any-event", |bencher| {
         bencher.iter(|| {
-            tape.wind_to_step(random.below(steps));
-            black_box(tape.head().run.now())
+            recording.wind_to_step(random.below(steps));
+            black_box(recording.head().run.now())
         });
     });
     // The worst case is the step just before a snapshot.
     group.bench_function("jump-at-worst", |bencher| {
         bencher.iter(|| {
-            tape.wind_to_step(0);
-            tape.wind_to_step((random.below(steps / distance) + 1) * distance - 1);
-            black_box(tape.head().run.now())
+            recording.wind_to_step(0);
+            recording.wind_to_step((random.below(steps / distance) + 1) * distance - 1);
+            black_box(recording.head().run.now())
         });
     });
     for second in [30, 180, 330] {
-        tape.wind_to((Instant::ZERO + Span::from_secs(second)).min(end));
-        let head = tape.head().run.clone();
+        recording.wind_to((Instant::ZERO + Span::from_secs(second)).min(end));
+        let head = recording.head().run.clone();
         group.bench_function(format!("clone-at-{second}s"), |bencher| {
             bencher.iter_batched(|| (), |()| head.clone(), BatchSize::SmallInput);
         });

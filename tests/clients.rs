@@ -166,8 +166,8 @@ fn a_group_that_begins_after_the_mirror_has_no_checkpoint_until_the_next_refresh
         seconds_of(&scenario, |what| matches!(what, Observation::MirrorCheckpoint { .. })).first().copied()
     };
     // The mirror starts 20 s before the end of the warm-up, and the task waits 60 s before its first round.
-    let (late, soon) =
-        (first("{replication.factor: 1}"), first("{replication.factor: 1, refresh.groups.interval.seconds: 60}"));
+    let late = first("{replication.factor: 1}");
+    let soon = first("{replication.factor: 1, refresh.groups.interval.seconds: 60}");
     assert!(matches!((late, soon), (Some(640..=650), Some(100..=110))), "{late:?} {soon:?}");
 }
 
@@ -277,7 +277,7 @@ fn a_group_that_resets_to_latest_misses_the_first_records_of_an_added_partition(
 }
 
 #[test]
-fn a_group_goes_on_with_its_other_topics_after_one_is_deleted() {
+fn a_group_continues_with_its_other_topics_after_one_is_deleted() {
     let steps = ["{at: 5s, step: delete-topic, topic: logs}"];
     let scenario = with_topics("{host: app}", "{host: app, group: g, count: 2}", 620, &steps);
     let assigned = seconds_of(&scenario, |what| matches!(what, Observation::Assigned { .. }));

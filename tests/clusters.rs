@@ -27,8 +27,8 @@ fn a_fault_in_one_cluster_does_not_affect_the_other() {
     let finished = run(&two, 1);
     assert_eq!(failures(&finished), Vec::<String>::new());
     let changed = |name: &str| {
-        let judgement = finished.clusters.iter().find(|(cluster, _)| cluster == name);
-        judgement.expect("both are checked").1.coverage.controller_changed
+        let results = finished.clusters.iter().find(|(cluster, _)| cluster == name);
+        results.expect("both are checked").1.coverage.controller_changed
     };
     assert_eq!([changed("west"), changed("east")], [false, true]);
     assert_eq!(finished.judgement.controllers_at_end, 2, "one of each");

@@ -10,14 +10,14 @@ use sim::report::answer::Answer;
 use sim::run::Run;
 
 fn after(strategy: Strategy, disaster: Disaster) -> Figures {
-    let figures = measure(&strategy.scenario(), strategy, &[disaster], &Operator::default(), 1);
-    figures.unwrap_or_else(|error| panic!("{strategy:?}: {error}"))[0]
+    let metrics = measure(&strategy.scenario(), strategy, &[disaster], &Operator::default(), 1);
+    metrics.unwrap_or_else(|error| panic!("{strategy:?}: {error}"))[0]
 }
 
 #[test]
 fn each_strategy_has_its_expected_rto_and_rpo_after_a_site_loss() {
     let [stretch, dual, passive, backup] = Strategy::ALL.map(|strategy| after(strategy, Disaster::SiteDestroyed));
-    let seconds = |figures: &Figures| figures.rto.map(|rto| rto.as_ms() / 1_000);
+    let seconds = |metrics: &Figures| metrics.rto.map(|rto| rto.as_ms() / 1_000);
     // Clients wait `request.timeout.ms` for a response from a dead broker.
     assert_eq!((stretch.lost, stretch.rpo), (0, Span::ZERO));
     assert!(seconds(&stretch).is_some_and(|rto| (10..=40).contains(&rto)), "{stretch:?}");
@@ -44,17 +44,17 @@ fn dr_and_run_agree_on_the_outage_of_a_failover() {
     let (_, answer) = Answer::of_run(Run::new(scenario.clone(), 1, &Schedule::draw(&scenario, 1)));
     let exactly = |seconds| (Span::from_secs(seconds), Span::from_secs(seconds));
     let operator = Operator { detect: exactly(0), decide: exactly(300), returns: exactly(30), ..Operator::default() };
-    let figures = measure(&scenario, Strategy::ActivePassive, &[Disaster::SiteLost], &operator, 1).unwrap()[0];
+    let metrics = measure(&scenario, Strategy::ActivePassive, &[Disaster::SiteLost], &operator, 1).unwrap()[0];
     let outage = answer.impact.write_outage();
     assert_eq!(outage, Span::from_secs(330), "the standby producer starts 30 s after the failover");
-    assert_eq!((figures.rto, figures.write_outage), (Some(outage), outage));
+    assert_eq!((metrics.rto, metrics.write_outage), (Some(outage), outage));
 }
 
 #[test]
 fn a_short_rto_does_not_hide_the_producers_of_an_isolated_site() {
-    let figures = after(Strategy::Stretch, Disaster::Cut(Span::from_secs(120)));
-    assert!(figures.rto.is_some_and(|rto| rto < Span::from_secs(40)), "{figures:?}");
-    assert!(figures.write_outage >= Span::from_secs(119), "{figures:?}");
+    let metrics = after(Strategy::Stretch, Disaster::Cut(Span::from_secs(120)));
+    assert!(metrics.rto.is_some_and(|rto| rto < Span::from_secs(40)), "{metrics:?}");
+    assert!(metrics.write_outage >= Span::from_secs(119), "{metrics:?}");
 }
 
 #[test]
@@ -81,9 +81,9 @@ fn measure_failback(strategy: Strategy, disaster: Disaster) -> WayBack {
         returns: at_once(30),
         ..Operator::default()
     };
-    let figures =
+    let metrics =
         measure(&strategy.scenario(), strategy, &[disaster], &operator, 1).expect("the scenario fits its strategy");
-    figures[0].back.unwrap_or_else(|| panic!("{strategy:?} has no failback: {figures:?}"))
+    metrics[0].back.unwrap_or_else(|| panic!("{strategy:?} has no failback: {metrics:?}"))
 }
 
 #[test]
@@ -110,11 +110,12 @@ fn two_clusters_are_reconciled_by_copying_whole_topics() {
 #[test]
 fn the_last_backup_may_be_older_than_the_run() {
     let backups = |seed| {
-        let (scenario, operator) = (Strategy::Backup.scenario(), Operator::default());
-        let figures = measure(&scenario, Strategy::Backup, &[Disaster::SiteDestroyed], &operator, seed);
-        figures.expect("the scenario fits its strategy")[0]
+        let scenario = Strategy::Backup.scenario();
+        let operator = Operator::default();
+        let metrics = measure(&scenario, Strategy::Backup, &[Disaster::SiteDestroyed], &operator, seed);
+        metrics.expect("the scenario fits its strategy")[0]
     };
-    let oldest = (2..6).map(backups).max_by_key(|figures| figures.rpo).expect("there are some");
+    let oldest = (2..6).map(backups).max_by_key(|metrics| metrics.rpo).expect("there are some");
     // The disaster starts at most 270 s into the run, so a longer RPO means that the backup predates the run.
     assert!(oldest.rpo > Span::from_secs(270) && oldest.lost > 270 * 50, "{oldest:?}");
 }

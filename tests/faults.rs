@@ -75,9 +75,9 @@ fn observe_fault(fault: &str) -> Seen {
             _ => {}
         }
     });
-    let broken: Vec<_> =
+    let violated: Vec<_> =
         finished.judgement.reports.iter().filter(|report| matches!(report.outcome, Outcome::Broken(_))).collect();
-    assert!(broken.is_empty(), "{fault}: {broken:?}");
+    assert!(violated.is_empty(), "{fault}: {violated:?}");
     assert!(seen.begins > 0 && seen.begins == seen.ends, "{fault}: {seen:?}");
     seen
 }
@@ -130,7 +130,8 @@ fn a_coordinator_whose_clock_is_fast_waits_for_members_by_that_clock() {
          - {at: 20s, for: 40s, fault: cut, from: app, to: [k1, k2, k3], direction: both",
         "{host: app, group: readers, options: {session.timeout.ms: 10000}}",
     );
-    let (mut last_contact, mut silent) = (None, None);
+    let mut last_contact = None;
+    let mut silent = None;
     let finished = watch(&scenario, 1, |observed: &Observed| match observed.what {
         Observation::MemberHeard { .. } if silent.is_none() => last_contact = Some(observed.at),
         Observation::MemberRemoved { reason: RemovalReason::SessionTimeout, .. } => {

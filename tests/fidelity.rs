@@ -92,7 +92,8 @@ fn the_zookeeper_server_that_led_in_a_measured_run_leads_in_its_rig() {
         let suite = Suite::read(&line.replace("\"zk_leader0\":4", &format!("\"zk_leader0\":{leader}")));
         let mut rig = suite.cases.values().flatten().next().expect("it is a run").scenario(1).expect("it has a rig");
         (rig.faults, rig.phases.faults, rig.phases.quiet_hold) = (Vec::new(), Span::from_secs(1), Span::from_secs(1));
-        let (deployment, mut leaders) = (rig.deployment(), Vec::new());
+        let deployment = rig.deployment();
+        let mut leaders = Vec::new();
         crate::watch(&rig, 1, |seen| {
             if matches!(seen.what, Observation::ZkRole { role: ZkRole::Leading, .. }) {
                 let host = deployment.processes[usize::from(seen.process.0)].host;

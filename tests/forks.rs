@@ -50,11 +50,13 @@ fn a_fork_for_a_varied_case_is_the_run_from_the_start() {
         profile: Profile::Everything,
         configuration: Configuration::Varied,
     };
-    let worlds = (0..).map(|number| (number, Arc::new(swarm.world(number))));
-    for (number, world) in worlds.filter(|(_, world)| world.workload.bursts.is_some()).take(2) {
-        let prefix = Run::start_up(world.clone(), number);
+    let configurations = (0..).map(|number| (number, Arc::new(swarm.world(number))));
+    for (number, configuration) in
+        configurations.filter(|(_, configuration)| configuration.workload.bursts.is_some()).take(2)
+    {
+        let prefix = Run::start_up(configuration.clone(), number);
         for seed in (number * SEEDS_PER_WORLD..).take(3) {
-            let case = swarm.case_in(world.clone(), seed);
+            let case = swarm.case_in(configuration.clone(), seed);
             let whole = finish(Run::new(case.scenario.clone(), case.seeds, &case.schedule));
             assert_eq!(debug_text(&whole), debug_text(&finish(prefix.fork_for(&case))), "seed {seed}");
             assert!(whole.quiet_since - whole.start <= case.schedule.end() + Span::from_secs(1), "seed {seed}");
@@ -70,7 +72,8 @@ phases: {faults: 20s}
 schedule: {faults: [{at: 5s, for: 10s, fault: pause, process: zk1}]}";
     let scenario = parse(text);
     let run = Run::new(scenario.clone(), 1, &Schedule::draw(&scenario, 1));
-    let (start, mut sent) = (run.start(), [0u32; 20]);
+    let start = run.start();
+    let mut sent = [0u32; 20];
     let mut count = |seen: &Observed| {
         let second = (seen.at >= start).then(|| ((seen.at - start).as_ms() / 1_000) as usize);
         if let (Observation::Send { .. }, Some(sent)) = (&seen.what, second.and_then(|second| sent.get_mut(second))) {
@@ -171,7 +174,8 @@ fn removing_a_process_leaves_the_other_rng_streams_unchanged() {
     let whole = Scenario::clone(&Arc::new(small_cluster()));
     let mut less = whole.clone();
     let gone = less.cluster.kafka.brokers.remove(0);
-    let (whole, less) = (started(&whole), started(&less));
+    let whole = started(&whole);
+    let less = started(&less);
     let gone = format!("broker{}", gone.id);
     assert!(whole.contains_key(&gone) && !less.contains_key(&gone));
     for (name, at) in &less {

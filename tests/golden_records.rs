@@ -11,8 +11,8 @@ use scenarios::schedule::Schedule;
 use scenarios::{Seeds, library};
 
 fn recorded(name: &str) -> Record {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../sim/tests/compat/data/recorded");
-    replay::file::read(&folder.join(name)).unwrap_or_else(|error| panic!("{error}"))
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../sim/tests/compat/data/recorded");
+    replay::file::read(&dir.join(name)).unwrap_or_else(|error| panic!("{error}"))
 }
 
 #[test]
@@ -32,8 +32,8 @@ fn files_of_format_3_open_with_all_that_was_recorded() {
 
 #[test]
 fn every_built_in_scenario_round_trips_through_a_replay_file() {
-    let folder = tempfile::tempdir().expect("a temporary directory can be created");
-    let path = folder.path().join("it.flt");
+    let dir = tempfile::tempdir().expect("a temporary directory can be created");
+    let path = dir.path().join("it.flt");
     for entry in library::list().iter().chain(library::defects()) {
         let scenario = entry.scenario().expect("every scenario of the library is valid");
         let schedule = Schedule::draw(&scenario, 7);

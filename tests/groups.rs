@@ -25,7 +25,9 @@ impl Run {
         // The client library is a field of the entry, not a property.
         let (client, options) = options.strip_prefix("client: ").map_or(("java", options), |client| (client, ""));
         let of = |instance| options.replace("INSTANCE", instance);
-        let (first, third, faults) = (of("a"), of("b"), faults.join(", "));
+        let first = of("a");
+        let third = of("b");
+        let faults = faults.join(", ");
         let scenario = parse(&format!(
             "name: groups
 base: group-protocols
@@ -40,7 +42,8 @@ phases: {{faults: 140s, quiet_hold: 5s}}
 schedule: {{faults: [{faults}]}}
 "
         ));
-        let (start, mut seen) = (Instant::ZERO + scenario.phases.warm_up, Vec::new());
+        let start = Instant::ZERO + scenario.phases.warm_up;
+        let mut seen = Vec::new();
         let finished = watch(&scenario, 1, |observed| seen.extend((observed.at >= start).then(|| observed.clone())));
         assert_eq!(failures(&finished), [""; 0], "{options}");
         Self { start, seen }

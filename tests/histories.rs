@@ -11,11 +11,11 @@ fn check(text: &str) -> CheckResults {
 /// Kafka 3.6.2 after `tests/lab/scenarios/controller-vacancy.yaml`, with a tenth of the records.
 #[test]
 fn a_real_cluster_that_stays_without_a_controller_is_found() {
-    let judgement = check(include_str!("data/histories/no-controller.jsonl"));
-    let broken: Vec<_> =
-        judgement.broken().map(|(invariant, violation)| (invariant, violation.what.as_str())).collect();
-    let [("L-ONE-CONTROLLER", what)] = broken[..] else { panic!("{broken:?}") };
+    let results = check(include_str!("data/histories/no-controller.jsonl"));
+    let violated: Vec<_> =
+        results.broken().map(|(invariant, violation)| (invariant, violation.what.as_str())).collect();
+    let [("L-ONE-CONTROLLER", what)] = violated[..] else { panic!("{violated:?}") };
     assert!(what.contains("/controller names no controller"), "{what}");
-    let held = judgement.reports.iter().filter(|report| report.outcome == Outcome::Held).count();
-    assert!(held >= 12, "clients, partitions and registrations were checked: {:?}", judgement.reports);
+    let held = results.reports.iter().filter(|report| report.outcome == Outcome::Held).count();
+    assert!(held >= 12, "clients, partitions and registrations were checked: {:?}", results.reports);
 }

@@ -149,16 +149,16 @@ fn a_combined_node_stops_and_starts_both_of_its_processes() {
 /// One batch fences both members of an ISR. The batch changes the partition twice, and the second change is an unclean
 /// election.
 #[test]
-fn an_unclean_election_behind_another_change_of_its_batch_is_permitted() {
+fn an_unclean_election_behind_another_change_of_its_batch_is_allowed() {
     let scenario = parse(include_str!("data/fenced-together.yaml"));
-    let mut permitted = 0;
+    let mut allowed = 0;
     for seed in 0..8 {
         let finished = crate::run(&scenario, seed);
         assert_eq!(failures(&finished), Vec::<String>::new(), "seed {seed}");
         let reports = finished.judgement.reports.iter();
-        permitted += reports.filter(|report| report.name == "R-CANDIDATE-COMPLETE" && report.permitted > 0).count();
+        allowed += reports.filter(|report| report.name == "R-CANDIDATE-COMPLETE" && report.permitted > 0).count();
     }
-    assert!(permitted > 0, "no unclean election occurred");
+    assert!(allowed > 0, "no unclean election occurred");
 }
 
 /// A paused broker is fenced without any process starting or stopping, so only the metadata log shows the change.

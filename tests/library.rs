@@ -11,8 +11,8 @@ fn check(name: &str, seeds: std::ops::Range<u64>) {
     for seed in seeds {
         let finished = run(&scenario, seed);
         assert_eq!(failures(&finished), Vec::<String>::new(), "cargo run -p sim -- run {name} --seed {seed}");
-        let judged: u64 = finished.judgement.reports.iter().map(|report| report.judged).sum();
-        assert!(judged > 10_000, "{name} made only {judged} checks: the invariants missed the run");
+        let checks: u64 = finished.judgement.reports.iter().map(|report| report.judged).sum();
+        assert!(checks > 10_000, "{name} made only {checks} checks: the invariants missed the run");
     }
 }
 
@@ -104,23 +104,23 @@ fn a_pod_without_its_volume_replicates_its_data_again() {
 fn a_quorum_with_empty_disks_loses_committed_transactions_and_is_reported() {
     let finished = run(&scenario("pods-without-volumes"), 0);
     assert_eq!(failures(&finished), Vec::<String>::new());
-    let permitted = |name| {
+    let allowed = |name| {
         finished.judgement.reports.iter().find(|report| report.name == name).map(|invariant| invariant.permitted)
     };
-    assert_eq!(permitted("Z-LEADER-COMPLETENESS"), Some(1));
-    assert_eq!(permitted("J-LOST-WRITE"), Some(0), "Kafka's disks are intact, so no record is lost");
+    assert_eq!(allowed("Z-LEADER-COMPLETENESS"), Some(1));
+    assert_eq!(allowed("J-LOST-WRITE"), Some(0), "Kafka's disks are intact, so no record is lost");
 }
 
 #[test]
 fn a_controller_without_its_disk_can_lose_metadata_unless_the_quorum_is_dynamic() {
-    let permitted = |name| {
+    let allowed = |name| {
         let finished = run(&scenario(name), 0);
         assert_eq!(failures(&finished), Vec::<String>::new(), "{name}");
         let reports = finished.judgement.reports;
         reports.iter().find(|report| report.name == "K-LEADER-COMPLETE").map(|invariant| invariant.permitted)
     };
-    assert_eq!(permitted("controllers-without-volumes"), Some(1));
-    assert_eq!(permitted("dynamic-quorum-without-volumes"), Some(0));
+    assert_eq!(allowed("controllers-without-volumes"), Some(1));
+    assert_eq!(allowed("dynamic-quorum-without-volumes"), Some(0));
 }
 
 #[test]

@@ -24,8 +24,11 @@ fn check(name: &str) {
         unmet.then_some((seed, schedule, checkpoints, finished))
     });
     let (seed, schedule, checkpoints, finished) = lossy.expect("one seed of ten loses an acknowledged record");
-    let broken = |report: &InvariantReport| matches!(report.outcome, Outcome::Broken(_));
-    assert!(!finished.judgement.reports.iter().any(broken), "a loss that the configuration allows is not a violation");
+    let violated = |report: &InvariantReport| matches!(report.outcome, Outcome::Broken(_));
+    assert!(
+        !finished.judgement.reports.iter().any(violated),
+        "a loss that the configuration allows is not a violation"
+    );
     let violation = finished.outcome.violation.as_ref().expect("a scenario that permits no loss has failed");
     assert_eq!(violation.law, "expect.permitted_losses");
     let record = Record {

@@ -4,11 +4,10 @@ mod clients;
 mod clusters;
 mod defects;
 mod determinism;
+mod determinism_check;
 mod disasters;
-mod doctor;
 mod faults;
 mod fidelity;
-mod figures;
 mod forks;
 mod golden;
 mod golden_records;
@@ -18,6 +17,7 @@ mod kraft;
 mod library;
 mod links;
 mod losses;
+mod metrics;
 mod mirrors;
 mod monitors;
 mod names;
@@ -29,8 +29,8 @@ mod permanent;
 mod profile;
 mod reported;
 mod runbook_reports;
+mod seek;
 mod shrink;
-mod tape;
 mod tidy;
 mod transaction_reports;
 mod transactions;
@@ -90,10 +90,10 @@ fn watch_seeds(scenario: &Scenario, seeds: Seeds, mut watcher: impl FnMut(&Obser
 
 /// Returns the violations and unmet expectations of a run.
 fn failures(finished: &Finished) -> Vec<String> {
-    let broken = finished.judgement.reports.iter().filter_map(|report| match &report.outcome {
+    let violated = finished.judgement.reports.iter().filter_map(|report| match &report.outcome {
         models::invariants::Outcome::Broken(violation) => Some(violation.to_string()),
         _ => None,
     });
     let unmet = finished.judgement.expectations.iter().filter(|met| !met.met).map(|met| met.what.clone());
-    broken.chain(unmet).collect()
+    violated.chain(unmet).collect()
 }

@@ -23,8 +23,8 @@ fn with(name: &str, changes: &[(&str, &str)]) -> Scenario {
 }
 
 /// Returns the first and last second after the warm-up in which the mirror lagged by more than 1 s.
-fn behind(figures: &MirrorFigures, start: Instant) -> (u64, u64) {
-    let late: Vec<u64> = figures
+fn behind(metrics: &MirrorFigures, start: Instant) -> (u64, u64) {
+    let late: Vec<u64> = metrics
         .lag
         .iter()
         .filter(|(_, lag)| lag.age > Span::from_secs(1))
@@ -37,10 +37,10 @@ fn behind(figures: &MirrorFigures, start: Instant) -> (u64, u64) {
 fn a_mirror_at_its_target_lags_for_the_cut_and_a_few_seconds_more() {
     let finished = run(&scenario("mirror-wan-cut"), 0);
     assert_eq!(failures(&finished), Vec::<String>::new());
-    let figures = mirror(&finished);
-    assert_eq!((figures.duplicates, figures.missing), (0, 0));
+    let metrics = mirror(&finished);
+    assert_eq!((metrics.duplicates, metrics.missing), (0, 0));
     // Measured: 1.2 to 6.8 s to resume, and 2.4 s more for the backlog.
-    let (first, last) = behind(figures, finished.start);
+    let (first, last) = behind(metrics, finished.start);
     assert!((30..=33).contains(&first) && (90..=100).contains(&last), "behind from {first} s to {last} s");
 }
 
@@ -91,9 +91,9 @@ fn a_killed_worker_duplicates_records_since_its_last_offset_flush() {
     let (first, second) = begins.split_at(11);
     assert!(first.iter().all(Option::is_none) && second.iter().all(Option::is_some), "{begins:?}");
     // Up to 60 s (the offset flush interval) of records are duplicated, at 200 records/s.
-    let figures = mirror(&finished);
-    assert!((1..=12_200).contains(&figures.duplicates), "{figures:?}");
-    assert_eq!(figures.missing, 0);
+    let metrics = mirror(&finished);
+    assert!((1..=12_200).contains(&metrics.duplicates), "{metrics:?}");
+    assert_eq!(metrics.missing, 0);
 }
 
 #[test]
@@ -109,10 +109,10 @@ fn a_worker_that_stops_gracefully_causes_no_duplicates() {
 fn a_random_seed_finds_a_group_that_skips_records_on_failover() {
     let scenario = scenario("mirror-restart-then-source-lost");
     let shown = scenario.demonstrates.as_ref().unwrap();
-    let broken =
+    let violated =
         |seed: &u64| failures(&run(&scenario, *seed)).iter().any(|error_message| error_message.contains(&shown.law));
     assert!(
-        (0..u64::from(shown.within)).any(|seed| broken(&seed)),
+        (0..u64::from(shown.within)).any(|seed| violated(&seed)),
         "no seed below {} violates the invariant",
         shown.within
     );
@@ -178,14 +178,18 @@ fn two_mirrors_with_identity_policy_form_a_loop() {
     let workers = vec![scenario.seen_from(there.from).workload.admin];
     scenario.mirrors.push(Mirror { from: there.to, to: there.from, workers, ..there });
     let round = failures(&run(&scenario, 0));
-    assert!(round.iter().any(|broken| broken.contains("M-NO-LOOP") && broken.contains("mirrored back")), "{round:?}");
+    assert!(
+        round.iter().any(|violated| violated.contains("M-NO-LOOP") && violated.contains("mirrored back")),
+        "{round:?}"
+    );
 }
 
 #[test]
 fn checkpoints_may_fall_behind_while_the_offset_syncs_are_unavailable() {
     let text = include_str!("data/stale-offset-syncs.yaml");
     let scenario = parse(text);
-    let (mut last_read, mut longest_gap) = (Instant::ZERO + scenario.phases.warm_up, Span::ZERO);
+    let mut last_read = Instant::ZERO + scenario.phases.warm_up;
+    let mut longest_gap = Span::ZERO;
     let follow = |seen: &Observed| {
         if matches!(&seen.what, Observation::Poll { partition, .. } if partition.topic.is_offset_syncs()) {
             longest_gap = longest_gap.max(seen.at.since(last_read));

@@ -98,14 +98,14 @@ schedule:
 #[test]
 fn an_isr_write_from_stale_metadata_is_reported_but_allowed() {
     let scenario = parse(STALE_LEADER);
-    let mut permitted = 0;
+    let mut allowed = 0;
     for seed in 0..4 {
         let finished = run(&scenario, seed);
         assert_eq!(failures(&finished), Vec::<String>::new(), "seed {seed}");
         let reports = finished.judgement.reports.iter().filter(|report| report.name == "R-NO-FENCED-IN-ISR");
-        permitted += reports.map(|report| report.permitted).sum::<u64>();
+        allowed += reports.map(|report| report.permitted).sum::<u64>();
     }
-    assert!(permitted > 0, "no leader added broker 3 back before it had registered");
+    assert!(allowed > 0, "no leader added broker 3 back before it had registered");
 }
 
 #[test]

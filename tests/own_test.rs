@@ -36,9 +36,9 @@ fn records_and_observations_keep_their_names() {
 #[test]
 fn a_check_runs_every_seed_and_saves_the_lowest_failing_one() {
     faultline::check("three-zookeepers-2-1").seeds(0..3).assert_lawful();
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let failure =
-        faultline::check("no-min-isr").seeds(4..7).leaves_in(folder.path()).run().unwrap().expect("the scenario fails");
+        faultline::check("no-min-isr").seeds(4..7).leaves_in(dir.path()).run().unwrap().expect("the scenario fails");
     assert_eq!((failure.seed, failure.law.as_str()), (4, "R-ACK-RULE"));
     let record = replay::file::read(failure.replay.as_ref().unwrap()).unwrap();
     assert_eq!(record.outcome.violation.map(|broken| broken.law), Some("R-ACK-RULE".to_owned()));

@@ -106,7 +106,7 @@ fn forever_is_refused_where_it_has_no_meaning() {
 }
 
 #[test]
-fn an_export_says_that_it_rolls_a_permanent_fault_back() {
+fn an_export_reports_that_it_rolls_a_permanent_fault_back() {
     let scenario = with_fault("three-zones", "fault: flap, between: [zone-a, zone-b], down: 5s, up: 5s");
     let exported = export::write(Target::Shell, &scenario, &Schedule::draw(&scenario, 0), &Options::default());
     assert!(exported.notes.iter().any(|note| note.why.contains("rolls it back at 30s")), "{:?}", exported.notes);

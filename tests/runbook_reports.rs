@@ -127,7 +127,8 @@ fn a_step_that_times_out_degrades_the_run_and_has_a_cause() {
     assert!(ran.cause_with_fix(CauseId::StepFailed).text.ends_with("broker3, a replica of topic-1-0, was killed."));
     ran.assert_prints(&["step f2 (delete orders) was skipped"]);
     let summary = ran.json("summary");
-    let (waited, skipped) = (&summary["steps"][0], &summary["steps"][1]);
+    let waited = &summary["steps"][0];
+    let skipped = &summary["steps"][1];
     assert_eq!((&summary["failed_steps"], &waited["outcome"]), (&2.into(), &"timed_out".into()));
     assert_eq!((&skipped["planned"], &skipped["start"]), (&waited["start"], &Value::Null));
     assert!(ran.json("write_stall")["partition_name"].is_string());

@@ -23,8 +23,8 @@ fn with_defect(defect: Defect) -> Scenario {
 /// Returns the first seed that has at least three faults and violates an invariant.
 fn failure(scenario: &Scenario) -> (u64, RecordedViolation) {
     let rich = |seed: &u64| Schedule::draw(scenario, *seed).faults.len() >= 3;
-    let broken = |seed| Some((seed, run(scenario, seed).outcome.violation?));
-    (0..60).filter(rich).find_map(broken).expect("one of the seeds violates an invariant")
+    let violation = |seed| Some((seed, run(scenario, seed).outcome.violation?));
+    (0..60).filter(rich).find_map(violation).expect("one of the seeds violates an invariant")
 }
 
 fn shrink_seed(scenario: &Scenario, seed: u64, invariant: &str, jobs: usize) -> Shrunk {
@@ -36,14 +36,15 @@ fn shrink_seed(scenario: &Scenario, seed: u64, invariant: &str, jobs: usize) -> 
 }
 
 fn invariant_of(scenario: &Scenario, seed: u64) -> Option<String> {
-    run(scenario, seed).outcome.violation.map(|broken| broken.law)
+    run(scenario, seed).outcome.violation.map(|violation| violation.law)
 }
 
 /// Adds an unrelated client, which has its own RNG streams.
 fn with_bystander(scenario: &Scenario) -> Scenario {
     let mut scenario = scenario.clone();
     let servers = scenario.cluster.zookeeper.servers.iter().map(|server| server.sid).collect();
-    let (session_timeout, pause) = (Span::from_secs(20), Span::from_secs(7_200));
+    let session_timeout = Span::from_secs(20);
+    let pause = Span::from_secs(7_200);
     let config = SessionConfig { servers, shuffle: true, session_timeout, pause };
     let host = scenario.workload.admin;
     scenario.workload.sessions.push(ClientGroup::new(host, 1, config));
@@ -53,24 +54,24 @@ fn with_bystander(scenario: &Scenario) -> Scenario {
 /// Shrinks a failure, checks every guarantee about the result, and returns it.
 fn check(defect: Defect, max_faults: usize) -> Shrunk {
     let whole = with_defect(defect);
-    let (seed, broken) = failure(&whole);
-    let shrunk = shrink_seed(&whole, seed, &broken.law, 2);
+    let (seed, violation) = failure(&whole);
+    let shrunk = shrink_seed(&whole, seed, &violation.law, 2);
     let small = &shrunk.case.scenario;
-    let context = format!("{defect}, seed {seed}, {}:\n{}", broken.law, small.to_yaml());
+    let context = format!("{defect}, seed {seed}, {}:\n{}", violation.law, small.to_yaml());
     assert!(!shrunk.cut && shrunk.minimal.is_some(), "{context}");
     assert!(small.faults.len() <= max_faults, "{context}");
     assert!(small.topology.hosts.len() < whole.topology.hosts.len(), "{context}");
     let read = parse(&small.to_yaml());
-    assert_eq!(invariant_of(&read, seed).as_ref(), Some(&broken.law), "{context}");
+    assert_eq!(invariant_of(&read, seed).as_ref(), Some(&violation.law), "{context}");
     assert!(shrunk.robustness.is_some_and(|robustness| robustness.stands), "{context}");
     assert_eq!(
         invariant_of(&with_bystander(small), seed).as_ref(),
-        Some(&broken.law),
+        Some(&violation.law),
         "with an extra client: {context}"
     );
     let robustly = |scenario: &Scenario| {
         let copies = std::iter::once(scenario.clone()).chain(replay::shrink::disturbed(scenario));
-        copies.into_iter().all(|scenario| invariant_of(&scenario, seed).as_ref() == Some(&broken.law))
+        copies.into_iter().all(|scenario| invariant_of(&scenario, seed).as_ref() == Some(&violation.law))
     };
     for index in 0..small.faults.len() {
         let mut fewer = small.clone();

@@ -52,7 +52,8 @@ fn run_with(transactions: &str, schedule: &str) -> Ran {
 #[test]
 fn intended_aborts_long_commit_intervals_and_write_cycles_are_no_degradation() {
     let ran = run_with("{commit_interval: 5s}", "");
-    let (answer, impact) = (&ran.report.answer, &ran.report.answer.impact);
+    let answer = &ran.report.answer;
+    let impact = &ran.report.answer.impact;
     assert_eq!(answer.status, Status::Pass, "{}", ran.text());
     let counts = impact.transactions.total().unwrap();
     assert!(counts.committed > 50 && counts.aborted_on_purpose > 5 && counts.uncommitted_records > 0, "{counts:?}");

@@ -15,7 +15,8 @@ struct Events(Vec<(u64, TxnEvent)>);
 
 impl Events {
     fn of(scenario: &Scenario) -> Self {
-        let (start, mut events) = (Instant::ZERO + scenario.phases.warm_up, Vec::new());
+        let start = Instant::ZERO + scenario.phases.warm_up;
+        let mut events = Vec::new();
         let finished = watch(scenario, 1, |seen: &Observed| match &seen.what {
             Observation::Transaction { event } if seen.at >= start => {
                 events.push(((seen.at - start).as_ms() / 1_000, TxnEvent::clone(event)));

@@ -49,8 +49,8 @@ fn check(scenario: &Scenario, seen: &[Observed], ended: Instant) -> CheckResults
     run_checker.finish(ended, false)
 }
 
-fn count(judgement: &CheckResults, is: fn(&Outcome) -> bool) -> usize {
-    judgement.reports.iter().filter(|report| is(&report.outcome)).count()
+fn count(results: &CheckResults, is: fn(&Outcome) -> bool) -> usize {
+    results.reports.iter().filter(|report| is(&report.outcome)).count()
 }
 
 #[test]
@@ -77,6 +77,6 @@ fn missing_observations_are_not_violations_and_a_loss_is_found() {
         }
     }
     seen.splice(answer + 1..answer + 1, lost);
-    let broken: Vec<_> = check(&scenario, &seen, ended).broken().map(|(name, _)| name).collect();
-    assert!(broken.contains(&"J-LOST-WRITE"), "{broken:?}");
+    let violated: Vec<_> = check(&scenario, &seen, ended).broken().map(|(name, _)| name).collect();
+    assert!(violated.contains(&"J-LOST-WRITE"), "{violated:?}");
 }

@@ -135,7 +135,8 @@ type Ctx<'a> = Context<'a, Message, Timer>;
 impl Participant {
     fn new(id: u16, transport: Transport, plan: Plan) -> Self {
         let dialled = vec![None; usize::from(NODES)];
-        let (opening, answered) = (Vec::new(), Vec::new());
+        let opening = Vec::new();
+        let answered = Vec::new();
         Self {
             id,
             transport,
@@ -342,7 +343,9 @@ impl Tally {
     }
 
     fn outcome(&self) -> Outcome {
-        let (delivered, committed, fingerprint) = (self.delivered, self.committed, self.trace.value());
+        let delivered = self.delivered;
+        let committed = self.committed;
+        let fingerprint = self.trace.value();
         Outcome { delivered, committed, queued: None, fingerprint }
     }
 }

@@ -129,7 +129,8 @@ pub fn run(seed: u64, plan: Plan) -> Outcome {
         names.iter().map(|name| SocketAddr::new(sim.lookup(name.as_str()), PORT.0)).collect();
     let tally = Rc::new(RefCell::new(Tally::default()));
     for (id, name) in (0..=CLIENT).zip(&names) {
-        let (addresses, tally) = (addresses.clone(), tally.clone());
+        let addresses = addresses.clone();
+        let tally = tally.clone();
         sim.host(name.as_str(), move || Participant::run(id, plan, addresses.clone(), tally.clone()));
     }
     for (a, b) in pairs(|a, b| is_far(a) == is_far(b)) {

@@ -213,7 +213,8 @@ fn the_schema_knows_the_fields_that_the_reader_knows() {
     let schema = scenarios::schema::schema();
     let (mut compared, mut different) = (0, Vec::new());
     for text in [WORDS, GUESTS, TRANSACTIONS, library::find("mirror-wan-cut").unwrap().text] {
-        let (file, lines) = (tree(text), text.lines().collect::<Vec<_>>());
+        let file = tree(text);
+        let lines = text.lines().collect::<Vec<_>>();
         let mut all = Vec::new();
         maps(&file, &[], &mut all);
         all.sort();
@@ -251,7 +252,7 @@ fn workflows_of_chaos_mesh_are_valid() {
     let schema = serde_json::from_str(include_str!("data/chaos-mesh-workflow.schema.json")).expect("it is JSON");
     let validator = validator(&schema);
     let stretch = library::find("stretch-cluster").unwrap().scenario().unwrap();
-    let drawn = Scenario { faults: Vec::new(), chaos: Some(ChaosProfile::default()), ..stretch };
+    let generated = Scenario { faults: Vec::new(), chaos: Some(ChaosProfile::default()), ..stretch };
     let all_words = Scenario::parse("words", WORDS).expect("it is valid");
     let pods = |host: &str| Some((host.to_owned(), Pods::parse("2026/app=7")?));
     let labelled =
@@ -260,9 +261,9 @@ fn workflows_of_chaos_mesh_are_valid() {
     // Include names that look like numbers, and one with no character that Kubernetes accepts.
     let named = [("stretch", &Options::default()), ("2026", &labelled), ("\u{3b1}", &numbered)];
     let named = named.map(|(name, options)| (Scenario { name: name.to_owned(), ..all_words.clone() }, 0, options));
-    let drawn = (0..3).map(|seed| (drawn.clone(), seed, &labelled));
+    let generated = (0..3).map(|seed| (generated.clone(), seed, &labelled));
     let mut all = String::new();
-    for (scenario, seed, options) in named.into_iter().chain(drawn) {
+    for (scenario, seed, options) in named.into_iter().chain(generated) {
         let text = export::write(Target::ChaosMesh, &scenario, &Schedule::draw(&scenario, seed), options).text;
         assert_eq!(errors_by(&validator, &text), Vec::<String>::new(), "{text}");
         all += &text;

@@ -15,7 +15,7 @@ use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
-use crate::common::{assert_contains, errors, folder, skipped, text};
+use crate::common::{assert_contains, errors, skipped, test_dir, text};
 
 /// Seconds that a host waits for a heartbeat before it rolls back. Heartbeats are sent every 3 s.
 const LEASE: u64 = 8;
@@ -38,7 +38,7 @@ fn succeeds(command: &str) -> bool {
 struct Lab {
     /// Prefix of the host names, unique to each test.
     name: String,
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
 }
 
 impl Lab {
@@ -51,7 +51,7 @@ impl Lab {
             return None;
         }
         let name = format!("fl{name}{}", std::process::id() % 100_000);
-        let lab = Self { name: name.clone(), folder: folder() };
+        let lab = Self { name: name.clone(), dir: test_dir() };
         let wire = format!(
             "ip netns add {name}a && ip netns add {name}b && ip -n {name}a link add eth0 type veth peer name eth0 netns {name}b && \
              ip -n {name}a addr add 10.77.0.1/24 dev eth0 && ip -n {name}b addr add 10.77.0.2/24 dev eth0 && \
@@ -75,11 +75,11 @@ impl Lab {
     }
 
     fn write(&self, file: &str, text: &str) {
-        std::fs::write(self.folder.path().join(file), text).expect("the file can be written");
+        std::fs::write(self.dir.path().join(file), text).expect("the file can be written");
     }
 
     fn path(&self) -> &Path {
-        self.folder.path()
+        self.dir.path()
     }
 
     fn start(&self) -> (Child, BufReader<ChildStdout>) {
@@ -160,9 +160,9 @@ fn a_host_rolls_back_when_the_bridge_is_killed() {
     assert_eq!((again.status.code(), lab.left()), (Some(0), String::new()), "{again:?}");
 }
 
-/// Returns the process ids of the shells that run scripts from `folder`, taken from the scripts' names.
-fn shells(folder: &str) -> Vec<String> {
-    let files = std::fs::read_dir(folder).expect("the host has a state directory");
+/// Returns the process ids of the shells that run scripts from `dir`, taken from the scripts' names.
+fn shells(dir: &str) -> Vec<String> {
+    let files = std::fs::read_dir(dir).expect("the host has a state directory");
     let id = |name: String| name.strip_prefix("sent.").map(str::to_owned);
     files.filter_map(|file| id(file.ok()?.file_name().into_string().ok()?)).collect()
 }

@@ -16,7 +16,7 @@ mod common;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::common::{errors, folder, text};
+use crate::common::{errors, test_dir, text};
 
 /// The exit status and output of a program.
 struct ProcessOutput {
@@ -35,7 +35,7 @@ struct Directory(tempfile::TempDir);
 
 impl Directory {
     fn new() -> Self {
-        let directory = Self(folder());
+        let directory = Self(test_dir());
         std::fs::create_dir(directory.path("bin")).expect("it is writable");
         directory
     }

@@ -25,14 +25,14 @@ use sim::kernel::Observer;
 use sim::run::{Finished, Run, Simulator};
 
 use crate::common::{
-    all_output, assert_exit, assert_refused, command, folder, parse_lines, sim, sim_line, text, write,
+    all_output, assert_exit, assert_refused, command, parse_lines, sim, sim_line, test_dir, text, write,
 };
 
 /// Flags for a campaign of a second or two: short fault phases and little traffic.
 const SMALL: &[&str] = &["--duration", "10s", "--partitions", "2", "--rate", "20"];
 
-fn fuzz(folder: &Path, args: &[&str]) -> Output {
-    sim(folder, &[&["fuzz"], args, SMALL].concat())
+fn fuzz(dir: &Path, args: &[&str]) -> Output {
+    sim(dir, &[&["fuzz"], args, SMALL].concat())
 }
 
 /// Returns the result lines of a campaign, by seed.
@@ -47,22 +47,22 @@ fn results(out: &Path) -> BTreeMap<u64, String> {
 
 #[test]
 fn results_depend_on_the_seed_alone() {
-    let folder = folder();
-    let at = |name: &str| folder.path().join(name);
-    assert_exit(&fuzz(folder.path(), &["--seeds", "0..20", "--jobs", "1", "--out", "whole"]), 0);
+    let dir = test_dir();
+    let at = |name: &str| dir.path().join(name);
+    assert_exit(&fuzz(dir.path(), &["--seeds", "0..20", "--jobs", "1", "--out", "whole"]), 0);
     let whole = results(&at("whole"));
     assert_eq!(whole.keys().copied().collect::<Vec<_>>(), (0..20).collect::<Vec<_>>());
     let fingerprints: std::collections::BTreeSet<&String> = whole.values().collect();
     assert_eq!(fingerprints.len(), 20, "seeds differ");
 
-    fuzz(folder.path(), &["--seeds", "0..20", "--jobs", "2", "--out", "jobs"]);
+    fuzz(dir.path(), &["--seeds", "0..20", "--jobs", "2", "--out", "jobs"]);
     assert_eq!(results(&at("jobs")), whole);
-    fuzz(folder.path(), &["--seeds", "17..18", "--out", "alone"]);
+    fuzz(dir.path(), &["--seeds", "17..18", "--out", "alone"]);
     assert_eq!(results(&at("alone")), BTreeMap::from([(17, whole[&17].clone())]));
     let mut union = BTreeMap::new();
     for part in ["1/2", "2/2"] {
         let name = part.replace('/', "of");
-        fuzz(folder.path(), &["--seeds", "0..20", "--shard", part, "--out", &name]);
+        fuzz(dir.path(), &["--seeds", "0..20", "--shard", part, "--out", &name]);
         let part = results(&at(&name));
         assert!((1..20).contains(&part.len()));
         union.extend(part);
@@ -72,17 +72,17 @@ fn results_depend_on_the_seed_alone() {
 
 #[test]
 fn a_killed_campaign_resumes_and_has_the_same_results() {
-    let folder = folder();
+    let dir = test_dir();
     let args = ["--seeds", "0..20", "--defect", "no-min-isr", "--profile", "disk", "--out", "out"];
-    let first = all_output(&fuzz(folder.path(), &args));
-    let out = folder.path().join("out");
+    let first = all_output(&fuzz(dir.path(), &args));
+    let out = dir.path().join("out");
     let whole = results(&out);
     // Truncate the file as a kill in the middle of a write would.
     let text_then = fs::read_to_string(out.join("results.jsonl")).unwrap();
     let lines: Vec<&str> = text_then.lines().collect();
     let torn = format!("{}\n{}", lines[..7].join("\n"), &lines[7][..lines[7].len() / 2]);
     fs::write(out.join("results.jsonl"), torn).unwrap();
-    let again = all_output(&fuzz(folder.path(), &args));
+    let again = all_output(&fuzz(dir.path(), &args));
     assert_eq!(results(&out), whole);
     let last = |text: &str| text.lines().find(|line| line.starts_with("campaign fingerprint")).map(str::to_owned);
     assert!(last(&first).is_some(), "{first}");
@@ -92,10 +92,9 @@ fn a_killed_campaign_resumes_and_has_the_same_results() {
         assert!(out.join(name.replay.expect("a failure has a replay file")).exists());
     }
     // Nothing is left to do.
-    assert!(!all_output(&fuzz(folder.path(), &args)).contains("run now"));
+    assert!(!all_output(&fuzz(dir.path(), &args)).contains("run now"));
 
-    let other =
-        fuzz(folder.path(), &["--seeds", "0..21", "--defect", "no-min-isr", "--profile", "wan", "--out", "out"]);
+    let other = fuzz(dir.path(), &["--seeds", "0..21", "--defect", "no-min-isr", "--profile", "wan", "--out", "out"]);
     assert_eq!(other.status.code(), Some(2));
     assert!(
         all_output(&other).contains("profile: was disk, now wan; seeds: was 0..20, now 0..21"),
@@ -103,37 +102,38 @@ fn a_killed_campaign_resumes_and_has_the_same_results() {
         all_output(&other)
     );
     fs::write(out.join("results.jsonl"), "{\"seed\":1}\n").unwrap();
-    let damaged = fuzz(folder.path(), &args);
+    let damaged = fuzz(dir.path(), &args);
     assert_eq!(damaged.status.code(), Some(2));
     assert!(all_output(&damaged).contains("results.jsonl:1: invalid case result"), "{}", all_output(&damaged));
 }
 
 #[test]
 fn a_defect_is_found_grouped_and_its_replay_verifies() {
-    let folder = folder();
+    let dir = test_dir();
     let args = ["--seeds", "0..60", "--defect", "R17a", "--out", "out"];
     let reports = ["--json", "summary.json", "--junit", "junit.xml", "--annotate", "github", "--duration", "60s"];
-    let found = sim(folder.path(), &[&["fuzz"][..], &args, &reports, &["--partitions", "2", "--rate", "20"]].concat());
+    let found = sim(dir.path(), &[&["fuzz"][..], &args, &reports, &["--partitions", "2", "--rate", "20"]].concat());
     let report_text = all_output(&found);
     assert_eq!(found.status.code(), Some(1), "{report_text}");
     let summary: serde_json::Value =
-        serde_json::from_str(&fs::read_to_string(folder.path().join("summary.json")).unwrap()).expect("JSON");
+        serde_json::from_str(&fs::read_to_string(dir.path().join("summary.json")).unwrap()).expect("JSON");
     let groups = summary["groups"].as_array().expect("groups");
     assert!(!groups.is_empty());
     assert_eq!(groups.iter().map(|group| group["schedules"].as_u64().unwrap()).sum::<u64>(), summary["failures"]);
     for group in groups {
-        let (invariant, seed) = (group["law"].as_str().unwrap(), group["smallest_seed"].as_u64().unwrap());
+        let invariant = group["law"].as_str().unwrap();
+        let seed = group["smallest_seed"].as_u64().unwrap();
         assert!(report_text.contains(&format!("::error title={invariant} (seed {seed})::")), "{report_text}");
         assert!(report_text.contains(&format!(" --seeds {seed}..{}", seed + 1)), "{report_text}");
         let file = format!("out/{}", group["replay"].as_str().unwrap());
-        let replay = sim(folder.path(), &["replay", &file]);
+        let replay = sim(dir.path(), &["replay", &file]);
         assert!(
             all_output(&replay).contains("the same run")
                 && all_output(&replay).contains(&format!("FAIL  {invariant} violated"))
         );
         assert_eq!(replay.status.code(), Some(1));
     }
-    let junit = fs::read_to_string(folder.path().join("junit.xml")).unwrap();
+    let junit = fs::read_to_string(dir.path().join("junit.xml")).unwrap();
     let failures = summary["failures"].as_u64().unwrap();
     let suite = junit.lines().find(|line| line.contains("<testsuite ")).expect("a suite");
     for count in ["tests=\"60\"".to_owned(), format!("failures=\"{failures}\""), "errors=\"0\"".to_owned()] {
@@ -143,22 +143,22 @@ fn a_defect_is_found_grouped_and_its_replay_verifies() {
 
 #[test]
 fn a_case_can_be_printed_and_run_alone() {
-    let folder = folder();
-    fuzz(folder.path(), &["--seeds", "11..12", "--out", "out"]);
-    let result: CaseResult = serde_json::from_str(&results(&folder.path().join("out"))[&11]).unwrap();
-    let shown = fuzz(folder.path(), &["--seeds", "11..12", "--show"]);
-    write(folder.path(), "case.yaml", &shown.stdout);
-    let run = sim_line(folder.path(), "run case.yaml --seed 11 --start-up-seed 1");
+    let dir = test_dir();
+    fuzz(dir.path(), &["--seeds", "11..12", "--out", "out"]);
+    let result: CaseResult = serde_json::from_str(&results(&dir.path().join("out"))[&11]).unwrap();
+    let shown = fuzz(dir.path(), &["--seeds", "11..12", "--show"]);
+    write(dir.path(), "case.yaml", &shown.stdout);
+    let run = sim_line(dir.path(), "run case.yaml --seed 11 --start-up-seed 1");
     // The warm-up that a campaign shares among seeds is identical to that of a single run.
     assert!(all_output(&run).contains(&format!("fingerprint {:016x}", result.fingerprint)), "{}", all_output(&run));
 }
 
 #[test]
 fn guided_search_depends_neither_on_jobs_nor_on_kills() {
-    let folder = folder();
-    let at = |name: &str| folder.path().join(name);
+    let dir = test_dir();
+    let at = |name: &str| dir.path().join(name);
     let args = ["--seeds", "0..40", "--strategy", "guided", "--out"];
-    let run = |jobs: &str, out: &str| fuzz(folder.path(), &[&args[..], &[out, "--jobs", jobs]].concat());
+    let run = |jobs: &str, out: &str| fuzz(dir.path(), &[&args[..], &[out, "--jobs", jobs]].concat());
     assert_exit(&run("1", "one"), 0);
     let whole = results(&at("one"));
     assert_eq!(whole.len(), 40);
@@ -177,17 +177,17 @@ fn guided_search_depends_neither_on_jobs_nor_on_kills() {
     assert_eq!(results(&at("killed")), whole);
     assert_eq!(corpus("one"), corpus("killed"));
     // Newly generated cases are the same as in a random search.
-    fuzz(folder.path(), &["--seeds", "0..1", "--out", "random"]);
+    fuzz(dir.path(), &["--seeds", "0..1", "--out", "random"]);
     assert_eq!(results(&at("random"))[&0], whole[&0]);
     let kept = fs::read_dir(at("one").join("corpus")).unwrap().count();
     assert!(kept > 10, "{kept} schedules");
     let some = fs::read_dir(at("one").join("corpus")).unwrap().next().unwrap().unwrap().path();
-    assert_exit(&command(folder.path()).args(["scenarios", "check"]).arg(some).output().unwrap(), 0);
+    assert_exit(&command(dir.path()).args(["scenarios", "check"]).arg(some).output().unwrap(), 0);
 }
 
 #[test]
 fn bad_options_are_named_with_what_would_be_valid() {
-    let folder = folder();
+    let dir = test_dir();
     let table: &[(&[&str], &str)] = &[
         (&["--profile", "disc"], "did you mean `disk`?"),
         (&["--shard", "3/2"], "expected I/N with 1 <= I <= N"),
@@ -200,9 +200,9 @@ fn bad_options_are_named_with_what_would_be_valid() {
         (&["--out", "file"], "file"),
         (&["--strategy", "clever"], "random, guided"),
     ];
-    write(folder.path(), "file", "");
+    write(dir.path(), "file", "");
     for (args, expected) in table {
-        assert_refused(&fuzz(folder.path(), args), expected);
+        assert_refused(&fuzz(dir.path(), args), expected);
     }
 }
 
@@ -310,27 +310,27 @@ fn a_panic_is_a_replayable_failure_and_the_campaign_continues() {
         let Ok(verdict) = player::replay(record, &Guarded(Simulator));
         assert!(matches!(verdict, Verdict::Diverged(_)), "{verdict:?}");
         // A panic shrinks like any other failure. This one needs no fault.
-        let broken = record.outcome.violation.as_ref().expect("a panic is a violation");
-        let target = Target { law: PANIC.to_owned(), signature: Some(broken.signature()), seeds: record.seeds };
+        let violation = record.outcome.violation.as_ref().expect("a panic is a violation");
+        let target = Target { law: PANIC.to_owned(), signature: Some(violation.signature()), seeds: record.seeds };
         let budget = Budget { runs: Some(200), over: &|| false, jobs: 2 };
         let shrunk = shrink(&replay::shrink::Case::from(&**record), &target, &Guarded(PanickingRunner), &budget, &());
         let shrunk = shrunk.expect("it still panics");
         assert!(!record.schedule.faults.is_empty() && shrunk.case.scenario.faults.is_empty(), "{shrunk:?}");
-        assert_eq!((&*shrunk.broken.law, shrunk.broken.signature()), (PANIC, broken.signature()));
+        assert_eq!((&*shrunk.broken.law, shrunk.broken.signature()), (PANIC, violation.signature()));
     }
 }
 
 #[test]
 fn a_hunt_counts_only_the_failures_that_its_bug_causes() {
-    let folder = folder();
+    let dir = test_dir();
     let fixed = ["--within", "16", "--at-least", "16", "--shrink", "0s"];
-    let hunt = |args: &[&str]| sim(folder.path(), &[&["defects", "hunt"], args, &fixed].concat());
+    let hunt = |args: &[&str]| sim(dir.path(), &[&["defects", "hunt"], args, &fixed].concat());
     assert_exit(&hunt(&["no-min-isr"]), 0);
     // The same failures, while hunting an unrelated bug.
     let scenario = library::find("stretch-cluster").expect("it is the default").scenario();
     let mut scenario = scenario.unwrap_or_else(|errors| panic!("{errors:?}"));
     scenario.cluster.kafka.defects = scenario.cluster.kafka.defects.with(models::defect::Defect::NoMinIsr);
-    write(folder.path(), "both.yaml", scenario.to_yaml());
+    write(dir.path(), "both.yaml", scenario.to_yaml());
     let other = hunt(&["late-update-metadata", "--scenario", "both.yaml", "--partitions", "10", "--topics", "1"]);
     assert_exit(&other, 1);
     assert!(all_output(&other).contains("more also failed without the bug"), "{}", all_output(&other));
@@ -347,8 +347,8 @@ fn a_hunt_counts_only_the_failures_that_its_bug_causes() {
 
 #[test]
 fn the_load_is_varied_unless_the_user_sets_it() {
-    let folder = folder();
-    let shown = |options: &str| all_output(&sim_line(folder.path(), &format!("fuzz --seeds 9..10 --show{options}")));
+    let dir = test_dir();
+    let shown = |options: &str| all_output(&sim_line(dir.path(), &format!("fuzz --seeds 9..10 --show{options}")));
     let varied = shown("");
     assert!(varied.contains("bursts:") && !varied.contains("\n  records_per_second: 100\n"), "{varied}");
     for (options, rate) in [(" --steady", 100), (" --rate 70", 70), (" --partitions 4", 100)] {
@@ -360,30 +360,31 @@ fn the_load_is_varied_unless_the_user_sets_it() {
 
 #[test]
 fn a_varied_failure_repeats_from_its_scenario_and_its_replay_file() {
-    let folder = folder();
-    assert_exit(&sim_line(folder.path(), "fuzz --seeds 24..32 --defect no-min-isr --out out --json out.json"), 1);
-    let json: serde_json::Value = serde_json::from_slice(&fs::read(folder.path().join("out.json")).unwrap()).unwrap();
+    let dir = test_dir();
+    assert_exit(&sim_line(dir.path(), "fuzz --seeds 24..32 --defect no-min-isr --out out --json out.json"), 1);
+    let json: serde_json::Value = serde_json::from_slice(&fs::read(dir.path().join("out.json")).unwrap()).unwrap();
     assert_eq!((json["configuration"].as_str(), json["load"].as_str()), (Some("drawn"), Some("varied")));
-    let (seed, what) = (&json["groups"][0]["smallest_seed"], json["groups"][0]["what"].as_str().unwrap());
+    let seed = &json["groups"][0]["smallest_seed"];
+    let what = json["groups"][0]["what"].as_str().unwrap();
     let seed = seed.as_u64().unwrap();
-    let replayed = all_output(&sim_line(folder.path(), &format!("replay out/failures/{seed}.flt --format json")));
+    let replayed = all_output(&sim_line(dir.path(), &format!("replay out/failures/{seed}.flt --format json")));
     assert!(replayed.contains(r#""same":true"#), "{replayed}");
-    let shown = sim_line(folder.path(), &format!("fuzz --seeds {seed}..{} --defect no-min-isr --show", seed + 1));
-    write(folder.path(), "case.yaml", &shown.stdout);
+    let shown = sim_line(dir.path(), &format!("fuzz --seeds {seed}..{} --defect no-min-isr --show", seed + 1));
+    write(dir.path(), "case.yaml", &shown.stdout);
     let run = format!("run case.yaml --seed {seed} --start-up-seed 3 --format json --no-observations");
-    let run = all_output(&sim_line(folder.path(), &run));
+    let run = all_output(&sim_line(dir.path(), &run));
     assert!(run.contains(what), "{what}\n{run}");
 }
 
 #[test]
 fn a_campaign_that_was_stored_with_a_steady_load_resumes_with_it() {
-    let folder = folder();
+    let dir = test_dir();
     let command = "fuzz --seeds 0..2 --duration 20s --defect no-min-isr --out out";
-    let steady = all_output(&sim_line(folder.path(), &format!("{command} --steady")));
-    let results = folder.path().join("out/results.jsonl");
+    let steady = all_output(&sim_line(dir.path(), &format!("{command} --steady")));
+    let results = dir.path().join("out/results.jsonl");
     let first = fs::read_to_string(&results).unwrap().lines().next().unwrap().to_owned();
     fs::write(&results, first + "\n").unwrap();
-    let resumed = all_output(&sim_line(folder.path(), command));
+    let resumed = all_output(&sim_line(dir.path(), command));
     let last = |text: &str| text.lines().find(|line| line.starts_with("campaign fingerprint")).map(str::to_owned);
     assert_eq!(last(&resumed).expect("it has a fingerprint"), last(&steady).unwrap());
     assert!(resumed.contains("1 run now") && resumed.contains(" --steady --seeds "), "{resumed}");
@@ -391,9 +392,9 @@ fn a_campaign_that_was_stored_with_a_steady_load_resumes_with_it() {
 
 #[test]
 fn a_hunt_reports_the_cpu_time_of_bugs_in_every_mode() {
-    let folder = folder();
+    let dir = test_dir();
     let bugs = "no-min-isr leader-resumes-same-epoch commit-before-flush";
-    let output = sim_line(folder.path(), &format!("defects hunt {bugs} --campaigns 2 --at-least 1 --format json"));
+    let output = sim_line(dir.path(), &format!("defects hunt {bugs} --campaigns 2 --at-least 1 --format json"));
     assert_exit(&output, 0);
     let lines = parse_lines(&text(&output));
     let (summary, defects) = lines.split_last().unwrap();
@@ -411,7 +412,7 @@ fn a_hunt_reports_the_cpu_time_of_bugs_in_every_mode() {
 fn a_kept_schedule_keeps_its_steps_and_gets_more_faults() {
     let shown = |extra: &[&str]| {
         let args = ["fuzz", "--scenario", "lower-min-isr-after-site-loss", "--seeds", "3..4", "--show"];
-        let yaml = text(&sim(folder().path(), &[&args, extra].concat()));
+        let yaml = text(&sim(test_dir().path(), &[&args, extra].concat()));
         Scenario::parse("shown.yaml", &yaml).unwrap_or_else(|errors| panic!("{errors:?}\n{yaml}"))
     };
     let steps = |scenario: &Scenario| {
@@ -428,7 +429,7 @@ fn a_kept_schedule_keeps_its_steps_and_gets_more_faults() {
 #[test]
 fn applications_are_generated_for_any_version_and_needed_in_a_kept_cluster() {
     let show = |extra: &[&str]| {
-        fuzz(folder().path(), &[&["kraft-stretch-cluster", "--profile", "applications", "--show"], extra].concat())
+        fuzz(test_dir().path(), &[&["kraft-stretch-cluster", "--profile", "applications", "--show"], extra].concat())
     };
     let generated = show(&["--kafka-version", "fixed"]);
     let scenario = Scenario::parse("shown.yaml", &text(&generated)).unwrap();

@@ -6,10 +6,10 @@ use std::io::Write;
 use std::path::Path;
 use std::process::{Output, Stdio};
 
-use crate::common::{assert_exit, assert_refused, command, folder, parse_lines, sim, text, write};
+use crate::common::{assert_exit, assert_refused, command, parse_lines, sim, test_dir, text, write};
 
-fn sim_with_input(folder: &Path, args: &[&str], input: &str) -> Output {
-    let child = command(folder).args(args).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+fn sim_with_input(dir: &Path, args: &[&str], input: &str) -> Output {
+    let child = command(dir).args(args).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
     let mut child = child.expect("the binary runs");
     child.stdin.take().expect("it is piped").write_all(input.as_bytes()).expect("it reads its commands");
     child.wait_with_output().expect("the process exits")
@@ -17,20 +17,20 @@ fn sim_with_input(folder: &Path, args: &[&str], input: &str) -> Output {
 
 /// Returns a directory with a recorded run of a small stretch cluster whose WAN is cut at +5 s for 12 s.
 fn recorded() -> tempfile::TempDir {
-    let folder = folder();
-    let library = text(&sim(folder.path(), &["scenarios", "show", "acks-1-loss"]));
+    let dir = test_dir();
+    let library = text(&sim(dir.path(), &["scenarios", "show", "acks-1-loss"]));
     let (head, _) = library.split_once("schedule:").expect("the scenario has a schedule");
     let cut = "schedule:\n  faults:\n    - {at: 5s, for: 12s, fault: cut, between: [london, frankfurt]}\n";
-    write(folder.path(), "cut.yaml", format!("{head}{cut}"));
+    write(dir.path(), "cut.yaml", format!("{head}{cut}"));
     let args = ["run", "cut.yaml", "--seed", "3", "--duration", "20s", "--topics", "1", "--partitions", "3"];
-    assert_exit(&sim(folder.path(), &[&args[..], &["--rate", "20", "--record", "cut.flt", "-q"]].concat()), 0);
-    folder
+    assert_exit(&sim(dir.path(), &[&args[..], &["--rate", "20", "--record", "cut.flt", "-q"]].concat()), 0);
+    dir
 }
 
 #[test]
 fn a_jump_shows_the_state_and_what_comes_next() {
-    let folder = recorded();
-    let shown = assert_exit(&sim(folder.path(), &["replay", "cut.flt", "--at", "16s", "--at", "8s", "--at", "-1s"]), 0);
+    let dir = recorded();
+    let shown = assert_exit(&sim(dir.path(), &["replay", "cut.flt", "--at", "16s", "--at", "8s", "--at", "-1s"]), 0);
     let (later, shown) = shown.split_once("At +8.000s").expect("moments are shown in their order");
     assert!(later.contains("half-open: the peer is gone"), "{later}");
     let shown = format!("At +8.000s{shown}");
@@ -54,8 +54,8 @@ fn a_jump_shows_the_state_and_what_comes_next() {
 
 #[test]
 fn until_prints_the_timeline_up_to_a_moment() {
-    let folder = recorded();
-    let shown = assert_exit(&sim(folder.path(), &["replay", "cut.flt", "--until", "6s"]), 0);
+    let dir = recorded();
+    let shown = assert_exit(&sim(dir.path(), &["replay", "cut.flt", "--until", "6s"]), 0);
     assert!(shown.contains("f0 begins: cut london <-> frankfurt"), "{shown}");
     assert!(!shown.contains("f0 ends"), "{shown}");
     assert!(shown.contains("At +6.000s (fault phase)"), "{shown}");
@@ -63,9 +63,9 @@ fn until_prints_the_timeline_up_to_a_moment() {
 
 #[test]
 fn a_run_can_be_stepped_both_ways() {
-    let folder = recorded();
+    let dir = recorded();
     let output = sim_with_input(
-        folder.path(),
+        dir.path(),
         &["replay", "cut.flt", "--step"],
         "n\nn 2\nb\nb 2\n@1s\n+1500ms\n-0.5s\n/fault_begin\no\np\n?zk_role\nxyzzy\n+soon\n@9s\ns\nq\n",
     );
@@ -92,7 +92,7 @@ fn a_run_can_be_stepped_both_ways() {
 
 #[test]
 fn bad_moments_are_refused() {
-    let folder = recorded();
+    let dir = recorded();
     let table: &[(&[&str], &str)] = &[
         (&["--at", "soon"], "--at soon: expected a time relative to the end of the warm-up, such as 95.5s, 2m or -3s"),
         (&["--at", "2h"], "the run ends at +"),
@@ -101,33 +101,33 @@ fn bad_moments_are_refused() {
         (&["--step", "--format", "json"], "--at, --until and --step print text only"),
     ];
     for (args, expected) in table {
-        assert_refused(&sim(folder.path(), &[&["replay", "cut.flt"], *args].concat()), expected);
+        assert_refused(&sim(dir.path(), &[&["replay", "cut.flt"], *args].concat()), expected);
     }
 }
 
 #[test]
 fn a_diverging_replay_is_distinguished_from_nondeterminism() {
-    let folder = recorded();
-    let path = folder.path().join("cut.flt");
+    let dir = recorded();
+    let path = dir.path().join("cut.flt");
     let mut record = replay::file::read(&path).expect("it was just written");
     record.checkpoints[20].fingerprint ^= 1;
     replay::file::write(&path, &record).expect("a file can be written");
-    let output = sim(folder.path(), &["replay", "cut.flt"]);
+    let output = sim(dir.path(), &["replay", "cut.flt"]);
     assert_eq!(output.status.code(), Some(3));
     let shown = text(&output);
     assert!(shown.contains("DIVERGED after 20.000 s"), "{shown}");
     assert!(shown.contains("two runs of it are identical up to that point"), "{shown}");
-    let output = sim(folder.path(), &["replay", "cut.flt", "--at", "1s"]);
+    let output = sim(dir.path(), &["replay", "cut.flt", "--at", "1s"]);
     assert_eq!(output.status.code(), Some(3));
     assert!(text(&output).contains("The run diverges before -9.000s"), "{}", text(&output));
 }
 
 #[test]
 fn the_determinism_check_passes_on_this_build() {
-    let folder = folder();
+    let dir = test_dir();
     let args = ["run", "--seed", "5", "--duration", "20s", "--topics", "1", "--partitions", "4", "--rate", "20"];
-    let run = text(&sim(folder.path(), &args));
-    let shown = assert_exit(&sim(folder.path(), &[&args[..], &["--check-determinism"]].concat()), 0);
+    let run = text(&sim(dir.path(), &args));
+    let shown = assert_exit(&sim(dir.path(), &[&args[..], &["--check-determinism"]].concat()), 0);
     let (_, fingerprint) = run.split_once("fingerprint ").expect("a run prints its fingerprint");
     let expected = format!("inputs, effects and observations, fingerprint {}", &fingerprint[..16]);
     assert!(shown.contains("deterministic: two runs agree in "), "{shown}");
@@ -137,16 +137,16 @@ fn the_determinism_check_passes_on_this_build() {
 /// The warm-up may have its own seed, which is reported and reproduces the run.
 #[test]
 fn both_seeds_can_be_given_and_are_reported() {
-    let folder = folder();
+    let dir = test_dir();
     let args = ["run", "--duration", "20s", "--topics", "1", "--partitions", "2", "--rate", "10", "--seed", "5"];
     let fingerprint = |more: &[&str]| {
-        let shown = text(&sim(folder.path(), &[&args[..], more].concat()));
+        let shown = text(&sim(dir.path(), &[&args[..], more].concat()));
         shown.split_once("fingerprint ").map(|(_, rest)| rest[..16].to_owned()).expect("a run prints its fingerprint")
     };
     assert_eq!(fingerprint(&[]), fingerprint(&["--start-up-seed", "5"]));
     assert_ne!(fingerprint(&[]), fingerprint(&["--start-up-seed", "6"]));
-    sim(folder.path(), &[&args[..], &["--start-up-seed", "6", "--record", "two.flt"]].concat());
-    let replay = text(&sim(folder.path(), &["replay", "two.flt"]));
+    sim(dir.path(), &[&args[..], &["--start-up-seed", "6", "--record", "two.flt"]].concat());
+    let replay = text(&sim(dir.path(), &["replay", "two.flt"]));
     assert!(replay.contains("(seed 5, start-up 6)"), "{replay}");
     assert!(replay.contains("the same run"), "{replay}");
 }
@@ -154,16 +154,16 @@ fn both_seeds_can_be_given_and_are_reported() {
 /// The violation depends on millisecond timing: it is unlikely before the power loss and certain well after it.
 #[test]
 fn odds_name_the_moment_at_which_a_loss_became_likely() {
-    let folder = folder();
+    let dir = test_dir();
     let scenario = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/last-moment.yaml").display().to_string();
     let lossy = (0..30).find(|seed: &u64| {
         let args = ["run", &scenario, "--duration", "36s", "-q", "--seed", &seed.to_string()];
-        sim(folder.path(), &args).status.code() == Some(1)
+        sim(dir.path(), &args).status.code() == Some(1)
     });
     let file = format!("last-moment-{}.flt", lossy.expect("one seed of thirty loses a record"));
     let ask = |jobs: &str, format: &str| {
         let args = ["odds", &file, "--forks", "40", "--moments", "4", "--refine", "3", "--jobs", jobs];
-        assert_exit(&sim(folder.path(), &[&args[..], &["--format", format]].concat()), 0)
+        assert_exit(&sim(dir.path(), &[&args[..], &["--format", format]].concat()), 0)
     };
     let lines = ask("1", "json");
     assert_eq!(lines, ask("3", "json"), "the answer does not depend on the threads");
@@ -186,7 +186,7 @@ fn odds_name_the_moment_at_which_a_loss_became_likely() {
 
 #[test]
 fn odds_needs_a_failing_run() {
-    let folder = recorded();
-    let output = sim(folder.path(), &["odds", "cut.flt"]);
+    let dir = recorded();
+    let output = sim(dir.path(), &["odds", "cut.flt"]);
     assert_refused(&output, "cut.flt: the recorded run violated no invariant or expectation");
 }

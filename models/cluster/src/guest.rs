@@ -11,7 +11,7 @@ use faultline_types::observation::Observation;
 use faultline_types::process::Loss;
 use faultline_types::random::Random;
 
-use crate::world::{Ctx, In};
+use crate::messages::{Ctx, In};
 
 /// Runs all guests of one run. They may share state, so they are copied together.
 pub trait Backend: Debug + Send + Sync + RefUnwindSafe {

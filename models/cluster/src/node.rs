@@ -11,7 +11,7 @@ use crate::kafka::broker::Broker;
 use crate::kafka::client::{AdminClient, Consumer, Producer, Relay};
 use crate::kafka::connect::MirrorMaker;
 use crate::kafka::kraft::server::Controller;
-use crate::world::{Message, Timer};
+use crate::messages::{Message, Timer};
 use crate::zk::client::ZkClientTimerKind;
 use crate::zk::server::Server;
 use crate::zk::session_client::SessionClient;

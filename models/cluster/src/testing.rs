@@ -144,7 +144,8 @@ impl<P: Process> Harness<P> {
         slot.listening.clear();
         slot.timers.clear();
         let lossy = slot.process.crash(loss, &mut slot.random);
-        let (at, incarnation) = (self.now, slot.incarnation);
+        let at = self.now;
+        let incarnation = slot.incarnation;
         self.observed.push(Observed { at, process: me, incarnation, what: Observation::Down { lossy, cause } });
         let conns: Vec<_> = self.peers.keys().filter(|(p, _)| *p == me).copied().collect();
         for from in conns {

@@ -489,12 +489,12 @@ pub struct InvariantReport {
 
 #[derive(Clone, Debug, Default)]
 struct Tally {
-    judged: u64,
-    permitted: [u64; PERMITS],
+    checks: u64,
+    allowed: [u64; PERMITS],
     violation: Option<Violation>,
     unchecked_reason: Option<&'static str>,
     longest_wait: Option<Span>,
-    figure: Option<String>,
+    measurement: Option<String>,
     known: bool,
     /// The reason why this invariant cannot be checked with the available observations.
     unobservable: Option<&'static str>,
@@ -548,9 +548,9 @@ impl CheckLog {
         self.tallies[invariant as usize].unobservable = Some(why);
     }
 
-    /// Adds `facts` to the invariant's number of checks.
-    pub(super) fn record_checks(&mut self, invariant: Invariant, facts: u64) {
-        self.tallies[invariant as usize].judged += facts;
+    /// Adds `count` to the invariant's number of checks.
+    pub(super) fn record_checks(&mut self, invariant: Invariant, count: u64) {
+        self.tallies[invariant as usize].checks += count;
     }
 
     /// Records a violation. The closure `words` returns its description and state, and is called only for the first
@@ -575,7 +575,7 @@ impl CheckLog {
             (self.has_duplicate_broker && invariant.needs_unique_ids()).then_some(Permit::DuplicateBrokerId);
         let known = tally.known.then_some(Permit::KnownBreach);
         if let Some(permit) = permit.or(excuse).or(leaderless).or(waiver).or(duplicate).or(known) {
-            tally.permitted[permit as usize] += 1;
+            tally.allowed[permit as usize] += 1;
         } else if tally.violation.is_none() {
             let (what, state) = words();
             tally.violation = Some(Violation { law: invariant, at, process, what, state });
@@ -615,8 +615,8 @@ impl CheckLog {
     }
 
     /// Sets the invariant's measurement, as text.
-    pub(super) fn figure(&mut self, invariant: Invariant, words: String) {
-        self.tallies[invariant as usize].figure = Some(words);
+    pub(super) fn record_measurement(&mut self, invariant: Invariant, words: String) {
+        self.tallies[invariant as usize].measurement = Some(words);
     }
 
     /// Records that a liveness condition has been unmet for `wait`.
@@ -639,19 +639,19 @@ impl Tally {
         let outcome = match (&self.violation, self.unobservable.or(self.unchecked_reason)) {
             (Some(violation), _) => Outcome::Broken(violation.clone()),
             (None, Some(why)) => Outcome::NotJudged(why),
-            (None, None) if self.judged == 0 => Outcome::NotExercised,
+            (None, None) if self.checks == 0 => Outcome::NotExercised,
             (None, None) => Outcome::Held,
         };
-        let notes = Permit::ALL.iter().zip(self.permitted).filter(|(_, count)| *count > 0);
+        let notes = Permit::ALL.iter().zip(self.allowed).filter(|(_, count)| *count > 0);
         InvariantReport {
             law: invariant,
             name: invariant.label(),
             source: invariant.source(),
-            judged: self.judged,
-            permitted: self.permitted.iter().sum(),
+            judged: self.checks,
+            permitted: self.allowed.iter().sum(),
             notes: notes
                 .map(|(permit, count)| format!("{count} permitted: {}", permit.reason()))
-                .chain(self.figure.clone())
+                .chain(self.measurement.clone())
                 .collect(),
             outcome,
             longest_wait: self.longest_wait,

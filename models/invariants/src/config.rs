@@ -186,7 +186,7 @@ impl CheckerConfig {
 
     /// Returns the description of a group.
     pub(super) fn group(&self, group: &Group) -> Option<&GroupInfo> {
-        self.groups.iter().find(|facts| facts.group == *group)
+        self.groups.iter().find(|config| config.group == *group)
     }
 
     /// Returns the partition that stores a group's offsets.
@@ -207,7 +207,7 @@ struct Lineage {
 /// epochs and offsets are compared per topic id.
 #[derive(Clone, Debug)]
 pub(super) struct Roster {
-    pub(super) facts: CheckerConfig,
+    pub(super) config: CheckerConfig,
     /// Brokers in the order of their processes.
     pub(super) brokers: Vec<(BrokerId, ProcessId)>,
     /// ZooKeeper servers in the order of their processes.
@@ -223,10 +223,11 @@ pub(super) struct Roster {
 }
 
 impl Roster {
-    pub(super) fn new(facts: CheckerConfig) -> Self {
-        let (mut brokers, mut servers) = (Vec::new(), Vec::new());
-        let mut numbers = Vec::with_capacity(facts.processes.len());
-        for (index, process) in facts.processes.iter().enumerate() {
+    pub(super) fn new(config: CheckerConfig) -> Self {
+        let mut brokers = Vec::new();
+        let mut servers = Vec::new();
+        let mut numbers = Vec::with_capacity(config.processes.len());
+        for (index, process) in config.processes.iter().enumerate() {
             let id = ProcessId(index as u16);
             numbers.push(match process.kind {
                 ProcessKind::Broker(broker) => {
@@ -246,21 +247,21 @@ impl Roster {
             });
         }
         let mut partitions = ByPartition::default();
-        for (number, PartitionInfo { partition, .. }) in (0..).zip(&facts.partitions) {
+        for (number, PartitionInfo { partition, .. }) in (0..).zip(&config.partitions) {
             partitions.insert(*partition, number);
         }
-        Self { facts, brokers, servers, numbers, partitions, added: Vec::new(), lost: BTreeSet::new() }
+        Self { config, brokers, servers, numbers, partitions, added: Vec::new(), lost: BTreeSet::new() }
     }
 
     /// Returns the display name of a process.
     pub(super) fn process_name(&self, process: ProcessId) -> String {
-        self.facts.names.get(usize::from(process.0)).map_or_else(|| process.to_string(), ToString::to_string)
+        self.config.names.get(usize::from(process.0)).map_or_else(|| process.to_string(), ToString::to_string)
     }
 
     /// Returns the index of the broker that runs as `process`.
     pub(super) fn broker(&self, process: ProcessId) -> Option<usize> {
         let index = usize::from(process.0);
-        matches!(self.facts.processes.get(index)?.kind, ProcessKind::Broker(_))
+        matches!(self.config.processes.get(index)?.kind, ProcessKind::Broker(_))
             .then(|| self.numbers[index])?
             .map(usize::from)
     }
@@ -268,14 +269,14 @@ impl Roster {
     /// Returns the index of the ZooKeeper server that runs as `process`.
     pub(super) fn server(&self, process: ProcessId) -> Option<usize> {
         let index = usize::from(process.0);
-        matches!(self.facts.processes.get(index)?.kind, ProcessKind::ZooKeeper(_))
+        matches!(self.config.processes.get(index)?.kind, ProcessKind::ZooKeeper(_))
             .then(|| self.numbers[index])?
             .map(usize::from)
     }
 
     /// Returns the id of the broker or controller that runs as `process`.
     pub(super) fn node(&self, process: ProcessId) -> Option<BrokerId> {
-        match self.facts.processes.get(usize::from(process.0))?.kind {
+        match self.config.processes.get(usize::from(process.0))?.kind {
             ProcessKind::Broker(id) | ProcessKind::Controller(id) => Some(id),
             _ => None,
         }
@@ -293,15 +294,15 @@ impl Roster {
 
     /// Gives a new partition, or a new incarnation of one, the next index and returns it.
     pub(super) fn add_partition(&mut self, info: PartitionInfo, topic_id: TopicId) -> usize {
-        let index = self.facts.partitions.len();
+        let index = self.config.partitions.len();
         let predecessor = self.partitions.insert(info.partition, index as u32).map(|earlier| earlier as usize);
         self.added.push(Lineage { topic_id, predecessor });
-        self.facts.partitions.push(info);
+        self.config.partitions.push(info);
         index
     }
 
     fn lineage(&self, index: usize) -> Option<&Lineage> {
-        self.added.get(index.checked_sub(self.facts.partitions.len() - self.added.len())?)
+        self.added.get(index.checked_sub(self.config.partitions.len() - self.added.len())?)
     }
 
     /// Returns whether a partition was added during the run.
@@ -326,12 +327,13 @@ impl Roster {
 
     /// Returns the partition with this index.
     pub(super) fn name(&self, index: usize) -> TopicPartition {
-        self.facts.partitions[index].partition
+        self.config.partitions[index].partition
     }
 
     /// Returns whether the scenario expects `process` to be running at the end.
     pub(super) fn wanted(&self, process: ProcessId) -> bool {
-        self.facts.processes.get(usize::from(process.0)).is_some_and(|process| process.wanted) && !self.is_lost(process)
+        self.config.processes.get(usize::from(process.0)).is_some_and(|process| process.wanted)
+            && !self.is_lost(process)
     }
 
     /// Returns whether a permanent fault has removed `process` from the cluster.
@@ -346,7 +348,7 @@ impl Roster {
 
     /// Returns whether there were processes of this kind and permanent faults have removed all of them.
     pub(super) fn are_all_lost(&self, kind: ProcessKind) -> bool {
-        let mut all = (0..).zip(&self.facts.processes).filter(|(_, process)| process.kind == kind).peekable();
+        let mut all = (0..).zip(&self.config.processes).filter(|(_, process)| process.kind == kind).peekable();
         all.peek().is_some() && all.all(|(id, _)| self.is_lost(ProcessId(id)))
     }
 }
@@ -356,8 +358,8 @@ fn every_partition_has_a_number_of_its_own_however_many_there_are() {
     let all =
         (0..300).flat_map(|topic| (0..300).map(move |partition| TopicPartition { topic: Topic(topic), partition }));
     let partitions = all.map(|partition| PartitionInfo { partition, replication_factor: 3 }).collect();
-    let roster = Roster::new(CheckerConfig { partitions, ..super::tests::history::facts() });
-    for (number, PartitionInfo { partition, .. }) in roster.facts.partitions.iter().enumerate() {
+    let roster = Roster::new(CheckerConfig { partitions, ..super::tests::history::checker_config() });
+    for (number, PartitionInfo { partition, .. }) in roster.config.partitions.iter().enumerate() {
         assert_eq!(roster.partition(*partition), Some(number));
     }
 }

@@ -84,12 +84,12 @@ pub(super) struct Service {
 
 impl Service {
     /// Creates a collector that measures from the end of the warm-up.
-    pub(super) fn new(facts: &CheckerConfig) -> Self {
-        let start = facts.start;
-        let partitions = facts.partitions.iter().map(|it| facts.is_written_regularly(it.partition.topic));
+    pub(super) fn new(config: &CheckerConfig) -> Self {
+        let start = config.start;
+        let partitions = config.partitions.iter().map(|it| config.is_written_regularly(it.partition.topic));
         Self {
             start,
-            limit: facts.produce_interval.map_or(Span::MAX, |interval| interval * INTERVALS),
+            limit: config.produce_interval.map_or(Span::MAX, |interval| interval * INTERVALS),
             partitions: partitions
                 .map(|written| Partition { written, is_regular: written, ..Partition::default() })
                 .collect(),
@@ -242,13 +242,13 @@ fn metrics_cover_the_run_up_to_the_given_time() {
     use faultline_types::id::{Topic, TopicPartition};
 
     let at = |s| Instant::ZERO + Span::from_secs(s);
-    let facts = super::tests::history::facts();
+    let config = super::tests::history::checker_config();
     let written = |partition| super::PartitionInfo { partition, replication_factor: 3 };
     let topic = |topic| TopicPartition { topic, partition: 0 };
     let partitions = [Topic(0), Topic(1), Topic::CONSUMER_OFFSETS].map(topic).map(written);
     let interval = Some(Span::from_secs(1));
-    let facts = CheckerConfig { partitions: partitions.into(), start: at(10), produce_interval: interval, ..facts };
-    let mut service = Service::new(&facts);
+    let config = CheckerConfig { partitions: partitions.into(), start: at(10), produce_interval: interval, ..config };
+    let mut service = Service::new(&config);
     assert_eq!(service.levels(at(20), Span::ZERO, Span::ZERO).unavailable_sum, Span::ZERO, "nothing was sent yet");
     service.on_send(Some(0), at(9));
     [9, 11, 13].iter().for_each(|s| service.on_ack(0, at(*s)));

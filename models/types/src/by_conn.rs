@@ -76,7 +76,8 @@ impl<V> ByConn<V> {
 #[test]
 fn it_behaves_like_a_btree_map() {
     let mut random = crate::random::Random::new(1, crate::random::Purpose::Process, 0);
-    let (mut map, mut tree) = (ByConn::default(), std::collections::BTreeMap::new());
+    let mut map = ByConn::default();
+    let mut tree = std::collections::BTreeMap::new();
     for n in 0..2_000u32 {
         // Connections arrive roughly in order and stay open for a while.
         let conn = ConnId(n / 8 + random.below(20) as u32);

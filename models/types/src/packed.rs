@@ -195,7 +195,8 @@ fn unpack_row(words: &[u64], index: usize, row: &mut [u64]) {
     assert!(index < len, "row {index} of {len}");
     for value in row {
         let encoding = Encoding::read(&mut reader);
-        let (start, width) = (reader.position, encoding.width as usize);
+        let start = reader.position;
+        let width = encoding.width as usize;
         reader.position = start + index * width;
         *value = encoding.line(index).wrapping_add(reader.bits(encoding.width));
         reader.position = start + len * width;
@@ -225,7 +226,9 @@ impl Encoding {
     }
 
     fn fit(column: &[u64], slope: u64) -> Self {
-        let (mut line, mut lowest, mut highest) = (column[0], 0, 0);
+        let mut line = column[0];
+        let mut lowest = 0;
+        let mut highest = 0;
         for value in column {
             let residual = value.wrapping_sub(line).cast_signed();
             (lowest, highest) = (residual.min(lowest), residual.max(highest));
@@ -303,7 +306,8 @@ impl BitReader<'_> {
         if width == 0 {
             return 0;
         }
-        let (word, used) = (self.position / 64, (self.position % 64) as u32);
+        let word = self.position / 64;
+        let used = (self.position % 64) as u32;
         self.position += width as usize;
         let mut value = self.words[word] >> used;
         if used + width > u64::BITS {

@@ -196,7 +196,7 @@ fn exp2_fixed(position: u64) -> u64 {
 }
 
 #[test]
-fn log_uniform_draws_cover_the_range_evenly_by_octave() {
+fn log_uniform_samples_cover_the_range_evenly_by_octave() {
     let mut random = Random::new(7, Purpose::Schedule, 0);
     let mut octaves = [0u32; 10];
     for _ in 0..10_000 {

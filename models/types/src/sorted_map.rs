@@ -94,7 +94,8 @@ impl<K: Copy + Ord, V> SortedMap<K, V> {
 #[test]
 fn it_behaves_like_a_btree_map() {
     let mut random = crate::random::Random::new(1, crate::random::Purpose::Process, 0);
-    let (mut map, mut tree) = (SortedMap::default(), std::collections::BTreeMap::new());
+    let mut map = SortedMap::default();
+    let mut tree = std::collections::BTreeMap::new();
     for n in 0..2_000u64 {
         let key = random.below(50);
         match random.below(4) {

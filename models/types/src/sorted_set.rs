@@ -116,7 +116,8 @@ impl<T: Copy + Ord> FromIterator<T> for SortedSet<T> {
 #[test]
 fn it_behaves_like_a_btree_set() {
     let mut random = crate::random::Random::new(1, crate::random::Purpose::Process, 0);
-    let (mut set, mut tree) = (SortedSet::default(), std::collections::BTreeSet::new());
+    let mut set = SortedSet::default();
+    let mut tree = std::collections::BTreeSet::new();
     for _ in 0..2_000 {
         let item = random.below(50);
         if random.below(2) == 0 {

@@ -214,8 +214,8 @@ mod tests {
     #[test]
     fn a_special_file_is_not_replaced() {
         use std::os::unix::fs::FileTypeExt;
-        let folder = tempfile::tempdir().expect("there is room for a folder");
-        let path = folder.path().join("socket");
+        let dir = tempfile::tempdir().expect("there is room for a folder");
+        let path = dir.path().join("socket");
         let _listener = std::os::unix::net::UnixListener::bind(&path).expect("a socket can be made");
         assert!(write_whole(&path, b"text").is_err(), "a socket cannot be opened as a file");
         let kind = std::fs::metadata(&path).expect("it is still there").file_type();

@@ -97,7 +97,7 @@ fn a_signature_leaves_out_what_differs_from_seed_to_seed() {
         ("nothing acknowledged", "nothing acknowledged"),
     ];
     for (what, expected) in table {
-        let broken = RecordedViolation { law: "A".to_owned(), at: Instant::ZERO, what: what.to_owned() };
-        assert_eq!(broken.signature(), expected);
+        let violation = RecordedViolation { law: "A".to_owned(), at: Instant::ZERO, what: what.to_owned() };
+        assert_eq!(violation.signature(), expected);
     }
 }

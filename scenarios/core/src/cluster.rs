@@ -305,17 +305,17 @@ impl Kafka {
     /// bug, the broker moves to the oldest version without it. The other bugs of the previous version stay enabled.
     pub fn repair_one(&mut self, defect: Defect) {
         self.defects = self.defects.without(defect);
-        let Some(repaired) = ProtocolVersion::oldest_without(defect) else { return };
+        let Some(fixed) = ProtocolVersion::oldest_without(defect) else { return };
         let mut others = Defects::NONE;
         for broker in &mut self.brokers {
             let (protocol, defects) = broker.config.rules(self.defects);
-            if protocol < repaired {
+            if protocol < fixed {
                 others = others.union(defects.without(defect));
-                broker.config.inter_broker_protocol_version = Some(repaired);
+                broker.config.inter_broker_protocol_version = Some(fixed);
             }
         }
         self.defects = self.defects.union(others);
-        if self.release().is_some_and(|release| release.protocol() < repaired) {
+        if self.release().is_some_and(|release| release.protocol() < fixed) {
             // The release is too old for the new protocol version, so switch to the idealised version.
             FIXED.clone_into(&mut self.version);
         }
@@ -356,7 +356,7 @@ impl ZooKeeper {
 }
 
 #[test]
-fn one_defect_is_repaired_and_no_other() {
+fn fixing_one_defect_leaves_the_others() {
     use faultline_types::options::OptionValue;
 
     let kafka = |defects: &[Defect], protocol| Kafka {

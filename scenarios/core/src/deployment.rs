@@ -210,7 +210,8 @@ impl Deployment {
         let spare = |process: &Process| {
             let ProcessKind::Broker { broker } = process.kind else { return None };
             let host = scenario.cluster_with_id(process.cluster).kafka.broker(broker)?.replacement?;
-            let (name, kind) = (format!("{}-replacement", process.name), ProcessKind::Replacement { broker });
+            let name = format!("{}-replacement", process.name);
+            let kind = ProcessKind::Replacement { broker };
             Some(Process { name, host, kind, ..*process })
         };
         for process in self.processes.iter().filter_map(spare).collect::<Vec<_>>() {
@@ -229,7 +230,8 @@ impl Deployment {
         let members = scenario.workload.producers.iter().flat_map(|group| (0..group.count).map(move |at| (group, at)));
         for (ordinal, (group, member)) in (0..).zip(members) {
             let name = names.next("producer", scenario.topology.site_name_of(group.host));
-            let (config, topics) = (group.config.clone(), scenario.workload.topics_of(group));
+            let config = group.config.clone();
+            let topics = scenario.workload.topics_of(group);
             let transactions = group.transactions.as_ref().map(|it| Box::new(of_member(it, member, group.count)));
             let keyless = group.keyless;
             self.add(name, group.host, ProcessKind::Producer { ordinal, of, config, topics, keyless, transactions });

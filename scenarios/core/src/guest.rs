@@ -160,7 +160,8 @@ impl MetricCheck {
     /// Describes the expectation: `submit success >= 99.5% from 10s to 1m`.
     pub fn text(&self) -> String {
         let title = if self.name.is_empty() { String::new() } else { format!("{}: ", self.name) };
-        let (from, bound) = (show_span(self.from), self.bound.text(self.statistic.unit()));
+        let from = show_span(self.from);
+        let bound = self.bound.text(self.statistic.unit());
         let window = match self.until {
             _ if self.at_end => " at the end".to_owned(),
             Some(until) if until == self.from => format!(" at {from}"),

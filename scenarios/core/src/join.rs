@@ -18,7 +18,7 @@ impl Scenario {
     pub fn joined(parts: Vec<(String, Self)>, between: &Netem) -> Self {
         let mut topology = Topology::default();
         let mut clusters: Vec<NamedCluster> = Vec::new();
-        let mut world: Option<Self> = None;
+        let mut joined: Option<Self> = None;
         for (name, mut part) in parts {
             let hosts = topology.take(&part.topology, &name);
             let moves = Renumbering { hosts: hosts.into_iter().map(Some).collect(), ..Renumbering::default() };
@@ -31,10 +31,10 @@ impl Scenario {
                 workload: part.workload.clone(),
                 expect: part.expect.clone(),
             });
-            let world = world.get_or_insert_with(|| part.clone());
-            world.add_not_simulated(part.not_simulated());
-            world.phases.warm_up = world.phases.warm_up.max(part.phases.warm_up);
-            world.phases.quiet_hold = world.phases.quiet_hold.max(part.phases.quiet_hold);
+            let joined = joined.get_or_insert_with(|| part.clone());
+            joined.add_not_simulated(part.not_simulated());
+            joined.phases.warm_up = joined.phases.warm_up.max(part.phases.warm_up);
+            joined.phases.quiet_hold = joined.phases.quiet_hold.max(part.phases.quiet_hold);
         }
         topology.join_all(between);
         let first = clusters.remove(0);
@@ -47,7 +47,7 @@ impl Scenario {
             expect: first.expect,
             others: clusters,
             mirrors: Vec::new(),
-            ..world.expect("there is a part")
+            ..joined.expect("there is a part")
         }
     }
 }

@@ -142,7 +142,8 @@ impl Scenario {
             let source = self.seen_from(mirror.from);
             let workload = &source.workload;
             let policy = mirror.config.connect.replication_policy_class;
-            let (from, factor) = (mirror.from, mirror.config.connect.replication_factor.min(brokers));
+            let from = mirror.from;
+            let factor = mirror.config.connect.replication_factor.min(brokers);
             let copies = workload
                 .all_topics()
                 .filter(|topic| source.is_copied(*topic, mirror))

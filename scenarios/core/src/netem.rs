@@ -110,7 +110,8 @@ impl Correlated {
             return self.share;
         }
         let part = |share: Share| (u64::from(share.ppm()) << 32) / 1_000_000;
-        let (threshold, rho) = (part(self.share), part(self.correlation));
+        let threshold = part(self.share);
+        let rho = part(self.correlation);
         let mut random = Random::new(0, Purpose::Link, 0);
         let mut last = 0;
         let hits = (0..DRAWS).filter(|_| {

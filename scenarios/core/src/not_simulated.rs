@@ -224,7 +224,9 @@ mod tests {
 
     #[test]
     fn no_simulated_option_is_listed() {
-        let (broker, quorum, zookeeper) = (BrokerConfig::table(), QuorumConfig::table(), ZooKeeperConfig::table());
+        let broker = BrokerConfig::table();
+        let quorum = QuorumConfig::table();
+        let zookeeper = ZooKeeperConfig::table();
         let tables = [broker, quorum, zookeeper, ProducerConfig::table(), ConsumerConfig::table()];
         for option in tables.iter().flatten() {
             assert_eq!(NotSimulated::feature_of(option.name), None, "{}", option.name);

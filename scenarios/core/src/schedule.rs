@@ -131,11 +131,11 @@ impl Timed {
 impl Schedule {
     /// Builds the schedule for `seed` from the scenario's explicit faults and its chaos profile.
     pub fn draw(scenario: &Scenario, seed: u64) -> Self {
-        Self::draw_and_adjust(scenario, seed, |_| {})
+        Self::generate_and_adjust(scenario, seed, |_| {})
     }
 
     /// Like [`Schedule::draw`]; `adjust` may change the faults of the chaos profile.
-    pub(crate) fn draw_and_adjust(scenario: &Scenario, seed: u64, adjust: impl FnOnce(&mut [Planned])) -> Self {
+    pub(crate) fn generate_and_adjust(scenario: &Scenario, seed: u64, adjust: impl FnOnce(&mut [Planned])) -> Self {
         let own = (0..).zip(&scenario.faults);
         let mut planned: Vec<Planned> =
             own.flat_map(|(number, planned)| planned.draw(scenario, seed, number)).collect();

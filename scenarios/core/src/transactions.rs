@@ -60,7 +60,8 @@ impl Kafka {
 
     /// Checks that a broker with this configuration could create and write `__transaction_state`.
     fn check_transaction_log(&self, config: &BrokerConfig) -> Result<(), String> {
-        let (factor, min_isr) = (config.transaction_state_log_replication_factor, config.transaction_state_log_min_isr);
+        let factor = config.transaction_state_log_replication_factor;
+        let min_isr = config.transaction_state_log_min_isr;
         let brokers = self.initial_brokers().count();
         if factor as usize > brokers {
             return Err(format!(
@@ -147,7 +148,8 @@ impl Workload {
 
     /// Returns `topic` and all topics that its records reach through transforms.
     fn downstream_of(&self, topic: Topic) -> BTreeSet<Topic> {
-        let (mut reached, mut pending) = (BTreeSet::from([topic]), vec![topic]);
+        let mut reached = BTreeSet::from([topic]);
+        let mut pending = vec![topic];
         while let Some(topic) = pending.pop() {
             let readers = self.consumers.iter().filter(|entry| entry.topics.contains(&topic));
             let outputs = readers.filter_map(|entry| Some(entry.transform.as_ref()?.to));

@@ -77,7 +77,8 @@ impl TopicSpec {
     /// # Errors
     /// A message that names the problem and what would be valid.
     pub fn check(&self, kafka: &Kafka) -> Result<(), String> {
-        let (partitions, factor) = (usize::from(self.partitions), usize::from(self.replication_factor));
+        let partitions = usize::from(self.partitions);
+        let factor = usize::from(self.replication_factor);
         let brokers = kafka.initial_brokers().count();
         if factor > brokers {
             return Err(format!("{factor} replicas need {factor} brokers, but there are {brokers}"));
@@ -218,7 +219,8 @@ impl Workload {
     /// Returns the partition with this name, if a topic of the workload is created with it.
     pub fn partition_named(&self, name: &str) -> Option<TopicPartition> {
         let (topic, partition) = name.rsplit_once('-')?;
-        let (topic, partition) = (self.topic_named(topic)?, partition.parse().ok()?);
+        let topic = self.topic_named(topic)?;
+        let partition = partition.parse().ok()?;
         (partition < self.partitions_of(topic)).then_some(TopicPartition { topic, partition })
     }
 

@@ -23,19 +23,19 @@ pub(super) struct ToolAction {
 
 impl ToolAction {
     /// Creates a fault on a target, or on all packets that it sends.
-    pub(super) fn one(fault: Fault, whom: TargetSelector) -> Self {
-        Self::on(fault, whom, TargetSelector::default())
+    pub(super) fn one(fault: Fault, selector: TargetSelector) -> Self {
+        Self::on(fault, selector, TargetSelector::default())
     }
 
     /// Creates a fault on the packets between two targets.
-    pub(super) fn on(fault: Fault, whom: TargetSelector, toward: TargetSelector) -> Self {
-        Self { effects: vec![Effect { fault, whom, toward }], ..Self::default() }
+    pub(super) fn on(fault: Fault, selector: TargetSelector, toward: TargetSelector) -> Self {
+        Self { effects: vec![Effect { fault, whom: selector, toward }], ..Self::default() }
     }
 
     /// Creates a fault for a disk under load from other processes.
-    pub(super) fn busy_disk(whom: TargetSelector) -> Self {
+    pub(super) fn busy_disk(selector: TargetSelector) -> Self {
         let fault = Fault::SlowDisk { host: NO_HOST, read: BUSY_DISK, sync: BUSY_DISK };
-        Self::one(fault, whom).differs("disk load is simulated as 10ms of extra latency per read and fsync")
+        Self::one(fault, selector).differs("disk load is simulated as 10ms of extra latency per read and fsync")
     }
 
     /// Sets a fixed duration that overrides any other.

@@ -51,7 +51,8 @@ fn decode_surrogate_pairs(text: &str) -> Cow<'_, str> {
         return Cow::Borrowed(text);
     }
     let escape = |text: &str| u16::from_str_radix(text.strip_prefix("\\u")?.get(..4)?, 16).ok();
-    let (mut whole, mut rest) = (String::with_capacity(text.len()), text);
+    let mut whole = String::with_capacity(text.len());
+    let mut rest = text;
     while let Some(at) = rest.find('\\') {
         let pair = escape(&rest[at..]).zip(rest.get(at + 6..).and_then(escape));
         let character = pair.and_then(|(high, low)| char::decode_utf16([high, low]).next()?.ok());
@@ -146,8 +147,8 @@ impl<'a> Source<'a> {
 
     /// Records the faults of the action at `place`.
     pub(super) fn inject(&mut self, place: Position, action: &ToolAction, at: Span, until: Option<Span>) {
-        for Effect { fault, whom, toward } in action.effects.iter().cloned() {
-            self.hits.push(Hit { line: place.line, words: String::new(), at, until, fault, whom, toward });
+        for Effect { fault, whom: selector, toward } in action.effects.iter().cloned() {
+            self.hits.push(Hit { line: place.line, words: String::new(), at, until, fault, whom: selector, toward });
         }
     }
 

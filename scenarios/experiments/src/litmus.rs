@@ -315,26 +315,26 @@ fn tool_action(
     // `TARGETS` in newer versions: `deployment:default:[app=kafka]`, separated by `;`.
     let label = values.get("TARGETS").and_then(|targets| first_target(targets)).unwrap_or_else(|| label.to_owned());
     let label = label.as_str();
-    let mut whom = TargetSelector { names: names("TARGET_PODS", "pod/"), ..TargetSelector::default() };
-    let pods_given = !whom.names.is_empty();
+    let mut selector = TargetSelector { names: names("TARGET_PODS", "pod/"), ..TargetSelector::default() };
+    let pods_given = !selector.names.is_empty();
     if name.starts_with("node-") || name.ends_with("service-kill") {
-        whom.names = [names("TARGET_NODE", "node/"), names("TARGET_NODES", "node/")].concat();
+        selector.names = [names("TARGET_NODE", "node/"), names("TARGET_NODES", "node/")].concat();
     } else if is_cloud_experiment(name) {
-        whom.names = MACHINES.iter().flat_map(|key| names(key, "")).collect();
-        if whom.names.is_empty() {
+        selector.names = MACHINES.iter().flat_map(|key| names(key, "")).collect();
+        if selector.names.is_empty() {
             let empty: Vec<&str> = MACHINES.iter().copied().filter(|key| declared.contains(key)).collect();
             let keys = if empty.is_empty() { MACHINES.join(" or ") } else { empty.join(" or ") };
             return Err(format!("`{name}` has no target instance: set {keys}").into());
         }
     } else if !pods_given && !label.is_empty() {
-        whom.names = vec![label.to_owned()];
-        whom.pick = match values.get("PODS_AFFECTED_PERC").and_then(|text| text.parse().ok()).unwrap_or(0) {
+        selector.names = vec![label.to_owned()];
+        selector.pick = match values.get("PODS_AFFECTED_PERC").and_then(|text| text.parse().ok()).unwrap_or(0) {
             0 => Pick::Some(1),
             percent => Pick::Percent(percent),
         };
     }
     if name == "kafka-broker-pod-failure" {
-        whom = TargetSelector {
+        selector = TargetSelector {
             names: vec![values.get("KAFKA_BROKER").map_or("kafka".to_owned(), |pod| format!("pod/{pod}"))],
             pick: Pick::Some(1),
             ..TargetSelector::default()
@@ -364,8 +364,8 @@ fn tool_action(
             let text = values.get("NETWORK_BANDWIDTH").copied().unwrap_or("1mbit");
             Netem { rate: Some(tc_rate(text).ok_or_else(|| format!("`{text}` is not a rate"))?.0), ..Netem::default() }
         }
-        "pod-dns-error" | "pod-dns-spoof" => return dns_fault(name, whom, values),
-        _ => return other(name, whom, values),
+        "pod-dns-error" | "pod-dns-spoof" => return dns_fault(name, selector, values),
+        _ => return other(name, selector, values),
     };
     let mut ports = Ports::default();
     for (key, list) in [("DESTINATION_PORTS", &mut ports.dst), ("SOURCE_PORTS", &mut ports.src)] {
@@ -377,7 +377,7 @@ fn tool_action(
     let route = Route { ports, ..Route::default() };
     Ok(ToolAction::on(
         Fault::Impair { route, netem },
-        whom,
+        selector,
         TargetSelector { names: peers, ..TargetSelector::default() },
     ))
 }
@@ -389,14 +389,14 @@ fn first_target(targets: &str) -> Option<String> {
 }
 
 /// Translates a DNS experiment, whose names look like `["kafka-1"]` or `{"kafka-1": "elsewhere"}`.
-fn dns_fault(name: &str, whom: TargetSelector, values: &BTreeMap<&str, &str>) -> Result<ToolAction, Refusal> {
+fn dns_fault(name: &str, selector: TargetSelector, values: &BTreeMap<&str, &str>) -> Result<ToolAction, Refusal> {
     let text = ["TARGET_HOSTNAMES", "SPOOF_MAP"].iter().find_map(|key| values.get(key)).copied().unwrap_or_default();
     let entries = text.trim_matches(['[', ']', '{', '}']).split(',');
     let hosts =
         entries.map(|entry| entry.split(':').next().unwrap_or_default().trim_matches([' ', '"', '\'']).to_owned());
     let toward = TargetSelector { names: hosts.filter(|host| !host.is_empty()).collect(), ..TargetSelector::default() };
     let answer = if name == "pod-dns-error" { DnsAnswer::Error } else { DnsAnswer::Stale };
-    Ok(ToolAction::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, whom, toward))
+    Ok(ToolAction::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, selector, toward))
 }
 
 /// Whether the experiment targets cloud instances or their disks.
@@ -408,41 +408,42 @@ fn is_cloud_experiment(name: &str) -> bool {
         || name.starts_with("ebs-")
 }
 
-fn other(name: &str, whom: TargetSelector, values: &BTreeMap<&str, &str>) -> Result<ToolAction, Refusal> {
+fn other(name: &str, selector: TargetSelector, values: &BTreeMap<&str, &str>) -> Result<ToolAction, Refusal> {
     let busy = || Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
     let crash = Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Torn };
     Ok(match name {
         "pod-delete" | "k8-pod-delete" | "container-kill" | "kafka-broker-pod-failure" => {
             let forced = values.get("FORCE").map_or(!name.ends_with("pod-delete"), |force| *force == "true");
             let tool_action = match forced || name == "container-kill" {
-                true => ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO),
-                false => ToolAction::one(Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO }, whom)
-                    .lasting(GRACE),
+                true => ToolAction::one(Fault::Kill { process: NO_PROCESS }, selector).lasting(Span::ZERO),
+                false => {
+                    ToolAction::one(Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO }, selector)
+                        .lasting(GRACE)
+                }
             };
             tool_action.differs("Litmus waits for all pods to recover after each round")
         }
         "pod-network-partition" => {
             let route = Route { both_ways: true, ..Route::default() };
-            ToolAction::one(Fault::cut(route), whom)
+            ToolAction::one(Fault::cut(route), selector)
                 .differs("open connections are cut too, although some network plug-ins keep them")
         }
-        "disk-fill" => {
-            ToolAction::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom).differs("the disk is filled completely")
-        }
+        "disk-fill" => ToolAction::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, selector)
+            .differs("the disk is filled completely"),
         "pod-cpu-hog" | "pod-cpu-hog-exec" | "node-cpu-hog" => {
-            ToolAction::one(busy(), whom).differs("CPU load is simulated as 1ms of extra processing time per event")
+            ToolAction::one(busy(), selector).differs("CPU load is simulated as 1ms of extra processing time per event")
         }
         "node-drain" | "node-taint" => {
-            ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(30) }, whom)
+            ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(30) }, selector)
         }
-        "node-restart" | "node-poweroff" => ToolAction::one(crash, whom),
+        "node-restart" | "node-poweroff" => ToolAction::one(crash, selector),
         // Containers exit together with their daemon.
-        "docker-service-kill" => ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom),
-        "pod-io-stress" | "node-io-stress" => ToolAction::busy_disk(whom),
+        "docker-service-kill" => ToolAction::one(Fault::Kill { process: NO_PROCESS }, selector),
+        "pod-io-stress" | "node-io-stress" => ToolAction::busy_disk(selector),
         name if name.contains("disk-loss") || name.starts_with("ebs-loss") => {
-            ToolAction::one(Fault::StallDisk { host: NO_HOST }, whom).differs("all I/O on the detached disk hangs")
+            ToolAction::one(Fault::StallDisk { host: NO_HOST }, selector).differs("all I/O on the detached disk hangs")
         }
-        name if is_cloud_experiment(name) => ToolAction::one(crash, whom),
+        name if is_cloud_experiment(name) => ToolAction::one(crash, selector),
         name => return Err(Refusal::unmodelled(format!("`{name}` is not simulated"))),
     })
 }

@@ -51,7 +51,9 @@ struct Words<'a> {
 /// tc would reject the arguments. The message describes the valid input.
 pub(super) fn read(words: &[String]) -> Result<Read, Refusal> {
     let mut words = Words { rest: words, read: Read::default() };
-    let (mut losses, mut distribution, mut gap) = (0, None, false);
+    let mut losses = 0;
+    let mut distribution = None;
+    let mut gap = false;
     while let Some(option) = words.next() {
         match full_name(&option)? {
             "delay" | "latency" => {
@@ -325,7 +327,8 @@ impl Read {
             warn("tc drops the correlation of `duplicate` unless another option has one".to_owned());
         }
         if netem.distribution != Distribution::Uniform {
-            let (jitter, spread) = (netem.jitter, netem.jitter.as_ns().saturating_mul(4));
+            let jitter = netem.jitter;
+            let spread = netem.jitter.as_ns().saturating_mul(4);
             let min_delay = netem.delay.as_ns().saturating_sub(spread);
             remarks.push(Remark {
                 severity: Severity::Notice,

@@ -123,16 +123,17 @@ pub fn onto(experiment: &Experiment, scenario: &Scenario, given: &Given) -> Resu
 
 fn describe_step(step: &Step, faults: &[&Planned], scenario: &Scenario) -> Option<Line> {
     let text = |planned: &&Planned| {
-        let (at, until) = (show_span(planned.at), show_span(planned.end()));
+        let at = show_span(planned.at);
+        let until = show_span(planned.end());
         let when = if at == until { format!("at {at}") } else { format!("{at} to {until}") };
-        let drawn = match &planned.choice {
+        let picked = match &planned.choice {
             Some(Choice::Processes { any, .. }) => Some((any.count, any.of.len())),
             Some(Choice::Hosts { any, .. }) => Some((any.count, any.of.len())),
             Some(Choice::From(any) | Choice::To(any)) => Some((any.count, any.of.len())),
             Some(Choice::Split { .. }) | None => None,
         };
-        let drawn = drawn.map(|(count, all)| format!(" (or others: the seed selects {count} of {all})"));
-        format!("{}{}, {when}", planned.fault.text(scenario), drawn.unwrap_or_default())
+        let picked = picked.map(|(count, all)| format!(" (or others: the seed selects {count} of {all})"));
+        format!("{}{}, {when}", planned.fault.text(scenario), picked.unwrap_or_default())
     };
     let texts: Vec<String> = faults.iter().map(text).collect();
     let does = if texts.is_empty() { step.words.clone() } else { texts.join("; ") };
@@ -193,7 +194,7 @@ fn planned(hit: &Hit, resolver: &TargetResolver<'_>, end: Span) -> Result<Vec<Pl
     }
     let (from, to) = (resolver.places(&hit.whom)?, resolver.places(&hit.toward)?);
     let (mut from, mut to) = (leading(hit.whom.pick, from), leading(hit.toward.pick, to));
-    let left_out = |whom: &TargetSelector, found: &[Place]| found.is_empty() && !whom.names.is_empty();
+    let left_out = |selector: &TargetSelector, found: &[Place]| found.is_empty() && !selector.names.is_empty();
     if left_out(&hit.whom, &from) || left_out(&hit.toward, &to) {
         return Ok(Vec::new());
     }

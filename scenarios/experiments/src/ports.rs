@@ -34,7 +34,8 @@ pub(super) enum Error {
 
 /// Like [`read`], with a typed error.
 pub(super) fn parse(text: &str, list: &mut Vec<Port>) -> Result<Option<String>, Error> {
-    let (mut different, mut any) = (None, false);
+    let mut different = None;
+    let mut any = false;
     for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
         let (first, last) = part.split_once([':', '-']).unwrap_or((part, part));
         let number = |text: &str| match text.trim() {

@@ -101,7 +101,7 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, Refusal> {
     };
     let pick = if get(&["random", "r"]).is_some() { Pick::Some(1) } else { Pick::All };
     let names: Vec<String> = names.iter().map(plain).filter(|name: &String| !name.is_empty()).collect();
-    let whom = TargetSelector { names, program: None, pick };
+    let selector = TargetSelector { names, program: None, pick };
     let span = |names: &[&str]| match get(names) {
         None => Ok(None),
         Some(text) => {
@@ -119,27 +119,26 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, Refusal> {
                 "SIGSTOP" => Fault::Pause { process: NO_PROCESS },
                 other => return Err(Refusal::unmodelled(format!("{other} does not stop a server"))),
             };
-            ToolAction::one(fault, whom)
+            ToolAction::one(fault, selector)
         }
         "stop" | "restart" => {
             let grace = span(&["time", "t"])?.unwrap_or(Span::from_secs(5));
             let back = command == "restart" || get(&["restart"]).is_some();
             let delay = if back { duration?.unwrap_or(Span::from_secs(10)) } else { Span::ZERO };
             match back {
-                true => {
-                    ToolAction::one(Fault::Restart { process: NO_PROCESS, grace, delay }, whom).lasting(grace + delay)
-                }
-                false => ToolAction::one(Fault::Stop { process: NO_PROCESS, grace }, whom),
+                true => ToolAction::one(Fault::Restart { process: NO_PROCESS, grace, delay }, selector)
+                    .lasting(grace + delay),
+                false => ToolAction::one(Fault::Stop { process: NO_PROCESS, grace }, selector),
             }
         }
-        "rm" => ToolAction::one(Fault::LoseDisk { process: NO_PROCESS }, whom),
+        "rm" => ToolAction::one(Fault::LoseDisk { process: NO_PROCESS }, selector),
         "pause" => match duration? {
-            Some(duration) => ToolAction::one(Fault::Pause { process: NO_PROCESS }, whom).lasting(duration),
+            Some(duration) => ToolAction::one(Fault::Pause { process: NO_PROCESS }, selector).lasting(duration),
             None => return Err("`pumba pause` needs `--duration`".into()),
         },
         "stress" => {
             let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
-            let tool_action = ToolAction::one(fault, whom).lasting(duration?.unwrap_or(Span::from_secs(60)));
+            let tool_action = ToolAction::one(fault, selector).lasting(duration?.unwrap_or(Span::from_secs(60)));
             tool_action.differs("CPU load is simulated as 1ms of extra processing time per event")
         }
         "exec" | "" => {
@@ -149,13 +148,13 @@ pub(super) fn run(words: &[String]) -> Result<ToolAction, Refusal> {
             let Some(duration) = duration? else {
                 return Err(format!("`pumba {command}` needs `--duration`").into());
             };
-            packets(&flags, command, shape, whom)?.lasting(duration)
+            packets(&flags, command, shape, selector)?.lasting(duration)
         }
     };
     Ok(tool_action)
 }
 
-fn packets(flags: &Flags, command: &str, shape: &str, whom: TargetSelector) -> Result<ToolAction, Refusal> {
+fn packets(flags: &Flags, command: &str, shape: &str, selector: TargetSelector) -> Result<ToolAction, Refusal> {
     let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).map(String::as_str);
     let share = |names: &[&str], otherwise: u32| match get(names) {
         Some(text) => percent(text).ok_or_else(|| format!("`--{} {text}`: expected 0 to 100", names[0])),
@@ -185,7 +184,7 @@ fn packets(flags: &Flags, command: &str, shape: &str, whom: TargetSelector) -> R
         return Ok(ToolAction::on(
             fault,
             TargetSelector { names: peers(&["source", "s"]), ..TargetSelector::default() },
-            whom,
+            selector,
         ));
     }
     let correlated = || -> Result<Correlated, Refusal> {
@@ -237,7 +236,7 @@ fn packets(flags: &Flags, command: &str, shape: &str, whom: TargetSelector) -> R
     // After `delay`, `-t` is a time.
     let target: &[&str] = if shape == "delay" { &["target"] } else { &["target", "t"] };
     let toward = TargetSelector { names: peers(target), ..TargetSelector::default() };
-    let tool_action = ToolAction::on(Fault::Impair { route, netem }, whom, toward);
+    let tool_action = ToolAction::on(Fault::Impair { route, netem }, selector, toward);
     Ok(match remark {
         Some(text) => tool_action.remark(Severity::Notice, text),
         None => tool_action,

@@ -54,7 +54,7 @@ pub(super) fn matches_format(text: &str) -> bool {
 struct Reading<'a> {
     source: Source<'a>,
     shell: Shell,
-    wishes: Vec<ImportedAssertion>,
+    assertions: Vec<ImportedAssertion>,
     /// Default target of steps that specify none.
     target: String,
     /// Whether the current steps roll the drill back.
@@ -63,8 +63,9 @@ struct Reading<'a> {
 
 /// Reads a file.
 pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
-    let (source, shell) = (Source::new(text), Shell::new(given));
-    let mut reading = Reading { source, shell, wishes: Vec::new(), target: HERE.to_owned(), ends: false };
+    let source = Source::new(text);
+    let shell = Shell::new(given);
+    let mut reading = Reading { source, shell, assertions: Vec::new(), target: HERE.to_owned(), ends: false };
     let mut title = String::new();
     for document in document::documents(text)? {
         let named = |node: &Node| ["scenario", "name"].iter().find_map(|key| node.text(key)).map(str::to_owned);
@@ -72,16 +73,16 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
         title = named(&document).or(inner).unwrap_or(title);
         reading.look(&document);
     }
-    let Reading { mut source, shell, wishes, .. } = reading;
-    warn_of_conflicting_thresholds(&mut source, &wishes);
+    let Reading { mut source, shell, assertions, .. } = reading;
+    warn_of_conflicting_thresholds(&mut source, &assertions);
     let Experiment { steps, hits, lasts, .. } = shell.finish();
-    Ok(Experiment { title, steps: [source.steps, steps].concat(), hits, wishes, lasts }.tidy())
+    Ok(Experiment { title, steps: [source.steps, steps].concat(), hits, wishes: assertions, lasts }.tidy())
 }
 
 /// Warns if one threshold is inconsistent with another.
-fn warn_of_conflicting_thresholds(source: &mut Source<'_>, wishes: &[ImportedAssertion]) {
+fn warn_of_conflicting_thresholds(source: &mut Source<'_>, assertions: &[ImportedAssertion]) {
     let most = |total: Total| {
-        wishes.iter().find_map(|assertion| match &assertion.what {
+        assertions.iter().find_map(|assertion| match &assertion.what {
             AssertionKind::Check(check) if check.what == Measure::Total(total) => {
                 Some((assertion.line, check.bound.max))
             }
@@ -91,7 +92,8 @@ fn warn_of_conflicting_thresholds(source: &mut Source<'_>, wishes: &[ImportedAss
     if let (Some((_, election)), Some((line, outage))) = (most(Total::FailoverTime), most(Total::Unavailability))
         && outage < election
     {
-        let (outage, election) = (show_span(Span::from_ns(outage)), show_span(Span::from_ns(election)));
+        let outage = show_span(Span::from_ns(outage));
+        let election = show_span(Span::from_ns(election));
         let text = format!(
             "writes are unavailable during a leader election: an outage limit of {outage} is unlikely to hold \
              if an election may take {election}"
@@ -127,7 +129,8 @@ impl Reading<'_> {
                     self.shell.at(&self.target, value.at.line, command);
                 }
                 ("metric", _) => {
-                    let (operator, bound) = (node.text("operator"), node.text("value"));
+                    let operator = node.text("operator");
+                    let bound = node.text("value");
                     let both = format!("{} {}", operator.unwrap_or_default(), bound.unwrap_or_default());
                     let threshold = node.text("threshold").map_or(both, str::to_owned);
                     self.check(node, node.at, value.scalar().unwrap_or_default(), &threshold);
@@ -166,7 +169,7 @@ impl Reading<'_> {
         match expected::assertion(metric, threshold, severity, at.line) {
             Ok(assertion) => {
                 self.source.step(at, format!("{metric} {threshold}"), Verdict::Taken);
-                self.wishes.push(assertion);
+                self.assertions.push(assertion);
             }
             Err(why) => self.source.step(at, format!("{metric} {threshold}"), Verdict::Refused(why)),
         }
@@ -195,10 +198,10 @@ impl Reading<'_> {
         let words = step.text("name").unwrap_or(&action);
         let only_looks = PASSIVE_ACTIONS.iter().any(|word| action.contains(word));
         let fault = if only_looks || self.ends { None } else { fault(step.get("config"), &action, &target) };
-        if let Some((fault, whom)) = fault {
+        if let Some((fault, selector)) = fault {
             let happens_once = matches!(fault, Fault::Kill { .. }) && !action.contains("failure");
             let lasts = if happens_once { Span::ZERO } else { length.unwrap_or(DEFAULT_DURATION) };
-            let tool_action = ToolAction::one(fault, whom).lasting(lasts);
+            let tool_action = ToolAction::one(fault, selector).lasting(lasts);
             let tool_action = match (happens_once, length) {
                 (true, Some(_)) => tool_action
                     .remark(RemarkSeverity::Warning, format!("`duration` has no effect here: `{action}` happens once")),
@@ -245,16 +248,16 @@ fn fault(config: Option<&Node>, action: &str, target: &str) -> Option<(Fault, Ta
         Some("fixed-percent") => Pick::Percent(number),
         _ => Pick::All,
     };
-    let whom = TargetSelector { names: vec![selector.unwrap_or(target).to_owned()], program: None, pick };
+    let selector = TargetSelector { names: vec![selector.unwrap_or(target).to_owned()], program: None, pick };
     if action == "pod-kill" || action == "pod-failure" {
-        return Some((Fault::Kill { process: NO_PROCESS }, whom));
+        return Some((Fault::Kill { process: NO_PROCESS }, selector));
     }
     let route = Route::default();
     if action.contains("drop") || action.contains("isolat") {
-        return Some((Fault::cut(Route { both_ways: true, ..route }), whom));
+        return Some((Fault::cut(Route { both_ways: true, ..route }), selector));
     }
     if action.contains("exhaust") {
-        return Some((Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) }, whom));
+        return Some((Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) }, selector));
     }
     let correlation = share("correlation");
     let netem = if text("delay").is_some() {
@@ -262,7 +265,7 @@ fn fault(config: Option<&Node>, action: &str, target: &str) -> Option<(Fault, Ta
     } else {
         Netem { loss: Loss::Random(Correlated { share: share("loss"), correlation }), ..Netem::default() }
     };
-    (netem != Netem::default()).then_some((Fault::Impair { route, netem }, whom))
+    (netem != Netem::default()).then_some((Fault::Impair { route, netem }, selector))
 }
 
 #[test]

@@ -19,7 +19,8 @@ fn examples() -> Vec<Example<'static>> {
     let parts = EXAMPLES.split("\n== ").skip(2);
     let example = |part: &'static str| {
         let mut lines = part.lines();
-        let (shows, named) = (lines.next().unwrap(), lines.next().unwrap().strip_prefix("-- ").unwrap());
+        let shows = lines.next().unwrap();
+        let named = lines.next().unwrap().strip_prefix("-- ").unwrap();
         let (file, answers) = named.split_once(" --target ").unwrap_or((named, ""));
         let answers = answers.split(" --target ").filter_map(|answer| answer.rsplit_once('='));
         let targets = answers.map(|(name, who)| (name.to_owned(), who.to_owned())).collect();

@@ -142,8 +142,8 @@ impl Timeline {
     }
 
     /// Whether this fault has been applied to this target, now or earlier.
-    pub(super) fn was_applied(&self, fault: &Fault, whom: &TargetSelector) -> bool {
-        self.hits.iter().any(|hit| hit.fault == *fault && hit.whom == *whom)
+    pub(super) fn was_applied(&self, fault: &Fault, selector: &TargetSelector) -> bool {
+        self.hits.iter().any(|hit| hit.fault == *fault && hit.whom == *selector)
     }
 
     /// Returns the active states whose names start with `beginning`.
@@ -191,17 +191,18 @@ impl Effect {
 
     /// Converts target names such as `1 of NAME` to the corresponding pick.
     fn chosen(mut self) -> Self {
-        for whom in [&mut self.whom, &mut self.toward] {
-            let [name] = &whom.names[..] else { continue };
+        for selector in [&mut self.whom, &mut self.toward] {
+            let [name] = &selector.names[..] else { continue };
             if let Some(rest) = name.strip_prefix(ONE_OF) {
                 // An empty name selects one of all processes.
                 let names = rest.split('|').filter(|name| !name.is_empty()).map(str::to_owned);
-                (whom.names, whom.pick) = (names.collect(), Pick::Some(1));
+                (selector.names, selector.pick) = (names.collect(), Pick::Some(1));
             } else if let Some(rest) = name.strip_prefix(FIRST_OF) {
-                (whom.names, whom.pick) = (vec![rest.to_owned()], Pick::First(1));
-            } else if whom.pick == Pick::All && !name.starts_with('$') && name.contains('$') && !name.contains('=') {
+                (selector.names, selector.pick) = (vec![rest.to_owned()], Pick::First(1));
+            } else if selector.pick == Pick::All && !name.starts_with('$') && name.contains('$') && !name.contains('=')
+            {
                 // A name such as `kafka$ID` is only known at run time, so pick one match at random.
-                whom.pick = Pick::Some(1);
+                selector.pick = Pick::Some(1);
             }
         }
         self

@@ -66,7 +66,7 @@ pub(super) struct Deployment<'a> {
 /// deployment. Tasks are evaluated only if `follows` is set.
 pub(super) fn read(
     files: &Files<'_>,
-    beside: Beside<'_>,
+    read_file: Beside<'_>,
     follows: bool,
     findings: &mut Findings,
 ) -> Option<(Vec<Source>, Vec<Source>)> {
@@ -74,17 +74,17 @@ pub(super) fn read(
     if files.deployments.is_empty() && !files.brokers.iter().chain(files.ensembles).any(is_template) {
         return None;
     }
-    let whole = [files.brokers, files.ensembles].map(|files| jinja::with_includes(files, beside));
+    let whole = [files.brokers, files.ensembles].map(|files| jinja::with_includes(files, read_file));
     let [brokers, ensembles] = whole
         .each_ref()
         .map(|files| -> Vec<File<'_>> { files.iter().map(|(file, text)| (*file, text.as_str())).collect() });
     let are_templates = files.brokers.iter().all(is_template);
     let files = &Files { brokers: &brokers, ensembles: &ensembles, ..*files };
     let mut found = Findings::default();
-    let mut loaded = Loaded::read(files, beside, &mut found);
+    let mut loaded = Loaded::read(files, read_file, &mut found);
     let follows = follows && files.descriptions.is_empty();
     let played =
-        if follows { TaskResults::new(&mut loaded, files, beside, &mut found) } else { TaskResults::default() };
+        if follows { TaskResults::new(&mut loaded, files, read_file, &mut found) } else { TaskResults::default() };
     if played.brokers.is_empty() && !(are_templates && loaded.is_deployment(!files.brokers.is_empty())) {
         findings.errors.extend(found.errors.into_iter().filter(|_| are_templates));
         return None;
@@ -111,12 +111,14 @@ impl Deployment<'_> {
 
     /// Creates the deployment with the variables visible to the roles of these files.
     pub(super) fn for_roles(loaded: &Loaded, of_roles: &[&str]) -> Self {
-        let (mut inventory, files) = (loaded.inventory.clone(), loaded.variables_for(of_roles));
-        let (mut defaults, mut others) = (loaded.directories.clone(), Variables::new());
+        let mut inventory = loaded.inventory.clone();
+        let files = loaded.variables_for(of_roles);
+        let mut defaults = loaded.directories.clone();
+        let mut others = Variables::new();
         for (path, variables) in files {
             // The path component after the directory is the group or host name.
-            let of = |folder: &str| {
-                let rest = path.split(folder).nth(1)?.trim_start_matches('/');
+            let of = |dir: &str| {
+                let rest = path.split(dir).nth(1)?.trim_start_matches('/');
                 let name = rest.split('/').next()?;
                 Some(name.trim_end_matches(".yml").trim_end_matches(".yaml").to_owned())
             };
@@ -149,7 +151,8 @@ impl Deployment<'_> {
         for (host, facts) in &loaded.facts {
             known.entry(host.clone()).or_default().extend(facts.clone());
         }
-        let (aliases, templates) = (aliases(&known), Files::default());
+        let aliases = aliases(&known);
+        let templates = Files::default();
         let mut deployment = Self { inventory, environment: jinja::environment(), known, aliases, templates };
         deployment.resolve();
         deployment
@@ -281,7 +284,8 @@ impl Deployment<'_> {
             let context = self.context("", &shared);
             return templates.iter().map(|file| on("", self.filled(file, &context, findings))).collect();
         }
-        let (brokers, mut sources) = (self.hosts(Role::Broker), Vec::new());
+        let brokers = self.hosts(Role::Broker);
+        let mut sources = Vec::new();
         for (index, host) in self.nodes().iter().enumerate() {
             let role = if brokers.contains(&host.as_str()) { Role::Broker } else { Role::Controller };
             let own: Vec<&Stored> = played.brokers.iter().filter(|file| file.host == *host).collect();
@@ -303,7 +307,8 @@ impl Deployment<'_> {
 
     /// Renders a template with a host's variables.
     pub(super) fn rendered(&self, (file, text): &(&str, impl AsRef<str>), context: &Value) -> Text {
-        let (text, first) = (text.as_ref(), Origin::new(file, 1));
+        let text = text.as_ref();
+        let first = Origin::new(file, 1);
         let limit = |line, what: &str| self.limits().reach(first.at(line), what);
         let Some((filled, numbers)) = jinja::fill(&self.environment, text, context, &limit) else {
             return Text::standing(text, &first);
@@ -331,7 +336,8 @@ impl Deployment<'_> {
                 _ => break,
             }
         }
-        let (mut filled, mut rest) = (String::new(), text.as_str());
+        let mut filled = String::new();
+        let mut rest = text.as_str();
         while let Some((before, (inner, after))) =
             rest.split_once("{{").and_then(|(a, b)| Some((a, b.split_once("}}")?)))
         {
@@ -368,7 +374,8 @@ impl Deployment<'_> {
 
     /// Replaces host aliases in `text` with their inventory names.
     fn named(&self, text: &str) -> String {
-        let (mut named, mut word) = (String::new(), String::new());
+        let mut named = String::new();
+        let mut word = String::new();
         for c in text.chars().chain(['\n']) {
             if c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_') {
                 word.push(c);
@@ -408,7 +415,8 @@ impl Deployment<'_> {
             let mut named = variables.filter(|(name, _)| names.contains(&plain(name).as_str()));
             named.find_map(|(_, value)| value.as_usize()).unwrap_or(index + 1)
         };
-        let (servers, controllers) = (self.hosts(Role::Server), self.hosts(Role::Controller));
+        let servers = self.hosts(Role::Server);
+        let controllers = self.hosts(Role::Controller);
         let is_kraft = !controllers.is_empty()
             || self.inventory.groups.iter().any(|group| group.name.to_lowercase().contains("kraft"))
             || servers.is_empty()
@@ -441,9 +449,9 @@ impl Deployment<'_> {
         } else {
             properties.push(property("broker.id", id(host, index).to_string()));
             if !properties.iter().any(|property| property.key == "zookeeper.connect") {
-                let beside = if servers.is_empty() { brokers } else { servers };
-                let beside: Vec<&str> = beside.into_iter().map(|host| self.machine(host)).collect();
-                properties.push(property("zookeeper.connect", beside.join(",")));
+                let colocated = if servers.is_empty() { brokers } else { servers };
+                let colocated: Vec<&str> = colocated.into_iter().map(|host| self.machine(host)).collect();
+                properties.push(property("zookeeper.connect", colocated.join(",")));
             }
         }
         if index == 0 {
@@ -467,7 +475,8 @@ impl Deployment<'_> {
             servers = played.servers.iter().map(|file| file.host.as_str()).filter(|host| !host.is_empty()).collect();
             servers.dedup();
         }
-        let (template, host) = (self.templates.ensembles.first(), servers.first().copied().unwrap_or_default());
+        let template = self.templates.ensembles.first();
+        let host = servers.first().copied().unwrap_or_default();
         let place = self.inventory.hosts.iter().find(|it| it.name == host);
         let mut source = match (template, place) {
             _ if !played.servers.is_empty() => self.source(&played.servers[0].text, findings),
@@ -704,7 +713,8 @@ pub(super) fn resolved(environment: &Environment<'_>, value: &Value, context: &V
 fn options(name: &str, value: &Value, add: &mut dyn FnMut(&str, String)) {
     if value.kind() == ValueKind::Map {
         for key in value.try_iter().into_iter().flatten() {
-            let (held, key) = (value.get_item(&key).unwrap_or_default(), key.to_string());
+            let held = value.get_item(&key).unwrap_or_default();
+            let key = key.to_string();
             if held.kind() == ValueKind::Map && (name.contains("kafka") || name.contains("broker")) {
                 options(name, &held, add);
             } else if key.contains('.') && !name.contains("zookeeper") && !name.starts_with("ansible") {

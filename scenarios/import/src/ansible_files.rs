@@ -16,7 +16,7 @@ const MAX_ROLES: usize = 32;
 
 /// Whether the path marks a variables file. Such files need no extension.
 pub(super) fn is_variables(file: &str) -> bool {
-    ["group_vars/", "host_vars/"].iter().any(|folder| file.contains(folder))
+    ["group_vars/", "host_vars/"].iter().any(|dir| file.contains(dir))
 }
 
 /// Whether a document belongs to Ansible: an inventory, a playbook or a variables file. Any map that is not recognised
@@ -72,9 +72,10 @@ pub(super) fn directory(file: &str) -> minijinja::Value {
 
 impl Loaded {
     /// Loads the given files and the variable files that belong to them.
-    pub(super) fn read(files: &Files<'_>, beside: Beside<'_>, findings: &mut Findings) -> Self {
+    pub(super) fn read(files: &Files<'_>, read_file: Beside<'_>, findings: &mut Findings) -> Self {
         let mut loaded = Self::default();
-        let (mut inventories, mut of_plays) = (Vec::new(), Vec::new());
+        let mut inventories = Vec::new();
+        let mut of_plays = Vec::new();
         for (file, text) in files.deployments {
             if !is_yaml(file) && !is_variables(file) || inventory::is_ini_content(text) {
                 loaded.inventory.add_ini(file, text);
@@ -105,8 +106,8 @@ impl Loaded {
             named.into_iter().filter_map(|(name, file)| Some((name.to_owned(), directory(file?)))).collect();
         inventories.extend(playbooks.iter().map(String::as_str));
         let mut paths = of_inventory(&loaded.inventory, &inventories);
-        paths.extend(of_roles(&templates, beside, loaded.limits()));
-        paths.into_iter().chain(of_plays).for_each(|path| loaded.look_at(&path, beside));
+        paths.extend(of_roles(&templates, read_file, loaded.limits()));
+        paths.into_iter().chain(of_plays).for_each(|path| loaded.look_at(&path, read_file));
         loaded
     }
 
@@ -135,32 +136,32 @@ impl Loaded {
     }
 
     /// Loads the variables of the role that `file` belongs to. Returns whether any are new.
-    pub(super) fn add_role(&mut self, file: &str, beside: Beside<'_>) -> bool {
-        self.add(&of_roles(&[file], beside, self.limits()), beside)
+    pub(super) fn add_role(&mut self, file: &str, read_file: Beside<'_>) -> bool {
+        self.add(&of_roles(&[file], read_file, self.limits()), read_file)
     }
 
     /// Loads a play's `vars_files`. Returns whether any variables changed.
-    pub(super) fn add_play(&mut self, file: &str, play: &Node, beside: Beside<'_>) -> bool {
+    pub(super) fn add_play(&mut self, file: &str, play: &Node, read_file: Beside<'_>) -> bool {
         let mut names = Vec::new();
         play.get("vars_files").into_iter().for_each(|list| list.scalars(&mut names));
         let names = names.into_iter().map(|name| match name.split_once("}}/") {
             Some((variable, rest)) if variable.trim_matches(['{', ' ']) == "playbook_dir" => rest,
             _ => name,
         });
-        let places = names.flat_map(|name| ["", "vars/"].map(|folder| path(file, &format!("{folder}{name}"))));
+        let places = names.flat_map(|name| ["", "vars/"].map(|dir| path(file, &format!("{dir}{name}"))));
         let has_moved = self.directories.insert("playbook_dir".to_owned(), directory(file)) != Some(directory(file));
-        self.add(&places.collect::<Vec<_>>(), beside) || has_moved
+        self.add(&places.collect::<Vec<_>>(), read_file) || has_moved
     }
 
-    fn add(&mut self, paths: &[String], beside: Beside<'_>) -> bool {
+    fn add(&mut self, paths: &[String], read_file: Beside<'_>) -> bool {
         let before = self.found.len();
-        paths.iter().for_each(|path| self.look_at(path, beside));
+        paths.iter().for_each(|path| self.look_at(path, read_file));
         self.found.len() > before
     }
 
-    fn look_at(&mut self, path: &str, beside: Beside<'_>) {
+    fn look_at(&mut self, path: &str, read_file: Beside<'_>) {
         if !self.named.iter().chain(&self.found).any(|(known, _)| known == path) {
-            match beside(path).map(|text| node::documents(&text)) {
+            match read_file(path).map(|text| node::documents(&text)) {
                 Some(Ok(all)) => self.found.extend(all.iter().map(|it| (path.to_owned(), all_variables(it)))),
                 Some(Err((at, why))) => _ = self.unread.insert(path.to_owned(), (at.line, why)),
                 None => {}
@@ -171,11 +172,11 @@ impl Loaded {
     /// Returns the variables visible to `templates`, in increasing precedence. If two roles define the same name, each
     /// sees its own value.
     pub(super) fn variables_for(&self, templates: &[&str]) -> Vec<(String, Variables)> {
-        let folders = |file: &&str| ["../defaults/", "../vars/"].map(|folder| path(file, folder));
-        let own: Vec<String> = templates.iter().flat_map(folders).collect();
+        let dirs = |file: &&str| ["../defaults/", "../vars/"].map(|dir| path(file, dir));
+        let own: Vec<String> = templates.iter().flat_map(dirs).collect();
         let mut files = [self.found.clone(), self.named.clone()];
         for files in &mut files {
-            files.sort_by_key(|(file, _)| own.iter().any(|folder| project::normal(file).starts_with(folder)));
+            files.sort_by_key(|(file, _)| own.iter().any(|dir| project::normal(file).starts_with(dir)));
         }
         files.concat()
     }
@@ -187,8 +188,8 @@ pub(super) fn path(of: &str, name: &str) -> String {
 }
 
 /// Parses a YAML file. Returns no documents if it is missing or is not YAML (encrypted by Ansible Vault, for example).
-fn documents(path: &str, beside: Beside<'_>) -> Vec<Node> {
-    beside(path).and_then(|text| node::documents(&text).ok()).unwrap_or_default()
+fn documents(path: &str, read_file: Beside<'_>) -> Vec<Node> {
+    read_file(path).and_then(|text| node::documents(&text).ok()).unwrap_or_default()
 }
 
 /// Returns the candidate paths of group and host variables.
@@ -197,9 +198,9 @@ fn of_inventory(inventory: &Inventory, files: &[&str]) -> Vec<String> {
     for of in files {
         let groups = inventory.groups.iter().map(|group| ("group_vars", group.name.as_str()));
         let hosts = inventory.hosts.iter().map(|host| ("host_vars", host.name.as_str()));
-        for (folder, name) in [("group_vars", "all")].into_iter().chain(groups).chain(hosts) {
+        for (dir, name) in [("group_vars", "all")].into_iter().chain(groups).chain(hosts) {
             for end in [".yml", ".yaml", "", "/"] {
-                paths.extend(["", "../"].map(|up| path(of, &format!("{up}{folder}/{name}{end}"))));
+                paths.extend(["", "../"].map(|up| path(of, &format!("{up}{dir}/{name}{end}"))));
             }
         }
     }
@@ -207,15 +208,16 @@ fn of_inventory(inventory: &Inventory, files: &[&str]) -> Vec<String> {
 }
 
 /// Returns the candidate paths of the variables of the templates' roles, and of the roles they depend on or include.
-fn of_roles(templates: &[&str], beside: Beside<'_>, limits: &Limits<Origin>) -> Vec<String> {
+fn of_roles(templates: &[&str], read_file: Beside<'_>, limits: &Limits<Origin>) -> Vec<String> {
     // A role is identified by a file in one of its directories.
     let mut roles: Vec<String> = templates.iter().map(|of| path(of, "../meta/main")).collect();
     let mut paths = Vec::new();
     for index in 0..MAX_ROLES {
         let Some(role) = roles.get(index).cloned() else { break };
-        let main = |folder: &str| [".yml", ".yaml", "/"].map(|end| path(&role, &format!("../{folder}/main{end}")));
-        let read = |folder| main(folder).iter().flat_map(|path| documents(path, beside)).collect::<Vec<_>>();
-        let (meta, tasks) = (read("meta"), read("tasks"));
+        let main = |dir: &str| [".yml", ".yaml", "/"].map(|end| path(&role, &format!("../{dir}/main{end}")));
+        let read = |dir| main(dir).iter().flat_map(|path| documents(path, read_file)).collect::<Vec<_>>();
+        let meta = read("meta");
+        let tasks = read("tasks");
         let needed = meta.iter().filter_map(|it| it.get("dependencies")).flat_map(Node::items);
         let steps = tasks.iter().flat_map(Node::items).flat_map(Node::entries);
         let included = steps.filter(|(key, _)| key.name.ends_with("include_role") || key.name.ends_with("import_role"));

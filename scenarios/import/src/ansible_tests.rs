@@ -32,8 +32,9 @@ default.replication.factor={{ [replicas, groups.kafka | length] | min }}
 /// Imports `files`. `others` are neighbouring files that the importer may look up.
 fn read(files: &[(&str, &str)], others: &[(&str, &str)]) -> Result<ImportedCluster, Vec<String>> {
     let normal = |path: &str| path.replace("templates/../", "");
-    let beside = |path: &str| others.iter().find(|(name, _)| *name == normal(path)).map(|(_, text)| (*text).to_owned());
-    detected(files, &beside).map_err(|errors| errors.iter().map(ToString::to_string).collect())
+    let read_file =
+        |path: &str| others.iter().find(|(name, _)| *name == normal(path)).map(|(_, text)| (*text).to_owned());
+    detected(files, &read_file).map_err(|errors| errors.iter().map(ToString::to_string).collect())
 }
 
 /// Summarises brokers (with host and site), ZooKeeper servers, replication factor and version.
@@ -49,7 +50,8 @@ fn shape(imported: &ImportedCluster) -> String {
 
 #[test]
 fn templates_are_filled_in_for_each_machine_of_an_inventory() {
-    let (template, inventory) = (("roles/kafka/templates/server.properties.j2", TEMPLATE), ("prod/hosts", INVENTORY));
+    let template = ("roles/kafka/templates/server.properties.j2", TEMPLATE);
+    let inventory = ("prod/hosts", INVENTORY);
     let defaults = ("roles/kafka/defaults/main.yml", "port: 9092\nreplicas: 5\n");
     let expected = "11 log1@a, 12 log2@b, 13 log3@b | zoo1 zoo2 zoo3 | 3 | 2.8.1";
     let found = read(&[inventory, template], &[defaults]).unwrap();

@@ -93,7 +93,8 @@ pub(crate) fn add_missing_brokers(
     let Some(last) = files.last().cloned() else { return files };
     let replicas = BrokerFile::brokers_needed;
     let asked = files.iter().map(replicas).max().unwrap_or(1).max(if files.len() == 1 { last.replicas() } else { 1 });
-    let (asked, given) = (asked as usize, files.len());
+    let asked = asked as usize;
+    let given = files.len();
     let place = last.source.place("default.replication.factor");
     let count = match requested.map(usize::from) {
         Some(requested) if requested < asked.max(given) => {

@@ -71,7 +71,9 @@ impl BrokerFile {
         let mut config = defaults(&source, version, findings);
         let in_kraft = kraft::is_kraft(&source);
         for property in source.options().filter(|property| !(in_kraft && kraft::reads(&property.key))) {
-            let (place, key, value) = (source.place(&property.key), &*property.key, &*property.value);
+            let place = source.place(&property.key);
+            let key = &*property.key;
+            let value = &*property.value;
             if in_kraft && key == PROTOCOL {
                 // In KRaft mode `metadata.version` replaces this property, so any value is accepted (KIP-778).
                 findings.applied(place, Err(OptionError::NotModelled(key.to_owned())), key, value, []);

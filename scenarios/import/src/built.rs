@@ -11,27 +11,27 @@ use super::{Beside, programs};
 
 /// A Dockerfile and its build context directory.
 pub(super) struct Built {
-    folder: String,
+    dir: String,
     pub(super) file: Dockerfile,
 }
 
 impl Built {
     /// Finds a service's Dockerfile through `build`. For a custom image, it may also be next to the Compose file.
-    pub(super) fn find(layers: &[&Node], image: &Image, variables: &Variables, beside: Beside<'_>) -> Option<Self> {
+    pub(super) fn find(layers: &[&Node], image: &Image, variables: &Variables, read_file: Beside<'_>) -> Option<Self> {
         let build = layers.iter().find_map(|node| node.get("build"));
         let text = |field: &str| build.and_then(|build| build.text(field)).map(|text| fill(text, variables));
         let is_own = || image.is_own() && programs::is_broker(image.program());
-        let folder = match build {
+        let dir = match build {
             Some(build) => build.scalar().map(|path| fill(path, variables)).or_else(|| text("context"))?,
             None if is_own() => ".".to_owned(),
             None => return None,
         };
         let name = text("dockerfile").unwrap_or_else(|| "Dockerfile".to_owned());
         let arguments = build.and_then(|build| build.get("args")).map(|node| environment(node, variables));
-        let text = beside(&normal(&format!("{folder}/{name}")))?;
+        let text = read_file(&normal(&format!("{dir}/{name}")))?;
         let file = Dockerfile::read(&text, &variables::of(&arguments.unwrap_or_default()));
         // Ignore a neighbouring Dockerfile that builds something unrelated.
-        (build.is_some() || text.to_lowercase().contains("kafka")).then_some(Self { folder, file })
+        (build.is_some() || text.to_lowercase().contains("kafka")).then_some(Self { dir, file })
     }
 
     /// Returns the base image, if it is a Kafka or ZooKeeper image.
@@ -41,9 +41,9 @@ impl Built {
     }
 
     /// Returns the local name and the contents of the file at `path` in the image.
-    pub(super) fn inside(&self, path: &str, beside: Beside<'_>) -> Option<(String, String)> {
-        let name = normal(&format!("{}/{}", self.folder, self.file.origin(path)?));
-        let text = beside(&name)?;
+    pub(super) fn inside(&self, path: &str, read_file: Beside<'_>) -> Option<(String, String)> {
+        let name = normal(&format!("{}/{}", self.dir, self.file.origin(path)?));
+        let text = read_file(&name)?;
         Some((name, text))
     }
 }

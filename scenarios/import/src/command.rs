@@ -78,7 +78,9 @@ pub(super) fn assign(environment: &mut Vec<(String, String, usize)>, command: &s
 
 /// Splits a command into words, keeping expansions such as `$((${HOSTNAME##*-} + 1))` together.
 fn words(command: &str) -> Vec<&str> {
-    let (mut depth, mut begin, mut words) = (0_usize, 0, Vec::new());
+    let mut depth = 0_usize;
+    let mut begin = 0;
+    let mut words = Vec::new();
     for (at, c) in command.char_indices() {
         match c {
             '(' | '{' => depth += 1,

@@ -35,13 +35,13 @@ pub(super) fn services(document: &Node) -> Option<&Node> {
 pub(super) fn read(
     files: &[File<'_>],
     own: &[File<'_>],
-    beside: Beside<'_>,
+    read_file: Beside<'_>,
     findings: &mut Findings,
 ) -> (Vec<Source>, Vec<Source>, Vec<Replicator>, Lines) {
-    let project = Project::load(files, beside, findings);
+    let project = Project::load(files, read_file, findings);
     let mut variables: Variables = [("PWD".to_owned(), ".".to_owned())].into();
-    variables.extend(beside(".env").iter().flat_map(|text| variables::read(text)));
-    let mut reader = Reader { project: &project, variables, beside, findings };
+    variables.extend(read_file(".env").iter().flat_map(|text| variables::read(text)));
+    let mut reader = Reader { project: &project, variables, read_file, findings };
     let mut containers: Vec<(Container, bool)> = Vec::new();
     let mut aliases: BTreeMap<String, String> = BTreeMap::new();
     let mut replicators = Vec::new();
@@ -99,7 +99,7 @@ const CONFIGURATIONS: &[&str] = &["/server.properties", "/zoo.cfg", "/zookeeper.
 struct Reader<'a, 'f> {
     project: &'a Project,
     variables: Variables,
-    beside: Beside<'a>,
+    read_file: Beside<'a>,
     findings: &'f mut Findings,
 }
 
@@ -108,7 +108,7 @@ impl<'a> Reader<'a, '_> {
         let text = |field: &str| text_of(layers, field).map(|text| fill(text, &self.variables));
         let image = Image::new(text("image").unwrap_or_default());
         let builders: Vec<&Node> = layers.iter().copied().chain(self.builder(layers)).collect();
-        let built = Built::find(&builders, &image, &self.variables, self.beside);
+        let built = Built::find(&builders, &image, &self.variables, self.read_file);
         let image = built.as_ref().and_then(Built::base).unwrap_or(image);
         let deployed = layers.iter().find_map(|node| node.get("deploy")?.text("replicas"));
         let replicas = deployed.map(|count| fill(count, &self.variables)).or_else(|| text("scale"));
@@ -135,7 +135,7 @@ impl<'a> Reader<'a, '_> {
         let mut command = fill(&command, &self.variables);
         // A user script may start the server.
         let called = command.split([' ', '\n', '"', '\'']).filter(|word| word.ends_with(".sh"));
-        let of_built = |path: &str| built.as_ref()?.inside(path, self.beside);
+        let of_built = |path: &str| built.as_ref()?.inside(path, self.read_file);
         let scripts = called.filter_map(|path| self.inside(layers, path).or_else(|| of_built(path)));
         let does = |text: &String| command::starts_server(text) || command::runs_tool(text);
         let scripts: Vec<String> = scripts.map(|(_, text)| text).filter(does).collect();
@@ -228,7 +228,7 @@ impl<'a> Reader<'a, '_> {
             let Some(path) = named.scalar().or(named.text("path")).map(|path| fill(path, &self.variables)) else {
                 continue;
             };
-            match (self.beside)(&path) {
+            match (self.read_file)(&path) {
                 // Findings about these variables point to the `env_file` line.
                 Some(text) => variables::read(&text).for_each(|(name, value)| {
                     variables.retain(|(other, ..)| *other != name);
@@ -279,7 +279,7 @@ impl<'a> Reader<'a, '_> {
         }
         for (from, to, line) in self.volumes(layers) {
             let is_file = to.ends_with(".properties") || to.ends_with(".cfg");
-            let names = if ["/conf", "/config"].iter().any(|folder| to.ends_with(folder)) {
+            let names = if ["/conf", "/config"].iter().any(|dir| to.ends_with(dir)) {
                 [format!("{from}/zoo.cfg"), format!("{from}/server.properties")]
             } else if CONFIGURATIONS.iter().any(|name| to.ends_with(name))
                 || is_file && (container.command.contains(&to) || container.image.is_own())
@@ -301,12 +301,12 @@ impl<'a> Reader<'a, '_> {
     /// Reads a file by its path on the Docker host. An absolute path is matched by its suffix against the project's
     /// files.
     fn on_host<'p>(&mut self, path: &'p str, line: usize) -> Option<(&'p str, String)> {
-        if let Some(text) = (self.beside)(path) {
+        if let Some(text) = (self.read_file)(path) {
             return Some((path, text));
         }
         let ends = path.match_indices('/').map(|(at, _)| &path[at + 1..]);
         let mut ends = ends.filter(|end| path.starts_with(['/', '~', '$']) && end.contains('/'));
-        let (end, text) = ends.find_map(|end| Some((end, (self.beside)(end)?)))?;
+        let (end, text) = ends.find_map(|end| Some((end, (self.read_file)(end)?)))?;
         self.findings
             .assume(Place { file: self.project.name(), line }, format!("using `{end}` next to this file for `{path}`"));
         Some((end, text))
@@ -316,7 +316,7 @@ impl<'a> Reader<'a, '_> {
     fn copied(&mut self, built: &Built, container: &Container) -> Option<Mounted> {
         let named = container.command.split([' ', '\n', '"', '\'']).filter(|word| word.ends_with(".properties"));
         let paths = named.chain(CONFIGURATIONS.iter().copied());
-        let found = paths.filter_map(|path| built.inside(path, self.beside));
+        let found = paths.filter_map(|path| built.inside(path, self.read_file));
         let (name, text) = found
             .into_iter()
             .find(|(name, text)| matches!(kind_as_written(name, text), Some(Kind::Broker | Kind::Ensemble)))?;
@@ -328,7 +328,7 @@ impl<'a> Reader<'a, '_> {
     fn inside(&self, layers: &[&Node], path: &str) -> Option<(String, String)> {
         self.volumes(layers).into_iter().find_map(|(from, to, _)| {
             let name = format!("{from}{}", path.strip_prefix(&to)?);
-            let text = (self.beside)(&name)?;
+            let text = (self.read_file)(&name)?;
             Some((name, text))
         })
     }

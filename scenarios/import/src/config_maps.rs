@@ -29,16 +29,16 @@ pub(super) struct Entry {
 }
 
 impl ConfigMaps {
-    pub(super) fn new(documents: &[Document<'_>], beside: Beside<'_>) -> Self {
+    pub(super) fn new(documents: &[Document<'_>], read_file: Beside<'_>) -> Self {
         let first = documents.first().map_or("", |document| document.file);
         let declared = documents.iter().filter(|document| document.node.text("kind") == Some("ConfigMap"));
         let mut maps: Vec<ConfigMap> = declared.filter_map(read).collect();
         let mut generate = |node: &Node| {
-            let made = items(node, "configMapGenerator").iter().filter_map(|map| made(map, first, beside));
+            let made = items(node, "configMapGenerator").iter().filter_map(|map| made(map, first, read_file));
             maps.extend(made);
         };
         documents.iter().for_each(|document| generate(&document.node));
-        if let Some(text) = KUSTOMIZATIONS.iter().find_map(|name| beside(name)) {
+        if let Some(text) = KUSTOMIZATIONS.iter().find_map(|name| read_file(name)) {
             node::documents(&text).unwrap_or_default().iter().for_each(generate);
         }
         Self(maps)
@@ -94,9 +94,9 @@ impl ConfigMaps {
     }
 
     /// Searches the directory's other manifests for ConfigMaps that the pod uses and the given files lack.
-    pub(super) fn look_for(&mut self, pod: &Node, file: &str, beside: Beside<'_>, findings: &mut Findings) {
+    pub(super) fn look_for(&mut self, pod: &Node, file: &str, read_file: Beside<'_>, findings: &mut Findings) {
         while let Some(name) = self.missing(pod).map(str::to_owned) {
-            let others = beside("./").and_then(|text| node::documents(&text).ok()).unwrap_or_default();
+            let others = read_file("./").and_then(|text| node::documents(&text).ok()).unwrap_or_default();
             let others = others.into_iter().map(|node| Document { file, node });
             let declared = others.filter(|other| other.node.text("kind") == Some("ConfigMap"));
             let Some(map) = declared.filter_map(|other| read(&other)).find(|map| map.name == name) else { return };
@@ -122,7 +122,8 @@ pub(super) fn items<'a>(node: &'a Node, field: &str) -> &'a [Node] {
 fn read(document: &Document<'_>) -> Option<ConfigMap> {
     let name = document.node.get("metadata")?.text("name")?.to_owned();
     let entry = |(key, node): &(node::Key, Node)| {
-        let (file, text) = (document.file.to_owned(), node.scalar()?.to_owned());
+        let file = document.file.to_owned();
+        let text = node.scalar()?.to_owned();
         // The text begins on the line after its key.
         Some(Entry { key: key.name.clone(), text, file, line: key.at.line + 1 })
     };
@@ -131,18 +132,18 @@ fn read(document: &Document<'_>) -> Option<ConfigMap> {
 }
 
 /// Builds a ConfigMap from a `configMapGenerator` entry. A file's key is its name, or the `key=` prefix.
-fn made(map: &Node, first: &str, beside: Beside<'_>) -> Option<ConfigMap> {
+fn made(map: &Node, first: &str, read_file: Beside<'_>) -> Option<ConfigMap> {
     let mut entries = Vec::new();
     for named in items(map, "files").iter().filter_map(Node::scalar) {
         let (key, path) = named.split_once('=').unwrap_or((named.rsplit('/').next().unwrap_or_default(), named));
         let file = sibling_path(first, path);
-        entries.extend(beside(path).map(|text| Entry { key: key.to_owned(), text, file, line: 1 }));
+        entries.extend(read_file(path).map(|text| Entry { key: key.to_owned(), text, file, line: 1 }));
     }
     let mut set = |text: &str| {
         let entry = |(key, text)| Entry { key, text, file: first.to_owned(), line: map.at.line };
         entries.extend(variables::read(text).map(entry));
     };
-    items(map, "envs").iter().filter_map(Node::scalar).filter_map(beside).for_each(|text| set(&text));
+    items(map, "envs").iter().filter_map(Node::scalar).filter_map(read_file).for_each(|text| set(&text));
     items(map, "literals").iter().filter_map(Node::scalar).for_each(&mut set);
     Some(ConfigMap { name: map.text("name")?.to_owned(), entries })
 }

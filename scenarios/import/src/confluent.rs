@@ -91,7 +91,8 @@ pub(super) fn read(documents: &[Document<'_>], fields: &Fields, findings: &mut F
 
 impl<'a> Part<'a> {
     fn read(Document { file, node }: &'a Document<'_>, fields: &Fields, findings: &mut Findings) -> Self {
-        let (kind, name) = (node.text("kind").unwrap_or_default(), resources::name(node).unwrap_or("kafka"));
+        let kind = node.text("kind").unwrap_or_default();
+        let name = resources::name(node).unwrap_or("kafka");
         let spec = fields.enter(node, &["spec"]).unwrap_or(node);
         let peers = fields.items(spec, &["peers"]).iter().filter_map(|peer| {
             fields.parsed(peer, &[], |text| {
@@ -213,16 +214,20 @@ fn regions(parts: &[Part<'_>]) -> Option<Vec<String>> {
 fn cluster(mut parts: Vec<Part<'_>>, qualifies: bool, fields: &Fields, findings: &mut Findings) -> Group {
     add_missing_voters(&mut parts, findings);
     let regions = regions(&parts);
-    let (mut sets, mut racks) = (Vec::new(), Vec::new());
+    let mut sets = Vec::new();
+    let mut racks = Vec::new();
     for (index, part) in parts.iter().enumerate() {
         let (constraints, has_racks) = part.constraints(fields);
-        let (is_broker, region) = (part.kind == KAFKA, regions.as_ref().map(|all| all[index].as_str()));
+        let is_broker = part.kind == KAFKA;
+        let region = regions.as_ref().map(|all| all[index].as_str());
         let Part { name, place, .. } = *part;
         sets.push(Set { name, place, pods: part.pods.len(), is_broker, is_voter: !is_broker, constraints, region });
         racks.push(has_racks && is_broker);
     }
     let sites = scheduling::assign(&sets, findings);
-    let (mut members, mut servers, mut is_dynamic) = (Vec::new(), Vec::new(), false);
+    let mut members = Vec::new();
+    let mut servers = Vec::new();
+    let mut is_dynamic = false;
     for (((part, set), sites), has_racks) in parts.iter().zip(&sets).zip(sites).zip(racks) {
         for key in ["zookeeper", "kRaftController"] {
             fields.take(part.node, &["spec", "dependencies", key]);
@@ -234,7 +239,8 @@ fn cluster(mut parts: Vec<Part<'_>>, qualifies: bool, fields: &Fields, findings:
             is_dynamic = true;
         }
         let domain = set.region.or(Some(part.namespace).filter(|namespace| qualifies && !namespace.is_empty()));
-        let (options, release) = (part.options(fields), part.image(fields).kafka());
+        let options = part.options(fields);
+        let release = part.image(fields).kafka();
         for ((id, pod), site) in part.pods.iter().cloned().zip(sites) {
             let machine = domain.map_or_else(|| pod.clone(), |domain| format!("{pod}.{domain}"));
             if part.kind == ZOOKEEPER {

@@ -205,7 +205,8 @@ pub(super) fn sources(
     aliases: &BTreeMap<String, String>,
     findings: &mut Findings,
 ) -> (Vec<Source>, Vec<Source>) {
-    let (mut brokers, mut servers) = (Vec::new(), Vec::new());
+    let mut brokers = Vec::new();
+    let mut servers = Vec::new();
     for (container, sites) in containers.iter().zip(sites(containers, aliases, findings)) {
         // In Kubernetes a short name resolves within the pod's own namespace.
         let local = containers.iter().filter(|other| other.region.is_some() && other.region == container.region);
@@ -217,7 +218,8 @@ pub(super) fn sources(
         if container.is_broker() {
             let source = Source { is_counted: container.is_counted, ..container.broker(aliases) };
             for (ordinal, name) in container.machines().into_iter().enumerate() {
-                let (machine, site) = (Some(name).filter(|_| !container.on_host), sites[ordinal].clone());
+                let machine = Some(name).filter(|_| !container.on_host);
+                let site = sites[ordinal].clone();
                 let mut source = Source { machine, site, ..source.clone() };
                 // If the rack is a placeholder, assume that a script reads it from the Kubernetes node on which the pod
                 // runs.
@@ -353,7 +355,8 @@ fn list_ensemble(containers: &[Container], servers: &mut [Source], findings: &mu
     let is_listed = servers.iter().flat_map(|source| &source.properties).any(|p| p.key.starts_with("server."));
     let ([source, ..], false) = (servers, is_listed) else { return };
     let ensemble = containers.iter().filter(|container| !container.is_broker() && container.is_zookeeper());
-    let (mut listed, mut built) = (Vec::new(), None);
+    let mut listed = Vec::new();
+    let mut built = None;
     for container in ensemble {
         let names = container.machines();
         if container.is_built_zookeeper() {
@@ -660,7 +663,8 @@ impl Container {
             properties.iter_mut().for_each(|property| property.value = property.value.replace("\\@", "@"));
         }
         let named = || self.environment.iter().find(|(name, ..)| name.eq_ignore_ascii_case("KAFKA_VERSION"));
-        let (tagged, named) = (self.image.kafka(), named().and_then(|(_, version, _)| Named::parse(version)));
+        let tagged = self.image.kafka();
+        let named = named().and_then(|(_, version, _)| Named::parse(version));
         // For a custom image, prefer the version in the variables, since the tag may be a build number.
         let release = if self.image.is_own() { named.or(tagged) } else { tagged.or(named) };
         Source { release, known: self.known(), ..self.source(properties, aliases) }

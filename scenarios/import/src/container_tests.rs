@@ -75,7 +75,7 @@ fn expansion_of_nested_variables_is_bounded() {
 }
 
 #[test]
-fn kubernetes_says_how_many_brokers_there_are() {
+fn kubernetes_manifests_determine_the_broker_count() {
     let text = stateful_set(
         1,
         "          env: [{name: KAFKA_ZOOKEEPER_CONNECT, value: 'zk:2181'}, {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: '3'}]",
@@ -99,7 +99,7 @@ fn config_maps_may_be_made_of_files() {
     let pod = "      volumes: [{name: config, configMap: {name: settings}}]";
     let set = stateful_set(2, "          command: [start-kafka]", pod);
     let settings = "num.partitions=6\nzookeeper.connect=zk:2181\nmin.insync.replicas=two\n";
-    let beside = |name: &str| match name {
+    let read_file = |name: &str| match name {
         "kustomization.yaml" => {
             Some("configMapGenerator: [{name: settings, files: [server.properties=conf/kafka.txt]}]".to_owned())
         }
@@ -108,7 +108,7 @@ fn config_maps_may_be_made_of_files() {
     };
     let description = [("k8s/kafka.yaml", set.as_str())];
     let errors =
-        descriptions(&description, &|name| beside(name.strip_prefix("k8s/")?), &Answers::default()).unwrap_err();
+        descriptions(&description, &|name| read_file(name.strip_prefix("k8s/")?), &Answers::default()).unwrap_err();
     assert!(errors[0].to_string().starts_with("k8s/conf/kafka.txt:3: `min.insync.replicas`: `two`"), "{errors:?}");
 
     // A ConfigMap created by hand from a file that is passed too.
@@ -217,20 +217,20 @@ fn a_start_script_in_a_config_map_configures_the_broker() {
 }
 
 #[test]
-fn config_maps_are_looked_for_beside_the_manifests() {
+fn config_maps_are_looked_for_next_to_the_manifests() {
     let pod = "      volumes: [{name: config, configMap: {name: settings}}]";
     let set = stateful_set(1, "          command: [start-kafka]", pod);
     let own = "num.partitions=6\nzookeeper.connect=zk:2181\n";
-    let read = |beside: &dyn Fn(&str) -> Option<String>| {
-        let imported = imported(descriptions(&[("k8s/kafka.yaml", &set)], &beside, &Answers::default()));
+    let read = |read_file: &dyn Fn(&str) -> Option<String>| {
+        let imported = imported(descriptions(&[("k8s/kafka.yaml", &set)], &read_file, &Answers::default()));
         assert_eq!(imported.cluster.kafka.brokers[0].config.num_partitions, 6);
         imported.remarks().join("\n")
     };
     let made = read(&|path| (path == "k8s/config/server.properties").then(|| own.to_owned()));
     assert!(made.contains("`settings` is built from `config/server.properties`"), "{made}");
     let map = "kind: ConfigMap\nmetadata: {name: settings}\ndata:\n  server.properties: |\n    num.partitions=6\n    zookeeper.connect=zk:2181\n";
-    let told = read(&|path| (path == "k8s/./").then(|| format!("kind: Service\n---\n{map}")));
-    assert!(told.contains("`settings` comes from another manifest in the same directory"), "{told}");
+    let remarks = read(&|path| (path == "k8s/./").then(|| format!("kind: Service\n---\n{map}")));
+    assert!(remarks.contains("`settings` comes from another manifest in the same directory"), "{remarks}");
 }
 
 #[test]
@@ -328,7 +328,7 @@ fn a_script_that_is_mounted_names_the_brokers_file() {
         )
     };
     let text = format!("services:\n{}{}", service(1), service(2));
-    let beside = |name: &str| {
+    let read_file = |name: &str| {
         let id = name.trim_start_matches("./").strip_suffix(".properties");
         let own = |id: &str| {
             format!(
@@ -339,7 +339,7 @@ fn a_script_that_is_mounted_names_the_brokers_file() {
             name.ends_with("start.sh").then(|| "exec kafka-server-start.sh /own/node.properties".to_owned())
         })
     };
-    let imported = imported(descriptions(&[("compose.yaml", &text)], &beside, &Answers::default()));
+    let imported = imported(descriptions(&[("compose.yaml", &text)], &read_file, &Answers::default()));
     assert_eq!(imported.cluster.kafka.brokers.len(), 2);
 }
 
@@ -364,7 +364,7 @@ services:
 }
 
 #[test]
-fn a_script_that_is_named_changes_the_file_beside_it() {
+fn a_script_that_is_named_changes_the_file_next_to_it() {
     let script = "#!/bin/sh\nsed -i \"s+^broker.id=.*+broker.id=${HOSTNAME##*-}+\" server.properties\n";
     let brokers = [("server.properties", "broker.id=1\nzookeeper.connect=zoo\n"), ("start.sh", script)];
     let set = stateful_set(3, "", "");
@@ -387,10 +387,10 @@ fn a_file_that_is_mounted_by_a_path_of_another_machine_is_found_and_may_be_named
     let compose =
         "services: {kafka: {image: bitnami/kafka, volumes: ['~/demo/conf/server.properties:/c/server.properties']}}";
     let file = ("conf/server.properties", "broker.id=7\nzookeeper.connect=zoo\n");
-    let beside = |path: &str| (path == file.0).then(|| file.1.to_owned());
+    let read_file = |path: &str| (path == file.0).then(|| file.1.to_owned());
     for brokers in [&[][..], &[file]] {
         let files = Files { brokers, descriptions: &[("compose.yaml", compose)], ..Files::default() };
-        assert_eq!(ids(&clusters(&files, &beside, &Answers::default()).unwrap().clusters[0].1), [7]);
+        assert_eq!(ids(&clusters(&files, &read_file, &Answers::default()).unwrap().clusters[0].1), [7]);
     }
 }
 
@@ -422,9 +422,9 @@ fn a_resource_that_a_script_applies_is_its_cluster() {
 #[test]
 fn later_values_override_earlier_ones_and_the_chart_defaults() {
     let own = "brokers: 1\nconfigurationOverrides:\n  min.insync.replicas: 2\n  num.partition: 1\n";
-    let beside = |path: &str| (path == "charts/cp-kafka/values.yaml").then(|| own.to_owned());
+    let read_file = |path: &str| (path == "charts/cp-kafka/values.yaml").then(|| own.to_owned());
     let named = [("values.yaml", "cp-kafka: {brokers: 2}\n"), ("prod.yaml", "cp-kafka: {brokers: 4}\n")];
-    let imported = imported(descriptions(&named, &beside, &Answers::default()));
+    let imported = imported(descriptions(&named, &read_file, &Answers::default()));
     assert_eq!((ids(&imported).len(), imported.cluster.kafka.brokers[0].config.min_insync_replicas), (4, 2));
     assert!(
         imported.remarks()[0].starts_with("charts/cp-kafka/values.yaml:4: `num.partition`"),

@@ -17,7 +17,7 @@ const ORIGINS: &[&str] = &["source", "src", "origin", "primary", "active", "main
 /// A process that replicates records from one cluster to another.
 pub(super) enum Replicator {
     /// A MirrorMaker 2 configuration that the user passed explicitly.
-    Told(Source),
+    Specified(Source),
     /// A MirrorMaker 2 configuration that other files refer to.
     Found(Source),
     /// Another replication tool.
@@ -170,7 +170,7 @@ impl Replicator {
     pub(super) fn rename(&mut self, aliases: &std::collections::BTreeMap<String, String>) {
         let renamed = |text: &mut String| *text = super::container::rename(text, aliases);
         match self {
-            Self::Told(source) | Self::Found(source) => {
+            Self::Specified(source) | Self::Found(source) => {
                 let servers =
                     source.properties.iter_mut().filter(|property| property.key.ends_with(".bootstrap.servers"));
                 servers.for_each(|property| renamed(&mut property.value));

@@ -55,7 +55,7 @@ pub(super) fn read(
     files: &[File<'_>],
     own: &[File<'_>],
     are_several: bool,
-    beside: Beside<'_>,
+    read_file: Beside<'_>,
     findings: &mut Findings,
 ) -> Read {
     let mut documents: Vec<Document<'_>> = Vec::new();
@@ -91,7 +91,8 @@ pub(super) fn read(
     let first = files.first().map_or("", |(file, _)| file);
     let lacks_quorum = has(confluent::is_its) && !has(confluent::is_quorum);
     let is_incomplete = lacks_quorum || strimzi::without_pools(&documents).is_some();
-    let neighbours = is_incomplete.then(|| beside("./")).flatten().map(|text| split(first, &text)).unwrap_or_default();
+    let neighbours =
+        is_incomplete.then(|| read_file("./")).flatten().map(|text| split(first, &text)).unwrap_or_default();
     let missing = missing_parts(&documents, &neighbours, lacks_quorum, findings);
     documents.extend(missing);
     let fields = &Fields::default();
@@ -100,25 +101,29 @@ pub(super) fn read(
         let groups = strimzi::read(&documents, fields, findings);
         Read { groups, replicators: strimzi::replicators(&documents, fields), ..Read::default() }
     } else if has(strimzi::is_replicator) {
-        let told = |replicator: Replicator| {
-            if let Replicator::Found(source) = replicator { Replicator::Told(source) } else { replicator }
+        let specified = |replicator: Replicator| {
+            if let Replicator::Found(source) = replicator { Replicator::Specified(source) } else { replicator }
         };
         Read {
-            replicators: strimzi::replicators(&documents, fields).into_iter().map(told).collect(),
+            replicators: strimzi::replicators(&documents, fields).into_iter().map(specified).collect(),
             ..Read::default()
         }
     } else if has(confluent::is_its) {
         Read { groups: confluent::read(&documents, fields, findings), ..Read::default() }
     } else if has(helm::is_values)
-        && let Some((node, lines)) = helm_values::together(files, beside)
+        && let Some((node, lines)) = helm_values::together(files, read_file)
     {
-        Read { groups: vec![helm::read(&Document { file: first, node }, beside, findings)], lines, ..Read::default() }
+        Read {
+            groups: vec![helm::read(&Document { file: first, node }, read_file, findings)],
+            lines,
+            ..Read::default()
+        }
     } else if has(compose::is_compose) {
-        let (brokers, ensemble, replicators, lines) = compose::read(files, own, beside, findings);
+        let (brokers, ensemble, replicators, lines) = compose::read(files, own, read_file, findings);
         let groups = separate::clusters(brokers, ensemble, !replicators.is_empty() || are_several, findings);
         Read { groups, replicators, lines }
     } else if has(kubernetes::is_workload) {
-        let (brokers, ensemble) = kubernetes::read(&documents, own, beside, findings);
+        let (brokers, ensemble) = kubernetes::read(&documents, own, read_file, findings);
         Read { groups: separate::clusters(brokers, ensemble, are_several, findings), ..Read::default() }
     } else {
         findings.error(Place { file: first, line: 1 }, EXPECTED);
@@ -157,7 +162,8 @@ fn missing_parts<'a>(
         // The user did not pass these files, so invalid YAML is not an error.
         let nodes = node::documents(text).unwrap_or_default().into_iter();
         for node in nodes.filter(|node| is_pool(node) || lacks_quorum && confluent::is_quorum(node)) {
-            let (kind, name) = (node.text("kind").unwrap_or_default(), resources::name(&node).unwrap_or_default());
+            let kind = node.text("kind").unwrap_or_default();
+            let name = resources::name(&node).unwrap_or_default();
             let text = format!("including the {kind} `{name}` from this manifest in the same directory");
             findings.assume(Place { file, line: node.at.line }, text);
             missing.push(Document { file, node });

@@ -184,7 +184,7 @@ fn files_without_a_broker_are_rejected_with_the_cause() {
 }
 
 /// Returns the files next to the Compose file.
-fn beside(name: &str) -> Option<String> {
+fn read_fixture(name: &str) -> Option<String> {
     let text = match name.trim_start_matches("./") {
         ".env" => "TAG=2.8.1\nZK=zoo\n",
         "kafka.env" => "KAFKA_ZOOKEEPER_CONNECT=$ZK:2181\nKAFKA_NUM_PARTITIONS=3\nKAFKA_MIN_INSYNC_REPLICAS=1\n",
@@ -238,7 +238,7 @@ services:
         ),
     ];
     for (text, (expected, version, partitions, tick_time)) in table {
-        let imported = descriptions(&[("cluster.yaml", text)], &beside, &Answers::default())
+        let imported = descriptions(&[("cluster.yaml", text)], &read_fixture, &Answers::default())
             .unwrap_or_else(|errors| panic!("{errors:?}"));
         assert_eq!(shape(&imported), expected);
         let (kafka, zookeeper) = (&imported.cluster.kafka, &imported.cluster.zookeeper);
@@ -321,7 +321,8 @@ spec:
     let files = [("kafka.yaml", kafka), ("zookeeper.yaml", zookeeper)];
     let imported = descriptions(&files, &|_| None, &Answers::default()).unwrap();
     assert_eq!(shape(&imported), "0@kafka-0 1@kafka-1 2@kafka-2 | 1@zk-0 2@zk-1 3@zk-2 | 1 2 3");
-    let (broker, ensemble) = (&imported.cluster.kafka.brokers[0].config, &imported.cluster.zookeeper.config);
+    let broker = &imported.cluster.kafka.brokers[0].config;
+    let ensemble = &imported.cluster.zookeeper.config;
     assert_eq!((broker.num_partitions, ensemble.tick_time), (4, 1500));
     assert_eq!(imported.cluster.kafka.version, "2.8.1");
 
@@ -461,7 +462,7 @@ fn debeziums_images_have_names_of_their_own_for_nodes() {
 
 #[test]
 fn variables_override_a_file_mounted_into_the_apache_image() {
-    let beside =
+    let read_file =
         |name: &str| (name == "./conf/server.properties").then(|| "process.roles=broker\nlog.dirs=/tmp\n".to_owned());
     let file = "
 services:
@@ -470,7 +471,7 @@ services:
     volumes: ['./conf:/mnt/shared/config']
     environment: {KAFKA_NODE_ID: 7, KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_CONTROLLER_QUORUM_VOTERS: '7@broker:9093'}
 ";
-    let imported = descriptions(&[("compose.yaml", file)], &beside, &Answers::default())
+    let imported = descriptions(&[("compose.yaml", file)], &read_file, &Answers::default())
         .unwrap_or_else(|errors| panic!("{errors:?}"));
     assert_eq!(imported.cluster.kafka.brokers[0].config.broker_id, 7);
 }

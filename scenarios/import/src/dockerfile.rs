@@ -69,7 +69,8 @@ impl Dockerfile {
 
 /// Returns each instruction with its arguments, joining lines that end in `\`.
 fn instructions(text: &str) -> Vec<(String, String)> {
-    let (mut all, mut logical) = (Vec::new(), String::new());
+    let mut all = Vec::new();
+    let mut logical = String::new();
     for line in text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')) {
         match line.strip_suffix('\\') {
             Some(line) => logical.extend([line, " "]),
@@ -91,7 +92,9 @@ fn assignments(text: &str) -> Vec<(String, String)> {
         let (name, value) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
         return vec![(name.to_owned(), unquoted(value.trim()))];
     }
-    let (mut all, mut word, mut quote) = (Vec::new(), String::new(), None);
+    let mut all = Vec::new();
+    let mut word = String::new();
+    let mut quote = None;
     for c in text.chars().chain([' ']) {
         match quote {
             Some(mark) if c == mark => quote = None,

@@ -155,7 +155,8 @@ impl Fields {
             Some(Mark::Entered) if node.scalar().is_none() => self.report(place.file, node, path, findings),
             _ if self.is_inert(node) => {}
             _ if HARMLESS.split(' ').any(|harmless| harmless == key) => {
-                let (file, option) = (place.file.to_owned(), key.to_owned());
+                let file = place.file.to_owned();
+                let option = key.to_owned();
                 findings.not_modelled.push(NotModelled { file, line: place.line, option, nearest: None });
             }
             _ => findings.not_imported(place, format_args!("`{path}`")),

@@ -175,7 +175,8 @@ impl Findings {
                 }
                 // Suggest only likely typos. Most unknown properties are real ones that are not simulated.
                 let near = nearest(key, names).filter(|name| strsim::damerau_levenshtein(name, key) <= 2);
-                let (file, option) = (place.file.to_owned(), key.to_owned());
+                let file = place.file.to_owned();
+                let option = key.to_owned();
                 self.not_modelled.push(NotModelled {
                     file,
                     line: place.line,

@@ -127,10 +127,10 @@ struct Pods<'a> {
 }
 
 /// Returns the cluster that a chart starts, and reports the values that are not imported.
-pub(super) fn read(Document { file, node }: &Document<'_>, beside: Beside<'_>, findings: &mut Findings) -> Group {
+pub(super) fn read(Document { file, node }: &Document<'_>, read_file: Beside<'_>, findings: &mut Findings) -> Group {
     let Some((chart, values)) = values(node) else { return Group::default() };
     let fields = &Fields::of_values();
-    let major = (chart == Chart::Bitnami).then(|| helm_chart::major(file, beside, findings)).flatten();
+    let major = (chart == Chart::Bitnami).then(|| helm_chart::major(file, read_file, findings)).flatten();
     let release = image(values, fields).kafka().or_else(|| helm_chart::release(major?));
     let name = fields.text(values, &["fullnameOverride"]).or(fields.text(node, &["fullnameOverride"]));
     let name = name.unwrap_or(if chart == Chart::Confluent { "cp-kafka" } else { "kafka" });
@@ -238,7 +238,8 @@ impl<'a> Reader<'a> {
 
     /// Returns the properties of a StatefulSet's nodes. Later entries override earlier ones.
     fn options(&self, pods: &Pods<'_>) -> Vec<Property> {
-        let (fields, mut all) = (self.fields, Vec::new());
+        let fields = self.fields;
+        let mut all = Vec::new();
         let named = if self.major.is_some_and(|major| major >= SECTIONS) { &[] } else { OPTIONS };
         for values in [Some(self.values), pods.section].into_iter().flatten() {
             for (name, option) in named {

@@ -17,9 +17,9 @@ const RELEASES: [(u32, &str); 7] =
     [(21, "3.4"), (23, "3.5"), (26, "3.6"), (28, "3.7"), (30, "3.8"), (31, "3.9"), (KRAFT_ONLY, "4.0")];
 
 /// Returns the chart's major version, if the chart next to the values in `file` is Bitnami's or depends on it.
-pub(super) fn major(file: &str, beside: Beside<'_>, findings: &mut Findings) -> Option<u32> {
+pub(super) fn major(file: &str, read_file: Beside<'_>, findings: &mut Findings) -> Option<u32> {
     ["Chart.lock", "Chart.yaml", "requirements.yaml"].into_iter().find_map(|name| {
-        let text = beside(name).filter(|text| text.contains("bitnami"))?;
+        let text = read_file(name).filter(|text| text.contains("bitnami"))?;
         let documents = node::documents(&text).ok()?;
         let chart = documents.first()?;
         let mut charts = chart.get("dependencies").map_or(&[][..], Node::items).iter().chain([chart]);

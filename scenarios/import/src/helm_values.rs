@@ -10,8 +10,9 @@ use super::several::File;
 
 /// Merges the files' values over those of the subcharts in `charts/`. Later files take precedence. Lines are numbered
 /// as if the files were concatenated. Returns `None` if there are no values.
-pub(super) fn together(files: &[File<'_>], beside: Beside<'_>) -> Option<(Node, Lines)> {
-    let (mut lines, mut before) = (Lines::default(), 0);
+pub(super) fn together(files: &[File<'_>], read_file: Beside<'_>) -> Option<(Node, Lines)> {
+    let mut lines = Lines::default();
+    let mut before = 0;
     let mut read = |name: String, text: &str| {
         let documents = node::documents(&("\n".repeat(before) + text)).ok()?;
         lines.0.push((name, before));
@@ -25,7 +26,7 @@ pub(super) fn together(files: &[File<'_>], beside: Beside<'_>) -> Option<(Node, 
             entries.iter_mut().filter(|(key, _)| key.name.ends_with("kafka") || key.name.ends_with("zookeeper"))
         {
             let path = format!("charts/{}/values.yaml", key.name);
-            if let Some(below) = beside(&path).and_then(|text| read(sibling_path(files[0].0, &path), &text)) {
+            if let Some(below) = read_file(&path).and_then(|text| read(sibling_path(files[0].0, &path), &text)) {
                 *own = merged(below, own.clone(), "");
             }
         }

@@ -5,11 +5,11 @@ use super::{Answers, ImportedCluster};
 
 /// Imports a Compose file with `others` in the same directory.
 fn read(text: &str, others: &[(&str, &str)]) -> ImportedCluster {
-    let beside = |path: &str| {
+    let read_file = |path: &str| {
         let path = path.trim_start_matches("./");
         others.iter().find(|(name, _)| *name == path).map(|(_, text)| (*text).to_owned())
     };
-    let imported = descriptions(&[("compose.yaml", text)], &beside, &Answers::default());
+    let imported = descriptions(&[("compose.yaml", text)], &read_file, &Answers::default());
     imported.unwrap_or_else(|errors| panic!("{errors:?}"))
 }
 
@@ -29,9 +29,9 @@ fn an_image_that_holds_all_settings_is_a_broker_by_itself() {
         assert_eq!(imported.cluster.kafka.quorum.as_ref().map(|quorum| quorum.controllers.len()), Some(1));
     }
     // A ZooKeeper variable implies ZooKeeper mode.
-    let told =
+    let specified =
         read("services: {kafka: {image: example/kafka, environment: {ZOOKEEPER_AUTOPURGE_PURGE_INTERVAL: 0}}}", &[]);
-    assert_eq!(shape(&told), "1001@kafka | 1@kafka | 1");
+    assert_eq!(shape(&specified), "1001@kafka | 1@kafka | 1");
     // This version predates KRaft.
     assert_eq!(shape(&one("example/kafka:2.8.1")), "1001@stream | 1@stream | 1");
 }
@@ -118,7 +118,7 @@ fn encrypted_values_are_reported() {
 }
 
 #[test]
-fn an_empty_file_does_no_harm_beside_others() {
+fn an_empty_file_does_no_harm_next_to_others() {
     let kafka = "services: {kafka: {image: 'apache/kafka:3.9.0'}}";
     let read = |files: &[(&str, &str)]| descriptions(files, &|_| None, &Answers::default());
     assert!(read(&[("a.yaml", "# later\n"), ("compose.yaml", kafka)]).is_ok());

@@ -88,7 +88,8 @@ pub(super) fn is_yaml(node: &Node) -> bool {
 impl Inventory {
     /// Adds the contents of an INI inventory.
     pub(super) fn add_ini(&mut self, file: &str, text: &str) {
-        let (mut group, mut part) = (String::new(), "hosts");
+        let mut group = String::new();
+        let mut part = "hosts";
         for (index, line) in text.lines().enumerate() {
             let line = line.trim();
             if line.is_empty() || line.starts_with(['#', ';']) {
@@ -182,7 +183,8 @@ impl Inventory {
         if name == "all" {
             return self.hosts.iter().map(|host| host.name.as_str()).collect();
         }
-        let (mut names, mut next) = (vec![name], 0);
+        let mut names = vec![name];
+        let mut next = 0;
         let mut members: Vec<&str> = Vec::new();
         while let Some(name) = names.get(next) {
             next += 1;
@@ -242,7 +244,9 @@ fn hosts(pattern: &str) -> Vec<String> {
 
 /// Splits a line into words, honouring quotes.
 fn words(line: &str) -> Vec<String> {
-    let (mut words, mut word, mut quote) = (Vec::new(), String::new(), None);
+    let mut words = Vec::new();
+    let mut word = String::new();
+    let mut quote = None;
     for c in line.chars() {
         match quote {
             Some(mark) if c == mark => quote = None,

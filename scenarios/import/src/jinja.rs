@@ -176,12 +176,12 @@ impl Object for MutableList {
 }
 
 /// Inlines includes such as `{% include './base.j2' %}`. A missing file counts as empty.
-pub(super) fn with_includes<'a>(files: &[File<'a>], beside: Beside<'_>) -> Vec<(&'a str, String)> {
+pub(super) fn with_includes<'a>(files: &[File<'a>], read_file: Beside<'_>) -> Vec<(&'a str, String)> {
     let whole = |(file, text): &File<'a>| {
         let mut text = (*text).to_owned();
         for _ in 0..MAX_INCLUDES {
             let Some((statement, path)) = included(&text) else { break };
-            let inner = beside(&project::normal(&project::sibling_path(file, &path))).unwrap_or_default();
+            let inner = read_file(&project::normal(&project::sibling_path(file, &path))).unwrap_or_default();
             text = text.replacen(&statement, &inner, 1);
         }
         (*file, text)
@@ -273,7 +273,9 @@ fn marked(text: &str) -> Vec<String> {
 }
 
 fn unmarked(filled: &str) -> (String, Vec<usize>) {
-    let (mut text, mut numbers, mut number) = (String::new(), Vec::new(), 1);
+    let mut text = String::new();
+    let mut numbers = Vec::new();
+    let mut number = 1;
     for line in filled.lines() {
         // Every second part is a line number. Jinja trims the newline after a block, which is rarely intended here.
         for (index, part) in line.split(MARK).enumerate() {
@@ -346,8 +348,8 @@ mod tests {
 
     #[test]
     fn templates_may_be_made_of_others() {
-        let beside = |path: &str| (path == "t/parts/a.j2").then(|| "a=1\n{% include \"parts/b.j2\" %}".to_owned());
-        let whole = with_includes(&[("t/server.properties.j2", "{%- include './parts/a.j2' -%}\nc=3")], &beside);
+        let read_file = |path: &str| (path == "t/parts/a.j2").then(|| "a=1\n{% include \"parts/b.j2\" %}".to_owned());
+        let whole = with_includes(&[("t/server.properties.j2", "{%- include './parts/a.j2' -%}\nc=3")], &read_file);
         assert_eq!(whole, [("t/server.properties.j2", "a=1\n\nc=3".to_owned())]);
     }
 

@@ -196,7 +196,8 @@ fn release(sources: &[Source], answers: &Answers, findings: &mut Findings) -> Op
     }
     let named = sources.iter().find_map(|source| source.release.as_ref())?;
     let Some(release) = named.release.in_kraft() else {
-        let (release, oldest) = (named.release, KraftRelease::oldest());
+        let release = named.release;
+        let oldest = KraftRelease::oldest();
         let text = format!(
             "Kafka {oldest} with its known bugs; the files specify {release}, whose KRaft mode is not simulated"
         );

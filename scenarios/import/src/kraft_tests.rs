@@ -40,7 +40,7 @@ fn valid_kraft_configurations_are_imported() {
     };
     let apart = "controller.quorum.bootstrap.servers=localhost:9093\n";
     let controller = format!("process.roles=controller\nnode.id=1\nlisteners=CONTROLLER://:9093\n{apart}");
-    let beside = format!("process.roles=broker\nnode.id=2\nlisteners=PLAINTEXT://localhost:9092\n{apart}");
+    let colocated = format!("process.roles=broker\nnode.id=2\nlisteners=PLAINTEXT://localhost:9092\n{apart}");
     let template =
         format!("process.roles=broker,controller\nnode.id={{{{ id }}}}\nlisteners=PLAINTEXT://:9092\n{VOTERS}");
     let table: [(&[&str], &str, &str); 7] = [
@@ -51,7 +51,7 @@ fn valid_kraft_configurations_are_imported() {
         (&[&both(2)], "1@k1 2@k2 3@k3 |  | ", "1@k1 2@k2 3@k3"),
         (&[&template], "1@k1 2@k2 3@k3 |  | ", "1@k1 2@k2 3@k3"),
         (&[&broker(1), &broker(2)], "1@k1 2@k2 |  | ", "9@q1 10@q2 11@q3"),
-        (&[&controller, &beside], "2@localhost |  | ", "1@localhost"),
+        (&[&controller, &colocated], "2@localhost |  | ", "1@localhost"),
     ];
     for (texts, expected, quorum) in table {
         let imported = import(texts, &Answers::default()).unwrap_or_else(|errors| panic!("{texts:?}: {errors:?}"));

@@ -35,13 +35,15 @@ pub(super) fn is_workload(document: &Node) -> bool {
 pub(super) fn read(
     documents: &[Document<'_>],
     own: &[File<'_>],
-    beside: Beside<'_>,
+    read_file: Beside<'_>,
     findings: &mut Findings,
 ) -> (Vec<Source>, Vec<Source>) {
-    let mut maps = ConfigMaps::new(documents, beside);
+    let mut maps = ConfigMaps::new(documents, read_file);
     let workloads = || documents.iter().filter(|document| is_workload(&document.node));
-    workloads().for_each(|document| maps.look_for(pod_of(&document.node), document.file, beside, findings));
-    let (mut containers, mut pods, fields) = (Vec::new(), Vec::new(), Fields::of_values());
+    workloads().for_each(|document| maps.look_for(pod_of(&document.node), document.file, read_file, findings));
+    let mut containers = Vec::new();
+    let mut pods = Vec::new();
+    let fields = Fields::of_values();
     for document in workloads() {
         let node = &document.node;
         let name = node.get("metadata").and_then(|metadata| metadata.text("name")).unwrap_or("kafka");
@@ -80,7 +82,7 @@ pub(super) fn read(
             pods.push((pod, resources::namespace(node)));
         }
     }
-    let made = if own.is_empty() { config_map_sources(&containers, beside, findings) } else { Vec::new() };
+    let made = if own.is_empty() { config_map_sources(&containers, read_file, findings) } else { Vec::new() };
     let made: Vec<File<'_>> = made.iter().map(|(file, text)| (file.as_str(), text.as_str())).collect();
     assign_property_files(&mut containers, if own.is_empty() { &made } else { own }, findings);
     let of_brokers = containers.iter().zip(&pods).filter(|(container, _)| container.is_broker());
@@ -100,7 +102,11 @@ pub(super) fn read(
 }
 
 /// Finds the source files, such as `config/server.properties`, of ConfigMaps that are in no manifest.
-fn config_map_sources(containers: &[Container], beside: Beside<'_>, findings: &mut Findings) -> Vec<(String, String)> {
+fn config_map_sources(
+    containers: &[Container],
+    read_file: Beside<'_>,
+    findings: &mut Findings,
+) -> Vec<(String, String)> {
     let mut made = Vec::new();
     for (of, names) in
         [(Kind::Broker, &["server.properties"][..]), (Kind::Ensemble, &["zoo.cfg", "zookeeper.properties"])]
@@ -108,9 +114,9 @@ fn config_map_sources(containers: &[Container], beside: Beside<'_>, findings: &m
         let mut open = containers.iter().filter(|container| container.lacks_settings(of));
         let named = open.find_map(|container| Some((container, container.missing.as_ref()?)));
         let Some((container, map)) = named else { continue };
-        let folders = [String::new(), "config/".to_owned(), "conf/".to_owned(), format!("{map}/")];
-        let mut paths = folders.iter().flat_map(|folder| names.iter().map(move |name| format!("{folder}{name}")));
-        let Some((path, text)) = paths.find_map(|path| beside(&path).map(|text| (path, text))) else { continue };
+        let dirs = [String::new(), "config/".to_owned(), "conf/".to_owned(), format!("{map}/")];
+        let mut paths = dirs.iter().flat_map(|dir| names.iter().map(move |name| format!("{dir}{name}")));
+        let Some((path, text)) = paths.find_map(|path| read_file(&path).map(|text| (path, text))) else { continue };
         let place = Place { file: &container.file, line: container.line };
         findings.assume(place, format!("the ConfigMap `{map}` is built from `{path}`"));
         made.push((sibling_path(&container.file, &path), text));
@@ -151,7 +157,8 @@ fn environment(container: &Node, maps: &ConfigMaps) -> Vec<(String, String, usiz
 
 /// Expands `$(NAME)` references as Kubernetes does. Undefined references stay unchanged.
 fn expand_references(text: &str, variables: &Variables) -> String {
-    let (mut filled, mut rest) = (String::new(), text);
+    let mut filled = String::new();
+    let mut rest = text;
     while let Some((before, after)) = rest.split_once("$(") {
         let end = after.bytes().take(MAX_NAME).position(|byte| byte == b')');
         let value = end.and_then(|end| variables.get(&after[..end]));

@@ -21,11 +21,11 @@ mod container;
 mod copies;
 mod describe;
 mod detect;
+mod directories;
 mod dockerfile;
 mod ensemble;
 mod fields;
 mod findings;
-mod folders;
 mod helm;
 mod helm_chart;
 mod helm_values;
@@ -130,7 +130,8 @@ pub fn files(
     let mut read = |files: &[(&str, &str)]| -> Vec<Source> {
         files.iter().map(|(file, text)| Source::read(file, text, &mut findings)).collect()
     };
-    let (brokers, ensemble) = (read(brokers), read(ensemble));
+    let brokers = read(brokers);
+    let ensemble = read(ensemble);
     assemble::import(brokers, &ensemble, answers, findings).map(|(cluster, _)| cluster)
 }
 

@@ -8,8 +8,8 @@ const INVENTORY: (&str, &str) = ("hosts.ini", "[kafka]\nk1\n");
 
 /// Imports `files`, with `others` next to them. Returns the number of brokers and the remarks on limits.
 fn imported(files: &[(&str, &str)], others: &[(&str, &str)]) -> (usize, Vec<String>) {
-    let beside = |path: &str| others.iter().find(|(name, _)| *name == path).map(|(_, text)| (*text).to_owned());
-    let cluster = detected(files, &beside).unwrap();
+    let read_file = |path: &str| others.iter().find(|(name, _)| *name == path).map(|(_, text)| (*text).to_owned());
+    let cluster = detected(files, &read_file).unwrap();
     let limits = cluster.remarks().into_iter().filter(|remark| remark.contains("limit reached")).collect();
     (cluster.cluster.kafka.brokers.len(), limits)
 }
@@ -101,7 +101,7 @@ fn a_replication_factor_of_billions_is_refused_before_brokers_are_made() {
 }
 
 #[test]
-fn a_workload_with_fewer_partitions_than_the_brokers_default_says_so() {
+fn a_workload_with_fewer_partitions_than_the_brokers_default_is_reported() {
     let cluster =
         super::files(&[("b", "zookeeper.connect=zk\nnum.partitions=2000")], &[], &Answers::default()).unwrap();
     assert_eq!(cluster.scenario("test").workload.partitions, 1_000);

@@ -14,7 +14,8 @@ fn warnings(files: &Files<'_>) -> Vec<String> {
 
 #[test]
 fn invalid_listeners_are_reported_first() {
-    let (zookeeper, voters) = ("broker.id=1\nzookeeper.connect=z", "node.id=1\ncontroller.quorum.voters=1@a:9093");
+    let zookeeper = "broker.id=1\nzookeeper.connect=z";
+    let voters = "node.id=1\ncontroller.quorum.voters=1@a:9093";
     let both = "process.roles=broker,controller\ncontroller.listener.names=C";
     for (lines, rest, expected) in [
         ("listeners=PLAINTEXT://0.0.0.0:9092", zookeeper, "f:1: PLAINTEXT is advertised at 0.0.0.0"),

@@ -199,7 +199,8 @@ impl<'a> Node<'a> {
         if source.value(INTER_BROKER_LISTENER).is_some() && source.value(PROTOCOL).is_some() {
             return Some((PROTOCOL, format!("only one of `{INTER_BROKER_LISTENER}` and `{PROTOCOL}` may be set")));
         }
-        let (key, advertised) = (self.advertising(), names(self.advertised.as_ref()?));
+        let key = self.advertising();
+        let advertised = names(self.advertised.as_ref()?);
         let own = source
             .value(INTER_BROKER_LISTENER)
             .or_else(|| source.value(PROTOCOL).filter(|_| self.lacks(INTER_BROKER_LISTENER)));
@@ -220,7 +221,8 @@ impl<'a> Node<'a> {
     }
 
     fn routable(&self) -> Option<Refusal> {
-        let (key, listener) = (self.advertising(), self.advertised.as_ref()?.iter().find(|it| it.host == "0.0.0.0")?);
+        let key = self.advertising();
+        let listener = self.advertised.as_ref()?.iter().find(|it| it.host == "0.0.0.0")?;
         let hint = if key == LISTENERS { ", because `advertised.listeners` is not set" } else { "" };
         Some((key, format!("{} is advertised at 0.0.0.0, which is not routable{hint}", listener.name)))
     }

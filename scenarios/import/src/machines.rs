@@ -23,10 +23,10 @@ pub(super) fn of_brokers(brokers: &[BrokerFile], zoo: &ZooCfg, findings: &mut Fi
     if share_a_machine(&unnamed, zoo) {
         return brokers.iter().map(|broker| named(broker).unwrap_or_else(|| LOCALHOST.to_owned())).collect();
     }
-    if let Some(beside) = colocated_hosts(brokers, zoo, &named) {
+    if let Some(colocated) = colocated_hosts(brokers, zoo, &named) {
         let text = format!("each broker shares a host with a {}, in the order of their ids", zoo.called);
         findings.assume(place, text);
-        return beside;
+        return colocated;
     }
     let own = |broker: &BrokerFile| format!("kafka{}", broker.config.broker_id);
     let names: Vec<String> = unnamed.iter().map(|broker| format!("`{}`", own(broker))).collect();
@@ -69,8 +69,8 @@ fn colocated_hosts(
     let some_named = known.iter().any(Option::is_some);
     let mut free = free.into_iter().map(str::to_owned);
     let machines = known.into_iter().filter_map(|machine| machine.or_else(|| free.next())).collect();
-    let is_beside = |broker: &BrokerFile| broker.source.is_beside_server || uses_local_zookeeper(broker);
-    (some_named || brokers.iter().all(is_beside)).then_some(machines)
+    let is_colocated = |broker: &BrokerFile| broker.source.is_colocated || uses_local_zookeeper(broker);
+    (some_named || brokers.iter().all(is_colocated)).then_some(machines)
 }
 
 /// Whether brokers known only as `localhost` share one host. They do if their ports differ, or if ZooKeeper is on

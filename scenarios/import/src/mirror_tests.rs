@@ -36,7 +36,7 @@ fn the_file_alone_is_enough() {
 }
 
 #[test]
-fn ports_tell_the_clusters_of_one_machine_apart() {
+fn ports_distinguish_the_clusters_of_one_machine() {
     let broker = |number: u8| {
         format!(
             "broker.id=0\nadvertised.listeners=PLAINTEXT://host.docker.internal:909{number}\nzookeeper.connect=my-laptop:218{number}\n\

@@ -25,7 +25,7 @@ const MAX_PROPERTIES: usize = 1_000;
 const FIRST_CONTROLLER: usize = 10_001;
 
 /// Returns the clusters in the `named` files. The other files of their directory only provide values.
-pub(super) fn read(named: &[several::File<'_>], beside: Beside<'_>, findings: &mut Findings) -> Vec<Group> {
+pub(super) fn read(named: &[several::File<'_>], read_file: Beside<'_>, findings: &mut Findings) -> Vec<Group> {
     let files: Vec<File> = named.iter().filter_map(|(name, text)| File::parse(name, text, findings)).collect();
     let Some((first, _)) = named.first().filter(|_| files.len() == named.len()) else { return Vec::new() };
     let directory = |file: &File| sibling_path(&file.name, "");
@@ -35,9 +35,9 @@ pub(super) fn read(named: &[several::File<'_>], beside: Beside<'_>, findings: &m
     let mut groups = Vec::new();
     for path in directories {
         let own: Vec<&File> = files.iter().filter(|file| directory(file) == path).collect();
-        let (automatic, others) = neighbours(&path, &own, beside, findings);
+        let (automatic, others) = neighbours(&path, &own, read_file, findings);
         let all = automatic.iter().chain(own.iter().copied()).chain(&others);
-        let mut module = Module::new(all.collect(), beside);
+        let mut module = Module::new(all.collect(), read_file);
         for file in own {
             for (kind, name, block) in file.resources() {
                 groups.extend(resource(file, kind, name, block, &mut module, findings));
@@ -59,10 +59,15 @@ pub(super) fn read(named: &[several::File<'_>], beside: Beside<'_>, findings: &m
 }
 
 /// Parses the directory's files that are not `named`: the `.tfvars` that Terraform loads by itself, and the `.tf`.
-fn neighbours(directory: &str, named: &[&File], beside: Beside<'_>, findings: &mut Findings) -> (Vec<File>, Vec<File>) {
+fn neighbours(
+    directory: &str,
+    named: &[&File],
+    read_file: Beside<'_>,
+    findings: &mut Findings,
+) -> (Vec<File>, Vec<File>) {
     let mut parse = |pattern: &str| -> Vec<File> {
         let path = format!("{directory}{pattern}");
-        let texts = describe::split(&path, &beside(&path).unwrap_or_default());
+        let texts = describe::split(&path, &read_file(&path).unwrap_or_default());
         let mut found = Findings::default();
         let others = texts.iter().filter(|(name, _)| !named.iter().any(|file| normal(&file.name) == normal(name)));
         let files = others.filter_map(|(name, text)| File::parse(name, text, &mut found)).collect();
@@ -91,8 +96,10 @@ fn resource<'a>(
     if !is_related(kind) || kind == CONFIGURATION {
         return None;
     }
-    let (place, address) = (file.place(block), format!("{kind}.{name}"));
-    let (node, fields) = (module.block(file, block), Fields::default());
+    let place = file.place(block);
+    let address = format!("{kind}.{name}");
+    let node = module.block(file, block);
+    let fields = Fields::default();
     if kind.ends_with("_topic") {
         resources::report_topic(place, kind, &format!("`{address}`"), &node, findings);
         return None;

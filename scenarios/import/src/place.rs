@@ -40,7 +40,9 @@ pub(super) fn place(brokers: &[BrokerFile], zoo: &ZooCfg, answers: &Answers, fin
     };
     let some_have_racks = brokers.iter().any(|broker| broker.config.rack.is_some());
     let is_scheduled = is_scheduled(brokers);
-    let (mut sites, mut hosts, mut parts) = (Vec::new(), Vec::new(), Vec::new());
+    let mut sites = Vec::new();
+    let mut hosts = Vec::new();
+    let mut parts = Vec::new();
     for (index, (broker, machine)) in brokers.iter().zip(&broker_machines).enumerate() {
         let place = broker.source.place("broker.rack");
         let rack = broker.config.rack.as_ref().map(|rack| rack.0.as_str());

@@ -10,7 +10,8 @@ pub(super) fn with_placeholders(file: &str, text: &str, findings: &mut Findings)
     if !text.contains("{{") || helm::is_template(text) || node::documents(text).is_ok() {
         return None;
     }
-    let (mut plain, mut found) = (String::new(), Vec::new());
+    let mut plain = String::new();
+    let mut found = Vec::new();
     for (index, mut rest) in text.split_inclusive('\n').enumerate() {
         let is_comment = rest.trim_start().starts_with('#');
         while let Some((before, after)) = rest.split_once("{{").filter(|_| !is_comment)

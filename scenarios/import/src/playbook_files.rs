@@ -25,9 +25,9 @@ pub(super) struct TaskResults {
 
 impl TaskResults {
     /// Evaluates the tasks. Adds the variables of the roles that run, and the facts they set, to `loaded`.
-    pub(super) fn new(loaded: &mut Loaded, files: &Files<'_>, beside: Beside<'_>, findings: &mut Findings) -> Self {
+    pub(super) fn new(loaded: &mut Loaded, files: &Files<'_>, read_file: Beside<'_>, findings: &mut Findings) -> Self {
         let named = [files.brokers, files.ensembles].concat();
-        let mut machines = Machines::new(&named, beside);
+        let mut machines = Machines::new(&named, read_file);
         let playbooks = loaded.playbooks.clone();
         let mut player = PlaybookRunner::new(loaded, &mut machines, files);
         playbooks.iter().for_each(|(file, document)| player.playbook(file, document, 0));
@@ -62,7 +62,8 @@ impl TaskResults {
             running.sort_by_key(|file| loaded.inventory.hosts.iter().position(|host| host.name == file.host));
             running
         };
-        let (brokers, servers) = (of(Kind::Broker, files.brokers), of(Kind::Ensemble, files.ensembles));
+        let brokers = of(Kind::Broker, files.brokers);
+        let servers = of(Kind::Ensemble, files.ensembles);
         Self { brokers, servers, is_whole, kafka: machines.kafka, zookeeper: machines.zookeeper }
     }
 }

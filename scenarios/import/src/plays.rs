@@ -35,21 +35,21 @@ impl Scope {
         Self { hosts, playbook: playbook.to_owned(), ..Self::default() }
     }
 
-    /// Returns the candidate paths of a file that a task in `file` refers to. `folder` is the standard directory for
+    /// Returns the candidate paths of a file that a task in `file` refers to. `dir` is the standard directory for
     /// its kind.
-    pub(super) fn places(&self, file: &str, folder: &str, name: &str) -> Vec<String> {
+    pub(super) fn places(&self, file: &str, dir: &str, name: &str) -> Vec<String> {
         if let Some(known) = name.strip_prefix(ansible_files::CONTROL_NODE) {
             return vec![super::project::normal(known)];
         }
         let of_role = self
             .role
             .iter()
-            .flat_map(|role| [format!("../{folder}/{name}"), format!("../{name}")].map(|it| path(role, &it)));
-        let beside =
-            [file, &self.playbook].into_iter().flat_map(|of| [path(of, &format!("{folder}/{name}")), path(of, name)]);
-        let places = of_role.chain(beside).filter(|_| !name.starts_with('/'));
+            .flat_map(|role| [format!("../{dir}/{name}"), format!("../{name}")].map(|it| path(role, &it)));
+        let sibling_paths =
+            [file, &self.playbook].into_iter().flat_map(|of| [path(of, &format!("{dir}/{name}")), path(of, name)]);
+        let places = of_role.chain(sibling_paths).filter(|_| !name.starts_with('/'));
         // `{{ role_path }}/templates/a.j2`, or the project's path on another machine.
-        let plain = name.rsplit_once('/').map(|(_, plain)| self.places(file, folder, plain));
+        let plain = name.rsplit_once('/').map(|(_, plain)| self.places(file, dir, plain));
         places.chain(plain.into_iter().flatten()).collect()
     }
 }
@@ -111,7 +111,7 @@ impl<'a, 'm> PlaybookRunner<'a, 'm> {
     pub(super) fn playbook(&mut self, file: &str, document: &Node, depth: usize) {
         if !document.items().iter().all(ansible_files::is_play) {
             let role = file.contains("tasks/").then(|| file.to_owned());
-            self.is_stale |= role.as_ref().is_some_and(|role| self.loaded.add_role(role, self.machines.beside));
+            self.is_stale |= role.as_ref().is_some_and(|role| self.loaded.add_role(role, self.machines.read_file));
             let scope = Scope { role, ..Scope::of(self.deployment.nodes(), file) };
             self.reload_variables(&scope);
             return self.tasks(file, document, &scope);
@@ -143,9 +143,9 @@ impl<'a, 'm> PlaybookRunner<'a, 'm> {
         let mut scope = Scope { playbook: file.to_owned(), depth, ..Scope::default() };
         let roles = play.get("roles").map(Node::items).unwrap_or_default();
         for role in roles.iter().filter_map(|role| self.find_role(role_name(role)?, &scope)).collect::<Vec<_>>() {
-            self.is_stale |= self.loaded.add_role(&role, self.machines.beside);
+            self.is_stale |= self.loaded.add_role(&role, self.machines.read_file);
         }
-        self.is_stale |= self.loaded.add_play(file, play, self.machines.beside);
+        self.is_stale |= self.loaded.add_play(file, play, self.machines.read_file);
         self.reload_variables(&scope);
         let mut patterns = Vec::new();
         play.get("hosts").into_iter().for_each(|hosts| hosts.scalars(&mut patterns));
@@ -192,24 +192,23 @@ impl<'a, 'm> PlaybookRunner<'a, 'm> {
     fn find_role(&self, name: &str, scope: &Scope) -> Option<String> {
         let name = name.trim_end_matches('/');
         let plain = name.rsplit(['/', '.']).next().unwrap_or(name);
-        let folders = [name, plain].into_iter().flat_map(|name| {
-            let beside_role = scope.role.iter().map(move |role| path(role, &format!("../../{name}")));
+        let dirs = [name, plain].into_iter().flat_map(|name| {
+            let next_to_role = scope.role.iter().map(move |role| path(role, &format!("../../{name}")));
             ["roles/", "", "../roles/", "../"]
-                .map(|folder| path(&scope.playbook, &format!("{folder}{name}")))
+                .map(|dir| path(&scope.playbook, &format!("{dir}{name}")))
                 .into_iter()
-                .chain(beside_role)
+                .chain(next_to_role)
         });
         // A single role's playbook may be inside the role, and refer to it by a former directory name.
         let is_own = scope.role.is_none() && ["kafka", "zookeeper"].iter().any(|word| plain.contains(word));
         let around =
             ["tasks/main.yml", "../tasks/main.yml"].map(|it| path(&scope.playbook, it)).into_iter().filter(|_| is_own);
-        let mut files =
-            folders.flat_map(|folder| ["yml", "yaml"].map(|end| format!("{folder}/tasks/main.{end}"))).chain(around);
+        let mut files = dirs.flat_map(|dir| ["yml", "yaml"].map(|end| format!("{dir}/tasks/main.{end}"))).chain(around);
         // A role may consist only of variables.
         files.find(|file| {
             [file.clone(), file.replace("/tasks/main.", "/defaults/main.")]
                 .iter()
-                .any(|it| (self.machines.beside)(it).is_some())
+                .any(|it| (self.machines.read_file)(it).is_some())
         })
     }
 
@@ -235,7 +234,7 @@ impl<'a, 'm> PlaybookRunner<'a, 'm> {
             return;
         }
         let inner = Scope { role: Some(main.to_owned()), depth: scope.depth + 1, ..scope.clone() };
-        self.is_stale |= self.loaded.add_role(main, self.machines.beside);
+        self.is_stale |= self.loaded.add_role(main, self.machines.read_file);
         if let Some((file, documents)) = self.load(&[path(main, "../meta/main.yml")]) {
             let needed = documents.iter().filter_map(|it| it.get("dependencies")).flat_map(Node::items);
             needed.for_each(|entry| self.listed_role(&file, entry, &inner));

@@ -34,7 +34,7 @@ pub(super) struct Project {
 
 impl Project {
     /// Loads the files and those they refer to. Unreadable files are reported and skipped.
-    pub(super) fn load(files: &[File<'_>], beside: Beside<'_>, findings: &mut Findings) -> Self {
+    pub(super) fn load(files: &[File<'_>], read_file: Beside<'_>, findings: &mut Findings) -> Self {
         let mut project = Self::default();
         let first = files.first().map_or("", |(file, _)| file);
         // A shell glob sorts `docker-compose.override.yml` before the file that it overrides.
@@ -42,7 +42,7 @@ impl Project {
         for (file, text) in before.into_iter().chain(last) {
             project.add(plain(file), file, text, true, findings);
         }
-        let overriding = || OVERRIDES.iter().find_map(|name| Some((*name, beside(name)?)));
+        let overriding = || OVERRIDES.iter().find_map(|name| Some((*name, read_file(name)?)));
         if files.len() == 1
             && DEFAULTS.contains(&plain(first))
             && let Some((name, text)) = overriding()
@@ -64,7 +64,7 @@ impl Project {
                     findings.limit(Place { file: project.name(), line }, what);
                     break;
                 }
-                match beside(&path) {
+                match read_file(&path) {
                     Some(text) => project.add(&path, &sibling_path(first, &path), &text, runs, findings),
                     None => {
                         let file = project.name().to_owned();
@@ -135,7 +135,7 @@ fn named(part: &Part) -> Vec<Named> {
 /// Resolves a path in `part` relative to the first file's directory.
 fn from(part: &Part, path: &str) -> String {
     match part.path.rsplit_once('/') {
-        Some((folder, _)) if !path.starts_with('/') => normal(&format!("{folder}/{path}")),
+        Some((dir, _)) if !path.starts_with('/') => normal(&format!("{dir}/{path}")),
         _ => normal(path),
     }
 }
@@ -163,5 +163,5 @@ pub(super) fn sibling_path(first: &str, path: &str) -> String {
     if path.starts_with('/') {
         return path.to_owned();
     }
-    first.strip_suffix(plain(first)).map_or_else(|| path.to_owned(), |folder| format!("{folder}{path}"))
+    first.strip_suffix(plain(first)).map_or_else(|| path.to_owned(), |dir| format!("{dir}{path}"))
 }

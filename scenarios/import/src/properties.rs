@@ -14,7 +14,8 @@ pub(super) struct Property {
 
 /// Parses a file. Returns every occurrence of a repeated key; the real systems use the last one.
 pub(super) fn read(file: &str, text: &str) -> (Vec<Property>, Vec<ImportError>) {
-    let (mut properties, mut errors) = (Vec::new(), Vec::new());
+    let mut properties = Vec::new();
+    let mut errors = Vec::new();
     for (line, logical) in logical_lines(text) {
         match split(&logical) {
             Ok((key, value)) => properties.push(Property { line, key, value }),

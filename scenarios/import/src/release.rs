@@ -76,7 +76,7 @@ pub(super) fn report_mixed_versions(brokers: &[Source], findings: &mut Findings)
 }
 
 #[test]
-fn the_nearest_release_stands_in_for_an_unknown_one() {
+fn the_nearest_version_replaces_an_unknown_one() {
     let table = [
         ("3.6.1", "3.6.1", false),
         ("4.1", "4.1.2", false),

@@ -209,7 +209,8 @@ impl ImportedCluster {
 
     /// Reports that the idealised version is assumed. It has no known bugs, so it does better than any real version.
     fn without_defects(&self) -> Option<String> {
-        let (kafka, zookeeper) = (&self.cluster.kafka.version, &self.cluster.zookeeper.version);
+        let kafka = &self.cluster.kafka.version;
+        let zookeeper = &self.cluster.zookeeper.version;
         let has_zookeeper = self.cluster.kafka.quorum.is_none();
         let (what, flags) = match (kafka == FIXED, zookeeper == FIXED && has_zookeeper) {
             _ if self.answers.kafka.is_some() || self.answers.zookeeper.is_some() => return None,

@@ -52,7 +52,8 @@ pub(super) fn report(documents: &[Document<'_>], fields: &Fields, findings: &mut
         fields.report(file, node, "", findings);
     }
     for Document { file, node } in unread.into_iter().filter(|document| !topics::is_resource(&document.node)) {
-        let (place, kind) = (Place { file, line: node.at.line }, node.text("kind").unwrap_or("resource"));
+        let place = Place { file, line: node.at.line };
+        let kind = node.text("kind").unwrap_or("resource");
         let called = name(node).map_or_else(|| kind.to_owned(), |name| format!("{kind} `{name}`"));
         match node.get("spec").filter(|_| kind == "KafkaTopic") {
             Some(spec) => report_topic(place, kind, &called, spec, findings),

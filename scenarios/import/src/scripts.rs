@@ -31,7 +31,8 @@ pub(super) fn as_description(text: &str) -> Option<String> {
 
 /// Returns the here-documents piped to Kubernetes, at their original line numbers, if they include a `Kafka` resource.
 fn as_manifests(text: &str) -> Option<String> {
-    let (mut manifests, mut end) = (String::new(), None);
+    let mut manifests = String::new();
+    let mut end = None;
     for line in text.lines() {
         match (end, line.split_once("<<")) {
             (Some(word), _) if line.trim() == word => end = None,
@@ -58,7 +59,8 @@ fn as_compose(text: &str) -> Option<String> {
         .iter()
         .filter_map(|(line, words)| service(words).map(|(name, service)| (*line, name, service)))
         .collect();
-    let (mut compose, mut line) = ("{\"services\": {".to_owned(), 1);
+    let mut compose = "{\"services\": {".to_owned();
+    let mut line = 1;
     for (index, (at, name, service)) in services.iter().enumerate() {
         compose.push_str(if index == 0 { "" } else { "," });
         compose.push_str(&"\n".repeat(at.saturating_sub(line)));
@@ -85,7 +87,8 @@ fn service(words: &[String]) -> Option<(String, Value)> {
     let verb = words.iter().position(|word| matches!(word.as_str(), "run" | "create"))?;
     let mut rest =
         words[verb + 1..].iter().map(String::as_str).take_while(|word| !matches!(*word, ">" | "<<")).peekable();
-    let (mut name, mut service) = (None, json!({ "environment": [], "volumes": [], "env_file": [] }));
+    let mut name = None;
+    let mut service = json!({ "environment": [], "volumes": [], "env_file": [] });
     while let Some(flag) = rest.next_if(|word| word.starts_with('-')) {
         let is_plain =
             PLAIN.contains(&flag) || !flag.starts_with("--") && flag[1..].chars().all(|c| "ditPq".contains(c));

@@ -126,10 +126,10 @@ fn connected(brokers: Vec<Source>, ensemble: Vec<Source>, are_several: bool) -> 
         groups[group_of(part).unwrap_or_default()].brokers.push(broker);
     }
     for (server, part) in ensemble.into_iter().zip(of_servers) {
-        let folder = |file: &str| Path::new(file).parent().map(Path::to_path_buf);
-        let is_beside = |group: &Group| group.brokers.iter().any(|broker| folder(&broker.file) == folder(&server.file));
-        let beside = || groups.iter().position(is_beside).filter(|_| server.machine.is_none());
-        if let Some(group) = group_of(part).or_else(beside) {
+        let dir = |file: &str| Path::new(file).parent().map(Path::to_path_buf);
+        let is_colocated = |group: &Group| group.brokers.iter().any(|broker| dir(&broker.file) == dir(&server.file));
+        let colocated = || groups.iter().position(is_colocated).filter(|_| server.machine.is_none());
+        if let Some(group) = group_of(part).or_else(colocated) {
             groups[group].ensemble.push(server);
         }
     }

@@ -5,15 +5,16 @@ use super::{Answers, Files, ImportedCluster, clusters, is_setup};
 
 /// Imports `files`. `others` are neighbouring files that the importer may look up.
 fn read(files: &[(&str, &str)], others: &[(&str, &str)]) -> ImportedCluster {
-    let beside =
+    let read_file =
         |path: &str| files.iter().chain(others).find(|(name, _)| *name == path).map(|(_, text)| (*text).to_owned());
-    detected(files, &beside).unwrap()
+    detected(files, &read_file).unwrap()
 }
 
 /// Summarises each broker with its host and the value of `option`, the ZooKeeper servers or controllers, and the
 /// version.
 fn shape(imported: &ImportedCluster, option: &str) -> String {
-    let (cluster, host) = (&imported.cluster, |id| imported.topology.host_name(id));
+    let cluster = &imported.cluster;
+    let host = |id| imported.topology.host_name(id);
     let broker = |it: &faultline_scenario::cluster::Broker| {
         let value = it.config.values().into_iter().find(|(name, _)| *name == option).unwrap().1;
         format!("{}@{} {value}", it.id, host(it.host))
@@ -78,7 +79,7 @@ done
 }
 
 #[test]
-fn a_script_for_one_node_stands_for_all() {
+fn a_script_for_one_node_applies_to_all() {
     let script = "#!/bin/sh\n[ -z \"$1\" ] && exit 1\nFILE=$KAFKA_HOME/config/kraft/server.properties\n\
                   sed -i \"s/^node.id=.*/node.id=$1/\" $FILE\n\
                   sed -i '/^controller.quorum.voters/c controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093' $FILE\n\
@@ -87,7 +88,7 @@ fn a_script_for_one_node_stands_for_all() {
 }
 
 #[test]
-fn what_a_script_does_and_is_not_followed_is_said() {
+fn unsupported_script_commands_are_reported() {
     let script = "#!/bin/sh\ncd /opt/kafka/config\nsed -i 's/^broker.id=0/broker.id=5/' server.properties\n\
                   perl -pi -e 's/1/2/' server.properties\nsed -i 's/^min.insync.replicas=.*/min.insync.replicas=2/' server.properties\n\
                   fetch-settings >> server.properties\nif [ -d /big ]; then echo num.partitions=8 >> server.properties; fi\n";
@@ -104,7 +105,7 @@ fn what_a_script_does_and_is_not_followed_is_said() {
 }
 
 #[test]
-fn a_file_that_is_named_beside_a_script_is_what_it_changes() {
+fn a_file_that_is_named_next_to_a_script_is_what_it_changes() {
     let template = "broker.id=@ID@\nlisteners=PLAINTEXT://k@ID@:9092\nzookeeper.connect=zk:2181\nnum.partitions=9\n";
     let script =
         "#!/bin/sh\nfor i in 1 2; do sed \"s/@ID@/$i/g\" < server.properties > /tmp/b$i/server.properties; done\n";
@@ -212,7 +213,7 @@ fn a_playbook_finds_its_roles_and_their_templates() {
 }
 
 #[test]
-fn tasks_that_make_no_cluster_are_left_out_and_that_is_said() {
+fn tasks_that_make_no_cluster_are_skipped_and_reported() {
     let tasks = (ROLE[0].0, "- lineinfile: {path: /etc/kafka/server.properties, line: num.partitions=many}\n");
     let found = read(&[INVENTORY, TEMPLATE], &[tasks, ROLE[2]]);
     assert_eq!(shape(&found, "num.partitions"), "1@k1 3, 2@k2 3 | z1 z2 z3 | fixed");

@@ -20,7 +20,8 @@ use super::source::Source;
 use super::topics::Topics;
 use super::{
     Answers, Beside, Findings, ImportError, ImportedCluster, Note, NoteKind, Place, Remark, ansible, ansible_files,
-    folders, is_values_of_known_chart, is_yaml, jinja, msk, placeholders, project, scripts, setup, terraform, written,
+    directories, is_values_of_known_chart, is_yaml, jinja, msk, placeholders, project, scripts, setup, terraform,
+    written,
 };
 
 /// Path and text of a file.
@@ -63,8 +64,8 @@ pub struct Imported {
 ///
 /// # Errors
 /// All errors found in the files and in those they refer to.
-pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Result<Imported, Vec<ImportError>> {
-    let errors = match read(files, beside, answers, true) {
+pub fn clusters(files: &Files<'_>, read_file: Beside<'_>, answers: &Answers) -> Result<Imported, Vec<ImportError>> {
+    let errors = match read(files, read_file, answers, true) {
         Ok(imported) => return Ok(imported),
         Err(errors) => errors,
     };
@@ -75,7 +76,7 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
     // that the files contain literally.
     let has_steps = !files.deployments.is_empty()
         || files.brokers.iter().chain(files.ensembles).any(|file| setup::is_script(file) || jinja::is_template(file.1));
-    let Some(mut imported) = has_steps.then(|| read(files, beside, answers, false).ok()).flatten() else {
+    let Some(mut imported) = has_steps.then(|| read(files, read_file, answers, false).ok()).flatten() else {
         return Err(errors);
     };
     if let (Some((_, cluster)), Some(ImportError { file, line, message })) =
@@ -91,7 +92,12 @@ pub fn clusters(files: &Files<'_>, beside: Beside<'_>, answers: &Answers) -> Res
 }
 
 /// Like `clusters`. Scripts and tasks are interpreted only if `follows` is set.
-fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool) -> Result<Imported, Vec<ImportError>> {
+fn read(
+    files: &Files<'_>,
+    read_file: Beside<'_>,
+    answers: &Answers,
+    follows: bool,
+) -> Result<Imported, Vec<ImportError>> {
     tracing::debug!(
         brokers = files.brokers.len(),
         ensembles = files.ensembles.len(),
@@ -107,13 +113,13 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
     let descriptions: Vec<File<'_>> = descriptions.iter().map(|(file, text)| (*file, &**text)).collect();
     let files = &Files { descriptions: &descriptions, ..*files };
     let mut replicators: Vec<Replicator> =
-        sources(files.mirror_makers, &mut findings).into_iter().map(Replicator::Told).collect();
+        sources(files.mirror_makers, &mut findings).into_iter().map(Replicator::Specified).collect();
     let are_several = !replicators.is_empty();
     let first = files.descriptions.first().map_or("", |(file, _)| file);
-    let of_first = |name: &str| beside(&project::sibling_path(first, name));
-    let deployed = ansible::read(files, beside, follows, &mut findings);
+    let of_first = |name: &str| read_file(&project::sibling_path(first, name));
+    let deployed = ansible::read(files, read_file, follows, &mut findings);
     let has_scripts = follows && files.descriptions.is_empty();
-    let deployed = deployed.or_else(|| has_scripts.then(|| setup::read(files, beside, &mut findings)).flatten());
+    let deployed = deployed.or_else(|| has_scripts.then(|| setup::read(files, read_file, &mut findings)).flatten());
     let has_only_inventory =
         deployed.is_none() && files.brokers.is_empty() && files.descriptions.is_empty() && !are_several;
     if let Some((file, _)) = files.deployments.first().filter(|_| has_only_inventory) {
@@ -130,8 +136,8 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
     let Read { groups, replicators: found, lines } = if let Some((brokers, ensemble)) = deployed {
         Read { groups: separate::clusters(brokers, ensemble, are_several, &mut findings), ..Read::default() }
     } else if files.descriptions.is_empty() {
-        let (mut brokers, mut ensemble) =
-            (sources(files.brokers, &mut findings), sources(files.ensembles, &mut findings));
+        let mut brokers = sources(files.brokers, &mut findings);
+        let mut ensemble = sources(files.ensembles, &mut findings);
         if let ([(_, text)], [broker], []) = (files.brokers, &mut brokers[..], files.ensembles)
             && written::is_script(text)
             && broker.option("dataDir").is_some()
@@ -141,7 +147,7 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
                 broker.properties.extract_if(.., |property| written::is_zookeeper_property(&property.key)).collect();
             ensemble.push(Source::new(&broker.file, broker.end, own));
         }
-        folders::join(&brokers, &mut ensemble, &mut findings);
+        directories::join(&brokers, &mut ensemble, &mut findings);
         // A MirrorMaker file alone is enough to describe its clusters.
         let has_none = brokers.is_empty() && are_several;
         let groups =
@@ -151,7 +157,7 @@ fn read(files: &Files<'_>, beside: Beside<'_>, answers: &Answers, follows: bool)
         let all = [files.descriptions, files.brokers, files.ensembles, files.deployments].concat();
         let (own, others): (Vec<File<'_>>, Vec<_>) =
             all.into_iter().partition(|(file, _)| terraform::is_terraform(file));
-        let groups = msk::read(&own, beside, &mut findings);
+        let groups = msk::read(&own, read_file, &mut findings);
         let is_read = |file: &str| {
             let mut nodes = groups.iter().flat_map(|group| &group.brokers);
             nodes.any(|node| node.elsewhere.values().any(|read| *read == project::normal(file)))
@@ -233,10 +239,11 @@ fn assemble(
     let names = separate::names(&groups);
     let mut own: Vec<(String, Group)> = names.into_iter().zip(groups).collect();
     let mut parts: Vec<(String, Group)> = Vec::new();
-    let (mut flows, mut others) = (Vec::new(), Vec::new());
+    let mut flows = Vec::new();
+    let mut others = Vec::new();
     for replicator in replicators {
         let (source, is_explicit) = match replicator {
-            Replicator::Told(source) => (source, true),
+            Replicator::Specified(source) => (source, true),
             Replicator::Found(source) => (source, false),
             Replicator::Other(other) => {
                 others.push(other);
@@ -272,7 +279,8 @@ fn assemble(
     }
     let copies = others.into_iter().filter_map(|other| other.between(&parts, &mut findings)).collect();
     let called = parts.iter().filter_map(|(name, group)| Some((name.clone(), group.called.clone()?))).collect();
-    let (mut clusters, mut errors) = (Vec::new(), Vec::new());
+    let mut clusters = Vec::new();
+    let mut errors = Vec::new();
     let mut notes = Vec::new();
     // The findings so far are reported with the first cluster.
     let mut so_far = Some(findings);
@@ -300,7 +308,8 @@ fn assemble(
 pub fn into_scenario(imported: Imported, name: &str) -> Result<(Scenario, Vec<Remark>), Vec<ImportError>> {
     let Imported { clusters, notes, called, mut topics, flows, copies, between } = imported;
     let mut findings = Findings::default();
-    let (mut parts, mut remarks) = (Vec::new(), Vec::new());
+    let mut parts = Vec::new();
+    let mut remarks = Vec::new();
     for ((cluster_name, cluster), notes) in clusters.iter().zip(&notes) {
         let mut part = cluster.scenario(name);
         let called = called.get(cluster_name).map(String::as_str);

@@ -4,11 +4,11 @@ use faultline_scenario::scenario::Scenario;
 
 use super::{Answers, Files, clusters};
 
-/// Imports cluster descriptions as a scenario. The files in `beside` are next to the first one.
-fn read(files: &[(&str, &str)], beside: &[(&str, &str)]) -> Result<(Scenario, Vec<String>), Vec<String>> {
+/// Imports cluster descriptions as a scenario. The files in `siblings` are next to the first one.
+fn read(files: &[(&str, &str)], siblings: &[(&str, &str)]) -> Result<(Scenario, Vec<String>), Vec<String>> {
     let found = |name: &str| {
         let name = name.trim_start_matches("x/").trim_start_matches("./");
-        beside.iter().find(|(other, _)| *other == name).map(|(_, text)| (*text).to_owned())
+        siblings.iter().find(|(other, _)| *other == name).map(|(_, text)| (*text).to_owned())
     };
     let files = Files { descriptions: files, ..Files::default() };
     let read = clusters(&files, &found, &Answers::default()).and_then(|imported| imported.scenario("mine"));
@@ -48,15 +48,15 @@ fn side(side: &str, id: u8) -> String {
 }
 
 #[test]
-fn a_command_names_its_file_in_a_folder() {
+fn a_command_names_its_file_in_a_directory() {
     let text = "services:\n  zk: {image: 'quay.io/strimzi/kafka:0.27.0-kafka-3.0.0', command: [sh, -c, 'bin/zookeeper-server-start.sh \
                 /etc/kafka/config/zookeeper.properties'], volumes: ['./config:/etc/kafka/config']}\n  one: {image: \
                 'quay.io/strimzi/kafka:0.27.0-kafka-3.0.0', command: [sh, -c, 'bin/kafka-server-start.sh /etc/kafka/config/server.properties'], \
                 volumes: ['./config:/etc/kafka/config']}\n";
     let broker = "broker.id=0\nzookeeper.connect=zk:2181\noffsets.topic.replication.factor=1\n";
-    let beside =
+    let siblings =
         [("config/server.properties", broker), ("config/zookeeper.properties", "dataDir=/z\nclientPort=2181\n")];
-    let (scenario, _) = read(&[("compose.yml", text)], &beside).unwrap();
+    let (scenario, _) = read(&[("compose.yml", text)], &siblings).unwrap();
     let cluster = &scenario.cluster;
     assert_eq!((cluster.kafka.brokers.len(), cluster.zookeeper.servers.len()), (1, 1));
     assert_eq!(scenario.topology.host_name(cluster.zookeeper.servers[0].host), "zk");

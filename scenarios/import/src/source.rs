@@ -27,7 +27,7 @@ pub(super) struct Source {
     /// Whether the deployment fixes the number of processes, so that this source must not be duplicated.
     pub(super) is_counted: bool,
     /// Whether the broker's set-up also installs a ZooKeeper server on the same host.
-    pub(super) is_beside_server: bool,
+    pub(super) is_colocated: bool,
     /// The Kafka version, if known.
     pub(super) release: Option<Named>,
     /// The ZooKeeper version, if known.
@@ -82,7 +82,7 @@ impl Source {
             server_sites: Vec::new(),
             caps_min_isr: false,
             is_counted: false,
-            is_beside_server: false,
+            is_colocated: false,
             release: None,
             zookeeper: None,
             properties,
@@ -153,7 +153,8 @@ pub(super) fn has_placeholder(value: &str) -> bool {
 pub(super) fn with_variables(value: &str, variables: &Variables) -> String {
     let mut text = value.to_owned();
     for (begin, end) in PLACEHOLDERS.iter().filter(|(begin, _)| !begin.starts_with('$')) {
-        let (mut plain, mut rest) = (String::new(), text.as_str());
+        let mut plain = String::new();
+        let mut rest = text.as_str();
         while let Some((before, after)) = rest.split_once(begin)
             && let Some((name, after)) = after.trim_start_matches(begin).split_once(end)
             && variables.contains_key(name.trim())

@@ -150,7 +150,8 @@ fn resource(
         findings.error(Place { file, line: resource.at.line }, message);
         return None;
     };
-    let (name, place) = (resources::name(resource).unwrap_or("kafka"), Place { file, line: kafka.at.line });
+    let name = resources::name(resource).unwrap_or("kafka");
+    let place = Place { file, line: kafka.at.line };
     let inline = fields.items(spec, &["nodePools"]).iter();
     let inline = inline.map(|pool| Pool::new(file, fields.text(pool, &["name"]).unwrap_or("kafka"), pool, fields));
     let own = documents.iter().filter(|document| node_pools::belongs_to(&document.node, resource));
@@ -170,7 +171,8 @@ fn resource(
         pools.push(Pool::new(file, "kafka", kafka, fields));
     }
     let rack = fields.text(kafka, &["rack", "topologyKey"]).zip(kafka.get("rack"));
-    let (mut sets, mut has_racks) = (Vec::new(), false);
+    let mut sets = Vec::new();
+    let mut has_racks = false;
     for pool in &pools {
         let mut constraints = pool.constraints(file, kafka, fields);
         if let Some((label, rack)) = rack {
@@ -189,7 +191,8 @@ fn resource(
     if let Some(zookeeper) = zookeeper {
         let pod = fields.enter(zookeeper, &["template", "pod"]);
         let constraints = pod.map(|pod| Constraints::read(file, pod, fields)).unwrap_or_default();
-        let (place, pods) = (Place { file, line: zookeeper.at.line }, pods(file, zookeeper, fields, findings)?);
+        let place = Place { file, line: zookeeper.at.line };
+        let pods = pods(file, zookeeper, fields, findings)?;
         sets.push(Set { name: "zookeeper", place, pods, is_broker: false, is_voter: true, constraints, region: None });
     }
     let mut sites = scheduling::assign(&sets, findings).into_iter();
@@ -197,7 +200,8 @@ fn resource(
     let release = fields.parsed(kafka, &["version"], Named::parse).or(of_image());
     // The operator writes `spec.kafka.config` into the configuration of brokers and controllers alike.
     let options = fields.options(kafka, &["config"]);
-    let (mut members, mut taken) = (Vec::new(), BTreeSet::new());
+    let mut members = Vec::new();
+    let mut taken = BTreeSet::new();
     for (pool, sites) in pools.iter().zip(&mut sites) {
         let log_dirs = pool.log_dirs(fields, findings);
         for (id, site) in pool.take_ids(sites.len(), &mut taken).into_iter().zip(sites) {
@@ -232,7 +236,8 @@ fn zookeeper<'n>(
         value("strimzi.io").or(value("eventstreams.ibm.com"))
     };
     annotation("node-pools");
-    let (mode, zookeeper) = (annotation("kraft"), spec.get("zookeeper")?);
+    let mode = annotation("kraft");
+    let zookeeper = spec.get("zookeeper")?;
     if mode.map_or(pools.iter().any(|pool| pool.is_controller), |mode| mode == "enabled") {
         fields.skip(zookeeper, "the cluster runs in KRaft mode");
         return None;

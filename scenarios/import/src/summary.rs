@@ -8,7 +8,8 @@ pub fn summary(scenario: &Scenario) -> Vec<String> {
     let mut lines = Vec::new();
     for id in scenario.cluster_ids() {
         let view = scenario.seen_from(id);
-        let (cluster, topology) = (&view.cluster, &scenario.topology);
+        let cluster = &view.cluster;
+        let topology = &scenario.topology;
         let brokers: Vec<(i32, HostId)> = cluster.kafka.brokers.iter().map(|it| (it.id.0, it.host)).collect();
         let (called, voters): (_, Vec<(i32, HostId)>) = match &cluster.kafka.quorum {
             Some(quorum) => ("controller", quorum.controllers.iter().map(|it| (it.id.0, it.host)).collect()),

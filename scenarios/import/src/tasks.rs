@@ -195,7 +195,8 @@ impl PlaybookRunner<'_, '_> {
         let Call { task, scope, host, module, given, context } = call;
         let arguments = self.arguments(task, given, context);
         arguments.0.values().for_each(|value| self.machines.detect_version(value));
-        let (origin, path) = (&task.origin, arguments.path());
+        let origin = &task.origin;
+        let path = arguments.path();
         match *module {
             "set_fact" => {
                 let value = |value: &Value| resolved(&self.deployment.environment, value, context);
@@ -264,13 +265,13 @@ impl PlaybookRunner<'_, '_> {
         } else if arguments.is_on("remote_src") {
             self.machines.read(host, from, origin)
         } else {
-            let folder = if *module == "copy" { "files" } else { "templates" };
-            self.machines.taken_from(&scope.places(&origin.file, folder, from), paths::is_configuration(&to)).map(
+            let dir = if *module == "copy" { "files" } else { "templates" };
+            self.machines.taken_from(&scope.places(&origin.file, dir, from), paths::is_configuration(&to)).map(
                 |(file, text)| match *module {
                     "copy" => Text::standing(&text, &Origin::new(&file, 1)),
                     _ => self
                         .deployment
-                        .rendered(&jinja::with_includes(&[(&file, &text)], self.machines.beside)[0], context),
+                        .rendered(&jinja::with_includes(&[(&file, &text)], self.machines.read_file)[0], context),
                 },
             )
         };
@@ -291,8 +292,8 @@ impl PlaybookRunner<'_, '_> {
                 self.machines.write(host, &name, Text::standing(&text, &Origin::new(&file, 1)), origin);
             }
         }
-        if let Some(folder) = arguments.get(&["chdir"]) {
-            script = format!("cd \"{folder}\"; {script}");
+        if let Some(dir) = arguments.get(&["chdir"]) {
+            script = format!("cd \"{dir}\"; {script}");
         }
         if [".properties", ".cfg", ".sh"].iter().any(|end| script.contains(end)) {
             self.install_fallback(call);
@@ -313,7 +314,9 @@ struct Call<'a> {
 
 /// Parses `a=1 b="2 3" c={{ d }}` into names and values. The first unnamed word gets the key [`FREE`].
 fn split(text: &str) -> Vec<(String, String)> {
-    let (mut words, mut quote, mut depth) = (vec![String::new()], None, 0_usize);
+    let mut words = vec![String::new()];
+    let mut quote = None;
+    let mut depth = 0_usize;
     let mut chars = text.chars().peekable();
     while let Some(c) = chars.next() {
         let Some(word) = words.last_mut() else { break };

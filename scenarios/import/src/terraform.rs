@@ -109,7 +109,7 @@ pub(super) struct Module<'a> {
     files: Vec<&'a File>,
     /// By `var` or `local`, and name.
     values: BTreeMap<(&'a str, &'a str), Declared<'a>>,
-    beside: Beside<'a>,
+    read_file: Beside<'a>,
     /// Bytes evaluated so far.
     bytes: usize,
     /// First place at which evaluation exceeded a limit.
@@ -119,7 +119,7 @@ pub(super) struct Module<'a> {
 impl<'a> Module<'a> {
     /// Collects the values of `files`. If a name is declared twice, the first declaration wins. If two `.tfvars` files
     /// set it, the last one wins.
-    pub(super) fn new(files: Vec<&'a File>, beside: Beside<'a>) -> Self {
+    pub(super) fn new(files: Vec<&'a File>, read_file: Beside<'a>) -> Self {
         let mut values = BTreeMap::new();
         for file in files.iter().copied().rev() {
             for block in file.body.get_blocks("variable") {
@@ -133,7 +133,7 @@ impl<'a> Module<'a> {
         for file in files.iter().copied().filter(|file| file.name.ends_with(".tfvars")) {
             values.extend(file.body.attributes().map(|value| (("var", value.key.as_str()), (file, &value.value))));
         }
-        Self { files, values, beside, bytes: 0, exceeded: None }
+        Self { files, values, read_file, bytes: 0, exceeded: None }
     }
 
     /// Finds the resource that a placeholder such as `${aws_subnet.a.id}` refers to, if it has the type `kind`.
@@ -172,7 +172,8 @@ impl<'a> Module<'a> {
 
     /// Evaluates a string, and finds the file and lines in which it is written.
     pub(super) fn text(&mut self, file: &'a File, expression: &'a Expression) -> Option<Text> {
-        let (mut file, mut expression) = (file, expression);
+        let mut file = file;
+        let mut expression = expression;
         for _ in 0..MAX_DEPTH {
             let Some((declared, [])) = self.declaration(expression) else { break };
             (file, expression) = declared;
@@ -199,7 +200,7 @@ impl<'a> Module<'a> {
         let call = expression.as_func_call().filter(|call| call.name.name.as_str() == "file")?;
         let path = self.evaluate(file, call.args.get(0)?, depth + 1);
         let path = normal(&sibling_path(&file.name, &path.scalar()?.replace("${path.module}", ".")));
-        let text = (self.beside)(&path)?;
+        let text = (self.read_file)(&path)?;
         Some((path, text))
     }
 

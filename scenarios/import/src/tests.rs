@@ -17,13 +17,13 @@ fn import(brokers: &[&str], zoo: &str) -> Result<ImportedCluster, Vec<ImportErro
 }
 
 /// Imports the files as the kinds that are detected, and returns the first cluster.
-pub(super) fn detected(all: &[File<'_>], beside: Beside<'_>) -> Result<ImportedCluster, Vec<ImportError>> {
+pub(super) fn detected(all: &[File<'_>], read_file: Beside<'_>) -> Result<ImportedCluster, Vec<ImportError>> {
     let of = |wanted| Vec::from_iter(all.iter().copied().filter(|(file, text)| kind(file, text) == Some(wanted)));
     let lists = [Kind::Broker, Kind::Ensemble, Kind::Description, Kind::Deployment].map(of);
     assert_eq!(lists.concat().len(), all.len());
     let [brokers, ensembles, descriptions, deployments] = &lists;
     let files = Files { brokers, ensembles, descriptions, deployments, ..Files::default() };
-    let mut imported = clusters(&files, beside, &Answers::default())?;
+    let mut imported = clusters(&files, read_file, &Answers::default())?;
     let (_, cluster) = imported.clusters.remove(0);
     assert_eq!(super::Remark::lines(&cluster.remarks_for(&imported.notes[0], false)), cluster.remarks());
     Ok(cluster)
@@ -32,10 +32,10 @@ pub(super) fn detected(all: &[File<'_>], beside: Beside<'_>) -> Result<ImportedC
 /// Imports the descriptions and returns the first cluster.
 pub(super) fn descriptions(
     descriptions: &[File<'_>],
-    beside: Beside<'_>,
+    read_file: Beside<'_>,
     answers: &Answers,
 ) -> Result<ImportedCluster, Vec<ImportError>> {
-    let imported = clusters(&Files { descriptions, ..Files::default() }, beside, answers)?;
+    let imported = clusters(&Files { descriptions, ..Files::default() }, read_file, answers)?;
     Ok(imported.clusters.into_iter().next().expect("there is a cluster").1)
 }
 
@@ -153,7 +153,7 @@ const BAD_FILES: &[(&[&str], &str, &[&str])] = &[
 ];
 
 #[test]
-fn what_is_wrong_is_reported_with_file_and_line() {
+fn errors_are_reported_with_file_and_line() {
     for (brokers, zoo, expected) in BAD_FILES {
         let errors = import(brokers, zoo).err().unwrap_or_default();
         let found: Vec<String> = errors.iter().map(ToString::to_string).collect();
@@ -407,7 +407,7 @@ fn file_kinds_are_detected_from_their_content() {
 }
 
 #[test]
-fn files_of_one_folder_are_of_one_machine() {
+fn files_in_one_directory_belong_to_one_machine() {
     let zoo = "dataDir=/d\ntickTime=2000\ninitLimit=5\nsyncLimit=2\nserver.1=zoo1:2888:3888\nserver.2=zoo2:2888:3888\n";
     let broker = |id: u8| {
         format!(
@@ -446,7 +446,7 @@ fn a_wrong_port_costs_a_broker_one_server_and_not_all() {
 }
 
 #[test]
-fn an_ensemble_at_localhost_stands_with_its_brokers_and_is_spread_as_they_are() {
+fn an_ensemble_at_localhost_is_colocated_with_its_brokers() {
     let broker =
         |id: u8| format!("broker.id={id}\nlisteners=PLAINTEXT://10.0.0.1:909{id}\nzookeeper.connect=localhost\n");
     let texts = [1, 2, 3, 4].map(broker);

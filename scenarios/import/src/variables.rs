@@ -41,7 +41,8 @@ pub(super) fn fill(text: &str, variables: &Variables) -> String {
 }
 
 fn fill_to(text: &str, variables: &Variables, depth: usize) -> String {
-    let (mut filled, mut rest) = (String::new(), text);
+    let mut filled = String::new();
+    let mut rest = text;
     let closing_braces = closing_braces(text);
     let fits = |filled: &String, value: &String| filled.len() + value.len() <= text.len() + MAX_GROWTH;
     while let Some((before, after)) = rest.split_once('$') {
@@ -85,7 +86,8 @@ fn write(filled: &mut String, name: &str) {
 
 /// Returns, at the index of each opening brace, the index of its closing brace, and 0 elsewhere.
 fn closing_braces(text: &str) -> Vec<usize> {
-    let (mut closing_braces, mut open) = (vec![0; text.len()], Vec::new());
+    let mut closing_braces = vec![0; text.len()];
+    let mut open = Vec::new();
     for (at, byte) in text.bytes().enumerate() {
         if byte == b'{' {
             open.push(at);

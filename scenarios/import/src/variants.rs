@@ -12,7 +12,8 @@ pub fn variants(files: &[File<'_>]) -> Vec<(String, String)> {
     let mut nodes: Vec<Source> =
         brokers.map(|(name, text)| Source::read(name, text, &mut Findings::default())).collect();
     nodes.sort_by_key(|node| node.file.len());
-    let (mut runs, mut left_out): (Vec<Source>, Vec<(String, String)>) = (Vec::new(), Vec::new());
+    let mut runs: Vec<Source> = Vec::new();
+    let mut left_out: Vec<(String, String)> = Vec::new();
     for node in nodes {
         match runs.iter().find(|other| id(other).is_some() && id(other) == id(&node)) {
             Some(other) => left_out.push((node.file, other.file.clone())),

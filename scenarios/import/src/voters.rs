@@ -27,12 +27,14 @@ impl Voters {
         if let Some((node, text)) = nodes.iter().find_map(|node| Some((node, listed(&node.source)?))) {
             let place = node.source.place(VOTERS);
             let voters = entries(text).filter_map(|entry| voter(entry, place, findings)).collect::<Vec<_>>();
-            let (file, line) = (place.file.to_owned(), place.line);
+            let file = place.file.to_owned();
+            let line = place.line;
             match_voters_to_nodes(&voters, nodes, Place { file: &file, line }, findings);
             return Self::Listed(voters);
         }
         if let Some(node) = nodes.iter().find(|node| node.source.value(BOOTSTRAP).is_some()) {
-            let (place, text) = (node.source.place(BOOTSTRAP), node.source.value(BOOTSTRAP).unwrap_or_default());
+            let place = node.source.place(BOOTSTRAP);
+            let text = node.source.value(BOOTSTRAP).unwrap_or_default();
             let mut reached = Vec::new();
             for entry in entries(text) {
                 match Endpoint::parse(entry, PORT) {

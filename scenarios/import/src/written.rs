@@ -40,7 +40,8 @@ pub(super) fn as_file(text: &str) -> Cow<'_, str> {
     if !is_script(text) {
         return Cow::Borrowed(text);
     }
-    let (mut file, mut line) = (String::new(), 0);
+    let mut file = String::new();
+    let mut line = 0;
     let constants = constants(text);
     for (at, key, value) in find(text) {
         let filled = variables::fill(&value, &constants);

@@ -183,7 +183,8 @@ impl<I: Interpreter> Parser<'_, I> {
 
     fn apply(&self, operator: &str, left: Number, right: Number) -> Result {
         if let "&&" | "||" = operator {
-            let (or, both) = (operator == "||", [left, right].map(|number| number.map(|number| number != 0)));
+            let or = operator == "||";
+            let both = [left, right].map(|number| number.map(|number| number != 0));
             return Ok(super::condition::combine(both[0], both[1], or).map(i64::from));
         }
         let (Some(a), Some(b), false) = (left, right, self.reach == Reach::Never) else { return Ok(None) };

@@ -52,7 +52,8 @@ fn product<'a, I: Interpreter>(shell: &mut I, mut rest: &[Atom<'a>], depth: usiz
     }
     let mut words = vec![Vec::new()];
     while let Some(first) = rest.first() {
-        let (mut choices, mut length) = (Vec::new(), 1);
+        let mut choices = Vec::new();
+        let mut length = 1;
         if let Some((items, end)) = group(rest) {
             length = end;
             if let [only] = items[..] {
@@ -80,7 +81,9 @@ fn product<'a, I: Interpreter>(shell: &mut I, mut rest: &[Atom<'a>], depth: usiz
 /// Returns the comma-separated items of the `{...}` at the start of `atoms`, and its length.
 fn group<'a, 'b>(atoms: &'b [Atom<'a>]) -> Option<(Vec<&'b [Atom<'a>]>, usize)> {
     let Atom::Char('{') = atoms.first()? else { return None };
-    let (mut items, mut start, mut depth) = (Vec::new(), 1, 0);
+    let mut items = Vec::new();
+    let mut start = 1;
+    let mut depth = 0;
     for (at, atom) in atoms.iter().enumerate().skip(1) {
         match atom {
             Atom::Char('{') => depth += 1,

@@ -57,7 +57,8 @@ fn getopts(shell: &mut impl Interpreter, words: &[String]) -> Status {
 
 /// Runs `read`, `mapfile` or `readarray`. Without `input`, the variables become unknown.
 pub fn read(shell: &mut impl Interpreter, command: &str, arguments: &[String], input: Option<&str>) {
-    let (mut names, mut flags) = (Vec::new(), String::new());
+    let mut names = Vec::new();
+    let mut flags = String::new();
     let mut words = arguments.iter();
     while let Some(word) = words.next() {
         if let Some(letters) = word.strip_prefix('-') {

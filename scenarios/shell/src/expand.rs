@@ -35,7 +35,8 @@ impl Piece {
 /// Expands a word into fields, as for the arguments of a command.
 pub fn fields(shell: &mut impl Interpreter, word: &[Part]) -> Vec<String> {
     let Some(words) = braces::expand(shell, word) else { return vec![too_long(shell)] };
-    let (mut fields, mut bytes) = (Vec::new(), 0);
+    let mut fields = Vec::new();
+    let mut bytes = 0;
     for word in words {
         let pieces = pieces(shell, &word);
         bytes += pieces.iter().map(|piece| piece.text().len()).sum::<usize>();
@@ -75,7 +76,9 @@ fn pieces(shell: &mut impl Interpreter, word: &[Part]) -> Vec<Piece> {
         return vec![Piece::Quoted(too_long(shell))];
     }
     shell.state().nesting += 1;
-    let (mut all, mut bytes, mut has_empty_list) = (Vec::new(), 0, false);
+    let mut all = Vec::new();
+    let mut bytes = 0;
+    let mut has_empty_list = false;
     for part in word {
         let start = all.len();
         has_empty_list |= !substitute(shell, part, &mut all);

@@ -28,7 +28,8 @@ pub(super) fn escape(text: &str) -> String {
 impl Glob {
     pub(super) fn new(pattern: &str) -> Self {
         let literal = |c: char| Item::Set { ranges: vec![(c, c)], negated: false };
-        let (mut items, mut chars) = (Vec::new(), pattern.chars());
+        let mut items = Vec::new();
+        let mut chars = pattern.chars();
         while let Some(c) = chars.next() {
             items.push(match c {
                 '*' => Item::Star,
@@ -71,7 +72,9 @@ impl Glob {
 
     /// Returns the lengths of all matching prefixes in ascending order, and whether matching reached a `*`.
     fn scan(&self, mut text: impl Iterator<Item = char>) -> (Vec<usize>, bool) {
-        let (mut lengths, mut length, mut has_star) = (Vec::new(), 0, false);
+        let mut lengths = Vec::new();
+        let mut length = 0;
+        let mut has_star = false;
         // Ascending positions in the pattern that the text so far leads to.
         let mut active = Vec::new();
         self.activate(0, &mut active);
@@ -122,7 +125,8 @@ fn set(text: &str) -> Option<(Item, &str)> {
         ("[:upper:]", &[('A', 'Z')]),
     ];
     let negated = text.starts_with(['!', '^']);
-    let (mut chars, mut ranges) = (text[usize::from(negated)..].chars(), Vec::new());
+    let mut chars = text[usize::from(negated)..].chars();
+    let mut ranges = Vec::new();
     while ranges.len() < MAX_SET {
         let rest = chars.as_str();
         if let Some((name, class)) = CLASSES.iter().find(|(name, _)| rest.starts_with(name)) {

@@ -208,7 +208,8 @@ impl Lexer {
         {
             self.tokens.pop();
         }
-        let (line, first) = (self.line, self.next());
+        let line = self.line;
+        let first = self.next();
         let mut signs = 1;
         while self.peek(0).is_some_and(|c| "<>&|-".contains(c)) {
             signs += usize::from(self.peek(0) == first);
@@ -294,7 +295,8 @@ impl Lexer {
     }
 
     fn word(&mut self) -> Result<(), LexError> {
-        let (line, parts) = (self.line, self.parts(true)?);
+        let line = self.line;
+        let parts = self.parts(true)?;
         self.tokens.push(Token { line, kind: Kind::Word(parts) });
         Ok(())
     }
@@ -477,7 +479,8 @@ impl Lexer {
     /// Returns the text up to the parenthesis that closes the one just read.
     fn until_closed(&mut self, line: usize) -> Result<String, LexError> {
         let mut inner = String::new();
-        let (mut depth, mut quote) = (0_usize, None);
+        let mut depth = 0_usize;
+        let mut quote = None;
         loop {
             let Some(c) = self.next() else {
                 return Err((line, "the parenthesis that opens here is never closed".to_owned()));

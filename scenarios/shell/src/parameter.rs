@@ -208,11 +208,13 @@ fn replace(shell: &mut impl Interpreter, value: &Value, word: &str) -> Option<Va
         pattern.push(Part::Text(before.to_owned(), false));
         after.clone_into(text);
     }
-    let (pattern, with) = (expand::pattern(shell, &pattern), expand::text(shell, &with));
+    let pattern = expand::pattern(shell, &pattern);
+    let with = expand::text(shell, &with);
     let mut bytes = 0;
     let replaced = value.map(|value| {
         let glob = can_match(&pattern, value).then(|| Glob::new(&pattern))?;
-        let (mut new, mut rest) = (String::new(), value);
+        let mut new = String::new();
+        let mut rest = value;
         match mode {
             Some('#') => {
                 if let Some(length) = glob.prefix(value, true) {

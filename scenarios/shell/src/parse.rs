@@ -312,7 +312,8 @@ impl Parser<'_> {
 
     /// Parses a parenthesis in the middle of a command, as in an array assignment, and returns the words inside.
     fn parenthesised(&mut self) -> Vec<Vec<Part>> {
-        let (mut words, mut depth) = (Vec::new(), 0);
+        let mut words = Vec::new();
+        let mut depth = 0;
         while let Some(token) = self.tokens.get(self.at) {
             self.at += 1;
             match &token.kind {

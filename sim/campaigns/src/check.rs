@@ -30,7 +30,7 @@ use thiserror::Error;
 /// `scenario` is the path of a scenario file (relative to the crate under test), the name of a built-in scenario, or a
 /// [`Scenario`] built in Rust.
 pub fn check(scenario: impl Source) -> Check {
-    Check { scenario: scenario.scenario().map(Arc::new), seeds: 0..1, jobs: None, folder: None }
+    Check { scenario: scenario.scenario().map(Arc::new), seeds: 0..1, jobs: None, dir: None }
 }
 
 /// A set of runs to check, created by [`check`].
@@ -40,7 +40,7 @@ pub struct Check {
     scenario: Result<Arc<Scenario>, CheckError>,
     seeds: Range<u64>,
     jobs: Option<usize>,
-    folder: Option<PathBuf>,
+    dir: Option<PathBuf>,
 }
 
 /// An error that prevents a check from running.
@@ -155,7 +155,7 @@ impl Check {
 
     /// Sets the directory for a failure's files. The default is `faultline` in cargo's target directory.
     pub fn output_dir(self, directory: impl Into<PathBuf>) -> Self {
-        Self { folder: Some(directory.into()), ..self }
+        Self { dir: Some(directory.into()), ..self }
     }
 
     /// Former name of [`Self::output_dir`].
@@ -176,10 +176,10 @@ impl Check {
         }
         let jobs = self.jobs.unwrap_or_else(|| thread::available_parallelism().map_or(1, usize::from));
         let seed = first_failure(&scenario, self.seeds, jobs);
-        let folder = self.folder.unwrap_or_else(default_output_dir);
+        let dir = self.dir.unwrap_or_else(default_output_dir);
         // `sim` cannot run guests.
         let commands = if scenario.guests.is_empty() { COMMANDS } else { &[] };
-        Ok(seed.and_then(|seed| failure(&Plan::new(scenario, Seeds::from(seed)), &folder, commands)))
+        Ok(seed.and_then(|seed| failure(&Plan::new(scenario, Seeds::from(seed)), &dir, commands)))
     }
 
     /// Executes the runs and asserts that all pass.
@@ -229,8 +229,9 @@ const COMMANDS: &[(&str, &str)] =
 /// Repeats a failing run with a collector attached, and writes its replay file and HTML report. Returns `None` if the
 /// run passes.
 #[doc(hidden)]
-pub fn failure(plan: &Plan, folder: &Path, commands: &[(&'static str, &str)]) -> Option<Failure> {
-    let (run, seed) = (plan.begin(), plan.seeds.faults);
+pub fn failure(plan: &Plan, dir: &Path, commands: &[(&'static str, &str)]) -> Option<Failure> {
+    let run = plan.begin();
+    let seed = plan.seeds.faults;
     let mut collector = Collector::new(&plan.scenario, run.deployment(), plan.seeds);
     let mut checkpoints = Vec::new();
     let finished = run.finish(&mut collector, &mut |checkpoint| {
@@ -240,13 +241,13 @@ pub fn failure(plan: &Plan, folder: &Path, commands: &[(&'static str, &str)]) ->
     let (invariant, ..) = finished.judgement.first_broken(finished.outcome.ended)?;
     let page = collector.finish(&finished);
     let name = &plan.scenario.name;
-    let file = |extension: &str| folder.join(format!("{name}-{seed}.{extension}"));
+    let file = |extension: &str| dir.join(format!("{name}-{seed}.{extension}"));
     let written = |path: PathBuf, written: Result<(), FileError>| match written {
         Ok(()) => Ok(path),
         Err(error) => Err(error.to_string()),
     };
     // If the directory cannot be created, writing the files reports the error.
-    let _ = std::fs::create_dir_all(folder);
+    let _ = std::fs::create_dir_all(dir);
     let record = plan.record(&finished, checkpoints);
     let flt = file("flt").display().to_string();
     let command = |&(what, word): &(_, &str)| Command { what, text: format!("sim {}", quoted([word, &flt])) };
@@ -266,6 +267,6 @@ pub fn failure(plan: &Plan, folder: &Path, commands: &[(&'static str, &str)]) ->
 #[doc(hidden)]
 pub fn default_output_dir() -> PathBuf {
     let program = env::current_exe().unwrap_or_default();
-    let target = program.ancestors().find(|folder| folder.join("CACHEDIR.TAG").is_file());
+    let target = program.ancestors().find(|dir| dir.join("CACHEDIR.TAG").is_file());
     target.map(|target| target.join("faultline")).unwrap_or_default()
 }

@@ -68,8 +68,8 @@ const METRICS: [Metric; 23] = [
     metric("sessions_expired", "broker sessions expired", |run, _| run.impact.summary.counts.sessions_expired as f64)
         .in_json("brokers taken for dead"),
     metric("not_recovered", "did not recover (share of runs)", |run, _| f64::from(u8::from(run.recovery.is_none()))),
-    metric("violated", "violated an invariant (share of runs)", |_, judgement| {
-        f64::from(u8::from(judgement.violations().next().is_some()))
+    metric("violated", "violated an invariant (share of runs)", |_, results| {
+        f64::from(u8::from(results.violations().next().is_some()))
     })
     .in_json("broke a law (share of runs)"),
     metric("reread_records", "records re-read by consumers", |run, _| run.impact.reread_records as f64),

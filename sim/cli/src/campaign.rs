@@ -89,6 +89,6 @@ pub(super) fn watch(scenario: &Scenario, seed: u64, watcher: &mut impl FnMut(&Ob
 }
 
 /// Returns the id and description of each invariant that a run violated.
-pub(super) fn broken(finished: &Finished) -> impl Iterator<Item = (&str, &str)> {
+pub(super) fn failed_invariants(finished: &Finished) -> impl Iterator<Item = (&str, &str)> {
     finished.judgement.violations().map(|(invariant, _, what)| (invariant, what))
 }

@@ -29,8 +29,8 @@ pub struct Changes {
 impl Changes {
     /// Returns whether any change was given.
     pub fn is_any(&self) -> bool {
-        let Self { duration, topics, partitions, rate, known_breaches } = self;
-        duration.is_some() || topics.is_some() || partitions.is_some() || rate.is_some() || !known_breaches.is_empty()
+        let Self { duration, topics, partitions, rate, known_breaches: known_violations } = self;
+        duration.is_some() || topics.is_some() || partitions.is_some() || rate.is_some() || !known_violations.is_empty()
     }
 }
 

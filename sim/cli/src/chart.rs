@@ -34,7 +34,8 @@ pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)
         }
     }
     let (values, others): (Vec<PathBuf>, Vec<PathBuf>) = paths.iter().cloned().partition(|path| is_values(path));
-    let (mut manifests, mut known) = (Vec::new(), Vec::new());
+    let mut manifests = Vec::new();
+    let mut known = Vec::new();
     for chart in &charts {
         let own = chart.join(VALUES);
         if !is_own(chart) && is_known(&own) {
@@ -61,7 +62,7 @@ pub(super) fn manifests(paths: &mut Vec<PathBuf>) -> Result<Vec<(String, String)
 /// Returns whether `path` belongs to a subchart of one of the `named` charts. The parent chart's values take
 /// precedence.
 fn is_subchart(path: &Path, named: &[PathBuf]) -> bool {
-    let above = path.ancestors().skip(1).filter(|folder| folder.ends_with("charts")).filter_map(Path::parent).map(here);
+    let above = path.ancestors().skip(1).filter(|dir| dir.ends_with("charts")).filter_map(Path::parent).map(here);
     let mut ways = above
         .filter(|chart| is_whole(chart) && (is_own(chart) || is_known(&chart.join(VALUES))))
         .flat_map(|chart| [chart.join(VALUES), chart.join(CHART), chart]);
@@ -83,19 +84,19 @@ fn chart_of(path: &Path) -> Option<PathBuf> {
         let is_self_contained = || import::is_yaml(&path.to_string_lossy()) && !read(path).contains("{{");
         return (path.ends_with(CHART) || !is_self_contained()).then_some(home);
     }
-    path.parent().map(here).filter(|folder| folder.join(CHART).is_file() && is_values(path) && is_own(folder))
+    path.parent().map(here).filter(|dir| dir.join(CHART).is_file() && is_values(path) && is_own(dir))
 }
 
 /// Returns the chart that contains `path` as its `Chart.yaml` or as a template.
 fn home(path: &Path) -> Option<PathBuf> {
-    let of_templates = || path.ancestors().skip(1).find(|folder| folder.ends_with(TEMPLATES))?.parent();
-    let folder = if path.ends_with(CHART) { path.parent() } else { of_templates() };
-    folder.map(here).filter(|folder| folder.join(CHART).is_file())
+    let of_templates = || path.ancestors().skip(1).find(|dir| dir.ends_with(TEMPLATES))?.parent();
+    let dir = if path.ends_with(CHART) { path.parent() } else { of_templates() };
+    dir.map(here).filter(|dir| dir.join(CHART).is_file())
 }
 
 /// Maps the empty path to the current directory.
-fn here(folder: &Path) -> PathBuf {
-    if folder.as_os_str().is_empty() { PathBuf::from(".") } else { folder.to_owned() }
+fn here(dir: &Path) -> PathBuf {
+    if dir.as_os_str().is_empty() { PathBuf::from(".") } else { dir.to_owned() }
 }
 
 fn is_same(path: &Path, other: &Path) -> bool {
@@ -160,8 +161,8 @@ fn render_chart<'a>(
 
 /// Returns the Helm release name: the chart's directory name, if Helm accepts it.
 fn release(chart: &Path) -> Option<String> {
-    let folder = chart.canonicalize().ok()?;
-    let name = folder.file_stem()?.to_str()?;
+    let dir = chart.canonicalize().ok()?;
+    let name = dir.file_stem()?.to_str()?;
     let is_name = name.len() < 54
         && name.starts_with(|c: char| c.is_ascii_lowercase())
         && name.ends_with(|c: char| c.is_ascii_alphanumeric())

@@ -86,11 +86,11 @@ fn list(out: &mut impl Write) -> Result<Exit, Failure> {
     let table = Table::new(LIST);
     table.head(out)?;
     for defect in Defect::ALL {
-        let facts = defect.facts();
-        let invariant = facts.laws.first().copied().unwrap_or_default();
+        let info = defect.facts();
+        let invariant = info.laws.first().copied().unwrap_or_default();
         let scenarios = scenarios_about(*defect)?.join(", ");
-        let mark = facts.mark.map_or_else(|| "-".to_owned(), |mark| mark.to_string());
-        table.row(&[facts.id, &mark, facts.word, facts.ticket, invariant, facts.fixed_in, &scenarios], out)?;
+        let mark = info.mark.map_or_else(|| "-".to_owned(), |mark| mark.to_string());
+        table.row(&[info.id, &mark, info.word, info.ticket, invariant, info.fixed_in, &scenarios], out)?;
     }
     Ok(Exit::Clean)
 }
@@ -148,10 +148,11 @@ pub(super) fn first_schedule(scenario: &Scenario) -> u64 {
 fn examine(scenario: &Scenario, shown: &Demonstration, seeds: (u64, u64), work: &Work) -> Finding {
     let hits = work.map(0..shown.within.into(), |seed| breaks(scenario, shown, seed));
     let first = hits.iter().find(|(_, hit)| **hit).map(|(seed, _)| *seed);
-    let repaired = scenario.repaired();
+    let fixed = scenario.repaired();
     let wrong = work.map(seeds.0..seeds.1, |seed| {
-        let finished = campaign::watch(&repaired, seed, &mut |_| {});
-        let violation = campaign::broken(&finished).next().map(|(name, what)| format!("seed {seed}: {name}: {what}"));
+        let finished = campaign::watch(&fixed, seed, &mut |_| {});
+        let violation =
+            campaign::failed_invariants(&finished).next().map(|(name, what)| format!("seed {seed}: {name}: {what}"));
         violation.or_else(|| finished.judgement.demonstrates(shown).then(|| format!("seed {seed}: {}", shown.law)))
     });
     let wrong: Vec<String> = wrong.into_values().flatten().collect();

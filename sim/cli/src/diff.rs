@@ -10,7 +10,7 @@ use faultline_analysis::timeline::many;
 use faultline_report::report::outcome::{Report, Reporter};
 use faultline_report::report::text::{self, moment};
 use faultline_report::report::verdict;
-use faultline_report::travel::doctor::{self, Diagnosis};
+use faultline_report::travel::determinism::{self, Diagnosis};
 use faultline_scenario::Scenario;
 use faultline_scenario::settings::{self, Difference};
 use faultline_types::defect::Defect;
@@ -58,7 +58,8 @@ pub(super) fn diff(args: &DiffArgs) -> Result<Exit, Failure> {
     } else if !first_difference(&one, &other, &mut out)? {
         return Ok(Exit::Clean);
     }
-    let ((first, end), (second, other_end)) = (timeline_and_verdict(&one), timeline_and_verdict(&other));
+    let (first, end) = timeline_and_verdict(&one);
+    let (second, other_end) = timeline_and_verdict(&other);
     let same = first.iter().zip(&second).take_while(|(a, b)| a.topic == b.topic && a.text == b.text).count();
     let next = [(&first, &one), (&second, &other)].map(|(lines, plan)| Some(lines.get(same)?.at - start(plan)));
     match next.into_iter().flatten().min() {
@@ -86,7 +87,7 @@ fn start(plan: &Plan) -> Instant {
 /// Prints the first event in which the runs differ. Returns whether there is one.
 fn first_difference(one: &Plan, other: &Plan, out: &mut impl Write) -> std::io::Result<bool> {
     let deployment = one.scenario.deployment();
-    match doctor::compare_runs(&|| one.begin(), &|| other.begin(), Instant::MAX) {
+    match determinism::compare_runs(&|| one.begin(), &|| other.begin(), Instant::MAX) {
         Diagnosis::Deterministic { compared, fingerprint } => {
             writeln!(out, "\nThey are the same run: {compared} identical events, fingerprint {fingerprint:016x}")?;
             return Ok(false);
@@ -97,10 +98,11 @@ fn first_difference(one: &Plan, other: &Plan, out: &mut impl Write) -> std::io::
                 format!(" at {} s{phase}", moment(at, start(one)))
             });
             writeln!(out, "\nThe runs diverge{at}, after {}", many(difference.agreed, "identical event"))?;
-            write!(out, "{}", doctor::sides_with(&difference, start(one), &one.begin()))?;
+            write!(out, "{}", determinism::sides_with(&difference, start(one), &one.begin()))?;
         }
         Diagnosis::Remembers { process, until } => {
-            let (who, at) = (deployment.name(process), moment(until, start(one)));
+            let who = deployment.name(process);
+            let at = moment(until, start(one));
             let phase = if until < start(one) { " (during the warm-up)" } else { "" };
             writeln!(out, "\nThe runs diverge by {at} s{phase}: the state of {who} differs")?;
         }

@@ -125,7 +125,8 @@ impl File {
 /// # Errors
 /// A file cannot be read, or a pattern matches nothing.
 pub(super) fn separate(files: &[String]) -> Result<(Vec<File>, Vec<String>), Failure> {
-    let (mut experiments, mut others) = (Vec::new(), Vec::new());
+    let mut experiments = Vec::new();
+    let mut others = Vec::new();
     for pattern in files {
         let paths = if pattern == input::STANDARD_INPUT { vec![PathBuf::from(pattern)] } else { expand(pattern)? };
         for path in paths {
@@ -173,7 +174,8 @@ impl CheckArgs {
     /// # Errors
     /// A file cannot be parsed at all.
     pub(super) fn check(&self, files: &[File], given: &Given) -> Result<Exit, Failure> {
-        let (mut worst, mut unreadable) = (Severity::Notice, Vec::new());
+        let mut worst = Severity::Notice;
+        let mut unreadable = Vec::new();
         let mut out = output::stdout();
         for file in files {
             match read(file, given) {
@@ -231,7 +233,8 @@ impl CheckArgs {
         severity: Severity,
         text: &str,
     ) -> std::io::Result<()> {
-        let (name, severity) = (&file.name, severity.word());
+        let name = &file.name;
+        let severity = severity.word();
         match self.format {
             Findings::Text => writeln!(out, "{name}:{line}: {severity}: {text}"),
             Findings::Json => {
@@ -301,7 +304,7 @@ pub(super) fn place(
 }
 
 fn read(file: &File, given: &Given) -> Result<Experiment, String> {
-    let given = Given { scripts: scripts::beside(Path::new(&file.name), &file.text), ..given.clone() };
+    let given = Given { scripts: scripts::read_referenced(Path::new(&file.name), &file.text), ..given.clone() };
     experiments::read(file.tool, &file.text, &given).map_err(|problem| format!("{}:{problem}", file.name))
 }
 

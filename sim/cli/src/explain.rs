@@ -88,7 +88,8 @@ pub(super) fn explain(args: &ExplainArgs) -> Result<Exit, Failure> {
     };
     let Report { mut answer, timeline } = reporter.finish(&finished);
     if answer.status == Status::Pass {
-        let (name, headline) = (&plan.scenario.name, answer.headline());
+        let name = &plan.scenario.name;
+        let headline = answer.headline();
         return Err(Failure::Input(format!(
             "{name} (seed {}) passes ({headline}): there is nothing to explain",
             plan.seeds
@@ -179,7 +180,8 @@ fn follow_transaction(plan: &Plan, trace: &TransactionTrace, timeline: &[Line]) 
 
 /// Formats the path of a record, with the faults and crashes of that period.
 fn follow(plan: &Plan, record: Affected, timeline: &[Line]) -> String {
-    let (deployment, start) = (plan.scenario.deployment(), Instant::ZERO + plan.scenario.phases.warm_up);
+    let deployment = plan.scenario.deployment();
+    let start = Instant::ZERO + plan.scenario.phases.warm_up;
     let topics = TopicNames::of(&plan.scenario);
     let partition = record.partition_name(&topics);
     let mut tracer = Tracer::new(record, &deployment).with_topics(topics);

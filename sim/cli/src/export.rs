@@ -100,7 +100,8 @@ pub(super) fn export(args: &ExportArgs) -> Result<Exit, Failure> {
         let what = "the scenario has no such host or process";
         return Err(Failure::Input(format!("--name {unknown}: {what}")));
     }
-    let (names, namespace) = (args.name.iter().cloned().collect(), args.namespace.clone());
+    let names = args.name.iter().cloned().collect();
+    let namespace = args.namespace.clone();
     let options = Options { names, namespace, ..Options::default() };
     check_names(&scenario, &options)?;
     let mut settings = args.layout.settings();

@@ -110,7 +110,8 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
         )?;
     }
     if systems.len() > 1 && args.format == Format::Text && !work.is_interrupted() {
-        let (count, all) = (failed.len(), systems.len());
+        let count = failed.len();
+        let all = systems.len();
         match count {
             0 => writeln!(out, "\nPASS  the models of all {all} systems pass")?,
             _ => writeln!(out, "\nFAIL  the models of {count} of {all} systems do not pass: {}", failed.join("; "))?,
@@ -121,7 +122,8 @@ pub(super) fn fidelity(args: &FidelityArgs) -> Result<Exit, Failure> {
 
 /// Reads the measured runs in a file.
 fn measured(path: &Path) -> Result<Suite, Failure> {
-    let (text, file) = (input::read(path)?, path.display());
+    let text = input::read(path)?;
+    let file = path.display();
     for (index, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
         if let Err(error) = serde_json::from_str::<serde_json::Map<String, serde_json::Value>>(line) {
             let (line, column) = (index + 1, error.column().max(1));
@@ -192,10 +194,12 @@ fn simulated(cases: &Cases<'_>, seeds: (u64, u64), work: &Work) -> (Vec<CaseRuns
         run.simulate(seed).map_err(|what| format!("seed {seed}: {what}"))
     });
     let mut outcomes = outcomes.into_iter().map(|(task, outcomes)| (tasks[task as usize].0, outcomes)).peekable();
-    let (mut all, mut reports) = (Vec::new(), Vec::new());
+    let mut all = Vec::new();
+    let mut reports = Vec::new();
     for (case, runs) in cases {
         let real = runs.iter().map(MeasuredRun::measures).collect::<Vec<_>>();
-        let (mut simulated, mut failures) = (Vec::new(), Vec::new());
+        let mut simulated = Vec::new();
+        let mut failures = Vec::new();
         while let Some((_, outcomes)) = outcomes.next_if(|(of, _)| of == case) {
             match outcomes {
                 Ok(measures) => simulated.push(measures),

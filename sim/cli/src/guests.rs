@@ -3,7 +3,7 @@
 use clap::Command;
 use faultline_record::record::Outcome;
 use faultline_report::report::command::name;
-use faultline_report::travel::doctor;
+use faultline_report::travel::determinism;
 use faultline_run::guests::is_installed;
 use faultline_run::run::Run;
 use faultline_scenario::Scenario;
@@ -60,5 +60,5 @@ pub(super) fn refuse(scenario: &Scenario, what: &str, why: &str) -> Result<(), F
 
 /// Repeats a run that ended with `first` if its scenario has guests, and describes the difference if there is one.
 pub(super) fn difference(scenario: &Scenario, make: &(impl Fn() -> Run + Sync), first: &Outcome) -> Option<String> {
-    (!scenario.guests.is_empty()).then(|| doctor::confirm(make, first)).flatten()
+    (!scenario.guests.is_empty()).then(|| determinism::confirm(make, first)).flatten()
 }

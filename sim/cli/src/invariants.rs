@@ -116,8 +116,8 @@ fn explain(out: &mut impl Write, name: &str) -> Result<Exit, Failure> {
         writeln!(out, "\nKnown bugs that violate it")?;
     }
     for defect in known {
-        let facts = defect.facts();
-        writeln!(out, "  {:<36} {}; fixed in: {}", facts.word, facts.ticket, facts.fixed_in)?;
+        let info = defect.facts();
+        writeln!(out, "  {:<36} {}; fixed in: {}", info.word, info.ticket, info.fixed_in)?;
         for scenario in defects::scenarios_about(*defect)? {
             writeln!(out, "  {:<36} sim run {scenario}", "")?;
         }
@@ -130,7 +130,7 @@ fn explain(out: &mut impl Write, name: &str) -> Result<Exit, Failure> {
 }
 
 #[test]
-fn every_law_can_be_explained() {
+fn every_invariant_can_be_explained() {
     for invariant in Invariant::ALL {
         let mut out = Vec::new();
         let done = explain(&mut out, invariant.name());

@@ -13,9 +13,9 @@ pub mod cluster;
 pub mod compare;
 pub mod cut;
 pub mod defects;
+mod determinism;
 pub mod diff;
 mod divergence;
-mod doctor;
 pub mod dr;
 pub mod experiment;
 pub mod explain;
@@ -88,7 +88,7 @@ impl Exit {
     /// they never hide a violation.
     fn with_output_errors(self, failures: impl IntoIterator<Item = Failure>) -> Self {
         failures.into_iter().fold(self, |exit, failure| {
-            let otherwise = failure.tell();
+            let otherwise = failure.report();
             if exit == Self::Clean { otherwise } else { exit }
         })
     }
@@ -111,7 +111,7 @@ pub enum Failure {
 
 impl Failure {
     /// Prints the error to standard error and returns the exit status.
-    fn tell(&self) -> Exit {
+    fn report(&self) -> Exit {
         match self {
             Self::Input(what) => {
                 output::print_stderr(what);
@@ -184,7 +184,7 @@ pub fn main() -> ExitCode {
     });
     let exit = match carried_out {
         Ok(Ok(exit)) => exit,
-        Ok(Err(failure)) => failure.tell(),
+        Ok(Err(failure)) => failure.report(),
         Err(_panic) => {
             output::print_stderr(
                 "internal error: this is a bug in Faultline; please report it with the message above and the \

@@ -76,15 +76,18 @@ pub(crate) fn broker_files(cluster: &Description) -> Vec<(String, String)> {
 
 /// Returns the topics as `kafka-topics --describe` lists them, without those of bridge runs; `None` if there are none.
 pub(crate) fn topic_listing(cluster: &Description) -> Option<(String, String)> {
-    let (mut text, list) = (String::new(), |ids: &[i32]| Vec::from_iter(ids.iter().map(i32::to_string)).join(","));
+    let mut text = String::new();
+    let list = |ids: &[i32]| Vec::from_iter(ids.iter().map(i32::to_string)).join(",");
     for (name, topic) in cluster.topics.iter().filter(|(name, _)| !name.starts_with(TOPIC_PREFIX)) {
         let configs = Vec::from_iter(topic.properties.iter().map(|(name, value)| format!("{name}={value}"))).join(",");
-        let (count, factor) = (topic.replicas.len(), topic.replicas.values().next().map_or(0, Vec::len));
+        let count = topic.replicas.len();
+        let factor = topic.replicas.values().next().map_or(0, Vec::len);
         // Writing to a string cannot fail.
         let _ =
             writeln!(text, "Topic: {name}\tPartitionCount: {count}\tReplicationFactor: {factor}\tConfigs: {configs}");
         for (index, replicas) in &topic.replicas {
-            let (leader, all) = (replicas.first().copied().unwrap_or(-1), list(replicas));
+            let leader = replicas.first().copied().unwrap_or(-1);
+            let all = list(replicas);
             let _ =
                 writeln!(text, "\tTopic: {name}\tPartition: {index}\tLeader: {leader}\tReplicas: {all}\tIsr: {all}");
         }

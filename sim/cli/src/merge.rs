@@ -81,7 +81,7 @@ fn command(shards: &Shards, out: &Path, given: Limits) -> Result<(Repeat, Limits
 
 /// Reads the command and the gates that a shard was last run with.
 fn stored_command(shard: &Stored, out: &Path) -> Result<(Repeat, Limits), Failure> {
-    let folder = shard.folder.display();
+    let dir = shard.folder.display();
     let repeat = match Repeat::load(&shard.folder)? {
         Some(repeat) => repeat,
         None if builds::is_early_release(&shard.spec.build) => {
@@ -89,14 +89,14 @@ fn stored_command(shard: &Stored, out: &Path) -> Result<(Repeat, Limits), Failur
         }
         None => {
             return Err(refusal(format!(
-                "{folder} does not record its command and gates; run that command again, which adds the record and \
+                "{dir} does not record its command and gates; run that command again, which adds the record and \
                  repeats no finished seed"
             )));
         }
     };
     let gates = repeat.gates();
     let gate = GateArgs::parse(&gates)
-        .map_err(|error| refusal(format!("{folder} records the gates `{}`: {}", quoted(&gates), error.kind())))?;
+        .map_err(|error| refusal(format!("{dir} records the gates `{}`: {}", quoted(&gates), error.kind())))?;
     Ok((repeat, gate.limits()))
 }
 

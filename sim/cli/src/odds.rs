@@ -126,7 +126,9 @@ fn words(odds: &Odds) -> String {
 fn bar(point: &Point) -> String {
     let column = |share: f64| ((share * (WIDTH - 1) as f64).round() as usize).min(WIDTH - 1);
     let (low, high) = point.interval();
-    let (low, high, here) = (column(low), column(high), column(point.share()));
+    let low = column(low);
+    let high = column(high);
+    let here = column(point.share());
     let cell = |at: usize| match at {
         at if at == here => 'o',
         at if (low..=high).contains(&at) => '-',
@@ -184,9 +186,9 @@ fn json(odds: &Odds, comparison: &Comparison<'_>, out: &mut impl Write) -> io::R
         writeln!(out, "{line}")?;
     }
     let jump = odds.jump.as_ref().map(|jump| {
-        let story: Vec<_> =
+        let timeline: Vec<_> =
             jump.story.iter().map(|line| json!({"at": line.at, "topic": line.topic, "text": line.text})).collect();
-        json!({"from": jump.from.at, "to": jump.to.at, "significant": jump.is_significant, "story": story})
+        json!({"from": jump.from.at, "to": jump.to.at, "significant": jump.is_significant, "story": timeline})
     });
     let line = json!({
         "type": "odds",

@@ -92,7 +92,8 @@ fn duration(scenario: &Scenario, text: &str) -> Result<Span, Failure> {
     match span {
         Span::ZERO => Err(bad("expected a positive duration, such as 120s".to_owned())),
         _ if span < min_duration => {
-            let (name, min_duration) = (&scenario.name, show_span(min_duration));
+            let name = &scenario.name;
+            let min_duration = show_span(min_duration);
             Err(bad(format!(
                 "too short for the faults of `{name}`, the last of which ends at {min_duration}; choose {min_duration} or more"
             )))

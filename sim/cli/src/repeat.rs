@@ -93,7 +93,8 @@ impl RepeatCommand {
     fn split_gates(&self) -> (Vec<String>, Vec<String>) {
         let options = GateArgs::augment_args(Command::new(""));
         let is_gate = |word: &str| options.get_arguments().any(|option| word.strip_prefix("--") == option.get_long());
-        let (mut others, mut gates) = (Vec::new(), Vec::new());
+        let mut others = Vec::new();
+        let mut gates = Vec::new();
         let mut rest = self.0.iter().cloned();
         while let Some(word) = rest.next() {
             match is_gate(&word) {

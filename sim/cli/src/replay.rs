@@ -122,7 +122,8 @@ impl Subject for Reporting {
     ) -> Result<Outcome, Infallible> {
         let mut reporter = Reporter::new(scenario).with_schedule(schedule);
         let finished = Run::new(scenario.clone(), seeds, schedule).finish(&mut reporter, on_checkpoint);
-        let (outcome, report) = (finished.outcome.clone(), reporter.finish(&finished));
+        let outcome = finished.outcome.clone();
+        let report = reporter.finish(&finished);
         self.0.replace(Some((finished, report)));
         Ok(outcome)
     }
@@ -177,7 +178,7 @@ fn diagnosis(comparison: &Comparison<'_>, divergence: &Divergence, has_panicked:
     // The recording has no events to compare with, so run twice to look for non-determinism.
     let make = || comparison.file.plan().begin();
     let parted = divergence.found.or(divergence.recorded).map_or(Instant::MAX, |checkpoint| checkpoint.at);
-    let (same, words) = faultline_report::travel::doctor::check_run(&make, parted);
+    let (same, words) = faultline_report::travel::determinism::check_run(&make, parted);
     out + match same {
         false => &words,
         true if record.scenario.guests.is_empty() => {

@@ -9,7 +9,7 @@ use super::journal::Journal;
 use super::plan::{self, Plan};
 use super::print::{self, Ended};
 use super::repeat::RepeatCommand;
-use super::{Exit, Failure, advice, doctor, output};
+use super::{Exit, Failure, advice, determinism, output};
 
 const DEFAULT_SCENARIO: &str = "stretch-cluster";
 
@@ -41,7 +41,7 @@ pub(super) fn run(args: &RunArgs) -> Result<Exit, Failure> {
     let plan = Plan::new(scenario, seeds);
     if args.flags.check_determinism {
         out.write_all(&notes)?;
-        return doctor::check(&plan, &args.flags, &mut out);
+        return determinism::check(&plan, &args.flags, &mut out);
     }
     let ended = match args.flags.output.format {
         Format::Text => print::print_text(

@@ -12,7 +12,7 @@ const EXTENSIONS: &[&str] = &[".sh", ".bash", ".env", ".conf", ".cfg", ".ini", "
 const MAX_SCRIPTS: usize = 32;
 
 /// Loads the scripts and settings files that `text` refers to, recursively. Paths are relative to the referring file.
-pub(super) fn beside(file: &Path, text: &str) -> BTreeMap<String, String> {
+pub(super) fn read_referenced(file: &Path, text: &str) -> BTreeMap<String, String> {
     let mut found = BTreeMap::new();
     let mut texts = vec![(file.to_owned(), text.to_owned())];
     while let Some((by, text)) = texts.pop() {
@@ -64,17 +64,17 @@ fn scripts_are_found_by_what_a_shell_would_call() {
     let text =
         "source \"$(dirname \"$0\")/lib/net.sh\"\n. ${HERE}/a.sh\nbash $HERE/b.sh; ./c.sh x && echo 'd.sh'\n# ./e.sh\n";
     assert_eq!(named(text), ["lib/net.sh", "a.sh", "b.sh", "./c.sh", "d.sh"]);
-    let folder = tempfile::tempdir().unwrap();
-    let write = |name: &str, text: &str| std::fs::write(folder.path().join(name), text).unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    let write = |name: &str, text: &str| std::fs::write(dir.path().join(name), text).unwrap();
     write("a.sh", "./b.sh");
     write("b.sh", "./a.sh");
-    let found = beside(&folder.path().join("main.sh"), "./a.sh\n./missing.sh");
+    let found = read_referenced(&dir.path().join("main.sh"), "./a.sh\n./missing.sh");
     assert_eq!(found.into_keys().collect::<Vec<_>>(), ["a.sh", "b.sh"]);
     // Files that a library sources are next to that library.
-    std::fs::create_dir_all(folder.path().join("lib")).unwrap();
+    std::fs::create_dir_all(dir.path().join("lib")).unwrap();
     write("lib/all.sh", ". \"$HERE/net.sh\"\nCONFIG=\"${1:-$HERE/drill.yaml}\"");
     write("lib/net.sh", "true");
     write("lib/drill.yaml", "pods: 1");
-    let found = beside(&folder.path().join("main.sh"), "source lib/all.sh");
+    let found = read_referenced(&dir.path().join("main.sh"), "source lib/all.sh");
     assert_eq!(found.into_keys().collect::<Vec<_>>(), ["all.sh", "drill.yaml", "net.sh"]);
 }

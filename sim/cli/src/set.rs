@@ -116,7 +116,8 @@ impl ClusterArgs {
         wording: &Wording<'_>,
     ) -> Result<Chosen, Failure> {
         let is_experiment = named.map(experiment::File::find).transpose()?.flatten().is_some();
-        let (mut rest, flags) = (self.without_flags(), self.flags());
+        let mut rest = self.without_flags();
+        let flags = self.flags();
         let set = SetArgs { set: if is_experiment { Vec::new() } else { std::mem::take(&mut rest.onto.set) } };
         let mut chosen = rest.choose_as_written(named, default)?;
         chosen.words.extend(flags.iter().flat_map(|(flag, (_, value))| [(*flag).to_owned(), value.clone()]));

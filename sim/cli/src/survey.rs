@@ -89,7 +89,7 @@ pub(super) struct SweepRunner {
     queue: QueueKind,
     /// For each invariant, in table order: its id, the number of checks, and the violations that the configuration
     /// allows.
-    judged: Mutex<Vec<(&'static str, u64, u64)>>,
+    checks: Mutex<Vec<(&'static str, u64, u64)>>,
     /// For each invariant of the guests: the number of runs in which it passed, and in which it was violated.
     of_guests: Mutex<BTreeMap<String, (u64, u64)>>,
 }
@@ -110,11 +110,11 @@ impl Runner for SweepRunner {
         run.simulation_mut().use_queue(self.queue);
         let finished = run.finish(watcher, on_checkpoint);
         let reports = &finished.judgement.reports;
-        let mut judged = self.judged.lock().unwrap_or_else(PoisonError::into_inner);
-        if judged.is_empty() {
-            judged.extend(reports.iter().map(|report| (report.name, 0, 0)));
+        let mut checks = self.checks.lock().unwrap_or_else(PoisonError::into_inner);
+        if checks.is_empty() {
+            checks.extend(reports.iter().map(|report| (report.name, 0, 0)));
         }
-        for (total, report) in judged.iter_mut().zip(reports) {
+        for (total, report) in checks.iter_mut().zip(reports) {
             total.1 += report.judged;
             total.2 += report.permitted;
         }
@@ -130,13 +130,13 @@ impl Runner for SweepRunner {
 impl SweepRunner {
     /// Formats the totals; empty if an earlier survey had already run all seeds.
     fn text(self) -> String {
-        let all = self.judged.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let all = self.checks.into_inner().unwrap_or_else(PoisonError::into_inner);
         let mut out = String::new();
         if !all.is_empty() {
             out.push_str("\ninvariants: checks, and violations that the configuration allows\n");
         }
-        for (name, judged, permitted) in all {
-            let _ = writeln!(out, "  {name:<26} {judged:>12} {permitted:>8}");
+        for (name, checks, allowed) in all {
+            let _ = writeln!(out, "  {name:<26} {checks:>12} {allowed:>8}");
         }
         let of_guests = self.of_guests.into_inner().unwrap_or_else(PoisonError::into_inner);
         if !of_guests.is_empty() {

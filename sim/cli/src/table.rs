@@ -68,7 +68,8 @@ impl Table {
 
     fn line(&self, cells: &[impl AsRef<str>], out: &mut impl Write) -> io::Result<()> {
         let pad = |(column, cell): (&Column, &_)| {
-            let (cell, width) = (AsRef::<str>::as_ref(cell), column.width);
+            let cell = AsRef::<str>::as_ref(cell);
+            let width = column.width;
             if column.is_number { format!("{cell:>width$}") } else { format!("{cell:<width$}") }
         };
         let line = self.columns.iter().zip(cells).map(pad).collect::<Vec<_>>().join(" ");
@@ -80,7 +81,8 @@ impl Table {
 fn a_row_is_a_line_where_it_fits_and_a_block_elsewhere() {
     const COLUMNS: &[Column] = &[words("switch", 12), numbers("first at", 8), words("note", 10)];
     let printed = |width| {
-        let (mut out, table) = (Vec::new(), Table::within(COLUMNS, width));
+        let mut out = Vec::new();
+        let table = Table::within(COLUMNS, width);
         table.head(&mut out).unwrap();
         table.row(&["no-min-isr", "7", ""], &mut out).unwrap();
         String::from_utf8(out).unwrap()

@@ -42,8 +42,8 @@ impl Tally {
     }
 
     /// Returns the largest value of a metric.
-    pub(super) fn max<T: Ord + Default>(&self, figure: impl Fn(&Metrics) -> T) -> T {
-        self.0.iter().map(|(_, run)| figure(run)).max().unwrap_or_default()
+    pub(super) fn max<T: Ord + Default>(&self, metric: impl Fn(&Metrics) -> T) -> T {
+        self.0.iter().map(|(_, run)| metric(run)).max().unwrap_or_default()
     }
 
     /// Returns the metrics of the guests in each run.

@@ -7,8 +7,8 @@ use faultline_engine::kernel::trace::What;
 use faultline_record::record::Checkpoint;
 use faultline_report::report::board::moment;
 use faultline_report::report::text;
-use faultline_report::travel::tape::{Head, NodeNoted, SNAPSHOTS, Tape};
-use faultline_report::travel::words;
+use faultline_report::travel::event_text;
+use faultline_report::travel::seek::{Head, NodeNoted, SNAPSHOTS, Tape};
 use faultline_run::run::{Phase, Run};
 use faultline_types::observation::Observed;
 use faultline_types::time::Instant;
@@ -78,17 +78,17 @@ pub(super) fn at(file: &ReplayFile, moments: &[String], out: &mut impl Write) ->
     let mut check = Check::new(file);
     // Limit the number of snapshots: a few jumps do not justify the cost of many.
     let snapshots = (8 * moments.len()).clamp(2, SNAPSHOTS);
-    let mut tape = Tape::record(run, snapshots, &mut |checkpoint| check.pass(checkpoint));
+    let mut recording = Tape::record(run, snapshots, &mut |checkpoint| check.pass(checkpoint));
     let exit = check.verdict(out, start)?;
     for at in moments {
-        if at > tape.end() {
-            let end = moment(tape.end(), start);
+        if at > recording.end() {
+            let end = moment(recording.end(), start);
             return Err(Failure::Input(format!("--at {}: the run ends at {end}", moment(at, start))));
         }
-        tape.wind_to(at);
-        place(&tape, out)?;
-        state(tape.head(), out)?;
-        ahead(&tape, out)?;
+        recording.wind_to(at);
+        place(&recording, out)?;
+        state(recording.head(), out)?;
+        ahead(&recording, out)?;
     }
     Ok(exit)
 }
@@ -128,9 +128,9 @@ fn phase(run: &Run) -> &'static str {
     }
 }
 
-fn place(tape: &Tape, out: &mut impl Write) -> io::Result<()> {
-    let Head { run, steps, .. } = tape.head();
-    writeln!(out, "At {} ({}), step {steps} of {}", moment(run.now(), run.start()), phase(run), tape.steps())
+fn place(recording: &Tape, out: &mut impl Write) -> io::Result<()> {
+    let Head { run, steps, .. } = recording.head();
+    writeln!(out, "At {} ({}), step {steps} of {}", moment(run.now(), run.start()), phase(run), recording.steps())
 }
 
 fn state(head: &Head, out: &mut impl Write) -> io::Result<()> {
@@ -141,16 +141,16 @@ fn state(head: &Head, out: &mut impl Write) -> io::Result<()> {
     Ok(())
 }
 
-fn ahead(tape: &Tape, out: &mut impl Write) -> io::Result<()> {
-    let next = tape.ahead(LOOKAHEAD, |noted| !matches!(noted.what, What::Effect(_)));
+fn ahead(recording: &Tape, out: &mut impl Write) -> io::Result<()> {
+    let next = recording.ahead(LOOKAHEAD, |noted| !matches!(noted.what, What::Effect(_)));
     writeln!(out, "{}", if next.is_empty() { "no more events" } else { "next" })?;
-    print_position(tape.head(), &next, out)
+    print_position(recording.head(), &next, out)
 }
 
 fn print_position(head: &Head, happened: &[NodeNoted], out: &mut impl Write) -> io::Result<()> {
     let run = &head.run;
     for noted in happened {
-        writeln!(out, "  {:>14}  {}", moment(noted.at, run.start()), words::noted(noted, run))?;
+        writeln!(out, "  {:>14}  {}", moment(noted.at, run.start()), event_text::noted(noted, run))?;
     }
     Ok(())
 }
@@ -172,13 +172,13 @@ pub(super) fn step(file: &ReplayFile, out: &mut impl Write) -> Result<Exit, Fail
     let run = file.plan().begin();
     let start = run.start();
     let mut check = Check::new(file);
-    let mut tape = Tape::record(run, SNAPSHOTS, &mut |checkpoint| check.pass(checkpoint));
+    let mut recording = Tape::record(run, SNAPSHOTS, &mut |checkpoint| check.pass(checkpoint));
     let exit = check.verdict(out, start)?;
-    tape.wind_to(start);
+    recording.wind_to(start);
     let input = io::stdin().lock();
     let prompt = if io::stdin().is_terminal() { "> " } else { "" };
     write!(out, "{HELP}")?;
-    place(&tape, out)?;
+    place(&recording, out)?;
     write!(out, "{prompt}")?;
     out.flush()?;
     for line in input.lines() {
@@ -187,13 +187,13 @@ pub(super) fn step(file: &ReplayFile, out: &mut impl Write) -> Result<Exit, Fail
             "" => {}
             "q" | "quit" => break,
             "s" | "state" => {
-                place(&tape, out)?;
-                state(tape.head(), out)?;
+                place(&recording, out)?;
+                state(recording.head(), out)?;
             }
-            "a" => ahead(&tape, out)?,
+            "a" => ahead(&recording, out)?,
             "h" | "help" => write!(out, "{HELP}")?,
             command => {
-                if let Err(what) = go(&mut tape, command, out)? {
+                if let Err(what) = go(&mut recording, command, out)? {
                     writeln!(out, "{what}")?;
                 }
             }
@@ -205,11 +205,11 @@ pub(super) fn step(file: &ReplayFile, out: &mut impl Write) -> Result<Exit, Fail
 }
 
 /// Executes a movement command. The inner result is an error message if the command is invalid.
-fn go(tape: &mut Tape, command: &str, out: &mut impl Write) -> io::Result<Result<(), String>> {
+fn go(recording: &mut Tape, command: &str, out: &mut impl Write) -> io::Result<Result<(), String>> {
     let is_input = |noted: &NodeNoted| matches!(noted.what, What::Input(_));
     let is_observed = |noted: &NodeNoted| matches!(noted.what, What::Observed(_));
-    let run = tape.head().run.clone();
-    let mentions = |text: &str, noted: &NodeNoted| is_observed(noted) && words::noted(noted, &run).contains(text);
+    let run = recording.head().run.clone();
+    let mentions = |text: &str, noted: &NodeNoted| is_observed(noted) && event_text::noted(noted, &run).contains(text);
     let (word, rest) = command.split_at(command.chars().next().map_or(0, char::len_utf8));
     let rest = rest.trim();
     match word {
@@ -220,22 +220,23 @@ fn go(tape: &mut Tape, command: &str, out: &mut impl Write) -> io::Result<Result
             let wanted =
                 |noted: &NodeNoted| if matches!(word, "n" | "b") { is_input(noted) } else { is_observed(noted) };
             for _ in 0..count {
-                let found = if matches!(word, "n" | "o") { tape.forward(wanted) } else { tape.back(wanted) };
-                if !arrived(tape, found, out)? {
+                let found = if matches!(word, "n" | "o") { recording.forward(wanted) } else { recording.back(wanted) };
+                if !arrived(recording, found, out)? {
                     break;
                 }
             }
         }
         "/" if !rest.is_empty() => {
-            let found = tape.forward(|noted| mentions(rest, noted));
-            arrived(tape, found, out)?;
+            let found = recording.forward(|noted| mentions(rest, noted));
+            arrived(recording, found, out)?;
         }
         "?" if !rest.is_empty() => {
-            let found = tape.back(|noted| mentions(rest, noted));
-            arrived(tape, found, out)?;
+            let found = recording.back(|noted| mentions(rest, noted));
+            arrived(recording, found, out)?;
         }
         "+" | "-" | "@" => {
-            let (now, start) = (tape.head().run.now(), tape.head().run.start());
+            let now = recording.head().run.now();
+            let start = recording.head().run.start();
             let to = match (word, length(rest)) {
                 ("+", Some(span)) => now + span,
                 ("-", Some(span)) => Instant::ZERO + (now - Instant::ZERO).saturating_sub(span),
@@ -245,19 +246,19 @@ fn go(tape: &mut Tape, command: &str, out: &mut impl Write) -> io::Result<Result
                 },
                 _ => return Ok(Err(format!("{command}: expected a duration, such as {word}100ms or {word}5s"))),
             };
-            tape.wind_to(to);
-            place(tape, out)?;
+            recording.wind_to(to);
+            place(recording, out)?;
         }
         _ => return Ok(Err(format!("{command}: no such command\n{HELP}"))),
     }
     Ok(Ok(()))
 }
 
-fn arrived(tape: &Tape, found: Option<Vec<NodeNoted>>, out: &mut impl Write) -> io::Result<bool> {
+fn arrived(recording: &Tape, found: Option<Vec<NodeNoted>>, out: &mut impl Write) -> io::Result<bool> {
     match &found {
-        Some(happened) => print_position(tape.head(), happened, out)?,
+        Some(happened) => print_position(recording.head(), happened, out)?,
         None => writeln!(out, "not found")?,
     }
-    place(tape, out)?;
+    place(recording, out)?;
     Ok(found.is_some())
 }

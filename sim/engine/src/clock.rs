@@ -85,7 +85,7 @@ fn scale(value: u64, numerator: u64, denominator: u64) -> u64 {
 }
 
 #[test]
-fn a_timer_fires_when_the_hosts_own_clock_says_so() {
+fn a_timer_fires_by_the_hosts_own_clock() {
     for drift_ppb in [-200_000_000, -7, 0, 3, 100_000, 900_000_001] {
         let clock = Clock::new(ClockProfile { drift_ppb, ..ClockProfile::default() });
         for set_ns in [0, 1, 999_999_999, 123_456_789_012_345] {

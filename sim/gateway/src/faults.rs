@@ -12,7 +12,8 @@ use serde_json::{Value, json};
 /// Returns a network partition of `site` from the other sites, or of all sites from each other. Without a duration, it
 /// lasts until it is healed.
 pub(crate) fn cut(scenario: &Scenario, site: Option<&str>, duration: Option<&str>) -> Result<Vec<Timed>, String> {
-    let (topology, sites) = (&scenario.topology, scenario.topology.sites.join(", "));
+    let topology = &scenario.topology;
+    let sites = scenario.topology.sites.join(", ");
     let find = |name| {
         let hint = nearest::hint(name, topology.sites.iter().map(String::as_str));
         topology.site(name).ok_or_else(|| format!("there is no site `{name}`{hint}; the sites are {sites}"))

@@ -243,7 +243,8 @@ impl Session {
 
     /// Removes and returns the new lines of the timeline.
     pub fn take_lines(&mut self) -> Vec<Line> {
-        let (Watchers { codec, timeline }, now) = (&mut self.watchers, self.live.run().now());
+        let Watchers { codec, timeline } = &mut self.watchers;
+        let now = self.live.run().now();
         codec.notes()[self.reported_notes..]
             .iter()
             .for_each(|note| timeline.add(now, "note", &format!("not simulated: {note}")));

@@ -35,6 +35,7 @@ compile_error!(
 );
 
 mod dns;
+mod executor;
 pub mod net;
 mod os;
 mod process;
@@ -43,7 +44,6 @@ mod runtime;
 mod scenario;
 pub mod store;
 mod turmoil;
-mod world;
 
 pub use faultline_scenario::Scenario;
 pub use faultline_types::guest::Phase;

@@ -87,15 +87,15 @@ pub fn phase() -> Phase {
 /// Waits until the scenario is in `phase` or a later one. A client must return within 20 s of [`Phase::Final`], or the
 /// run fails with `guest.unfinished`.
 pub async fn reached(phase: Phase) {
-    wait(|life| life.phase >= phase).await;
+    wait(|incarnation| incarnation.phase >= phase).await;
 }
 
 /// Waits for SIGTERM, which `stop` and `restart` faults send. A guest that has never awaited this exits at once on the
 /// signal. One that has exits when its program returns, or is killed after the fault's grace period.
 pub async fn terminated() {
-    wait(|life| {
-        life.handles_sigterm = true;
-        life.is_terminating
+    wait(|incarnation| {
+        incarnation.handles_sigterm = true;
+        incarnation.is_terminating
     })
     .await;
 }
@@ -103,11 +103,11 @@ pub async fn terminated() {
 async fn wait(is_over: impl Fn(&mut Incarnation) -> bool) {
     poll_fn(|cx| {
         os::with(|os| {
-            let life = &mut os.me().life;
-            if is_over(life) {
+            let incarnation = &mut os.me().incarnation;
+            if is_over(incarnation) {
                 return Poll::Ready(());
             }
-            life.signalled.add(cx);
+            incarnation.signalled.add(cx);
             Poll::Pending
         })
     })

@@ -54,8 +54,9 @@ pub fn event(text: impl Display) {
 /// # Panics
 /// If the run has more than 1,000 invariants.
 pub fn invariant<D: Display>(name: &str, holds: bool, describe: impl FnOnce() -> D) {
-    let is_news =
-        call(|os| os.invariants.get(name).is_none_or(|is_violated| !holds && !is_violated) && !os.me().life.is_dying);
+    let is_news = call(|os| {
+        os.invariants.get(name).is_none_or(|is_violated| !holds && !is_violated) && !os.me().incarnation.is_dying
+    });
     if is_news != Some(true) {
         return;
     }
@@ -83,7 +84,7 @@ pub fn announce(role: &str, epoch: u64) {
         let is_listed = os.me().roles.as_ref().is_none_or(|roles| roles.iter().any(|it| it == role));
         assert!(is_listed, "the scenario does not list the role `{role}`; add `roles: [{role}]` to `{}`", os.me().name);
         let name = metric(os, role, "a role");
-        if os.me().life.claims.insert(Arc::clone(&name), epoch) != Some(epoch) {
+        if os.me().incarnation.claims.insert(Arc::clone(&name), epoch) != Some(epoch) {
             os.report(Report::RoleBegin { name, epoch });
         }
     });
@@ -91,7 +92,7 @@ pub fn announce(role: &str, epoch: u64) {
 
 /// Gives up a role. Does nothing if the guest does not claim it.
 pub fn resign(role: &str) {
-    call(|os| os.me().life.claims.remove_entry(role).map(|(name, _)| os.report(Report::RoleEnd { name })));
+    call(|os| os.me().incarnation.claims.remove_entry(role).map(|(name, _)| os.report(Report::RoleEnd { name })));
 }
 
 /// Adds one to a counter.
@@ -152,9 +153,10 @@ impl Operation {
     pub fn begin(name: &str) -> Self {
         Self(call(|os| {
             os.operations += 1;
-            let (name, id) = (metric(os, name, "an operation"), os.operations);
+            let name = metric(os, name, "an operation");
+            let id = os.operations;
             os.report(Report::OperationBegin { name: Arc::clone(&name), id });
-            (os.me().life.owner, name, id)
+            (os.me().incarnation.owner, name, id)
         }))
     }
 

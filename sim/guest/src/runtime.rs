@@ -65,7 +65,8 @@ impl Runtime {
     /// If a task panics.
     pub(crate) fn run(&mut self, now: Instant, deliver: impl FnOnce() -> Option<Main>) -> Status {
         let passed = Duration::from_nanos(now.since(std::mem::replace(&mut self.now, now)).as_ns());
-        let (event_loop, result) = (self.event_loop.as_mut().expect("it is not being dropped"), &self.result);
+        let event_loop = self.event_loop.as_mut().expect("it is not being dropped");
+        let result = &self.result;
         let (mut polls, ()) = event_loop.tick_with(BATCH, || {
             if !passed.is_zero() {
                 // `advance` moves the clock in its first poll, and then only yields.

@@ -50,7 +50,7 @@ pub fn remove(name: &str) -> io::Result<()> {
 fn change(name: &str, change: Change) -> io::Result<()> {
     os::with(|os| {
         // A killed process runs no destructors, so what they write must not arrive.
-        if os.me().life.is_dying {
+        if os.me().incarnation.is_dying {
             return Ok(());
         }
         let before = os.me().files.current.get(name).map_or(0, Vec::len) as u64;

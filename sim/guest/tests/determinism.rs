@@ -50,7 +50,8 @@ fn a_snapshot_continues_like_the_original_on_any_thread() {
         let plan = Plan::new(scenario.clone(), seed.into());
         let mut run = plan.begin();
         run.advance_to(Instant::ZERO + Span::from_secs(40), &mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(()));
-        let (copy, moved) = (run.clone(), run.clone());
+        let copy = run.clone();
+        let moved = run.clone();
         let expected = finish(plan.begin());
         assert_eq!(std::thread::scope(|scope| scope.spawn(|| finish(moved)).join().unwrap()), expected);
         assert_eq!([finish(copy), finish(run)], [expected.clone(), expected.clone()]);

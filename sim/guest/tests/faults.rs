@@ -25,7 +25,8 @@ pub(crate) async fn server() -> Result {
 
 /// Pings `b` once a second.
 async fn pinger() -> Result {
-    let (socket, mut ticks) = (UdpSocket::bind("0.0.0.0:0").await?, tokio::time::interval(SECOND));
+    let socket = UdpSocket::bind("0.0.0.0:0").await?;
+    let mut ticks = tokio::time::interval(SECOND);
     while guest::phase() < Phase::Final {
         ticks.tick().await;
         socket.send_to(&[], "b:7").await?;

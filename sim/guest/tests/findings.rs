@@ -33,8 +33,8 @@ async fn caller(limit: Duration) -> Result {
 }
 
 fn failure(guests: &Guests) -> Failure {
-    let folder = tempfile::tempdir().unwrap();
-    guests.check().shrink_runs(0).output_dir(folder.path()).run().unwrap().expect("the run fails")
+    let dir = tempfile::tempdir().unwrap();
+    guests.check().shrink_runs(0).output_dir(dir.path()).run().unwrap().expect("the run fails")
 }
 
 fn alone<F: Future<Output = Result> + 'static>(program: fn() -> F) -> Guests {
@@ -46,8 +46,9 @@ fn a_missing_timeout_is_found_shrunk_and_repeated_from_its_files() {
     let with_limit = |limit| Guests::new().host("backend", backend).client("user", move || caller(limit));
     with_limit(SECOND * 3).check().seeds(0..10).assert_passes();
 
-    let (folder, guests) = (tempfile::tempdir().unwrap(), with_limit(SECOND * 3_600));
-    let failure = guests.check().seeds(0..10).output_dir(folder.path()).run().unwrap().expect("a seed fails");
+    let dir = tempfile::tempdir().unwrap();
+    let guests = with_limit(SECOND * 3_600);
+    let failure = guests.check().seeds(0..10).output_dir(dir.path()).run().unwrap().expect("a seed fails");
     assert_eq!((failure.invariant.as_str(), failure.shrunk.as_ref().unwrap().faults.len()), ("guest.prompt", 1));
     let text = failure.to_string();
     assert!(
@@ -59,7 +60,7 @@ fn a_missing_timeout_is_found_shrunk_and_repeated_from_its_files() {
     assert!(std::fs::read_to_string(page).unwrap().contains("guest.prompt"));
     let record = faultline_record::file::read(&replay).unwrap();
     assert_eq!(run(&guests, record.scenario, failure.seed).finished.outcome, record.outcome);
-    let again = guests.check().scenario(shrunk.as_path()).seed(failure.seed).shrink_runs(0).output_dir(folder.path());
+    let again = guests.check().scenario(shrunk.as_path()).seed(failure.seed).shrink_runs(0).output_dir(dir.path());
     assert_eq!(again.run().unwrap().unwrap().invariant, "guest.prompt");
 }
 

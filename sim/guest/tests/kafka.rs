@@ -41,7 +41,8 @@ schedule:
 
 /// Sends one request in a version without tagged fields, and returns its response.
 async fn call<R: Request>(address: &str, version: i16, request: &R) -> Result<R::Response> {
-    let (mut stream, mut frame) = (TcpStream::connect(address).await?, BytesMut::new());
+    let mut stream = TcpStream::connect(address).await?;
+    let mut frame = BytesMut::new();
     RequestHeader::default().with_request_api_key(R::KEY).with_request_api_version(version).encode(&mut frame, 1)?;
     request.encode(&mut frame, version)?;
     stream.write_u32(frame.len() as u32).await?;
@@ -97,7 +98,8 @@ async fn produce(number: u32, acks: i16) -> Result {
 
 /// Writes numbers, and finally reports how many acknowledged ones it cannot read.
 async fn app() -> Result {
-    let (acks, mut acknowledged) = (guest::option("acks").ok_or("no acks")?.parse()?, Vec::new());
+    let acks = guest::option("acks").ok_or("no acks")?.parse()?;
+    let mut acknowledged = Vec::new();
     guest::reached(Phase::Faults).await;
     for number in (0..).take_while(|_| guest::phase() == Phase::Faults) {
         let outcome = timeout(SECOND, guest::measure("produce", produce(number, acks))).await;
@@ -120,7 +122,8 @@ async fn app() -> Result {
 
 #[test]
 fn a_guest_and_the_verdict_agree_on_the_records_that_a_stale_leader_lost() {
-    let (guests, scenario) = (Guests::new().client("app", app), Scenario::parse("kafka.yaml", SCENARIO).unwrap());
+    let guests = Guests::new().client("app", app);
+    let scenario = Scenario::parse("kafka.yaml", SCENARIO).unwrap();
     let safe = run(&guests, scenario.clone(), 1);
     assert_eq!((safe.violated(), safe.answer.impact.lost_records(), safe.times("app: 0 missing").len()), (None, 0, 1));
 

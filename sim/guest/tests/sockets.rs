@@ -57,7 +57,8 @@ fn a_stream_and_a_connect_resume_at_their_first_retransmission_after_a_partition
 fn a_packet_that_is_sent_before_a_partition_arrives_and_the_next_does_not() -> Result {
     let mut sim = sim(0);
     sim.client("server", async {
-        let (socket, mut buffer) = (UdpSocket::bind("0.0.0.0:9").await?, [0]);
+        let socket = UdpSocket::bind("0.0.0.0:9").await?;
+        let mut buffer = [0];
         let mut received = Vec::new();
         while timeout(SECOND, socket.recv(&mut buffer)).await.is_ok() {
             received.push(buffer[0]);
@@ -95,7 +96,8 @@ fn held_bytes_arrive_when_they_are_released() -> Result {
 #[test]
 fn a_writer_waits_for_its_reader_and_every_byte_arrives_despite_loss_and_an_early_close() -> Result {
     for seed in 0..10 {
-        let (mut sim, written) = (sim(seed), Rc::new(Cell::new(0)));
+        let mut sim = sim(seed);
+        let written = Rc::new(Cell::new(0));
         sim.set_fail_rate(0.02);
         let data = || (0..1_000_000u32).map(|it| (it % 251) as u8).collect::<Vec<u8>>();
         let progress = Rc::clone(&written);
@@ -109,7 +111,8 @@ fn a_writer_waits_for_its_reader_and_every_byte_arrives_despite_loss_and_an_earl
             Ok(())
         });
         sim.client("writer", async move {
-            let (mut stream, data) = (TcpStream::connect("reader:1").await?, data());
+            let mut stream = TcpStream::connect("reader:1").await?;
+            let data = data();
             while written.get() < data.len() {
                 written.set(written.get() + stream.write(&data[written.get()..]).await?);
             }
@@ -167,7 +170,8 @@ fn a_crash_closes_connections_and_a_power_loss_leaves_them_half_open() -> Result
 #[test]
 fn a_power_loss_keeps_what_was_synced_and_a_prefix_of_the_rest() -> Result {
     let found = |seed, has_power: bool| -> Result<Vec<u8>> {
-        let (mut sim, found) = (sim(seed), Rc::new(Cell::new(Vec::new())));
+        let mut sim = sim(seed);
+        let found = Rc::new(Cell::new(Vec::new()));
         let result = Rc::clone(&found);
         sim.host("server", move || {
             result.set(store::read("log").unwrap_or_default());
@@ -201,7 +205,8 @@ fn a_power_loss_keeps_what_was_synced_and_a_prefix_of_the_rest() -> Result {
 
 #[test]
 fn a_host_can_be_added_later_and_woken_through_a_channel() -> Result {
-    let (mut sim, (sender, receiver)) = (sim(0), tokio::sync::oneshot::channel());
+    let mut sim = sim(0);
+    let (sender, receiver) = tokio::sync::oneshot::channel();
     sim.host("server", echo);
     sim.client("first", async {
         sleep(SECOND * 5).await;

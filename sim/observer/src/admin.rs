@@ -105,7 +105,7 @@ impl AdminClient {
         for (resource, changes) in std::mem::take(&mut self.originals) {
             let restore = async || check(self.alter(resource, &changes).await?, None);
             match retry(API_TIMEOUT, restore).await {
-                Ok(()) => output::say(&format!("note restored {}", describe(resource, &changes))),
+                Ok(()) => output::report(&format!("note restored {}", describe(resource, &changes))),
                 Err(error) => left.push(format!("could not restore {}: {error}", describe(resource, &changes))),
             }
         }
@@ -121,7 +121,7 @@ impl AdminClient {
             results.try_for_each(|it| check(it.error_code, it.error_message.as_deref()))
         };
         match retry(API_TIMEOUT, delete).await {
-            Ok(()) => output::say(&format!("note deleted {which}")),
+            Ok(()) => output::report(&format!("note deleted {which}")),
             Err(error) => left.push(format!("could not delete {which}: {error}")),
         }
         left
@@ -237,8 +237,9 @@ impl AdminClient {
                 let ids = |ids: &[wire::BrokerId]| ids.iter().map(|id| BrokerId(id.0)).collect();
                 let moves = response.topics.iter().flat_map(|topic| {
                     topic.partitions.iter().filter_map(|it| {
-                        let (replicas, adding, removing) =
-                            (ids(&it.replicas), ids(&it.adding_replicas), ids(&it.removing_replicas));
+                        let replicas = ids(&it.replicas);
+                        let adding = ids(&it.adding_replicas);
+                        let removing = ids(&it.removing_replicas);
                         Some((
                             cluster.partition(&topic.name, it.partition_index)?,
                             Assignment { replicas, adding, removing },
@@ -256,9 +257,11 @@ impl AdminClient {
         let response = self.cluster.metadata(self.cluster.scenario.workload.all_topics()).await?;
         let ids = |ids: &[i32]| ids.iter().copied().map(BrokerId).collect::<Arc<[_]>>();
         let partitions = states(&self.cluster, &response).map(|it| {
-            let (leader, leader_epoch) = (it.leader.map(BrokerId), it.leader_epoch);
+            let leader = it.leader.map(BrokerId);
+            let leader_epoch = it.leader_epoch;
             let state = LeaderAndIsr { leader, leader_epoch, isr: ids(&it.isr), partition_epoch: 0, recovering: false };
-            let (partition, replicas): (TopicPartition, _) = (it.partition.0, ids(&it.replicas));
+            let partition: TopicPartition = it.partition.0;
+            let replicas = ids(&it.replicas);
             PartitionLeadership {
                 partition,
                 controller_epoch: 0,
@@ -282,7 +285,7 @@ impl Admin for AdminClient {
             Ok(response) => response,
             Err(Error::Unavailable(_)) => AdminResponse::Failed(ErrorCode::RequestTimedOut),
             Err(Error::Invalid(why)) => {
-                output::say(&format!("note {why}"));
+                output::report(&format!("note {why}"));
                 AdminResponse::Failed(ErrorCode::InvalidRequest)
             }
         }

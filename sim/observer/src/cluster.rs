@@ -64,7 +64,8 @@ impl Cluster {
         access: &Access,
         failures: UnboundedSender<Error>,
     ) -> Result<Self, Error> {
-        let (scenario, deployment) = (whole.seen_from(id), whole.deployment().seen_from(id));
+        let scenario = whole.seen_from(id);
+        let deployment = whole.deployment().seen_from(id);
         let name = |of: &Scenario, topic| format!("{}{}", setup.prefix, of.workload.topic_name(topic));
         let mut names: BTreeMap<_, _> = scenario.workload.all_topics().map(|it| (it, name(&scenario, it))).collect();
         for mirror in whole.mirrors.iter().filter(|mirror| mirror.to == id) {

@@ -95,7 +95,8 @@ async fn read(dialer: &Dialer, mut connection: Connection) -> Result<Description
     let metadata = within(LISTING_TIMEOUT, connection.call(METADATA, &request)).await?;
     let mut all = Description::default();
     for broker in &metadata.brokers {
-        let (id, listener) = (broker.node_id.0, endpoint(&broker.host, broker.port));
+        let id = broker.node_id.0;
+        let listener = endpoint(&broker.host, broker.port);
         let ask = async { configs(&mut dialer.connect(&listener).await?, BROKER_RESOURCE, &[id.to_string()]).await };
         let configs = within(REQUEST_TIMEOUT, ask)
             .await
@@ -105,7 +106,8 @@ async fn read(dialer: &Dialer, mut connection: Connection) -> Result<Description
         all.release = all.release.or_else(|| Some(default?.value.split('-').next()?.to_owned()));
         let properties =
             configs.into_iter().filter(|it| it.source != DEFAULT_SOURCE).map(|it| (it.name, it.value)).collect();
-        let (host, rack) = (broker.host.to_string(), broker.rack.as_deref().map(str::to_owned));
+        let host = broker.host.to_string();
+        let rack = broker.rack.as_deref().map(str::to_owned);
         all.brokers.insert(id, Broker { host, port: broker.port, rack, properties });
     }
     for topic in metadata.topics.iter().filter(|topic| !topic.is_internal) {
@@ -156,7 +158,8 @@ async fn configs(connection: &mut Connection, kind: i8, names: &[String]) -> Res
         let checked = check(result.error_code, result.error_message.as_deref());
         checked.map_err(|error| error.about(format_args!("DescribeConfigs of {}", result.resource_name)))?;
         all.extend(result.configs.iter().filter(|it| !it.is_sensitive).filter_map(|it| {
-            let (name, value) = (it.name.to_string(), it.value.as_ref()?.to_string());
+            let name = it.name.to_string();
+            let value = it.value.as_ref()?.to_string();
             Some(Config { resource: result.resource_name.to_string(), name, value, source: it.config_source })
         }));
     }

@@ -12,7 +12,7 @@ pub(crate) fn see(of: &str, saw: Saw) {
 }
 
 /// Writes a control message.
-pub(crate) fn say(message: &str) {
+pub(crate) fn report(message: &str) {
     line(&format!("# {}", message.replace(['\r', '\n'], " ")));
 }
 

@@ -173,7 +173,8 @@ fn pkcs12(bytes: &[u8], password: &str, wants_key: bool) -> Result<Store, String
 }
 
 fn jks(bytes: &[u8], password: &str, key_password: Option<&str>) -> Result<Store, jks::KeyStoreError> {
-    let (mut entries, mut store) = (jks::KeyStore::new(), Store::default());
+    let mut entries = jks::KeyStore::new();
+    let mut store = Store::default();
     entries.load(bytes, password.as_bytes())?;
     for alias in entries.aliases() {
         if entries.is_private_key_entry(&alias) && store.key.is_none() {
@@ -192,7 +193,8 @@ fn jks(bytes: &[u8], password: &str, key_password: Option<&str>) -> Result<Store
 fn jaas_option(config: &str, name: &str) -> Option<String> {
     let mut rest = config;
     while let Some((before, after)) = rest.split_once('=') {
-        let (after, mut value) = (after.trim_start(), String::new());
+        let after = after.trim_start();
+        let mut value = String::new();
         let quote = after.chars().next().filter(|first| matches!(first, '"' | '\''));
         let mut letters = after[usize::from(quote.is_some())..].chars();
         while let Some(letter) = letters.next() {

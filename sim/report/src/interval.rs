@@ -8,7 +8,8 @@ pub fn wilson(hits: u64, trials: u64) -> (f64, f64) {
     if trials == 0 {
         return (0.0, 1.0);
     }
-    let (n, p) = (trials as f64, hits as f64 / trials as f64);
+    let n = trials as f64;
+    let p = hits as f64 / trials as f64;
     let spread = Z * (p * (1.0 - p) / n + Z * Z / (4.0 * n * n)).sqrt();
     let middle = p + Z * Z / (2.0 * n);
     let scale = 1.0 + Z * Z / n;

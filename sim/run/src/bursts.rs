@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 
 use faultline_cluster::kafka::{self, client::ClientTimer};
+use faultline_cluster::messages::Timer;
 use faultline_cluster::node::Node;
-use faultline_cluster::world::Timer;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::operation::Operation;

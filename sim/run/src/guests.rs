@@ -5,8 +5,8 @@ use std::ops::{Deref, DerefMut};
 use std::sync::{Arc, OnceLock};
 
 use faultline_cluster::guest::{Backend, GuestTimer};
+use faultline_cluster::messages::Timer;
 use faultline_cluster::node::Node;
-use faultline_cluster::world::Timer;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::guest::{Code, Guest};

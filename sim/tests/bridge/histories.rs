@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use crate::common::{all_output, folder, write};
+use crate::common::{all_output, test_dir, write};
 
 /// The WAN is down for 12 s and up for 3 s, from +3 s to +63 s. zk3 in Frankfurt leads at first, and the only observer
 /// is in London. Nothing is written to ZooKeeper after zk2 is elected. The recovery phase is trimmed to 13 s.
@@ -13,7 +13,7 @@ const APART: &str = include_str!("data/two-brokers-apart.jsonl");
 
 /// Runs `sim bridge` on a history, and returns the exit status and everything that it printed.
 pub(super) fn bridge(command: &str, history: &str, flags: &[&str]) -> (i32, String) {
-    let directory = folder();
+    let directory = test_dir();
     write(directory.path(), "h.jsonl", history);
     let output = super::output(super::sim().args(["bridge", command, "h.jsonl"]).args(flags).current_dir(&directory));
     (output.status.code().expect("it exits"), all_output(&output))

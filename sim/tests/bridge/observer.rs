@@ -7,7 +7,7 @@ use std::path::Path;
 use tempfile::TempDir;
 
 use super::histories::line;
-use crate::common::{all_output, errors, folder, write};
+use crate::common::{all_output, errors, test_dir, write};
 
 const SCENARIOS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/lab/scenarios");
 
@@ -22,7 +22,7 @@ fn sim(directory: &Path, args: &[&str]) -> (i32, String) {
 
 /// Returns a directory with an inventory of the lab's KRaft scenarios, whose client hosts have this observer.
 fn directory(observer: &str) -> TempDir {
-    let directory = folder();
+    let directory = test_dir();
     let server = |id| {
         let processes = format!("{{broker{id}: {{systemd: kafka}}, controller{id}: {{systemd: kafka}}}}");
         format!("  kafka{id}: {{ssh: kafka{id}, address: 192.0.2.{id}, processes: {processes}}}\n")

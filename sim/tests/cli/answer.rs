@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use serde_json::Value;
 
-use crate::common::{assert_exit, folder, line_with, sim_line, write};
+use crate::common::{assert_exit, line_with, sim_line, test_dir, write};
 
 const SMALL: &str = "--topics 1 --partitions 2 --rate 10";
 const FILES: [(&str, &str); 8] = [
@@ -29,7 +29,7 @@ struct Summary(Value);
 
 impl Directory {
     fn new() -> Self {
-        let directory = folder();
+        let directory = test_dir();
         for (name, text) in FILES {
             write(directory.path(), name, text);
         }
@@ -200,12 +200,12 @@ fn survey_leads_with_the_range_of_outage_loss_and_recovery() {
     text.head().line(&["Cause", "min.insync.replicas=3"]);
     text.line(&["min", "median", "max", "worst seed"]);
     let row = |label: &str| text.line(&[label]).replace(label, "").replace(" s", "");
-    let figures = |label| row(label).split_whitespace().take(3).flat_map(str::parse).collect::<Vec<f64>>();
-    let outage = figures("  write outage");
+    let metrics = |label| row(label).split_whitespace().take(3).flat_map(str::parse).collect::<Vec<f64>>();
+    let outage = metrics("  write outage");
     assert!(outage.is_sorted() && outage[0] >= 40.0 && outage[2] <= 70.0, "{}", text.0);
-    assert_eq!(figures("  lost records"), [0.0; 3], "{}", text.0);
+    assert_eq!(metrics("  lost records"), [0.0; 3], "{}", text.0);
     // One producer's `delivery.timeout.ms` is shorter than the cut.
-    assert!(figures("  failed sends")[0] > 0.0, "{}", text.0);
+    assert!(metrics("  failed sends")[0] > 0.0, "{}", text.0);
     text.line(&["  recovery time"]);
     text.lacks("J-LOST-WRITE");
 }
@@ -321,7 +321,7 @@ fn fuzz_replay_and_explain_name_the_known_bug() {
 }
 
 #[test]
-fn fuzz_says_that_it_does_not_check_the_expectations_of_a_scenario() {
+fn fuzz_reports_that_it_does_not_check_the_expectations_of_a_scenario() {
     let args = format!("fuzz --scenario slo.yaml --keep-configuration --seeds 0..1 --duration 60s {SMALL}");
     Directory::new().sim(&args, 0).line(&["Not checked", "expectations", "--max-outage"]);
 }

@@ -5,10 +5,10 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::common::{assert_exit, errors, folder, parse_lines, sim, text, write};
+use crate::common::{assert_exit, errors, parse_lines, sim, test_dir, text, write};
 
-fn json(folder: &Path, args: &[&str]) -> Vec<Value> {
-    let output = sim(folder, &[&["audit", "--seeds", "0..1", "--format", "json"], args].concat());
+fn json(dir: &Path, args: &[&str]) -> Vec<Value> {
+    let output = sim(dir, &[&["audit", "--seeds", "0..1", "--format", "json"], args].concat());
     parse_lines(&assert_exit(&output, 0))
 }
 
@@ -18,20 +18,20 @@ fn line<'a>(lines: &'a [Value], kind: &str) -> Option<&'a Value> {
 
 #[test]
 fn the_stretch_cluster_has_two_causes_and_meets_the_goal_after_the_recommended_edits() {
-    let folder = folder();
+    let dir = test_dir();
     let files =
         scenarios::library::STRETCH_CLUSTER_BROKERS.iter().chain([&scenarios::library::STRETCH_CLUSTER_ZOO_CFG]);
-    fs::create_dir(folder.path().join("stretch-cluster")).unwrap();
-    files.for_each(|(path, content)| write(folder.path(), path, content));
-    let before = json(folder.path(), &["--cluster", "stretch-cluster/*", "--page", "audit.html"]);
+    fs::create_dir(dir.path().join("stretch-cluster")).unwrap();
+    files.for_each(|(path, content)| write(dir.path(), path, content));
+    let before = json(dir.path(), &["--cluster", "stretch-cluster/*", "--page", "audit.html"]);
     assert_eq!(line(&before, "audit").unwrap()["goal_met"], false);
     let lost = line(&before, "failure").unwrap();
     let causes: Vec<&str> = lost["causes"].as_array().unwrap().iter().map(|it| it["id"].as_str().unwrap()).collect();
     assert!(lost["failure"] == "london lost" && causes.contains(&"no-quorum") && causes.contains(&"min-isr"), "{lost}");
-    assert!(fs::read_to_string(folder.path().join("audit.html")).unwrap().contains("Set min.insync.replicas=2"));
+    assert!(fs::read_to_string(dir.path().join("audit.html")).unwrap().contains("Set min.insync.replicas=2"));
 
     for edit in line(&before, "recommendation").unwrap()["edits"].as_array().unwrap() {
-        let Some(path) = edit["file"].as_str().map(|file| folder.path().join(file)) else { continue };
+        let Some(path) = edit["file"].as_str().map(|file| dir.path().join(file)) else { continue };
         let (old, new) = (fs::read_to_string(&path).unwrap(), edit["text"].as_str().unwrap());
         let mut lines: Vec<&str> = old.lines().collect();
         match edit["line"].as_u64() {
@@ -40,7 +40,7 @@ fn the_stretch_cluster_has_two_causes_and_meets_the_goal_after_the_recommended_e
         }
         fs::write(path, lines.join("\n")).unwrap();
     }
-    let after = json(folder.path(), &["--cluster", "stretch-cluster/*", "--check"]);
+    let after = json(dir.path(), &["--cluster", "stretch-cluster/*", "--check"]);
     let isolated = after.iter().find(|line| line["failure"] == "witness isolated").expect("the witness has a site");
     assert_eq!(isolated["status"], "pass", "no client runs there");
     assert_eq!(
@@ -51,7 +51,7 @@ fn the_stretch_cluster_has_two_causes_and_meets_the_goal_after_the_recommended_e
 
 #[test]
 fn a_healthy_three_zone_cluster_gets_no_recommendation() {
-    let output = sim(folder().path(), &["audit", "three-zones", "--seeds", "0..1", "--check"]);
+    let output = sim(test_dir().path(), &["audit", "three-zones", "--seeds", "0..1", "--check"]);
     let report = text(&output);
     assert!(
         output.status.success() && report.starts_with("GOAL MET") && !report.contains("Recommendation"),
@@ -73,11 +73,11 @@ fn a_healthy_three_zone_cluster_gets_no_recommendation() {
 
 #[test]
 fn a_failure_can_be_printed_as_a_scenario_and_bad_input_is_refused() {
-    let folder = folder();
+    let dir = test_dir();
     for failure in
         ["london-lost", "london-isolated", "london-cut-one-way", "london-slow", "broker-killed", "rolling-restart"]
     {
-        let shown = text(&sim(folder.path(), &["audit", "stretch-cluster", "--show", failure]));
+        let shown = text(&sim(dir.path(), &["audit", "stretch-cluster", "--show", failure]));
         assert!(scenarios::Scenario::parse(failure, &shown).is_ok_and(|it| !it.faults.is_empty()), "{shown}");
     }
     for (args, message) in [
@@ -85,15 +85,15 @@ fn a_failure_can_be_printed_as_a_scenario_and_bad_input_is_refused() {
         (&["stretch-cluster", "--show", "x"], "london-lost"),
         (&["stretch-cluster", "--survive", "link-cut"], "too few sites"),
     ] {
-        let output = sim(folder.path(), &[&["audit"], args].concat());
+        let output = sim(dir.path(), &[&["audit"], args].concat());
         assert!(output.status.code() == Some(2) && errors(&output).contains(message), "{}", errors(&output));
     }
 }
 
 #[test]
 fn the_emergency_steps_restore_writes_when_their_scenario_is_run() {
-    let folder = folder();
-    let lines = json(folder.path(), &["stretch-cluster"]);
+    let dir = test_dir();
+    let lines = json(dir.path(), &["stretch-cluster"]);
     let emergency =
         |name: &str| &lines.iter().find(|line| line["failure"] == name).expect("it is audited")["emergency"];
     assert!(emergency("london slow").is_null() && emergency("broker killed").is_null());
@@ -104,8 +104,8 @@ fn the_emergency_steps_restore_writes_when_their_scenario_is_run() {
     assert_eq!(remedy["measures"], serde_json::json!(["force-quorum", "lower-min-isr"]));
     assert_eq!((remedy["lost_records"].as_u64(), remedy["in_sync_replicas"].as_u64()), (Some(0), Some(2)));
 
-    write(folder.path(), "remedy.yaml", remedy["scenario"].as_str().unwrap());
-    let run = text(&sim(folder.path(), &["run", "remedy.yaml", "--seed", "0", "--keep-going", "--format", "json"]));
+    write(dir.path(), "remedy.yaml", remedy["scenario"].as_str().unwrap());
+    let run = text(&sim(dir.path(), &["run", "remedy.yaml", "--seed", "0", "--keep-going", "--format", "json"]));
     let run = parse_lines(&run);
     let expected = 60_000_000_000 + remedy["resumes_after_ns"].as_u64().unwrap();
     let outage = line(&run, "summary").unwrap()["write_outage_ns"].as_u64().unwrap();
@@ -114,7 +114,7 @@ fn the_emergency_steps_restore_writes_when_their_scenario_is_run() {
 
 #[test]
 fn risks_of_a_library_are_listed_with_fixes_in_its_own_terms() {
-    let lines = json(folder().path(), &["three-zones", "--set", "producer.client=sarama", "--set", "acks=all"]);
+    let lines = json(test_dir().path(), &["three-zones", "--set", "producer.client=sarama", "--set", "acks=all"]);
     let risk = line(&lines, "risk").expect("sarama gives up after three retries");
     assert_eq!(risk["id"], "sarama-retries");
     assert!(risk["fix"].as_str().unwrap().contains("config.Producer.Retry.Max"), "{risk}");

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::what_if::typed;
-use crate::common::{assert_contains, assert_exit, folder, sim, text};
+use crate::common::{assert_contains, assert_exit, sim, test_dir, text};
 
 const SMALL: &str = "--topics 1 --partitions 4 --rate 10";
 
@@ -59,15 +59,15 @@ fn vary_runs_each_value_on_the_same_seeds_and_agrees_with_run() {
 
 #[test]
 fn vary_takes_cluster_files_and_writes_a_page() {
-    let folder = folder();
+    let dir = test_dir();
     let files = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/library/stretch-cluster");
     let flags =
         format!("--set replication.factor=2 --vary min.insync.replicas=1,2 --cut 5s --seeds 1 --page c.html {SMALL}");
     let words: Vec<&str> = ["compare", "--cluster", files].into_iter().chain(flags.split(' ')).collect();
-    let output = sim(folder.path(), &words);
+    let output = sim(dir.path(), &words);
     assert_exit(&output, 0);
     assert_contains(&text(&output).replace('\'', ""), &["--set replication.factor=2 --set min.insync.replicas=2"]);
-    let page = std::fs::read_to_string(folder.path().join("c.html")).expect("the page was written");
+    let page = std::fs::read_to_string(dir.path().join("c.html")).expect("the page was written");
     assert_contains(&page, &["Settings that differ", "min.insync.replicas=1"]);
 }
 
@@ -91,12 +91,12 @@ fn compare_refuses_invalid_comparisons() {
 
 #[test]
 fn outcomes_marks_a_split_brain_in_its_first_table() {
-    let folder = folder();
+    let dir = test_dir();
     let words = ["outcomes", "--variant", "own-quorums", "--cut", "30s", "--seeds", "0..2", "--page", "o.html"];
-    let printed = text(&sim(folder.path(), &words));
+    let printed = text(&sim(dir.path(), &words));
     let first = printed.lines().find(|line| line.starts_with("| own-quorums")).expect("it has a row");
     assert_contains(first, &["FAIL", "outage ", " lost", "split brain"]);
-    let page = std::fs::read_to_string(folder.path().join("o.html")).expect("the page was written");
+    let page = std::fs::read_to_string(dir.path().join("o.html")).expect("the page was written");
     assert_contains(&page, &[r#""verdict":"FAIL"#, "site failures: the London/Frankfurt example cluster"]);
     assert!(!page.contains(r#""tone":"good""#), "no cell may be green");
 }

@@ -3,10 +3,10 @@
 use clap::CommandFactory;
 use sim::cli::args::Cli;
 
-use super::{folder, sim, text};
+use super::{sim, test_dir, text};
 
 fn help(flag: &str) -> String {
-    let output = sim(folder().path(), &[flag]);
+    let output = sim(test_dir().path(), &[flag]);
     assert_eq!(output.status.code(), Some(0));
     text(&output)
 }

@@ -5,14 +5,14 @@ use std::path::Path;
 use scenarios::Scenario;
 use tempfile::TempDir;
 
-use crate::common::{all_output, assert_refused, folder, parse_lines, sim, write};
+use crate::common::{all_output, assert_refused, parse_lines, sim, test_dir, write};
 
 const NODES: [&str; 3] = ["1.properties", "2.properties", "3.properties"];
 const SMALL: [&str; 6] = ["--topics", "1", "--partitions", "3", "--rate", "10"];
 
 /// A directory with three combined KRaft nodes in three availability zones, and the files in `more`.
 fn zones(more: &[(&str, &str)]) -> TempDir {
-    let folder = folder();
+    let dir = test_dir();
     for ((id, zone), name) in (1..).zip(["a", "b", "c"]).zip(NODES) {
         let node = format!(
             "process.roles=broker,controller\nnode.id={id}\nbroker.rack=eu-west-1{zone}\n\
@@ -20,15 +20,15 @@ fn zones(more: &[(&str, &str)]) -> TempDir {
              listeners=PLAINTEXT://kafka{id}:9092,CONTROLLER://kafka{id}:9093\n\
              default.replication.factor=3\nmin.insync.replicas=2\noffsets.topic.num.partitions=2\nnum.network.threads=8\n"
         );
-        write(folder.path(), name, node);
+        write(dir.path(), name, node);
     }
-    more.iter().for_each(|(name, text)| write(folder.path(), name, text));
-    folder
+    more.iter().for_each(|(name, text)| write(dir.path(), name, text));
+    dir
 }
 
 /// Runs a command that must exit with `status`, and returns both of its outputs.
-fn exits(status: i32, folder: &Path, args: &[&[&str]]) -> String {
-    let output = sim(folder, &args.concat());
+fn exits(status: i32, dir: &Path, args: &[&[&str]]) -> String {
+    let output = sim(dir, &args.concat());
     let all = all_output(&output);
     assert_eq!(output.status.code(), Some(status), "{args:?}:\n{all}");
     all
@@ -36,8 +36,8 @@ fn exits(status: i32, folder: &Path, args: &[&[&str]]) -> String {
 
 #[test]
 fn unsimulated_features_survive_import_run_and_replay_file() {
-    let folder = zones(&[("p.properties", "acks=all\npartitioner.class=com.example.ByTenant\ncompression.type=lz4\n")]);
-    let imported = exits(0, folder.path(), &[&["import", "p.properties", "-o", "mine.yaml"], &NODES]);
+    let dir = zones(&[("p.properties", "acks=all\npartitioner.class=com.example.ByTenant\ncompression.type=lz4\n")]);
+    let imported = exits(0, dir.path(), &[&["import", "p.properties", "-o", "mine.yaml"], &NODES]);
     for line in [
         "not simulated: p.properties:2: custom partitioner (partitioner.class)",
         "Ignored (not simulated): num.network.threads",
@@ -46,19 +46,20 @@ fn unsimulated_features_survive_import_run_and_replay_file() {
     ] {
         assert!(imported.contains(line), "{line}:\n{imported}");
     }
-    exits(0, folder.path(), &[&["run", "mine.yaml", "--duration", "1s", "--record", "run.flt"], &SMALL]);
-    let record = replay::file::read(&folder.path().join("run.flt")).unwrap();
+    exits(0, dir.path(), &[&["run", "mine.yaml", "--duration", "1s", "--record", "run.flt"], &SMALL]);
+    let record = replay::file::read(&dir.path().join("run.flt")).unwrap();
     let listed: Vec<String> = record.scenario.not_simulated().iter().map(ToString::to_string).collect();
     assert_eq!(listed, ["custom partitioner (partitioner.class)"]);
 }
 
 #[test]
 fn a_run_lists_harmless_options_only_with_verbose() {
-    let folder = zones(&[("c.properties", "group.id=payments\nshare.acknowledgement.mode=explicit\n")]);
+    let dir = zones(&[("c.properties", "group.id=payments\nshare.acknowledgement.mode=explicit\n")]);
     let run = |flags: &[&str]| {
-        exits(0, folder.path(), &[&["run", "--duration", "1s"], flags, &SMALL, &["--cluster", "c.properties"], &NODES])
+        exits(0, dir.path(), &[&["run", "--duration", "1s"], flags, &SMALL, &["--cluster", "c.properties"], &NODES])
     };
-    let (short, verbose) = (run(&[]), run(&["--verbose"]));
+    let short = run(&[]);
+    let verbose = run(&["--verbose"]);
     assert!(
         short.contains("share groups (share.acknowledgement.mode)") && !short.contains("num.network.threads"),
         "{short}"
@@ -69,9 +70,9 @@ fn a_run_lists_harmless_options_only_with_verbose() {
 
 #[test]
 fn the_renamed_invariant_keeps_its_id() {
-    let folder = folder();
+    let dir = test_dir();
     for name in ["I-NO-DUPLICATES", "I-EXACTLY-ONCE"] {
-        let explained = exits(0, folder.path(), &[&["laws", name]]);
+        let explained = exits(0, dir.path(), &[&["laws", name]]);
         assert!(explained.starts_with("I-NO-DUPLICATES: ") && explained.contains("I-EXACTLY-ONCE"), "{explained}");
         let file =
             format!("base: stretch-cluster\nexpect: {{known_breaches: [{name}]}}\ndemonstrates: {{law: {name}}}");
@@ -80,7 +81,7 @@ fn the_renamed_invariant_keeps_its_id() {
         assert_eq!(scenario.demonstrates.unwrap().law, "I-EXACTLY-ONCE");
     }
     let run = ["run", "--duration", "1s", "--format", "json", "--no-observations", "--known-breach", "I-EXACTLY-ONCE"];
-    let json = exits(0, folder.path(), &[&run, &SMALL]);
+    let json = exits(0, dir.path(), &[&run, &SMALL]);
     assert!(json.contains(r#""law":"I-EXACTLY-ONCE""#), "{json}");
 }
 
@@ -88,14 +89,14 @@ fn the_renamed_invariant_keeps_its_id() {
 fn seconds_down(flags: &[&str]) -> u64 {
     let restart = "base: mine.yaml\nphases: {faults: 20s}\n\
                    schedule: {faults: [{at: 1s, fault: restart, process: broker1, grace: 15s}]}";
-    let folder = zones(&[("restart.yaml", restart)]);
-    let imported = exits(0, folder.path(), &[&["import", "-o", "mine.yaml"], flags, &NODES]);
+    let dir = zones(&[("restart.yaml", restart)]);
+    let imported = exits(0, dir.path(), &[&["import", "-o", "mine.yaml"], flags, &NODES]);
     assert_eq!(
         imported.contains("assumed: a restarted broker takes 10s to 20s to start"),
         flags.is_empty(),
         "{imported}"
     );
-    let json = exits(0, folder.path(), &[&["run", "restart.yaml", "--format", "json"], &SMALL]);
+    let json = exits(0, dir.path(), &[&["run", "restart.yaml", "--format", "json"], &SMALL]);
     let lines = parse_lines(&json);
     let broker = lines[0]["processes"].as_array().unwrap().iter().find(|process| process["name"] == "broker1").unwrap();
     let of_broker: Vec<_> = lines.iter().filter(|line| line["process"] == broker["id"]).collect();
@@ -109,7 +110,7 @@ fn an_imported_broker_takes_the_stated_time_to_restart() {
     assert!((10..=20).contains(&seconds_down(&[])));
     // A 4-minute start-up exceeds the usual recovery deadline. The deadline must allow for it, so that the run passes.
     assert_eq!(seconds_down(&["--broker-start-up", "4m"]), 240);
-    let refused = exits(2, folder().path(), &[&["import", "--broker-start-up", "20s..10s"]]);
+    let refused = exits(2, test_dir().path(), &[&["import", "--broker-start-up", "20s..10s"]]);
     assert!(refused.contains("ascending range"), "{refused}");
 }
 
@@ -117,9 +118,9 @@ fn an_imported_broker_takes_the_stated_time_to_restart() {
 fn a_rolling_restart_without_start_up_time_gets_a_warning() {
     let roll = "base: kraft-stretch-cluster\nphases: {faults: 20s}\n\
                 schedule: {faults: [{at: 1s, every: 5s, fault: restart, process: [broker1, broker2], grace: 10s}]}\nexpect:\n";
-    let folder = zones(&[("instant.yaml", roll), ("slow.yaml", &format!("{roll}supervisor: {{broker_start_up: 1s}}"))]);
+    let dir = zones(&[("instant.yaml", roll), ("slow.yaml", &format!("{roll}supervisor: {{broker_start_up: 1s}}"))]);
     for (file, is_warned) in [("instant.yaml", true), ("slow.yaml", false)] {
-        let run = exits(0, folder.path(), &[&["run", file], &SMALL]);
+        let run = exits(0, dir.path(), &[&["run", file], &SMALL]);
         assert_eq!(run.contains("start instantly"), is_warned, "{run}");
         assert_eq!(run.contains("a restarted broker takes 1"), !is_warned, "{run}");
     }
@@ -128,18 +129,18 @@ fn a_rolling_restart_without_start_up_time_gets_a_warning() {
 #[cfg(target_os = "linux")]
 #[test]
 fn too_many_partitions_are_refused_before_they_are_listed() {
-    let folder = zones(&[("wide.yaml", "base: stretch-cluster\nworkload: {topics: 10000, partitions: 10000}")]);
+    let dir = zones(&[("wide.yaml", "base: stretch-cluster\nworkload: {topics: 10000, partitions: 10000}")]);
     for args in [&["run", "--topics", "10000", "--partitions", "10000"][..], &["run", "wide.yaml"]] {
         // Listing all partitions would take more than a gigabyte and abort under this memory limit, so the input must
         // be rejected first.
         let mut limited = std::process::Command::new("sh");
         limited.args(["-c", "ulimit -d 400000; exec \"$@\"", "sh", env!("CARGO_BIN_EXE_sim")]).args(args);
-        assert_refused(&limited.current_dir(folder.path()).output().unwrap(), "more than 100000 partitions");
+        assert_refused(&limited.current_dir(dir.path()).output().unwrap(), "more than 100000 partitions");
     }
 }
 
 #[test]
-fn a_check_that_gives_up_says_where_and_fails() {
+fn a_check_that_gives_up_reports_where_and_fails() {
     let fault = "tc qdisc add dev eth0 root netem delay 10ms; sleep 5; tc qdisc del dev eth0 root";
     let litmus = "apiVersion: litmuschaos.io/v1alpha1\nkind: ChaosEngine\nspec:\n  appinfo: {applabel: app=kafka}\n  \
                   experiments:\n  - name: pod-delete\n    spec: {components: {env: [{name: TOTAL_CHAOS_DURATION, value: '5000'}]}}";
@@ -168,8 +169,8 @@ fn a_check_that_gives_up_says_where_and_fails() {
 
 #[test]
 fn a_start_up_time_for_all_processes_applies_to_imported_brokers() {
-    let folder = zones(&[]);
-    let imported = exits(0, folder.path(), &[&["import"], &NODES]);
+    let dir = zones(&[]);
+    let imported = exits(0, dir.path(), &[&["import"], &NODES]);
     let slow = imported.replace("supervisor: {", "supervisor: {start_up: 30s..40s, ");
     let seconds = |text: &str| {
         let (low, high) = Scenario::parse("mine.yaml", text).unwrap().broker_restart_time();

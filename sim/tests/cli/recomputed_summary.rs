@@ -8,7 +8,7 @@ use std::process::Output;
 
 use serde_json::{Value, json};
 
-use crate::common::{assert_exit, errors, folder, sim, write};
+use crate::common::{assert_exit, errors, sim, test_dir, write};
 
 const SECOND: u64 = 1_000_000_000;
 const SMALL: [&str; 6] = ["--topics", "1", "--partitions", "2", "--rate", "10"];
@@ -16,7 +16,7 @@ const SMALL: [&str; 6] = ["--topics", "1", "--partitions", "2", "--rate", "10"];
 const KINDS: &str = "send send_ok send_fail send_unknown append truncate log_loaded log_deleted leader_begin poll \
                      first_position position_reset subscribe up down pause resume active_controller fault_begin fault_end last_read \
                      transaction";
-const FIGURES: [&str; 6] =
+const METRICS: [&str; 6] =
     ["write_outage_ns", "lost_records", "failed_sends", "duplicates", "skipped_records", "split_brain_ns"];
 
 /// Cluster, topic and partition.
@@ -80,7 +80,8 @@ impl Run {
         let events = observations.into_iter().filter_map(|line| {
             let kind = line.split_once(r#""kind":""#)?.1.split('"').next().filter(|kind| kinds.contains(kind))?;
             let mut line = parse(line);
-            let (at, process) = (number(&line["at"]), number(&line["process"]) as usize);
+            let at = number(&line["at"]);
+            let process = number(&line["process"]) as usize;
             // A consumer that passes markers or aborted records has received them.
             let (kind, what) = match line["what"].take() {
                 what if kind != "transaction" => (kind, what),
@@ -160,7 +161,8 @@ impl Run {
 
     /// The longest time from a transactional call until the application had ended its transaction or replaced its producer.
     fn longest_transactional_wait(&self) -> u64 {
-        let (mut since, mut longest) = (BTreeMap::new(), 0);
+        let mut since = BTreeMap::new();
+        let mut longest = 0;
         let (events, end) = self.workload();
         for event in events.iter().filter(|event| event.kind == "returned") {
             let from = *since.entry(event.process).or_insert(event.at - event.get("took"));
@@ -183,7 +185,9 @@ impl Run {
     /// The longest time in which an application had no running producer. A standby cluster shares the application.
     fn longest_without_producer(&self, has_standby: bool) -> u64 {
         let (events, end) = self.workload();
-        let (mut running, mut idle, mut longest) = (BTreeSet::new(), BTreeMap::new(), 0);
+        let mut running = BTreeSet::new();
+        let mut idle = BTreeMap::new();
+        let mut longest = 0;
         for event in events.iter().filter(|event| self.names[event.process].contains("producer-")) {
             let application = if has_standby { 0 } else { event.cluster };
             match event.kind.as_str() {
@@ -224,7 +228,8 @@ impl Run {
         let mut logs: BTreeMap<(Partition, usize), Log> = BTreeMap::new();
         let mut leaders: BTreeMap<Partition, (u64, usize)> = BTreeMap::new();
         for event in self.of(&["append", "truncate", "log_loaded", "log_deleted", "leader_begin"]) {
-            let (partition, replica) = (event.partition(), (event.partition(), event.process));
+            let partition = event.partition();
+            let replica = (event.partition(), event.process);
             let end = match event.kind.as_str() {
                 "append" => event.get("base_offset"),
                 "truncate" => event.get("to"),
@@ -264,7 +269,8 @@ impl Run {
         for event in self.of(&["send_ok"]) {
             acknowledged.entry(event.partition()).or_default().insert(event.get("value"));
         }
-        let (mut lost, mut duplicates) = (0, 0);
+        let mut lost = 0;
+        let mut duplicates = 0;
         for (partition, records) in acknowledged {
             let log = logs.get(&partition).cloned().unwrap_or_default();
             let kept: BTreeSet<_> = log.values().copied().collect();
@@ -325,10 +331,12 @@ fn check(label: &str, output: &Output, scenario: &str) -> Value {
     let outage = if outage < SECOND { 0 } else { outage };
     let logs = run.final_logs();
     let (lost, duplicates) = run.lost_and_duplicated(&logs);
-    let (failed, skipped, split_brain) = (run.failed_sends(), run.skipped(&logs), run.split_brain());
-    let reported = FIGURES.map(|figure| (figure, number(&summary[figure])));
+    let failed = run.failed_sends();
+    let skipped = run.skipped(&logs);
+    let split_brain = run.split_brain();
+    let reported = METRICS.map(|metric| (metric, number(&summary[metric])));
     let recomputed: Vec<_> =
-        FIGURES.into_iter().zip([outage, lost, failed, duplicates, skipped, split_brain]).collect();
+        METRICS.into_iter().zip([outage, lost, failed, duplicates, skipped, split_brain]).collect();
     assert_eq!(reported[..], recomputed, "{label}: reported (left) and recomputed (right)");
 
     let is_violated = run.lines("law").any(|invariant| invariant["outcome"] == "broken")
@@ -353,7 +361,7 @@ fn check_consistency(label: &str, run: &Run, summary: &Value) {
     assert!(effects.is_sorted_by_key(rank), "{label}: the worst effect is not first in {summary:#}");
     assert_eq!((&summary["status"], &summary["headline"]), (&effects[0]["status"], &effects[0]["text"]), "{label}");
     let states = |id: &str| effects.iter().any(|effect| effect["id"] == id);
-    for (figure, failure_text, success_text, symptom) in [
+    for (metric, failure_text, success_text, symptom) in [
         (
             "write_outage_ns",
             &["write-outage", "no-producer", "blocked-transactions"][..],
@@ -366,41 +374,41 @@ fn check_consistency(label: &str, run: &Run, summary: &Value) {
         ("split_brain_ns", &["split-brain"], None, Some("split_brain")),
         ("duplicates", &["duplicates"], None, None),
     ] {
-        let happened = number(&summary[figure]) > 0;
-        assert_eq!(failure_text.iter().any(|id| states(id)), happened, "{label}: {figure} in {summary:#}");
-        assert!(!(happened && success_text.is_some_and(states)), "{label}: {figure} is denied in {summary:#}");
+        let happened = number(&summary[metric]) > 0;
+        assert_eq!(failure_text.iter().any(|id| states(id)), happened, "{label}: {metric} in {summary:#}");
+        assert!(!(happened && success_text.is_some_and(states)), "{label}: {metric} is denied in {summary:#}");
         let is_explained =
             symptom.is_none_or(|it| list(&summary["causes"]).iter().any(|cause| cause["explains"] == it));
-        assert!(!happened || is_explained, "{label}: {figure} has no cause in {summary:#}");
+        assert!(!happened || is_explained, "{label}: {metric} has no cause in {summary:#}");
     }
     assert_eq!(states("not-recovered") || states("stopped"), summary["recovered"] == false, "{label}: {summary:#}");
     for line in run.lines("write_stall").chain(run.lines("loss")) {
         assert!(!list(&line["causes"]).is_empty(), "{label}: no cause in {line}");
     }
-    for (kind, figure) in [("loss", "lost_records"), ("skip", "skipped_records")] {
+    for (kind, metric) in [("loss", "lost_records"), ("skip", "skipped_records")] {
         assert_eq!(
             json!(run.lines(kind).map(|line| number(&line["records"])).sum::<u64>()),
-            summary[figure],
+            summary[metric],
             "{label}"
         );
     }
 }
 
-fn printed(folder: &Path, args: &[&str]) -> String {
-    assert_exit(&sim(folder, args), 0)
+fn printed(dir: &Path, args: &[&str]) -> String {
+    assert_exit(&sim(dir, args), 0)
 }
 
 #[test]
 fn the_summary_of_every_built_in_scenario_follows_from_its_observations() {
-    let folder = folder();
+    let dir = test_dir();
     let mut summaries = Vec::new();
-    for name in printed(folder.path(), &["scenarios", "list"]).lines().filter_map(|line| line.split(' ').next()) {
-        let scenario = printed(folder.path(), &["scenarios", "show", name]);
+    for name in printed(dir.path(), &["scenarios", "list"]).lines().filter_map(|line| line.split(' ').next()) {
+        let scenario = printed(dir.path(), &["scenarios", "show", name]);
         // The recomputation has no topic ids, so it would count a deleted topic's records as lost.
         if scenario.contains("step: delete-topic") {
             continue;
         }
-        let run = |flags: &[&str]| sim(folder.path(), &[&["run", name, "--format", "json"], flags].concat());
+        let run = |flags: &[&str]| sim(dir.path(), &[&["run", name, "--format", "json"], flags].concat());
         // A standby without producers refuses `--rate`, a reassignment needs its partitions, and a ZooKeeper ensemble
         // refuses all of these flags.
         let only_active = ["--topics", "1", "--partitions", "2", "--set", "active.rate=5"];
@@ -412,27 +420,28 @@ fn the_summary_of_every_built_in_scenario_follows_from_its_observations() {
     }
     // No built-in scenario writes duplicates under so small a workload.
     let scenario = include_str!("data/duplicates-and-records-read.yaml");
-    write(folder.path(), "retries.yaml", scenario);
+    write(dir.path(), "retries.yaml", scenario);
     let args = ["run", "retries.yaml", "--seed", "1", "--partitions", "2", "--rate", "100", "--format", "json"];
-    summaries.push(check("retries.yaml", &sim(folder.path(), &args), scenario));
-    for figure in FIGURES {
-        assert!(summaries.iter().any(|summary| summary[figure] != 0), "no scenario exercises {figure}");
+    summaries.push(check("retries.yaml", &sim(dir.path(), &args), scenario));
+    for metric in METRICS {
+        assert!(summaries.iter().any(|summary| summary[metric] != 0), "no scenario exercises {metric}");
     }
 }
 
 #[test]
 fn the_summary_of_a_fuzzed_schedule_follows_from_its_observations() {
-    let folder = folder();
+    let dir = test_dir();
     for seed in 0..8 {
-        let (base, seeds) = (["stretch-cluster", "kraft-stretch-cluster"][seed % 2], format!("{seed}..{}", seed + 1));
+        let base = ["stretch-cluster", "kraft-stretch-cluster"][seed % 2];
+        let seeds = format!("{seed}..{}", seed + 1);
         let scenario = printed(
-            folder.path(),
+            dir.path(),
             &[&["fuzz", "--scenario", base, "--show", "--seeds", &seeds, "--duration", "150s"][..], &SMALL].concat(),
         );
-        write(folder.path(), "fuzzed.yaml", &scenario);
+        write(dir.path(), "fuzzed.yaml", &scenario);
         let flags = scenario.split_once("`sim run FILE ").and_then(|(_, rest)| rest.split('`').next());
         let flags = flags.expect("the header names the seeds").split(' ');
         let args: Vec<_> = ["run", "fuzzed.yaml", "--format", "json"].into_iter().chain(flags).collect();
-        check(&format!("fuzz --scenario {base} --seeds {seeds}"), &sim(folder.path(), &args), &scenario);
+        check(&format!("fuzz --scenario {base} --seeds {seeds}"), &sim(dir.path(), &args), &scenario);
     }
 }

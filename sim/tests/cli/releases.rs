@@ -4,7 +4,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::common::{all_output, folder, line_with, sim_line, write};
+use crate::common::{all_output, line_with, sim_line, test_dir, write};
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cli/data/releases");
 const BROKERS: &str = "broker1.properties broker2.properties broker3.properties";
@@ -17,7 +17,7 @@ struct Run {
 
 /// Runs `sim` in a copy of [`DATA`] with the `extra` files. Returns the exit status and everything printed.
 fn sim(args: &str, extra: &[(&str, &str)]) -> (Option<i32>, String) {
-    let directory = folder();
+    let directory = test_dir();
     for entry in std::fs::read_dir(DATA).expect("the data is in the repository").map(Result::unwrap) {
         std::fs::copy(entry.path(), directory.path().join(entry.file_name())).expect("the file can be copied");
     }

@@ -1,15 +1,15 @@
 //! Expectations under faults that replace those of the scenario.
 
-use crate::common::{all_output, folder, sim, write};
+use crate::common::{all_output, sim, test_dir, write};
 
 const SMALL: [&str; 6] = ["--topics", "1", "--partitions", "2", "--rate", "20"];
 const REMARK: &str = "not checked: expectations written for the replaced faults of";
 
 #[test]
 fn a_cut_drops_the_expectations_of_the_faults_that_it_replaces() {
-    let folder = folder();
+    let dir = test_dir();
     for command in [&["run"][..], &["survey", "--seeds", "0..1"], &["report", "-o", "run.html"], &["explain"]] {
-        let output = sim(folder.path(), &[command, &["kraft-stretch-cluster", "--cut", "10s"], &SMALL].concat());
+        let output = sim(dir.path(), &[command, &["kraft-stretch-cluster", "--cut", "10s"], &SMALL].concat());
         let printed = all_output(&output);
         assert_eq!(output.status.code(), Some(0), "{command:?}: {printed}");
         assert!(printed.contains(REMARK) && printed.contains("sessions_expired 2..4"), "{command:?}: {printed}");
@@ -18,16 +18,16 @@ fn a_cut_drops_the_expectations_of_the_faults_that_it_replaces() {
 
 #[test]
 fn an_objective_is_checked_under_a_cut_and_under_an_experiment() {
-    let folder = folder();
+    let dir = test_dir();
     let scenario = "name: mine\nbase: kraft-stretch-cluster\nworkload: {topics: 1, partitions: 2, records_per_second: 20}\n\
                     expect: {longest_outage: , unavailability: \"<= 1s\"}\n";
-    write(folder.path(), "mine.yaml", scenario);
+    write(dir.path(), "mine.yaml", scenario);
     let drill = "apiVersion: chaos-mesh.org/v1alpha1\nkind: PodChaos\nmetadata: {name: drill}\n\
                  spec: {action: pod-failure, mode: all, duration: 20s, selector: {pods: {kafka: [victim]}}}\n";
-    write(folder.path(), "drill.yaml", drill);
+    write(dir.path(), "drill.yaml", drill);
     let experiment = ["run", "drill.yaml", "--on", "mine.yaml", "--target", "victim=brokers"];
     for args in [&["run", "mine.yaml", "--cut", "10s"][..], &experiment] {
-        let output = sim(folder.path(), args);
+        let output = sim(dir.path(), args);
         let printed = all_output(&output);
         assert_eq!(output.status.code(), Some(1), "{printed}");
         assert!(

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use serde_json::Value;
 
-use crate::common::{assert_contains, errors, folder, sim, text};
+use crate::common::{assert_contains, errors, sim, test_dir, text};
 
 /// ApiVersions version 0 with correlation id 7 and the client id `<b>`.
 const API_VERSIONS: &[u8] = b"\0\0\0\x0d\0\x12\0\0\0\0\0\x07\0\x03<b>";
@@ -21,11 +21,12 @@ struct Server {
 }
 
 impl Server {
-    fn start(folder: &Path, flags: &[&str]) -> Self {
+    fn start(dir: &Path, flags: &[&str]) -> Self {
         let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
-        command.current_dir(folder).args(["serve", "--no-faults", "--format", "json"]).args(flags);
+        command.current_dir(dir).args(["serve", "--no-faults", "--format", "json"]).args(flags);
         let mut child = command.stdout(Stdio::piped()).spawn().unwrap();
-        let (mut output, mut line) = (BufReader::new(child.stdout.take().unwrap()), String::new());
+        let mut output = BufReader::new(child.stdout.take().unwrap());
+        let mut line = String::new();
         output.read_line(&mut line).unwrap();
         Self { child, output, addresses: serde_json::from_str(&line).unwrap() }
     }
@@ -87,9 +88,9 @@ fn assert_answers(mut stream: &TcpStream) {
 
 #[test]
 fn a_session_follows_the_api_and_its_recording_replays_but_does_not_shrink() {
-    let folder = folder();
-    let server = Server::start(folder.path(), &["--record", "session.flt", "--addresses", "addresses.json"]);
-    let written: Value = serde_json::from_slice(&std::fs::read(folder.path().join("addresses.json")).unwrap()).unwrap();
+    let dir = test_dir();
+    let server = Server::start(dir.path(), &["--record", "session.flt", "--addresses", "addresses.json"]);
+    let written: Value = serde_json::from_slice(&std::fs::read(dir.path().join("addresses.json")).unwrap()).unwrap();
     assert_eq!(written["sites"], server.addresses["sites"]);
     assert_answers(&connect(server.broker("3")));
 
@@ -111,23 +112,23 @@ fn a_session_follows_the_api_and_its_recording_replays_but_does_not_shrink() {
     let verdict = lines.last().unwrap();
     assert_eq!((status, &verdict["type"], &verdict["replay"]), (Some(0), &"verdict".into(), &"session.flt".into()));
     assert!(lines.iter().any(|line| line["text"] == "f0 begins: cut frankfurt <-> london"), "{lines:?}");
-    let replay = sim(folder.path(), &["replay", "session.flt"]);
+    let replay = sim(dir.path(), &["replay", "session.flt"]);
     assert_contains(&text(&replay), &[&format!("fingerprint {} over", verdict["fingerprint"].as_str().unwrap())]);
-    assert!(sim(folder.path(), &["replay", "session.flt", "--at", "0.1s"]).status.success());
-    assert!(sim(folder.path(), &["report", "session.flt", "-o", "page.html"]).status.success());
-    let page = std::fs::read_to_string(folder.path().join("page.html")).unwrap();
+    assert!(sim(dir.path(), &["replay", "session.flt", "--at", "0.1s"]).status.success());
+    assert!(sim(dir.path(), &["report", "session.flt", "-o", "page.html"]).status.success());
+    let page = std::fs::read_to_string(dir.path().join("page.html")).unwrap();
     assert!(page.contains("@london: no records written or read") && page.contains("Not checked"));
-    assert!(!std::fs::read_to_string(folder.path().join("page.html")).unwrap().contains("<b>@"));
+    assert!(!std::fs::read_to_string(dir.path().join("page.html")).unwrap().contains("<b>@"));
     for command in ["shrink", "odds"] {
-        let refused = sim(folder.path(), &[command, "session.flt"]);
+        let refused = sim(dir.path(), &[command, "session.flt"]);
         assert!(refused.status.code() == Some(2) && errors(&refused).contains("depend on earlier responses"));
     }
 }
 
 #[test]
 fn a_bad_frame_closes_only_its_own_connection() {
-    let folder = folder();
-    let server = Server::start(folder.path(), &[]);
+    let dir = test_dir();
+    let server = Server::start(dir.path(), &[]);
     let bystander = connect(server.broker("1"));
     assert_answers(&bystander);
     let table: [(&[u8], &str); 5] = [
@@ -158,8 +159,8 @@ fn a_bad_frame_closes_only_its_own_connection() {
 
 #[test]
 fn the_api_refuses_web_pages_and_misplaced_arguments() {
-    let folder = folder();
-    let server = Server::start(folder.path(), &[]);
+    let dir = test_dir();
+    let server = Server::start(dir.path(), &[]);
     for headers in [
         "Origin: https://example.com\r\n",
         "Origin: null\r\n",
@@ -178,9 +179,9 @@ fn the_api_refuses_web_pages_and_misplaced_arguments() {
 #[cfg(unix)]
 #[test]
 fn a_command_gets_its_sites_addresses_and_its_failure_fails_the_session() {
-    let folder = folder();
+    let dir = test_dir();
     let script = r#"test "$KAFKA_BOOTSTRAP_SERVERS" = "$KAFKA_BOOTSTRAP_SERVERS_FRANKFURT" && echo "$FAULTLINE_API""#;
-    let run = |site, gate| sim(folder.path(), &["serve", "--site", site, "--fail-on", gate, "--", "sh", "-c", script]);
+    let run = |site, gate| sim(dir.path(), &["serve", "--site", site, "--fail-on", gate, "--", "sh", "-c", script]);
     let passed = run("frankfurt", "fail");
     assert!(passed.status.success() && text(&passed).starts_with("http://127.0.0.1:"), "{}", errors(&passed));
     assert!(text(&passed).contains("DEGRADED  no client connected"));
@@ -191,7 +192,7 @@ fn a_command_gets_its_sites_addresses_and_its_failure_fails_the_session() {
 
 #[test]
 fn bad_arguments_are_refused_before_anything_is_served() {
-    let folder = folder();
+    let dir = test_dir();
     let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let port = taken.local_addr().unwrap().port().to_string();
     let table: [(&[&str], &str); 6] = [
@@ -203,7 +204,7 @@ fn bad_arguments_are_refused_before_anything_is_served() {
         (&["--", "./no-such-program"], "cannot start ./no-such-program"),
     ];
     for (flags, expected) in table {
-        let refused = sim(folder.path(), &[&["serve"], flags].concat());
+        let refused = sim(dir.path(), &[&["serve"], flags].concat());
         assert!(refused.status.code() == Some(2) && errors(&refused).contains(expected), "{}", errors(&refused));
     }
 }

@@ -3,11 +3,11 @@
 use clap::CommandFactory;
 use sim::cli::args::Cli;
 
-use crate::common::{all_output, assert_contains, folder, sim, sim_line, text, write};
+use crate::common::{all_output, assert_contains, sim, sim_line, test_dir, text, write};
 
 /// Runs a command line whose words contain no spaces. Returns the exit status, and stdout followed by stderr.
 pub(super) fn typed(line: &str) -> (Option<i32>, String) {
-    let output = sim_line(folder().path(), line);
+    let output = sim_line(test_dir().path(), line);
     (output.status.code(), all_output(&output))
 }
 
@@ -52,7 +52,7 @@ fn every_command_that_takes_a_scenario_applies_set() {
 
 #[test]
 fn set_applies_to_imported_files() {
-    let imported = sim(folder().path(), &["import", FILES, "--set", "min.insync.replicas=2"]);
+    let imported = sim(test_dir().path(), &["import", FILES, "--set", "min.insync.replicas=2"]);
     assert_contains(&text(&imported), &["# changed: min.insync.replicas=2 (was 3)", "min.insync.replicas: 2"]);
 }
 
@@ -71,9 +71,9 @@ fn import_flags_also_change_a_scenario() {
 
 #[test]
 fn an_experiment_takes_variables_and_settings() {
-    let folder = folder();
-    write(folder.path(), "drill.sh", "tc qdisc add dev eth0 root netem delay $rate\nsleep 5\n");
-    let imported = sim(folder.path(), &["import", "drill.sh", "--set", "rate=70ms", "--set", "producer.acks=1"]);
+    let dir = test_dir();
+    write(dir.path(), "drill.sh", "tc qdisc add dev eth0 root netem delay $rate\nsleep 5\n");
+    let imported = sim(dir.path(), &["import", "drill.sh", "--set", "rate=70ms", "--set", "producer.acks=1"]);
     assert_contains(&all_output(&imported), &["delay: 70ms", "acks: 1", "records_per_second: 200"]);
 }
 

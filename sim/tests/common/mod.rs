@@ -5,7 +5,7 @@ use std::io::Write;
 use std::path::Path;
 use std::process::{Command, Output};
 
-pub(crate) fn folder() -> tempfile::TempDir {
+pub(crate) fn test_dir() -> tempfile::TempDir {
     tempfile::tempdir().expect("a temporary directory can be created")
 }
 

@@ -174,10 +174,10 @@ fn old_shards_merge_and_resume() {
 /// The same command resumes a campaign from its directory, and runs only the missing seeds.
 #[test]
 fn an_old_campaign_resumes() {
-    let folder = temp_dir_with(&["tiny.yaml"]);
+    let dir = temp_dir_with(&["tiny.yaml"]);
     let write =
-        |name: &str, text: String| std::fs::write(folder.path().join(name), text).expect("the file can be written");
-    std::fs::create_dir(folder.path().join("out")).expect("a directory can be created");
+        |name: &str, text: String| std::fs::write(dir.path().join(name), text).expect("the file can be written");
+    std::fs::create_dir(dir.path().join("out")).expect("a directory can be created");
     let scenario = include_str!("data/tiny.yaml").replace("description: \"", "description: \"Since reworded. ");
     let campaign = json!({
         "build": "faultline 0.1.0", "name": "tiny", "scenario": scenario, "profile": "wan",
@@ -197,7 +197,7 @@ fn an_old_campaign_resumes() {
     write("out/campaign.json", campaign.to_string());
     write("out/results.jsonl", result(0, serde_json::Value::Null) + &result(1, failure));
     let typed = "fuzz --scenario tiny.yaml --keep-configuration --profile wan --seeds 0..3 --out out";
-    let (status, printed) = run(folder.path(), &typed.split(' ').collect::<Vec<_>>());
+    let (status, printed) = run(dir.path(), &typed.split(' ').collect::<Vec<_>>());
     assert_eq!(status, Some(1), "stored failures count: {printed}");
     for part in ["out was started by build faultline 0.1.0", "1 run now", "a record of 0.1.0"] {
         assert!(printed.contains(part), "`{part}` is missing in:\n{printed}");

@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::process::Stdio;
 
-use super::{folder, missing, run, sim, temp_dir_with};
+use super::{missing, run, sim, temp_dir_with, test_dir};
 
 /// Flags of `sim run`.
 const RUN: &str = "--seed --start-up-seed --format text json --quiet -q --check-determinism --record";
@@ -32,7 +32,7 @@ fn every_command_has_the_flags_it_had() {
     ];
     for (command, words) in table {
         let args: Vec<&str> = command.split_whitespace().chain(["--help"]).collect();
-        let (status, help) = run(folder().path(), &args);
+        let (status, help) = run(test_dir().path(), &args);
         assert_eq!(status, Some(0), "{command}: {help}");
         let words = words.iter().flat_map(|words| words.split(' '));
         assert_eq!(missing(words, &help), [""; 0], "`sim {command} --help` lacks these:\n{help}");
@@ -53,17 +53,17 @@ fn hidden_commands_and_flags_are_still_accepted() {
         "--format json -q --record run.flt --help",
         "--duration 1s --topics 1 --partitions 1 --rate 1 --known-breach I-ORDER --help",
     ] {
-        let (status, help) = run(folder().path(), &typed.split(' ').collect::<Vec<_>>());
+        let (status, help) = run(test_dir().path(), &typed.split(' ').collect::<Vec<_>>());
         assert_eq!(status, Some(0), "{typed}: {help}");
     }
 }
 
 #[test]
 fn each_command_of_step_is_understood() {
-    let folder = temp_dir_with(&["tiny.yaml"]);
-    let (status, printed) = run(folder.path(), &["run", "tiny.yaml", "--record", "tiny.flt", "-q"]);
+    let dir = temp_dir_with(&["tiny.yaml"]);
+    let (status, printed) = run(dir.path(), &["run", "tiny.yaml", "--record", "tiny.flt", "-q"]);
     assert_eq!(status, Some(0), "{printed}");
-    let mut step = sim(folder.path(), &["replay", "tiny.flt", "--step"]);
+    let mut step = sim(dir.path(), &["replay", "tiny.flt", "--step"]);
     let mut step =
         step.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the binary runs");
     let typed = b"n\nn 9\nb\nb 2\no\np\n+100ms\n-1s\n@3s\n/leader\n?up\ns\nstate\na\nh\nhelp\n\nquit\n";

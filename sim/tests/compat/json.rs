@@ -7,8 +7,8 @@ use serde_json::Value;
 use super::{sim, temp_dir_with};
 
 /// Runs a command and returns its JSON lines.
-fn lines(folder: &Path, typed: &str) -> Vec<Value> {
-    let output = sim(folder, &typed.split(' ').collect::<Vec<_>>()).output().expect("the binary runs");
+fn lines(dir: &Path, typed: &str) -> Vec<Value> {
+    let output = sim(dir, &typed.split(' ').collect::<Vec<_>>()).output().expect("the binary runs");
     let text = String::from_utf8(output.stdout).expect("JSON is UTF-8");
     text.lines().map(|line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{error}: {line}"))).collect()
 }
@@ -27,8 +27,8 @@ fn first<'a>(lines: &'a [Value], of: &str) -> &'a Value {
 
 #[test]
 fn a_run_has_its_lines_and_fields() {
-    let folder = temp_dir_with(&["lossy.yaml"]);
-    let run = lines(folder.path(), "run lossy.yaml --seed 1 --format json");
+    let dir = temp_dir_with(&["lossy.yaml"]);
+    let run = lines(dir.path(), "run lossy.yaml --seed 1 --format json");
     let fields = [
         ("run", "format observations build scenario seed start_up_seed warm_up_ns faults_end_ns"),
         ("run", "processes/0/id processes/0/name processes/0/host processes/0/site"),
@@ -45,15 +45,15 @@ fn a_run_has_its_lines_and_fields() {
     let end = first(&run, "end");
     assert_eq!((&end["exit"], &end["replay"]), (&1.into(), &"lossy-1.flt".into()));
     assert!(run.iter().any(|line| line["type"] == "expectation" && line["met"] == false));
-    let broken = lines(folder.path(), "run no-min-isr --format json --no-observations");
+    let broken = lines(dir.path(), "run no-min-isr --format json --no-observations");
     let invariant = broken.iter().find(|line| line["outcome"] == "broken").expect("an invariant is violated");
     assert_has_fields(invariant, "law judged permitted at what state");
 }
 
 #[test]
 fn replay_odds_and_shrink_have_their_fields() {
-    let folder = temp_dir_with(&["lossy.yaml", "tiny.yaml"]);
-    let ask = |typed: &str| lines(folder.path(), typed);
+    let dir = temp_dir_with(&["lossy.yaml", "tiny.yaml"]);
+    let ask = |typed: &str| lines(dir.path(), typed);
     ask("run lossy.yaml --seed 1 -q --record lossy.flt --format json");
     let replay = ask("replay lossy.flt --format json");
     assert_has_fields(first(&replay, "replay"), "same checkpoints fingerprint violation");
@@ -73,10 +73,10 @@ fn replay_odds_and_shrink_have_their_fields() {
 
 #[test]
 fn a_measured_case_has_its_fields() {
-    let folder = temp_dir_with(&[]);
+    let dir = temp_dir_with(&[]);
     let measured = include_str!("../../data/zookeeper-3.8.0.jsonl").lines().next().expect("there are measured runs");
-    std::fs::write(folder.path().join("measured.jsonl"), measured).expect("a file can be written");
-    let checked = lines(folder.path(), "fidelity --data measured.jsonl --seeds 2 --format json");
+    std::fs::write(dir.path().join("measured.jsonl"), measured).expect("a file can be written");
+    let checked = lines(dir.path(), "fidelity --data measured.jsonl --seeds 2 --format json");
     let case = checked.iter().find(|line| line.get("case").is_some()).expect("the case is reported");
     assert_has_fields(
         case,
@@ -88,11 +88,11 @@ fn a_measured_case_has_its_fields() {
 
 #[test]
 fn a_campaign_has_its_summary_and_files() {
-    let folder = temp_dir_with(&[]);
+    let dir = temp_dir_with(&[]);
     let wanted = "--seeds 0..2 --defect no-min-isr --duration 5s --jobs 1 --out out --json f.json --junit f.xml";
-    let campaign = sim(folder.path(), &[&["fuzz"], &*wanted.split(' ').collect::<Vec<_>>()].concat()).output();
+    let campaign = sim(dir.path(), &[&["fuzz"], &*wanted.split(' ').collect::<Vec<_>>()].concat()).output();
     assert_eq!(campaign.expect("the binary runs").status.code(), Some(1), "one of the seeds violates the invariant");
-    let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap_or_else(|e| panic!("{name}: {e}"));
+    let read = |name: &str| std::fs::read_to_string(dir.path().join(name)).unwrap_or_else(|e| panic!("{name}: {e}"));
     let summary: Value = serde_json::from_str(&read("f.json")).expect("it is JSON");
     assert_has_fields(
         &summary,
@@ -107,5 +107,5 @@ fn a_campaign_has_its_summary_and_files() {
     assert!(read("f.xml").contains("<testsuite"));
     assert!(!read("out/results.jsonl").is_empty());
     let replay = group["replay"].as_str().expect("a failure has a replay file");
-    assert!(folder.path().join("out").join(replay).is_file(), "{replay}");
+    assert!(dir.path().join("out").join(replay).is_file(), "{replay}");
 }

@@ -15,28 +15,28 @@ mod words;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-/// Returns a `sim` command that runs in `folder`.
-fn sim(folder: &Path, args: &[&str]) -> Command {
+/// Returns a `sim` command that runs in `dir`.
+fn sim(dir: &Path, args: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_sim"));
-    command.current_dir(folder).env_remove("GITHUB_ACTIONS").args(args);
+    command.current_dir(dir).env_remove("GITHUB_ACTIONS").args(args);
     command
 }
 
 /// Runs `sim`, and returns its exit status and everything that it printed.
-fn run(folder: &Path, args: &[&str]) -> (Option<i32>, String) {
-    let output = sim(folder, args).output().expect("the binary runs");
+fn run(dir: &Path, args: &[&str]) -> (Option<i32>, String) {
+    let output = sim(dir, args).output().expect("the binary runs");
     (output.status.code(), text(&output))
 }
 
-fn folder() -> tempfile::TempDir {
+fn test_dir() -> tempfile::TempDir {
     tempfile::tempdir().expect("a temporary directory can be created")
 }
 
 /// Returns a temporary directory with copies of the named data files.
 fn temp_dir_with(names: &[&str]) -> tempfile::TempDir {
-    let folder = folder();
-    names.iter().for_each(|name| copy(name, folder.path()));
-    folder
+    let dir = test_dir();
+    names.iter().for_each(|name| copy(name, dir.path()));
+    dir
 }
 
 /// Returns the path of a data file.
@@ -44,9 +44,9 @@ fn data(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/compat/data").join(name)
 }
 
-/// Copies a data file into `folder`.
-fn copy(name: &str, folder: &Path) {
-    std::fs::copy(data(name), folder.join(name)).expect("a file can be copied");
+/// Copies a data file into `dir`.
+fn copy(name: &str, dir: &Path) {
+    std::fs::copy(data(name), dir.join(name)).expect("a file can be copied");
 }
 
 fn text(output: &Output) -> String {

@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 use flate2::read::GzDecoder;
 use serde_json::Value;
 
-use super::{data, folder, run};
+use super::{data, run, test_dir};
 
 pub(super) struct Directory(tempfile::TempDir);
 
 impl Directory {
     /// Copies the data directory `name`, and unpacks its compressed files.
     pub(super) fn of(name: &str) -> Self {
-        let directory = folder();
+        let directory = test_dir();
         copy_all(&data(name), directory.path());
         Self(directory)
     }

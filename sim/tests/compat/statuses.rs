@@ -4,7 +4,7 @@ use super::{run, temp_dir_with};
 
 #[test]
 fn every_command_keeps_its_exit_status() {
-    let folder = temp_dir_with(&["tiny.yaml", "lossy.yaml"]);
+    let dir = temp_dir_with(&["tiny.yaml", "lossy.yaml"]);
     // The order matters: some commands read the files of earlier ones.
     let table: &[(&str, i32, &str)] = &[
         ("--version", 0, "sim "),
@@ -34,7 +34,7 @@ fn every_command_keeps_its_exit_status() {
         ("scenarios check lossy-1.flt", 2, "lossy-1.flt"),
     ];
     for (typed, expected, part) in table {
-        let (status, printed) = run(folder.path(), &typed.split(' ').collect::<Vec<_>>());
+        let (status, printed) = run(dir.path(), &typed.split(' ').collect::<Vec<_>>());
         assert_eq!(status, Some(*expected), "sim {typed}\n{printed}");
         assert!(printed.contains(part), "sim {typed}: `{part}` is missing in:\n{printed}");
     }
@@ -47,11 +47,11 @@ fn a_campaign_ended_by_a_signal_exits_with_128_plus_the_signal() {
     use std::process::Stdio;
 
     for (signal, status) in [("-INT", 130), ("-TERM", 143)] {
-        let folder = temp_dir_with(&[]);
+        let dir = temp_dir_with(&[]);
         let args = ["fuzz", "--for", "10m", "--jobs", "1", "--duration", "1s", "--out", "out"];
-        let mut campaign = super::sim(folder.path(), &args);
+        let mut campaign = super::sim(dir.path(), &args);
         let mut campaign = campaign.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the binary runs");
-        let results = folder.path().join("out/results.jsonl");
+        let results = dir.path().join("out/results.jsonl");
         while std::fs::metadata(&results).map_or(0, |file| file.len()) == 0 {
             assert!(
                 campaign.try_wait().expect("the status can be polled").is_none(),
@@ -78,15 +78,15 @@ fn an_interrupted_command_prints_its_partial_results() {
     use std::io::{BufRead, BufReader, Read};
     use std::process::Stdio;
 
-    let folder = temp_dir_with(&["lossy.yaml"]);
-    run(folder.path(), &["run", "lossy.yaml", "--seed", "1", "-q"]);
+    let dir = temp_dir_with(&["lossy.yaml"]);
+    run(dir.path(), &["run", "lossy.yaml", "--seed", "1", "-q"]);
     for (typed, part) in [
         ("odds lossy-1.flt --futures 100000", "Failure probability"),
         ("fidelity --seeds 10000", "findings"),
         ("defects verify --seeds 100000", "off: violated"),
         ("defects hunt no-min-isr --at-least 10000", "no-min-isr"),
     ] {
-        let mut work = super::sim(folder.path(), &typed.split(' ').collect::<Vec<_>>());
+        let mut work = super::sim(dir.path(), &typed.split(' ').collect::<Vec<_>>());
         let mut work = work.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the binary runs");
         let mut printed = String::new();
         let mut out = BufReader::new(work.stdout.take().expect("it is piped"));

@@ -4,8 +4,8 @@ use super::{data, missing, run, temp_dir_with};
 
 #[test]
 fn each_word_and_option_of_a_scenario_file_is_understood() {
-    let folder = temp_dir_with(&["words.yaml", "options.yaml"]);
-    let (status, printed) = run(folder.path(), &["scenarios", "check", "words.yaml", "options.yaml"]);
+    let dir = temp_dir_with(&["words.yaml", "options.yaml"]);
+    let (status, printed) = run(dir.path(), &["scenarios", "check", "words.yaml", "options.yaml"]);
     assert_eq!(status, Some(0), "{printed}");
 }
 
@@ -22,11 +22,11 @@ fn every_name_is_still_there() {
 /// Users start their own files with `sim scenarios show X > mine.yaml`.
 #[test]
 fn a_printed_scenario_can_be_parsed_again() {
-    let folder = temp_dir_with(&[]);
-    let (status, shown) = run(folder.path(), &["scenarios", "show", "stretch-cluster"]);
+    let dir = temp_dir_with(&[]);
+    let (status, shown) = run(dir.path(), &["scenarios", "show", "stretch-cluster"]);
     assert_eq!(status, Some(0), "{shown}");
     assert!(shown.starts_with("name: stretch-cluster\n"), "{shown}");
-    std::fs::write(folder.path().join("mine.yaml"), shown).expect("a file can be written");
-    let (status, printed) = run(folder.path(), &["scenarios", "check", "mine.yaml"]);
+    std::fs::write(dir.path().join("mine.yaml"), shown).expect("a file can be written");
+    let (status, printed) = run(dir.path(), &["scenarios", "check", "mine.yaml"]);
     assert_eq!(status, Some(0), "{printed}");
 }

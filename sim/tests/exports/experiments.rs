@@ -53,7 +53,8 @@ fn each_lookup_of_the_leader_is_a_victim_of_its_own() {
 
 #[test]
 fn labels_of_a_strimzi_cluster_select_its_controllers_too() {
-    let (controllers, brokers) = (["controller3", "controller4", "controller5"], ["broker0", "broker1", "broker2"]);
+    let controllers = ["controller3", "controller4", "controller5"];
+    let brokers = ["broker0", "broker1", "broker2"];
     let all = [controllers, brokers].concat();
     let text = include_str!("../data/experiments/strimzi-cluster-label.yaml");
     for text in [text, include_str!("../data/experiments/selector-covers-controllers.yaml")] {

@@ -158,7 +158,8 @@ fn names_and_paths_stay_text_in_every_format() {
         "at: 0s, for: 1s, fault: pause, process: broker1",
         "at: 0s, for: 1s, fault: fill-disk, host: a",
     ]);
-    let (name, path) = (format!("a={evil}"), format!("/{evil}"));
+    let name = format!("a={evil}");
+    let path = format!("/{evil}");
     let flags = ["--name", &name, "--data-dir", &path, "--namespace", evil, "--allow-missing"];
     for tool in ["shell", "chaosblade", "pumba", "toxiproxy"] {
         let (_, calls) = calls(&directory, &export(&directory, tool, &flags).out, "");

@@ -185,7 +185,8 @@ fn an_interrupted_script_leaves_every_host_as_it_found_it() {
     let signals = if resets_signals { ["INT", "TERM", "HUP", "KILL"] } else { ["TERM", "TERM", "TERM", "KILL"] };
     for seed in 0..12_u64 {
         let step = 1 + ((seed + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 33) % STEPS;
-        let (signal, group) = (signals[seed as usize % 4], if seed % 8 < 3 { "-" } else { "" });
+        let signal = signals[seed as usize % 4];
+        let group = if seed % 8 < 3 { "-" } else { "" };
         let case = format!("seed {seed}: SIG{signal} to {group}PID after step {step}");
         let mut command = lab.command("env");
         command.args(resets_signals.then_some("--default-signal")).args(["sh", "x.sh"]);

@@ -16,7 +16,7 @@ use std::path::Path;
 use models::kafka::config::BrokerConfig;
 use scenarios::Scenario;
 
-use crate::common::{assert_exit, errors, folder, write};
+use crate::common::{assert_exit, errors, test_dir, write};
 
 /// The output of a successful import.
 struct Import {
@@ -64,7 +64,7 @@ fn import_in(directory: &Path, args: &[&str]) -> Result<Import, String> {
 
 /// Writes `files` into a new directory and runs `sim import ARGS` there.
 fn try_import(files: &[(&str, &str)], args: &[&str]) -> Result<Import, String> {
-    let directory = folder();
+    let directory = test_dir();
     for (name, text) in files {
         write(directory.path(), name, text);
     }

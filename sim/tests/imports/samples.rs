@@ -142,7 +142,9 @@ fn rust_log_adds_diagnostics_on_stderr_only() {
         assert!(output.status.success(), "{output:?}");
         (output.stdout, String::from_utf8(output.stderr).unwrap())
     };
-    let ((plain, quiet), (logged, log), (_, warning)) = (import(""), import("debug"), import("a=b=c"));
+    let (plain, quiet) = import("");
+    let (logged, log) = import("debug");
+    let (_, warning) = import("a=b=c");
     assert_eq!(plain, logged);
     assert!(!quiet.contains("DEBUG"), "{quiet}");
     assert!(log.contains("read a file path=kafka.yaml") && log.contains("importing files"), "{log}");

@@ -24,7 +24,8 @@ fn stateful_set(metadata: &str, replicas: u8, roles: &str, first: u8, voters: &s
 
 /// Returns the same deployment in each supported format: three combined nodes whose pods have the fields in `pod`.
 fn in_each_format(pod: &str) -> [String; 5] {
-    let (kafka, pool) = ("version: 3.9.0", "replicas: 3, roles: [broker, controller]");
+    let kafka = "version: 3.9.0";
+    let pool = "replicas: 3, roles: [broker, controller]";
     let template = format!("template: {{pod: {{{pod}}}}}");
     [
         strimzi("Kafka", SHOP, &format!("kafka: {{{kafka}}}"))
@@ -220,7 +221,8 @@ fn names_of_voters_place_them() {
         ([("k1", "rack-1"), ("k2", "rack-2")], ["zk-1", "zk-2", "zk-3"], in_order),
     ] {
         let broker = |id: usize| {
-            let ((host, rack), connect) = (brokers[id], servers.join(","));
+            let (host, rack) = brokers[id];
+            let connect = servers.join(",");
             format!(
                 "broker.id={id}\nbroker.rack={rack}\nlisteners=PLAINTEXT://{host}:9092\nzookeeper.connect={connect}\n"
             )

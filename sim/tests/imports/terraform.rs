@@ -46,7 +46,7 @@ fn server_properties_are_read_in_each_form_with_their_lines() {
 }
 
 #[test]
-fn what_cannot_be_evaluated_is_reported() {
+fn expressions_that_cannot_be_evaluated_are_reported() {
     for (text, expected) in [
         (
             configured("templatefile(\"a\", {})", ""),

@@ -1,7 +1,7 @@
 //! Real topics and reassignment plans on the command line.
 
 use super::{import, sim, try_import};
-use crate::common::{folder, write};
+use crate::common::{test_dir, write};
 
 const LISTING: &str = include_str!("../data/imports/topic-listing/topics.txt");
 
@@ -20,7 +20,7 @@ fn topics_without_a_cluster_get_that_of_a_scenario() {
 
 #[test]
 fn a_runbook_keeps_its_steps_under_a_cut_and_on_real_hosts() {
-    let directory = folder();
+    let directory = test_dir();
     let plan = r#"{"version":1,"partitions":[{"topic":"topic-0","partition":0,"replicas":[3,2,1]}]}"#;
     let runbook = "base: three-zones\nworkload: {topics: 1, partitions: 1, records_per_second: 5}\n\
                    schedule: {steps: [{at: 1s, step: reassign, plan: plan.json}]}";

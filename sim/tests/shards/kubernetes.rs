@@ -6,7 +6,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use super::{SMALL, sim};
-use crate::common::{folder, write};
+use crate::common::{test_dir, write};
 
 /// Returns the ConfigMap and the Job.
 fn manifest(directory: &Path, line: &str) -> [Value; 2] {
@@ -24,11 +24,12 @@ fn write_scenario(directory: &Path, description: &str) {
 
 #[test]
 fn the_job_is_indexed_restricted_and_has_the_requested_resources() {
-    let directory = folder();
+    let directory = test_dir();
     let flags = "--shards 200 --parallelism 50 -n ci --cpu 1500m --memory 1Gi --node-selector pool=spot --out out";
     let [config_map, job] = manifest(directory.path(), &format!("fuzz --seeds 0..1000000 {flags}"));
     assert!(!directory.path().join("out").exists());
-    let (pod, resources) = ("/spec/template/spec", json!({"cpu": "1500m", "memory": "1024Mi"}));
+    let pod = "/spec/template/spec";
+    let resources = json!({"cpu": "1500m", "memory": "1024Mi"});
     let expected = [
         ("/metadata/namespace".to_owned(), json!("ci")),
         ("/spec/completionMode".to_owned(), json!("Indexed")),
@@ -48,7 +49,7 @@ fn the_job_is_indexed_restricted_and_has_the_requested_resources() {
 
 #[test]
 fn the_name_of_the_job_follows_from_the_campaign() {
-    let directory = folder();
+    let directory = test_dir();
     let name = |line: &str| manifest(directory.path(), line)[1]["metadata"]["name"].clone();
     assert_eq!(name("fuzz"), name("fuzz --parallelism 3 --shards 2 --out elsewhere"));
     for other in ["fuzz --seeds 1..100", "fuzz --rate 7", "fuzz --max-lost 0", "fuzz --job-prefix ci", "survey"] {
@@ -58,7 +59,7 @@ fn the_name_of_the_job_follows_from_the_campaign() {
 
 #[test]
 fn a_pod_runs_its_shard_from_the_config_map_alone() {
-    let directory = folder();
+    let directory = test_dir();
     let text = "$(HOME) \"quoted\" --- kind: Secret";
     write_scenario(directory.path(), text);
     let campaign = format!("fuzz --scenario mine.yaml --topics 1 --seeds 7..10 {SMALL} --shards 2");
@@ -85,7 +86,7 @@ fn a_pod_runs_its_shard_from_the_config_map_alone() {
 
 #[test]
 fn campaigns_that_a_job_cannot_run_are_refused() {
-    let directory = folder();
+    let directory = test_dir();
     write_scenario(directory.path(), &"x".repeat(1 << 20));
     let table = [
         ("fuzz --for 1m", "--for cannot be used with --kubernetes"),

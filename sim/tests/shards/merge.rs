@@ -7,7 +7,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::{Ran, SMALL, sim};
-use crate::common::folder;
+use crate::common::test_dir;
 
 const OUTPUTS: &str = "--out out --junit junit.xml --json summary.json --annotate github";
 const FAILING: &str = "fuzz --seeds 3..30 --defect no-min-isr --profile disk";
@@ -40,7 +40,7 @@ fn outputs(directory: &Path, ran: &Ran) -> BTreeMap<String, String> {
 /// Returns the outputs.
 #[track_caller]
 fn assert_merges_like(sharded: &str, flags: &str, single: &str) -> BTreeMap<String, String> {
-    let (one, many) = (folder(), folder());
+    let (one, many) = (test_dir(), test_dir());
     let expected = outputs(one.path(), &sim(one.path(), &format!("{single} {SMALL} {OUTPUTS}")).exits_with(1));
     for shard in 1..=3 {
         sim(many.path(), &format!("{sharded} {SMALL} --shard {shard}/3 --out {shard}"));
@@ -74,13 +74,14 @@ fn a_merged_survey_keeps_the_gates_of_its_shards() {
 
 #[test]
 fn the_gates_of_a_merge_replace_those_of_the_shards() {
-    let (fuzz, gate) = ("fuzz --seeds 7..17", "--max-outage 1ms");
+    let fuzz = "fuzz --seeds 7..17";
+    let gate = "--max-outage 1ms";
     assert_merges_like(&format!("{fuzz} --max-lost 99999"), gate, &format!("{fuzz} {gate}"));
 }
 
 #[test]
 fn shards_without_seeds_or_without_an_end_are_complete() {
-    let directory = folder();
+    let directory = test_dir();
     let run = |line: &str| sim(directory.path(), &format!("{line} {SMALL}"));
     run("fuzz --seeds 7..9 --shard 1/3 --out a").exits_with(0);
     run("fuzz --seeds 7..9 --shard 2/3 --out b").exits_with(0);
@@ -108,7 +109,7 @@ fn edit(path: &Path, change: impl FnOnce(&str) -> String) {
 
 #[test]
 fn shards_that_do_not_belong_together_are_named_and_nothing_is_written() {
-    let directory = folder();
+    let directory = test_dir();
     let at = |name: &str| directory.path().join(name);
     let shard = |flags: &str| sim(directory.path(), &format!("fuzz --seeds 7..17 {SMALL} {flags}")).exits_with(0);
     let refused = |shards: &str, expected: &str| {
@@ -150,7 +151,7 @@ fn shards_that_do_not_belong_together_are_named_and_nothing_is_written() {
 
 #[test]
 fn a_missing_replay_file_is_named() {
-    let directory = folder();
+    let directory = test_dir();
     sim(directory.path(), &format!("{FAILING} {SMALL} --out a")).exits_with(1);
     fs::remove_dir_all(directory.path().join("a/failures")).unwrap();
     sim(directory.path(), "merge a --out out").assert_refused(".flt is missing");

@@ -61,7 +61,8 @@ impl Servers<'_> {
     ) -> Result<String> {
         let host = self.scenario.topology.host_name(process.host);
         let is_secure = self.setup.secure;
-        let (mut roles, mut listeners) = (Vec::new(), Vec::new());
+        let mut roles = Vec::new();
+        let mut listeners = Vec::new();
         let mut text = format!("node.id={node}\ncontroller.listener.names=CONTROLLER\n");
         if kafka.broker(node).is_some() {
             roles.push("broker");
@@ -93,7 +94,8 @@ impl Servers<'_> {
     }
 
     pub(crate) fn mirror_properties(&self, index: usize) -> Result<String> {
-        let (scenario, mirror) = (self.scenario, &self.scenario.mirrors[index]);
+        let scenario = self.scenario;
+        let mirror = &self.scenario.mirrors[index];
         let name = |id: ClusterId| scenario.name_of_cluster(id).unwrap_or_default();
         let (from, to) = (name(mirror.from), name(mirror.to));
         let mut text = format!("clusters={from},{to}\n{from}->{to}.enabled=true\nplugin.discovery=service_load\n");

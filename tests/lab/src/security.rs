@@ -27,7 +27,8 @@ pub(crate) fn prepare(scenario: &Scenario) -> Result<()> {
     keytool("-exportcert -rfc -file lab.pem -keystore server.p12")?;
     keytool("-importcert -noprompt -file lab.pem -storetype PKCS12 -keystore trust.p12")?;
     keytool("-importcert -noprompt -file lab.pem -storetype JKS -keystore trust.jks")?;
-    let (broker, store) = (scenario.cluster.kafka.brokers.first().map(|it| it.host), work("trust.p12"));
+    let broker = scenario.cluster.kafka.brokers.first().map(|it| it.host);
+    let store = work("trust.p12");
     let properties = [
         format!("bootstrap.servers={}:9092", scenario.topology.host_name(broker.unwrap_or_default())),
         format!("security.protocol=SASL_SSL\nsasl.mechanism={MECHANISM}"),

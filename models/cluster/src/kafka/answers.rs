@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use faultline_types::id::ConnId;
 
 use super::protocol::{Frame, Origin, Response};
-use crate::world::{Ctx, Message};
+use crate::messages::{Ctx, Message};
 
 /// A request that has completed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -6,7 +6,7 @@
 
 use faultline_types::time::Span;
 
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The point of its period at which a timer starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

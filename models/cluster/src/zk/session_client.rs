@@ -16,7 +16,7 @@ use faultline_types::zk::ephemerals::EPHEMERALS;
 
 use super::client::{ClientCnxnSocket, ZkClientEvent, ZkClientSpec, ZkRequestId, ZooKeeper};
 use super::protocol::{CreateMode, Data, Op, OpResult, Path, ZkError};
-use crate::world::{Ctx, In, Message, Timer};
+use crate::messages::{Ctx, In, Message, Timer};
 pub use faultline_types::zk::ephemerals::is_ephemeral;
 
 /// The configuration of a session client.
@@ -262,7 +262,9 @@ impl Process for SessionClient {
     }
 
     fn crash(&mut self, _loss: Loss, _random: &mut Random) -> bool {
-        let (number, stopped, last) = (self.number, self.stopped, self.zk.handle());
+        let number = self.number;
+        let stopped = self.stopped;
+        let last = self.zk.handle();
         *self = Self::new(self.spec.clone());
         self.zk = handle(last + 1, &self.spec);
         (self.number, self.stopped) = (number, stopped);

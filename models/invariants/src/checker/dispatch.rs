@@ -43,7 +43,8 @@ impl InvariantChecker {
                 self.transactions.on_send(process, *value);
                 if let Some(partition) = partition {
                     self.produce.on_send(process, partition, at);
-                    let (sender, one_in_flight) = ((process, observed.incarnation), *max_in_flight == 1);
+                    let sender = (process, observed.incarnation);
+                    let one_in_flight = *max_in_flight == 1;
                     let sent = Sent { at, sender, idempotent: *idempotent, one_in_flight };
                     self.records[partition].on_send(*value, sent);
                 }
@@ -69,7 +70,7 @@ impl InvariantChecker {
             }
             Observation::SendUnknown { partition, value, .. } | Observation::SendFail { partition, value, .. } => {
                 let failed = matches!(observed.what, Observation::SendFail { .. });
-                if at >= self.seen.roster.facts.start {
+                if at >= self.seen.roster.config.start {
                     self.coverage.on_observation(&observed.what);
                 }
                 if let Some(partition) = self.incarnation_of(*partition, *value, None) {
@@ -140,7 +141,8 @@ impl InvariantChecker {
         }
         self.check_log.record_checks(Invariant::AbortedRead, values.len() as u64);
         self.check_log.record_checks(Invariant::Phantom, values.len() as u64);
-        let (group, views) = (self.groups.group_of(process), self.seen.views(at, process));
+        let group = self.groups.group_of(process);
+        let views = self.seen.views(at, process);
         self.transactions.on_poll(partition, read, group, views, &mut self.check_log);
         self.on_passed(at, process, partition, read, first);
     }
@@ -155,7 +157,8 @@ impl InvariantChecker {
         read: Read<'_>,
         first: Option<Value>,
     ) {
-        let (Read { base_offset, values, .. }, end) = (read, read.end());
+        let Read { base_offset, values, .. } = read;
+        let end = read.end();
         let views = self.seen.views(at, process);
         // Positions are tracked only in the latest incarnation, and only while it exists.
         if !views.store.is_live(partition) {
@@ -173,10 +176,10 @@ impl InvariantChecker {
             if first.is_some() {
                 self.consume_count.on_poll(base_offset, end, furthest);
             }
-            if let Some(first) = first.filter(|_| position.is_some() && at >= self.seen.roster.facts.start) {
+            if let Some(first) = first.filter(|_| position.is_some() && at >= self.seen.roster.config.start) {
                 self.realtime_lag.on_poll(first, at);
             }
-        } else if first.is_some() && at >= self.seen.roster.facts.start {
+        } else if first.is_some() && at >= self.seen.roster.config.start {
             // A group is late by the age of the first record that none of its members has read before.
             let unread = self.groups.read_to(process, partition).filter(|read_to| *read_to > 0);
             let new = unread.and_then(|unread| values.get(unread.saturating_sub(base_offset) as usize));
@@ -275,7 +278,7 @@ impl InvariantChecker {
     pub(super) fn on_zk_role(&mut self, server: usize, role: ZkRole, epoch: u32, at: Instant) {
         let led = self.zk_quorum.is_led();
         self.zk_quorum.on_role(server, role, epoch, at);
-        if at >= self.seen.roster.facts.start {
+        if at >= self.seen.roster.config.start {
             self.coverage.on_zk_leadership(led, self.zk_quorum.is_led());
         }
     }
@@ -328,7 +331,7 @@ impl InvariantChecker {
     }
 
     fn on_store_event(&mut self, event: &StoreEvent, at: Instant, process: ProcessId) {
-        if at >= self.seen.roster.facts.start {
+        if at >= self.seen.roster.config.start {
             self.coverage.on_store_event(event);
         }
         match event {
@@ -392,12 +395,12 @@ impl InvariantChecker {
         self.all_registered.on_change(broker, views);
         self.isr_members.on_registration(broker, views);
         self.operations.no_stray.on_registration(broker, at);
-        let calm = self.deadline.fault_free_since(&self.seen.roster.facts, at);
+        let calm = self.deadline.fault_free_since(&self.seen.roster.config, at);
         if let Some(calm) = calm.filter(|_| views.store.broker_epoch(broker).is_none()) {
             stability::on_unregistered(broker, calm, views, &mut self.check_log);
         }
         if views.store.broker_epoch(broker).is_some() {
-            for partition in 0..self.seen.roster.facts.partitions.len() {
+            for partition in 0..self.seen.roster.config.partitions.len() {
                 candidate_complete::check(partition, broker, views, &mut self.check_log);
                 self.unclean_exclusion.check(partition, broker, views, &mut self.check_log);
             }
@@ -408,7 +411,7 @@ impl InvariantChecker {
         let (at, process) = (observed.at, observed.process);
         if let Observation::ControllerReady { epoch } = observed.what {
             self.seen.store.on_failover_complete(epoch);
-            for partition in 0..self.seen.roster.facts.partitions.len() {
+            for partition in 0..self.seen.roster.config.partitions.len() {
                 let views = self.seen.views(at, process);
                 candidate_complete::check_all(partition, views, &mut self.check_log);
                 for broker in 0..self.seen.roster.brokers.len() {
@@ -480,7 +483,7 @@ impl InvariantChecker {
                 }
             }
             Observation::Down { lossy, cause } => {
-                if at >= self.seen.roster.facts.start {
+                if at >= self.seen.roster.config.start {
                     self.coverage.on_observation(&observed.what);
                 }
                 let broker = self.seen.roster.broker(process);
@@ -502,8 +505,8 @@ impl InvariantChecker {
                 self.count.on_active(process, false, at);
                 self.one_controller.on_active(process, false, self.seen.views(at, process));
                 if let Some(broker) = broker.filter(|_| *lossy) {
-                    self.seen.preconditions.on_lossy_down(broker, &self.seen.logs, &self.seen.store, at);
-                    self.unclean_exclusion.on_lossy_down(broker, self.seen.views(at, process));
+                    self.seen.preconditions.on_unflushed_loss(broker, &self.seen.logs, &self.seen.store, at);
+                    self.unclean_exclusion.on_unflushed_loss(broker, self.seen.views(at, process));
                 }
                 if let Some(server) = self.seen.roster.server(process) {
                     self.on_zk_down(server, cause, at, process);

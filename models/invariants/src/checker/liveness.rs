@@ -39,7 +39,7 @@ impl InvariantChecker {
     /// Returns the time at which unmet liveness conditions become violations: the start of the recovery phase plus the
     /// recovery bound (`Tq + B`). `None` before the recovery phase.
     pub fn deadline(&self) -> Option<Instant> {
-        self.deadline.deadline(&self.seen.roster.facts)
+        self.deadline.deadline(&self.seen.roster.config)
     }
 
     /// Returns the unmet liveness conditions, at most one per invariant. Omits invariants that the scenario lists as
@@ -54,7 +54,7 @@ impl InvariantChecker {
         let views = self.seen.views(now, OBSERVER);
         self.no_offline.look(views);
         self.fully_replicated.look(views);
-        let known = &self.seen.roster.facts.known_breaches;
+        let known = &self.seen.roster.config.known_breaches;
         let counts = |wait: &Unmet| !known.contains(&wait.law) && !self.check_log.is_unobservable(wait.law);
         unmet.into_iter().filter(counts).collect()
     }
@@ -74,9 +74,9 @@ impl InvariantChecker {
             check_log.record_checks(*invariant, 1);
             check_log.waited(*invariant, Span::ZERO);
         }
-        if self.has_kafka() && self.seen.roster.facts.acks == Acks::None {
+        if self.has_kafka() && self.seen.roster.config.acks == Acks::None {
             check_log.not_checked(Invariant::Produce, "writes with acks=0 are not acknowledged");
-        } else if self.has_kafka() && self.seen.roster.facts.produce_interval.is_none() {
+        } else if self.has_kafka() && self.seen.roster.config.produce_interval.is_none() {
             check_log.not_checked(Invariant::Produce, "the scenario has no producers");
         } else if self.seen.roster.are_all_lost(ProcessKind::Producer) {
             check_log.not_checked(Invariant::Produce, "no producer survived the permanent faults");
@@ -87,7 +87,7 @@ impl InvariantChecker {
                 check_log.not_checked(invariant, "the run ended before the recovery deadline");
                 continue;
             }
-            let moment = |at| format::moment(at, self.seen.roster.facts.start);
+            let moment = |at| format::moment(at, self.seen.roster.config.start);
             let state = || format!("unmet since {}, last fault ended at {}", moment(since), moment(quiet));
             let views = self.seen.views(now, OBSERVER);
             // A lost marker leaves its transaction hanging, which stops `read_committed` consumers. A coordinator that
@@ -112,7 +112,7 @@ impl InvariantChecker {
         if !self.has_kafka() {
             return ensemble.into_iter().collect();
         }
-        let produce = (self.seen.roster.facts.acks != Acks::None).then(|| self.produce.oldest(views)).flatten();
+        let produce = (self.seen.roster.config.acks != Acks::None).then(|| self.produce.oldest(views)).flatten();
         let mut waits = vec![
             (Invariant::OneController, self.one_controller.oldest(views)),
             (Invariant::AllRegistered, self.all_registered.oldest(views)),
@@ -128,10 +128,10 @@ impl InvariantChecker {
             (Invariant::Produce, produce),
         ];
         waits.extend(ensemble);
-        if !self.seen.roster.facts.groups.is_empty() {
+        if !self.seen.roster.config.groups.is_empty() {
             waits.extend(self.groups.oldest(views));
         }
-        if self.seen.roster.facts.transactions.is_some() {
+        if self.seen.roster.config.transactions.is_some() {
             waits.push((Invariant::TxnResolved, self.transactions.oldest(self.deadline.quiet(), views)));
         }
         waits.extend(self.operation_waits(views));

@@ -113,19 +113,20 @@ mod zookeeper;
 
 impl InvariantChecker {
     /// Creates a checker for a deployment that has not started yet.
-    pub fn new(facts: CheckerConfig) -> Self {
-        let roster = Arc::new(Roster::new(facts));
-        let (brokers, servers) = (roster.brokers.len(), roster.servers.len());
-        let partitions = roster.facts.partitions.len();
-        let check_log = CheckLog::new(&roster.facts.known_breaches, roster.facts.sight);
+    pub fn new(config: CheckerConfig) -> Self {
+        let roster = Arc::new(Roster::new(config));
+        let brokers = roster.brokers.len();
+        let servers = roster.servers.len();
+        let partitions = roster.config.partitions.len();
+        let check_log = CheckLog::new(&roster.config.known_breaches, roster.config.sight);
         Self {
-            check_log: if roster.facts.has_real_clients { check_log.for_real_clients() } else { check_log },
+            check_log: if roster.config.has_real_clients { check_log.for_real_clients() } else { check_log },
             deadline: Deadline::default(),
-            count: ControllerCount::new(roster.facts.start),
+            count: ControllerCount::new(roster.config.start),
             coverage: Coverage::default(),
             records: records::of_all(&roster),
             offset_regress: OffsetRegress::new(partitions),
-            service: Service::new(&roster.facts),
+            service: Service::new(&roster.config),
             realtime_lag: RealtimeLag::default(),
             consume_count: ConsumeCount::default(),
             isr_members: IsrMembers::new(brokers, partitions),
@@ -196,7 +197,7 @@ impl InvariantChecker {
 
     /// Returns the description of the deployment.
     pub fn facts(&self) -> &CheckerConfig {
-        &self.seen.roster.facts
+        &self.seen.roster.config
     }
 
     #[cfg(test)]
@@ -221,7 +222,7 @@ impl InvariantChecker {
 
     /// Returns the run's service metrics up to `now`.
     pub fn service_levels(&self, now: Instant) -> ServiceLevels {
-        let (stale_read_max, stale_read_p99) = self.realtime_lag.figures();
+        let (stale_read_max, stale_read_p99) = self.realtime_lag.max_and_p99();
         self.service.levels(now, stale_read_max, stale_read_p99)
     }
 
@@ -247,7 +248,8 @@ impl InvariantChecker {
         check_log.set_waiver(self.waiver(now));
         let views = self.seen.views(now, OBSERVER);
         self.hw_in_log.clone().after_step(views, &mut check_log);
-        let (mut read_to_end, mut unreliable) = (false, None);
+        let mut read_to_end = false;
+        let mut unreliable = None;
         for (partition, records) in self.records.iter().enumerate() {
             send_order::finish(partition, records, views, &mut check_log);
             if views.store.is_live(partition) {

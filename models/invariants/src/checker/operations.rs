@@ -75,7 +75,7 @@ impl InvariantChecker {
             Observation::LogCreated { partition, topic_id } => self.on_log(observed, *partition, *topic_id, true),
             Observation::LogDeleted { partition, topic_id } => self.on_log(observed, *partition, *topic_id, false),
             Observation::BrokerAdded => {
-                let processes = &mut Arc::make_mut(&mut self.seen.roster).facts.processes;
+                let processes = &mut Arc::make_mut(&mut self.seen.roster).config.processes;
                 processes.get_mut(usize::from(process.0)).into_iter().for_each(|it| it.wanted = true);
                 self.assess_survivors(at);
             }
@@ -97,19 +97,20 @@ impl InvariantChecker {
         self.seen.settings.on_reconfigured(process, config);
         let Some(broker) = self.seen.roster.broker(process) else { return };
         let id = self.seen.roster.brokers[broker].0;
-        let facts = &mut Arc::make_mut(&mut self.seen.roster).facts;
-        facts.replica_lag = facts.replica_lag.max(Span::from_ms(config.replica_lag_time_max_ms.into()));
+        let checker_config = &mut Arc::make_mut(&mut self.seen.roster).config;
+        checker_config.replica_lag =
+            checker_config.replica_lag.max(Span::from_ms(config.replica_lag_time_max_ms.into()));
         if let Ok(release) = KafkaRelease::parse(version) {
-            facts.operations.caps_min_isr &= release.has_strict_min_isr();
-            facts.operations.fetches_by_name |= !release.has("3.1.0");
+            checker_config.operations.caps_min_isr &= release.has_strict_min_isr();
+            checker_config.operations.fetches_by_name |= !release.has("3.1.0");
         }
-        if facts.checks_broker_epochs() {
+        if checker_config.checks_broker_epochs() {
             return;
         }
-        facts.session_timeout = facts.session_timeout.max(config.zookeeper_session_timeout());
+        checker_config.session_timeout = checker_config.session_timeout.max(config.zookeeper_session_timeout());
         if let Some(protocol) = config.inter_broker_protocol_version {
-            facts.isr_writers.retain(|writer| *writer != id);
-            facts.isr_writers.extend((!protocol.has_alter_partition()).then_some(id));
+            checker_config.isr_writers.retain(|writer| *writer != id);
+            checker_config.isr_writers.extend((!protocol.has_alter_partition()).then_some(id));
         }
     }
 
@@ -137,7 +138,7 @@ impl InvariantChecker {
         if !has_lost_disk {
             return;
         }
-        for index in 0..self.seen.roster.facts.partitions.len() {
+        for index in 0..self.seen.roster.config.partitions.len() {
             let name = self.seen.roster.name(index);
             let partition = self.replica(process, name).map(|(_, partition)| partition);
             self.seen.holdings.set(broker, name, Holding { partition, exists: false });
@@ -148,7 +149,8 @@ impl InvariantChecker {
     pub(super) fn apply_settings(&mut self, at: Instant) {
         let mut of_topics = BTreeMap::new();
         for partition in self.seen.store.live_partitions().collect::<Vec<_>>() {
-            let (seen, topic) = (&self.seen, self.seen.roster.name(partition).topic);
+            let seen = &self.seen;
+            let topic = self.seen.roster.name(partition).topic;
             let resolve =
                 || (*seen.settings.min_isr(topic, seen).start(), seen.settings.may_elect_unclean(topic, seen));
             let (min_isr, is_unclean) = *of_topics.entry(topic).or_insert_with(resolve);
@@ -237,7 +239,7 @@ impl InvariantChecker {
         }
         let catch_up = throttle::catch_up_time(&self.produce, self.seen.views(now, OBSERVER));
         self.operations.is_throttled = catch_up.is_none();
-        let max_age = self.seen.roster.facts.operations.metadata_max_age;
+        let max_age = self.seen.roster.config.operations.metadata_max_age;
         let discovery = if self.operations.has_changed_topics { max_age } else { Span::ZERO };
         self.deadline.extend(now - quiet + catch_up.unwrap_or(Span::ZERO).max(discovery));
     }
@@ -296,12 +298,12 @@ impl InvariantChecker {
 
 /// Returns whether a change has left a partition with fewer replicas than some broker requires for `acks=all`.
 fn has_unreachable_min_isr(views: Views<'_>) -> bool {
-    let facts = &views.roster.facts;
+    let config = &views.roster.config;
     let is_unreachable = |partition: usize| {
         let min_isr = *views.settings.min_isr(views.roster.name(partition).topic, views.seen).end();
         let replicas = views.store.replica_count(partition) as u32;
-        let is_initial = (min_isr, replicas) == (facts.min_isr, facts.partitions[partition].replication_factor);
+        let is_initial = (min_isr, replicas) == (config.min_isr, config.partitions[partition].replication_factor);
         min_isr > replicas && (!is_initial || views.roster.is_added(partition))
     };
-    !facts.operations.caps_min_isr && views.store.live_partitions().any(is_unreachable)
+    !config.operations.caps_min_isr && views.store.live_partitions().any(is_unreachable)
 }

@@ -49,16 +49,17 @@ impl InvariantChecker {
     /// Returns the time by which the cluster must have noticed the last permanent fault. Invariants that pass before
     /// then do not show that the cluster has recovered.
     pub fn detection_deadline(&self) -> Instant {
-        self.deadline.detection(&self.seen.roster.facts)
+        self.deadline.detection(&self.seen.roster.config)
     }
 
     /// Returns whether further waiting is pointless: permanent faults or an operator's changes excuse every condition
     /// in `unmet`, and the surviving processes have had enough time to elect leaders and shrink ISRs.
     pub fn is_beyond_recovery(&self, now: Instant, unmet: &[Unmet]) -> bool {
-        if !self.deadline.is_failover_overdue(&self.seen.roster.facts, now) {
+        if !self.deadline.is_failover_overdue(&self.seen.roster.config, now) {
             return false;
         }
-        let (waiver, views) = (self.waiver(now), self.seen.views(now, OBSERVER));
+        let waiver = self.waiver(now);
+        let views = self.seen.views(now, OBSERVER);
         let is_waived = |invariant| waiver.is_some_and(|waiver| survivors::waives(waiver, invariant));
         unmet.iter().all(|wait| is_waived(wait.law) || self.excuse(wait.law, views).is_some())
     }
@@ -77,20 +78,20 @@ impl InvariantChecker {
     pub(super) fn assess_survivors(&mut self, now: Instant) {
         let Some(permanent) = &mut self.permanent else { return };
         let roster = &self.seen.roster;
-        let processes = (0..).map(ProcessId).zip(&roster.facts.processes);
+        let processes = (0..).map(ProcessId).zip(&roster.config.processes);
         let voters = processes.filter(|(_, process)| match process.kind {
             ProcessKind::ZooKeeper(_) => true,
             ProcessKind::Controller(node) => self.quorum.is_voter(node),
             _ => false,
         });
         let voters: Vec<ProcessId> = voters.map(|(id, _)| id).collect();
-        let assessment = permanent.survivors.assess(&roster.facts, &voters);
+        let assessment = permanent.survivors.assess(&roster.config, &voters);
         permanent.waiver = assessment.waiver;
         self.check_log.set_waiver(assessment.waiver);
         Arc::make_mut(&mut self.seen.roster).lost = assessment.lost;
         let views = self.seen.views(now, OBSERVER);
         self.one_controller.on_change(views);
-        for partition in 0..views.roster.facts.partitions.len() {
+        for partition in 0..views.roster.config.partitions.len() {
             self.isr_full.on_partition_state(partition, views);
         }
     }

@@ -21,7 +21,7 @@ impl InvariantChecker {
             self.quorum.on_forgotten(end);
             self.seen.store.rewind_to(end);
             self.check_log.on_forgotten(LostTransactions::Kafkas);
-            (0..self.seen.roster.facts.partitions.len())
+            (0..self.seen.roster.config.partitions.len())
                 .for_each(|partition| self.seen.preconditions.on_forgotten(partition));
         }
         self.quorum.observe(&observed.what, self.seen.views(at, process), &mut self.check_log);

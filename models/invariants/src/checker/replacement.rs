@@ -101,20 +101,21 @@ impl InvariantChecker {
     /// Lets the replacement `process` stand for its broker, and returns the broker's original process.
     fn hand_over(&mut self, process: ProcessId, at: Instant) -> ProcessId {
         let replacement = self.replacements.0.get_mut(&process).expect("the replacement has been announced");
-        let (old, incarnation) = (replacement.old, self.seen.processes.incarnation(replacement.old));
+        let old = replacement.old;
+        let incarnation = self.seen.processes.incarnation(replacement.old);
         (replacement.handed_over, replacement.is_contested) = (Some(incarnation), self.seen.processes.is_up(old));
         if replacement.is_contested {
             self.check_log.on_duplicate_broker();
         }
-        let facts = &mut Arc::make_mut(&mut self.seen.roster).facts;
+        let config = &mut Arc::make_mut(&mut self.seen.roster).config;
         let [old_index, new_index] = [old, process].map(|id| usize::from(id.0));
-        facts.processes[old_index].host = facts.processes[new_index].host;
-        if let Some(name) = facts.names.get(new_index).cloned() {
-            facts.names[old_index] = name;
+        config.processes[old_index].host = config.processes[new_index].host;
+        if let Some(name) = config.names.get(new_index).cloned() {
+            config.names[old_index] = name;
         }
         let report = |checker: &mut Self, what| checker.dispatch(&Observed { at, process: old, incarnation, what });
         report(self, Observation::Down { lossy: true, cause: DownCause::DiskLost });
-        for index in 0..self.seen.roster.facts.partitions.len() {
+        for index in 0..self.seen.roster.config.partitions.len() {
             let partition = self.seen.roster.name(index);
             let log = self.replica(old, partition).filter(|(_, held)| *held == index);
             if log.is_some_and(|(broker, _)| self.seen.logs.replica(broker, index).leo() > 0) {

@@ -58,7 +58,8 @@ impl InvariantChecker {
         let Observation::Append { base_offset, leader_epoch, values, producer, role, .. } = &observed.what else {
             return;
         };
-        let (base_offset, epoch) = (*base_offset, *leader_epoch);
+        let base_offset = *base_offset;
+        let epoch = *leader_epoch;
         if self.has_several_incarnations(partition) {
             let views = self.seen.views(observed.at, observed.process);
             if *role == ReplicaRole::Follower
@@ -77,7 +78,7 @@ impl InvariantChecker {
             let batch = Batch { base_offset, records: values.len() as u32, producer: *producer, at: observed.at };
             self.seen.epoch_logs.append(partition, epoch, batch, values);
         } else if let Some(appended) = self.seen.epoch_logs.appended_at(partition, epoch, base_offset)
-            && self.seen.roster.facts.sight.contains(Visibility::REPLICAS)
+            && self.seen.roster.config.sight.contains(Visibility::REPLICAS)
         {
             self.service.on_replicated(appended, observed.at);
         }
@@ -113,10 +114,10 @@ impl InvariantChecker {
             zombie_no_commit::on_report(partition, value, leader_epoch, views, &mut self.check_log);
         }
         let verdict = log_match::check(partition, broker, value, self.seen.views(at, process), &mut self.check_log);
-        if role != ReplicaRole::Leader || verdict == Verdict::Broken {
+        if role != ReplicaRole::Leader || verdict == Verdict::Violated {
             return;
         }
-        if verdict == Verdict::Permitted {
+        if verdict == Verdict::Allowed {
             self.rebase(broker, partition, leader_epoch);
         }
         let before = self.seen.logs.committed(partition).true_hw();
@@ -156,7 +157,7 @@ impl InvariantChecker {
 
     /// Handles an observation of a broker's role in a partition. The partition need not belong to the workload.
     pub(super) fn on_role(&mut self, partition: TopicPartition, observed: &Observed) {
-        if observed.at >= self.seen.roster.facts.start {
+        if observed.at >= self.seen.roster.config.start {
             self.coverage.on_observation(&observed.what);
         }
         if let Observation::LeaderBegin { leader_epoch, .. } = &observed.what {
@@ -260,7 +261,7 @@ impl InvariantChecker {
         if views.is_current(partition, epoch) && views.logs.counts(partition, epoch) {
             true_hw_monotonic::on_log_end(partition, broker, leo, ReplicaRole::Leader, views, &mut self.check_log);
         }
-        if views.roster.facts.sight.contains(Visibility::REPLICAS) {
+        if views.roster.config.sight.contains(Visibility::REPLICAS) {
             epoch_cache::on_leader_begin(partition, broker, epoch, leo, views, &mut self.check_log);
         }
         if gives_way {

@@ -149,7 +149,7 @@ impl InvariantChecker {
         let is_lost = |is_newer: bool| again || is_newer;
         let kafkas = is_lost(self.seen.store.is_newer_than(last.0));
         self.check_log.on_forgotten(if kafkas { LostTransactions::Kafkas } else { LostTransactions::Others });
-        for partition in 0..self.seen.roster.facts.partitions.len() {
+        for partition in 0..self.seen.roster.config.partitions.len() {
             if is_lost(self.seen.store.depends_on(partition, last.0)) {
                 self.seen.preconditions.on_forgotten(partition);
             }

@@ -23,7 +23,9 @@ impl ConsumeCount {
     pub(crate) fn finish(&self, check_log: &mut CheckLog) {
         check_log.record_checks(Invariant::ConsumeCount, self.read);
         let Self { read, again } = self;
-        check_log
-            .figure(Invariant::ConsumeCount, format!("records read: {read}; re-read by the same consumer: {again}"));
+        check_log.record_measurement(
+            Invariant::ConsumeCount,
+            format!("records read: {read}; re-read by the same consumer: {again}"),
+        );
     }
 }

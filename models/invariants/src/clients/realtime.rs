@@ -27,7 +27,8 @@ pub(crate) fn on_ack(partition: usize, value: Value, ack: Ack, views: Views<'_>,
         views.preconditions.acknowledged(partition, offset)
     };
     check_log.record_violation(Invariant::RealtimeOrder, permit, views.at, views.process, || {
-        let (name, floor) = (views.roster.name(partition), value.floor);
+        let name = views.roster.name(partition);
+        let floor = value.floor;
         let what = format!(
             "a record in {name} got offset {offset}, although offsets up to {floor} were acknowledged before it was \
              sent"
@@ -60,7 +61,7 @@ impl RealtimeLag {
     }
 
     /// Returns the maximum and the p99 lag, or zeros if there were no polls.
-    pub(crate) fn figures(&self) -> (Span, Span) {
+    pub(crate) fn max_and_p99(&self) -> (Span, Span) {
         let rank = self.polls - self.polls / 100;
         let mut seen = 0;
         let within = self.buckets.iter().position(|count| {
@@ -75,9 +76,11 @@ impl RealtimeLag {
     /// Adds the lag to the invariant's report.
     pub(crate) fn finish(&self, check_log: &mut CheckLog) {
         check_log.record_checks(Invariant::RealtimeLag, self.polls);
-        let (longest, most) = self.figures();
-        check_log
-            .figure(Invariant::RealtimeLag, format!("time from acknowledgement to read: max {longest}, p99 {most}"));
+        let (longest, most) = self.max_and_p99();
+        check_log.record_measurement(
+            Invariant::RealtimeLag,
+            format!("time from acknowledgement to read: max {longest}, p99 {most}"),
+        );
     }
 }
 
@@ -91,7 +94,8 @@ fn bucket(ns: u64) -> usize {
 }
 
 fn ceiling(bucket: usize) -> u64 {
-    let (power, part) = (bucket as u32 / PARTS, bucket as u64 % u64::from(PARTS));
+    let power = bucket as u32 / PARTS;
+    let part = bucket as u64 % u64::from(PARTS);
     (u64::from(PARTS) + part + 1) << (power - PARTS.ilog2()).min(59)
 }
 
@@ -99,7 +103,7 @@ fn ceiling(bucket: usize) -> u64 {
 fn a_record_read_before_its_acknowledgement_has_no_lag() {
     let mut lag = RealtimeLag::default();
     (0..200).for_each(|_| lag.on_poll(Value::default(), Instant::ZERO));
-    assert_eq!(lag.figures(), (Span::ZERO, Span::ZERO));
+    assert_eq!(lag.max_and_p99(), (Span::ZERO, Span::ZERO));
 }
 
 #[test]

@@ -15,7 +15,8 @@ pub(crate) const SOURCE: &str = "Jepsen tests/kafka, nonmonotonic-send; KAFKA-31
 pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, check_log: &mut CheckLog) {
     let mut last = None;
     for (id, value) in records.sent() {
-        let (acked, read) = (value.ack.and_then(|ack| ack.offset), value.seen.filter(|_| value.read));
+        let acked = value.ack.and_then(|ack| ack.offset);
+        let read = value.seen.filter(|_| value.read);
         let Some(offset) = acked.or(read).filter(|offset| records.is_at(id, *offset)) else { continue };
         let before = last.replace((id, offset, value));
         let Some((other, behind, earlier)) = before.filter(|(.., earlier)| earlier.sender == value.sender) else {

@@ -140,7 +140,7 @@ impl Committed {
     fn check(
         &self,
         group: &str,
-        home: TopicPartition,
+        offsets_partition: TopicPartition,
         ServedOffset { of, served, leader_epoch }: ServedOffset,
         views: Views<'_>,
         check_log: &mut CheckLog,
@@ -156,7 +156,7 @@ impl Committed {
         if served.map_or_else(was_deleted, is_valid) {
             return;
         }
-        let permit = views.roster.partition(home).and_then(|index| {
+        let permit = views.roster.partition(offsets_partition).and_then(|index| {
             let committed = views.logs.committed(index).true_hw() > accepted.at_offset;
             views.preconditions.record(
                 index,
@@ -169,13 +169,16 @@ impl Committed {
         });
         check_log.record_violation(Invariant::CommitDurable, permit, views.at, views.process, || {
             let Accepted { offset, at, by, at_offset, .. } = accepted;
-            let (served_text, at, by) = (format::or_none(served), views.moment(at), views.roster.process_name(by));
+            let served_text = format::or_none(served);
+            let at = views.moment(at);
+            let by = views.roster.process_name(by);
             let what = format!(
                 "group {group}: the coordinator returned committed offset {served_text} for {of}, but {offset} was \
                  acknowledged at {at}"
             );
-            let state =
-                format!("{home} offset {at_offset}, acknowledged by {by}, fetched in leader epoch {leader_epoch}");
+            let state = format!(
+                "{offsets_partition} offset {at_offset}, acknowledged by {by}, fetched in leader epoch {leader_epoch}"
+            );
             (what, state)
         });
     }

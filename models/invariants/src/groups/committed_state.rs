@@ -39,7 +39,8 @@ impl CommittedState {
             Observation::Membership { group, event } => {
                 let MembershipEvent::Committed { leader_epoch, offset, state } = &**event else { return };
                 check_owners(state, views, check_log);
-                let (before, place) = (self.groups.get(group), (*leader_epoch, *offset));
+                let before = self.groups.get(group);
+                let place = (*leader_epoch, *offset);
                 if before.is_none_or(|before| before.place < place) {
                     check_epochs(before.map(|before| &*before.state), state, views, check_log);
                     self.groups.insert(
@@ -70,7 +71,8 @@ impl CommittedState {
 }
 
 fn check_owners(state: &ConsumerGroupState, views: Views<'_>, check_log: &mut CheckLog) {
-    let (mut owners, mut instances) = (BTreeMap::new(), BTreeMap::new());
+    let mut owners = BTreeMap::new();
+    let mut instances = BTreeMap::new();
     let mut check = |invariant, id: MemberId, rival: Option<MemberId>, what: &dyn std::fmt::Display| {
         check_log.record_checks(invariant, 1);
         let Some(rival) = rival else { return };

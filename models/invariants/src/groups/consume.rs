@@ -23,8 +23,8 @@ pub(super) struct Consume {
 
 impl Consume {
     pub(super) fn new(roster: &Roster) -> Self {
-        let partitions = roster.facts.partitions.len();
-        let read = roster.facts.groups.iter().map(|facts| (facts.group.clone(), vec![0; partitions]));
+        let partitions = roster.config.partitions.len();
+        let read = roster.config.groups.iter().map(|group_info| (group_info.group.clone(), vec![0; partitions]));
         Self { acknowledged: vec![0; partitions], targets: None, read: read.collect() }
     }
 
@@ -55,13 +55,15 @@ impl Consume {
     pub(super) fn oldest(&self, subscriptions: &Subscriptions, views: Views<'_>) -> Option<(Instant, String)> {
         let (since, targets) = self.targets.as_ref()?;
         let is_lost = |group| {
-            let members = views.roster.facts.group(group).map_or(&[][..], |facts| &facts.members);
+            let members = views.roster.config.group(group).map_or(&[][..], |group_info| &group_info.members);
             !members.is_empty() && members.iter().all(|member| views.roster.is_lost(*member))
         };
         self.read.iter().filter(|(group, _)| !is_lost(group)).find_map(|(group, read)| {
             let partition =
                 (0..targets.len()).find(|it| read[*it] < targets[*it] && subscriptions.includes(group, *it, views))?;
-            let (name, to, end) = (views.roster.name(partition), read[partition], targets[partition]);
+            let name = views.roster.name(partition);
+            let to = read[partition];
+            let end = targets[partition];
             Some((*since, format!("group {group} has read {name} up to offset {to} and has not reached {end}")))
         })
     }

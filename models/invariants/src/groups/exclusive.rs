@@ -61,14 +61,15 @@ impl Exclusive {
         views: Views<'_>,
         check_log: &mut CheckLog,
     ) {
-        let home = views.roster.partition(views.roster.facts.offsets_partition(group));
+        let offsets_partition = views.roster.partition(views.roster.config.offsets_partition(group));
         let member = self.first_id(member);
         let known = self.groups.entry(group.clone()).or_default();
         if generation < known.generation {
             return;
         }
         if generation > known.generation {
-            let written_to = home.map_or(0, |home| views.logs.committed(home).true_hw());
+            let written_to =
+                offsets_partition.map_or(0, |offsets_partition| views.logs.committed(offsets_partition).true_hw());
             *known = Owners { generation, written_to, owners: BTreeMap::new() };
         }
         for partition in partitions {
@@ -79,7 +80,9 @@ impl Exclusive {
             }
             // Generations are stored in the offsets topic. If this generation's record may have been lost, its id may
             // be reused.
-            let permit = home.and_then(|home| views.preconditions.log(home, known.written_to.saturating_sub(1)));
+            let permit = offsets_partition.and_then(|offsets_partition| {
+                views.preconditions.log(offsets_partition, known.written_to.saturating_sub(1))
+            });
             check_log.record_violation(Invariant::Exclusive, permit, views.at, views.process, || {
                 let what = format!("group {group}: {partition} is assigned to both {owner} and {member}");
                 (what, format!("both in generation {generation}"))

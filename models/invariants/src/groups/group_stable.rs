@@ -137,12 +137,12 @@ impl GroupStable {
     pub(super) fn oldest(&self, subscriptions: &Subscriptions, views: Views<'_>) -> Option<(Instant, String)> {
         views
             .roster
-            .facts
+            .config
             .groups
             .iter()
-            .filter_map(|facts| {
-                let group = &facts.group;
-                let members = || facts.members.iter().filter(|process| views.roster.wanted(**process));
+            .filter_map(|group_info| {
+                let group = &group_info.group;
+                let members = || group_info.members.iter().filter(|process| views.roster.wanted(**process));
                 members().next()?;
                 let Some(seen) = self.seen(group) else {
                     return Some((Instant::ZERO, format!("group {group} has no coordinator")));

@@ -36,14 +36,17 @@ impl Handover {
     pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         match what {
             Observation::Assigned { group, member, generation, partitions } => {
-                let facts = views.roster.facts.group(group).filter(|facts| facts.rebalancing != Rebalancing::Eager);
-                let Some(facts) = facts else { return };
+                let group_info =
+                    views.roster.config.group(group).filter(|group_info| group_info.rebalancing != Rebalancing::Eager);
+                let Some(group_info) = group_info else { return };
                 let held = self.owners.remove(&views.process).map(|owner| owner.partitions).unwrap_or_default();
-                let (group, member, generation) = (group.clone(), *member, *generation);
+                let group = group.clone();
+                let member = *member;
+                let generation = *generation;
                 let mut new = Owner { group, member, generation, partitions: held, has_claimed: false };
                 for partition in partitions.iter() {
                     if new.partitions.insert(*partition) && !self.is_dropped(member) {
-                        self.check(&new, *partition, facts.rebalancing, views, check_log);
+                        self.check(&new, *partition, group_info.rebalancing, views, check_log);
                     }
                 }
                 self.owners.insert(views.process, new);
@@ -89,7 +92,8 @@ impl Handover {
         let Some((process, old)) = owners.find(|(_, old)| !self.is_dropped(old.member)) else { return };
         let permit = lost_group_records(&new.group, views);
         check_log.record_violation(Invariant::Handover, permit, views.at, views.process, || {
-            let (group, owner) = (&new.group, views.roster.process_name(*process));
+            let group = &new.group;
+            let owner = views.roster.process_name(*process);
             let what = format!("group {group}: {} got {partition} before {owner} had revoked it", views.who());
             (what, format!("generations {} and {}", new.generation, old.generation))
         });

@@ -49,14 +49,14 @@ impl MemberFencing {
                 self.epochs.retain(|(coordinator, _), _| *coordinator != views.process);
             }
             Observation::Assigned { group, member, .. } => {
-                let loaded = self.loaded.get(&views.roster.facts.offsets_partition(group));
+                let loaded = self.loaded.get(&views.roster.config.offsets_partition(group));
                 self.stored_by.entry(*member).or_insert(loaded.copied().unwrap_or(0));
             }
             Observation::Membership { group, event } => self.on_membership(group, event, views, check_log),
             Observation::MemberRemoved { group, member, reason, clock } => {
                 self.dropped.insert(*member);
                 let last_contact = self.last_contact.remove(&(views.process, group.clone(), *member));
-                let timeout = views.roster.facts.group(group).map(|facts| facts.min_session_timeout);
+                let timeout = views.roster.config.group(group).map(|group_info| group_info.min_session_timeout);
                 let (RemovalReason::SessionTimeout, Some(timeout)) = (*reason, timeout) else { return };
                 check_log.record_checks(Invariant::MemberFencing, 1);
                 let Some(last_contact) =

@@ -83,7 +83,7 @@ pub(super) struct GroupInvariants {
 impl GroupInvariants {
     pub(super) fn new(roster: &Roster) -> Self {
         Self {
-            groups: vec![None; roster.facts.processes.len()],
+            groups: vec![None; roster.config.processes.len()],
             subscriptions: Subscriptions::default(),
             commit_durable: CommitDurable::default(),
             generation_fence: GenerationFence::default(),
@@ -151,11 +151,12 @@ impl GroupInvariants {
 
     /// Handles a poll by any consumer from the partition with this index.
     pub(super) fn on_poll(&mut self, partition: usize, read: Read<'_>, views: Views<'_>, check_log: &mut CheckLog) {
-        let told = self.no_silent_skip.on_poll(partition, read, views, check_log);
+        let previous_offset = self.no_silent_skip.on_poll(partition, read, views, check_log);
         let Some(group) = self.groups.get(usize::from(views.process.0)).and_then(Option::as_ref) else { return };
-        let (base_offset, end) = (read.base_offset, read.end());
+        let base_offset = read.base_offset;
+        let end = read.end();
         let name = views.roster.name(partition);
-        self.group_no_loss.on_poll(group, partition, told.unwrap_or(base_offset).min(base_offset), end);
+        self.group_no_loss.on_poll(group, partition, previous_offset.unwrap_or(base_offset).min(base_offset), end);
         self.overlap_bound.on_poll(group, name, views, check_log);
         self.revoke_committed.on_poll(views.process, end - base_offset);
         self.consume.on_poll(group, partition, end);
@@ -208,7 +209,7 @@ impl GroupInvariants {
 
 /// Returns the reason, if any, that allows the loss of committed records in a group's offsets partition.
 fn lost_group_records(group: &Group, views: Views<'_>) -> Option<Permit> {
-    views.preconditions.log(views.roster.partition(views.roster.facts.offsets_partition(group))?, u64::MAX)
+    views.preconditions.log(views.roster.partition(views.roster.config.offsets_partition(group))?, u64::MAX)
 }
 
 /// A group and a partition that it reads.

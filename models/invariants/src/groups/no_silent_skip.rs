@@ -33,7 +33,8 @@ impl Read<'_> {
     /// Returns the record that precedes this poll's first record in the replica that served the poll. If that replica
     /// has since truncated the first record, looks in the committed log instead.
     fn predecessor(&self, partition: usize, views: Views<'_>) -> Option<ValueId> {
-        let (first, before) = (self.values.first()?, self.base_offset.checked_sub(1)?);
+        let first = self.values.first()?;
+        let before = self.base_offset.checked_sub(1)?;
         let served = views.roster.broker_number(self.replica).map(|broker| views.logs.replica(broker, partition));
         if let Some(log) = served.filter(|log| log.value(self.base_offset) == Some(*first)) {
             return log.value(before);
@@ -61,8 +62,8 @@ struct Position {
 
 impl NoSilentSkip {
     pub(super) fn new(roster: &Roster) -> Self {
-        let positions = vec![Vec::new(); roster.facts.processes.len()];
-        Self { partitions: roster.facts.partitions.len(), positions }
+        let positions = vec![Vec::new(); roster.config.processes.len()];
+        Self { partitions: roster.config.partitions.len(), positions }
     }
 
     pub(super) fn add_partition(&mut self) {
@@ -81,7 +82,7 @@ impl NoSilentSkip {
         match what {
             // The member keeps its positions, and fetches the committed offsets of the partitions that it gains.
             Observation::Assigned { group, .. }
-                if views.roster.facts.group(group).is_some_and(|it| it.rebalancing != Rebalancing::Eager) => {}
+                if views.roster.config.group(group).is_some_and(|it| it.rebalancing != Rebalancing::Eager) => {}
             Observation::Assign { partitions } | Observation::Assigned { partitions, .. } => {
                 for index in partitions.iter().filter_map(|partition| views.roster.partition(*partition)) {
                     if let Some(position) = self.position(views.process, index) {
@@ -121,7 +122,8 @@ impl NoSilentSkip {
         let before = std::mem::replace(position, next);
         // A consumer that was given no position in a new incarnation of the topic must read it from its start.
         let start = || views.roster.predecessor(partition).map(|_| 0);
-        let (expected, offset) = (before.next.or_else(start)?, read.base_offset);
+        let expected = before.next.or_else(start)?;
+        let offset = read.base_offset;
         check_log.record_checks(Invariant::NoSilentSkip, 1);
         if offset > expected {
             let permit = views.stale_position(partition, offset - 1);
@@ -137,7 +139,7 @@ impl NoSilentSkip {
             && last != log_predecessor
         {
             let permit =
-                views.roster.facts.blind_consumers.contains(&views.process).then_some(Permit::NoTruncationCheck);
+                views.roster.config.blind_consumers.contains(&views.process).then_some(Permit::NoTruncationCheck);
             check_log.record_violation(Invariant::NoSilentSkip, permit, views.at, views.process, || {
                 let name = views.roster.name(partition);
                 let what = format!(

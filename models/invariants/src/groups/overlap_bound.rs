@@ -68,8 +68,8 @@ impl OverlapBound {
         if holders.reported || !holders.older.contains(&views.process) {
             return;
         }
-        let Some(facts) = views.roster.facts.group(group) else { return };
-        if views.at - holders.since > facts.session_timeout {
+        let Some(group_info) = views.roster.config.group(group) else { return };
+        if views.at - holders.since > group_info.session_timeout {
             holders.reported = true;
             let permit = Some(Permit::AtLeastOnce);
             check_log.record_violation(Invariant::OverlapBound, permit, views.at, views.process, || {

@@ -36,7 +36,7 @@ impl RevokeCommitted {
             Observation::Revoked { group, generation, lost: false, .. } => {
                 let applies = views
                     .roster
-                    .facts
+                    .config
                     .group(group)
                     .is_some_and(|it| it.auto_commit && it.rebalancing == Rebalancing::Eager);
                 let commit = self.commits.remove(&views.process).filter(|it| applies && it.succeeded == Some(views.at));

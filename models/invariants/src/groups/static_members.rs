@@ -49,7 +49,7 @@ impl StaticMembers {
                 known.stable.take_if(|(stable, _)| *state == GroupState::PreparingRebalance || stable != generation);
                 // A cooperative member's previous incarnation may have left a handover unfinished.
                 let is_excused =
-                    views.roster.facts.group(group).is_some_and(|it| it.rebalancing == Rebalancing::Cooperative);
+                    views.roster.config.group(group).is_some_and(|it| it.rebalancing == Rebalancing::Cooperative);
                 if known.returned_at.take() == Some(views.at) && !is_excused && *state == GroupState::PreparingRebalance
                 {
                     check_log.record_violation(Invariant::StaticQuiet, None, views.at, views.process, || {

@@ -77,17 +77,18 @@ impl Sticky {
         views: Views<'_>,
         check_log: &mut CheckLog,
     ) {
-        let facts = views.roster.facts.group(group).filter(|it| it.is_uniform && it.rebalancing != Rebalancing::Eager);
-        let Some(facts) = facts else { return };
+        let group_info =
+            views.roster.config.group(group).filter(|it| it.is_uniform && it.rebalancing != Rebalancing::Eager);
+        let Some(group_info) = group_info else { return };
         check_log.record_checks(Invariant::Sticky, 1);
         let Some((revoked_in, regained_in)) = regained else { return };
         self.regained += 1;
-        check_log.figure(
+        check_log.record_measurement(
             Invariant::Sticky,
             format!("partitions that went back to the member that revoked them: {}", self.regained),
         );
         // With KIP-848, every change has its own epoch.
-        let has_changed = facts.rebalancing == Rebalancing::Cooperative
+        let has_changed = group_info.rebalancing == Rebalancing::Cooperative
             && self.groups.get(group).is_none_or(|known| known.changed_in >= revoked_in);
         if regained_in == revoked_in + 1 && !has_changed {
             check_log.record_violation(Invariant::Sticky, None, views.at, views.process, || {

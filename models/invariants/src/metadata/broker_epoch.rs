@@ -63,7 +63,8 @@ impl BrokerEpoch {
                     "broker {id} applied {request:?} from controller {controller} with stale broker epoch \
                          {broker_epoch}"
                 );
-                let (known, former) = (format::or_none(known), format::or_none(self.former[broker]));
+                let known = format::or_none(known);
+                let former = format::or_none(self.former[broker]);
                 (what, format!("current broker epoch {known}, previous {former}"))
             });
         }

@@ -54,7 +54,7 @@ impl Converges {
                 && stored.isr == state.isr
         });
         if let Some(since) = served.differs_since.filter(|_| agrees && before.is_some()) {
-            self.stalest = self.stalest.max(views.at.since(since.max(views.roster.facts.start)));
+            self.stalest = self.stalest.max(views.at.since(since.max(views.roster.config.start)));
         }
         served.differs_since = if agrees { None } else { served.differs_since.or(Some(views.at)) };
     }
@@ -75,9 +75,12 @@ impl Converges {
 
     /// Adds the measurement to the report of C-VIEW-STALENESS.
     pub(crate) fn finish(&self, check_log: &mut CheckLog) {
-        let told = self.served.iter().filter(|served| served.partition_epoch.is_some()).count();
-        check_log.record_checks(Invariant::ViewStaleness, told as u64);
-        check_log.figure(Invariant::ViewStaleness, format!("brokers served stale metadata for up to {}", self.stalest));
+        let informed = self.served.iter().filter(|served| served.partition_epoch.is_some()).count();
+        check_log.record_checks(Invariant::ViewStaleness, informed as u64);
+        check_log.record_measurement(
+            Invariant::ViewStaleness,
+            format!("brokers served stale metadata for up to {}", self.stalest),
+        );
     }
 
     /// Returns the longest-pending condition and when it began.
@@ -89,8 +92,8 @@ impl Converges {
         let counts =
             |broker: usize, partition| views.roster.wanted(brokers[broker].1) && views.store.is_live(partition);
         let (since, broker, partition) = waiting.filter(|(_, broker, partition)| counts(*broker, *partition)).min()?;
-        if !views.roster.facts.sight.contains(Visibility::REPLICAS)
-            && views.roster.facts.sight.contains(Visibility::SERVED)
+        if !views.roster.config.sight.contains(Visibility::REPLICAS)
+            && views.roster.config.sight.contains(Visibility::SERVED)
             && views.at.since(since) < SAMPLING_DELAY
         {
             return None;

@@ -88,7 +88,8 @@ pub(crate) fn oldest(quiet: Option<Instant>, no_stray: &NoStray, views: Views<'_
     });
     let is_late = |since: Instant| Some(since) < quiet || views.at - since > RESPONSE_LIMIT;
     let (since, broker, partition) = in_flight.filter(|(since, ..)| is_late(*since)).min()?;
-    let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+    let name = views.roster.name(partition);
+    let id = views.roster.brokers[broker].0;
     let state = views.partition_state(partition);
     Some((since, format!("broker {id} is waiting for the controller's response to an ISR change for {name}: {state}")))
 }

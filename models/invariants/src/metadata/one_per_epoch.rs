@@ -24,7 +24,8 @@ impl OnePerEpoch {
             None => self.claims.push((epoch, process, incarnation)),
             Some((_, other, process_incarnation)) if (*other, *process_incarnation) != (process, incarnation) => {
                 check_log.record_violation(Invariant::OnePerEpoch, None, views.at, process, || {
-                    let (process, other) = (views.who(), views.roster.process_name(*other));
+                    let process = views.who();
+                    let other = views.roster.process_name(*other);
                     let what = format!("{process} is controller in epoch {epoch}, which {other} has already claimed");
                     let claims = self.claims.iter().map(|(epoch, process, process_incarnation)| {
                         format!(

@@ -19,7 +19,7 @@ impl Reload {
     /// Records a controller election, once its epoch is stored.
     pub(crate) fn on_election(&mut self, views: Views<'_>) {
         let Some(epoch) = views.store.controller_epoch() else { return };
-        let partitions = 0..views.roster.facts.partitions.len();
+        let partitions = 0..views.roster.config.partitions.len();
         let version = |partition| views.store.partition(partition).map(|state| state.partition_epoch);
         if self.elections.len() == MAX_RECENT_ELECTIONS {
             self.elections.remove(0);
@@ -30,7 +30,7 @@ impl Reload {
     /// Checks the states that the controller of `epoch` has loaded.
     pub(crate) fn on_loaded(&self, epoch: i32, states: &[ServedState], views: Views<'_>, check_log: &mut CheckLog) {
         let Some((_, versions)) = self.elections.iter().rfind(|(elected, _)| *elected == epoch) else { return };
-        let mut known = vec![None; views.roster.facts.partitions.len()];
+        let mut known = vec![None; views.roster.config.partitions.len()];
         for state in states {
             if let Some(partition) = views.roster.partition(state.partition) {
                 known[partition] = Some(state.partition_epoch);

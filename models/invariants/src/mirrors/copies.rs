@@ -262,7 +262,8 @@ fn resuming_after_a_duplicate_skips_records_mirrored_only_once() {
 
 #[test]
 fn an_offset_reused_after_source_truncation_is_a_new_record() {
-    let (mut copies, worker) = (MirroredPartition::default(), ProcessId(1));
+    let mut copies = MirroredPartition::default();
+    let worker = ProcessId(1);
     for offset in 0..10 {
         copies.copied(worker, offset);
         copies.mirrored_to(offset, offset, Instant::ZERO);

@@ -10,21 +10,21 @@ use crate::format;
 
 pub(crate) const SOURCE: &str = "own: the recovery point objective as a bound on replication lag";
 
-pub(super) fn look(facts: &MirrorInfo, lag: Lag, now: Instant, why: impl FnOnce() -> String, check_log: &mut CheckLog) {
-    if facts.most_records.is_none() && facts.longest.is_none() {
+pub(super) fn look(info: &MirrorInfo, lag: Lag, now: Instant, why: impl FnOnce() -> String, check_log: &mut CheckLog) {
+    if info.most_records.is_none() && info.longest.is_none() {
         return;
     }
     check_log.record_checks(Invariant::LagBounded, 1);
     let Lag { records, age } = lag;
-    let too_many = facts.most_records.filter(|limit| records > *limit).map(|limit| format!("{limit} records"));
-    let too_old = facts.longest.filter(|longest| age > *longest).map(|longest| longest.to_string());
+    let too_many = info.most_records.filter(|limit| records > *limit).map(|limit| format!("{limit} records"));
+    let too_old = info.longest.filter(|longest| age > *longest).map(|longest| longest.to_string());
     if let Some(bound) = too_old.or(too_many) {
         check_log.record_violation(Invariant::LagBounded, None, now, ProcessId(0), || {
             let what = format!(
                 "mirroring lag is {records} records, the oldest acknowledged {age} ago (limit: {bound}); {}",
                 why()
             );
-            (what, format!("sampled at {}", format::moment(now, facts.start)))
+            (what, format!("sampled at {}", format::moment(now, info.start)))
         });
     }
 }

@@ -104,14 +104,14 @@ type SourceOffsets = BTreeMap<ValueId, VecDeque<Option<u64>>>;
 /// Checks the invariants of one mirroring flow.
 #[derive(Clone, Debug)]
 pub struct MirrorChecker {
-    facts: MirrorInfo,
+    info: MirrorInfo,
     check_log: CheckLog,
     copies: Vec<MirroredPartition>,
     /// Records that a worker has read and the target has not acknowledged.
     in_flight: BTreeMap<(ProcessId, TopicPartition), SourceOffsets>,
     /// The last checkpoint of each group in each partition.
     checkpoints: BTreeMap<(Group, usize), Checkpoint>,
-    figures: MirrorFigures,
+    metrics: MirrorFigures,
     progress: Progress,
     positions: Positions,
     /// Groups whose offsets at the target were synced by the mirror.
@@ -142,23 +142,23 @@ struct Progress {
 
 impl MirrorChecker {
     /// Creates a checker for a flow that has not started.
-    pub fn new(facts: MirrorInfo) -> Self {
+    pub fn new(info: MirrorInfo) -> Self {
         Self {
-            check_log: CheckLog::new(&facts.known_breaches, Visibility::all()),
-            copies: vec![MirroredPartition::default(); facts.partitions.len()],
+            check_log: CheckLog::new(&info.known_breaches, Visibility::all()),
+            copies: vec![MirroredPartition::default(); info.partitions.len()],
             in_flight: BTreeMap::new(),
             checkpoints: BTreeMap::new(),
-            figures: MirrorFigures::default(),
+            metrics: MirrorFigures::default(),
             progress: Progress::default(),
             positions: Positions::default(),
             moved: BTreeSet::new(),
             readers: BTreeMap::new(),
             failed_over: BTreeSet::new(),
             unread_syncs: UnreadSyncs::default(),
-            behind: facts.start,
+            behind: info.start,
             looked: (0, 0),
             quiet: None,
-            facts,
+            info,
         }
     }
 
@@ -166,7 +166,7 @@ impl MirrorChecker {
     /// values, so it can check their order only if no value is in the source twice: `are_values_unique`.
     #[must_use]
     pub fn without_workers(mut self, are_values_unique: bool) -> Self {
-        self.check_log = CheckLog::new(&self.facts.known_breaches, Visibility::CLIENTS);
+        self.check_log = CheckLog::new(&self.info.known_breaches, Visibility::CLIENTS);
         if !are_values_unique {
             self.check_log.exclude(Invariant::MirrorOrder, "the source's producers are not idempotent");
         }
@@ -179,34 +179,34 @@ impl MirrorChecker {
         match &seen.what {
             Observation::CommitAccepted { group, offsets, .. } => {
                 for (partition, offset) in offsets.iter() {
-                    if let Some(at) = number(&self.facts.partitions, *partition) {
+                    if let Some(at) = number(&self.info.partitions, *partition) {
                         self.positions.committed((group.clone(), at), *offset);
                     }
                 }
             }
             Observation::OffsetsServed { group, offsets, .. } => {
                 for (partition, offset) in offsets.iter() {
-                    if let (Some(at), Some(offset)) = (number(&self.facts.partitions, *partition), offset) {
+                    if let (Some(at), Some(offset)) = (number(&self.info.partitions, *partition), offset) {
                         self.positions.served((group.clone(), at), *offset, seen.at);
                     }
                 }
             }
             &Observation::SendOk { partition, offset: Some(offset), acks: Acks::All, value, .. } => {
-                if let Some(copies) = number(&self.facts.partitions, partition).map(|at| &mut self.copies[at]) {
+                if let Some(copies) = number(&self.info.partitions, partition).map(|at| &mut self.copies[at]) {
                     copies.acknowledged(offset, value, seen.at);
                 }
             }
             &Observation::LeaderBegin { partition, leader_epoch, leo } => {
-                let Some(at) = number(&self.facts.partitions, partition) else { return };
+                let Some(at) = number(&self.info.partitions, partition) else { return };
                 if self.copies[at].source_ends_at(leader_epoch, leo) {
-                    let copies = self.in_flight.iter_mut().filter(|((_, copy), _)| *copy == self.facts.copies[at]);
+                    let copies = self.in_flight.iter_mut().filter(|((_, copy), _)| *copy == self.info.copies[at]);
                     for offset in copies.flat_map(|(_, records)| records.values_mut()).flatten() {
                         *offset = offset.filter(|offset| *offset < leo);
                     }
                 }
             }
             &Observation::LogStart { partition, log_start } => {
-                if let Some(copies) = number(&self.facts.partitions, partition).map(|at| &mut self.copies[at]) {
+                if let Some(copies) = number(&self.info.partitions, partition).map(|at| &mut self.copies[at]) {
                     copies.deleted_below(log_start);
                 }
             }
@@ -221,14 +221,14 @@ impl MirrorChecker {
                 self.readers.insert(seen.process, group.clone());
             }
             Observation::Poll { partition, base_offset, .. } => {
-                let Some(at) = number(&self.facts.copies, *partition) else { return };
+                let Some(at) = number(&self.info.copies, *partition) else { return };
                 let Some(key) = self.readers.get(&seen.process).map(|group| (group.clone(), at)) else { return };
                 if self.moved.contains(&key.0) && self.failed_over.insert(key.clone()) {
                     let upstream = self.positions.of(&key);
                     checkpoint_safe::on_fail_over(
                         &self.copies[at],
                         &key.0,
-                        self.facts.partitions[at],
+                        self.info.partitions[at],
                         upstream,
                         *base_offset,
                         seen,
@@ -249,19 +249,19 @@ impl MirrorChecker {
                 self.progress.held_back_until = held_back.map(|span| seen.at + span);
             }
             Observation::MirrorBegins { partition, stored } => {
-                if let Some(at) = number(&self.facts.partitions, *partition) {
+                if let Some(at) = number(&self.info.partitions, *partition) {
                     self.copies[at].begins(worker, stored.map_or(0, |last| last + 1));
-                    self.in_flight.remove(&(worker, self.facts.copies[at]));
+                    self.in_flight.remove(&(worker, self.info.copies[at]));
                 }
             }
             Observation::FirstPosition { partition, offset } => {
-                if let Some(at) = number(&self.facts.partitions, *partition) {
+                if let Some(at) = number(&self.info.partitions, *partition) {
                     self.copies[at].begins_late(*offset);
                     self.copies[at].begins(worker, *offset);
                 }
             }
             Observation::PositionReset { partition, to, .. } => {
-                if let Some(at) = number(&self.facts.partitions, *partition) {
+                if let Some(at) = number(&self.info.partitions, *partition) {
                     self.copies[at].begins(worker, *to);
                 }
             }
@@ -272,16 +272,16 @@ impl MirrorChecker {
                 values.iter().for_each(|value| self.unread_syncs.read(*value));
             }
             Observation::Poll { partition, base_offset, values, .. } => {
-                let Some(at) = number(&self.facts.partitions, *partition) else { return };
+                let Some(at) = number(&self.info.partitions, *partition) else { return };
                 self.progress.read = Some(seen.at);
-                let in_flight = self.in_flight.entry((worker, self.facts.copies[at])).or_default();
+                let in_flight = self.in_flight.entry((worker, self.info.copies[at])).or_default();
                 for (offset, value) in (*base_offset..).zip(values.iter()) {
                     self.copies[at].read(offset, *value);
                     in_flight.entry(*value).or_default().push_back(Some(offset));
                 }
             }
             Observation::MirrorCheckpoint { group, partition, upstream, downstream } => {
-                let Some(at) = number(&self.facts.partitions, *partition) else { return };
+                let Some(at) = number(&self.info.partitions, *partition) else { return };
                 let new = Checkpoint { upstream: *upstream, downstream: *downstream, at: seen.at };
                 let before = self.checkpoints.insert((group.clone(), at), new);
                 checkpoint_safe::on_checkpoint(
@@ -298,11 +298,11 @@ impl MirrorChecker {
                 self.moved.insert(group.clone());
             }
             Observation::SendOk { partition, .. } if partition.topic.is_copy_of_heartbeats() => {
-                self.figures.heartbeats.end_gap(seen.at, self.facts.start);
-                self.figures.heartbeats.last = Some(seen.at);
+                self.metrics.heartbeats.end_gap(seen.at, self.info.start);
+                self.metrics.heartbeats.last = Some(seen.at);
             }
             Observation::SendOk { partition, value, offset: mirrored_to, .. } => {
-                let Some(at) = number(&self.facts.copies, *partition) else { return };
+                let Some(at) = number(&self.info.copies, *partition) else { return };
                 self.progress.written = Some(seen.at);
                 let Some(records) = self.in_flight.get_mut(&(worker, *partition)) else { return };
                 let Some(offsets) = records.get_mut(value) else { return };
@@ -310,12 +310,13 @@ impl MirrorChecker {
                 if offsets.is_empty() {
                     records.remove(value);
                 }
-                let (name, copies) = (self.facts.partitions[at], &mut self.copies[at]);
+                let name = self.info.partitions[at];
+                let copies = &mut self.copies[at];
                 let Some(offset) = offset else {
                     mirrored_to.iter().for_each(|mirrored_to| copies.grows(*mirrored_to, seen.at));
                     return;
                 };
-                if let Some(target) = self.facts.keeps_names_in {
+                if let Some(target) = self.info.keeps_names_in {
                     no_loop::on_copy(target, name, *value, seen, &mut self.check_log);
                 }
                 order::on_copy(copies, name, offset, seen, &mut self.check_log);
@@ -324,9 +325,9 @@ impl MirrorChecker {
                     copies.mirrored_to(offset, *mirrored_to, seen.at);
                 }
                 if copies.copied(worker, offset) {
-                    self.figures.copied += 1;
+                    self.metrics.copied += 1;
                 } else {
-                    self.figures.duplicates += 1;
+                    self.metrics.duplicates += 1;
                 }
             }
             _ => {}
@@ -335,18 +336,18 @@ impl MirrorChecker {
 
     /// Samples the lag. Call about once a second.
     pub fn look(&mut self, now: Instant) {
-        if now < self.facts.start {
+        if now < self.info.start {
             return;
         }
         let lag = self.lag(now);
-        self.figures.lag.push((now, lag));
-        self.looked = (self.figures.copied, self.figures.copied - self.looked.0);
+        self.metrics.lag.push((now, lag));
+        self.looked = (self.metrics.copied, self.metrics.copied - self.looked.0);
         if lag.age.max(self.unread_syncs.age(now)) > Span::from_secs(1) {
             self.behind = now;
             self.positions.drop_pending_checks();
         } else if now.since(self.behind) > reread_bound::STEADY {
             self.positions.look(
-                &self.facts,
+                &self.info,
                 self.copies.as_slice(),
                 &self.checkpoints,
                 self.looked.1,
@@ -354,8 +355,9 @@ impl MirrorChecker {
                 &mut self.check_log,
             );
         }
-        let (progress, start) = (self.progress, self.facts.start);
-        lag_bounded::look(&self.facts, lag, now, || progress.words(now, start), &mut self.check_log);
+        let progress = self.progress;
+        let start = self.info.start;
+        lag_bounded::look(&self.info, lag, now, || progress.words(now, start), &mut self.check_log);
     }
 
     /// Records that a permanent fault affects the source, the target or a worker, so that catching up cannot be
@@ -387,7 +389,7 @@ impl MirrorChecker {
 
     /// Returns the time by which the mirror must have caught up; `None` until the last fault ends.
     pub fn deadline(&self) -> Option<Instant> {
-        self.quiet.map(|quiet| quiet + self.facts.recovery)
+        self.quiet.map(|quiet| quiet + self.info.recovery)
     }
 
     /// Returns whether an invariant was violated.
@@ -398,30 +400,30 @@ impl MirrorChecker {
     /// Returns the invariant results and metrics for a run that ends at `now`. If `early`, the run was aborted and
     /// eventual properties are not checked.
     pub fn finish(mut self, now: Instant, early: bool) -> (Vec<InvariantReport>, MirrorFigures) {
-        let why = self.progress.words(now, self.facts.start);
-        self.figures.heartbeats.end_gap(now, self.facts.start);
-        self.figures.missing = self.copies.iter().map(|copies| copies.behind().0).sum();
-        for (name, copies) in self.facts.partitions.iter().zip(&self.copies) {
+        let why = self.progress.words(now, self.info.start);
+        self.metrics.heartbeats.end_gap(now, self.info.start);
+        self.metrics.missing = self.copies.iter().map(|copies| copies.behind().0).sum();
+        for (name, copies) in self.info.partitions.iter().zip(&self.copies) {
             no_loss::finish(*name, copies, now, &mut self.check_log);
         }
         if early {
             self.check_log.not_checked(Invariant::MirrorCaughtUp, "the run had no recovery phase");
         } else {
             for ((group, at), last) in &self.checkpoints {
-                let name = self.facts.partitions[*at];
+                let name = self.info.partitions[*at];
                 checkpoint_safe::finish(
                     &self.copies[*at],
                     group,
                     name,
                     *last,
                     now,
-                    self.facts.start,
+                    self.info.start,
                     &mut self.check_log,
                 );
             }
             caught_up::finish(self.lag(now), self.quiet, now, &why, &mut self.check_log);
         }
-        if self.facts.most_records.is_none() && self.facts.longest.is_none() {
+        if self.info.most_records.is_none() && self.info.longest.is_none() {
             self.check_log.not_checked(Invariant::LagBounded, "the scenario sets no `lag` limit for the mirror");
         }
         let is_ours = |report: &InvariantReport| match report.outcome {
@@ -431,7 +433,7 @@ impl MirrorChecker {
             }
             Outcome::Held | Outcome::Broken(_) => true,
         };
-        (self.check_log.reports().into_iter().filter(is_ours).collect(), self.figures)
+        (self.check_log.reports().into_iter().filter(is_ours).collect(), self.metrics)
     }
 
     fn lag(&self, now: Instant) -> Lag {

@@ -96,7 +96,7 @@ impl Positions {
     /// second, whose offset syncs may still be in flight.
     pub(super) fn look(
         &mut self,
-        facts: &MirrorInfo,
+        info: &MirrorInfo,
         all: &[MirroredPartition],
         checkpoints: &BTreeMap<GroupPartition, Checkpoint>,
         recent: u64,
@@ -120,12 +120,12 @@ impl Positions {
                 position.behind = behind;
             }
             let is_under_way = position.served.is_some_and(|served| now.since(served) < CHECKPOINT_DELAY);
-            if now.since(position.at) < facts.translated_within || is_under_way {
+            if now.since(position.at) < info.translated_within || is_under_way {
                 continue;
             }
             if position.served.is_some() {
-                let name = facts.partitions[key.1];
-                let limit = 2 * facts.lag_max + 4 * position.behind + recent;
+                let name = info.partitions[key.1];
+                let limit = 2 * info.lag_max + 4 * position.behind + recent;
                 let resume = Resume { group: &key.0, name, offset: checkpoint.downstream };
                 position.check(copies, resume, limit, now, check_log);
             }

@@ -40,13 +40,15 @@ impl Pending {
     /// Returns its start and its description as a reassignment.
     pub(crate) fn as_reassignment(self, views: Views<'_>) -> (Instant, String) {
         let target = views.store.assignment(self.partition).map(|it| format::list(it.target().iter()));
-        let (name, state) = (views.roster.name(self.partition), views.partition_state(self.partition));
+        let name = views.roster.name(self.partition);
+        let state = views.partition_state(self.partition);
         (self.since, format!("{name} is still being reassigned to [{}]: {state}", target.unwrap_or_default()))
     }
 
     /// Returns its start and its description as a deletion.
     pub(crate) fn as_deletion(self, views: Views<'_>) -> (Instant, String) {
-        let (topic, state) = (views.roster.name(self.partition).topic, views.partition_state(self.partition));
+        let topic = views.roster.name(self.partition).topic;
+        let state = views.partition_state(self.partition);
         (self.since, format!("{topic} is still marked for deletion: {state}"))
     }
 }
@@ -75,7 +77,7 @@ impl Completion {
         let pending = |(&partition, &since): (&usize, &Instant)| {
             let exists = views.store.is_live(partition) || views.store.is_deleting(partition);
             let moving = views.store.assignment(partition).filter(|it| exists && it.is_moving())?;
-            let needs_all = !views.roster.facts.checks_broker_epochs() || moving.removing.len() > moving.adding.len();
+            let needs_all = !views.roster.config.checks_broker_epochs() || moving.removing.len() > moving.adding.len();
             let needed = if needs_all { moving.target() } else { moving.adding.clone() };
             let is_leaderless = views.store.partition(partition).is_some_and(|state| {
                 !views.store.is_live(partition) && state.isr.iter().all(|id| views.roster.is_broker_lost(*id))

@@ -40,7 +40,7 @@ pub(crate) fn on_replicated(
     else {
         return false;
     };
-    let permit = views.roster.facts.operations.fetches_by_name.then_some(Permit::FetchByName);
+    let permit = views.roster.config.operations.fetches_by_name.then_some(Permit::FetchByName);
     check_log.record_violation(Invariant::Incarnation, permit, views.at, views.process, || {
         let [own, other] = [partition, source].map(|index| views.roster.topic_id(index).0);
         let what = format!(

@@ -10,7 +10,7 @@ pub(crate) const SOURCE: &str = "KIP-584, KIP-778";
 pub(crate) fn check(views: Views<'_>, check_log: &mut CheckLog) {
     let Some(level) = views.store.metadata_version() else { return };
     for (broker, supported) in views.store.supported_versions() {
-        let Some(supported) = supported.or(views.roster.facts.operations.metadata_version) else { continue };
+        let Some(supported) = supported.or(views.roster.config.operations.metadata_version) else { continue };
         check_log.record_checks(Invariant::LevelSupported, 1);
         if supported < level {
             check_log.record_violation(Invariant::LevelSupported, None, views.at, views.process, || {

@@ -30,9 +30,11 @@ pub(crate) fn check(
     }
     let mut record_violation = |invariant, permit, consequence: String| {
         check_log.record_violation(invariant, permit, views.at, views.process, || {
-            let (name, removed) = (views.roster.name(partition), format::list(removed.iter()));
+            let name = views.roster.name(partition);
+            let removed = format::list(removed.iter());
             let what = format!("a reassignment of {name} removed the replicas [{removed}] and left {consequence}");
-            let (replicas, isr) = (format::list(replicas), format::list(isr.iter()));
+            let replicas = format::list(replicas);
+            let isr = format::list(isr.iter());
             (what, format!("replicas [{replicas}], previous ISR [{isr}]; {}", views.partition_state(partition)))
         });
     };
@@ -45,7 +47,7 @@ pub(crate) fn check(
     };
     if remaining.is_empty() && !isr.is_empty() {
         // The controller cannot see an ISR change that a leader is writing itself.
-        let permit = (!views.roster.facts.isr_writers.is_empty()).then_some(Permit::LeaderWritesIsr);
+        let permit = (!views.roster.config.isr_writers.is_empty()).then_some(Permit::LeaderWritesIsr);
         let permit =
             views.preconditions.election(partition, views.at).filter(|it| *it == Permit::UncleanElection).or(permit);
         record_violation(Invariant::MoveKeepsData, permit, "no in-sync replica".to_owned());

@@ -47,7 +47,7 @@ impl NoStray {
     /// Records that a reassignment removed a replica.
     pub(crate) fn on_removed(&mut self, partition: usize, broker: usize, views: Views<'_>) {
         // The controller may not have noticed a recent registration yet.
-        let is_known = |since: &Instant| views.at - *since > views.roster.facts.session_timeout;
+        let is_known = |since: &Instant| views.at - *since > views.roster.config.session_timeout;
         let channel = channel(broker, views).filter(|_| self.registered.get(&broker).is_some_and(is_known));
         self.removed.insert((partition, broker), channel);
     }
@@ -56,7 +56,8 @@ impl NoStray {
     pub(crate) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
         let wrong = self.mismatches(views).filter(|it| !self.may_have_missed(it.partition, it.broker, views));
         let Mismatch { since, partition, broker } = wrong.min()?;
-        let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+        let name = views.roster.name(partition);
+        let id = views.roster.brokers[broker].0;
         let what = match (views.store.is_live(partition), is_assigned(partition, id, views)) {
             (false, _) => format!("broker {id} still has a log of {name} from a deleted topic"),
             (true, false) => format!("broker {id} still has a log of {name}, which is no longer assigned to it"),
@@ -93,7 +94,7 @@ impl NoStray {
     /// Returns whether a broker may have missed the removal of its replica.
     pub(crate) fn may_have_missed(&self, partition: usize, broker: usize, views: Views<'_>) -> bool {
         let is_broken = |then: &Option<Channel>| then.is_none() || *then != channel(broker, views);
-        !views.roster.facts.checks_broker_epochs()
+        !views.roster.config.checks_broker_epochs()
             && views.store.is_former_replica(partition, views.roster.brokers[broker].0)
             && self.removed.get(&(partition, broker)).is_some_and(is_broken)
     }

@@ -26,7 +26,8 @@ pub(crate) fn check(
         (true, false) => "is not in the ISR",
     };
     check_log.record_violation(Invariant::ReadReplica, None, views.at, views.process, || {
-        let (name, id) = (views.roster.name(partition), views.roster.brokers[leader].0);
+        let name = views.roster.name(partition);
+        let id = views.roster.brokers[leader].0;
         let what = format!("broker {id} redirected a consumer of {name} to broker {replica}, which {problem}");
         (what, format!("the leader's ISR [{}]; {}", format::list(term.isr.iter()), views.partition_state(partition)))
     });

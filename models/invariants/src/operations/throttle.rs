@@ -26,16 +26,18 @@ pub(crate) fn catch_up_time(produce: &Produce, views: Views<'_>) -> Option<Span>
 fn of_quota(id: BrokerId, side: Throttle, produce: &Produce, views: Views<'_>) -> Option<Span> {
     let configs = views.store.configs();
     let Some(limit) = configs.throttle_rate(side, id) else { return Some(Span::ZERO) };
-    let batch_bytes = views.roster.facts.operations.batch_bytes;
-    let (mut backlog, mut write_rate, mut is_waited_for) = (0, 0, false);
-    for partition in 0..views.roster.facts.partitions.len() {
+    let batch_bytes = views.roster.config.operations.batch_bytes;
+    let mut backlog = 0;
+    let mut write_rate = 0;
+    let mut is_waited_for = false;
+    for partition in 0..views.roster.config.partitions.len() {
         let exists = views.store.is_live(partition) || views.store.is_deleting(partition);
         let Some(replicas) = views.store.replicas(partition).filter(|it| exists && it.contains(&id)) else { continue };
         if !configs.is_throttled(side, views.roster.name(partition), id) {
             continue;
         }
         let true_hw = views.logs.committed(partition).true_hw();
-        let (since, records) = produce.sent(partition).unwrap_or((views.roster.facts.start, true_hw));
+        let (since, records) = produce.sent(partition).unwrap_or((views.roster.config.start, true_hw));
         let rate = records * batch_bytes * 1_000 / views.at.since(since).as_ms().max(1_000);
         for receiver in replicas.iter().filter(|other| (**other == id) == (side == Throttle::Follower)) {
             let Some(broker) = views.roster.broker_number(*receiver) else { continue };

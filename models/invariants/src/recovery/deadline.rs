@@ -44,16 +44,16 @@ impl Deadline {
     }
 
     /// Returns the time by which sessions have expired and ISRs have shrunk after the last permanent fault.
-    pub(crate) fn detection(&self, facts: &CheckerConfig) -> Instant {
+    pub(crate) fn detection(&self, config: &CheckerConfig) -> Instant {
         // Leaders check for lagging followers every `replica.lag.time.max.ms` / 2.
-        let isr = facts.replica_lag.scaled(3, 2);
-        let session = facts.tick * u64::from(facts.sync_limit + 1) + facts.session_timeout;
+        let isr = config.replica_lag.scaled(3, 2);
+        let session = config.tick * u64::from(config.sync_limit + 1) + config.session_timeout;
         self.permanent.map_or(Instant::ZERO, |at| at + isr.max(session) + SESSION_CREATION)
     }
 
     /// Returns whether the recovery phase has lasted long enough for elections and ISR changes.
-    pub(crate) fn is_failover_overdue(&self, facts: &CheckerConfig, now: Instant) -> bool {
-        self.quiet.is_some_and(|quiet| now > quiet + failover(facts))
+    pub(crate) fn is_failover_overdue(&self, config: &CheckerConfig, now: Instant) -> bool {
+        self.quiet.is_some_and(|quiet| now > quiet + failover(config))
     }
 
     /// Moves the deadline back by `extension`, unless it has already been moved further.
@@ -74,35 +74,35 @@ impl Deadline {
     }
 
     /// Returns the start of the current fault-free period, if that period is already longer than the recovery bound.
-    pub(crate) fn fault_free_since(&self, facts: &CheckerConfig, now: Instant) -> Option<Instant> {
-        let since = self.quiet.max(self.ended).unwrap_or(facts.start).max(facts.start);
+    pub(crate) fn fault_free_since(&self, config: &CheckerConfig, now: Instant) -> Option<Instant> {
+        let since = self.quiet.max(self.ended).unwrap_or(config.start).max(config.start);
         let calm = self.active == 0 || self.quiet.is_some();
-        Some(since).filter(|since| calm && now > *since + bound(facts, self.longest))
+        Some(since).filter(|since| calm && now > *since + bound(config, self.longest))
     }
 
     /// Returns the recovery deadline: the start of the recovery phase plus the recovery bound (`Tq + B`).
-    pub(crate) fn deadline(&self, facts: &CheckerConfig) -> Option<Instant> {
-        Some(self.quiet? + bound(facts, self.longest) + self.extension)
+    pub(crate) fn deadline(&self, config: &CheckerConfig) -> Option<Instant> {
+        Some(self.quiet? + bound(config, self.longest) + self.extension)
     }
 }
 
 /// Returns the recovery bound after an outage of length `outage`: `B = B_link + B_zk + B_session + B_link + B_isr`. The
 /// terms allow for reconnecting, a ZooKeeper election, new broker sessions, reconnecting again, and ISR recovery. With
 /// consumer groups, `B_group` adds the time for a rebalance.
-fn bound(facts: &CheckerConfig, outage: Span) -> Span {
+fn bound(config: &CheckerConfig, outage: Span) -> Span {
     let link = outage.min(TCP_RTO_MAX) + RECONNECT_BACKOFF;
     // A member may notice a lost coordinator only when its request times out; the rebalance then waits for all members.
-    let group = facts.groups.iter().map(|group| group.session_timeout + group.rebalance_timeout).max();
+    let group = config.groups.iter().map(|group| group.session_timeout + group.rebalance_timeout).max();
     // An abandoned transaction blocks readers until it times out, and a new coordinator may find it only then.
-    let transaction = facts.transactions.as_ref().map_or(Span::ZERO, |it| it.longest);
-    link + failover(facts) + link + transaction + group.map_or(Span::ZERO, |group| group + JOIN_LAPSE)
+    let transaction = config.transactions.as_ref().map_or(Span::ZERO, |it| it.longest);
+    link + failover(config) + link + transaction + group.map_or(Span::ZERO, |group| group + JOIN_LAPSE)
 }
 
 /// Returns the time allowed for a ZooKeeper election, new broker sessions and ISR recovery: `B_zk + B_session + B_isr`.
-fn failover(facts: &CheckerConfig) -> Span {
-    let zk = FINALIZE_WAIT + MAX_NOTIFICATION_INTERVAL + facts.tick * u64::from(facts.init_limit);
-    let session = facts.broker_start_up + facts.session_timeout + SESSION_CREATION;
-    let isr = facts.replica_lag + FETCH_BACKOFF + BACKLOG;
+fn failover(config: &CheckerConfig) -> Span {
+    let zk = FINALIZE_WAIT + MAX_NOTIFICATION_INTERVAL + config.tick * u64::from(config.init_limit);
+    let session = config.broker_start_up + config.session_timeout + SESSION_CREATION;
+    let isr = config.replica_lag + FETCH_BACKOFF + BACKLOG;
     zk + session + isr
 }
 
@@ -117,7 +117,7 @@ const BACKLOG: Span = Span::from_secs(10); // Time to replicate the backlog; our
 
 #[test]
 fn overlapping_faults_count_as_one_outage() {
-    let facts = crate::tests::history::facts();
+    let config = crate::tests::history::checker_config();
     let at = |s| Instant::ZERO + Span::from_secs(s);
     let mut deadline = Deadline::default();
     deadline.fault_begins(at(10));
@@ -126,9 +126,9 @@ fn overlapping_faults_count_as_one_outage() {
     deadline.fault_ends(at(50));
     deadline.fault_begins(at(60));
     deadline.fault_ends(at(61));
-    assert_eq!(deadline.deadline(&facts), None);
+    assert_eq!(deadline.deadline(&config), None);
     deadline.recovery_begins(at(61));
     // In seconds: link 41, ZooKeeper (0.2 + 60 + 20), session (18 + 2), link 41, ISR (30 + 1 + 10).
-    assert_eq!(deadline.deadline(&facts), Some(at(61) + Span::from_ms(223_200)));
-    assert_eq!(bound(&facts, Span::from_secs(121)), bound(&facts, Span::from_secs(120)));
+    assert_eq!(deadline.deadline(&config), Some(at(61) + Span::from_ms(223_200)));
+    assert_eq!(bound(&config, Span::from_secs(121)), bound(&config, Span::from_secs(120)));
 }

@@ -43,7 +43,8 @@ impl FullyReplicated {
             (since.unwrap_or(views.at), partition, broker, offset)
         });
         let (since, partition, broker, offset) = waits.min()?;
-        let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+        let name = views.roster.name(partition);
+        let id = views.roster.brokers[broker].0;
         let state = views.partition_state(partition);
         Some((since, format!("broker {id} lacks the records of {name} from offset {offset}: {state}")))
     }

@@ -20,7 +20,8 @@ pub(crate) fn oldest(no_stray: &NoStray, views: Views<'_>) -> Option<(Instant, S
         Some((newest.1.since, partition, older))
     });
     let (since, partition, older) = several.min()?;
-    let (name, id) = (views.roster.name(partition), views.roster.brokers[older].0);
+    let name = views.roster.name(partition);
+    let id = views.roster.brokers[older].0;
     let state = views.partition_state(partition);
     Some((since, format!("broker {id} is deposed but still acts as leader of {name}: {state}")))
 }

@@ -55,7 +55,7 @@ impl OneController {
     }
 
     pub(crate) fn recovery_begins(&mut self, views: Views<'_>) {
-        if views.roster.facts.controller_probe {
+        if views.roster.config.controller_probe {
             self.acted = Some(Vec::new());
         }
         self.on_change(views);

@@ -82,7 +82,7 @@ impl Produce {
 
     /// Returns the longest-pending condition. It began with the last acknowledgement.
     pub(crate) fn oldest(&self, views: Views<'_>) -> Option<(Instant, String)> {
-        let limit = views.roster.facts.produce_interval? * INTERVALS;
+        let limit = views.roster.config.produce_interval? * INTERVALS;
         if views.roster.are_all_lost(ProcessKind::Producer) {
             return None;
         }
@@ -90,7 +90,7 @@ impl Produce {
         let is_late = |last: Instant| last + limit < now;
         let is_regular = |partition: usize| {
             !views.roster.is_added(partition)
-                && views.roster.facts.is_written_regularly(views.roster.name(partition).topic)
+                && views.roster.config.is_written_regularly(views.roster.name(partition).topic)
         };
         // The workload does not write to internal topics.
         let probed =
@@ -104,7 +104,7 @@ impl Produce {
         });
         // A transform writes to a partition only while it is assigned the matching input.
         let is_transform = |id: ProcessId| {
-            views.roster.facts.processes.get(usize::from(id.0)).is_some_and(|it| it.kind == ProcessKind::Consumer)
+            views.roster.config.processes.get(usize::from(id.0)).is_some_and(|it| it.kind == ProcessKind::Consumer)
         };
         let failing = self.failing.iter().filter(|((producer, _), _)| !is_transform(*producer));
         let failing = failing.filter_map(|((producer, partition), since)| {

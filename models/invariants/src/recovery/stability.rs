@@ -33,7 +33,8 @@ pub(crate) fn on_unregistered(broker: usize, calm: Instant, views: Views<'_>, ch
     check_log.record_checks(Invariant::NoSpuriousFencing, 1);
     if views.processes.is_up(process) && !views.roster.is_lost(process) && views.processes.up_since(process) < calm {
         check_log.record_violation(Invariant::NoSpuriousFencing, None, views.at, process, || {
-            let (calm, up) = (views.moment(calm), views.moment(views.processes.up_since(process)));
+            let calm = views.moment(calm);
+            let up = views.moment(views.processes.up_since(process));
             let what = format!("broker {id} lost its registration although no fault has been active since {calm}");
             (what, format!("up since {up}; {}", views.history.summary()))
         });

@@ -55,9 +55,9 @@ impl Survivors {
     }
 
     /// Determines the lost processes, given the current `voters` of the ensemble or metadata quorum.
-    pub(crate) fn assess(&self, facts: &CheckerConfig, voters: &[ProcessId]) -> Assessment {
-        let host = |process: &ProcessId| facts.processes[usize::from(process.0)].host;
-        let own = (0..).map(ProcessId).zip(&facts.processes).filter(|(_, it)| match it.kind {
+    pub(crate) fn assess(&self, config: &CheckerConfig, voters: &[ProcessId]) -> Assessment {
+        let host = |process: &ProcessId| config.processes[usize::from(process.0)].host;
+        let own = (0..).map(ProcessId).zip(&config.processes).filter(|(_, it)| match it.kind {
             ProcessKind::Elsewhere => false,
             ProcessKind::Broker(_) => it.wanted,
             _ => true,
@@ -65,7 +65,7 @@ impl Survivors {
         let (mut lost, running): (BTreeSet<_>, BTreeSet<_>) =
             own.map(|(id, _)| id).partition(|id| self.stopped.contains(id));
         let is_server = |id: &&ProcessId| {
-            let kind = facts.processes[usize::from(id.0)].kind;
+            let kind = config.processes[usize::from(id.0)].kind;
             matches!(kind, ProcessKind::ZooKeeper(_) | ProcessKind::Broker(_) | ProcessKind::Controller(_))
         };
         let servers: BTreeSet<HostId> = running.iter().filter(is_server).map(host).collect();
@@ -89,7 +89,8 @@ impl Survivors {
 
     /// Returns the hosts among `servers` that are connected to `first`, directly or through each other.
     fn side_of(&self, first: HostId, servers: &BTreeSet<HostId>) -> BTreeSet<HostId> {
-        let (mut side, mut pending) = (BTreeSet::from([first]), vec![first]);
+        let mut side = BTreeSet::from([first]);
+        let mut pending = vec![first];
         while let Some(from) = pending.pop() {
             let reachable = servers.iter().filter(|to| !self.severed.contains(&(from, **to)));
             pending.extend(reachable.filter(|to| side.insert(**to)));

@@ -9,7 +9,7 @@ pub(crate) const SOURCE: &str = "Vanlightly/kafka-tlaplus, EventuallyWriteIsAcce
 
 /// Checks a partition's complete history.
 pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, check_log: &mut CheckLog) {
-    let limit = views.roster.facts.delivery;
+    let limit = views.roster.config.delivery;
     for (id, value) in records.sent() {
         let Some((process, incarnation)) = value.sender else { continue };
         let is_alive = views.processes.is_up(process)
@@ -24,7 +24,8 @@ pub(crate) fn finish(partition: usize, records: &Records, views: Views<'_>, chec
         }
         check_log.record_violation(Invariant::WriteResolved, None, views.at, process, || {
             let name = views.roster.name(partition);
-            let (who, since) = (views.roster.process_name(process), views.moment(value.sent_at));
+            let who = views.roster.process_name(process);
+            let since = views.moment(value.sent_at);
             let what = format!("{who} has been waiting since {since} for the result of sending {id} to {name}");
             (what, views.partition_state(partition))
         });

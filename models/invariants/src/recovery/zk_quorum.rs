@@ -54,8 +54,8 @@ impl ZkQuorum {
     }
 
     pub(crate) fn recovery_begins(&mut self, views: Views<'_>) {
-        let facts = &views.roster.facts;
-        self.write_since = (facts.controller_probe || facts.zookeeper_probe).then_some(views.at);
+        let config = &views.roster.config;
+        self.write_since = (config.controller_probe || config.zookeeper_probe).then_some(views.at);
     }
 
     /// Returns the longest-pending condition and when it began.

@@ -29,7 +29,8 @@ pub(crate) fn on_append(
     check_log.record_checks(Invariant::LeaderAppendOnly, 1);
     let what = match role {
         ReplicaRole::Leader => {
-            let (leo, term) = (views.logs.replica(broker, partition).leo(), views.leaders.term(broker, partition));
+            let leo = views.logs.replica(broker, partition).leo();
+            let term = views.leaders.term(broker, partition);
             if leo == base_offset && term.is_some_and(|term| term.epoch == epoch) {
                 return;
             }
@@ -50,7 +51,8 @@ pub(crate) fn on_append(
     };
     let permit = views.preconditions.log(partition, base_offset);
     check_log.record_violation(Invariant::LeaderAppendOnly, permit, views.at, views.process, || {
-        let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+        let name = views.roster.name(partition);
+        let id = views.roster.brokers[broker].0;
         (format!("broker {id}, {role:?} of {name}, {what}"), views.partition_state(partition))
     });
 }

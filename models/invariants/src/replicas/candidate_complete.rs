@@ -35,7 +35,8 @@ fn check_member(partition: usize, broker: usize, views: Views<'_>, check_log: &m
     if !views.is_electable(partition, broker) {
         return;
     }
-    let (leo, true_hw) = (views.logs.replica(broker, partition).leo(), views.logs.committed(partition).true_hw());
+    let leo = views.logs.replica(broker, partition).leo();
+    let true_hw = views.logs.committed(partition).true_hw();
     let Some(agrees) = views.logs.agrees(broker, partition, true_hw.min(leo)) else { return };
     check_log.record_checks(Invariant::CandidateComplete, 1);
     if agrees && leo >= true_hw {

@@ -58,7 +58,8 @@ pub(crate) fn on_leader_begin(
     }
     let divergence_offset = views.logs.divergence_offset(broker, partition);
     check_log.record_violation(Invariant::ConsistentRead, views.preconditions.log(partition, divergence_offset), views.at, views.process, || {
-        let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+        let name = views.roster.name(partition);
+        let id = views.roster.brokers[broker].0;
         let what = format!(
             "broker {id} leads {name} in epoch {epoch} but lacks already consumed records from offset {divergence_offset} \
              to {read_to}"

@@ -23,7 +23,8 @@ pub(crate) fn on_append(
     if let Some(last) = views.logs.replica(broker, partition).last_epoch().filter(|last| *last > epoch) {
         let permit = views.preconditions.log(partition, base_offset);
         check_log.record_violation(Invariant::EpochCacheMonotonic, permit, views.at, views.process, || {
-            let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+            let name = views.roster.name(partition);
+            let id = views.roster.brokers[broker].0;
             let what =
                 format!("broker {id} appended epoch {epoch} at offset {base_offset} of {name} after epoch {last}");
             (what, views.partition_state(partition))
@@ -51,8 +52,10 @@ pub(crate) fn on_leader_begin(
         views.at,
         views.process,
         || {
-            let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
-            let (leo, last) = (replica.leo(), replica.last_epoch());
+            let name = views.roster.name(partition);
+            let id = views.roster.brokers[broker].0;
+            let leo = replica.leo();
+            let last = replica.last_epoch();
             let what = format!(
                 "broker {id} starts epoch {epoch} of {name} at offset {start}, but its log ends at {leo} in epoch {}",
                 format::or_none(last)

@@ -74,9 +74,11 @@ impl HwInLog {
 
 fn record_violation(partition: usize, broker: usize, value: u64, views: Views<'_>, check_log: &mut CheckLog) {
     check_log.record_violation(Invariant::HwInLog, None, views.at, views.process, || {
-        let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+        let name = views.roster.name(partition);
+        let id = views.roster.brokers[broker].0;
         let replica = views.logs.replica(broker, partition);
-        let (start, leo) = (replica.log_start(), replica.leo());
+        let start = replica.log_start();
+        let leo = replica.leo();
         let what =
             format!("broker {id} has high watermark {value} for {name}, outside its log (offsets {start} to {leo})");
         (what, views.partition_state(partition))

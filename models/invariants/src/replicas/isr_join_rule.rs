@@ -22,7 +22,8 @@ pub(crate) fn on_join(
         return;
     }
     check_log.record_violation(Invariant::IsrJoinRule, None, views.at, views.process, || {
-        let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+        let name = views.roster.name(partition);
+        let id = views.roster.brokers[broker].0;
         let start =
             start.map_or_else(|| "in which it is not the leader".to_owned(), |start| format!("start offset {start}"));
         let what = format!("broker {id} added a follower to the ISR of {name} prematurely, at fetch offset {offset}");

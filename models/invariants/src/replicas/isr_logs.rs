@@ -46,7 +46,8 @@ fn check(partition: usize, leader: usize, member: usize, views: Views<'_>, check
     if !weak && !strong {
         return;
     }
-    let (leaders, members) = (views.logs.replica(leader, partition), views.logs.replica(member, partition));
+    let leaders = views.logs.replica(leader, partition);
+    let members = views.logs.replica(member, partition);
     let high_watermark = leaders.high_watermark;
     let Some(wanted) = leaders.digest(high_watermark) else { return };
     if members.leo() >= high_watermark && members.digest(high_watermark).is_none() {
@@ -69,7 +70,8 @@ fn check(partition: usize, leader: usize, member: usize, views: Views<'_>, check
             views.at,
             process,
             || {
-                let (name, leader) = (views.roster.name(partition), views.roster.brokers[leader].0);
+                let name = views.roster.name(partition);
+                let leader = views.roster.brokers[leader].0;
                 let whose = if invariant == Invariant::WeakIsr { "its" } else { "the stored" };
                 let what = format!(
                     "broker {leader} leads {name} in epoch {} with high watermark {high_watermark}, but broker {id} in \

@@ -118,7 +118,7 @@ impl IsrMembers {
         // the later state.
         let is_stored = || views.store.partition(partition).is_some_and(|it| it.partition_epoch == now.partition_epoch);
         // In ZooKeeper mode, the assignment and the ISR are separate writes. L-ISR-FULL requires the second one.
-        let may_lag = || !views.roster.facts.checks_broker_epochs() || !is_stored();
+        let may_lag = || !views.roster.config.checks_broker_epochs() || !is_stored();
         let is_leaving = |id| views.store.is_former_replica(partition, id) && may_lag();
         let foreign = |id: &BrokerId| replicas.is_some_and(|replicas| !replicas.contains(id)) && !is_leaving(*id);
         let is_vacant = now.isr.is_empty()
@@ -145,10 +145,10 @@ impl IsrMembers {
         // The store already has an unfencing from the same KRaft batch.
         let unregistered = |id| views.roster.broker_number(id).filter(|it| views.store.broker_epoch(*it).is_none());
         let gone = |id: BrokerId| self.gone_since[unregistered(id)?];
-        let untold =
+        let unnotified =
             |id: &BrokerId| gone(*id).is_some() && self.was_added_while_dead(partition, *id, before, now, views);
-        let added_while_dead: Vec<BrokerId> = now.isr.iter().copied().filter(untold).collect();
-        let bound = views.roster.facts.session_timeout + views.roster.facts.tick;
+        let added_while_dead: Vec<BrokerId> = now.isr.iter().copied().filter(unnotified).collect();
+        let bound = views.roster.config.session_timeout + views.roster.config.tick;
         let long_gone = |id: &BrokerId| gone(*id).is_some_and(|since| views.at - since.max(self.sessions_from) > bound);
         // In ZooKeeper mode the controller removes dead brokers' replicas one at a time (`ReplicaStateMachine.startup`,
         // `removeReplicasFromIsr`). Such a step adds no member, and later steps remove the rest.
@@ -207,5 +207,5 @@ impl IsrMembers {
 /// Returns the leader if it has written the new state itself, as leaders do before KIP-497.
 fn writing_leader(before: &LeaderAndIsr, now: &LeaderAndIsr, views: Views<'_>) -> Option<BrokerId> {
     let same_reign = (before.leader, before.leader_epoch) == (now.leader, now.leader_epoch);
-    now.leader.filter(|leader| same_reign && views.roster.facts.isr_writers.contains(leader))
+    now.leader.filter(|leader| same_reign && views.roster.config.isr_writers.contains(leader))
 }

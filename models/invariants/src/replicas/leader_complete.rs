@@ -12,7 +12,8 @@ pub(crate) fn check(partition: usize, broker: usize, epoch: i32, views: Views<'_
     if !views.is_current(partition, epoch) || !views.logs.counts(partition, epoch) {
         return false;
     }
-    let (leo, true_hw) = (views.logs.replica(broker, partition).leo(), views.logs.committed(partition).true_hw());
+    let leo = views.logs.replica(broker, partition).leo();
+    let true_hw = views.logs.committed(partition).true_hw();
     let Some(agrees) = views.logs.agrees(broker, partition, true_hw.min(leo)) else { return false };
     check_log.record_checks(Invariant::LeaderComplete, 1);
     if agrees && leo >= true_hw {
@@ -21,7 +22,8 @@ pub(crate) fn check(partition: usize, broker: usize, epoch: i32, views: Views<'_
     let divergence_offset = views.logs.divergence_offset(broker, partition);
     let permit = views.preconditions.log(partition, divergence_offset);
     check_log.record_violation(Invariant::LeaderComplete, permit, views.at, views.process, || {
-        let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+        let name = views.roster.name(partition);
+        let id = views.roster.brokers[broker].0;
         let what = format!(
             "broker {id} leads {name} in epoch {epoch} without the committed records from offset {divergence_offset} to {true_hw}"
         );

@@ -24,7 +24,8 @@ pub(crate) fn check(
     }
     let permit = views.preconditions.log(partition, views.logs.divergence_offset(broker, partition));
     check_log.record_violation(Invariant::LogMatch, permit, views.at, views.process, || {
-        let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+        let name = views.roster.name(partition);
+        let id = views.roster.brokers[broker].0;
         let divergence_offset = views.logs.divergence_offset(broker, partition);
         let what = format!(
             "broker {id} reports high watermark {value} for {name}, but diverges from the committed log at \
@@ -32,7 +33,7 @@ pub(crate) fn check(
         );
         (what, views.partition_state(partition))
     });
-    if permit.is_some() { Verdict::Permitted } else { Verdict::Broken }
+    if permit.is_some() { Verdict::Allowed } else { Verdict::Violated }
 }
 
 /// The result of the comparison.
@@ -41,7 +42,7 @@ pub(crate) enum Verdict {
     /// The logs agree, or cannot be compared.
     Agrees,
     /// The logs diverge, and the configuration allows it.
-    Permitted,
+    Allowed,
     /// The logs diverge.
-    Broken,
+    Violated,
 }

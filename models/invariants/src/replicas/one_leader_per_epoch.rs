@@ -52,7 +52,8 @@ impl OneLeaderPerEpoch {
     ) {
         let Epochs { stored, begun } = &mut self.partitions[partition];
         let id = views.roster.brokers[broker].0;
-        let (named, other) = (find(stored, epoch), find(begun, epoch));
+        let named = find(stored, epoch);
+        let other = find(begun, epoch);
         check_log.record_checks(Invariant::OneLeaderPerEpoch, 1);
         if other.is_none() {
             begun.push((epoch, id));

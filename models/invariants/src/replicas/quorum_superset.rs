@@ -27,7 +27,8 @@ pub(crate) fn check(partition: usize, views: Views<'_>, check_log: &mut CheckLog
             views.at,
             views.process,
             || {
-                let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+                let name = views.roster.name(partition);
+                let id = views.roster.brokers[broker].0;
                 let what =
                     format!("broker {id}, leader of {name}, does not wait for ISR member {missing} before committing");
                 (

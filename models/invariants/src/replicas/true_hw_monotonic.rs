@@ -23,8 +23,8 @@ pub(crate) fn on_report(
         return;
     }
     check_log.record_checks(Invariant::TrueHwMonotonic, 1);
-    let (before, true_hw) =
-        (views.logs.replica(broker, partition).high_watermark, views.logs.committed(partition).true_hw());
+    let before = views.logs.replica(broker, partition).high_watermark;
+    let true_hw = views.logs.committed(partition).true_hw();
     let behind = value >= term.start && value < true_hw && views.is_current(partition, epoch);
     if value < before || behind {
         check_log.record_violation(
@@ -33,7 +33,8 @@ pub(crate) fn on_report(
             views.at,
             views.process,
             || {
-                let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+                let name = views.roster.name(partition);
+                let id = views.roster.brokers[broker].0;
                 let what = format!(
                     "broker {id}, leader of {name} from offset {}, reports stale high watermark {value} after \
                  {before}",
@@ -66,7 +67,8 @@ pub(crate) fn on_log_end(
             views.at,
             views.process,
             || {
-                let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+                let name = views.roster.name(partition);
+                let id = views.roster.brokers[broker].0;
                 (
                     format!(
                         "the log of broker {id}, leader of {name}, ends at offset {leo}, below the highest committed \

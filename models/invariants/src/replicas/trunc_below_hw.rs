@@ -42,7 +42,8 @@ pub(crate) fn check(
     }
     let permit = views.preconditions.log(partition, to);
     check_log.record_violation(Invariant::TruncBelowHw, permit, views.at, views.process, || {
-        let (name, id) = (views.roster.name(partition), views.roster.brokers[broker].0);
+        let name = views.roster.name(partition);
+        let id = views.roster.brokers[broker].0;
         let what = if removes_committed {
             format!("broker {id} truncated {name} from offset {from} to {to}, but the record at {to} is committed")
         } else {

@@ -43,7 +43,7 @@ impl UncleanExclusion {
     }
 
     /// Handles a broker crash that lost unflushed data.
-    pub(crate) fn on_lossy_down(&mut self, broker: usize, views: Views<'_>) {
+    pub(crate) fn on_unflushed_loss(&mut self, broker: usize, views: Views<'_>) {
         let id = views.roster.brokers[broker].0;
         for partition in views.store.live_partitions() {
             let is_in_isr = views.store.partition(partition).is_some_and(|state| state.isr.contains(&id));
@@ -104,7 +104,7 @@ impl UncleanExclusion {
         self.set(partition, broker, Mark::Clean);
         let permit = if state.isr.len() == 1 {
             Some(Permit::LastReplicaStanding)
-        } else if crossed && !views.roster.facts.checks_broker_epochs() {
+        } else if crossed && !views.roster.config.checks_broker_epochs() {
             Some(Permit::IsrChangeAcrossRestart)
         } else {
             views.preconditions.log(partition, views.logs.replica(broker, partition).leo())

@@ -4,7 +4,7 @@ use faultline_types::id::{BrokerId, ValueId};
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::Observation;
 
-use crate::tests::history::{History, P, facts};
+use crate::tests::history::{History, P, checker_config};
 use crate::tests::{Case, Invariant};
 use crate::{CheckerConfig, Visibility};
 
@@ -228,8 +228,8 @@ fn poll(offset: u64, value: u64) -> Observation {
 
 #[test]
 fn unobserved_state_is_left_out_of_violations() {
-    let told = |visibility: Visibility| {
-        let mut h = History::started(CheckerConfig { sight: visibility, ..facts() });
+    let reported = |visibility: Visibility| {
+        let mut h = History::started(CheckerConfig { sight: visibility, ..checker_config() });
         h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
         h.poll(0, &[1]);
         if visibility.contains(Visibility::PROCESSES) {
@@ -251,6 +251,6 @@ fn unobserved_state_is_left_out_of_violations() {
             ),
         ),
     ] {
-        assert_eq!(told(visibility), expected);
+        assert_eq!(reported(visibility), expected);
     }
 }

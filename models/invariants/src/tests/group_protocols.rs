@@ -253,15 +253,15 @@ pub(super) const CASES: &[(Invariant, Rebalancing, Script, Script)] = &[
 #[test]
 fn each_invariant_of_the_group_protocols_fails_only_on_its_own_violation() {
     for (invariant, rebalancing, bad, good) in CASES {
-        let mut facts = grouped();
-        facts.groups[0].rebalancing = *rebalancing;
+        let mut config = grouped();
+        config.groups[0].rebalancing = *rebalancing;
         check(
             &format!("{invariant} planted"),
-            facts.clone(),
+            config.clone(),
             bad,
-            &Expect { broken: Some(*invariant), permitted: &[] },
+            &Expect { violated: Some(*invariant), allowed: &[] },
         );
-        check(&format!("{invariant} sound"), facts, good, &Expect { broken: None, permitted: &[] });
+        check(&format!("{invariant} sound"), config, good, &Expect { violated: None, allowed: &[] });
     }
 }
 
@@ -273,6 +273,6 @@ fn an_unreleased_instance_id_is_a_known_hazard() {
         "hazard",
         grouped(),
         fails,
-        &Expect { broken: None, permitted: &[(Invariant::ClientAlive, "group.instance.id")] },
+        &Expect { violated: None, allowed: &[(Invariant::ClientAlive, "group.instance.id")] },
     );
 }

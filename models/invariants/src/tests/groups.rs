@@ -8,7 +8,7 @@ use faultline_types::kafka::znode::{self, TopicZnode};
 use faultline_types::observation::{GroupState, Observation, RemovalReason};
 use faultline_types::time::{Instant, Span};
 
-use crate::tests::history::{History, P, facts};
+use crate::tests::history::{History, P, checker_config};
 use crate::tests::{Expect, Script, check};
 use crate::{CheckerConfig, GroupInfo, Invariant, Outcome, PartitionInfo};
 
@@ -32,7 +32,7 @@ pub(super) fn grouped() -> CheckerConfig {
         is_uniform: true,
         auto_commit: true,
     };
-    CheckerConfig { groups: vec![group], ..facts() }
+    CheckerConfig { groups: vec![group], ..checker_config() }
 }
 
 impl History {
@@ -126,9 +126,9 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
     (
         Invariant::CommitDurable,
         |h| {
-            h.told(0, 9);
+            h.reset_offset(0, 9);
             h.subscribe();
-            h.told(0, 9);
+            h.reset_offset(0, 9);
             h.request_commit(3);
             h.accept(1, 1, 0, 3);
             h.request_commit(5);
@@ -138,7 +138,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         // An unacknowledged commit may have been written, and a deposed coordinator may be stale.
         |h| {
             h.subscribe();
-            h.told(0, 9);
+            h.reset_offset(0, 9);
             h.request_commit(3);
             h.accept(1, 1, 0, 3);
             h.request_commit(5);
@@ -153,7 +153,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         Invariant::CommitDurable,
         |h| {
             h.subscribe();
-            h.told(0, 9);
+            h.reset_offset(0, 9);
             h.request_commit(3);
             h.accept(1, 1, 0, 3);
             h.serve_offsets(1, 1, None);
@@ -165,7 +165,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         Invariant::CommitDurable,
         |h| {
             h.subscribe();
-            h.told(0, 9_999);
+            h.reset_offset(0, 9_999);
             h.request_commit(5);
             h.request_commit(6);
             h.accept(1, 1, 1, 6);
@@ -175,7 +175,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         // Any of the later commits may be served.
         |h| {
             h.subscribe();
-            h.told(0, 9_999);
+            h.reset_offset(0, 9_999);
             h.request_commit(4);
             h.accept(1, 1, 0, 4);
             h.commit_unanswered(5, 500);
@@ -189,7 +189,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         Invariant::CommitDurable,
         |h| {
             h.subscribe();
-            h.told(0, 9);
+            h.reset_offset(0, 9);
             h.request_commit(5);
             h.accept(1, 1, 0, 5);
             h.request_commit_as(6, 1, 4);
@@ -199,7 +199,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         // Legal: the commit was sent twice and acknowledged only once, so the repeat may be written later.
         |h| {
             h.subscribe();
-            h.told(0, 9);
+            h.reset_offset(0, 9);
             h.request_commit(5);
             h.request_commit(5);
             h.accept(1, 1, 0, 5);
@@ -213,7 +213,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         Invariant::CommitDurable,
         |h| {
             h.subscribe();
-            h.told(0, 9);
+            h.reset_offset(0, 9);
             h.request_commit(5);
             h.request_commit_as(6, 2, 4);
             h.accept_in(2, 1, 1, 1, 4);
@@ -221,7 +221,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         },
         |h| {
             h.subscribe();
-            h.told(0, 9);
+            h.reset_offset(0, 9);
             h.request_commit_as(7, 2, 5);
             h.request_commit_as(6, 2, 4);
             h.accept_in(2, 1, 1, 1, 4);
@@ -294,7 +294,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
             h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
             h.subscribe();
             h.poll(0, &[1]);
-            h.told(1, 2);
+            h.reset_offset(1, 2);
             h.poll(2, &[3]);
             h.poll(0, &[1]);
         },
@@ -361,7 +361,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.subscribe();
-            h.told(0, 0);
+            h.reset_offset(0, 0);
             h.poll(0, &[1, 2]);
             h.request_commit(3);
             h.accept(1, 1, 0, 3);
@@ -369,10 +369,10 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
         |h| {
             h.write(&[1, 2, 3], 0, 0, &[1, 2]);
             h.subscribe();
-            h.told(0, 0);
+            h.reset_offset(0, 0);
             h.poll(0, &[1, 2]);
             h.accept(1, 1, 0, 2);
-            h.told(2, 9);
+            h.reset_offset(2, 9);
             h.accept(1, 1, 1, 9);
         },
     ),
@@ -381,8 +381,8 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
 #[test]
 fn each_group_invariant_fails_only_on_its_own_violation() {
     for (invariant, bad, good) in CASES {
-        check(&format!("{invariant} planted"), grouped(), bad, &Expect { broken: Some(*invariant), permitted: &[] });
-        check(&format!("{invariant} sound"), grouped(), good, &Expect { broken: None, permitted: &[] });
+        check(&format!("{invariant} planted"), grouped(), bad, &Expect { violated: Some(*invariant), allowed: &[] });
+        check(&format!("{invariant} sound"), grouped(), good, &Expect { violated: None, allowed: &[] });
     }
 }
 
@@ -399,9 +399,9 @@ fn overlap(h: &mut History, seconds: u64) {
 
 #[test]
 fn a_long_overlap_is_reported_and_no_failure() {
-    let permitted: &[_] = &[(Invariant::OverlapBound, "kept processing a reassigned partition")];
-    check("long", grouped(), |h| overlap(h, 46), &Expect { broken: None, permitted });
-    check("short", grouped(), |h| overlap(h, 44), &Expect { broken: None, permitted: &[] });
+    let allowed: &[_] = &[(Invariant::OverlapBound, "kept processing a reassigned partition")];
+    check("long", grouped(), |h| overlap(h, 46), &Expect { violated: None, allowed });
+    check("short", grouped(), |h| overlap(h, 44), &Expect { violated: None, allowed: &[] });
 }
 
 fn healed() -> History {
@@ -410,7 +410,7 @@ fn healed() -> History {
     history.subscribe();
     history.group_state(1, GroupState::Stable, 1);
     history.assigned(7, MEMBER, 1);
-    history.told(0, 0);
+    history.reset_offset(0, 0);
     history.quiet();
     history.poll(0, &[1]);
     history.state(Some(1), 0, &[1, 2, 3]);
@@ -556,18 +556,18 @@ fn groups_are_waited_for() {
 fn assign_twice(after_records: usize) -> (bool, u64) {
     let partitions = vec![PartitionInfo { partition: HOME, replication_factor: 3 }];
     let mut h = History::started(CheckerConfig { partitions, ..grouped() });
-    let told = |h: &mut History, member| {
+    let notify = |h: &mut History, member| {
         let assignment = [(member, [P].into())].into();
         h.broker(1, Observation::GroupAssigned { group: group(), generation: 1, assignment });
     };
     h.write(&[1, 2, 3], 0, 0, &[1]);
     if after_records == 1 {
-        told(&mut h, MEMBER);
+        notify(&mut h, MEMBER);
     }
     h.state(Some(1), 0, &[1]);
     h.write(&[1], 1, 0, &[2]);
     if after_records == 2 {
-        told(&mut h, MEMBER);
+        notify(&mut h, MEMBER);
     }
     h.down(1, true);
     h.broker(1, Observation::Up);
@@ -576,7 +576,7 @@ fn assign_twice(after_records: usize) -> (bool, u64) {
     h.state(Some(1), 1, &[1]);
     h.begin(1, 1);
     h.write(&[1], 1, 1, &[3]);
-    told(&mut h, OTHER);
+    notify(&mut h, OTHER);
     let reports = h.checker.finish(h.now());
     let report = &reports[Invariant::Exclusive as usize];
     (matches!(report.outcome, Outcome::Broken(_)), report.permitted)

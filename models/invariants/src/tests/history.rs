@@ -21,7 +21,7 @@ pub(crate) const P: TopicPartition = TopicPartition { topic: Topic(0), partition
 
 /// Three servers (processes 0 to 2), three brokers 1 to 3 (processes 3 to 5), a producer (6) and a consumer (7); one
 /// partition on all brokers.
-pub(crate) fn facts() -> CheckerConfig {
+pub(crate) fn checker_config() -> CheckerConfig {
     let servers = (1..=3).map(|sid| ProcessKind::ZooKeeper(Sid(sid)));
     let brokers = (1..=3).map(|id| ProcessKind::Broker(BrokerId(id)));
     let kinds = servers.chain(brokers).chain([ProcessKind::Producer, ProcessKind::Consumer]);
@@ -83,10 +83,10 @@ pub(crate) struct History {
 impl History {
     /// The cluster is up: server 3 leads in epoch 1, broker 1 is controller in epoch 1 and leads the partition in epoch
     /// 0.
-    pub(crate) fn started(facts: CheckerConfig) -> Self {
+    pub(crate) fn started(config: CheckerConfig) -> Self {
         let mut history = Self {
-            partition: facts.partitions[0].partition,
-            checker: InvariantChecker::new(facts),
+            partition: config.partitions[0].partition,
+            checker: InvariantChecker::new(config),
             now: Instant::ZERO,
             is_time_frozen: false,
             incarnations: [1; 9],
@@ -229,7 +229,8 @@ impl History {
     pub(crate) fn expire(&mut self, broker: u16) {
         let path = znode::broker_path(BrokerId(broker.into()));
         self.nodes.retain(|node| *node != path);
-        let (session, silent) = (SessionId(broker.into()), self.checker.facts().session_timeout);
+        let session = SessionId(broker.into());
+        let silent = self.checker.facts().session_timeout;
         self.see(2, Observation::ZkSessionExpiring { session, timeout: silent, silent });
         self.transact(u64::from(broker), TxnBody::CloseSession { ephemerals: vec![path] });
     }
@@ -262,7 +263,9 @@ impl History {
 
     /// Observes a broker serving the last stored state.
     pub(crate) fn serve(&mut self, broker: u16, leader: Option<i32>, leader_epoch: i32, isr: &[i32]) {
-        let (leader, isr, partition_epoch) = (leader.map(BrokerId), znode::brokers(isr), self.state_version);
+        let leader = leader.map(BrokerId);
+        let isr = znode::brokers(isr);
+        let partition_epoch = self.state_version;
         let state = ServedState { partition: self.partition, leader, leader_epoch, isr, partition_epoch };
         self.broker(broker, Observation::MetadataServed { states: Arc::new([state]) });
     }
@@ -313,7 +316,8 @@ impl History {
 
     /// Observes a leader's local and maximal ISR.
     pub(crate) fn isr(&mut self, broker: u16, leader_epoch: i32, isr: &[i32], maximal_isr: &[i32]) {
-        let (isr, maximal_isr) = (znode::brokers(isr), znode::brokers(maximal_isr));
+        let isr = znode::brokers(isr);
+        let maximal_isr = znode::brokers(maximal_isr);
         let partition_epoch = self.state_version;
         self.broker(
             broker,
@@ -394,7 +398,9 @@ impl History {
     }
 
     pub(crate) fn acknowledge(&mut self, acks: Acks, high_watermark: u64, maximal_isr: u32) {
-        let (base_offset, records, min_isr) = (3, 2, 2);
+        let base_offset = 3;
+        let records = 2;
+        let min_isr = 2;
         let what = Observation::Acknowledge {
             partition: self.partition,
             base_offset,
@@ -418,7 +424,8 @@ impl History {
     }
 
     pub(crate) fn send_from(&mut self, process: u16, value: u64) {
-        let (acks, idempotent) = (self.checker.facts().acks, self.checker.facts().idempotence);
+        let acks = self.checker.facts().acks;
+        let idempotent = self.checker.facts().idempotence;
         let value = ValueId(value);
         self.see(process, Observation::Send { partition: self.partition, value, acks, idempotent, max_in_flight: 5 });
     }
@@ -442,7 +449,7 @@ impl History {
     }
 
     /// Observes a reset of the consumer's position.
-    pub(crate) fn told(&mut self, from: u64, to: u64) {
+    pub(crate) fn reset_offset(&mut self, from: u64, to: u64) {
         self.see(7, Observation::PositionReset { partition: self.partition, from, to });
     }
 

@@ -7,7 +7,7 @@ use faultline_types::observation::{DownCause, FaultScope, Observation, TruncateR
 use faultline_types::time::Span;
 
 use crate::tests::Script;
-use crate::tests::history::{History, facts};
+use crate::tests::history::{History, checker_config};
 use crate::{CheckerConfig, Invariant, Outcome, ProcessKind};
 
 /// Each liveness invariant, with a history that leaves it unmet after the faults end and part of its message.
@@ -106,11 +106,11 @@ pub(super) fn planted() -> Vec<Invariant> {
 }
 
 fn healed() -> History {
-    healed_with(facts())
+    healed_with(checker_config())
 }
 
-fn healed_with(facts: CheckerConfig) -> History {
-    let mut history = History::started(facts);
+fn healed_with(config: CheckerConfig) -> History {
+    let mut history = History::started(config);
     history.quiet();
     history.state(Some(1), 0, &[1, 2, 3]);
     history.write(&[1, 2, 3], 0, 0, &[1]);
@@ -131,7 +131,7 @@ fn no_acknowledgements_are_expected_after_the_producers_stop() {
 }
 
 #[test]
-fn each_liveness_law_waits_for_its_own_condition() {
+fn each_liveness_invariant_waits_for_its_own_condition() {
     let history = healed();
     for (invariant, script, words) in CASES {
         let mut history = healed();
@@ -201,7 +201,7 @@ fn elections_and_fencing_after_the_deadline_are_violations() {
 
 #[test]
 fn waits_are_measured_from_the_end_of_the_last_fault() {
-    let mut history = History::started(facts());
+    let mut history = History::started(checker_config());
     history.state(Some(1), 0, &[1, 2]);
     history.pass(100);
     history.quiet();
@@ -220,7 +220,7 @@ fn waits_are_measured_from_the_end_of_the_last_fault() {
 
 #[test]
 fn a_server_that_should_stay_down_is_not_waited_for() {
-    let mut wanted = facts();
+    let mut wanted = checker_config();
     wanted.processes[5].wanted = false;
     let mut history = History::started(wanted);
     history.down(3, false);
@@ -232,7 +232,7 @@ fn a_server_that_should_stay_down_is_not_waited_for() {
 
 #[test]
 fn writes_with_acks_0_are_not_waited_for() {
-    let mut history = History::started(CheckerConfig { acks: Acks::None, idempotence: false, ..facts() });
+    let mut history = History::started(CheckerConfig { acks: Acks::None, idempotence: false, ..checker_config() });
     history.quiet();
     history.state(Some(1), 0, &[1, 2, 3]);
     assert_eq!(history.checker.unmet(history.now()), []);
@@ -242,7 +242,7 @@ fn writes_with_acks_0_are_not_waited_for() {
 
 #[test]
 fn no_acknowledgements_are_expected_without_producers() {
-    let mut history = History::started(CheckerConfig { produce_interval: None, ..facts() });
+    let mut history = History::started(CheckerConfig { produce_interval: None, ..checker_config() });
     history.quiet();
     history.pass(1_000);
     assert!(history.checker.unmet(history.now()).iter().all(|wait| wait.law != Invariant::Produce));
@@ -253,7 +253,8 @@ fn no_acknowledgements_are_expected_without_producers() {
 #[test]
 fn the_acknowledgement_limit_scales_with_the_send_interval() {
     let waits = |seconds: u64| {
-        let mut history = History::started(CheckerConfig { produce_interval: Some(Span::from_secs(100)), ..facts() });
+        let mut history =
+            History::started(CheckerConfig { produce_interval: Some(Span::from_secs(100)), ..checker_config() });
         history.quiet();
         history.pass(seconds);
         history.checker.unmet(history.now()).iter().any(|wait| wait.law == Invariant::Produce)
@@ -263,11 +264,12 @@ fn the_acknowledgement_limit_scales_with_the_send_interval() {
 
 #[test]
 fn a_failing_producer_is_reported_while_others_succeed() {
-    let mut two_producers = facts();
+    let mut two_producers = checker_config();
     two_producers.processes[7].kind = ProcessKind::Producer;
     let mut history = healed_with(two_producers);
     let send = |value| {
-        let (partition, value) = (super::P, ValueId(value));
+        let partition = super::P;
+        let value = ValueId(value);
         Observation::Send { partition, value, acks: Acks::All, idempotent: true, max_in_flight: 5 }
     };
     let mut offset = 0;
@@ -294,7 +296,7 @@ fn a_failing_producer_is_reported_while_others_succeed() {
 
 #[test]
 fn the_deadline_counts_the_outage_that_was_seen() {
-    let mut history = History::started(facts());
+    let mut history = History::started(checker_config());
     let scope = Box::new(FaultScope::default());
     let begin = Observation::FaultBegin { fault: FaultId(0), name: "cut".into(), text: "cut".into(), scope };
     history.see(0, begin);

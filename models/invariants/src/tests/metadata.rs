@@ -16,7 +16,8 @@ fn answer(h: &mut History, isr: &[i32], stored: Option<i32>) {
 }
 
 fn load(h: &mut History, epoch: i32, partition_epoch: i32) {
-    let (leader, isr) = (Some(BrokerId(1)), znode::brokers(&[1, 2, 3]));
+    let leader = Some(BrokerId(1));
+    let isr = znode::brokers(&[1, 2, 3]);
     let state = ServedState { partition: P, leader, leader_epoch: 0, isr, partition_epoch };
     h.broker(2, Observation::ControllerLoaded { epoch, states: [state].into() });
 }

@@ -41,7 +41,7 @@ impl Mirror {
     }
 
     fn keeping_names(keeps_names_in: Option<ClusterId>) -> Self {
-        let facts = MirrorInfo {
+        let info = MirrorInfo {
             partitions: vec![FROM],
             copies: vec![copy()],
             keeps_names_in,
@@ -53,7 +53,7 @@ impl Mirror {
             known_breaches: Vec::new(),
             start: Instant::ZERO,
         };
-        let mut mirror = Self { checker: MirrorChecker::new(facts), now: Instant::ZERO + Span::from_secs(1), end: 0 };
+        let mut mirror = Self { checker: MirrorChecker::new(info), now: Instant::ZERO + Span::from_secs(1), end: 0 };
         mirror.begins(None);
         mirror
     }
@@ -146,9 +146,9 @@ impl Mirror {
     /// Returns the violated invariants and the metrics.
     fn finish(mut self, early: bool) -> (Vec<Invariant>, MirrorFigures) {
         self.checker.recovery_begins(self.now);
-        let (reports, figures) = self.checker.finish(self.now, early);
-        let broken = reports.iter().filter(|report| matches!(report.outcome, Outcome::Broken(_)));
-        (broken.map(|report| report.law).collect(), figures)
+        let (reports, metrics) = self.checker.finish(self.now, early);
+        let violated = reports.iter().filter(|report| matches!(report.outcome, Outcome::Broken(_)));
+        (violated.map(|report| report.law).collect(), metrics)
     }
 }
 
@@ -176,9 +176,9 @@ fn a_mirror_that_copies_everything_in_order_violates_nothing() {
     mirror.acknowledged(5..7);
     mirror.copies(3..7, &[3, 4, 5, 6]);
     mirror.pass(1);
-    let (broken, figures) = mirror.finish(false);
-    assert_eq!(broken, []);
-    assert_eq!((figures.copied, figures.duplicates, figures.missing, figures.lag.len()), (7, 2, 0, 41));
+    let (violated, metrics) = mirror.finish(false);
+    assert_eq!(violated, []);
+    assert_eq!((metrics.copied, metrics.duplicates, metrics.missing, metrics.lag.len()), (7, 2, 0, 41));
 }
 
 #[test]
@@ -283,7 +283,7 @@ fn a_checkpoint_bounds_the_records_that_are_re_read() {
 
 #[test]
 fn a_mirror_translates_the_offset_that_the_coordinator_serves() {
-    let broken = |reported: u64| {
+    let violated = |reported: u64| {
         let mut mirror = Mirror::new();
         mirror.acknowledged(0..100);
         mirror.copies(0..100, &(0..100).collect::<Vec<_>>());
@@ -297,13 +297,13 @@ fn a_mirror_translates_the_offset_that_the_coordinator_serves() {
         }
         mirror.finish(false).0
     };
-    assert_eq!(broken(50), [], "a deposed coordinator served a stale offset");
-    assert_eq!(broken(100), [Invariant::RereadBound]);
+    assert_eq!(violated(50), [], "a deposed coordinator served a stale offset");
+    assert_eq!(violated(100), [Invariant::RereadBound]);
 }
 
 #[test]
 fn a_group_that_fails_over_while_a_restarted_mirror_catches_up_skips_records() {
-    let broken = |again: u64| {
+    let violated = |again: u64| {
         let mut mirror = Mirror::new();
         mirror.acknowledged(0..100);
         mirror.copies(0..100, &(0..100).collect::<Vec<_>>());
@@ -315,7 +315,7 @@ fn a_group_that_fails_over_while_a_restarted_mirror_catches_up_skips_records() {
         mirror.fails_over(120);
         mirror.finish(true).0
     };
-    assert_eq!([broken(70), broken(100)], [vec![Invariant::CheckpointSafe], vec![]]);
+    assert_eq!([violated(70), violated(100)], [vec![Invariant::CheckpointSafe], vec![]]);
 }
 
 #[test]
@@ -326,13 +326,13 @@ fn a_mirror_that_begins_at_the_end_leaves_nothing_out() {
     mirror.checker.observe_worker(&first);
     mirror.acknowledged(5..8);
     mirror.copies(5..8, &[5, 6, 7]);
-    let (broken, figures) = mirror.finish(false);
-    assert_eq!((broken, figures.copied, figures.missing), (vec![], 3, 0));
+    let (violated, metrics) = mirror.finish(false);
+    assert_eq!((violated, metrics.copied, metrics.missing), (vec![], 3, 0));
 }
 
 #[test]
 fn a_checkpoint_may_go_back_when_the_target_has_lost_copies() {
-    let broken = |loses: bool| {
+    let violated = |loses: bool| {
         let mut mirror = Mirror::new();
         mirror.acknowledged(0..10);
         mirror.copies(0..10, &(0..10).collect::<Vec<_>>());
@@ -345,12 +345,12 @@ fn a_checkpoint_may_go_back_when_the_target_has_lost_copies() {
         mirror.checkpoint(12, 8);
         mirror.finish(false).0
     };
-    assert_eq!([broken(true), broken(false)], [vec![], vec![Invariant::CheckpointMonotonic]]);
+    assert_eq!([violated(true), violated(false)], [vec![], vec![Invariant::CheckpointMonotonic]]);
 }
 
 #[test]
 fn a_checkpoint_into_records_that_the_target_lost_is_allowed() {
-    let broken = |loses: bool| {
+    let violated = |loses: bool| {
         let mut mirror = Mirror::new();
         mirror.acknowledged(0..20);
         mirror.copies(0..10, &(0..10).collect::<Vec<_>>());
@@ -366,7 +366,10 @@ fn a_checkpoint_into_records_that_the_target_lost_is_allowed() {
         mirror.pass(1);
         mirror.finish(false).0
     };
-    assert_eq!([broken(true), broken(false)], [vec![], vec![Invariant::CheckpointSafe, Invariant::CheckpointInLog]]);
+    assert_eq!(
+        [violated(true), violated(false)],
+        [vec![], vec![Invariant::CheckpointSafe, Invariant::CheckpointInLog]]
+    );
 }
 
 #[test]
@@ -394,19 +397,19 @@ fn a_duplicate_in_the_source_is_copied_twice_in_order() {
     let seen = mirror.seen(WORKER, poll);
     mirror.checker.observe_worker(&seen);
     mirror.copies(4..4, &[0, 1, 2, 1]);
-    let (broken, figures) = mirror.finish(false);
-    assert_eq!((broken, figures.copied, figures.duplicates), (vec![], 4, 0));
+    let (violated, metrics) = mirror.finish(false);
+    assert_eq!((violated, metrics.copied, metrics.duplicates), (vec![], 4, 0));
 }
 
 #[test]
 fn a_record_mirrored_to_its_original_cluster_is_a_loop() {
     // This history's producers belong to the first cluster.
-    for (target, broken) in
+    for (target, violated) in
         [(None, vec![]), (Some(ClusterId(1)), vec![]), (Some(ClusterId(0)), vec![Invariant::MirrorNoLoop])]
     {
         let mut mirror = Mirror::keeping_names(target);
         mirror.acknowledged(0..3);
         mirror.copies(0..3, &[0, 1, 2]);
-        assert_eq!(mirror.finish(false).0, broken, "{target:?}");
+        assert_eq!(mirror.finish(false).0, violated, "{target:?}");
     }
 }

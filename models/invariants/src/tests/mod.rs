@@ -20,46 +20,45 @@ use faultline_types::kafka::config::Acks;
 use faultline_types::observation::{Observation, TruncateReason, ZkRole};
 
 use crate::{CheckerConfig, Invariant, InvariantReport, Outcome};
-use history::{History, P, create, facts};
+use history::{History, P, checker_config, create};
 
 /// The expected result of a history: the first invariant violated, if any, and the allowed violations.
 pub(super) struct Expect {
-    pub(super) broken: Option<Invariant>,
-    pub(super) permitted: &'static [(Invariant, &'static str)],
+    pub(super) violated: Option<Invariant>,
+    pub(super) allowed: &'static [(Invariant, &'static str)],
 }
 
 /// Runs a history on a started cluster and asserts the expected result.
-pub(super) fn check(name: &str, facts: CheckerConfig, script: impl FnOnce(&mut History), expect: &Expect) {
-    assert_eq!(unexpected_result(name, facts, script, expect), None);
+pub(super) fn check(name: &str, config: CheckerConfig, script: impl FnOnce(&mut History), expect: &Expect) {
+    assert_eq!(unexpected_result(name, config, script, expect), None);
 }
 
 /// Runs a history on a started cluster and describes any unexpected result.
 fn unexpected_result(
     name: &str,
-    facts: CheckerConfig,
+    config: CheckerConfig,
     script: impl FnOnce(&mut History),
     expect: &Expect,
 ) -> Option<String> {
-    let mut history = History::started(facts);
+    let mut history = History::started(config);
     script(&mut history);
     let reports = history.checker.finish(history.now());
     let first = history.checker.first_violation();
-    let broken: Vec<Invariant> =
+    let violated: Vec<Invariant> =
         reports.iter().filter(|r| matches!(r.outcome, Outcome::Broken(_))).map(|r| r.law).collect();
-    let permitted: Vec<(Invariant, &[String])> =
+    let allowed: Vec<(Invariant, &[String])> =
         reports.iter().filter(|report| report.permitted > 0).map(|report| (report.law, &report.notes[..])).collect();
-    let as_broken = match expect.broken {
-        Some(invariant) => broken.contains(&invariant) && first.is_none_or(|first| first.law == invariant),
-        None => broken.is_empty(),
+    let violations_match = match expect.violated {
+        Some(invariant) => violated.contains(&invariant) && first.is_none_or(|first| first.law == invariant),
+        None => violated.is_empty(),
     };
-    let is_permitted = |((invariant, notes), (expected, reason)): (&(Invariant, &[String]), &(Invariant, &str))| {
+    let is_allowed = |((invariant, notes), (expected, reason)): (&(Invariant, &[String]), &(Invariant, &str))| {
         invariant == expected && notes.len() == 1 && notes[0].contains(reason)
     };
-    let as_permitted =
-        permitted.len() == expect.permitted.len() && permitted.iter().zip(expect.permitted).all(is_permitted);
-    let wanted = expect.broken.map_or("none", Invariant::name);
-    (!as_broken || !as_permitted)
-        .then(|| format!("{name}: {wanted} expected, broken {broken:?}, first {first:?}, permitted {permitted:?}"))
+    let allowances_match = allowed.len() == expect.allowed.len() && allowed.iter().zip(expect.allowed).all(is_allowed);
+    let wanted = expect.violated.map_or("none", Invariant::name);
+    (!violations_match || !allowances_match)
+        .then(|| format!("{name}: {wanted} expected, broken {violated:?}, first {first:?}, permitted {allowed:?}"))
 }
 
 /// Invariants that only report a measurement and never fail.
@@ -354,11 +353,13 @@ const CASES: &[Case] = &[
     (
         Invariant::EphemeralGone,
         |h| {
-            let (session, zxid) = (SessionId(1), Zxid::new(1, 9));
+            let session = SessionId(1);
+            let zxid = Zxid::new(1, 9);
             h.see(0, Observation::ZkSessionClosed { session, zxid, left: 1 });
         },
         |h| {
-            let (session, zxid) = (SessionId(1), Zxid::new(1, 9));
+            let session = SessionId(1);
+            let zxid = Zxid::new(1, 9);
             h.see(0, Observation::ZkSessionClosed { session, zxid, left: 0 });
         },
     ),
@@ -383,10 +384,10 @@ fn each_safety_invariant_fails_only_on_its_own_violation() {
     let error_messages: Vec<String> = all_cases
         .iter()
         .flat_map(|(invariant, bad, good)| {
-            let fires = Expect { broken: Some(*invariant), permitted: &[] };
-            let silent = Expect { broken: None, permitted: &[] };
-            let planted = unexpected_result(&format!("{invariant} planted"), facts(), bad, &fires);
-            [planted, unexpected_result(&format!("{invariant} sound"), facts(), good, &silent)]
+            let fires = Expect { violated: Some(*invariant), allowed: &[] };
+            let silent = Expect { violated: None, allowed: &[] };
+            let planted = unexpected_result(&format!("{invariant} planted"), checker_config(), bad, &fires);
+            [planted, unexpected_result(&format!("{invariant} sound"), checker_config(), good, &silent)]
         })
         .flatten()
         .collect();
@@ -419,7 +420,7 @@ fn each_invariant_has_a_description_and_a_source() {
 
 #[test]
 fn measurements_are_reported_and_never_fail() {
-    let mut history = History::started(facts());
+    let mut history = History::started(checker_config());
     history.write(&[1, 2, 3], 0, 0, &[1]);
     history.poll(0, &[1]);
     history.write(&[1, 2, 3], 1, 0, &[2]);
@@ -444,7 +445,7 @@ fn measurements_are_reported_and_never_fail() {
 
 #[test]
 fn an_invariant_without_checks_is_not_reported_as_passed() {
-    let history = History::started(facts());
+    let history = History::started(checker_config());
     let reports = history.checker.finish(history.now());
     let outcome = |invariant: Invariant| reports[invariant as usize].outcome.clone();
     assert_eq!(outcome(Invariant::TruncBelowHw), Outcome::NotExercised);

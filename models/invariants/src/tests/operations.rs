@@ -15,13 +15,13 @@ use faultline_types::kafka::znode::{self, ConfigZnode, TopicZnode};
 use faultline_types::observation::{DownCause, Observation};
 use faultline_types::time::Span;
 
-use crate::tests::history::{History, P, facts};
+use crate::tests::history::{History, P, checker_config};
 use crate::tests::{Case, Expect, Script, check};
 use crate::{CheckerConfig, Invariant, InvariantReport, OperationsInfo, Outcome, ProcessInfo, ProcessKind};
 
 const ALL: &[i32] = &[1, 2, 3];
 const NEW_ID: TopicId = TopicId(1);
-const PASSES: Expect = Expect { broken: None, permitted: &[] };
+const PASSES: Expect = Expect { violated: None, allowed: &[] };
 
 fn store_topic(h: &mut History, id: TopicId, assignments: &[Assignment]) {
     h.put(&znode::topic_path(P.topic), &znode::encode(&TopicZnode::new(id, assignments.to_vec())));
@@ -89,7 +89,8 @@ fn commit(h: &mut History, records: &[Record]) {
 
 /// Registers broker 9, which supports `metadata.version` 4.`minor`, and finalises 4.1.
 fn finalise(h: &mut History, minor: u8) {
-    let (broker, supported) = (BrokerId(9), MetadataVersion { major: 4, minor });
+    let broker = BrokerId(9);
+    let supported = MetadataVersion { major: 4, minor };
     commit(
         h,
         &[
@@ -144,7 +145,8 @@ pub(super) const CASES: &[Case] = &[
             recreate(h, NEW_ID);
             write_to_new_topic(h, 0, 1);
             h.broker(1, Observation::LeaderEnd { partition: P, leader_epoch: 0 });
-            let (values, role) = ([ValueId(1)].into(), faultline_types::observation::ReplicaRole::Follower);
+            let values = [ValueId(1)].into();
+            let role = faultline_types::observation::ReplicaRole::Follower;
             h.broker(
                 1,
                 Observation::Append { partition: P, base_offset: 0, leader_epoch: 0, values, producer: None, role },
@@ -157,7 +159,7 @@ pub(super) const CASES: &[Case] = &[
             recreate(h, NEW_ID);
             write_to_new_topic(h, 0, 3);
             h.poll_from(1, 0, &[1, 2]);
-            h.told(2, 0);
+            h.reset_offset(2, 0);
             h.poll_from(2, 0, &[3]);
         },
     ),
@@ -215,8 +217,8 @@ pub(super) fn planted() -> Vec<Invariant> {
 }
 
 /// Returns a cluster in the recovery phase that meets all liveness conditions and has one record.
-fn healed(facts: CheckerConfig) -> History {
-    let mut h = History::started(facts);
+fn healed(config: CheckerConfig) -> History {
+    let mut h = History::started(config);
     h.pass(60);
     h.quiet();
     assign(&mut h, ALL, ALL);
@@ -238,7 +240,7 @@ fn assert_allowed(h: &History, invariant: Invariant, reason: &str) {
 #[test]
 fn each_liveness_invariant_waits_for_its_operation_and_is_not_exercised_without_it() {
     for (invariant, script, words, finish) in LIVENESS {
-        let mut h = healed(facts());
+        let mut h = healed(checker_config());
         assert_eq!(report(&h, *invariant).outcome, Outcome::NotExercised);
         script(&mut h);
         let unmet = h.checker.unmet(h.now());
@@ -252,7 +254,7 @@ fn each_liveness_invariant_waits_for_its_operation_and_is_not_exercised_without_
 
 #[test]
 fn a_broker_that_misses_its_removal_may_keep_the_log() {
-    let mut h = healed(facts());
+    let mut h = healed(checker_config());
     h.expire(3);
     remove_broker_3(&mut h);
     assert_allowed(&h, Invariant::NoStray, "misses the removal");
@@ -260,7 +262,7 @@ fn a_broker_that_misses_its_removal_may_keep_the_log() {
 
 #[test]
 fn a_reassignment_to_a_removed_broker_need_not_complete() {
-    let mut h = healed(facts());
+    let mut h = healed(checker_config());
     assign(&mut h, ALL, &[1, 3]);
     h.broker(3, Observation::BrokerRemoved);
     assert_allowed(&h, Invariant::ReassignmentDone, "permanently gone");
@@ -270,7 +272,7 @@ fn a_reassignment_to_a_removed_broker_need_not_complete() {
 fn a_throttle_extends_the_deadline_or_excuses_replicas_that_cannot_catch_up() {
     let throttled = |rate: &str| {
         let operations = OperationsInfo { batch_bytes: 1_000, ..OperationsInfo::default() };
-        let mut h = healed(CheckerConfig { operations, ..facts() });
+        let mut h = healed(CheckerConfig { operations, ..checker_config() });
         let deadline = h.checker.deadline().expect("the recovery phase has begun");
         h.state(Some(1), 0, &[1, 2]);
         h.write(&[1, 2], 1, 0, &(2..=1_000).collect::<Vec<_>>());
@@ -306,20 +308,25 @@ fn an_unclean_election_needs_the_current_option_or_an_operators_request() {
         }
         elect_stale_replica(h);
     };
-    let fails = Expect { broken: Some(Invariant::NoElectOutside), permitted: &[] };
-    let by_hand = Expect { broken: None, permitted: &[(Invariant::NoElectOutside, "operator's unclean election")] };
-    let by_option = Expect { broken: None, permitted: &[(Invariant::NoElectOutside, "KIP-106")] };
-    check("requested", facts(), |h| request(h, ElectionType::Unclean, P), &by_hand);
-    check("preferred", facts(), |h| request(h, ElectionType::Preferred, P), &fails);
+    let fails = Expect { violated: Some(Invariant::NoElectOutside), allowed: &[] };
+    let by_hand = Expect { violated: None, allowed: &[(Invariant::NoElectOutside, "operator's unclean election")] };
+    let by_option = Expect { violated: None, allowed: &[(Invariant::NoElectOutside, "KIP-106")] };
+    check("requested", checker_config(), |h| request(h, ElectionType::Unclean, P), &by_hand);
+    check("preferred", checker_config(), |h| request(h, ElectionType::Preferred, P), &fails);
     check(
         "other partition",
-        facts(),
+        checker_config(),
         |h| request(h, ElectionType::Unclean, TopicPartition { partition: 1, ..P }),
         &fails,
     );
-    check("enabled", facts(), |h| option(h, &["true"]), &by_option);
-    check("disabled again", facts(), |h| option(h, &["true", "false"]), &fails);
-    check("overridden", CheckerConfig { unclean_election: true, ..facts() }, |h| option(h, &["false"]), &fails);
+    check("enabled", checker_config(), |h| option(h, &["true"]), &by_option);
+    check("disabled again", checker_config(), |h| option(h, &["true", "false"]), &fails);
+    check(
+        "overridden",
+        CheckerConfig { unclean_election: true, ..checker_config() },
+        |h| option(h, &["false"]),
+        &fails,
+    );
 }
 
 #[test]
@@ -327,7 +334,8 @@ fn only_the_record_that_completes_a_reassignment_may_elect_the_replica_that_it_a
     let finish = |h: &mut History, target: &[i32]| {
         assign(h, &[1, 2], &[2, 3]);
         h.state(Some(1), 0, &[1, 2]);
-        let (leader, isr) = (Some(BrokerId(3)), znode::brokers(&[2, 3]));
+        let leader = Some(BrokerId(3));
+        let isr = znode::brokers(&[2, 3]);
         let state = Arc::new(LeaderAndIsr { leader, leader_epoch: 1, isr, partition_epoch: 2, recovering: false });
         let assignment = Arc::new(Assignment::settled(znode::brokers(target)));
         commit(
@@ -335,12 +343,12 @@ fn only_the_record_that_completes_a_reassignment_may_elect_the_replica_that_it_a
             &[Record::Reassignment { partition: P, assignment, state, eligible: [].into(), last_known_leader: None }],
         );
     };
-    check("completion", facts(), |h| finish(h, &[2, 3]), &PASSES);
+    check("completion", checker_config(), |h| finish(h, &[2, 3]), &PASSES);
     check(
         "other change",
-        facts(),
+        checker_config(),
         |h| finish(h, ALL),
-        &Expect { broken: Some(Invariant::NoElectOutside), permitted: &[] },
+        &Expect { violated: Some(Invariant::NoElectOutside), allowed: &[] },
     );
 }
 
@@ -355,15 +363,15 @@ fn a_consumer_may_skip_a_new_topic_only_up_to_its_old_position() {
         h.poll_from(2, offset, &[2 + offset]);
     };
     const KEPT: &str = "kept its position";
-    let allowed = Expect { broken: None, permitted: &[(Invariant::LostWrite, KEPT), (Invariant::NoSilentSkip, KEPT)] };
-    check("old position", facts(), |h| resume_at(h, 1), &allowed);
-    let fails = Expect { broken: Some(Invariant::NoSilentSkip), permitted: &[(Invariant::LostWrite, KEPT)] };
-    check("beyond it", facts(), |h| resume_at(h, 2), &fails);
+    let allowed = Expect { violated: None, allowed: &[(Invariant::LostWrite, KEPT), (Invariant::NoSilentSkip, KEPT)] };
+    check("old position", checker_config(), |h| resume_at(h, 1), &allowed);
+    let fails = Expect { violated: Some(Invariant::NoSilentSkip), allowed: &[(Invariant::LostWrite, KEPT)] };
+    check("beyond it", checker_config(), |h| resume_at(h, 2), &fails);
 }
 
 #[test]
 fn an_added_partition_is_checked_like_the_others() {
-    let mut h = healed(facts());
+    let mut h = healed(checker_config());
     let replicas = Assignment::settled(znode::brokers(ALL));
     store_topic(&mut h, TopicId::FIRST, &[replicas.clone(), replicas]);
     let unmet = h.checker.unmet(h.now());
@@ -373,9 +381,9 @@ fn an_added_partition_is_checked_like_the_others() {
 }
 
 #[test]
-fn a_replacement_stands_for_its_broker_and_voids_the_guarantees_only_next_to_the_old_process() {
+fn a_replacement_counts_as_its_broker_and_voids_the_guarantees_only_next_to_the_old_process() {
     const SPARE: u16 = 8;
-    let mut with_spare = facts();
+    let mut with_spare = checker_config();
     with_spare.processes.push(ProcessInfo { kind: ProcessKind::Elsewhere, host: HostId(0), wanted: false });
     let replace = |h: &mut History, keeps_old: bool| {
         h.state(Some(1), 0, &[1, 2]);
@@ -387,8 +395,8 @@ fn a_replacement_stands_for_its_broker_and_voids_the_guarantees_only_next_to_the
         h.see(SPARE, Observation::LogCreated { partition: P, topic_id: TopicId::FIRST });
         h.see(SPARE, Observation::LeaderBegin { partition: P, leader_epoch: 0, leo: 0 });
     };
-    let fails = Expect { broken: Some(Invariant::OneLeaderPerEpoch), permitted: &[] };
+    let fails = Expect { violated: Some(Invariant::OneLeaderPerEpoch), allowed: &[] };
     check("alone", with_spare.clone(), |h| replace(h, false), &fails);
-    let allowed = Expect { broken: None, permitted: &[(Invariant::OneLeaderPerEpoch, "same broker id")] };
+    let allowed = Expect { violated: None, allowed: &[(Invariant::OneLeaderPerEpoch, "same broker id")] };
     check("next to the old process", with_spare, |h| replace(h, true), &allowed);
 }

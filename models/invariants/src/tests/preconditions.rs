@@ -7,13 +7,13 @@ use faultline_types::kafka::znode;
 use faultline_types::observation::{DownCause, Observation, TruncateReason};
 use faultline_types::zk::protocol::TxnBody;
 
-use crate::tests::history::{History, P, create, facts};
+use crate::tests::history::{History, P, checker_config, create};
 use crate::tests::{Expect, Script, check};
 use crate::{CheckerConfig, Invariant, Outcome};
 
-const ACKS_1: fn() -> CheckerConfig = || CheckerConfig { acks: Acks::Leader, idempotence: false, ..facts() };
-const UNCLEAN: fn() -> CheckerConfig = || CheckerConfig { unclean_election: true, ..facts() };
-const MIN_ISR_3: fn() -> CheckerConfig = || CheckerConfig { min_isr: 3, ..facts() };
+const ACKS_1: fn() -> CheckerConfig = || CheckerConfig { acks: Acks::Leader, idempotence: false, ..checker_config() };
+const UNCLEAN: fn() -> CheckerConfig = || CheckerConfig { unclean_election: true, ..checker_config() };
+const MIN_ISR_3: fn() -> CheckerConfig = || CheckerConfig { min_isr: 3, ..checker_config() };
 
 /// Only the leader had the acknowledged record 2; the next leader replaces it with 3.
 const SINGLE_COPY_LOST: Script = |h| {
@@ -79,27 +79,32 @@ fn restart(h: &mut History, broker: u16, lossy: bool, leo: u64) {
 
 #[test]
 fn acks_1_may_lose_what_was_not_replicated() {
-    let permitted = &[
+    let allowed = &[
         (Invariant::LostWrite, "acks=1"),
         (Invariant::InconsistentOffsets, "acks=1"),
         (Invariant::AckStable, "acks=1"),
         (Invariant::NoGlobalLoss, "acks=1"),
     ];
-    check("acks=1", ACKS_1(), SINGLE_COPY_LOST, &Expect { broken: None, permitted });
-    check("acks=all", facts(), SINGLE_COPY_LOST, &Expect { broken: Some(Invariant::RealtimeOrder), permitted: &[] });
+    check("acks=1", ACKS_1(), SINGLE_COPY_LOST, &Expect { violated: None, allowed });
+    check(
+        "acks=all",
+        checker_config(),
+        SINGLE_COPY_LOST,
+        &Expect { violated: Some(Invariant::RealtimeOrder), allowed: &[] },
+    );
     // Below TrueHW even acks=1 is safe.
     let committed: Script = |h| {
         h.write(&[1, 2, 3], 0, 0, &[1, 2]);
         h.send(3);
         h.poll(0, &[1, 3]);
     };
-    let expect = Expect { broken: Some(Invariant::InconsistentOffsets), permitted: &[] };
+    let expect = Expect { violated: Some(Invariant::InconsistentOffsets), allowed: &[] };
     check("acks=1 committed", ACKS_1(), committed, &expect);
 }
 
 #[test]
 fn acks_0_guarantees_nothing() {
-    let facts = CheckerConfig { acks: Acks::None, idempotence: false, ..facts() };
+    let config = CheckerConfig { acks: Acks::None, idempotence: false, ..checker_config() };
     let script: Script = |h| {
         h.send(1);
         h.ok(1, None);
@@ -108,7 +113,7 @@ fn acks_0_guarantees_nothing() {
         h.poll(0, &[2]);
         h.end_offset(1);
     };
-    check("acks=0", facts, script, &Expect { broken: None, permitted: &[(Invariant::Unseen, "acks=0")] });
+    check("acks=0", config, script, &Expect { violated: None, allowed: &[(Invariant::Unseen, "acks=0")] });
 }
 
 /// The outcome of the first of two sends.
@@ -126,12 +131,14 @@ enum First {
 /// One request in flight, no idempotence: record 2 is written before record 1.
 fn one_at_a_time(h: &mut History, first: First) {
     let give_up = |h: &mut History| {
-        let (value, error) = (ValueId(1), ErrorCode::RequestTimedOut);
+        let value = ValueId(1);
+        let error = ErrorCode::RequestTimedOut;
         h.see(6, Observation::SendUnknown { partition: P, value, error });
     };
     for value in [1, 2] {
         let value = ValueId(value);
-        let (acks, idempotent) = (Acks::All, false);
+        let acks = Acks::All;
+        let idempotent = false;
         h.see(6, Observation::Send { partition: P, value, acks, idempotent, max_in_flight: 1 });
         if value == ValueId(1) && first == First::GivenUp {
             give_up(h);
@@ -154,18 +161,18 @@ fn one_at_a_time(h: &mut History, first: First) {
 
 #[test]
 fn a_send_that_timed_out_may_still_arrive() {
-    let facts = || CheckerConfig { idempotence: false, ..facts() };
-    let permitted = &[(Invariant::NonmonotonicSend, "KIP-98")];
-    check("given up", facts(), |h| one_at_a_time(h, First::GivenUp), &Expect { broken: None, permitted });
-    let expect = Expect { broken: Some(Invariant::NonmonotonicSend), permitted: &[] };
-    check("answered", facts(), |h| one_at_a_time(h, First::Answered), &expect);
-    check("given up late", facts(), |h| one_at_a_time(h, First::GivenUpLate), &expect);
-    check("open", facts(), |h| one_at_a_time(h, First::Open), &expect);
+    let config = || CheckerConfig { idempotence: false, ..checker_config() };
+    let allowed = &[(Invariant::NonmonotonicSend, "KIP-98")];
+    check("given up", config(), |h| one_at_a_time(h, First::GivenUp), &Expect { violated: None, allowed });
+    let expect = Expect { violated: Some(Invariant::NonmonotonicSend), allowed: &[] };
+    check("answered", config(), |h| one_at_a_time(h, First::Answered), &expect);
+    check("given up late", config(), |h| one_at_a_time(h, First::GivenUpLate), &expect);
+    check("open", config(), |h| one_at_a_time(h, First::Open), &expect);
 }
 
 #[test]
 fn unclean_elections_excuse_losses_where_they_are_configured() {
-    let permitted = &[
+    let allowed = &[
         (Invariant::LostWrite, "KIP-106"),
         (Invariant::InconsistentOffsets, "KIP-106"),
         (Invariant::AckStable, "KIP-106"),
@@ -178,9 +185,9 @@ fn unclean_elections_excuse_losses_where_they_are_configured() {
         (Invariant::ExactlyOnce, "KIP-106"),
         (Invariant::NoElectOutside, "KIP-106"),
     ];
-    check("unclean", UNCLEAN(), UNCLEAN_ELECTION, &Expect { broken: None, permitted });
-    let expect = Expect { broken: Some(Invariant::NoElectOutside), permitted: &[] };
-    check("unclean, but off", facts(), UNCLEAN_ELECTION, &expect);
+    check("unclean", UNCLEAN(), UNCLEAN_ELECTION, &Expect { violated: None, allowed });
+    let expect = Expect { violated: Some(Invariant::NoElectOutside), allowed: &[] };
+    check("unclean, but off", checker_config(), UNCLEAN_ELECTION, &expect);
     // Records acknowledged after the election are guaranteed again.
     let later: Script = |h| {
         UNCLEAN_ELECTION(h);
@@ -195,7 +202,11 @@ fn unclean_elections_excuse_losses_where_they_are_configured() {
 
 /// Observes a leader acknowledging one record.
 fn acknowledge(h: &mut History, broker: u16, base_offset: u64) {
-    let (records, acks, high_watermark, maximal_isr, min_isr) = (1, Acks::All, base_offset + 1, 2, 2);
+    let records = 1;
+    let acks = Acks::All;
+    let high_watermark = base_offset + 1;
+    let maximal_isr = 2;
+    let min_isr = 2;
     h.broker(
         broker,
         Observation::Acknowledge { partition: P, base_offset, records, acks, high_watermark, maximal_isr, min_isr },
@@ -254,7 +265,7 @@ fn lost_writes(script: impl FnOnce(&mut History)) -> (bool, u64) {
 /// A consumer has read two records from broker 1. Broker 3, which has only the first, is elected and appends two
 /// others.
 fn read_and_replaced(h: &mut History) {
-    h.told(0, 0);
+    h.reset_offset(0, 0);
     h.write(&[1, 2, 3], 0, 0, &[1]);
     h.state(Some(1), 0, &[1, 2]);
     h.write(&[1, 2], 1, 0, &[2]);
@@ -278,7 +289,7 @@ fn a_consumer_needs_a_reset_before_it_continues_in_a_diverged_log() {
         h.send(6);
         h.append(1, 2, 0, &[6]);
         h.poll_from(1, 2, &[6]);
-        h.told(3, 1);
+        h.reset_offset(3, 1);
         h.poll_from(3, 1, &[4, 5]);
     };
     assert_eq!(skips(from_the_deposed), (false, 0), "it resets before it reads from the other log");
@@ -351,7 +362,7 @@ fn an_unclean_election_excuses_what_older_epochs_acknowledged_and_the_elected_le
 }
 
 #[test]
-fn lossy_restarts_excuse_what_zookeeper_mode_does_not_guarantee() {
+fn unclean_restarts_excuse_what_zookeeper_mode_does_not_guarantee() {
     let lost = &[
         (Invariant::LostWrite, "KIP-966"),
         (Invariant::InconsistentOffsets, "KIP-966"),
@@ -364,14 +375,19 @@ fn lossy_restarts_excuse_what_zookeeper_mode_does_not_guarantee() {
         (Invariant::NoGlobalLoss, "KIP-966"),
         (Invariant::ExactlyOnce, "KIP-966"),
     ];
-    check("last replica", facts(), |h| last_replica_standing(h, true), &Expect { broken: None, permitted: lost });
-    let broken = Expect { broken: Some(Invariant::CandidateComplete), permitted: &[] };
-    check("nothing was lost by the crash", facts(), |h| last_replica_standing(h, false), &broken);
+    check(
+        "last replica",
+        checker_config(),
+        |h| last_replica_standing(h, true),
+        &Expect { violated: None, allowed: lost },
+    );
+    let violated = Expect { violated: Some(Invariant::CandidateComplete), allowed: &[] };
+    check("nothing was lost by the crash", checker_config(), |h| last_replica_standing(h, false), &violated);
 
     let both = &[(Invariant::CandidateComplete, "KIP-903"), (Invariant::UncleanExclusion, "KIP-903")];
-    let crossed = Expect { broken: None, permitted: both };
-    check("isr change crossed", facts(), |h| restart_in_isr(h, true), &crossed);
-    check("one lossy restart", facts(), |h| restart_in_isr(h, false), &broken);
+    let crossed = Expect { violated: None, allowed: both };
+    check("isr change crossed", checker_config(), |h| restart_in_isr(h, true), &crossed);
+    check("one lossy restart", checker_config(), |h| restart_in_isr(h, false), &violated);
 
     let script: Script = |h| {
         h.write(&[1, 2, 3], 0, 0, &[1, 2]);
@@ -383,9 +399,9 @@ fn lossy_restarts_excuse_what_zookeeper_mode_does_not_guarantee() {
         h.take_over(3, 2);
     };
     let both = &[(Invariant::CandidateComplete, "at the same time"), (Invariant::UncleanExclusion, "at the same time")];
-    let together = Expect { broken: None, permitted: both };
-    check("two at once", facts(), script, &together);
-    check("two at once, three promised", MIN_ISR_3(), script, &broken);
+    let together = Expect { violated: None, allowed: both };
+    check("two at once", checker_config(), script, &together);
+    check("two at once, three promised", MIN_ISR_3(), script, &violated);
 }
 
 #[test]
@@ -400,14 +416,14 @@ fn only_lost_offsets_are_excused_and_only_until_they_are_back() {
         h.register(2);
         h.truncate(2, 2, 1, 0, TruncateReason::DivergingEpoch);
     };
-    check("caught up", facts(), caught_up, &Expect { broken: Some(Invariant::TruncBelowHw), permitted: &[] });
+    check("caught up", checker_config(), caught_up, &Expect { violated: Some(Invariant::TruncBelowHw), allowed: &[] });
     let below: Script = |h| {
         restart_in_isr(h, true);
         h.truncate(3, 2, 0, 0, TruncateReason::DivergingEpoch);
     };
     let both = &[(Invariant::CandidateComplete, "KIP-903"), (Invariant::UncleanExclusion, "KIP-903")];
-    let expect = Expect { broken: Some(Invariant::TruncBelowHw), permitted: both };
-    check("below what was lost", facts(), below, &expect);
+    let expect = Expect { violated: Some(Invariant::TruncBelowHw), allowed: both };
+    check("below what was lost", checker_config(), below, &expect);
 }
 
 /// Broker 3 has the uncommitted record 2, loses it in a crash, and restarts with all committed records. The leader may
@@ -432,15 +448,15 @@ fn commit_on_an_old_fetch(h: &mut History, fetched: bool) {
 
 #[test]
 fn a_leader_may_rely_on_a_crashed_followers_offset_until_its_next_fetch() {
-    let silent = Expect { broken: None, permitted: &[] };
-    check("before the next fetch", facts(), |h| commit_on_an_old_fetch(h, false), &silent);
-    let broken = Expect { broken: Some(Invariant::WeakIsr), permitted: &[] };
-    check("after it", facts(), |h| commit_on_an_old_fetch(h, true), &broken);
+    let silent = Expect { violated: None, allowed: &[] };
+    check("before the next fetch", checker_config(), |h| commit_on_an_old_fetch(h, false), &silent);
+    let violated = Expect { violated: Some(Invariant::WeakIsr), allowed: &[] };
+    check("after it", checker_config(), |h| commit_on_an_old_fetch(h, true), &violated);
 }
 
 /// Broker 3 is unregistered for longer than any session timeout, and the leader adds it back to the ISR.
 fn re_add_dead_broker(h: &mut History, notified_before: bool) {
-    let told = |h: &mut History| {
+    let notify = |h: &mut History| {
         let brokers = znode::brokers(&[1, 2]);
         h.broker(1, Observation::AliveServed { brokers });
     };
@@ -449,29 +465,29 @@ fn re_add_dead_broker(h: &mut History, notified_before: bool) {
     h.expire(3);
     h.pass(21);
     if notified_before {
-        told(h);
+        notify(h);
     }
     h.broker(1, Observation::IsrChange { partition: P, leader_epoch: 0, isr: znode::brokers(&[1, 2, 3]) });
     if !notified_before {
         // The write was already in flight.
-        told(h);
+        notify(h);
     }
     h.state(Some(1), 0, &[1, 2, 3]);
 }
 
 #[test]
 fn a_leader_that_writes_the_isr_is_checked_against_its_own_metadata() {
-    let old = || CheckerConfig { isr_writers: vec![BrokerId(1)], ..facts() };
-    let broken = Expect { broken: Some(Invariant::NoFencedInIsr), permitted: &[] };
-    check("the controller decides", facts(), |h| re_add_dead_broker(h, false), &broken);
-    check("told before", old(), |h| re_add_dead_broker(h, true), &broken);
-    let permitted = Expect { broken: None, permitted: &[(Invariant::NoFencedInIsr, "KIP-497")] };
-    check("not told", old(), |h| re_add_dead_broker(h, false), &permitted);
+    let old = || CheckerConfig { isr_writers: vec![BrokerId(1)], ..checker_config() };
+    let violated = Expect { violated: Some(Invariant::NoFencedInIsr), allowed: &[] };
+    check("the controller decides", checker_config(), |h| re_add_dead_broker(h, false), &violated);
+    check("told before", old(), |h| re_add_dead_broker(h, true), &violated);
+    let allowed = Expect { violated: None, allowed: &[(Invariant::NoFencedInIsr, "KIP-497")] };
+    check("not told", old(), |h| re_add_dead_broker(h, false), &allowed);
     let stays: Script = |h| {
         re_add_dead_broker(h, false);
         h.state(Some(2), 1, &[1, 2, 3]);
     };
-    check("it stays", old(), stays, &permitted);
+    check("it stays", old(), stays, &allowed);
     let again: Script = |h| {
         re_add_dead_broker(h, false);
         let path = znode::broker_path(BrokerId(3));
@@ -480,7 +496,7 @@ fn a_leader_that_writes_the_isr_is_checked_against_its_own_metadata() {
         h.pass(21);
         h.state(Some(2), 1, &[1, 2, 3]);
     };
-    let excused_once = Expect { broken: Some(Invariant::NoFencedInIsr), permitted: permitted.permitted };
+    let excused_once = Expect { violated: Some(Invariant::NoFencedInIsr), allowed: allowed.allowed };
     check("gone again", old(), again, &excused_once);
     // A restarted leader does not have its previous incarnation's metadata.
     let reborn: Script = |h| {
@@ -492,15 +508,15 @@ fn a_leader_that_writes_the_isr_is_checked_against_its_own_metadata() {
         h.begin(1, 0);
         re_add_dead_broker(h, false);
     };
-    check("told in an earlier life", old(), reborn, &permitted);
-    let untold: Script = |h| {
+    check("told in an earlier life", old(), reborn, &allowed);
+    let unnotified: Script = |h| {
         h.state(Some(1), 0, &[1, 2]);
         h.expire(3);
         h.pass(21);
         h.broker(1, Observation::IsrChange { partition: P, leader_epoch: 0, isr: znode::brokers(&[1, 2, 3]) });
         h.state(Some(1), 0, &[1, 2, 3]);
     };
-    check("told nothing", old(), untold, &broken);
+    check("told nothing", old(), unnotified, &violated);
     // The exception does not cover members added by another leader or by the controller.
     let elected: Script = |h| {
         h.state(Some(1), 0, &[1, 2]);
@@ -508,29 +524,29 @@ fn a_leader_that_writes_the_isr_is_checked_against_its_own_metadata() {
         h.pass(21);
         h.state(Some(1), 1, &[1, 2, 3]);
     };
-    check("by an election", old(), elected, &broken);
+    check("by an election", old(), elected, &violated);
 }
 
 #[test]
 fn a_known_violation_is_counted_and_does_not_hide_another() {
-    let known = || CheckerConfig { known_breaches: vec![Invariant::NoFencedInIsr], ..facts() };
-    let permitted: &[_] = &[(Invariant::NoFencedInIsr, "known violation")];
-    check("known", known(), |h| re_add_dead_broker(h, true), &Expect { broken: None, permitted });
+    let known = || CheckerConfig { known_breaches: vec![Invariant::NoFencedInIsr], ..checker_config() };
+    let allowed: &[_] = &[(Invariant::NoFencedInIsr, "known violation")];
+    check("known", known(), |h| re_add_dead_broker(h, true), &Expect { violated: None, allowed });
     let and_another: Script = |h| {
         re_add_dead_broker(h, true);
         h.state(Some(1), 1, &[2, 3]);
     };
-    check("and another", known(), and_another, &Expect { broken: Some(Invariant::LeaderInIsr), permitted });
+    check("and another", known(), and_another, &Expect { violated: Some(Invariant::LeaderInIsr), allowed });
 }
 
 /// The session of broker 1, the last ISR member, has expired, but no controller has reacted. It adds broker 2 to the
 /// ISR.
-fn expand_isr_after_session_expiry(h: &mut History, told: bool) {
+fn expand_isr_after_session_expiry(h: &mut History, is_notified: bool) {
     h.broker(1, Observation::AliveServed { brokers: znode::brokers(&[1, 2, 3]) });
     h.state(Some(1), 0, &[1]);
     h.expire(1);
     h.pass(21);
-    if told {
+    if is_notified {
         h.broker(1, Observation::AliveServed { brokers: znode::brokers(&[2, 3]) });
     }
     h.broker(1, Observation::IsrChange { partition: P, leader_epoch: 0, isr: znode::brokers(&[1, 2]) });
@@ -551,21 +567,22 @@ fn a_controller_may_be_stale_for_up_to_its_own_session_timeout() {
             h.state(Some(1), 0, &[1, 2, 3]);
         }
     };
-    let (silent, broken) = (Expect { broken: None, permitted: &[] }, Invariant::NoFencedInIsr);
-    let broken = Expect { broken: Some(broken), permitted: &[] };
-    check("without an election", facts(), script(false, 6), &broken);
-    check("after one", facts(), script(true, 6), &silent);
-    check("long after it", facts(), script(true, 21), &broken);
+    let silent = Expect { violated: None, allowed: &[] };
+    let violated = Invariant::NoFencedInIsr;
+    let violated = Expect { violated: Some(violated), allowed: &[] };
+    check("without an election", checker_config(), script(false, 6), &violated);
+    check("after one", checker_config(), script(true, 6), &silent);
+    check("long after it", checker_config(), script(true, 21), &violated);
 }
 
 #[test]
 fn a_leader_that_writes_the_isr_is_in_it_though_its_session_has_ended() {
-    let old = || CheckerConfig { isr_writers: vec![BrokerId(1)], ..facts() };
-    let permitted = Expect { broken: None, permitted: &[(Invariant::NoFencedInIsr, "KIP-497")] };
-    check("not told", old(), |h| expand_isr_after_session_expiry(h, false), &permitted);
-    let broken = Expect { broken: Some(Invariant::NoFencedInIsr), permitted: &[] };
-    check("told", old(), |h| expand_isr_after_session_expiry(h, true), &broken);
-    check("the controller decides", facts(), |h| expand_isr_after_session_expiry(h, false), &broken);
+    let old = || CheckerConfig { isr_writers: vec![BrokerId(1)], ..checker_config() };
+    let allowed = Expect { violated: None, allowed: &[(Invariant::NoFencedInIsr, "KIP-497")] };
+    check("not told", old(), |h| expand_isr_after_session_expiry(h, false), &allowed);
+    let violated = Expect { violated: Some(Invariant::NoFencedInIsr), allowed: &[] };
+    check("told", old(), |h| expand_isr_after_session_expiry(h, true), &violated);
+    check("the controller decides", checker_config(), |h| expand_isr_after_session_expiry(h, false), &violated);
     // The exception does not cover members kept by another leader.
     let elected: Script = |h| {
         h.state(Some(1), 0, &[1]);
@@ -573,12 +590,12 @@ fn a_leader_that_writes_the_isr_is_in_it_though_its_session_has_ended() {
         h.pass(21);
         h.state(Some(2), 1, &[1, 2]);
     };
-    check("by an election", old(), elected, &broken);
+    check("by an election", old(), elected, &violated);
 }
 
 #[test]
 fn retries_without_idempotence_may_append_twice() {
-    let facts = CheckerConfig { idempotence: false, ..facts() };
+    let config = CheckerConfig { idempotence: false, ..checker_config() };
     let script: Script = |h| {
         h.write(&[1, 2, 3], 0, 0, &[1]);
         (1..=3).for_each(|broker| h.append(broker, 1, 0, &[1]));
@@ -587,9 +604,9 @@ fn retries_without_idempotence_may_append_twice() {
     };
     check(
         "not idempotent",
-        facts,
+        config,
         script,
-        &Expect { broken: None, permitted: &[(Invariant::Duplicate, "idempotence")] },
+        &Expect { violated: None, allowed: &[(Invariant::Duplicate, "idempotence")] },
     );
 }
 
@@ -615,23 +632,23 @@ fn lost_zookeeper_transactions_allow_only_violations_that_depend_on_them() {
     for (forgotten, explains_loss, explains_epoch) in
         [(state, true, true), (ids, true, true), (controller, false, true), (nobodys, false, false)]
     {
-        let mut h = History::started(facts());
+        let mut h = History::started(checker_config());
         h.write(&[1, 2, 3], 0, 0, &[1, 2, 3]);
         let last = h.last_zxid();
         forgotten(&mut h);
         forget_after(&mut h, last);
         h.poll(0, &[1]);
-        h.told(1, 2);
+        h.reset_offset(1, 2);
         h.poll(2, &[3, 4]);
         h.broker(2, Observation::ControllerBegin { epoch: 1 });
         let reports = h.checker.finish(h.now());
-        let is_broken = |invariant: Invariant| {
+        let is_violated = |invariant: Invariant| {
             let report = reports.iter().find(|report| report.law == invariant).expect("every invariant has a report");
             matches!(report.outcome, Outcome::Broken(_))
         };
-        assert_eq!(is_broken(Invariant::LostWrite), !explains_loss);
-        assert_eq!(is_broken(Invariant::OnePerEpoch), !explains_epoch);
-        assert!(!is_broken(Invariant::LeaderCompleteness), "the ensemble's own loss");
-        assert!(is_broken(Invariant::Phantom), "record 4 was never sent, regardless of ZooKeeper's state");
+        assert_eq!(is_violated(Invariant::LostWrite), !explains_loss);
+        assert_eq!(is_violated(Invariant::OnePerEpoch), !explains_epoch);
+        assert!(!is_violated(Invariant::LeaderCompleteness), "the ensemble's own loss");
+        assert!(is_violated(Invariant::Phantom), "record 4 was never sent, regardless of ZooKeeper's state");
     }
 }

@@ -12,7 +12,7 @@ use faultline_types::observation::{DownCause, Observation, Observed, QuorumRole,
 use faultline_types::time::{Instant, Span};
 
 use crate::tests::Script;
-use crate::tests::history::{History, P, facts};
+use crate::tests::history::{History, P, checker_config};
 use crate::{CheckerConfig, Invariant, InvariantChecker, Outcome, ProcessKind};
 
 fn role(h: &mut History, voter: u16, role: QuorumRole, epoch: i32, end: u64) {
@@ -51,7 +51,8 @@ fn win_after_successor(h: &mut History, end: u64) {
 /// the quorum leader's high watermark may cover it.
 fn shrink_isr(h: &mut History, is_committed: bool) {
     if is_committed {
-        let (leader, isr) = (Some(BrokerId(1)), znode::brokers(&[1, 2]));
+        let leader = Some(BrokerId(1));
+        let isr = znode::brokers(&[1, 2]);
         let state = Arc::new(LeaderAndIsr { leader, leader_epoch: 0, isr, partition_epoch: 1, recovering: false });
         let record = Record::PartitionChange { partition: P, state, eligible: [].into(), last_known_leader: None };
         let batches = Unhashed(vec![Arc::new(Batch::new(0, 1, vec![record]))]);
@@ -162,7 +163,7 @@ pub(super) const CASES: &[(Invariant, Script, Script)] = &[
 
 #[test]
 fn a_snapshot_of_other_records_than_the_committed_ones_is_a_violation() {
-    let mut h = History::started(facts());
+    let mut h = History::started(checker_config());
     append(&mut h, &[0, 1], 1, 7);
     commit(&mut h, 0, 1, true);
     h.see(2, Observation::MetadataSnapshotLoaded { from: 0, end: 1, epoch: 1, digest: 8 });
@@ -175,9 +176,9 @@ fn a_snapshot_of_other_records_than_the_committed_ones_is_a_violation() {
 
 #[test]
 fn records_become_partition_states_registrations_and_controllers() {
-    let mut facts: CheckerConfig = facts();
-    (0..3).for_each(|voter| facts.processes[voter].kind = ProcessKind::Controller(BrokerId(101 + voter as i32)));
-    let mut checker = InvariantChecker::new(facts);
+    let mut config: CheckerConfig = checker_config();
+    (0..3).for_each(|voter| config.processes[voter].kind = ProcessKind::Controller(BrokerId(101 + voter as i32)));
+    let mut checker = InvariantChecker::new(config);
     let observe_records = |checker: &mut InvariantChecker, process, base_offset, records: Vec<Record>| {
         let what = Observation::MetadataCommitted { base_offset, epoch: 3, records: records.into() };
         checker.observe(&Observed { at: Instant::ZERO, process: ProcessId(process), incarnation: 1, what });
@@ -219,14 +220,16 @@ fn records_become_partition_states_registrations_and_controllers() {
 /// Elects broker 2 after the ISR shrank to broker 1 and then became empty, with these eligible leader replicas. Returns
 /// whether that is a violation, and the number of allowed violations.
 fn elect_outside_isr(eligible: &[i32], last_known_leader: Option<i32>) -> (bool, u64) {
-    let mut checker = InvariantChecker::new(facts());
+    let mut checker = InvariantChecker::new(checker_config());
     let ids = |ids: &[i32]| ids.iter().copied().map(BrokerId).collect::<Arc<[BrokerId]>>();
     let state = |leader: Option<i32>, isr: &[i32], epoch| {
-        let (leader, isr) = (leader.map(BrokerId), ids(isr));
+        let leader = leader.map(BrokerId);
+        let isr = ids(isr);
         Arc::new(LeaderAndIsr { leader, leader_epoch: epoch, isr, partition_epoch: epoch, recovering: false })
     };
     let change = |state, eligible: &[i32], last_known_leader: Option<i32>| {
-        let (eligible, last_known_leader) = (ids(eligible), last_known_leader.map(BrokerId));
+        let eligible = ids(eligible);
+        let last_known_leader = last_known_leader.map(BrokerId);
         Record::PartitionChange { partition: P, state, eligible, last_known_leader }
     };
     let records = vec![
@@ -239,9 +242,9 @@ fn elect_outside_isr(eligible: &[i32], last_known_leader: Option<i32>) -> (bool,
     let reports = checker.finish(Instant::ZERO);
     let report =
         |invariant| reports.iter().find(|report| report.law == invariant).expect("every invariant has a report");
-    let is_broken = |invariant| matches!(report(invariant).outcome, Outcome::Broken(_));
-    assert!(!is_broken(Invariant::IsrSubsetReplicas), "the same batch elects a leader");
-    (is_broken(Invariant::NoElectOutside), report(Invariant::NoElectOutside).permitted)
+    let is_violated = |invariant| matches!(report(invariant).outcome, Outcome::Broken(_));
+    assert!(!is_violated(Invariant::IsrSubsetReplicas), "the same batch elects a leader");
+    (is_violated(Invariant::NoElectOutside), report(Invariant::NoElectOutside).permitted)
 }
 
 #[test]
@@ -255,7 +258,7 @@ fn an_eligible_leader_replica_may_be_elected() {
 /// Broker 3 lacks committed records. With unclean elections enabled, one batch unfences it and makes it the leader.
 #[test]
 fn unfencing_and_electing_a_broker_in_one_batch_is_an_unclean_election() {
-    let mut checker = InvariantChecker::new(CheckerConfig { unclean_election: true, ..facts() });
+    let mut checker = InvariantChecker::new(CheckerConfig { unclean_election: true, ..checker_config() });
     let mut see = |process: i32, what| {
         let process = ProcessId(process as u16);
         checker.observe(&Observed { at: Instant::ZERO, process, incarnation: 1, what });
@@ -277,14 +280,17 @@ fn unfencing_and_electing_a_broker_in_one_batch_is_an_unclean_election() {
     }];
     (0..6).for_each(|process| see(process, Observation::Up));
     for id in 1..=3 {
-        let (broker, broker_epoch, fenced) = (BrokerId(id), id.into(), id == 3);
+        let broker = BrokerId(id);
+        let broker_epoch = id.into();
+        let fenced = id == 3;
         records.push(Record::RegisterBroker { broker, broker_epoch, incarnation: 9, fenced, shutting_down: false });
         see(2 + id, Observation::Registered { broker, broker_epoch });
     }
     see(0, committed(0, &records));
     see(3, Observation::LeaderBegin { partition: P, leader_epoch: 0, leo: 0 });
     for (id, role) in [(1, ReplicaRole::Leader), (2, ReplicaRole::Follower)] {
-        let (values, producer) = ([ValueId(7)].into(), None);
+        let values = [ValueId(7)].into();
+        let producer = None;
         see(2 + id, Observation::Append { partition: P, base_offset: 0, leader_epoch: 0, values, producer, role });
     }
     see(3, Observation::HighWatermark { partition: P, value: 1, leader_epoch: 0, role: ReplicaRole::Leader });
@@ -312,7 +318,7 @@ fn unfencing_and_electing_a_broker_in_one_batch_is_an_unclean_election() {
 
 /// A majority commits one record. One of its members goes down with `cause`, and a voter without the record is elected.
 fn elect_without_committed_record(cause: DownCause) -> (bool, u64) {
-    let mut h = History::started(facts());
+    let mut h = History::started(checker_config());
     append(&mut h, &[0, 1], 1, 7);
     commit(&mut h, 0, 1, true);
     h.see(1, Observation::Down { lossy: true, cause });
@@ -330,9 +336,9 @@ fn disk_lost(voter: u16) -> (u16, Observation) {
 
 /// Returns whether a violation is reported if, after these events, a dynamic quorum has no controller at the deadline.
 fn lacks_a_controller_after(events: impl IntoIterator<Item = (u16, Observation)>) -> bool {
-    let mut facts = facts();
-    (0..3).for_each(|voter| facts.processes[voter].kind = ProcessKind::Controller(BrokerId(101 + voter as i32)));
-    let mut checker = InvariantChecker::new(facts);
+    let mut config = checker_config();
+    (0..3).for_each(|voter| config.processes[voter].kind = ProcessKind::Controller(BrokerId(101 + voter as i32)));
+    let mut checker = InvariantChecker::new(config);
     let mut see = |seconds, process, what| {
         let at = Instant::ZERO + Span::from_secs(seconds);
         checker.observe(&Observed { at, process: ProcessId(process), incarnation: 1, what });
@@ -372,6 +378,6 @@ fn replaying_old_voter_records_does_not_restore_a_lost_voter() {
 #[test]
 fn a_voter_that_has_lost_its_disk_excuses_what_the_quorum_forgets() {
     assert_eq!(elect_without_committed_record(DownCause::HostCrash), (true, 0), "it had flushed the record");
-    let (is_broken, _) = elect_without_committed_record(DownCause::DiskLost);
-    assert!(!is_broken);
+    let (is_violated, _) = elect_without_committed_record(DownCause::DiskLost);
+    assert!(!is_violated);
 }

@@ -16,7 +16,9 @@ fn batch(h: &mut History, base_offset: u64, value: u64, epoch: u16, base_sequenc
 }
 
 fn cut(h: &mut History, broker: u16, to: u64, role: ReplicaRole, reason: TruncateReason, high_watermark: u64) {
-    let (partition, from, leader_epoch) = (P, 2, 0);
+    let partition = P;
+    let from = 2;
+    let leader_epoch = 0;
     h.broker(broker, Observation::Truncate { partition, from, to, high_watermark, leader_epoch, role, reason });
 }
 

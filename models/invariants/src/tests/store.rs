@@ -8,7 +8,7 @@ use faultline_types::observation::{Observation, TruncateReason, ZkRole};
 use faultline_types::time::{Instant, Span};
 use faultline_types::zk::protocol::{Txn, TxnBody};
 
-use crate::tests::history::{History, create, facts};
+use crate::tests::history::{History, checker_config, create};
 use crate::views::zk_history::ZkHistory;
 use crate::{CheckerConfig, Coverage};
 
@@ -52,7 +52,7 @@ fn applied_is_not_committed_and_dead_tails_stay_dead() {
 
 #[test]
 fn znodes_become_partition_states_registrations_and_controllers() {
-    let mut history = History::started(facts());
+    let mut history = History::started(checker_config());
     history.state(Some(2), 1, &[2, 3]);
     let store = history.checker.store();
     let state = store.partition(0).expect("the state was written");
@@ -80,7 +80,7 @@ fn znodes_become_partition_states_registrations_and_controllers() {
 #[test]
 fn coverage_counts_after_start_up_only() {
     let start = Instant::ZERO + Span::from_secs(10);
-    let mut history = History::started(CheckerConfig { start, ..facts() });
+    let mut history = History::started(CheckerConfig { start, ..checker_config() });
     history.append(1, 0, 0, &[1]);
     history.truncate(1, 1, 0, 0, TruncateReason::DivergingEpoch);
     assert_eq!(history.checker.coverage(), Coverage::default());
@@ -97,7 +97,8 @@ fn coverage_counts_after_start_up_only() {
     history.role(3, ZkRole::Looking, 1, Zxid::ZERO);
     history.elect_controller(2, 2);
     history.down(3, true);
-    let (partition, value) = (super::P, faultline_types::id::ValueId(5));
+    let partition = super::P;
+    let value = faultline_types::id::ValueId(5);
     let error = faultline_types::kafka::protocol::ErrorCode::RequestTimedOut;
     history.see(6, Observation::SendUnknown { partition, value, error });
     let missing: Vec<_> = history.checker.coverage().flags().into_iter().filter(|(_, met)| !met).collect();

@@ -14,7 +14,7 @@ use faultline_types::kafka::transaction::{
 };
 use faultline_types::time::{Instant, Span};
 
-use crate::tests::history::{History, P, facts};
+use crate::tests::history::{History, P, checker_config};
 use crate::{CheckerConfig, Invariant, InvariantReport, Outcome, TransactionsInfo};
 
 const LEADER: u16 = 3;
@@ -31,7 +31,7 @@ struct Log {
 impl Log {
     fn new() -> Self {
         let transactions = Some(TransactionsInfo { longest: Span::from_secs(70), transforms: Vec::new() });
-        let history = History::started(CheckerConfig { transactions, produce_interval: None, ..facts() });
+        let history = History::started(CheckerConfig { transactions, produce_interval: None, ..checker_config() });
         let mut log = Self { history, end: 0, producer: ProducerEpoch { id: ProducerId(1), epoch: 0 } };
         log.see(CONSUMER, TxnEvent::ReadsCommitted);
         log
@@ -43,7 +43,8 @@ impl Log {
     }
 
     fn append(&mut self, part: Option<TxnPart>, content: Option<CoordinatorRecord>) -> &mut Self {
-        let (base_offset, ProducerEpoch { id, epoch }) = (self.end, self.producer);
+        let base_offset = self.end;
+        let ProducerEpoch { id, epoch } = self.producer;
         let batch = RecordBatch {
             base_offset,
             leader_epoch: 0,
@@ -93,7 +94,8 @@ impl Log {
 
     /// Sends the output for an input.
     fn transform(&mut self, offset: u64) -> &mut Self {
-        let (group, output) = (Group("billing".into()), ValueId(self.end));
+        let group = Group("billing".into());
+        let output = ValueId(self.end);
         self.see(PRODUCER, TxnEvent::Transformed { group, partition: P, offset, output }).send()
     }
 

@@ -42,7 +42,8 @@ fn crash(h: &mut History, process: u16, cause: DownCause) {
 }
 
 fn expiring(h: &mut History, silent: u64) {
-    let (session, timeout) = (SessionId(1), Span::from_secs(18));
+    let session = SessionId(1);
+    let timeout = Span::from_secs(18);
     h.see(2, Observation::ZkSessionExpiring { session, timeout, silent: Span::from_secs(silent) });
 }
 

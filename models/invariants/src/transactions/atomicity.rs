@@ -10,8 +10,8 @@ use crate::check_log::Invariant;
 pub(crate) const SOURCE: &str = "KIP-98; Jepsen, Bufstream 0.1.0 (torn transactions, KAFKA-17754)";
 
 /// Records that a marker has given this fate to a record of the transaction.
-pub(super) fn on_fate(txn: &mut Txn, outcome: Outcome, place: Place, findings: &mut Findings<'_, '_>) {
-    let (first, first_place) = *txn.fate.get_or_insert((outcome, place));
+pub(super) fn on_resolution(txn: &mut Txn, outcome: Outcome, place: Place, findings: &mut Findings<'_, '_>) {
+    let (first, first_place) = *txn.resolution.get_or_insert((outcome, place));
     findings.check(Invariant::TxnAtomicity, first == outcome, |views| {
         let part = |outcome: Outcome, (partition, offset): Place| {
             format!("{} in {} (offset {offset})", outcome.past_tense(), views.roster.name(partition))
@@ -23,11 +23,13 @@ pub(super) fn on_fate(txn: &mut Txn, outcome: Outcome, place: Place, findings: &
 }
 
 /// Compares a record's fate with the application's result, if it has one.
-pub(super) fn check_outcome(txn: &Txn, fate: Outcome, (partition, offset): Place, findings: &mut Findings<'_, '_>) {
+pub(super) fn check_outcome(txn: &Txn, outcome: Outcome, (partition, offset): Place, findings: &mut Findings<'_, '_>) {
     let Some(result) = txn.result else { return };
-    findings.check(Invariant::TxnOutcome, fate == result, |views| {
-        let (name, partition) = (txn.name(views), views.roster.name(partition));
-        let (result, fate) = (result.past_tense(), fate.past_tense());
-        (format!("{name} {result} for the application, but is {fate} in {partition} (offset {offset})"), txn.state())
+    findings.check(Invariant::TxnOutcome, outcome == result, |views| {
+        let name = txn.name(views);
+        let partition = views.roster.name(partition);
+        let result = result.past_tense();
+        let outcome = outcome.past_tense();
+        (format!("{name} {result} for the application, but is {outcome} in {partition} (offset {offset})"), txn.state())
     });
 }

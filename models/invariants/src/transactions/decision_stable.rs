@@ -47,8 +47,10 @@ impl DecisionStable {
 fn compare(record: &TxnRecord, outcome: Outcome, (partition, offset): Place, findings: &mut Findings<'_, '_>) {
     let TxnState::Prepare(decision) = record.state else { return };
     findings.check(Invariant::DecisionStable, decision == outcome, |views| {
-        let (id, name) = (&record.id, views.roster.name(partition));
-        let (marked, decided) = (outcome.past_tense(), decision.past_tense());
+        let id = &record.id;
+        let name = views.roster.name(partition);
+        let marked = outcome.past_tense();
+        let decided = decision.past_tense();
         let what =
             format!("a transaction of {id} was {marked} in {name} (offset {offset}), but its coordinator {decided} it");
         let partitions = crate::format::list(record.partitions.iter());

@@ -50,7 +50,7 @@ impl ExactlyOnce {
         }
     }
 
-    pub(super) fn on_fate(&mut self, output: ValueId, outcome: Outcome, findings: &mut Findings<'_, '_>) {
+    pub(super) fn on_resolution(&mut self, output: ValueId, outcome: Outcome, findings: &mut Findings<'_, '_>) {
         let Some((source, offset)) = self.outputs.remove(&output).filter(|_| outcome == Outcome::Commit) else {
             return;
         };

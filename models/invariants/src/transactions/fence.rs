@@ -22,7 +22,8 @@ impl Fence {
         let highest = self.0.entry((partition, mark.id)).or_default();
         *highest = mark.epoch.max(*highest);
         findings.check(Invariant::TxnFence, mark.epoch == *highest, |views| {
-            let (name, ProducerMark { id, epoch, .. }) = (views.roster.name(partition), mark);
+            let name = views.roster.name(partition);
+            let ProducerMark { id, epoch, .. } = mark;
             let what =
                 format!("{name} accepted epoch {epoch} of producer id {id} at offset {offset}, after epoch {highest}");
             (what, views.partition_state(partition))

@@ -23,7 +23,7 @@ pub(super) struct Txn {
     /// The outcome that the application can rely on, if it knows one.
     pub(super) result: Option<Outcome>,
     /// The outcome of the first marker that ended any of its records, and one of these records.
-    pub(super) fate: Option<(Outcome, Place)>,
+    pub(super) resolution: Option<(Outcome, Place)>,
     /// A record of it that a `read_committed` consumer returned.
     pub(super) read: Option<(ProcessId, Place)>,
 }
@@ -61,9 +61,10 @@ impl History {
     }
 
     pub(super) fn begin(&mut self, id: TransactionalId, version: TxnVersion, views: Views<'_>) {
-        let (process, began) = (views.process, views.at);
+        let process = views.process;
+        let began = views.at;
         self.open.insert(process, self.all.len());
-        self.all.push(Some(Txn { id, process, version, began, result: None, fate: None, read: None }));
+        self.all.push(Some(Txn { id, process, version, began, result: None, resolution: None, read: None }));
     }
 
     /// Adds a value to the application's open transaction, if it has one.

@@ -20,7 +20,8 @@ pub(super) fn on_read((partition, offset): Place, findings: &mut Findings<'_, '_
         (Invariant::AbortedRead, ledger.is_aborted(partition, offset), "was aborted"),
     ] {
         findings.check(invariant, !is_violated, |views| {
-            let (who, name) = (views.who(), views.roster.name(partition));
+            let who = views.who();
+            let name = views.roster.name(partition);
             let what = format!("{who} (read_committed) read offset {offset} of {name}, whose transaction {state}");
             (what, views.partition_state(partition))
         });
@@ -31,7 +32,8 @@ pub(super) fn on_read((partition, offset): Place, findings: &mut Findings<'_, '_
 pub(super) fn on_skipped(value: ValueId, (partition, offset): Place, findings: &mut Findings<'_, '_>) {
     let is_hidden = value.is_marker() || findings.ledger.is_aborted(partition, offset);
     findings.check(Invariant::PollSkip, is_hidden, |views| {
-        let (who, name) = (views.who(), views.roster.name(partition));
+        let who = views.who();
+        let name = views.roster.name(partition);
         (format!("{who} skipped offset {offset} of {name}, which is not aborted"), views.partition_state(partition))
     });
 }
@@ -40,7 +42,8 @@ pub(super) fn on_skipped(value: ValueId, (partition, offset): Place, findings: &
 pub(super) fn check_result(txn: &Txn, findings: &mut Findings<'_, '_>) {
     let (Some((reader, (partition, offset))), Some(result)) = (txn.read, txn.result) else { return };
     findings.check(Invariant::AbortedRead, result == Outcome::Commit, |views| {
-        let (who, name) = (views.roster.process_name(reader), views.roster.name(partition));
+        let who = views.roster.process_name(reader);
+        let name = views.roster.name(partition);
         let what =
             format!("{who} (read_committed) read offset {offset} of {name}, although {} aborted", txn.name(views));
         (what, txn.state())

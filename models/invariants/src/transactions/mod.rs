@@ -107,9 +107,12 @@ impl TxnInvariants {
             TxnEvent::Began { id, version } => self.history.begin(id.clone(), *version, views),
             TxnEvent::Ended { outcome, .. } => {
                 let Some(index) = self.history.end(views.process, *outcome) else { return };
-                let (txn, findings) = (self.history.get(index), findings!(self, views, check_log));
+                let txn = self.history.get(index);
+                let findings = findings!(self, views, check_log);
                 isolation::check_result(txn, findings);
-                txn.fate.into_iter().for_each(|(fate, place)| atomicity::check_outcome(txn, fate, place, findings));
+                txn.resolution
+                    .into_iter()
+                    .for_each(|(outcome, place)| atomicity::check_outcome(txn, outcome, place, findings));
             }
             TxnEvent::Transformed { group, partition, offset, output } => {
                 self.exactly_once.on_output((group.clone(), *partition), *offset, *output);
@@ -161,7 +164,7 @@ impl TxnInvariants {
         check_log: &mut CheckLog,
     ) {
         let transforms =
-            |group: &&Group| views.roster.facts.transactions.iter().any(|it| it.transforms.contains(group));
+            |group: &&Group| views.roster.config.transactions.iter().any(|it| it.transforms.contains(group));
         if let Some(group) = group.filter(transforms) {
             self.inputs.insert(partition);
             self.exactly_once.on_poll((group.clone(), views.roster.name(partition)), read.base_offset, read.end());
@@ -240,9 +243,9 @@ impl TxnInvariants {
         for batch in &batches {
             let txn = batch.values.first().and_then(|value| self.history.index_of(*value));
             if let Some(index) = txn.filter(|_| batch.content.is_none()) {
-                atomicity::on_fate(self.history.get_mut(index), outcome, (place.0, batch.base_offset), findings);
+                atomicity::on_resolution(self.history.get_mut(index), outcome, (place.0, batch.base_offset), findings);
             }
-            batch.values.iter().for_each(|value| self.exactly_once.on_fate(*value, outcome, findings));
+            batch.values.iter().for_each(|value| self.exactly_once.on_resolution(*value, outcome, findings));
             for record in batch.content.iter().flat_map(|content| content.iter()).filter(|_| outcome == Outcome::Commit)
             {
                 if let CoordinatorRecord::Offset { group, partition, position } = record {

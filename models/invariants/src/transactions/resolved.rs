@@ -45,7 +45,7 @@ impl Resolved {
         quiet: Option<Instant>,
         views: Views<'_>,
     ) -> Option<(Instant, String)> {
-        let limit = views.roster.facts.transactions.as_ref()?.longest;
+        let limit = views.roster.config.transactions.as_ref()?.longest;
         let is_late = |since: Instant| quiet.is_some_and(|quiet| since < quiet) || since + limit < views.at;
         let leads = |partition: usize, broker: usize| {
             let leader = views.store.partition(partition).and_then(|state| state.leader);

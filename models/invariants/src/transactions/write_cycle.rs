@@ -24,7 +24,7 @@ impl WriteCycle {
     }
 
     pub(super) fn finish(&self, history: &History, views: Views<'_>, check_log: &mut CheckLog) {
-        let is_committed = |index: usize| matches!(history.get(index).fate, Some((Outcome::Commit, _)));
+        let is_committed = |index: usize| matches!(history.get(index).resolution, Some((Outcome::Commit, _)));
         for (first, second) in self.0.iter().filter(|(first, second)| is_committed(*first) && is_committed(*second)) {
             check_log.record_checks(Invariant::WriteCycle, 1);
             if first < second && self.0.contains(&(*second, *first)) {

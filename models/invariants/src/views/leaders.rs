@@ -36,7 +36,8 @@ pub(crate) struct LeaderView {
 
 impl LeaderView {
     pub(crate) fn new(roster: &Roster) -> Self {
-        let (brokers, partitions) = (roster.brokers.len(), roster.facts.partitions.len());
+        let brokers = roster.brokers.len();
+        let partitions = roster.config.partitions.len();
         Self { brokers, terms: vec![None; brokers * partitions], begun: SharedVec::new(partitions) }
     }
 

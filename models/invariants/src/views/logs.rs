@@ -105,7 +105,8 @@ impl Replica {
     /// Empties the log and restarts it at `start`. The deleted prefix is assumed to match the committed log.
     fn restart(&mut self, start: u64, committed: &Committed) {
         let below = committed.digest(start);
-        let (start_digest, opaque) = (below.unwrap_or(0), below.is_none());
+        let start_digest = below.unwrap_or(0);
+        let opaque = below.is_none();
         *self = Self { start, start_digest, opaque, ..Self::default() };
     }
 
@@ -295,7 +296,8 @@ impl LogView {
     /// Returns the first offset at which a replica lacks or differs from the committed log, or `TrueHW` if there is
     /// none.
     pub(crate) fn divergence_offset(&self, broker: usize, partition: usize) -> u64 {
-        let (replica, committed) = (self.replica(broker, partition), &self.committed[partition]);
+        let replica = self.replica(broker, partition);
+        let committed = &self.committed[partition];
         let agree = |index: usize, entry: Entry| {
             let offset = index as u64 + 1;
             offset <= replica.start || replica.digest(offset) == Some(entry.digest)

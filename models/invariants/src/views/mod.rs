@@ -56,7 +56,8 @@ pub(crate) struct ObservedState {
 impl ObservedState {
     /// Creates the state before the first observation.
     pub(crate) fn new(roster: Arc<Roster>) -> Self {
-        let (brokers, partitions) = (roster.brokers.len(), roster.facts.partitions.len());
+        let brokers = roster.brokers.len();
+        let partitions = roster.config.partitions.len();
         Self {
             processes: ProcessView::new(&roster),
             history: ZkHistory::new(roster.servers.len()),
@@ -111,7 +112,7 @@ impl Views<'_> {
 
     /// Formats a time as in reports.
     pub(crate) fn moment(&self, at: Instant) -> String {
-        format::moment(at, self.roster.facts.start)
+        format::moment(at, self.roster.config.start)
     }
 
     /// Returns whether an ISR member can be elected: its topic exists, it is running, it knows its current
@@ -145,11 +146,12 @@ impl Views<'_> {
 
     /// Describes a partition for a violation, as far as observed: the stored state, `TrueHW` and each log's end.
     pub(crate) fn partition_state(&self, partition: usize) -> String {
-        let sees_logs = self.roster.facts.sight.contains(Visibility::REPLICAS);
+        let sees_logs = self.roster.config.sight.contains(Visibility::REPLICAS);
         let mut parts = Vec::new();
         parts.extend(sees_logs.then(|| format!("committed up to offset {}", self.logs.committed(partition).true_hw())));
         parts.extend(self.store.partition(partition).map(|state| {
-            let (leader, isr) = (format::or_none(state.leader), format::list(state.isr.iter()));
+            let leader = format::or_none(state.leader);
+            let isr = format::list(state.isr.iter());
             format!("stored leader {leader} epoch {} isr [{isr}]", state.leader_epoch)
         }));
         for (broker, (id, process)) in self.roster.brokers.iter().enumerate() {

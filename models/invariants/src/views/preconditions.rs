@@ -93,15 +93,15 @@ struct LossWindow {
 
 impl Preconditions {
     pub(crate) fn new(roster: &Roster) -> Self {
-        let partitions = roster.facts.partitions.len();
-        let unclean_until = roster.facts.unclean_election.then_some(Instant::MAX);
-        let holds_transactions = |it: &usize| roster.facts.partitions[*it].partition.topic == Topic::TRANSACTION_STATE;
+        let partitions = roster.config.partitions.len();
+        let unclean_until = roster.config.unclean_election.then_some(Instant::MAX);
+        let holds_transactions = |it: &usize| roster.config.partitions[*it].partition.topic == Topic::TRANSACTION_STATE;
         Self {
             transaction_log: (0..partitions).filter(holds_transactions).collect(),
-            min_isr: (0..partitions).map(|partition| roster.facts.min_isr_of(partition) as usize).collect(),
-            checks_broker_epochs: roster.facts.checks_broker_epochs(),
+            min_isr: (0..partitions).map(|partition| roster.config.min_isr_of(partition) as usize).collect(),
+            checks_broker_epochs: roster.config.checks_broker_epochs(),
             brokers: roster.brokers.len(),
-            config_lag: roster.facts.session_timeout * 2,
+            config_lag: roster.config.session_timeout * 2,
             windows: vec![None; roster.brokers.len() * partitions],
             open: 0,
             partitions: vec![Partition { unclean_until, ..Partition::default() }; partitions],
@@ -177,7 +177,7 @@ impl Preconditions {
     }
 
     /// Handles a broker crash that lost unflushed data. The extent is known once it loads its logs.
-    pub(crate) fn on_lossy_down(&mut self, broker: usize, logs: &LogView, store: &StoreView, at: Instant) {
+    pub(crate) fn on_unflushed_loss(&mut self, broker: usize, logs: &LogView, store: &StoreView, at: Instant) {
         for partition in 0..self.partitions.len() {
             if logs.replica(broker, partition).leo() == 0 {
                 continue;
@@ -266,7 +266,8 @@ impl Preconditions {
             return;
         }
         let index = self.index(broker, partition);
-        let (true_hw, leo) = (logs.committed(partition).true_hw(), logs.replica(broker, partition).leo());
+        let true_hw = logs.committed(partition).true_hw();
+        let leo = logs.replica(broker, partition).leo();
         let known = |window: LossPeriod| window.lost_from.is_some() && (window.fetched || leo >= window.held_to);
         if self.windows[index].is_some_and(known)
             && leo >= true_hw

@@ -18,9 +18,9 @@ pub(crate) struct ProcessView {
 
 impl ProcessView {
     pub(crate) fn new(roster: &Roster) -> Self {
-        let processes = roster.facts.processes.len();
+        let processes = roster.config.processes.len();
         // If starts and exits are not observed, assume that all processes are running.
-        let up = !roster.facts.sight.contains(Visibility::PROCESSES);
+        let up = !roster.config.sight.contains(Visibility::PROCESSES);
         Self {
             up: vec![up; processes],
             incarnations: vec![(0, Instant::ZERO); processes],

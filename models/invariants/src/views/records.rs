@@ -70,7 +70,8 @@ impl Row for Value {
             acked_in.is_some(),
             seen.is_some(),
         ];
-        let (time, offset) = (resolved.unwrap_or(sent_at).as_ns(), ack_offset.or(seen).unwrap_or(floor));
+        let time = resolved.unwrap_or(sent_at).as_ns();
+        let offset = ack_offset.or(seen).unwrap_or(floor);
         let (process, incarnation) = sender.unwrap_or_default();
         [
             flags.iter().rfold(0, |bits, flag| bits << 1 | u64::from(*flag)),
@@ -292,7 +293,8 @@ impl Records {
     /// there) and the end offset of its furthest earlier poll.
     pub(crate) fn move_to(&mut self, consumer: ProcessId, offset: u64, by_poll: bool) -> (Option<u64>, u64) {
         let reader = self.reader(consumer);
-        let (before, furthest) = (reader.by_poll.then_some(reader.offset), reader.furthest);
+        let before = reader.by_poll.then_some(reader.offset);
+        let furthest = reader.furthest;
         (reader.offset, reader.by_poll) = (offset, by_poll);
         if by_poll {
             reader.furthest = furthest.max(offset);
@@ -359,7 +361,7 @@ impl Reader {
 
 /// The records of all partitions.
 pub(crate) fn of_all(roster: &Roster) -> SharedVec<Records> {
-    SharedVec::new(roster.facts.partitions.len())
+    SharedVec::new(roster.config.partitions.len())
 }
 
 #[cfg(test)]
@@ -375,7 +377,8 @@ mod tests {
             let [sent, idempotent, one_in_flight, failed, read] = std::array::from_fn(|_| random.chance(1, 2));
             let [resolved, sender, ack, offset, acked_in, seen] =
                 std::array::from_fn(|_| random.chance(1, 2).then(|| random.word()));
-            let (by, acks) = (ProcessId(random.word() as u16), *random.pick(&[Acks::None, Acks::Leader, Acks::All]));
+            let by = ProcessId(random.word() as u16);
+            let acks = *random.pick(&[Acks::None, Acks::Leader, Acks::All]);
             let value = Value {
                 sent,
                 idempotent,

@@ -45,10 +45,11 @@ pub(crate) struct Settings {
 
 impl Settings {
     pub(crate) fn new(roster: &Roster) -> Self {
-        let (min_isr, is_unclean) = (roster.facts.min_isr, roster.facts.unclean_election);
+        let min_isr = roster.config.min_isr;
+        let is_unclean = roster.config.unclean_election;
         let node =
             |process| Some(Node { id: roster.node(process)?, process, min_isr, is_unclean, applied: Arc::default() });
-        Self { nodes: (0..roster.facts.processes.len() as u16).map(ProcessId).filter_map(node).collect() }
+        Self { nodes: (0..roster.config.processes.len() as u16).map(ProcessId).filter_map(node).collect() }
     }
 
     fn node_mut(&mut self, process: ProcessId) -> Option<&mut Node> {
@@ -78,7 +79,7 @@ impl Settings {
         let is_member = |node: &&Node| seen.roster.broker(node.process).is_some() && seen.roster.wanted(node.process);
         let values = self.nodes.iter().filter(is_member);
         let values = values.map(|node| node.dynamic(seen.store.configs(), topic, MIN_ISR).unwrap_or(node.min_isr));
-        let initial = seen.roster.facts.min_isr;
+        let initial = seen.roster.config.min_isr;
         values.clone().min().unwrap_or(initial)..=values.max().unwrap_or(initial)
     }
 
@@ -86,8 +87,8 @@ impl Settings {
     /// the topic's own value from ZooKeeper, but takes the default from the configuration that its broker has applied.
     pub(crate) fn may_elect_unclean(&self, topic: Topic, seen: &ObservedState) -> bool {
         let stored = seen.store.configs();
-        let uses_applied =
-            !seen.roster.facts.checks_broker_epochs() && stored.get(Resource::Topic(topic), UNCLEAN_ELECTION).is_none();
+        let uses_applied = !seen.roster.config.checks_broker_epochs()
+            && stored.get(Resource::Topic(topic), UNCLEAN_ELECTION).is_none();
         let by_default = |node: &Node| {
             let levels = [Resource::Broker(node.id), Resource::Cluster];
             let value = levels.into_iter().find_map(|level| node.applied.get(level, UNCLEAN_ELECTION));
@@ -99,7 +100,7 @@ impl Settings {
     /// Returns whether unclean elections were enabled at the start and still are for this topic on every node, so that
     /// liveness can depend on them.
     pub(crate) fn always_elects_unclean(&self, topic: Topic, views: Views<'_>) -> bool {
-        views.roster.facts.unclean_election
+        views.roster.config.unclean_election
             && self.nodes.iter().all(|node| node.elects_unclean(views.store.configs(), topic))
     }
 }

@@ -214,8 +214,10 @@ mod tests {
     #[test]
     fn behaves_like_a_btree_map_and_clones_are_independent() {
         let mut random = Random::new(1, Purpose::Process, 0);
-        let (mut table, mut tree) = (Sparse::<u64>::default(), BTreeMap::new());
-        let (mut counters, mut clones) = ([7 << 40, 500, 3 << 40], Vec::new());
+        let mut table = Sparse::<u64>::default();
+        let mut tree = BTreeMap::new();
+        let mut counters = [7 << 40, 500, 3 << 40];
+        let mut clones = Vec::new();
         for step in 0..5_000 {
             // Three interleaved counters with gaps, and sometimes a key between or before their earlier ones.
             let counter = &mut counters[random.below(3) as usize];

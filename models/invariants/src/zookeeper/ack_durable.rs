@@ -17,7 +17,7 @@ pub(crate) fn check(disk: &ZkDisk, left: Zxid, views: Views<'_>, check_log: &mut
     let acknowledged = disk.acknowledged;
     check_log.record_checks(Invariant::AckDurable, u64::from(acknowledged > Zxid::ZERO));
     if left < acknowledged {
-        let permit = (!views.roster.facts.force_sync).then_some(Permit::NoForceSync);
+        let permit = (!views.roster.config.force_sync).then_some(Permit::NoForceSync);
         check_log.record_violation(Invariant::AckDurable, permit, views.at, views.process, || {
             let what = format!(
                 "{} acknowledged up to {acknowledged}, but its log was durable only up to {left} when it crashed",

@@ -16,7 +16,7 @@ pub(crate) fn check(disk: &ZkDisk, left: Zxid, views: Views<'_>, check_log: &mut
     let (epoch, history) = disk.epoch;
     check_log.record_checks(Invariant::EpochAfterHistory, u64::from(epoch > 0));
     if left < history {
-        let permit = (!views.roster.facts.force_sync).then_some(Permit::NoForceSync);
+        let permit = (!views.roster.config.force_sync).then_some(Permit::NoForceSync);
         check_log.record_violation(Invariant::EpochAfterHistory, permit, views.at, views.process, || {
             let what = format!(
                 "{} persisted epoch {epoch}, whose history ends at {history}, but its log was durable only up \

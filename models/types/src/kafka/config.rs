@@ -533,7 +533,8 @@ impl BrokerConfig {
     fn validate_consumer_groups(&self) -> Result<(), (&'static str, String)> {
         const SESSION: &str = "group.consumer.session.timeout.ms";
         const HEARTBEAT: &str = "group.consumer.heartbeat.interval.ms";
-        let (session, heartbeat) = (self.group_consumer_session_timeout_ms, self.group_consumer_heartbeat_interval_ms);
+        let session = self.group_consumer_session_timeout_ms;
+        let heartbeat = self.group_consumer_heartbeat_interval_ms;
         let bounded = [
             (SESSION, session, self.group_consumer_min_session_timeout_ms, self.group_consumer_max_session_timeout_ms),
             (

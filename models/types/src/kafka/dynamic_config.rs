@@ -253,7 +253,8 @@ mod tests {
 
     #[test]
     fn a_topic_overrides_a_broker_which_overrides_the_cluster_default() {
-        let (file, topic) = (BrokerConfig::default(), Resource::Topic(Topic(0)));
+        let file = BrokerConfig::default();
+        let topic = Resource::Topic(Topic(0));
         let mut configs = DynamicConfigs::default();
         set(&mut configs, Resource::Cluster, MIN_ISR, Some("2"));
         set(&mut configs, Resource::Broker(BrokerId(1)), MIN_ISR, Some("3"));

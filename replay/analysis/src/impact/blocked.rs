@@ -94,7 +94,8 @@ fn producer_of(process: ProcessId, state: &State) -> Option<(u32, &ProducerConfi
 }
 
 fn cause(blocked: &BlockedProducer, rebootstrapped: bool, state: &State) -> Option<Cause> {
-    let (name, (_, config)) = (state.name(blocked.producer), producer_of(blocked.producer, state)?);
+    let name = state.name(blocked.producer);
+    let (_, config) = producer_of(blocked.producer, state)?;
     let limit = ClientProfile::max_block(config)
         .map_or_else(|| "without a time limit".to_owned(), |limit| format!("for up to max.block.ms={}", limit.as_ms()));
     let (id, why, fix) = if blocked.for_memory {

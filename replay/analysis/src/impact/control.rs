@@ -131,7 +131,8 @@ impl Control {
     }
 
     fn begin_stall(&mut self, from: Instant, state: &State) {
-        let (from, failed_before) = (from.max(state.start), self.failed_elections());
+        let from = from.max(state.start);
+        let failed_before = self.failed_elections();
         self.open.get_or_insert(OpenStall { from, failed_before, samples: Samples::default() });
     }
 

@@ -197,7 +197,8 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns the effect of a step that keeps one of a partition's replicas from serving in its ISR.
     fn outside_isr(&self, id: TopicPartition, partition: &Partition) -> Option<Obstacle> {
-        let (state, operations) = (self.state, &self.state.operations);
+        let state = self.state;
+        let operations = &self.state.operations;
         let obstacle = |replica: &ProcessId| {
             if let Some(step) = operations.removed.get(replica) {
                 return Some(Obstacle::BrokerRemoved { partition: id, broker: *replica, step: step.clone() });
@@ -251,7 +252,8 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns the reason why the operator's admin client cannot change the cluster, if there is one.
     pub(super) fn admin(&self) -> Option<Reason> {
-        let (state, admin) = (self.state, self.state.deployment.admin()?);
+        let state = self.state;
+        let admin = self.state.deployment.admin()?;
         if let Some(absence) = state.absent.get(&admin) {
             return Some(Reason::ConsumerDown { consumer: admin, absence: absence.clone(), in_group: false });
         }
@@ -307,7 +309,8 @@ impl<'a> Diagnosis<'a> {
     }
 
     fn too_few_replicas(&self, id: TopicPartition, partition: &Partition, candidates: &[ProcessId]) -> Option<Reason> {
-        let (state, replicas) = (self.state, &partition.replicas);
+        let state = self.state;
+        let replicas = &partition.replicas;
         let followers = |leader: &ProcessId| replicas.iter().filter(|other| state.reaches(*leader, **other)).count();
         let each: Vec<(usize, MinIsr)> =
             candidates.iter().map(|leader| (followers(leader), state.min_isr_at(id, Some(*leader)))).collect();
@@ -479,7 +482,8 @@ impl<'a> Diagnosis<'a> {
         self.session_servers.is_empty().then(|| {
             let is_lost = |voter: &&ProcessId| !state.is_running(**voter) || state.without_vote.contains(voter);
             let votes = state.voters.iter().map(|voter| state.votes(*voter)).max().unwrap_or(0);
-            let (all, lost) = (state.voters.len(), state.voters.iter().filter(is_lost).count());
+            let all = state.voters.len();
+            let lost = state.voters.iter().filter(is_lost).count();
             let is_critical = |voter: &ProcessId| {
                 let mut site = state.voters.iter().filter(|other| state.site(**other) == state.site(*voter));
                 site.clone().count() * 2 >= all && (lost == 0 || site.all(|other| !state.is_running(*other)))

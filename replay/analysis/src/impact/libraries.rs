@@ -29,7 +29,8 @@ pub(super) const fn request_timeout_name(client: ClientProfile) -> &'static str 
 
 /// Returns the settings that bound the wait for a Produce response, with their values.
 pub(super) fn request_timeout(config: &ProducerConfig) -> String {
-    let (name, ms) = (request_timeout_name(config.client), config.request_timeout_ms);
+    let name = request_timeout_name(config.client);
+    let ms = config.request_timeout_ms;
     match config.client {
         ClientProfile::Java | ClientProfile::Librdkafka => format!("{name}={ms}"),
         ClientProfile::Sarama => format!("{name} of {ms} ms"),

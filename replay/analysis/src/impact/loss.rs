@@ -285,7 +285,8 @@ fn cause_by_step(id: CauseId, bucket: &Bucket, state: &State) -> Option<(String,
 }
 
 fn cause(id: CauseId, bucket: &Bucket, state: &State) -> Cause {
-    let (first, election) = (&bucket.first, bucket.election.as_ref());
+    let first = &bucket.first;
+    let election = bucket.election.as_ref();
     let at = election.map_or(first.at, |election| election.at);
     if let Some((text, fix)) = cause_by_step(id, bucket, state) {
         return Cause::new(id, Symptom::LostRecords, at, text).with_fix(fix);

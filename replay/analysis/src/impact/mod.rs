@@ -37,7 +37,7 @@ pub use transactions::{
 pub use writes::{Stalled, by_producer};
 
 use crate::timeline::errors::Errors;
-use crate::timeline::figures::Summary;
+use crate::timeline::metrics::Summary;
 
 /// Shortest wait that counts as a stall. A healthy cluster acknowledges and delivers records in less time.
 pub const STALL: Span = Span::from_secs(1);

@@ -77,7 +77,8 @@ impl Operations {
         let process = seen.process;
         match &seen.what {
             Observation::FaultBegin { fault, name, text, .. } if is_step(name) => {
-                let (kind, name) = (name.clone(), steps::name(*fault, text).into());
+                let kind = name.clone();
+                let name = steps::name(*fault, text).into();
                 self.begun.push(Begun { id: *fault, kind, name, is_running: true });
             }
             Observation::StepEnd { fault, .. } => {
@@ -87,7 +88,8 @@ impl Operations {
             Observation::ConfigsApplied { configs } => _ = self.applied.insert(process, configs.clone()),
             Observation::Reconfigured { version, config } => {
                 let has_strict_min_isr = kafka.reinstalled(Some(version), &Properties::new()).has_strict_min_isr();
-                let (min_isr, step) = (config.min_insync_replicas as usize, self.latest(ROLLS));
+                let min_isr = config.min_insync_replicas as usize;
+                let step = self.latest(ROLLS);
                 self.installed.insert(process, Installed { min_isr, has_strict_min_isr, step });
             }
             Observation::BrokerRemoved => {

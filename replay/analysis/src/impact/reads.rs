@@ -94,7 +94,8 @@ struct Jump {
 
 impl Reads {
     pub(super) fn new(cluster: ClusterId, state: &State) -> Self {
-        let (mut consumers, mut readers) = (BTreeMap::new(), Vec::new());
+        let mut consumers = BTreeMap::new();
+        let mut readers = Vec::new();
         let mut rack_aware = BTreeSet::new();
         for process in state.deployment.own() {
             let ProcessKind::Consumer { group, config, .. } = &process.kind else { continue };
@@ -104,7 +105,8 @@ impl Reads {
             readers.extend((index == readers.len()).then_some(reader));
             consumers.insert(process.id, index);
         }
-        let (cursors, logs) = (BTreeMap::new(), BTreeMap::new());
+        let cursors = BTreeMap::new();
+        let logs = BTreeMap::new();
         Self {
             cluster,
             consumers,
@@ -214,7 +216,8 @@ impl Reads {
         let new = || Cursor { first, position: first, unread: first, ..Cursor::default() };
         let cursor = self.cursors.entry((index, partition)).or_insert_with(new);
         let log = self.logs.entry(partition).or_default();
-        let (from, end) = (cursor.unread, offset + values.len() as u64);
+        let from = cursor.unread;
+        let end = offset + values.len() as u64;
         cursor.consumer = seen.process;
         cursor.usual_lag =
             self.isolated.get(&seen.process).copied().filter(|_| log.is_transactional).unwrap_or_default();
@@ -278,7 +281,8 @@ impl Reads {
     ) -> (Vec<ReadStall>, Vec<Skip>, Vec<Cause>) {
         let mut skips = Vec::new();
         for ((index, partition), cursor) in &mut self.cursors {
-            let (reader, log) = (&self.readers[*index], losses.final_log(*partition));
+            let reader = &self.readers[*index];
+            let log = losses.final_log(*partition);
             let is_running = self.consumers.iter().any(|(it, of)| of == index && state.is_running(*it));
             let is_due = |value: ValueId| !losses.ledger().is_void(value);
             let oldest = self.logs.get(partition).and_then(|log| log.pending(cursor.unread).find(|it| is_due(it.1)));
@@ -288,7 +292,9 @@ impl Reads {
                 cursor.add_delay(self.cluster, reader, *partition, since, now);
             }
             for (offset, records, at, cause) in cursor.skipped(&log, is_due, now) {
-                let (cluster, reader, partition) = (self.cluster, reader.clone(), *partition);
+                let cluster = self.cluster;
+                let reader = reader.clone();
+                let partition = *partition;
                 skips.push(Skip { cluster, reader, partition, at, offset, records, cause });
             }
         }
@@ -315,7 +321,8 @@ impl Cursor {
             _ if delay < STALL + self.usual_lag => {}
             Some(last) if from <= last.until => (last.until, last.delay) = (until, last.delay.max(delay)),
             _ => {
-                let (reader, consumer) = (reader.clone(), self.consumer);
+                let reader = reader.clone();
+                let consumer = self.consumer;
                 self.stalls.push(ReadStall { cluster, reader, consumer, partition, from, until, delay });
             }
         }

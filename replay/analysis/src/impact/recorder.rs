@@ -28,7 +28,7 @@ use super::transactions::{TransactionRecorder, is_of_transaction};
 use super::writes::Writes;
 use super::{Impact, Reader, TransactionImpact};
 use crate::timeline::errors::{Errors, error_name};
-use crate::timeline::figures::Figures;
+use crate::timeline::metrics::Figures;
 use crate::timeline::per_cluster::{PerCluster, combine};
 use crate::verdict::checker::CheckResults;
 
@@ -53,7 +53,7 @@ pub struct Recorder {
 struct Cluster {
     id: ClusterId,
     state: State,
-    figures: Figures,
+    metrics: Figures,
     writes: Writes,
     blocked: Blocked,
     /// Diagnoses by producer, partition and start of the wait.
@@ -78,12 +78,13 @@ struct Cluster {
 impl Recorder {
     /// A recorder for a run of `scenario`, before its first observation.
     pub fn new(scenario: &Scenario) -> Self {
-        let (deployment, start) = (scenario.deployment(), Instant::ZERO + scenario.phases.warm_up);
+        let deployment = scenario.deployment();
+        let start = Instant::ZERO + scenario.phases.warm_up;
         let cluster = |id| {
             let state = State::new(Arc::new(scenario.seen_from(id)), Arc::new(deployment.seen_from(id)), start);
             Cluster {
                 id,
-                figures: Figures::new(start),
+                metrics: Figures::new(start),
                 writes: Writes::for_scenario(scenario),
                 blocked: Blocked::default(),
                 samples: BTreeMap::new(),
@@ -100,7 +101,8 @@ impl Recorder {
                 state,
             }
         };
-        let (clusters, clients) = (PerCluster::new(&deployment, cluster), Clients::new(scenario, &deployment, start));
+        let clusters = PerCluster::new(&deployment, cluster);
+        let clients = Clients::new(scenario, &deployment, start);
         Self { clusters, clients, steps: Steps::default() }
     }
 
@@ -127,14 +129,13 @@ impl Recorder {
 
     /// The impact of a run that ended at `now`. `clusters` holds the result of each named cluster, and is empty if
     /// there is only an unnamed one.
-    pub fn finish(self, now: Instant, judgement: &CheckResults, clusters: &[(String, CheckResults)]) -> Impact {
-        let judgement_of = |index: usize| clusters.get(index).map_or(judgement, |(_, judgement)| judgement);
+    pub fn finish(self, now: Instant, results: &CheckResults, clusters: &[(String, CheckResults)]) -> Impact {
+        let results_of = |index: usize| clusters.get(index).map_or(results, |(_, results)| results);
         let parts = self.clusters.into_all();
-        let each: Vec<_> =
-            parts.iter().enumerate().map(|(index, it)| it.figures.of(now, judgement_of(index))).collect();
+        let each: Vec<_> = parts.iter().enumerate().map(|(index, it)| it.metrics.of(now, results_of(index))).collect();
         let summary = combine(&each);
         let (client_downtime, no_producer, unsent) = self.clients.finish(now);
-        let [no_controller, _, split_brain] = judgement.controllers;
+        let [no_controller, _, split_brain] = results.controllers;
         let has_kafka = parts.iter().all(|part| part.state.scenario.cluster.has_kafka());
         let mut impact = Impact {
             availability_ppm: None,
@@ -156,7 +157,7 @@ impl Recorder {
             metadata_stalls: Vec::new(),
             no_controller: if has_kafka { no_controller } else { Span::ZERO },
             split_brain,
-            stale_controller_fenced: is_fenced(judgement).filter(|_| split_brain > Span::ZERO),
+            stale_controller_fenced: is_fenced(results).filter(|_| split_brain > Span::ZERO),
             replication: Vec::new(),
             partitions: Vec::new(),
             has_faults: self.steps.has_faults,
@@ -167,7 +168,7 @@ impl Recorder {
             transactions: TransactionImpact::default(),
             causes: Vec::new(),
         };
-        (0..).zip(parts).for_each(|(index, cluster)| cluster.finish(now, judgement_of(index), &mut impact));
+        (0..).zip(parts).for_each(|(index, cluster)| cluster.finish(now, results_of(index), &mut impact));
         let unsent = unsent + impact.transactions.unsent;
         let unsent = unsent + impact.blocked_producers.iter().map(|blocked| blocked.unsent).sum::<u64>();
         let counts = &impact.summary.counts;
@@ -202,8 +203,8 @@ fn unsettled(state: &State, impact: &mut Impact) -> Vec<Cause> {
 }
 
 /// Whether stale controllers had no effect; `None` if that could not be checked.
-fn is_fenced(judgement: &CheckResults) -> Option<bool> {
-    let reports = || judgement.reports.iter().filter(|report| FENCING.contains(&report.law));
+fn is_fenced(results: &CheckResults) -> Option<bool> {
+    let reports = || results.reports.iter().filter(|report| FENCING.contains(&report.law));
     if reports().any(|report| report.permitted > 0 || matches!(report.outcome, Outcome::Broken(_))) {
         return Some(false);
     }
@@ -219,7 +220,7 @@ impl Cluster {
             self.sample(self.next_sample);
             self.next_sample += SAMPLE;
         }
-        let loss = self.figures.record(seen);
+        let loss = self.metrics.record(seen);
         if matches!(seen.what, Observation::Append { .. } | Observation::HighWatermark { .. }) {
             self.losses.on_log();
             return;
@@ -232,7 +233,7 @@ impl Cluster {
         self.reads.observe(seen, &self.state);
         self.applications.iter_mut().for_each(|applications| applications.observe(seen, &self.state));
         self.control.observe(seen, &self.state);
-        self.transactions.observe(seen, &self.state, self.figures.losses().ledger());
+        self.transactions.observe(seen, &self.state, self.metrics.losses().ledger());
         match seen.what {
             Observation::SendFail { error, .. } | Observation::SendUnknown { error, .. }
                 if seen.at >= self.state.start && !self.first_failures.iter().any(|(.., known)| *known == error) =>
@@ -255,7 +256,7 @@ impl Cluster {
         self.state.now = now;
         self.writes.advance(now);
         let diagnosis = Diagnosis::new(&self.state);
-        let ledger = self.figures.losses().ledger();
+        let ledger = self.metrics.losses().ledger();
         for (producer, partition, since) in self.writes.open().filter(|(.., since)| now - *since >= SAMPLE / 2) {
             let samples = self.samples.entry((producer, partition, since)).or_default();
             let reasons = diagnosis.write(producer, partition, since);
@@ -276,10 +277,10 @@ impl Cluster {
             self.sample(self.next_sample);
             self.next_sample += SAMPLE;
         }
-        let (rejected, indeterminate) = self.figures.failed_sends();
+        let (rejected, indeterminate) = self.metrics.failed_sends();
         impact.rejected_sends.merge(rejected);
         impact.indeterminate_sends.merge(indeterminate);
-        let duplicates = self.figures.losses().duplicates();
+        let duplicates = self.metrics.losses().duplicates();
         impact.duplicates += duplicates;
         let mut causes = self.client_causes(impact, duplicates, now);
 
@@ -306,10 +307,10 @@ impl Cluster {
         impact.blocked_producers.extend(blocked);
         causes.extend(blocked_causes);
 
-        let (losses, loss_causes) = self.losses.finish(self.figures.losses(), self.id, state);
+        let (losses, loss_causes) = self.losses.finish(self.metrics.losses(), self.id, state);
         impact.losses.extend(losses);
         impact.reread_records += self.reads.reread();
-        let (read_stalls, skips, read_causes) = self.reads.finish(now, self.figures.losses(), state);
+        let (read_stalls, skips, read_causes) = self.reads.finish(now, self.metrics.losses(), state);
         impact.read_stalls.extend(read_stalls);
         impact.skips.extend(skips);
         let coordination = self.control.finish(now, self.id, state);
@@ -322,14 +323,14 @@ impl Cluster {
         match self.applications {
             Some(applications) => {
                 impact.partitions.push(partitions_written);
-                causes.extend(applications.finish(now, self.figures.losses(), state, impact));
+                causes.extend(applications.finish(now, self.metrics.losses(), state, impact));
             }
             None => {
                 impact.partitions.push(state.workload_partitions().filter(|id| written.contains(&id.topic)).count());
             }
         }
         causes.extend(unsettled(state, impact));
-        let losses = self.figures.losses();
+        let losses = self.metrics.losses();
         causes.extend(self.transactions.finish(self.id, now, state, losses, checks, &mut impact.transactions));
 
         let all = [self.failed_steps, causes, loss_causes, read_causes, coordination.causes].into_iter().flatten();
@@ -347,11 +348,12 @@ impl Cluster {
             let cause = Cause::new(CauseId::ClientDown, Symptom::WriteOutage, period.from, text);
             causes.push(Cause { duration: period.until - period.from, ..cause });
         }
-        let (rejected, indeterminate) = self.figures.failed_sends();
+        let (rejected, indeterminate) = self.metrics.failed_sends();
         let is_counted = |error: ErrorCode| rejected.of(error) + indeterminate.of(error) > 0;
         for (at, producer, error) in self.first_failures.iter().copied().filter(|(.., error)| is_counted(*error)) {
             let Some(config) = self.state.producer_config(producer) else { continue };
-            let (name, cause) = (self.state.name(producer), |id, text| Cause::new(id, Symptom::FailedSends, at, text));
+            let name = self.state.name(producer);
+            let cause = |id, text| Cause::new(id, Symptom::FailedSends, at, text);
             causes.push(match (error, libraries::send_limits(config)) {
                 (ErrorCode::RequestTimedOut, Some(limits)) if config.retries > 0 => {
                     cause(CauseId::DeliveryTimeout, format!("The stall outlasted the timeouts of {name} ({limits})."))

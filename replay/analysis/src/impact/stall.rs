@@ -350,7 +350,10 @@ impl fmt::Display for MinIsr {
 fn no_quorum(voters: &[ProcessId], votes: usize, lost: usize, state: &State) -> String {
     let sites: Vec<String> =
         placement(voters, state).iter().map(|(site, count)| format!("{count} in {site}")).collect();
-    let (all, what, sites, needed) = (voters.len(), voter_name(state), sites.join(" + "), voters.len() / 2 + 1);
+    let all = voters.len();
+    let what = voter_name(state);
+    let sites = sites.join(" + ");
+    let needed = voters.len() / 2 + 1;
     let fact = match votes + lost >= all {
         true if lost == all => format!("All {all} {what} ({sites}) were down"),
         true => format!("Only {} of the {all} {what} ({sites}) {} left", all - lost, were(all - lost)),

@@ -335,11 +335,14 @@ impl State {
 
     /// Compares a partition's ISR with its replication factor and its min ISR, after one of them has changed.
     fn measure(&mut self, id: TopicPartition) {
-        let (now, min_isr, initial) = (self.now.max(self.start), self.min_isr(id), self.initial_min_isr(id));
+        let now = self.now.max(self.start);
+        let min_isr = self.min_isr(id);
+        let initial = self.initial_min_isr(id);
         let factor = self.operations.metadata.replication_factor(id);
         let Some(known) = self.partitions.get_mut(&id) else { return };
         let is_below = |size: usize| known.committed.is_some_and(|committed| committed < size);
-        let (is_under, is_refusing) = (is_below(factor.unwrap_or(known.replicas.len())), is_below(min_isr.value));
+        let is_under = is_below(factor.unwrap_or(known.replicas.len()));
+        let is_refusing = is_below(min_isr.value);
         let lowered_by = min_isr.step.filter(|_| is_below(initial) && !is_refusing);
         known.under_replicated.set(is_under, now);
         known.under_min_isr.set(is_refusing, now);
@@ -376,8 +379,8 @@ impl State {
                 self.measure(*partition);
             }
             Change::EligibleCleared { partition, replicas } => {
-                let (replicas, step) =
-                    (processes(&self.brokers, replicas).collect(), self.operations.latest(&["set-config"]));
+                let replicas = processes(&self.brokers, replicas).collect();
+                let step = self.operations.latest(&["set-config"]);
                 let obstacle = Obstacle::EligibleCleared { partition: *partition, replicas, step };
                 self.partitions.entry(*partition).or_default().obstacle = Some(obstacle);
             }
@@ -418,7 +421,8 @@ impl State {
 
     /// Returns the min ISR that `broker` would apply as the leader of a partition.
     pub(super) fn min_isr_at(&self, partition: TopicPartition, broker: Option<ProcessId>) -> MinIsr {
-        let (operations, identity) = (&self.operations, broker.and_then(|broker| self.identity(broker)));
+        let operations = &self.operations;
+        let identity = broker.and_then(|broker| self.identity(broker));
         let dynamic = operations.property(MIN_ISR, partition.topic, identity).and_then(|value| value.parse().ok());
         let installed = broker.and_then(|broker| operations.installed_min_isr(broker));
         let configured = match partition.topic {

@@ -84,7 +84,8 @@ pub(super) struct Steps {
 impl Steps {
     pub(super) fn plan(&mut self, scenario: &Scenario, schedule: &Schedule) {
         for timed in schedule.faults.iter().filter(|timed| timed.fault.operation().is_some()) {
-            let (kind, text) = (timed.fault.word().into(), timed.text(scenario).into());
+            let kind = timed.fault.word().into();
+            let text = timed.text(scenario).into();
             let planned = Some(Instant::ZERO + scenario.phases.warm_up + timed.at);
             self.all
                 .push((StepResult { id: timed.id, kind, text, planned, ..StepResult::default() }, Some(timed.cluster)));
@@ -146,7 +147,8 @@ pub(super) fn failure(step: &StepResult, state: &State) -> Cause {
 
 /// Returns the reason why a step has timed out, and the remedy.
 fn timeout(step: &StepResult, state: &State) -> (String, String) {
-    let (diagnosis, id) = (Diagnosis::new(state), step.id);
+    let diagnosis = Diagnosis::new(state);
+    let id = step.id;
     let repeat = |what: &str| {
         format!(
             "Run step {id} once {what}, or give it a longer `timeout` if it has one. A request that timed out may still \

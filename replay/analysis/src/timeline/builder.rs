@@ -399,7 +399,8 @@ impl Timeline {
         if self.isr.get(&partition).is_some_and(|(newest, _)| leader_epoch < *newest) {
             return;
         }
-        let (before, isr) = (self.isr.insert(partition, (leader_epoch, isr.len())), isr.clone());
+        let before = self.isr.insert(partition, (leader_epoch, isr.len()));
+        let isr = isr.clone();
         match before {
             Some((_, before)) if isr.len() < before => {
                 self.partition(seen, Kind::IsrShrunk, partition, PartitionChange::IsrShrunk { isr });

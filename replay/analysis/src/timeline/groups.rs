@@ -66,7 +66,8 @@ impl GroupTimeline {
 
     /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
-        let (at, who) = (seen.at, seen.process);
+        let at = seen.at;
+        let who = seen.process;
         if self.members.is_empty() && !matches!(seen.what, Observation::Subscribe { .. } | Observation::SendOk { .. }) {
             return;
         }
@@ -306,9 +307,10 @@ mod tests {
     #[test]
     fn a_lost_coordinator_and_failed_commits_are_reported_once() {
         let group = || Group("readers".into());
-        let home = TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition: 7 };
+        let offsets_partition = TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition: 7 };
         let state = GroupState::Stable;
-        let stable = Observation::GroupState { partition: home, group: group(), state, generation: 1, members: 1 };
+        let stable =
+            Observation::GroupState { partition: offsets_partition, group: group(), state, generation: 1, members: 1 };
         let failed = || Observation::CommitFailed { group: group(), generation: 1, error: ErrorCode::RequestTimedOut };
         let down = Observation::Down { lossy: false, cause: DownCause::Killed };
         let reported = timeline_of([
@@ -337,12 +339,15 @@ mod tests {
     #[test]
     fn a_group_lags_when_it_leaves_records_unread_for_seconds() {
         let written = |second| {
-            let (offset, acks, latency) = (Some(10 * second), Acks::All, Span::ZERO);
+            let offset = Some(10 * second);
+            let acks = Acks::All;
+            let latency = Span::ZERO;
             let ok = Observation::SendOk { partition: PARTITION, value: ValueId(second), offset, acks, latency };
             (second, PRODUCER, ok)
         };
         let read = |second, base_offset| {
-            let (values, replica) = ([ValueId(0)].into(), faultline_types::id::BrokerId(1));
+            let values = [ValueId(0)].into();
+            let replica = faultline_types::id::BrokerId(1);
             (second, READER, Observation::Poll { partition: PARTITION, base_offset, values, replica })
         };
         let promptly = (1..20).flat_map(|second| [written(second), read(second, 10 * second)]);
@@ -357,7 +362,8 @@ mod tests {
                 && reported[1].starts_with("readers has caught up")
         );
 
-        let (role, reason) = (faultline_types::observation::ReplicaRole::Follower, TruncateReason::DivergingEpoch);
+        let role = faultline_types::observation::ReplicaRole::Follower;
+        let reason = TruncateReason::DivergingEpoch;
         let lost = Observation::Truncate {
             partition: PARTITION,
             from: 21,

@@ -262,8 +262,8 @@ pub(super) fn difference(old: Option<&Properties>, new: Option<&Properties>) -> 
 #[test]
 fn a_return_to_the_original_replicas_is_a_cancellation() {
     let ids = |ids: &[i32]| ids.iter().copied().map(BrokerId).collect::<Vec<_>>();
-    let (settled, moving) =
-        (|to: &[i32]| Assignment::settled(ids(to)), Assignment::moving(&ids(&[1, 2]), &ids(&[3, 2])));
+    let settled = |to: &[i32]| Assignment::settled(ids(to));
+    let moving = Assignment::moving(&ids(&[1, 2]), &ids(&[3, 2]));
     assert_eq!(stage(&settled(&[1, 2]), &moving), Stage::Started);
     assert_eq!(stage(&moving, &settled(&[3, 2])), Stage::Completed);
     assert_eq!(stage(&moving, &settled(&[2, 1])), Stage::Cancelled);

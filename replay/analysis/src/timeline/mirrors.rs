@@ -14,16 +14,17 @@ use crate::verdict::mirrors::MirrorVerdict;
 pub const LATE: Span = Span::from_secs(10);
 
 /// Returns two lines for each period of lag: one at the time of its first delayed record, and one at its end.
-pub fn lags(MirrorVerdict { name, figures, .. }: &MirrorVerdict) -> Vec<Line> {
+pub fn lags(MirrorVerdict { name, figures: metrics, .. }: &MirrorVerdict) -> Vec<Line> {
     let line = |at, event| Line::new(at, event, &Names::default());
     let mut lines = Vec::new();
-    for episode in figures.lag.split(|(_, lag)| lag.age < LATE).filter(|episode| !episode.is_empty()) {
-        let ((first, lag), last) = (episode[0], episode[episode.len() - 1].0);
+    for episode in metrics.lag.split(|(_, lag)| lag.age < LATE).filter(|episode| !episode.is_empty()) {
+        let (first, lag) = episode[0];
+        let last = episode[episode.len() - 1].0;
         let since = Instant::ZERO + (first - Instant::ZERO).saturating_sub(lag.age);
         let records = episode.iter().map(|(_, lag)| lag.records).max().unwrap_or(0);
         let age = episode.iter().map(|(_, lag)| lag.age).max().unwrap_or(Span::ZERO);
         lines.push(line(since, Event::MirrorLagging { mirror: name.clone(), records, age }));
-        if let Some((now, _)) = figures.lag.iter().find(|(at, _)| *at > last) {
+        if let Some((now, _)) = metrics.lag.iter().find(|(at, _)| *at > last) {
             lines.push(line(*now, Event::MirrorCaughtUp { mirror: name.clone(), after: *now - since }));
         }
     }
@@ -36,8 +37,8 @@ fn a_mirror_falls_behind_when_the_first_record_is_left_waiting() {
     let ages = [0, 1, 0, 10, 11, 12, 1, 0, 13];
     let at = |second| Instant::ZERO + Span::from_secs(second);
     let lag = |(second, age): (u64, u64)| (at(20 + second), Lag { records: age * 100, age: Span::from_secs(age) });
-    let figures = MirrorFigures { lag: (0..).zip(ages).map(lag).collect(), ..MirrorFigures::default() };
-    let timeline_lines = lags(&MirrorVerdict { name: "a-b".to_owned(), reports: Vec::new(), figures });
+    let metrics = MirrorFigures { lag: (0..).zip(ages).map(lag).collect(), ..MirrorFigures::default() };
+    let timeline_lines = lags(&MirrorVerdict { name: "a-b".to_owned(), reports: Vec::new(), figures: metrics });
     let timeline_lines: Vec<(Instant, &str)> = timeline_lines.iter().map(|line| (line.at, &*line.text)).collect();
     let expected = [
         (at(13), "a-b falls behind, by up to 1,200 records or 12 s"),

@@ -3,10 +3,10 @@
 pub mod builder;
 pub mod errors;
 pub mod event;
-pub mod figures;
 pub mod groups;
 pub mod guests;
 pub mod metadata;
+pub mod metrics;
 pub mod mirrors;
 pub mod names;
 pub mod per_cluster;
@@ -103,3 +103,6 @@ fn durations_are_rounded_to_readable_units() {
         assert_eq!(about(Span::from_ns(ns)), expected);
     }
 }
+
+#[doc(hidden)]
+pub use self::metrics as figures;

@@ -67,7 +67,8 @@ pub(super) fn of_impact(impact: &Impact, deployment: &Deployment) -> Vec<(Cluste
         (a.cluster, &a.reader, a.cause) == (b.cluster, &b.reader, b.cause) && b.at - a.at <= RESETS
     };
     for skips in skips.chunk_by(is_same) {
-        let (first, records) = (skips[0], skips.iter().map(|skip| skip.records).sum());
+        let first = skips[0];
+        let records = skips.iter().map(|skip| skip.records).sum();
         let partitions = skips.iter().map(|skip| skip.partition).collect::<BTreeSet<_>>().len();
         let event =
             Event::RecordsSkipped { reader: first.reader.name(deployment), records, partitions, cause: first.cause };

@@ -8,7 +8,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::builder::{Line, Timeline};
 use super::event::Event;
-use super::figures::{Figures, Summary};
+use super::metrics::{Figures, Summary};
 use super::names::Names;
 use super::topics::TopicNames;
 use super::{mirrors, outages, wording};
@@ -152,7 +152,8 @@ impl RunTimeline {
         impact: &Impact,
         deployment: &Deployment,
     ) -> Vec<Line> {
-        let (topics, processes) = (self.topics.clone(), Names::of(deployment));
+        let topics = self.topics.clone();
+        let processes = Names::of(deployment);
         let unqualified = unqualified(deployment);
         let mut lines = self.finish(now, mirrors);
         let line = |(cluster, at, event)| {
@@ -209,18 +210,18 @@ impl PerCluster<Figures> {
     }
 
     /// Returns the combined metrics and, with several clusters, each cluster's metrics. `judgements` has one result per
-    /// named cluster. Without named clusters it is empty, and `judgement` is used instead.
+    /// named cluster. Without named clusters it is empty, and `results` is used instead.
     pub fn of_run(
         &self,
         ended: Instant,
-        judgement: &CheckResults,
+        results: &CheckResults,
         judgements: &[(String, CheckResults)],
     ) -> (Summary, Vec<Summary>) {
         if judgements.is_empty() {
-            return (self.all()[0].of(ended, judgement), Vec::new());
+            return (self.all()[0].of(ended, results), Vec::new());
         }
         let each: Vec<Summary> =
-            self.all().iter().zip(judgements).map(|(figures, (_, judgement))| figures.of(ended, judgement)).collect();
+            self.all().iter().zip(judgements).map(|(metrics, (_, results))| metrics.of(ended, results)).collect();
         (combine(&each), each)
     }
 }

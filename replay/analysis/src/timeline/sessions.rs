@@ -61,9 +61,9 @@ impl SessionFigures {
 
     /// Returns the metrics up to `now`.
     pub fn summary(&self, now: Instant) -> SessionSummary {
-        let mut figures = self.clone();
-        figures.stop(now);
-        figures.summary
+        let mut metrics = self.clone();
+        metrics.stop(now);
+        metrics.summary
     }
 
     fn widen(&mut self, process: ProcessId, gap: Span) {

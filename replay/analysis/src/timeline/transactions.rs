@@ -59,8 +59,8 @@ pub(super) fn events(impact: &TransactionImpact) -> Vec<(ClusterId, Instant, Eve
     failed.sort_by_key(|it| (it.producer, it.at));
     let key = |it: &FailedTransaction| (it.producer, it.unknown, it.cause);
     for alike in failed.chunk_by(|a, b| key(a) == key(b) && b.at - a.at <= FAILURES) {
-        let (&FailedTransaction { cluster, at, producer, unknown, ended_by, .. }, mut errors) =
-            (alike[0], Errors::default());
+        let &FailedTransaction { cluster, at, producer, unknown, ended_by, .. } = alike[0];
+        let mut errors = Errors::default();
         alike.iter().filter_map(|it| it.error).for_each(|error| errors.add(error));
         add(
             cluster,
@@ -73,7 +73,8 @@ pub(super) fn events(impact: &TransactionImpact) -> Vec<(ClusterId, Instant, Eve
     fatal.sort_by_key(|it| (it.producer, it.at));
     let key = |it: &FatalError| (it.producer, it.call, it.error, it.stopped);
     for alike in fatal.chunk_by(|a, b| key(a) == key(b) && b.at - a.at <= FAILURES) {
-        let (&FatalError { cluster, at, producer, call, stopped, .. }, times) = (alike[0], alike.len() as u64);
+        let &FatalError { cluster, at, producer, call, stopped, .. } = alike[0];
+        let times = alike.len() as u64;
         add(cluster, at, producer, TransactionChange::Fatal { call, error: alike[0].name(), times, stopped });
     }
     events
@@ -97,7 +98,8 @@ pub(super) fn describe(producer: ProcessId, change: &TransactionChange, names: &
     let name = names.process(producer);
     match change {
         TransactionChange::LsoStalled { first, partitions, longest } => {
-            let (first, longest) = (names.topics().partition(*first), about(*longest));
+            let first = names.topics().partition(*first);
+            let longest = about(*longest);
             let of = match partitions {
                 1 => format!("{first} for {longest}"),
                 _ => format!("{partitions} partitions for up to {longest} ({first}, ...)"),

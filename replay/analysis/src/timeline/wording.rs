@@ -53,7 +53,8 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
             )
         }
         Event::StaleRequests { brokers, requests, controller, epoch } => {
-            let (who, rejects) = (names.list(brokers), verb(brokers.len(), "rejects", "reject"));
+            let who = names.list(brokers);
+            let rejects = verb(brokers.len(), "rejects", "reject");
             let requests = many(*requests, "stale request");
             ("controller", format!("{who} {rejects} {requests} (from broker {controller}, epoch {epoch})"))
         }
@@ -69,7 +70,8 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
         }
         Event::Partitions { change, first, partitions, brokers } => {
             let (topic, [one, several], example) = partition_change(change, names);
-            let (who, does) = (names.list(brokers), verb(brokers.len(), one, several));
+            let who = names.list(brokers);
+            let does = verb(brokers.len(), one, several);
             let more = if *partitions > 1 { ", ..." } else { "" };
             let example = format!("{} {example}", names.topics().partition(*first));
             (topic, format!("{who} {does} {} ({}{more})", many(*partitions as u64, "partition"), example.trim_end()))
@@ -92,7 +94,8 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
             ("clients", format!("{} of {} {outcome} ({errors})", many(errors.count(), "send"), name(producer)))
         }
         Event::WritesStalled { producers, partitions, of, longest } => {
-            let (who, of) = (names.list(producers), many(*of as u64, "partition"));
+            let who = names.list(producers);
+            let of = many(*of as u64, "partition");
             ("clients", format!("{who} cannot write to {partitions} of {of}, for up to {}", about(*longest)))
         }
         Event::StallsEnded { resumed: true } => {
@@ -110,7 +113,8 @@ pub(super) fn describe(event: &Event, names: &Names) -> (&'static str, String) {
                 CauseId::TopicRecreated => "it did not read the re-created topic from its start",
                 _ => "the log was truncated below its position",
             };
-            let (records, partitions) = (many(*records, "record"), many(*partitions as u64, "partition"));
+            let records = many(*records, "record");
+            let partitions = many(*partitions as u64, "partition");
             ("SKIP", format!("{reader} skips {records} of {partitions}: {why}"))
         }
         Event::MirrorLagging { mirror, records, age } => {
@@ -185,7 +189,9 @@ fn operation(effect: &OperationEffect, names: &Names) -> (&'static str, String) 
     };
     match effect {
         OperationEffect::Reassignment { stage, first, partitions, from, to } => {
-            let (first, from, to) = (topics.partition(*first), replicas(from), replicas(to));
+            let first = topics.partition(*first);
+            let from = replicas(from);
+            let to = replicas(to);
             let (stage, example) = match stage {
                 Stage::Started => ("started", format!("{first} from {from} to {to}")),
                 Stage::Completed => ("completed", format!("{first} is on {to}")),
@@ -203,11 +209,13 @@ fn operation(effect: &OperationEffect, names: &Names) -> (&'static str, String) 
                 Resource::Cluster => " as the cluster default".to_owned(),
                 Resource::Broker(_) => String::new(),
             };
-            let (who, apply) = (names.list(brokers), verb(brokers.len(), "applies", "apply"));
+            let who = names.list(brokers);
+            let apply = verb(brokers.len(), "applies", "apply");
             ("config", format!("{who} {apply} {}{owner}", list(changes.iter().map(change))))
         }
         OperationEffect::Throttled { rate, brokers } => {
-            let (who, throttle) = (names.list(brokers), verb(brokers.len(), "throttles", "throttle"));
+            let who = names.list(brokers);
+            let throttle = verb(brokers.len(), "throttles", "throttle");
             let text = match rate {
                 Some(rate) => format!("{who} {throttle} replication to {}/s", size(*rate)),
                 None => format!("{who} no longer {throttle} replication"),
@@ -408,7 +416,8 @@ fn controller(who: &str, what: &Observation) -> Option<(&'static str, String)> {
 fn group(who: &str, what: &Observation) -> Option<(&'static str, String)> {
     let text = match what {
         Observation::CoordinatorLoaded { partition, leader_epoch, groups, offsets } => {
-            let (groups, offsets) = (many((*groups).into(), "group"), many((*offsets).into(), "committed offset"));
+            let groups = many((*groups).into(), "group");
+            let offsets = many((*offsets).into(), "committed offset");
             format!("{who} coordinates {partition} from epoch {leader_epoch} on: {groups} with {offsets}")
         }
         Observation::GroupState { group, generation, members, .. } => {

@@ -150,13 +150,13 @@ impl RunChecker {
         start: Instant,
         visibility: Visibility,
     ) -> Self {
-        let mut facts = CheckerConfig { sight: visibility, ..facts(scenario, deployment, start) };
+        let mut config = CheckerConfig { sight: visibility, ..checker_config(scenario, deployment, start) };
         if !visibility.contains(Visibility::GROUPS) {
             // A real cluster shares its internal topics with other applications, and they predate the run.
-            facts.partitions.retain(|info| !info.partition.topic.is_internal());
+            config.partitions.retain(|info| !info.partition.topic.is_internal());
         }
         Self {
-            checker: InvariantChecker::new(facts),
+            checker: InvariantChecker::new(config),
             defects: scenario.cluster.kafka.defects.union(scenario.cluster.zookeeper.defects),
             meter: Meter::new(scenario, start),
             recovery: Watch::new(scenario.phases.quiet_hold),
@@ -402,7 +402,8 @@ const COMMIT_PAUSE: Span = Span::from_secs(2);
 
 fn transactions(scenario: &Scenario) -> Option<TransactionsInfo> {
     let ms = |ms: u32| Span::from_ms(ms.into());
-    let (workload, config) = (&scenario.workload, &scenario.cluster.kafka.brokers.first()?.config);
+    let workload = &scenario.workload;
+    let config = &scenario.cluster.kafka.brokers.first()?.config;
     let modelled =
         workload.transactional().map(|(it, config)| it.commit_interval.max(ms(config.transaction_timeout_ms)));
     let real = scenario.applications.iter().flat_map(|applications| applications.transaction_timeouts());
@@ -414,7 +415,7 @@ fn transactions(scenario: &Scenario) -> Option<TransactionsInfo> {
     })
 }
 
-fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> CheckerConfig {
+fn checker_config(scenario: &Scenario, deployment: &Deployment, start: Instant) -> CheckerConfig {
     let zookeeper = &scenario.cluster.zookeeper.config;
     let brokers = &scenario.cluster.kafka.brokers;
     let workload = &scenario.workload;
@@ -517,7 +518,8 @@ fn facts(scenario: &Scenario, deployment: &Deployment, start: Instant) -> Checke
 fn operations(scenario: &Scenario) -> OperationsInfo {
     /// Size of a record batch without its values.
     const BATCH_OVERHEAD: u64 = 80;
-    let (kafka, workload) = (&scenario.cluster.kafka, &scenario.workload);
+    let kafka = &scenario.cluster.kafka;
+    let workload = &scenario.workload;
     let producers = workload.producers.iter().map(|group| group.config.metadata_max_age_ms);
     let consumers = workload.consumers.iter().map(|group| group.config.metadata_max_age_ms);
     OperationsInfo {
@@ -531,8 +533,8 @@ fn operations(scenario: &Scenario) -> OperationsInfo {
 
 /// Returns the time by which the deletion of a topic can delay a group's rebalance. The leader retries its last commit
 /// for a rebalance timeout before the other members start to do the same.
-fn delay_by_deletion(facts: &CheckerConfig) -> Span {
-    facts.groups.iter().map(|group| group.rebalance_timeout).max().unwrap_or(Span::ZERO)
+fn delay_by_deletion(config: &CheckerConfig) -> Span {
+    config.groups.iter().map(|group| group.rebalance_timeout).max().unwrap_or(Span::ZERO)
 }
 
 /// Returns the brokers that, as leaders, write the ISR directly to ZooKeeper.
@@ -543,7 +545,7 @@ fn isr_writers(scenario: &Scenario) -> Vec<BrokerId> {
 }
 
 fn groups(scenario: &Scenario, deployment: &Deployment) -> Vec<GroupInfo> {
-    let facts = |name: Group| {
+    let config = |name: Group| {
         let entries = scenario.workload.consumers.iter().filter(|entry| entry.group.as_ref() == Some(&name));
         let longest = |option: fn(&ConsumerConfig) -> u32| {
             let values = entries.clone().map(|entry| option(&entry.config));
@@ -569,7 +571,7 @@ fn groups(scenario: &Scenario, deployment: &Deployment) -> Vec<GroupInfo> {
             group: name,
         }
     };
-    scenario.workload.groups().into_iter().map(facts).collect()
+    scenario.workload.groups().into_iter().map(config).collect()
 }
 
 /// Returns the longest time that a send may stay unresolved. Some client libraries have no such limit.

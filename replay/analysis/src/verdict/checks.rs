@@ -36,7 +36,7 @@ struct Watched {
     /// Start of the current continuous period outside the bound.
     missed: Option<Instant>,
     /// Start of the first period outside the bound that lasted too long.
-    broken: Option<Instant>,
+    violated_at: Option<Instant>,
 }
 
 impl Checks {
@@ -45,7 +45,7 @@ impl Checks {
         let levels = checks.iter().filter(|check| matches!(check.what, Measure::Level(_)));
         let longest = levels.map(|check| check.over).max();
         let watched =
-            |check: &Check| Watched { check: check.clone(), now: None, seen: None, missed: None, broken: None };
+            |check: &Check| Watched { check: check.clone(), now: None, seen: None, missed: None, violated_at: None };
         Self {
             all: checks.iter().map(watched).collect(),
             start,
@@ -135,21 +135,21 @@ impl Watched {
         }
         let missed = *self.missed.get_or_insert(begin);
         if end.since(missed) >= self.check.patience {
-            self.broken.get_or_insert(missed);
+            self.violated_at.get_or_insert(missed);
         }
     }
 
     /// Checks a total, which has a single value.
     fn whole(&mut self, value: Value) {
         self.seen = value.map(|value| (value, value));
-        self.broken = value.filter(|value| !self.check.bound.holds(*value)).map(|_| Instant::ZERO);
+        self.violated_at = value.filter(|value| !self.check.bound.holds(*value)).map(|_| Instant::ZERO);
     }
 
     fn met(&self, index: usize, name: &str, start: Instant) -> Met {
         let check = &self.check;
         let unit = check.what.unit();
         let is_total = matches!(check.what, Measure::Total(_));
-        let since = self.broken.filter(|_| !is_total);
+        let since = self.violated_at.filter(|_| !is_total);
         let measured = match self.seen {
             None => "unknown: nothing was measured".to_owned(),
             Some((low, high)) if low == high => format!("measured {}", shown(low, unit)),
@@ -161,7 +161,7 @@ impl Watched {
         let expected = format!("{title}{name} {}{}", check.bound.text(unit), check.when());
         Met {
             name: format!("checks.{}", if check.name.is_empty() { name } else { &check.name }),
-            met: self.seen.is_some() && self.broken.is_none(),
+            met: self.seen.is_some() && self.violated_at.is_none(),
             what: format!("{expected}; {measured}{first}"),
             expected,
             known: self.seen.is_some(),

@@ -11,7 +11,7 @@ use super::mirrors::MirrorVerdict;
 /// # Panics
 /// If `clusters` is empty.
 pub fn together(clusters: &[(String, CheckResults)]) -> CheckResults {
-    let mut clusters = clusters.iter().map(|(name, judgement)| named(name, judgement.clone()));
+    let mut clusters = clusters.iter().map(|(name, results)| named(name, results.clone()));
     let first = clusters.next().expect("a run has a cluster");
     clusters.fold(first, join)
 }
@@ -27,20 +27,20 @@ pub fn with_mirrors(mut all: CheckResults, mirrors: &[MirrorVerdict]) -> CheckRe
 }
 
 /// Prefixes every message with the cluster's name.
-fn named(cluster: &str, mut judgement: CheckResults) -> CheckResults {
-    for report in &mut judgement.reports {
+fn named(cluster: &str, mut results: CheckResults) -> CheckResults {
+    for report in &mut results.reports {
         if let Outcome::Broken(violation) = &mut report.outcome {
             violation.what = format!("{cluster}: {}", violation.what);
         }
         report.notes.iter_mut().for_each(|note| *note = format!("{cluster}: {note}"));
     }
-    for met in &mut judgement.expectations {
+    for met in &mut results.expectations {
         for text in [&mut met.what, &mut met.expected] {
             *text = format!("{cluster}: {text}");
         }
         met.name = format!("{cluster}.{}", met.name);
     }
-    judgement
+    results
 }
 
 fn join(mut all: CheckResults, other: CheckResults) -> CheckResults {
@@ -49,7 +49,8 @@ fn join(mut all: CheckResults, other: CheckResults) -> CheckResults {
     }
     all.expectations.extend(other.expectations);
     all.sessions_expired += other.sessions_expired;
-    let ([none, one, several], [other_none, other_one, other_several]) = (all.controllers, other.controllers);
+    let [none, one, several] = all.controllers;
+    let [other_none, other_one, other_several] = other.controllers;
     all.controllers = [none.max(other_none), one.min(other_one), several.max(other_several)];
     all.controllers_at_end += other.controllers_at_end;
     // Keep the recovery of the slowest cluster, or of a cluster that never recovered.

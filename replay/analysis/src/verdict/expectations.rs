@@ -83,8 +83,8 @@ pub(super) enum SurvivorAdjustment {
 struct Counted {
     controller_changes: u64,
     truncations: u64,
-    lossy_restarts: u64,
-    ambiguous: u64,
+    unclean_restarts: u64,
+    indeterminate: u64,
     group_rebalances: u64,
     members_expired: u64,
     quorum_losses: u64,
@@ -269,14 +269,14 @@ impl Meter {
                 self.waiting.ends(seen.at);
             }
             Observation::LastRead => self.waiting.ends(seen.at),
-            Observation::SendUnknown { .. } => self.totals.ambiguous += u64::from(!early),
+            Observation::SendUnknown { .. } => self.totals.indeterminate += u64::from(!early),
             Observation::GroupAssigned { .. } => self.totals.group_rebalances += 1,
             Observation::MemberRemoved { reason: RemovalReason::SessionTimeout, .. } => {
                 self.totals.members_expired += 1;
             }
             Observation::ControllerBegin { .. } => self.totals.controller_changes += 1,
             Observation::Truncate { from, to, .. } => self.totals.truncations += u64::from(from > to),
-            Observation::Down { lossy, .. } => self.totals.lossy_restarts += u64::from(*lossy),
+            Observation::Down { lossy, .. } => self.totals.unclean_restarts += u64::from(*lossy),
             Observation::ZkRole { role: ZkRole::Leading, .. } => self.totals.zookeeper_elections += 1,
             Observation::StepEnd { outcome, .. } => {
                 self.totals.failed_steps += u64::from(*outcome != StepOutcome::Done);
@@ -376,8 +376,8 @@ impl Meter {
             Total::LeaderElections => store.leader_changes - self.store_at_start.leader_changes,
             Total::IsrShrinks => store.isr_shrinks - self.store_at_start.isr_shrinks,
             Total::Truncations => counted.truncations,
-            Total::LossyRestarts => counted.lossy_restarts,
-            Total::AmbiguousWrites => counted.ambiguous,
+            Total::LossyRestarts => counted.unclean_restarts,
+            Total::AmbiguousWrites => counted.indeterminate,
             Total::GroupRebalances => counted.group_rebalances,
             Total::MembersExpired => counted.members_expired,
             Total::QuorumLosses => counted.quorum_losses,

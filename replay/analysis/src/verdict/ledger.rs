@@ -86,12 +86,15 @@ impl Ledger {
     }
 
     fn begin(&mut self, seen: &Observed, id: &TransactionalId, version: TxnVersion) {
-        let (index, producer, began) = (self.all.len(), seen.process, seen.at);
+        let index = self.all.len();
+        let producer = seen.process;
+        let began = seen.at;
         if self.undecided.get(id).is_none_or(|other| self.all[*other].end.is_some()) {
             self.undecided.insert(id.clone(), index);
         }
         self.latest.insert(producer, index);
-        let (id, partitions) = (id.clone(), Vec::new());
+        let id = id.clone();
+        let partitions = Vec::new();
         self.all.push(Txn { producer, id, version, began, last_send: began, partitions, end: None, decision: None });
     }
 

@@ -61,8 +61,10 @@ impl Row for Acknowledged {
     type Columns = [u64; 7];
 
     fn to_columns(self) -> Self::Columns {
-        let ([client, counter], [acks]) = (self.value.to_columns(), self.acks.to_columns());
-        let (has_offset, offset) = (self.offset.is_some().into(), self.offset.unwrap_or(0));
+        let [client, counter] = self.value.to_columns();
+        let [acks] = self.acks.to_columns();
+        let has_offset = self.offset.is_some().into();
+        let offset = self.offset.unwrap_or(0);
         [client, counter, has_offset, offset, self.producer.0.into(), acks, self.at.as_ns()]
     }
 
@@ -240,7 +242,8 @@ impl Losses {
     /// The lost records, by partition and time of acknowledgement.
     pub fn missing(&self) -> impl Iterator<Item = (TopicPartition, Acknowledged)> {
         self.partitions.iter().flat_map(|(partition, known)| {
-            let (kept, has_log) = (self.sorted_values(partition), known.has_log());
+            let kept = self.sorted_values(partition);
+            let has_log = known.has_log();
             // If logs are not observed, a record is known to be missing only if another record was seen at its offset.
             let is_known = move |record: &Acknowledged| has_log || record.offset.is_some();
             let missing =
@@ -361,7 +364,8 @@ impl Partition {
     /// Handles an acknowledgement. If the newest leader lacks the record, returns how it was lost.
     fn on_acknowledged(&mut self, record: Acknowledged) -> Option<LossKind> {
         self.acknowledged.push(record);
-        let (offset, (_, leader)) = (record.offset?, self.leader?);
+        let offset = record.offset?;
+        let (_, leader) = self.leader?;
         let holds = |broker| self.logs.get(broker).and_then(|log| log.get(offset as usize)) == Some(record.value);
         if holds(leader) || !self.has_log() || self.is_leader_deleted && self.may_hold(record.value, record.offset) {
             return None;
@@ -401,7 +405,9 @@ mod tests {
     #[test]
     fn packing_an_acknowledgement_loses_nothing() {
         for (offset, acks) in [(None, Acks::None), (Some(0), Acks::Leader), (Some(u64::MAX), Acks::All)] {
-            let (value, producer, at) = (ValueId(3 << 40 | 7), ProcessId(9), Instant::from_ns(11));
+            let value = ValueId(3 << 40 | 7);
+            let producer = ProcessId(9);
+            let at = Instant::from_ns(11);
             let record = Acknowledged { value, offset, producer, acks, at };
             assert_eq!(Acknowledged::from_columns(record.to_columns()), record);
         }
@@ -415,7 +421,8 @@ mod tests {
         append(&mut losses, 1, 0, &[7, 8, 9]);
         append(&mut losses, 2, 0, &[7]);
         for value in [7, 8, 9] {
-            let (value, acks) = (ValueId(value), Acks::Leader);
+            let value = ValueId(value);
+            let acks = Acks::Leader;
             let ok = Observation::SendOk { partition: PARTITION, value, offset: None, acks, latency: Span::ZERO };
             see(&mut losses, 3, ok);
         }
@@ -447,7 +454,9 @@ mod tests {
         let begin = |leader_epoch| Observation::LeaderBegin { partition: PARTITION, leader_epoch, leo: 0 };
         let write = |losses: &mut Losses, broker, offset, value| {
             append(losses, broker, offset, &[value]);
-            let (value, offset, acks) = (ValueId(value), Some(offset), Acks::Leader);
+            let value = ValueId(value);
+            let offset = Some(offset);
+            let acks = Acks::Leader;
             see(losses, 9, Observation::SendOk { partition: PARTITION, value, offset, acks, latency: Span::ZERO })
         };
         let records = [Record::RemoveTopic(PARTITION.topic)].into();
@@ -472,7 +481,8 @@ mod tests {
         let mut losses = Losses::default();
         let begin = |leader_epoch| Observation::LeaderBegin { partition: PARTITION, leader_epoch, leo: 0 };
         let ok = |value, offset| {
-            let (value, acks) = (ValueId(value), Acks::Leader);
+            let value = ValueId(value);
+            let acks = Acks::Leader;
             Observation::SendOk { partition: PARTITION, value, offset: Some(offset), acks, latency: Span::ZERO }
         };
         let loss = |records, how| Some(Loss { partition: PARTITION, records, how });

@@ -63,7 +63,7 @@ impl MirrorRunChecker {
             };
             let (partitions, copies) = scenario.mirrored(mirror);
             let held_back = Span::from_ms(mirror.config.connect.scheduled_rebalance_max_delay_ms.into());
-            let facts = MirrorInfo {
+            let info = MirrorInfo {
                 partitions,
                 copies,
                 keeps_names_in: mirror.config.connect.keeps_names().then_some(mirror.to),
@@ -80,7 +80,7 @@ impl MirrorRunChecker {
                 name: scenario.name_of_mirror(mirror),
                 target: mirror.to,
                 parts: deployment.processes.iter().map(part).collect(),
-                checker: MirrorChecker::new(facts),
+                checker: MirrorChecker::new(info),
                 limit: scenario.phases.quiet_limit,
                 quiet: None,
                 permanent: PermanentFaults::new(deployment, |process| {
@@ -162,13 +162,13 @@ impl MirrorRunChecker {
 
     /// Returns the results. `ended_early` is true if the run was aborted.
     pub fn finish(self, now: Instant, ended_early: bool) -> MirrorVerdict {
-        let (mut reports, figures) = self.checker.finish(now, ended_early);
+        let (mut reports, metrics) = self.checker.finish(now, ended_early);
         for report in &mut reports {
             if let Outcome::Broken(violation) = &mut report.outcome {
                 violation.what = format!("{}: {}", self.name, violation.what);
             }
         }
-        MirrorVerdict { name: self.name, reports, figures }
+        MirrorVerdict { name: self.name, reports, figures: metrics }
     }
 }
 

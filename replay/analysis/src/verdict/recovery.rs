@@ -151,7 +151,8 @@ mod tests {
     }
 
     fn begin(watch: &mut Watch, seconds: u64) {
-        let (name, text) = ("cut".into(), "".into());
+        let name = "cut".into();
+        let text = "".into();
         let what = Observation::FaultBegin { fault: FaultId(0), name, text, scope: Box::default() };
         watch.observe(&what, at(seconds));
     }

@@ -118,7 +118,8 @@ mod tests {
     fn send_window(longest: u64) -> SendWindow {
         let mut send_window = SendWindow::new(Span::from_secs(longest));
         for number in 0..200 {
-            let (value, sent) = (ValueId(number), at(number * 100));
+            let value = ValueId(number);
+            let sent = at(number * 100);
             let send =
                 Observation::Send { partition: PARTITION, value, acks: Acks::All, idempotent: true, max_in_flight: 5 };
             send_window.observe(sent, &send);

@@ -65,7 +65,8 @@ fn mark_unreachable(history: &mut History, schedule: &Schedule) {
             Saw::Resumed => _ = paused.remove(&entry.of),
             Saw::Role { role: ZkRole::Looking, .. } => {
                 let Some(server) = deployment.named(&entry.of).and_then(|id| deployment.process(id)) else { continue };
-                let (host, observer) = (server.host, tasks::observer_of(server.host, scenario, deployment));
+                let host = server.host;
+                let observer = tasks::observer_of(server.host, scenario, deployment);
                 let is_cut = cut.values().flatten().any(|link| [(host, observer), (observer, host)].contains(link));
                 if is_cut || paused.contains(&entry.of) {
                     entry.saw = Saw::Unreachable;

@@ -42,7 +42,8 @@ impl History {
         // Do not warn about a server that a fault has stopped: it is not expected to respond.
         let mut stopped = BTreeSet::new();
         for entry in &self.entries {
-            let (server, at) = (entry.of.as_str(), self.header.clock.instant(entry.at_us));
+            let server = entry.of.as_str();
+            let at = self.header.clock.instant(entry.at_us);
             match entry.saw {
                 Saw::Unreachable if !stopped.contains(server) => _ = silent_since.entry(server).or_insert(at),
                 Saw::Role { .. } | Saw::Quorum { .. } => {

@@ -17,8 +17,8 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::format1;
+use super::names::{Partition, ProtocolError};
 use super::state::{LogBatch, MetadataRecord, PartitionState};
-use super::words::{Partition, ProtocolError};
 
 /// Version of the format that is written. Older ones are read too.
 pub const FORMAT: u32 = 3;

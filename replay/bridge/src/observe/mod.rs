@@ -1,13 +1,15 @@
 //! Observes real hosts and checks the invariants against them.
 //!
-//! Observers write a [`history`]. [`translate`] converts it to the models' observations, and [`trial`] feeds those to
+//! Observers write a [`history`]. [`translate`] converts it to the models' observations, and [`checker`] feeds those to
 //! the checker along with the run's phases. [`watch`] drives a live run: observers get their [`tasks`], and their
 //! entries go to the [`record`]. The built-in observer gets a [`setup`] instead of tasks.
 
+pub mod checker;
 mod ensemble;
 mod format1;
 mod gaps;
 pub mod history;
+pub mod names;
 mod observers;
 mod protocol;
 pub mod record;
@@ -15,9 +17,12 @@ pub mod setup;
 pub mod state;
 pub mod tasks;
 pub mod translate;
-pub mod trial;
 pub mod watch;
-pub mod words;
 
 #[cfg(test)]
 mod tests;
+
+#[doc(hidden)]
+pub use self::checker as trial;
+#[doc(hidden)]
+pub use self::names as words;

@@ -178,10 +178,10 @@ impl Observers {
     }
 
     /// Removes the oldest control message that starts with `word`, and returns its sender and the rest of it.
-    pub(crate) fn take_said(&mut self, word: &str) -> Option<(HostId, String)> {
-        let index = self.observer_output.iter().position(|(_, said)| said.split(' ').next() == Some(word))?;
-        let (host, said) = self.observer_output.remove(index);
-        Some((host, said.get(word.len() + 1..).unwrap_or_default().to_owned()))
+    pub(crate) fn take_output(&mut self, word: &str) -> Option<(HostId, String)> {
+        let index = self.observer_output.iter().position(|(_, output)| output.split(' ').next() == Some(word))?;
+        let (host, output) = self.observer_output.remove(index);
+        Some((host, output.get(word.len() + 1..).unwrap_or_default().to_owned()))
     }
 
     /// Waits briefly for control messages while there is no history to write.

@@ -14,8 +14,8 @@ use faultline_types::id::ClusterId;
 use faultline_types::kafka::znode::BROKER_IDS;
 use faultline_types::observation::ZkRole;
 
+use super::checker::{HistoryChecker, PhasedChecker};
 use super::history::{Entry, Header, Phase, RUN, Saw};
-use super::trial::{HistoryChecker, PhasedChecker};
 
 /// Maximum delay of an entry. Entries are buffered for this long to merge several observers in time order.
 const LATE_US: u64 = 1_000_000;
@@ -24,7 +24,7 @@ const LATE_US: u64 = 1_000_000;
 #[derive(Debug)]
 pub struct Record {
     file: BufWriter<File>,
-    trial: HistoryChecker,
+    checker: HistoryChecker,
     roles: PerCluster<Roles>,
     /// Entries not yet checked, by time and then by arrival.
     pending: BTreeMap<(u64, u64), Entry>,
@@ -44,10 +44,10 @@ impl Record {
     pub fn new(file: File, header: &Header, scenario: &Scenario, deployment: &Deployment) -> io::Result<Self> {
         let mut file = BufWriter::new(file);
         writeln!(file, "{}", serde_json::to_string(header)?)?;
-        let trial = HistoryChecker::new(header, scenario, deployment, faultline_types::time::Instant::ZERO);
+        let checker = HistoryChecker::new(header, scenario, deployment, faultline_types::time::Instant::ZERO);
         Ok(Self {
             file,
-            trial,
+            checker,
             roles: PerCluster::new(deployment, |_| Roles::default()),
             pending: BTreeMap::new(),
             count: 0,
@@ -109,16 +109,16 @@ impl Record {
         let until = now_us() - LATE_US;
         let rest = self.pending.split_off(&(until, 0));
         for entry in std::mem::replace(&mut self.pending, rest).into_values() {
-            self.trial.take(&entry, &mut |observed, _| self.roles.show(observed, Roles::observe));
+            self.checker.take(&entry, &mut |observed, _| self.roles.show(observed, Roles::observe));
         }
-        self.trial.wait_until_us(until);
+        self.checker.wait_until_us(until);
         // Flush, so that the history survives if this process dies.
         self.file.flush()
     }
 
     /// Returns the checker, which runs one second behind.
     pub fn bench(&mut self) -> &mut PhasedChecker {
-        self.trial.bench()
+        self.checker.bench()
     }
 
     /// Whether a ZooKeeper server has been seen to serve.

@@ -3,7 +3,7 @@
 use faultline_types::kafka::protocol::ProducerMark;
 use serde::{Deserialize, Serialize};
 
-use super::words::Partition;
+use super::names::Partition;
 
 /// A partition's replicas, leader and ISR. A Metadata response has only the fields up to `isr`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -37,7 +37,8 @@ pub fn observer_of(host: HostId, scenario: &Scenario, deployment: &Deployment) -
 
 /// Returns a warning for each site that has servers and no observer.
 pub fn unobserved_sites(scenario: &Scenario, deployment: &Deployment) -> Vec<String> {
-    let (topology, observers) = (&scenario.topology, hosts(deployment));
+    let topology = &scenario.topology;
+    let observers = hosts(deployment);
     let warning = |site| {
         let is_there = |host: HostId| topology.hosts_of(site).any(|other| other == host);
         let servers = deployment.processes.iter().filter(|process| process.is_server() && is_there(process.host));
@@ -159,11 +160,14 @@ impl TaskWriter<'_> {
 
     fn clients(&self, host: HostId, out: &mut String) -> std::fmt::Result {
         let Self { scenario, deployment, .. } = self;
-        let (workload, kafka) = (&scenario.workload, &scenario.cluster.kafka);
+        let workload = &scenario.workload;
+        let kafka = &scenario.cluster.kafka;
         let brokers = kafka.brokers.iter().map(|broker| broker.host);
         let bootstrap = format!("\t:bootstrap.servers={}", self.endpoints(brokers, KAFKA_PORT));
         if workload.admin == host {
-            let (topics, partitions, replicas) = (workload.topics, workload.partitions, workload.replication_factor);
+            let topics = workload.topics;
+            let partitions = workload.partitions;
+            let replicas = workload.replication_factor;
             // The brokers may take a while to start.
             let timeouts = "\t:default.api.timeout.ms=300000";
             writeln!(
@@ -175,7 +179,8 @@ impl TaskWriter<'_> {
             match kind {
                 ProcessKind::Producer { ordinal, of, config, .. } => {
                     let partitions: Vec<_> = workload.all_partitions().map(|partition| partition.to_string()).collect();
-                    let (interval, bytes) = (workload.interval(*of).as_ns() / 1_000, workload.record_size);
+                    let interval = workload.interval(*of).as_ns() / 1_000;
+                    let bytes = workload.record_size;
                     write!(out, "producer\tname={name}\tordinal={ordinal}\tinterval_us={interval}\tbytes={bytes}")?;
                     write!(out, "\tpartitions={}{bootstrap}", partitions.join(","))?;
                     options(out, &changed(&config.values(), &ProducerConfig::values(&kafka.producer_defaults())))?;

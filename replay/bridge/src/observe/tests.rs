@@ -8,10 +8,10 @@ use faultline_types::id::{HostId, ProcessId};
 use faultline_types::observation::{Observation, Observed, ZkRole};
 use serde_json::{Value, json};
 
+use super::checker::Source;
 use super::history::{FORMAT, Header, History, HistoryError};
 use super::record::{Record, now_us};
 use super::tasks;
-use super::trial::Source;
 use super::watch::{Lead, Observers, Watch};
 use crate::inventory::Inventory;
 
@@ -104,8 +104,10 @@ fn no_prefix_of_a_history_is_complete() {
     let failed =
         json!({"failed": {"partition": "topic-0-3", "record": 1, "error": "REQUEST_TIMED_OUT", "certainly": false}});
     let state_report = json!({"tells": {"partition": "topic-0-3", "leader": null, "leader_epoch": -1, "isr": [1]}});
-    let (failed, state_report) = (entry(1, "producer-london-1", &failed), entry(2, "broker1", &state_report));
-    let (header, end) = (header(), entry(3, "run", &json!({"phase": "end"})));
+    let failed = entry(1, "producer-london-1", &failed);
+    let state_report = entry(2, "broker1", &state_report);
+    let header = header();
+    let end = entry(3, "run", &json!({"phase": "end"}));
     let entries = format!("{failed}\n{state_report}\n{end}");
     let read = |entries: &str| History::read("h.jsonl", &format!("{header}\n{entries}"));
     assert_eq!(read(&entries).expect("it is valid").cut_short(), None);
@@ -257,10 +259,10 @@ fn a_lost_record_is_found_and_unobservable_invariants_are_not_checked() {
     };
     let check_history = |read: &[u64]| self::read(&lines(read)).expect("it is valid").check(&mut |_, _| {}).judgement;
     assert_eq!(check_history(&[1, 2]).broken().map(|(invariant, _)| invariant).collect::<Vec<_>>(), [""; 0]);
-    let judgement = check_history(&[1, 1]);
-    let broken: Vec<_> = judgement.broken().map(|(invariant, _)| invariant).collect();
-    assert!(broken.contains(&"J-LOST-WRITE") || broken.contains(&"J-INCONSISTENT-OFFSETS"), "{broken:?}");
-    let unchecked = judgement.reports.iter().filter(|report| matches!(report.outcome, Outcome::NotJudged(_)));
+    let results = check_history(&[1, 1]);
+    let violated: Vec<_> = results.broken().map(|(invariant, _)| invariant).collect();
+    assert!(violated.contains(&"J-LOST-WRITE") || violated.contains(&"J-INCONSISTENT-OFFSETS"), "{violated:?}");
+    let unchecked = results.reports.iter().filter(|report| matches!(report.outcome, Outcome::NotJudged(_)));
     assert!(unchecked.count() > 40, "replicas and the ensemble were not observed");
 }
 

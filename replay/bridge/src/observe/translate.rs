@@ -138,7 +138,9 @@ impl Translator {
                     None => read(*zxid, TxnBody::Delete { path: path.clone() }),
                     Some(data) => {
                         if known.is_none_or(|(before, _)| before != *created) {
-                            let (path, data, ephemeral) = (path.clone(), data.clone(), owner.0 != 0);
+                            let path = path.clone();
+                            let data = data.clone();
+                            let ephemeral = owner.0 != 0;
                             read(*created, TxnBody::Create { path, data, ephemeral, parent_cversion: 0 });
                         }
                         if *version > 0 {
@@ -220,7 +222,8 @@ impl Translator {
         let LeaderAndIsr { leader_epoch, partition_epoch, .. } = *state;
         let is_new = self.stored.get(&partition).is_none_or(|((_, epoch, _), _)| *epoch != leader_epoch);
         let begins = is_new.then_some(Observation::LeaderBegin { partition, leader_epoch, leo: 0 });
-        let (isr, maximal_isr) = (state.isr.clone(), state.isr.clone());
+        let isr = state.isr.clone();
+        let maximal_isr = state.isr.clone();
         let has = Observation::IsrLocal { partition, leader_epoch, isr, maximal_isr, partition_epoch };
         begins.into_iter().chain([has]).map(|what| self.observed(at, leader, what)).collect()
     }
@@ -273,11 +276,14 @@ impl Translator {
             Saw::Acknowledged { partition, record, offset, took_us } => {
                 let ProcessKind::Producer { config, .. } = &self.deployment.process(process)?.kind else { return None };
                 let latency = Span::from_us((*took_us).min(u64::MAX / 1_000));
-                let (partition, value) = (partition.0, ValueId(*record));
+                let partition = partition.0;
+                let value = ValueId(*record);
                 Observation::SendOk { partition, value, offset: *offset, acks: config.acks, latency }
             }
             Saw::Failed { partition, record, error, certainly } => {
-                let (partition, value, error) = (partition.0, ValueId(*record), error.code());
+                let partition = partition.0;
+                let value = ValueId(*record);
+                let error = error.code();
                 match certainly {
                     true => Observation::SendFail { partition, value, error },
                     false => Observation::SendUnknown { partition, value, error },

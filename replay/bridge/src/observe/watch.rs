@@ -60,7 +60,8 @@ pub trait Lead {
     /// # Errors
     /// It did not within `timeout`, or the run cannot continue.
     fn until(&mut self, what: &str, timeout: Duration, mut holds: impl FnMut(&mut Watch) -> bool) -> io::Result<()> {
-        let (began, mut next_report) = (Instant::now(), PROGRESS);
+        let began = Instant::now();
+        let mut next_report = PROGRESS;
         while !holds(self.watch()) {
             let waited = began.elapsed();
             if waited > timeout.min(next_report) {

@@ -34,7 +34,7 @@ fn planned(faults: Vec<(u64, u64, Fault)>) -> Plan {
 /// Each step as `HOST AT..UNTIL DEED`.
 fn steps(plan: &Plan) -> Vec<String> {
     let steps = plan.hosts.iter().flat_map(|host| host.steps.iter().map(move |step| (&host.host.name, step)));
-    let text = |deed: &HostAction| match deed {
+    let text = |action: &HostAction| match action {
         HostAction::Filter { rules, .. } => rules.join("; "),
         HostAction::Shape { netem, matches } => format!("{netem} for {}", matches.len()),
         HostAction::LoseRoutes { kind, to } => format!("{kind} {}", to.len()),
@@ -56,7 +56,7 @@ fn parses(script: &str) -> bool {
 }
 
 #[test]
-fn every_built_in_scenario_has_a_plan_that_parses_or_says_why_not() {
+fn every_built_in_scenario_has_a_plan_that_parses_or_a_reason_for_having_none() {
     for entry in faultline_scenario::library::list().iter().chain(faultline_scenario::library::defects()) {
         let scenario = entry.scenario().expect("it is valid");
         for (over, seed) in [(Transport::Ssh, 0), (Transport::Netns, 1)] {
@@ -201,8 +201,8 @@ fn a_host_that_is_missing_is_named_with_the_nearest_one() {
 
 #[test]
 fn user_input_is_never_executed() {
-    let folder = tempfile::tempdir().expect("there is room");
-    let trap = folder.path().join("sprung");
+    let dir = tempfile::tempdir().expect("there is room");
+    let trap = dir.path().join("sprung");
     let evil = format!("'\"$(touch {0})`touch {0}`\n touch {0} #", trap.display());
     let scenario = scenario("stretch-cluster");
     let mut inventory = inventory(&scenario, Transport::Netns);
@@ -218,12 +218,12 @@ fn user_input_is_never_executed() {
     fault.name = Some(evil);
     let plan = compile(&scenario, &Schedule::new(vec![fault]), &inventory).expect("all hosts are there");
     let text = script("x\ntouch y", &plan.hosts[0]);
-    let path = folder.path().join("script");
+    let path = dir.path().join("script");
     std::fs::write(&path, text).expect("there is room");
     // Without a command, the script only prints its usage.
-    let script_output = Command::new("sh").arg(&path).current_dir(&folder).output().expect("there is a shell");
+    let script_output = Command::new("sh").arg(&path).current_dir(&dir).output().expect("there is a shell");
     assert_eq!(script_output.status.code(), Some(2), "{script_output:?}");
     assert!(String::from_utf8_lossy(&script_output.stderr).starts_with("usage: "), "{script_output:?}");
-    let files = std::fs::read_dir(&folder).expect("it is there").count();
+    let files = std::fs::read_dir(&dir).expect("it is there").count();
     assert_eq!(files, 1, "only the script is there");
 }

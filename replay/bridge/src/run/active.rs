@@ -49,7 +49,9 @@ impl ActiveFaults {
 
 #[test]
 fn a_fault_ends_at_its_scheduled_time_or_with_its_last_step() {
-    let (flap, cut, s) = (FaultId(0), FaultId(1), Span::from_secs);
+    let flap = FaultId(0);
+    let cut = FaultId(1);
+    let s = Span::from_secs;
     let mut active = ActiveFaults::default();
     assert!(active.step_begins(flap, s(63)));
     active.step_ends(flap);

@@ -85,7 +85,9 @@ pub(super) fn survey(
     for &host in hosts {
         observers.tell(host, &format!("setup {}", serde_json::to_string(&Setup { host, ..setup.clone() })?))?;
     }
-    let (mut all, mut waiting, deadline) = (Survey::default(), hosts.len(), Instant::now() + SURVEY_TIMEOUT);
+    let mut all = Survey::default();
+    let mut waiting = hosts.len();
+    let deadline = Instant::now() + SURVEY_TIMEOUT;
     while waiting > 0 {
         if frontend.is_over() {
             return Err(io::ErrorKind::Interrupted.into());
@@ -94,7 +96,7 @@ pub(super) fn survey(
             return Err(io::Error::other("an observer did not report on the cluster"));
         }
         relay_notes(observers, frontend);
-        if let Some((_, found)) = observers.take_said("found") {
+        if let Some((_, found)) = observers.take_output("found") {
             all.merge(serde_json::from_str(&found)?);
             waiting -= 1;
         }
@@ -104,7 +106,7 @@ pub(super) fn survey(
 
 /// Prints the observers' progress messages.
 pub(super) fn relay_notes(observers: &mut Observers, frontend: &mut dyn Desk) {
-    while let Some((_, note)) = observers.take_said("note") {
+    while let Some((_, note)) = observers.take_output("note") {
         frontend.remark(&note);
     }
 }
@@ -122,8 +124,8 @@ pub(super) fn clean_up(observers: &mut Observers, prefix: &str, frontend: &mut d
             break;
         }
     }
-    let mut left = Vec::from_iter(std::iter::from_fn(|| observers.take_said("left")).map(|(_, what)| what));
-    let count = |observers: &mut Observers, word| std::iter::from_fn(|| observers.take_said(word)).count();
+    let mut left = Vec::from_iter(std::iter::from_fn(|| observers.take_output("left")).map(|(_, what)| what));
+    let count = |observers: &mut Observers, word| std::iter::from_fn(|| observers.take_output(word)).count();
     if count(observers, "changes") > count(observers, "undone") {
         left.push(format!(
             "an observer did not finish its clean-up; delete the topics whose names contain `{prefix}`, and check the \

@@ -23,7 +23,7 @@ use super::script::{self, events};
 pub use built_in::BuiltIn;
 pub use observed::{Subject, is_observed, run_observed, run_with_built_in, run_with_injector};
 pub use session::apart;
-use session::{Answer, HostOutput, Said, Session};
+use session::{Answer, HostMessage, HostOutput, Session};
 
 /// Time without a keep-alive after which a host rolls everything back.
 pub const LEASE: Duration = Duration::from_secs(15);
@@ -165,7 +165,7 @@ pub fn clean(inventory: &Inventory, frontend: &mut dyn Desk) -> Result<(), Vec<T
 /// All hosts of a run.
 struct Hosts<'a> {
     hosts: Vec<Host<'a>>,
-    host_output: Receiver<Said>,
+    host_output: Receiver<HostMessage>,
 }
 
 struct Host<'a> {

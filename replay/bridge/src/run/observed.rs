@@ -117,7 +117,8 @@ fn observers<'a>(
     deployment: &Deployment,
     is_built_in: bool,
 ) -> Result<Vec<(HostId, &'a RealHost)>, Vec<String>> {
-    let (mut found, mut missing) = (Vec::new(), setup::unsupported(subject.scenario));
+    let mut found = Vec::new();
+    let mut missing = setup::unsupported(subject.scenario);
     if !is_built_in {
         let is_supported = missing.is_empty();
         missing = tasks::missing(subject.scenario, deployment);
@@ -327,14 +328,15 @@ impl<'a> ObservedRun<'a> {
                     if !is_begin {
                         self.active.step_ends(*fault);
                     } else if self.active.step_begins(*fault, timed.end()) {
-                        let (kind, text) = (timed.fault.kind().to_owned(), text.clone());
+                        let kind = timed.fault.kind().to_owned();
+                        let text = text.clone();
                         let fault = self.number(*fault);
                         self.watch.record.see(RUN, Saw::FaultBegins { fault, kind, text })?;
                     }
                 }
                 let plan = self.subject.plan.hosts.iter().find(|plan| plan.host.name == *host);
-                let deed = plan.and_then(|plan| plan.steps.get(step.checked_sub(1)?)).map(|step| &step.deed);
-                let seen = match (deed, is_begin) {
+                let action = plan.and_then(|plan| plan.steps.get(step.checked_sub(1)?)).map(|step| &step.deed);
+                let seen = match (action, is_begin) {
                     (Some(HostAction::Kill { process }), true) => Some((process, Saw::Killed)),
                     (Some(HostAction::Stop { process, .. }), true) => {
                         Some((process, Saw::Exited { why: "it was told to end".to_owned() }))

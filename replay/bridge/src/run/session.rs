@@ -13,7 +13,7 @@ const END: &str = "# end of the script #";
 
 /// Output from a host.
 #[derive(Debug)]
-pub(super) struct Said {
+pub(super) struct HostMessage {
     /// Its position in the plan.
     pub(super) host: usize,
     pub(super) what: HostOutput,
@@ -50,7 +50,7 @@ pub(super) struct Session {
 
 impl Session {
     /// Connects to a host, sends its script and starts reading its output.
-    pub(super) fn open(number: usize, host: &RealHost, script: &str, to: &Sender<Said>) -> io::Result<Self> {
+    pub(super) fn open(number: usize, host: &RealHost, script: &str, to: &Sender<HostMessage>) -> io::Result<Self> {
         let mut child =
             apart(&mut command(host)).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
         let mut orders = child.stdin.take().ok_or_else(|| io::Error::other("cannot open the shell's stdin"))?;
@@ -90,7 +90,7 @@ impl Drop for Session {
 fn listen(
     host: usize,
     from: impl io::Read + Send + 'static,
-    to: Sender<Said>,
+    to: Sender<HostMessage>,
     what: impl Fn(String) -> HostOutput + Send + 'static,
     last: Option<HostOutput>,
 ) {
@@ -98,14 +98,14 @@ fn listen(
         for line in BufReader::new(from).split(b'\n').map_while(Result::ok) {
             let line = String::from_utf8_lossy(&line).trim_end().to_owned();
             tracing::debug!(number = host, line, "received");
-            if to.send(Said { host, what: what(line) }).is_err() {
+            if to.send(HostMessage { host, what: what(line) }).is_err() {
                 return;
             }
         }
         if let Some(what) = last {
             tracing::debug!(number = host, "the shell closed its output");
             // The receiver may already be gone.
-            let _ = to.send(Said { host, what });
+            let _ = to.send(HostMessage { host, what });
         }
     });
 }

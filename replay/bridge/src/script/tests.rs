@@ -34,16 +34,16 @@ const STUBBED_PROGRAMS: [&str; 12] =
     ["docker", "podman", "nsenter", "id", "nft", "tc", "ip", "unshare", "flock", "setsid", "systemd-run", "systemctl"];
 
 /// Sends commands to a script and returns its responses.
-fn serve(shell: &[&str], folder: &Path, text: &str, orders: &[&str]) -> Vec<String> {
-    let path = folder.join("script");
+fn serve(shell: &[&str], dir: &Path, text: &str, orders: &[&str]) -> Vec<String> {
+    let path = dir.join("script");
     fs::write(&path, text).expect("there is room");
-    let programs = format!("{}:{}", folder.display(), std::env::var("PATH").expect("there are programs"));
+    let programs = format!("{}:{}", dir.display(), std::env::var("PATH").expect("there are programs"));
     let mut host = Command::new(shell[0])
         .args(&shell[1..])
         .arg(&path)
         .arg("serve")
         .env("PATH", programs)
-        .env("FAULTLINE_DIR", folder.join("run"))
+        .env("FAULTLINE_DIR", dir.join("run"))
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
@@ -71,21 +71,21 @@ fn containers_are_ended_paused_and_started_by_their_engine() {
         let text = draft(&scenario, Transport::Containers(engine));
         let inventory = Inventory::parse("h.yaml", &text).expect("a draft is valid");
         let plan = compile(&scenario, &schedule, &inventory).expect("all hosts are there");
-        let folder = tempfile::tempdir().expect("there is room");
-        let folder = folder.path();
-        let program = folder.join("stand-in");
+        let dir = tempfile::tempdir().expect("there is room");
+        let dir = dir.path();
+        let program = dir.join("stand-in");
         fs::write(&program, STUB_SCRIPT).expect("there is room");
         fs::set_permissions(&program, fs::Permissions::from_mode(0o755)).expect("it is ours");
-        STUBBED_PROGRAMS.iter().for_each(|name| symlink(&program, folder.join(name)).expect("there is room"));
-        fs::write(folder.join("status"), "running").expect("there is room");
+        STUBBED_PROGRAMS.iter().for_each(|name| symlink(&program, dir.join(name)).expect("there is room"));
+        fs::write(dir.join("status"), "running").expect("there is room");
 
         let orders =
             ["check", "arm", "begin 1", "end 1", "begin 2", "end 2", "begin 2", "begin 3", "end 3", "undo", "left"];
-        let answers = serve(&["sh"], folder, &script(&scenario.name, &plan.hosts[0]), &orders);
+        let answers = serve(&["sh"], dir, &script(&scenario.name, &plan.hosts[0]), &orders);
         let done = orders.map(|order| format!("{order}{} 0", if order.contains(' ') { "" } else { " -" }));
         assert_eq!(answers, done);
 
-        let logged = fs::read_to_string(folder.join("told")).expect("a stub logged a call");
+        let logged = fs::read_to_string(dir.join("told")).expect("a stub logged a call");
         let engine = engine.command();
         let done: Vec<&str> = logged.lines().filter_map(|line| line.strip_prefix(engine)?.strip_prefix(' ')).collect();
         let done: Vec<&str> = done.into_iter().filter(|line| !line.starts_with("inspect")).collect();
@@ -94,6 +94,6 @@ fn containers_are_ended_paused_and_started_by_their_engine() {
         let inside: Vec<&str> = logged.lines().filter(|line| line.starts_with("nsenter ")).collect();
         assert!(inside.iter().any(|line| line.ends_with(" nft -f -")), "{inside:?}");
         assert!(inside.iter().all(|line| line.starts_with("nsenter --net=/proc/4711/ns/net ")), "{inside:?}");
-        assert!(!folder.join("run/kafka1.lon").exists() && !folder.join("run/kafka1.lon.lock").exists());
+        assert!(!dir.join("run/kafka1.lon").exists() && !dir.join("run/kafka1.lon.lock").exists());
     }
 }

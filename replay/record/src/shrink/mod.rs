@@ -14,11 +14,11 @@
 //! time budget that expires, which [`Shrunk::cut`] reports.
 
 mod ddmin;
+mod evaluator;
 mod passes;
 mod robust;
 mod size;
 mod times;
-mod trial;
 
 #[cfg(test)]
 mod tests;
@@ -35,7 +35,7 @@ pub use size::Size;
 
 use crate::record::{Record, RecordedViolation};
 use crate::subject::Subject;
-use trial::{BudgetExhausted, Trials};
+use evaluator::{BudgetExhausted, Evaluator};
 
 /// A candidate's run is abandoned if it has not failed this long after the time at which the current smallest case
 /// fails. The last pass has no such limit.
@@ -83,8 +83,8 @@ pub struct Target {
 }
 
 impl Target {
-    fn is_met(&self, broken: &RecordedViolation) -> bool {
-        broken.law == self.law && self.signature.as_ref().is_none_or(|signature| *signature == broken.signature())
+    fn is_met(&self, violation: &RecordedViolation) -> bool {
+        violation.law == self.law && self.signature.as_ref().is_none_or(|signature| *signature == violation.signature())
     }
 }
 
@@ -165,11 +165,11 @@ pub fn shrink<S: Subject + Sync>(
     budget: &Budget<'_>,
     watcher: &dyn Watcher,
 ) -> Result<Shrunk, NotFailing> {
-    let mut trials = Trials::new(subject, target, budget, watcher);
-    let found = trials.first(std::slice::from_ref(&case.scenario)).ok().flatten();
-    let original = found.ok_or(NotFailing)?.broken;
+    let mut evaluator = Evaluator::new(subject, target, budget, watcher);
+    let found = evaluator.first(std::slice::from_ref(&case.scenario)).ok().flatten();
+    let original = found.ok_or(NotFailing)?.violation;
     let mut shrinker = Shrinker {
-        trials,
+        evaluator,
         watcher,
         trail: vec![(case.scenario.clone(), original.clone())],
         seen: BTreeSet::new(),
@@ -177,13 +177,13 @@ pub fn shrink<S: Subject + Sync>(
         robustness: None,
     };
     let cut = shrinker.work(case.seeds).is_err();
-    let (scenario, broken) = shrinker.trail.pop().expect("the trail begins with the case given");
+    let (scenario, violation) = shrinker.trail.pop().expect("the trail begins with the case given");
     Ok(Shrunk {
         case: Case { scenario, seeds: case.seeds },
-        broken,
+        broken: violation,
         original,
-        runs: shrinker.trials.runs,
-        wasted: shrinker.trials.wasted,
+        runs: shrinker.evaluator.runs,
+        wasted: shrinker.evaluator.wasted,
         minimal: shrinker.minimal,
         robustness: shrinker.robustness,
         cut,
@@ -192,7 +192,7 @@ pub fn shrink<S: Subject + Sync>(
 
 /// The state of the search.
 struct Shrinker<'a, S> {
-    trials: Trials<'a, S>,
+    evaluator: Evaluator<'a, S>,
     watcher: &'a dyn Watcher,
     /// Failing cases, each smaller than the previous one.
     trail: Vec<(Scenario, RecordedViolation)>,
@@ -207,7 +207,7 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         self.reach_fixpoint()?;
         self.make_robust()?;
         let others: Vec<Seeds> = (1..=OTHER_SEEDS).map(|step| Seeds::from(seeds.faults.wrapping_add(step))).collect();
-        let hits = self.trials.with_seeds(self.current(), &others);
+        let hits = self.evaluator.with_seeds(self.current(), &others);
         if let Some(robustness) = &mut self.robustness {
             robustness.seeds = (hits, others.len());
         }
@@ -220,9 +220,9 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
             while self.all_passes()? {}
             self.minimal = None;
             let (counts, candidates) = self.single_removals();
-            self.trials.limit = Instant::MAX;
-            match self.trials.first(&candidates)? {
-                Some(found) => self.accept("last pass", found.scenario, found.broken),
+            self.evaluator.limit = Instant::MAX;
+            match self.evaluator.first(&candidates)? {
+                Some(found) => self.accept("last pass", found.scenario, found.violation),
                 None => {
                     self.minimal = Some(counts);
                     return Ok(());
@@ -235,22 +235,22 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         &self.trail.last().expect("the trail begins with the case given").0
     }
 
-    fn broken(&self) -> &RecordedViolation {
+    fn violation(&self) -> &RecordedViolation {
         &self.trail.last().expect("the trail begins with the case given").1
     }
 
     /// Makes a case the current smallest.
-    fn accept(&mut self, pass: &str, scenario: Scenario, broken: RecordedViolation) {
+    fn accept(&mut self, pass: &str, scenario: Scenario, violation: RecordedViolation) {
         self.seen.insert(scenario.to_yaml());
-        self.watcher.found(pass, &Size::of(&scenario), self.trials.runs);
-        self.trail.push((scenario, broken));
+        self.watcher.found(pass, &Size::of(&scenario), self.evaluator.runs);
+        self.trail.push((scenario, violation));
     }
 
     /// Accepts the first failing candidate and returns its index.
     fn first(&mut self, pass: &str, candidates: &[Scenario]) -> Result<Option<usize>, BudgetExhausted> {
-        self.trials.limit = self.broken().at + MAX_EXTRA_DELAY;
-        let Some(found) = self.trials.first(candidates)? else { return Ok(None) };
-        self.accept(pass, found.scenario, found.broken);
+        self.evaluator.limit = self.violation().at + MAX_EXTRA_DELAY;
+        let Some(found) = self.evaluator.first(candidates)? else { return Ok(None) };
+        self.accept(pass, found.scenario, found.violation);
         Ok(Some(found.index))
     }
 
@@ -261,9 +261,10 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
         name: &str,
         propose: impl Fn(&Scenario, &RecordedViolation) -> Vec<Scenario>,
     ) -> Result<bool, BudgetExhausted> {
-        let (mut position, mut any) = (0, false);
+        let mut position = 0;
+        let mut any = false;
         loop {
-            let mut candidates = propose(self.current(), self.broken());
+            let mut candidates = propose(self.current(), self.violation());
             candidates.drain(..position.min(candidates.len()));
             let fresh = |scenario: &Scenario| !self.seen.contains(&scenario.to_yaml()) && scenario != self.current();
             let (positions, candidates): (Vec<_>, Vec<_>) =

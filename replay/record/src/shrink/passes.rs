@@ -6,7 +6,7 @@ use faultline_scenario::fault::ProcessSelector;
 use faultline_scenario::reduce::{Removal, Setting, round_values};
 use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
 
-use super::trial::BudgetExhausted;
+use super::evaluator::BudgetExhausted;
 use super::{Minimal, Shrinker, ddmin};
 use crate::subject::Subject;
 
@@ -88,7 +88,7 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
             faults: scenario.faults.len(),
             hosts: scenario.topology.hosts.len(),
             clients: clients(scenario).count(),
-            robustly: self.trials.is_disturbed(),
+            robustly: self.evaluator.is_disturbed(),
         };
         (minimal, all)
     }
@@ -118,7 +118,9 @@ fn traffic(scenario: &Scenario) -> Vec<Scenario> {
         keep_leaders_in_range(&mut scenario);
         scenario
     };
-    let (topics, partitions, rate) = (workload.topics, workload.partitions, workload.records_per_second);
+    let topics = workload.topics;
+    let partitions = workload.partitions;
+    let rate = workload.records_per_second;
     let all = workload.partition_count();
     let mut forms = vec![with(1, 1, (rate / all.max(1)).clamp(rate.min(10), rate)), with(1, 1, rate)];
     forms.extend(

@@ -6,7 +6,7 @@ use faultline_types::id::HostId;
 use faultline_types::time::{Instant, Span};
 
 use super::Shrinker;
-use super::trial::BudgetExhausted;
+use super::evaluator::BudgetExhausted;
 use crate::subject::Subject;
 
 /// A case's robustness to perturbations.
@@ -54,10 +54,10 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
     /// If the smallest case is not robust, restarts from the smallest earlier case that is robust. If there is none,
     /// keeps the smallest case.
     pub(super) fn make_robust(&mut self) -> Result<(), BudgetExhausted> {
-        self.trials.require_failure_under(disturbed);
-        self.trials.limit = Instant::MAX;
+        self.evaluator.require_failure_under(disturbed);
+        self.evaluator.limit = Instant::MAX;
         let smallest_first: Vec<Scenario> = self.trail.iter().rev().map(|(scenario, _)| scenario.clone()).collect();
-        let found = self.trials.first(&smallest_first)?;
+        let found = self.evaluator.first(&smallest_first)?;
         if let Some(index) = found.as_ref().map(|found| found.index).filter(|index| *index > 0) {
             self.trail.truncate(self.trail.len() - index);
             self.reach_fixpoint()?;

@@ -36,9 +36,9 @@ impl<P: Fn(&Scenario) -> bool + Sync> Subject for Fake<P> {
     ) -> Result<Outcome, Infallible> {
         self.runs.fetch_add(1, Ordering::Relaxed);
         let at = Instant::ZERO + scenario.phases.warm_up + schedule.end();
-        let broken = RecordedViolation { law: "X-LAW".to_owned(), at, what: "broken".to_owned() };
+        let violation = RecordedViolation { law: "X-LAW".to_owned(), at, what: "broken".to_owned() };
         let gone = on_checkpoint(Checkpoint { at, events: 1, fingerprint: 1 }).is_break();
-        let violation = Some(broken).filter(|_| !gone && (self.breaks)(scenario));
+        let violation = Some(violation).filter(|_| !gone && (self.breaks)(scenario));
         Ok(Outcome { ended: at, events: 1, fingerprint: 1, violation })
     }
 }
@@ -157,7 +157,7 @@ fn a_scenario_is_run_once_and_a_budget_of_runs_is_kept() {
 }
 
 #[test]
-fn a_fragile_case_is_given_up_for_a_robust_one() {
+fn a_fragile_case_is_replaced_by_a_robust_one() {
     // One fault suffices if there is no extra ZooKeeper session. Two faults always suffice.
     let breaks =
         |scenario: &Scenario| kills(scenario) >= 2 || kills(scenario) == 1 && scenario.workload.sessions.is_empty();

@@ -5,7 +5,7 @@ use faultline_scenario::schedule::Planned;
 use faultline_types::time::{Instant, Span};
 
 use super::Shrinker;
-use super::trial::BudgetExhausted;
+use super::evaluator::BudgetExhausted;
 use crate::record::RecordedViolation;
 use crate::subject::Subject;
 
@@ -19,12 +19,12 @@ const GRIDS: [Span; 5] =
 const SECOND: Span = Span::from_secs(1);
 
 /// Returns candidates without the faults that come after the violation.
-pub(super) fn drop_after_violation(scenario: &Scenario, broken: &RecordedViolation) -> Vec<Scenario> {
+pub(super) fn drop_after_violation(scenario: &Scenario, violation: &RecordedViolation) -> Vec<Scenario> {
     let start = Instant::ZERO + scenario.phases.warm_up;
-    if broken.at <= start {
+    if violation.at <= start {
         return vec![Scenario { faults: Vec::new(), ..scenario.clone() }];
     }
-    let end = up(broken.at - start, SECOND);
+    let end = up(violation.at - start, SECOND);
     let mut form = scenario.clone();
     form.faults.retain(|fault| fault.at < end);
     for fault in &mut form.faults {
@@ -36,10 +36,10 @@ pub(super) fn drop_after_violation(scenario: &Scenario, broken: &RecordedViolati
 }
 
 /// Returns candidates whose fault phase ends with the last fault, or at the violation.
-pub(super) fn horizon(scenario: &Scenario, broken: &RecordedViolation) -> Vec<Scenario> {
+pub(super) fn horizon(scenario: &Scenario, violation: &RecordedViolation) -> Vec<Scenario> {
     let last = scenario.faults.iter().map(Planned::last_event).max().unwrap_or(Span::ZERO);
     let start = Instant::ZERO + scenario.phases.warm_up;
-    let breaks = if broken.at > start { broken.at - start } else { Span::ZERO };
+    let breaks = if violation.at > start { violation.at - start } else { Span::ZERO };
     let now = scenario.phases.faults;
     let ends = [up(last, SECOND).max(SECOND), up(last, Span::from_secs(10)), up(breaks, SECOND).max(last)];
     let with = |faults| {
@@ -131,7 +131,8 @@ impl<S: Subject + Sync> Shrinker<'_, S> {
     /// Shortens each fault as far as the case still fails, by searching over round durations.
     pub(super) fn durations(&mut self) -> Result<(), BudgetExhausted> {
         for index in 0..self.current().faults.len() {
-            let (fault, phase) = (&self.current().faults[index], self.current().phases.faults);
+            let fault = &self.current().faults[index];
+            let phase = self.current().phases.faults;
             let mut rungs = round_durations_below(if fault.is_permanent() { phase - fault.at } else { fault.duration });
             while !rungs.is_empty() {
                 // Try two durations at once, the shorter first, so that they can run in parallel.

@@ -37,7 +37,8 @@ pub struct Risk {
 
 /// Returns the risks of the current cluster's transactions, consumer groups and client libraries, without duplicates.
 pub fn risks(scenario: &Scenario) -> Vec<Risk> {
-    let (kafka, workload) = (&scenario.cluster.kafka, &scenario.workload);
+    let kafka = &scenario.cluster.kafka;
+    let workload = &scenario.workload;
     let mut all: Vec<Risk> = TransactionLog::of(scenario).iter().flat_map(|log| log.risks(scenario)).collect();
     all.extend(uncommitted_reads(scenario));
     for (transactions, config) in workload.transactional() {
@@ -73,7 +74,8 @@ fn uncommitted_reads(scenario: &Scenario) -> Vec<Risk> {
     let mut topics: BTreeMap<ClientProfile, Vec<String>> = BTreeMap::new();
     for entry in workload.consumers.iter().filter(|it| it.config.isolation_level == IsolationLevel::ReadUncommitted) {
         for topic in workload.topics_of(entry).into_iter().filter(|topic| transactional.contains(topic)) {
-            let (names, name) = (topics.entry(entry.config.client).or_default(), workload.topic_name(topic));
+            let names = topics.entry(entry.config.client).or_default();
+            let name = workload.topic_name(topic);
             names.extend((!names.contains(&name)).then_some(name));
         }
     }
@@ -131,7 +133,8 @@ fn no_verification(kafka: &Kafka, transactions: &Transactions, config: &Producer
 }
 
 fn short_transaction_timeout(transactions: &Transactions, config: &ProducerConfig) -> Option<Risk> {
-    let (timeout, request) = (config.transaction_timeout_ms, config.request_timeout_ms);
+    let timeout = config.transaction_timeout_ms;
+    let request = config.request_timeout_ms;
     let needed = transactions.commit_interval.as_ms() + u64::from(request);
     if u64::from(timeout) > needed {
         return None;
@@ -198,7 +201,8 @@ fn unsafe_transform(entry: &ClientGroup<ConsumerConfig>) -> Vec<Risk> {
 }
 
 fn long_static_session(kafka: &Kafka, entry: &ClientGroup<ConsumerConfig>) -> Option<Risk> {
-    let (config, default) = (&entry.config, ConsumerConfig::default().session_timeout_ms);
+    let config = &entry.config;
+    let default = ConsumerConfig::default().session_timeout_ms;
     let group = entry.group.as_ref().filter(|_| config.group_instance_id.is_some())?;
     let (session, fix) = match config.group_protocol {
         GroupProtocol::Classic => (config.session_timeout_ms, set(config.client, "session.timeout.ms", default)),

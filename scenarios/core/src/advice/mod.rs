@@ -36,7 +36,8 @@ pub fn ineffective_settings(scenario: &Scenario) -> Vec<String> {
     let has_groups = !scenario.workload.groups().is_empty();
     let offsets = kafka.brokers.first().filter(|_| has_groups).map(|it| it.config.offsets_topic_replication_factor);
     for (topics, factor) in topics.into_iter().chain(offsets.map(|factor| ("__consumer_offsets", factor))) {
-        let (configured, effective) = (kafka.min_isr(u32::MAX), kafka.min_isr(factor));
+        let configured = kafka.min_isr(u32::MAX);
+        let effective = kafka.min_isr(factor);
         if effective < configured {
             warnings.push(format!(
                 "`min.insync.replicas={configured}` exceeds the replication factor of {topics}, so Kafka uses {effective} \
@@ -45,8 +46,8 @@ pub fn ineffective_settings(scenario: &Scenario) -> Vec<String> {
         }
     }
     if let Some(config) = kafka.brokers.first().filter(|_| scenario.workload.has_transactions()).map(|it| &it.config) {
-        let (configured, factor) =
-            (config.transaction_state_log_min_isr, config.transaction_state_log_replication_factor);
+        let configured = config.transaction_state_log_min_isr;
+        let factor = config.transaction_state_log_replication_factor;
         if configured > factor {
             warnings.push(format!(
                 "`transaction.state.log.min.isr={configured}` exceeds the replication factor of __transaction_state, so \
@@ -56,7 +57,8 @@ pub fn ineffective_settings(scenario: &Scenario) -> Vec<String> {
     }
     let Some(quorum) = &kafka.quorum else { return warnings };
     warnings.extend(quorum.misplaced.iter().map(ToString::to_string));
-    let (release, defaults) = (kafka.kraft_release(), kafka.broker_defaults().values());
+    let release = kafka.kraft_release();
+    let defaults = kafka.broker_defaults().values();
     let changed = kafka.brokers.iter().flat_map(|it| it.config.values()).filter(|value| !defaults.contains(value));
     let ignored: BTreeSet<&str> =
         changed.map(|(option, _)| option).filter(|option| release.reader(option) == Reader::Nobody).collect();
@@ -111,8 +113,8 @@ impl SessionsAtRisk {
 
 impl fmt::Display for SessionsAtRisk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (session, max_time_leading_without_quorum) =
-            (show_span(self.session), show_span(self.max_time_leading_without_quorum()));
+        let session = show_span(self.session);
+        let max_time_leading_without_quorum = show_span(self.max_time_leading_without_quorum());
         let verb = if self.max_time_leading_without_quorum() < self.session { "may expire" } else { "expires" };
         write!(
             f,

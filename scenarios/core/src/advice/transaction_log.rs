@@ -24,7 +24,8 @@ impl TransactionLog {
     pub fn of(scenario: &Scenario) -> Option<Self> {
         let kafka = &scenario.cluster.kafka;
         let config = &kafka.initial_brokers().next().filter(|_| scenario.workload.has_transactions())?.config;
-        let (mut brokers, mut places) = (BTreeMap::new(), BTreeSet::new());
+        let mut brokers = BTreeMap::new();
+        let mut places = BTreeSet::new();
         for broker in kafka.initial_brokers() {
             let site = scenario.topology.hosts[usize::from(broker.host.0)].site;
             *brokers.entry(site).or_default() += 1;

@@ -6,7 +6,7 @@ use faultline_types::random::Random;
 use faultline_types::time::Span;
 
 use super::ChaosKind;
-use super::draw::{MOMENT, random_direction};
+use super::generate::{MOMENT, random_direction};
 use crate::choice::server_hosts;
 use crate::deployment::{Process, ProcessKind};
 use crate::fault::{Fault, HostSelector, Place, ProcessSelector, Route};

@@ -10,7 +10,7 @@ use faultline_types::id::{BrokerId, HostId};
 use faultline_types::random::Random;
 use faultline_types::time::Span;
 
-use super::draw::{MOMENT, log_span, unsynced};
+use super::generate::{MOMENT, log_span, unsynced};
 use super::targeting::Targeting;
 use crate::ensemble::Member;
 use crate::fault::{Fault, HostSelector, Place, ProcessSelector, Route};
@@ -90,7 +90,8 @@ impl<'a> CompoundFault<'a> {
         let route = self.to_ensemble(controller);
         self.slow(Span::ZERO, length, route, SLOW);
         for _ in 0..self.random.within(1, 3) {
-            let (after, who) = (self.within(length / 2), self.random_broker());
+            let after = self.within(length / 2);
+            let who = self.random_broker();
             self.outage(after, who);
         }
         for _ in 0..self.random.within(1, 3) {
@@ -122,7 +123,8 @@ impl<'a> CompoundFault<'a> {
         self.add(Span::ZERO, away, Fault::cut(route.clone()));
         let delay = if self.random.chance(3, 4) { self.log(SLOW) } else { LAN };
         if delay > LAN {
-            let (from, length) = (away.scaled(self.random.within(50, 100), 100), self.log(DEGRADED));
+            let from = away.scaled(self.random.within(50, 100), 100);
+            let length = self.log(DEGRADED);
             self.add(from, length, Fault::Impair { route: route.clone(), netem: Netem::delay(delay) });
         }
         let answers = Route { from: route.to.clone(), to: route.from.clone(), both_ways: false, ..Route::default() };
@@ -132,12 +134,14 @@ impl<'a> CompoundFault<'a> {
         match self.random.below(3) {
             0 => {
                 for _ in 0..self.random.within(1, 3) {
-                    let (after, length) = (away + self.log(STEP_DELAY), self.log(RESPONSE_LOSS));
+                    let after = away + self.log(STEP_DELAY);
+                    let length = self.log(RESPONSE_LOSS);
                     self.add(after, length, Fault::cut(answers.clone()));
                 }
             }
             1 => {
-                let (length, down) = (self.log(DEGRADED), self.log(RESPONSE_LOSS));
+                let length = self.log(DEGRADED);
+                let down = self.log(RESPONSE_LOSS);
                 self.add(after, length, Fault::Flap { route: answers, down, up: uptime });
             }
             _ => {
@@ -160,7 +164,8 @@ impl<'a> CompoundFault<'a> {
             // when leadership moves back.
             let length = self.log(TAKEOVER_LOAD_DURATION);
             let after = begin - self.within(length.min(begin));
-            let (latency, all) = (self.log(DISK), self.random.chance(2, 3));
+            let latency = self.log(DISK);
+            let all = self.random.chance(2, 3);
             for id in self.ids() {
                 let other = ProcessSelector::Broker(id);
                 if other == second || all && other != first {
@@ -218,7 +223,8 @@ impl<'a> CompoundFault<'a> {
         if self.random.chance(1, 2) && !others.is_empty() {
             // Gives the leader records that another replica lacks.
             let other = *self.random.pick(&others);
-            let (length, early) = (self.log(RESPONSE_LOSS), self.begin.min(Span::from_secs(4)));
+            let length = self.log(RESPONSE_LOSS);
+            let early = self.begin.min(Span::from_secs(4));
             self.begin = self.begin - early;
             let before = self.within(early);
             self.add(before, length, Fault::cut(Route::between(host_of(leader), other)));
@@ -294,7 +300,8 @@ impl<'a> CompoundFault<'a> {
                 }
             }
         }
-        let (latency, length) = (self.log(BUSY), self.log(DEGRADED));
+        let latency = self.log(BUSY);
+        let length = self.log(DEGRADED);
         for busy in &peers[..self.random.within(1, peers.len() as u64) as usize] {
             let host = HostSelector::Of(*busy);
             let begin = away.scaled(self.random.within(0, 100), 100);
@@ -312,7 +319,8 @@ impl<'a> CompoundFault<'a> {
 
     /// Cuts power to the host of `process`.
     fn power_loss(&mut self, after: Span, length: Span, process: ProcessSelector) {
-        let (host, unsynced) = (HostSelector::Of(process), unsynced(self.random));
+        let host = HostSelector::Of(process);
+        let unsynced = unsynced(self.random);
         self.add(after, length, Fault::HostCrash { host, unsynced });
     }
 

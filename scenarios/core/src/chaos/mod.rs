@@ -9,7 +9,7 @@
 
 mod applications;
 mod compound;
-mod draw;
+mod generate;
 mod kind;
 mod operations;
 mod targeting;
@@ -103,7 +103,7 @@ impl ChaosProfile {
         let count =
             Random::new(seed, Purpose::Schedule, COUNT_STREAM).within(self.faults.0.into(), self.faults.1.into());
         let mut planned: Vec<Planned> = (1..=count).flat_map(|number| self.fault(scenario, seed, number)).collect();
-        planned.extend(operations::draw(scenario, seed, self.operations, &planned));
+        planned.extend(operations::generate(scenario, seed, self.operations, &planned));
         planned
     }
 

@@ -62,12 +62,13 @@ const PROCEDURES: [(Procedure, u64); 12] = [
 ];
 
 /// Generates `count` operations for the current cluster, around `faults`.
-pub(super) fn draw(scenario: &Scenario, seed: u64, count: (u32, u32), faults: &[Planned]) -> Vec<Planned> {
+pub(super) fn generate(scenario: &Scenario, seed: u64, count: (u32, u32), faults: &[Planned]) -> Vec<Planned> {
     if count.1 == 0 || !scenario.cluster.has_kafka() {
         return Vec::new();
     }
     let count = Random::new(seed, Purpose::Schedule, STREAMS).within(count.0.into(), count.1.into());
-    let (mut planned, mut used) = (Vec::new(), Vec::new());
+    let mut planned = Vec::new();
+    let mut used = Vec::new();
     for number in 1..=count {
         let random = Random::new(seed, Purpose::Schedule, STREAMS + number);
         let mut draft = Draft { scenario, random, at: Span::ZERO, planned: &mut planned };
@@ -103,7 +104,8 @@ impl Draft<'_> {
 
     /// Returns whether the cluster supports a procedure, after those in `used`.
     fn allows(&self, procedure: Procedure, used: &[Procedure]) -> bool {
-        let (kafka, workload) = (&self.scenario.cluster.kafka, &self.scenario.workload);
+        let kafka = &self.scenario.cluster.kafka;
+        let workload = &self.scenario.workload;
         let has_room = self.brokers().len() > usize::from(workload.replication_factor);
         // A second change of the topics could contradict the first, which a scenario file cannot express.
         let changes_topics = used.iter().any(|it| matches!(it, Procedure::AddPartitions | Procedure::Recreate))
@@ -158,7 +160,8 @@ impl Draft<'_> {
                 self.reassign(topic, &brokers.iter().map(|broker| broker.id).collect::<Vec<_>>());
             }
             Procedure::Decommission => {
-                let (broker, throttle) = (*self.random.pick(&self.dedicated()), self.throttle());
+                let broker = *self.random.pick(&self.dedicated());
+                let throttle = self.throttle();
                 self.step(Operation::DecommissionBroker { broker, throttle, timeout: TIMEOUT });
             }
             Procedure::Replace => {

@@ -45,7 +45,8 @@ impl<'a> Targeting<'a> {
         if let Some(guest) = guest(self.scenario, random) {
             return guest;
         }
-        let (brokers, ensemble) = (ids(self.scenario), self.scenario.ensemble());
+        let brokers = ids(self.scenario);
+        let ensemble = self.scenario.ensemble();
         match random.weighted(&[35, 35, 15, 15]) {
             0 => self.busiest(random),
             1 if !brokers.is_empty() => ProcessSelector::Broker(*random.pick(&brokers)),
@@ -107,7 +108,8 @@ fn victim(scenario: &Scenario, random: &mut Random) -> ProcessSelector {
     if let Some(guest) = guest(scenario, random) {
         return guest;
     }
-    let (brokers, ensemble) = (ids(scenario), scenario.ensemble());
+    let brokers = ids(scenario);
+    let ensemble = scenario.ensemble();
     let partitions: Vec<_> = scenario.workload.all_partitions().collect();
     match random.weighted(&[25, 35, 15, 15, 10]) {
         0 if !brokers.is_empty() => ProcessSelector::Controller,

@@ -195,7 +195,10 @@ fn without_zookeeper_controllers_are_hit() {
     let scenario = library::find("kraft-stretch-cluster").unwrap().scenario().unwrap();
     let controllers: Vec<_> = scenario.deployment().controllers().map(|(_, process)| process).collect();
     let weights = super::ChaosKind::ALL.iter().filter(|kind| kind.is_possible(&scenario)).map(|kind| (*kind, 1));
-    let (mut by_name, mut active, mut brokers, mut cuts) = (0, 0, 0, 0);
+    let mut by_name = 0;
+    let mut active = 0;
+    let mut brokers = 0;
+    let mut cuts = 0;
     for victims in [None, Some((1, 3))] {
         let profile = super::ChaosProfile {
             faults: (8, 8),

@@ -27,7 +27,8 @@ impl Scenario {
                 if scenario.others.is_empty() { String::new() } else { format!("{}: ", scenario.cluster_name) };
             dropped.extend(scenario.drop_in_cluster().into_iter().map(|text| format!("{cluster}{text}")));
         });
-        let (name, list) = (&self.name, dropped.join("; "));
+        let name = &self.name;
+        let list = dropped.join("; ");
         (!dropped.is_empty())
             .then(|| format!("not checked: expectations written for the replaced faults of `{name}`: {list}"))
     }

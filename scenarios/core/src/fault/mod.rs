@@ -1,10 +1,10 @@
 //! Faults and their target selectors. Start with [`table`], which has a row for each fault.
 
 mod kind;
+mod parameters;
 pub mod scope;
 pub mod table;
 mod text;
-mod words;
 
 use faultline_types::id::{BrokerId, HostId, Port, ProcessId, Sid, TopicPartition};
 use faultline_types::time::Span;
@@ -19,9 +19,9 @@ use crate::units::Share;
 
 pub use kind::{Hits, Kind, Length, Param, Value, Victim};
 pub(crate) use kind::{Measure, Named, named};
+pub use parameters::{DiskOps, DnsAnswer, Errno, LostRoute, Mode, Unsynced};
 pub use table::Fault;
 pub(crate) use text::Names;
-pub use words::{DiskOps, DnsAnswer, Errno, LostRoute, Mode, Unsynced};
 
 /// The packets from one set of hosts to another.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -61,7 +61,7 @@ fn kind_names_are_unique() {
 }
 
 /// Generates faults of this kind in a scenario that meets its prerequisite.
-fn drawn(kind: ChaosKind) -> Vec<Fault> {
+fn generated_faults(kind: ChaosKind) -> Vec<Fault> {
     let library = |name| Scenario::library(name).unwrap();
     let scenario = match kind.needs() {
         Needs::Mirrors => library("mirror-wan-cut"),
@@ -80,7 +80,7 @@ fn faults_are_generated_by_the_kinds_that_their_rows_name() {
     let mut by_word: BTreeMap<&str, (&[ChaosKind], BTreeSet<ChaosKind>)> = BTreeMap::new();
     for kind in ChaosKind::ALL {
         let is_compound = kind.groups().iter().any(|(group, _)| *group == Group::Stories);
-        for fault in drawn(*kind) {
+        for fault in generated_faults(*kind) {
             let named = fault.drawn_as();
             // A compound fault consists of faults of other kinds.
             assert!(is_compound || named.contains(kind), "{kind:?} draws {fault:?}");

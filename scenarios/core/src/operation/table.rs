@@ -99,7 +99,8 @@ impl StepKind {
             does: "Reassigns the broker's replicas to other live brokers, preferably in its rack, waits for that, and \
                    then does `remove-broker`",
             read: |step| {
-                let (throttle, timeout) = (step.throttle(), step.timeout());
+                let throttle = step.throttle();
+                let timeout = step.timeout();
                 Some(Operation::DecommissionBroker { broker: step.dedicated_broker()?, throttle, timeout })
             },
         },

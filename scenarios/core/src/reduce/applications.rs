@@ -59,7 +59,8 @@ pub(super) fn parts(workload: &Workload) -> Vec<(Application, Part)> {
 
 impl Part {
     pub(super) fn reset(self, application: Application, scenario: &mut Scenario) {
-        let (kafka, workload) = (&scenario.cluster.kafka, &mut scenario.workload);
+        let kafka = &scenario.cluster.kafka;
+        let workload = &mut scenario.workload;
         match application {
             Application::Producer(index) => {
                 let Some(entry) = workload.producers.get_mut(index) else { return };

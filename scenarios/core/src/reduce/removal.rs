@@ -144,7 +144,8 @@ impl Scenario {
                 *value = lowered.clamp(1, topic.replication_factor.max(1).into()).to_string();
             }
         }
-        let (default, has_transactions) = (BrokerConfig::default(), self.workload.has_transactions());
+        let default = BrokerConfig::default();
+        let has_transactions = self.workload.has_transactions();
         for config in self.cluster.kafka.brokers.iter_mut().map(|broker| &mut broker.config) {
             config.min_insync_replicas =
                 config.min_insync_replicas.saturating_sub(lower_min_isr).min(factor.into()).max(1);

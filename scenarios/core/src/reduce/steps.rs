@@ -63,7 +63,8 @@ impl Operation {
     /// Drops references to brokers, topics and partitions that `scenario` no longer has. Returns whether anything is
     /// left to do.
     fn fit(&mut self, scenario: &Scenario) -> bool {
-        let (kafka, workload) = (&scenario.cluster.kafka, &scenario.workload);
+        let kafka = &scenario.cluster.kafka;
+        let workload = &scenario.workload;
         let has_broker = |id: &BrokerId| kafka.broker(*id).is_some();
         let has_topic = |topic: Topic| topic.0 < workload.topics || workload.internal_topics().any(|it| it == topic);
         let has_partition = |topic: Topic, number| number < scenario.partitions_of(topic);

@@ -119,7 +119,8 @@ impl Value {
             Self::Map(params) => object(fields(params)),
             Self::Either(values) => json!({"anyOf": values.iter().map(|value| value.schema()).collect::<Vec<_>>()}),
             _ => {
-                let (pattern, example) = (self.pattern().unwrap_or_default(), self.example().unwrap_or_default());
+                let pattern = self.pattern().unwrap_or_default();
+                let example = self.example().unwrap_or_default();
                 json!({"type": ["string", NULL], "pattern": format!("^({pattern})$"), "description": format!("Such as {example}")})
             }
         }

@@ -115,7 +115,8 @@ pub(super) fn producers(scenario: &Scenario) -> impl Iterator<Item = &ProducerCo
 /// Sets a producer option. If a conflicting option had disabled idempotence, idempotence returns to its default
 /// (KIP-679). A value that rules out transactions applies only to the producers without them, if there are any.
 pub(super) fn set_in_producers(scenario: &mut Scenario, name: &str, value: &str) -> Result<(), OptionError> {
-    let (kafka, workload) = (&scenario.cluster.kafka, &mut scenario.workload);
+    let kafka = &scenario.cluster.kafka;
+    let workload = &mut scenario.workload;
     if name == CLIENT {
         let client = profile(value)?;
         workload.producers.iter_mut().for_each(|entry| entry.set_client(kafka, client));
@@ -143,7 +144,8 @@ pub(super) fn set_in_producers(scenario: &mut Scenario, name: &str, value: &str)
 /// Sets a consumer option. One that a group protocol does not support applies only to the consumers with the other
 /// protocol, if there are any.
 pub(super) fn set_in_consumers(scenario: &mut Scenario, name: &str, value: &str) -> Result<(), OptionError> {
-    let (kafka, consumers) = (&scenario.cluster.kafka, &mut scenario.workload.consumers);
+    let kafka = &scenario.cluster.kafka;
+    let consumers = &mut scenario.workload.consumers;
     if name == CLIENT {
         let client = profile(value)?;
         consumers.iter_mut().for_each(|entry| entry.set_client(kafka, client));

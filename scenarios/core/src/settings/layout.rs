@@ -95,7 +95,9 @@ pub(super) fn shared(scenario: &Scenario) -> Vec<(String, String)> {
 
 /// Returns the derived entries of the current cluster.
 pub(super) fn of_cluster(scenario: &Scenario) -> Vec<(String, String)> {
-    let (topology, kafka, workload) = (&scenario.topology, &scenario.cluster.kafka, &scenario.workload);
+    let topology = &scenario.topology;
+    let kafka = &scenario.cluster.kafka;
+    let workload = &scenario.workload;
     let zookeeper = &scenario.cluster.zookeeper;
     let voters: Vec<HostId> = match &kafka.quorum {
         None => zookeeper.servers.iter().map(|server| server.host).collect(),
@@ -170,7 +172,8 @@ fn hardware(host: &Host) -> String {
         parts.push(format!("disk {capacity} {bandwidth}/s block {block} fsync {fsync}+-{jitter} read {read}"));
     }
     if host.clock != Clock::default() {
-        let (offset, uptime) = (show_signed_span(host.clock.offset_ns), show_span(host.clock.uptime));
+        let offset = show_signed_span(host.clock.offset_ns);
+        let uptime = show_span(host.clock.uptime);
         parts.push(format!("clock {offset} {}ppm uptime {uptime}", host.clock.drift_ppm));
     }
     if host.thread_delay != Host::THREAD_DELAY {

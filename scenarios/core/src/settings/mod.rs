@@ -85,7 +85,8 @@ impl Scenario {
         let valid = valid.seen_from(self.cluster_id);
         // The producer silently overrides defaults that conflict with other options. Fail if it overrode a value that
         // was set explicitly.
-        let (asked, effective) = (changed.setting_values(), valid.setting_values());
+        let asked = changed.setting_values();
+        let effective = valid.setting_values();
         for (name, needs) in options::OVERRIDDEN {
             let is_overridden =
                 || asked.iter().any(|(key, value)| key.ends_with(name) && effective.get(key) != Some(value));
@@ -165,7 +166,8 @@ impl Scenario {
 
     /// Applies a setting to the cluster named `only`, or to every cluster to which it applies.
     fn apply_in_clusters(&self, only: Option<&str>, key: &str, value: &str) -> Result<Self, Refusal> {
-        let (mut is_applied, mut why_not) = (false, Refusal::Unknown);
+        let mut is_applied = false;
+        let mut why_not = Refusal::Unknown;
         let changed = self.try_in_each_cluster(|one| {
             if only.is_some_and(|name| name != one.cluster_name) {
                 return Ok(());

@@ -81,7 +81,8 @@ impl Owner {
 
     /// Returns the options of each process or client entry of this kind.
     fn configs(self, scenario: &Scenario) -> Vec<Vec<(&'static str, String)>> {
-        let (kafka, workload) = (&scenario.cluster.kafka, &scenario.workload);
+        let kafka = &scenario.cluster.kafka;
+        let workload = &scenario.workload;
         match self {
             Self::Broker => kafka.brokers.iter().map(|broker| broker.config.values()).collect(),
             Self::Kraft => kafka.quorum.iter().flat_map(|it| [it.config.values(), it.of_brokers().values()]).collect(),
@@ -105,7 +106,8 @@ impl Owner {
 /// Sets a broker option. If that changes the default replication factor or partition count, unnamed topics that used
 /// the old default get the new one.
 fn set_in_brokers(scenario: &mut Scenario, name: &str, value: &str) -> Result<(), OptionError> {
-    let (brokers, workload) = (&mut scenario.cluster.kafka.brokers, &mut scenario.workload);
+    let brokers = &mut scenario.cluster.kafka.brokers;
+    let workload = &mut scenario.workload;
     let defaults = |config: &BrokerConfig| [config.default_replication_factor, config.num_partitions];
     let before = brokers.first().map(|broker| defaults(&broker.config));
     brokers.iter_mut().try_for_each(|broker| broker.config.set(name, value))?;
@@ -125,7 +127,8 @@ fn set_in_brokers(scenario: &mut Scenario, name: &str, value: &str) -> Result<()
 pub(super) fn set(scenario: &mut Scenario, key: &str, value: &str) -> Result<(), Refusal> {
     if key == CLIENT {
         // An application's producers and consumers usually come from one library.
-        let (producers, consumers) = (set(scenario, "producer.client", value), set(scenario, "consumer.client", value));
+        let producers = set(scenario, "producer.client", value);
+        let consumers = set(scenario, "consumer.client", value);
         return consumers.or(producers);
     }
     // Real names come first: `broker.rack` and `zookeeper.session.timeout.ms` only look prefixed.

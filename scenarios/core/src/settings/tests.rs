@@ -64,7 +64,7 @@ fn settings_are_validated_together() {
 }
 
 #[test]
-fn a_refusal_says_what_would_be_valid() {
+fn a_refusal_lists_the_valid_values() {
     for (name, key, value, expected) in [
         ("stretch-cluster", "min.insync.replica", "2", "did you mean `min.insync.replicas`?"),
         ("stretch-cluster", "acks", "2", "acks=2: expected 0, 1 or all"),

@@ -42,7 +42,8 @@ impl Scenario {
         }
         for planned in self.faults.iter().filter(|planned| planned.cluster == self.cluster_id) {
             if let Some(topic) = topics_of(&planned.fault).into_iter().find(|it| !it.is_internal() && it.0 >= count) {
-                let (name, what) = (workload.topic_name(topic), planned.fault.text(self));
+                let name = workload.topic_name(topic);
+                let what = planned.fault.text(self);
                 return Err(format!("this would remove the topic `{name}`, which `{what}` needs"));
             }
         }
@@ -166,7 +167,8 @@ pub(super) fn sizes(workload: &Workload, size: fn(&Workload, Topic) -> u16) -> S
 
 /// Returns the simulated properties of each named topic, and its sizes if the topics differ in them.
 pub(super) fn values(workload: &Workload) -> Vec<(String, String)> {
-    let (topics, simulated) = (&workload.named_topics, ANY_TOPIC.properties());
+    let topics = &workload.named_topics;
+    let simulated = ANY_TOPIC.properties();
     let sizes: [(&str, Size); 2] = [(PARTITIONS, |topic| topic.partitions), (FACTOR, |topic| topic.replication_factor)];
     let differing = sizes.map(|it| topics.iter().any(|topic| it.1(topic) != it.1(&topics[0])).then_some(it));
     let mut values = Vec::new();

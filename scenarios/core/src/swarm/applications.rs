@@ -20,7 +20,7 @@ use crate::cluster::Kafka;
 use crate::scenario::Scenario;
 use crate::workload::{ClientGroup, TopicSpec, Workload};
 
-/// RNG stream of a world for its applications.
+/// RNG stream of a configuration for its applications.
 const STREAM: u64 = 11;
 /// Shortest `quiet_hold` with transactions. A closed connection retransmits with exponential backoff, so a request
 /// that a partition held up arrives up to this long after the heal.
@@ -29,11 +29,11 @@ const LATE_ARRIVAL: Span = Span::from_secs(25);
 const TAKEOVER_MS: (u64, u64) = (500, 10_000);
 
 /// Replaces the clients of a generated cluster. Does nothing to a scenario with several clusters or without brokers.
-pub(super) fn draw(scenario: &mut Scenario, world: u64) {
+pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
     if !scenario.others.is_empty() || !scenario.cluster.has_kafka() {
         return;
     }
-    let mut random = Random::new(world, Purpose::World, STREAM);
+    let mut random = Random::new(config_number, Purpose::World, STREAM);
     let servers = server_hosts(scenario);
     let hosts = scenario.topology.host_ids().filter(|host| !servers.contains(host)).collect();
     configure_brokers(&mut scenario.cluster.kafka, &mut random);
@@ -47,7 +47,8 @@ pub(super) fn draw(scenario: &mut Scenario, world: u64) {
 }
 
 fn configure_brokers(kafka: &mut Kafka, random: &mut Random) {
-    let (partitions, scan_ms) = (*random.pick(&[1, 2, 3]), *random.pick(&[10_000, 10_000, 1_000]));
+    let partitions = *random.pick(&[1, 2, 3]);
+    let scan_ms = *random.pick(&[10_000, 10_000, 1_000]);
     let has_short_sessions = kafka.quorum.is_some() && random.chance(1, 2);
     let newest = kafka.release().map(KafkaRelease::protocol);
     for config in kafka.brokers.iter_mut().map(|broker| &mut broker.config) {
@@ -68,7 +69,7 @@ fn configure_brokers(kafka: &mut Kafka, random: &mut Random) {
     }
 }
 
-/// The clients of a world while they are generated.
+/// The clients of a configuration while they are generated.
 struct Draft<'a> {
     kafka: &'a Kafka,
     workload: &'a mut Workload,
@@ -170,7 +171,8 @@ impl Draft<'_> {
 
     /// Adds an output topic, and a transform that reads all others.
     fn add_transform(&mut self) {
-        let (inputs, to): (Vec<Topic>, _) = (self.workload.all_topics().collect(), Topic(self.workload.topics));
+        let inputs: Vec<Topic> = self.workload.all_topics().collect();
+        let to = Topic(self.workload.topics);
         if to.0 >= Topic::MOST {
             return;
         }

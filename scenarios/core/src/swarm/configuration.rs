@@ -1,7 +1,7 @@
-//! Generates the cluster, settings and clients of a world (a random configuration that several seeds share).
+//! Generates the cluster, settings and clients of a configuration.
 //!
-//! Producers always use `acks=all`, so that the invariants can treat any loss as a violation. One world in ten enables
-//! unclean leader election; the invariants then allow the losses that it causes.
+//! Producers always use `acks=all`, so that the invariants can treat any loss as a violation. One configuration in ten
+//! enables unclean leader election; the invariants then allow the losses that it causes.
 
 use faultline_types::id::{BrokerId, Group, HostId, Sid};
 use faultline_types::kafka::config::{Acks, BrokerConfig, ConsumerConfig, OffsetReset, ProducerConfig, Text};
@@ -21,13 +21,13 @@ use crate::monitoring::Monitoring;
 use crate::scenario::{Restart, Scenario};
 use crate::workload::{ClientGroup, SessionConfig};
 
-/// RNG streams of a world: for the cluster, its settings, and the clients.
+/// RNG streams of a configuration: for the cluster, its settings, and the clients.
 const CLUSTER: u64 = 1;
 const SETTINGS: u64 = 2;
 const CLIENTS: u64 = 3;
 const SESSIONS: u64 = 4;
 const SUPERVISOR: u64 = 5;
-/// A separate stream, so that this choice does not affect a world's other settings.
+/// A separate stream, so that this choice does not affect a configuration's other settings.
 const UNCLEAN: u64 = 7;
 
 /// Inter-broker protocol versions that differ in behaviour and imply no known bug.
@@ -41,18 +41,18 @@ const FIRST_CONTROLLER: Span = Span::from_secs(10);
 /// Interval between the writes of a ZooKeeper client application.
 const SESSION_PAUSE: (Span, Span) = (Span::from_ms(50), Span::from_secs(2));
 
-/// Applies the generated configuration of `world` to `scenario`.
-pub(super) fn draw(scenario: &mut Scenario, world: u64) {
-    let stream = |entity| Random::new(world, Purpose::World, entity);
+/// Applies the generated configuration of `config_number` to `scenario`.
+pub(super) fn generate(scenario: &mut Scenario, config_number: u64) {
+    let stream = |entity| Random::new(config_number, Purpose::World, entity);
     let mut random = stream(CLUSTER);
     // Include tiny clusters: a lone broker wins every election, so it races with itself most often.
     let sizes = [1, 2, 3, 4, 5, 6][random.weighted(&[8, 12, 28, 32, 12, 8])];
     let brokers = if scenario.cluster.has_kafka() { sizes } else { 0 };
     let servers = [3, 4, 5][random.weighted(&[45, 25, 30])];
-    let layout = layout::draw(scenario, brokers, servers, &mut random);
+    let layout = layout::generate(scenario, brokers, servers, &mut random);
     let mut random = stream(SETTINGS);
     if let Some(quorum) = &mut scenario.cluster.kafka.quorum {
-        quorum::draw(quorum, &layout.servers, &mut random);
+        quorum::generate(quorum, &layout.servers, &mut random);
     } else {
         place_servers(scenario, &layout);
         zookeeper_settings(scenario, &mut random);
@@ -241,8 +241,8 @@ pub(super) fn member(template: ConsumerConfig, random: &mut Random) -> ConsumerC
 }
 
 /// Spreads the existing ZooKeeper clients over the client hosts, each connecting to the whole ensemble. If there are no
-/// such clients, adds some in a share of the worlds: brokers alone write so little that few writes are in flight during
-/// a fault.
+/// such clients, adds some in a share of the configurations: brokers alone write so little that few writes are in
+/// flight during a fault.
 fn sessions(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
     let sids: Vec<Sid> = scenario.cluster.zookeeper.servers.iter().map(|server| server.sid).collect();
     if sids.is_empty() {
@@ -262,9 +262,9 @@ fn sessions(scenario: &mut Scenario, layout: &Layout, random: &mut Random) {
     }
 }
 
-/// Returns the length of a world's warm-up, which is at least the scenario's. It allows for a failed first election:
-/// servers that start during an election may neither join the elected leader nor elect another, until that leader gives
-/// up after `initLimit` for lack of followers.
+/// Returns the length of a configuration's warm-up, which is at least the scenario's. It allows for a failed first
+/// election: servers that start during an election may neither join the elected leader nor elect another, until that
+/// leader gives up after `initLimit` for lack of followers.
 fn warm_up(scenario: &Scenario) -> Span {
     let config = &scenario.cluster.zookeeper.config;
     let init_limit = match scenario.cluster.kafka.quorum {
@@ -274,8 +274,8 @@ fn warm_up(scenario: &Scenario) -> Span {
     scenario.phases.warm_up.max(scenario.start_up.1 + init_limit + FIRST_CONTROLLER)
 }
 
-/// Returns how long a world must stay healthy, at most the scenario's `quiet_hold`. This is long enough for the last
-/// abandoned session to expire (detected at the next tick) and for the consequences to settle.
+/// Returns how long a configuration must stay healthy, at most the scenario's `quiet_hold`. This is long enough for the
+/// last abandoned session to expire (detected at the next tick) and for the consequences to settle.
 fn hold(scenario: &Scenario) -> Span {
     let others = scenario.workload.sessions.iter().map(|group| group.config.session_timeout);
     let longest = others.chain(scenario.cluster.kafka.session_timeout()).max().unwrap_or(Span::ZERO);

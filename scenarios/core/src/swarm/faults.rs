@@ -1,4 +1,4 @@
-//! Generates the chaos profile of a world (a random configuration that several seeds share): fault kinds, counts,
+//! Generates the chaos profile of a configuration: fault kinds, counts,
 //! durations and severities.
 
 use faultline_types::random::{Purpose, Random};
@@ -9,10 +9,10 @@ use crate::chaos::{ChaosKind, ChaosProfile, Group, Weights};
 use crate::scenario::Scenario;
 use crate::units::Share;
 
-/// RNG stream for a world's chaos profile.
+/// RNG stream for a configuration's chaos profile.
 const STREAM: u64 = 0;
 
-/// Maximum number of compound faults in a world that has no other kinds.
+/// Maximum number of compound faults in a configuration that has no other kinds.
 const MAX_COMPOUND_FAULTS: u32 = 3;
 
 /// Maximum number of faults in a schedule with operations.
@@ -44,8 +44,8 @@ fn of<const N: usize>(groups: [Group; N]) -> Vec<(ChaosKind, u32)> {
     groups.into_iter().flat_map(Group::kinds).collect()
 }
 
-/// Picks the candidate fault kinds of a world, with their weights. With sixty kinds enabled, any two would rarely occur
-/// together, so most worlds of the `everything` profile use only related kinds.
+/// Picks the candidate fault kinds of a configuration, with their weights. With sixty kinds enabled, any two would
+/// rarely occur together, so most configurations of the `everything` profile use only related kinds.
 fn kinds(profile: Profile, random: &mut Random) -> Vec<(ChaosKind, u32)> {
     let mut kinds = match profile {
         Profile::Wan => Group::Wan.kinds(),
@@ -71,9 +71,9 @@ fn kinds(profile: Profile, random: &mut Random) -> Vec<(ChaosKind, u32)> {
     kinds
 }
 
-/// Generates the chaos profile of a world.
-pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosProfile {
-    let mut random = Random::new(world, Purpose::World, STREAM);
+/// Generates the chaos profile of a configuration.
+pub(super) fn generate(profile: Profile, scenario: &Scenario, config_number: u64) -> ChaosProfile {
+    let mut random = Random::new(config_number, Purpose::World, STREAM);
     let random = &mut random;
     let mut kinds = kinds(profile, random);
     if matches!(profile, Profile::Everything | Profile::Operations) {
@@ -114,19 +114,19 @@ pub(super) fn draw(profile: Profile, scenario: &Scenario, world: u64) -> ChaosPr
     }
 }
 
-/// In two worlds out of three, confines faults to a window of 1 to 60 s.
+/// In two configurations out of three, confines faults to a window of 1 to 60 s.
 fn stretch(phase: Span, random: &mut Random) -> Option<(Span, Span)> {
     let close = random.chance(2, 3);
     close.then(|| (Span::from_secs(1).min(phase), Span::from_secs(60).min(phase)))
 }
 
-/// In two worlds out of three, confines a schedule's faults to a few processes.
+/// In two configurations out of three, confines a schedule's faults to a few processes.
 fn victims(random: &mut Random) -> Option<(u32, u32)> {
     [None, Some((1, 2)), Some((1, 4))][random.weighted(&[1, 1, 1])]
 }
 
 /// Picks the range of fault durations. Outages about as long as a timeout often break clusters, so the range varies by
-/// orders of magnitude between worlds.
+/// orders of magnitude between configurations.
 fn lengths(short: bool, phase: Span, random: &mut Random) -> (Span, Span) {
     let (low, high) = match if short { 0 } else { random.weighted(&[20, 25, 25, 30]) } {
         0 => (Span::from_ms(50), Span::from_secs(8)),

@@ -1,4 +1,4 @@
-//! Generates the sites and hosts of a world (a random configuration that several seeds share), and places servers on
+//! Generates the sites and hosts of a configuration, and places servers on
 //! them.
 
 use faultline_types::id::HostId;
@@ -12,7 +12,7 @@ use crate::topology::{Host, Link, SiteId, Topology};
 /// Names for sites that the base scenario does not have.
 const SPARE_SITES: [&str; 4] = ["paris", "madrid", "dublin", "vienna"];
 
-/// Host placement of a world.
+/// Host placement of a configuration.
 pub(super) struct Layout {
     /// One host per broker, in id order.
     pub(super) brokers: Vec<HostId>,
@@ -34,7 +34,7 @@ enum Shape {
 }
 
 /// Replaces the topology of `scenario` with one for this many brokers and servers, and returns their placement.
-pub(super) fn draw(scenario: &mut Scenario, brokers: usize, servers: usize, random: &mut Random) -> Layout {
+pub(super) fn generate(scenario: &mut Scenario, brokers: usize, servers: usize, random: &mut Random) -> Layout {
     let sites = [1, 2, 3][random.weighted(&[1, 7, 4])];
     let base = scenario.topology.clone();
     let host_of = |host: Option<HostId>| host.or(base.host_ids().next()).map(|host| &base.hosts[usize::from(host.0)]);
@@ -105,7 +105,9 @@ fn add(topology: &mut Topology, template: Option<&Host>, name: String, site: Sit
     let host = match template {
         Some(template) => Host { name, site, ..template.clone() },
         None => {
-            let (disk, clock, thread_delay) = (Default::default(), Default::default(), Host::THREAD_DELAY);
+            let disk = Default::default();
+            let clock = Default::default();
+            let thread_delay = Host::THREAD_DELAY;
             Host { name, site, disk, clock, thread_delay, tcp: None }
         }
     };

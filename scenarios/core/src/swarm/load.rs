@@ -1,8 +1,8 @@
 //! Keeps the runs of [`Configuration::Varied`](super::Configuration::Varied) cheap.
 //!
 //! Most events of a run are steady traffic, which finds nothing: a bug needs a few records in flight at the right
-//! moment. So most worlds get a light load with bursts around the faults, and each run skips the idle time before its
-//! first fault and after its last.
+//! moment. So most configurations get a light load with bursts around the faults, and each run skips the idle time
+//! before its first fault and after its last.
 
 use faultline_types::random::{Purpose, Random};
 use faultline_types::time::Span;
@@ -11,9 +11,10 @@ use crate::scenario::Scenario;
 use crate::schedule::Schedule;
 use crate::workload::Bursts;
 
-/// RNG stream for a world's load. It is separate, so that a world has the same cluster and faults under any load.
+/// RNG stream for a configuration's load. It is separate, so that a configuration has the same cluster and faults under
+/// any load.
 const STREAM: u64 = 9;
-/// One world in this many keeps the scenario's full load, for the bugs that need volume.
+/// One configuration in this many keeps the scenario's full load, for the bugs that need volume.
 const FULL_LOAD: u64 = 32;
 /// Partitions under a light load. Several are needed for every broker to lead one.
 const PARTITIONS: [u16; 4] = [2, 3, 5, 10];
@@ -28,16 +29,17 @@ const OFFSET_LAGS: [u64; 4] = [0, 2, 10, 100];
 /// A `max.partition.fetch.bytes` at which a mirror needs several fetches even for the backlog of a light load.
 const SMALL_FETCH: u32 = 2_000;
 /// The first fault starts within this time after the warm-up. It is longer than a heartbeat interval, so the seeds of a
-/// world interrupt the heartbeats at different points.
+/// configuration interrupt the heartbeats at different points.
 const LEAD_IN: Span = Span::from_secs(3);
 
-/// Lightens the load of most worlds. The number of partitions and the rates never exceed the scenario's.
-pub(super) fn draw(scenario: &Scenario, world: u64) -> Scenario {
-    let mut random = Random::new(world, Purpose::World, STREAM);
+/// Lightens the load of most configurations. The number of partitions and the rates never exceed the scenario's.
+pub(super) fn generate(scenario: &Scenario, config_number: u64) -> Scenario {
+    let mut random = Random::new(config_number, Purpose::World, STREAM);
     if random.chance(1, FULL_LOAD) {
         return scenario.clone();
     }
-    let (partitions, rate) = (*random.pick(&PARTITIONS), *random.pick(&RATES));
+    let partitions = *random.pick(&PARTITIONS);
+    let rate = *random.pick(&RATES);
     let burst_rate = random.chance(3, 4).then(|| *random.pick(&BURST_RATES));
     let mut light = scenario.in_each_cluster(|scenario| {
         scenario.limit_topics(1, partitions);
@@ -68,9 +70,9 @@ pub(super) fn skip_lead_in(schedule: &mut Schedule) {
     schedule.faults.iter_mut().for_each(|fault| fault.at = fault.at - idle);
 }
 
-/// Returns the world with exactly these faults, and a fault phase that ends with the last of them.
-pub(super) fn fitted(world: &Scenario, schedule: &Schedule) -> Scenario {
-    let mut scenario = schedule.written_into(world);
-    scenario.phases.faults = Span::from_secs(schedule.end().as_ms() / 1_000 + 1).min(world.phases.faults);
+/// Returns the configuration with exactly these faults, and a fault phase that ends with the last of them.
+pub(super) fn fitted(configuration: &Scenario, schedule: &Schedule) -> Scenario {
+    let mut scenario = schedule.written_into(configuration);
+    scenario.phases.faults = Span::from_secs(schedule.end().as_ms() / 1_000 + 1).min(configuration.phases.faults);
     scenario
 }

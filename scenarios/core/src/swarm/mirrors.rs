@@ -1,4 +1,4 @@
-//! Generates the mirrors of a world (a random configuration that several seeds share). The flows are those of the base
+//! Generates the mirrors of a configuration. The flows are those of the base
 //! scenario, with random workers and settings.
 
 use faultline_types::id::HostId;
@@ -7,12 +7,12 @@ use faultline_types::random::{Purpose, Random};
 use crate::mirror::{LagBound, Mirror};
 use crate::scenario::Scenario;
 
-/// RNG stream for a world's mirrors.
+/// RNG stream for a configuration's mirrors.
 const MIRRORS: u64 = 8;
 
-/// Generates the mirrors of `base` for a world whose clusters are already generated.
-pub(super) fn draw(base: &Scenario, scenario: &Scenario, world: u64) -> Vec<Mirror> {
-    let mut random = Random::new(world, Purpose::World, MIRRORS);
+/// Generates the mirrors of `base` for a configuration whose clusters are already generated.
+pub(super) fn generate(base: &Scenario, scenario: &Scenario, config_number: u64) -> Vec<Mirror> {
+    let mut random = Random::new(config_number, Purpose::World, MIRRORS);
     let draw = |mirror: &Mirror| {
         let [source, target] = [mirror.from, mirror.to].map(|cluster| scenario.seen_from(cluster));
         // Workers run next to the target, as recommended, or next to the source, which is also common.

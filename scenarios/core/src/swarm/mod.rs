@@ -1,10 +1,10 @@
 //! Swarm testing: generates a cluster, a workload and a fault schedule from a seed.
 //!
 //! A single profile with every fault kind enabled finds little: fault kinds mask each other, and different
-//! configurations reach different states. So each *world* (a generated cluster configuration with its chaos profile)
+//! configurations reach different states. So each *configuration* (a generated cluster with its chaos profile)
 //! disables whole fault kinds and picks its own rates, sizes and settings. [`SEEDS_PER_WORLD`] consecutive seeds share
-//! a world. They differ only in their schedules and in randomness after the warm-up, so each world's warm-up is
-//! computed once.
+//! a configuration. They differ only in their schedules and in randomness after the warm-up, so each configuration's
+//! warm-up is computed once.
 //!
 //! The result is an ordinary [`Scenario`], which can be printed, run on its own and saved.
 //!
@@ -33,10 +33,10 @@ use crate::scenario::Scenario;
 use crate::schedule::Schedule;
 use crate::seeds::Seeds;
 
-/// Number of consecutive seeds that share a world.
+/// Number of consecutive seeds that share a configuration.
 pub const SEEDS_PER_WORLD: u64 = 8;
 
-/// Offset between the world numbers of a scenario's clusters, so that each gets a different configuration.
+/// Offset between the configuration numbers of a scenario's clusters, so that the clusters differ.
 const CLUSTER_SEED_STRIDE: u64 = 1 << 40;
 
 /// The fault kinds that a swarm generates.
@@ -93,27 +93,27 @@ impl Profile {
 /// Generates test cases from seeds.
 #[derive(Clone, Debug)]
 pub struct Swarm {
-    /// Template for the worlds. Its own faults, chaos profile and rollback are dropped, as are the expectations that
-    /// depend on them.
+    /// Template for the configurations. Its own faults, chaos profile and rollback are dropped, as are the expectations
+    /// that depend on them.
     pub base: Scenario,
     /// Fault kinds to generate.
     pub profile: Profile,
-    /// Whether worlds vary the cluster and its settings, or only the faults.
+    /// Whether configurations vary the cluster and its settings, or only the faults.
     pub configuration: Configuration,
 }
 
-/// Source of each world's cluster and settings.
+/// Source of each configuration's cluster and settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Configuration {
-    /// Each world generates its own, and runs it under the base scenario's load for the whole fault phase.
+    /// Each configuration generates its own, and runs it under the base scenario's load for the whole fault phase.
     Drawn,
-    /// Every world keeps the base scenario's cluster and settings.
+    /// Every configuration keeps the base scenario's cluster and settings.
     Kept,
     /// Every seed runs the base scenario unchanged, with its own faults and expectations, like `sim run`.
     AsWritten,
-    /// Like [`Self::Drawn`], but most worlds have a light load with bursts around the faults, and a run's fault phase
-    /// lasts only from its first fault to its last.
+    /// Like [`Self::Drawn`], but most configurations have a light load with bursts around the faults, and a run's fault
+    /// phase lasts only from its first fault to its last.
     Varied,
     /// Like [`Self::Kept`], and every seed also keeps the scenario's steps and explicit faults. The generated faults
     /// fall around the steps.
@@ -121,12 +121,12 @@ pub enum Configuration {
 }
 
 impl Configuration {
-    /// Returns whether each world generates its own cluster and settings.
+    /// Returns whether each configuration generates its own cluster and settings.
     pub const fn is_generated(self) -> bool {
         matches!(self, Self::Drawn | Self::Varied)
     }
 
-    /// Returns the number of consecutive seeds that share a world.
+    /// Returns the number of consecutive seeds that share a configuration.
     pub const fn seeds_per_world(self) -> u64 {
         match self {
             Self::Drawn | Self::Varied | Self::Kept | Self::KeptSchedule => SEEDS_PER_WORLD,
@@ -138,27 +138,27 @@ impl Configuration {
 /// A fully determined run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Case {
-    /// The scenario. Those of one world have the same warm-up.
+    /// The scenario. Those of one configuration have the same warm-up.
     pub scenario: Arc<Scenario>,
-    /// The seeds. The start-up seed is the world's number.
+    /// The seeds. The start-up seed is the configuration's number.
     pub seeds: Seeds,
     /// The fault schedule.
     pub schedule: Schedule,
 }
 
-/// Returns the number of the world that a seed belongs to.
+/// Returns the number of the configuration that a seed belongs to.
 pub const fn world_of(seed: u64) -> u64 {
     seed / SEEDS_PER_WORLD
 }
 
-/// Returns the seeds of a run, whose start-up seed is its world's number.
+/// Returns the seeds of a run, whose start-up seed is its configuration's number.
 pub const fn seeds_of(seed: u64) -> Seeds {
     Seeds { start_up: world_of(seed), faults: seed }
 }
 
 impl Swarm {
-    /// Generates world number `world`. Each seed of that world generates its schedule from the world's chaos profile.
-    pub fn world(&self, world: u64) -> Scenario {
+    /// Generates a configuration. Each of its seeds generates a schedule from its chaos profile.
+    pub fn world(&self, config_number: u64) -> Scenario {
         let mut scenario = self.base.clone();
         if self.configuration == Configuration::AsWritten {
             return scenario;
@@ -175,32 +175,35 @@ impl Swarm {
             scenario.expect.checks.clear();
         });
         if self.configuration == Configuration::Varied {
-            scenario = load::draw(&scenario, world);
+            scenario = load::generate(&scenario, config_number);
         }
         match self.configuration.is_generated() {
-            true if scenario.others.is_empty() => configuration::draw(&mut scenario, world),
-            true => scenario = generate_clusters(&scenario, world),
+            true if scenario.others.is_empty() => configuration::generate(&mut scenario, config_number),
+            true => scenario = generate_clusters(&scenario, config_number),
             false => {}
         }
         if self.profile == Profile::Operations {
             // Operations change the numbers of brokers and partitions. The recovery invariants follow them.
             scenario.expect.at_end.clear();
             if self.configuration.is_generated() {
-                operations::add_spares(&mut scenario, world);
+                operations::add_spares(&mut scenario, config_number);
             }
         }
         if self.profile == Profile::Applications && self.configuration.is_generated() {
-            applications::draw(&mut scenario, world);
+            applications::generate(&mut scenario, config_number);
         }
-        scenario.description =
-            format!("Generated configuration {world} of the profile `{}` on {}.", self.profile.word(), self.base.name);
-        scenario.chaos = Some(faults::draw(self.profile, &scenario, world));
+        scenario.description = format!(
+            "Generated configuration {config_number} of the profile `{}` on {}.",
+            self.profile.word(),
+            self.base.name
+        );
+        scenario.chaos = Some(faults::generate(self.profile, &scenario, config_number));
         scenario
     }
 
-    /// Returns all fault kinds that a world supports, including those that it has disabled.
-    pub fn every_kind(&self, world: &Scenario) -> Weights {
-        faults::every_kind(self.profile, world)
+    /// Returns all fault kinds that a configuration supports, including those that it has disabled.
+    pub fn every_kind(&self, configuration: &Scenario) -> Weights {
+        faults::every_kind(self.profile, configuration)
     }
 
     /// Generates the case for a seed.
@@ -208,40 +211,44 @@ impl Swarm {
         self.case_in(Arc::new(self.world(seed / self.configuration.seeds_per_world())), seed)
     }
 
-    /// Like [`Swarm::case`], for a world that is already generated.
-    pub fn case_in(&self, world: Arc<Scenario>, seed: u64) -> Case {
-        let mut schedule = Schedule::draw_and_adjust(&world, seed, |generated| {
+    /// Like [`Swarm::case`], for a configuration that is already generated.
+    pub fn case_in(&self, configuration: Arc<Scenario>, seed: u64) -> Case {
+        let mut schedule = Schedule::generate_and_adjust(&configuration, seed, |generated| {
             if self.configuration == Configuration::KeptSchedule {
-                operations::place_around_steps(generated, &world, seed);
+                operations::place_around_steps(generated, &configuration, seed);
             }
         });
         if self.configuration == Configuration::Varied {
             load::skip_lead_in(&mut schedule);
         }
         let seeds = if self.configuration == Configuration::AsWritten { seed.into() } else { seeds_of(seed) };
-        self.case_with(world, seeds, schedule)
+        self.case_with(configuration, seeds, schedule)
     }
 
-    /// Returns the case that runs a given schedule in a world.
-    pub fn case_with(&self, world: Arc<Scenario>, seeds: Seeds, schedule: Schedule) -> Case {
+    /// Returns the case that runs a given schedule in a configuration.
+    pub fn case_with(&self, configuration: Arc<Scenario>, seeds: Seeds, schedule: Schedule) -> Case {
         let is_fitted = self.configuration == Configuration::Varied;
-        Case { scenario: if is_fitted { Arc::new(load::fitted(&world, &schedule)) } else { world }, seeds, schedule }
+        Case {
+            scenario: if is_fitted { Arc::new(load::fitted(&configuration, &schedule)) } else { configuration },
+            seeds,
+            schedule,
+        }
     }
 }
 
 /// Generates each cluster's configuration independently, and merges the clusters into one scenario.
-fn generate_clusters(base: &Scenario, world: u64) -> Scenario {
+fn generate_clusters(base: &Scenario, config_number: u64) -> Scenario {
     let one = |cluster: ClusterId| {
         let mut scenario = base.seen_from(cluster);
         scenario.others.clear();
         let name = std::mem::take(&mut scenario.cluster_name);
-        configuration::draw(&mut scenario, world + CLUSTER_SEED_STRIDE * u64::from(cluster.0));
+        configuration::generate(&mut scenario, config_number + CLUSTER_SEED_STRIDE * u64::from(cluster.0));
         (name, scenario)
     };
     let between =
         base.topology.links.first().map_or_else(|| Netem::delay(Span::from_ms(10)), |link| link.netem.clone());
     let mut scenario = Scenario::joined(base.cluster_ids().map(one).collect(), &between);
-    scenario.mirrors = mirrors::draw(base, &scenario, world);
+    scenario.mirrors = mirrors::generate(base, &scenario, config_number);
     scenario
 }
 

@@ -90,7 +90,8 @@ fn apply(change: Change, faults: &mut Vec<Planned>, material: Material<'_>, rand
             faults.remove(index);
         }
         Change::Move => {
-            let (index, longest) = (chosen(random), phase.max(MIN_SHIFT).as_ns());
+            let index = chosen(random);
+            let longest = phase.max(MIN_SHIFT).as_ns();
             let by = Span::from_ns(random.log_uniform(MIN_SHIFT.as_ns(), longest));
             let fault = &mut faults[index];
             fault.at = if random.chance(1, 2) { fault.at + by } else { fault.at.saturating_sub(by) };
@@ -114,9 +115,9 @@ fn apply(change: Change, faults: &mut Vec<Planned>, material: Material<'_>, rand
     }
 }
 
-/// Adds a fault. In half of the cases, kinds that the world has disabled are eligible too; otherwise a bug that needs
-/// two kinds which no world combines would never be found. In half of the cases, the new fault shares a target with an
-/// existing one.
+/// Adds a fault. In half of the cases, kinds that the configuration has disabled are eligible too; otherwise a bug that
+/// needs two kinds which no configuration combines would never be found. In half of the cases, the new fault shares a
+/// target with an existing one.
 fn add(faults: &mut Vec<Planned>, material: Material<'_>, random: &mut Random) {
     let Some(profile) = &material.scenario.chaos else { return };
     // With a fresh seed, the fault number does not matter.

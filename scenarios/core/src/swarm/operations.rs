@@ -1,4 +1,4 @@
-//! Prepares worlds for operations, and places generated faults around a user's own steps.
+//! Prepares configurations for operations, and places generated faults around a user's own steps.
 
 use faultline_types::random::{Purpose, Random};
 use faultline_types::time::Span;
@@ -8,16 +8,16 @@ use crate::operation::Operation;
 use crate::scenario::Scenario;
 use crate::schedule::Planned;
 
-/// RNG stream of a world for its standby and replacement brokers.
+/// RNG stream of a configuration for its standby and replacement brokers.
 const STREAM: u64 = 10;
 /// RNG stream of a seed for the position of its faults.
 const SHIFT_STREAM: u64 = 4 << 32;
 /// Longest time by which the first fault precedes a step.
 const LEAD: Span = Span::from_secs(20);
 
-/// Gives a generated cluster a standby broker and a replacement host, each in some of the worlds.
-pub(super) fn add_spares(scenario: &mut Scenario, world: u64) {
-    let mut random = Random::new(world, Purpose::World, STREAM);
+/// Gives a generated cluster a standby broker and a replacement host, each in some of the configurations.
+pub(super) fn add_spares(scenario: &mut Scenario, config_number: u64) {
+    let mut random = Random::new(config_number, Purpose::World, STREAM);
     let kafka = &mut scenario.cluster.kafka;
     let dedicated: Vec<usize> =
         (0..kafka.brokers.len()).filter(|at| !kafka.is_controller(kafka.brokers[*at].id)).collect();
@@ -39,7 +39,8 @@ pub(super) fn place_around_steps(faults: &mut [Planned], scenario: &Scenario, se
     let mut random = Random::new(seed, Purpose::Schedule, SHIFT_STREAM);
     let mut end = Span::ZERO;
     let window = |planned: &Planned| {
-        let (start, length) = (planned.at.max(end), typical_length(planned.fault.operation()?, scenario));
+        let start = planned.at.max(end);
+        let length = typical_length(planned.fault.operation()?, scenario);
         end = start + length;
         Some((start, length))
     };

@@ -1,4 +1,4 @@
-//! Generates the KRaft controllers of a world (a random configuration that several seeds share).
+//! Generates the KRaft controllers of a configuration.
 
 use faultline_types::id::{BrokerId, HostId};
 use faultline_types::kafka::config::BrokerConfig;
@@ -6,11 +6,11 @@ use faultline_types::random::Random;
 
 use crate::cluster::{Controller, Quorum};
 
-/// First controller id, above all broker ids in a world.
+/// First controller id, above all broker ids in a configuration.
 const FIRST: i32 = 101;
 
 /// Places a controller on each host and picks the quorum's settings.
-pub(super) fn draw(quorum: &mut Quorum, hosts: &[HostId], random: &mut Random) {
+pub(super) fn generate(quorum: &mut Quorum, hosts: &[HostId], random: &mut Random) {
     let controllers = (FIRST..).zip(hosts).map(|(id, host)| Controller { id: BrokerId(id), host: *host });
     quorum.controllers = controllers.collect();
     (quorum.bootstrap, quorum.broker_config, quorum.misplaced) = (None, None, Vec::new());

@@ -14,7 +14,7 @@ fn swarm(base: &str, profile: Profile) -> Swarm {
 }
 
 #[test]
-fn a_generated_world_round_trips_through_a_file() {
+fn a_generated_configuration_round_trips_through_a_file() {
     let bases = [
         "stretch-cluster",
         "consumer-group-wan-cut",
@@ -24,11 +24,11 @@ fn a_generated_world_round_trips_through_a_file() {
     ];
     for base in bases {
         for profile in Profile::ALL {
-            for world in 0..60 {
-                let drawn = swarm(base, profile).world(world);
-                let text = drawn.to_yaml();
+            for config_number in 0..60 {
+                let generated = swarm(base, profile).world(config_number);
+                let text = generated.to_yaml();
                 let read = Scenario::parse("drawn.yaml", &text);
-                assert_eq!(read, Ok(drawn), "{base}, {profile:?}, world {world}:\n{text}");
+                assert_eq!(read, Ok(generated), "{base}, {profile:?}, world {config_number}:\n{text}");
             }
         }
     }
@@ -51,29 +51,35 @@ fn a_schedule_can_be_written_into_its_scenario() {
 }
 
 #[test]
-fn worlds_of_a_cluster_without_zookeeper_have_none() {
+fn configurations_of_a_cluster_without_zookeeper_have_none() {
     let swarm = swarm("kraft-stretch-cluster", Profile::Everything);
     let mut seen = BTreeSet::new();
-    for world in 0..60 {
-        let drawn = swarm.world(world);
-        let quorum = drawn.cluster.kafka.quorum.as_ref().expect("it is in KRaft mode");
+    for config_number in 0..60 {
+        let generated = swarm.world(config_number);
+        let quorum = generated.cluster.kafka.quorum.as_ref().expect("it is in KRaft mode");
         seen.insert((quorum.controllers.len(), quorum.config.session_timeout_ms));
-        assert!(drawn.cluster.zookeeper.servers.is_empty() && drawn.workload.sessions.is_empty());
-        assert_eq!(drawn.expect.permitted_losses, None, "its settings may permit some");
-        assert!(drawn.expect.at_end.is_empty(), "its quorum may lose its voters permanently");
+        assert!(generated.cluster.zookeeper.servers.is_empty() && generated.workload.sessions.is_empty());
+        assert_eq!(generated.expect.permitted_losses, None, "its settings may permit some");
+        assert!(generated.expect.at_end.is_empty(), "its quorum may lose its voters permanently");
         // A mutated schedule still has valid targets. A single broker has no peer to be partitioned from.
-        if world % 3 > 0 || drawn.cluster.kafka.brokers.len() < 2 {
+        if config_number % 3 > 0 || generated.cluster.kafka.brokers.len() < 2 {
             continue;
         }
-        let (case, other) = (swarm.case(world * SEEDS_PER_WORLD), swarm.case(world * SEEDS_PER_WORLD + 1));
-        let every_kind = swarm.every_kind(&drawn);
-        let material =
-            mutate::Material { scenario: &drawn, every_kind: &every_kind, moments: &[], other: Some(&other.schedule) };
-        let mut random = faultline_types::random::Random::new(world, faultline_types::random::Purpose::World, 99);
+        let case = swarm.case(config_number * SEEDS_PER_WORLD);
+        let other = swarm.case(config_number * SEEDS_PER_WORLD + 1);
+        let every_kind = swarm.every_kind(&generated);
+        let material = mutate::Material {
+            scenario: &generated,
+            every_kind: &every_kind,
+            moments: &[],
+            other: Some(&other.schedule),
+        };
+        let mut random =
+            faultline_types::random::Random::new(config_number, faultline_types::random::Purpose::World, 99);
         let mut schedule = case.schedule;
         for _ in 0..6 {
             schedule = mutate::mutate(&schedule, material, &mut random);
-            assert!(schedule.written_into(&drawn).round_trips(), "world {world}: {schedule:?}");
+            assert!(schedule.written_into(&generated).round_trips(), "world {config_number}: {schedule:?}");
         }
     }
     assert!(seen.len() >= 6, "{seen:?}");
@@ -81,19 +87,22 @@ fn worlds_of_a_cluster_without_zookeeper_have_none() {
 
 #[test]
 fn the_warm_up_outlasts_a_leader_that_no_follower_joins() {
-    let configurations = |base| (0..60).map(move |world| swarm(base, Profile::Everything).world(world));
+    let configurations = |base| (0..60).map(move |number| swarm(base, Profile::Everything).world(number));
     let mut longer = 0;
-    for world in configurations("stretch-cluster").chain(configurations("zookeeper-2-2-cut")) {
-        let config = &world.cluster.zookeeper.config;
+    for configuration in configurations("stretch-cluster").chain(configurations("zookeeper-2-2-cut")) {
+        let config = &configuration.cluster.zookeeper.config;
         let alone = Span::from_ms(u64::from(config.init_limit) * u64::from(config.tick_time));
-        assert!(world.phases.warm_up >= Span::from_secs(30).max(world.start_up.1 + alone + Span::from_secs(10)));
-        longer += usize::from(world.phases.warm_up > Span::from_secs(60));
+        assert!(
+            configuration.phases.warm_up
+                >= Span::from_secs(30).max(configuration.start_up.1 + alone + Span::from_secs(10))
+        );
+        longer += usize::from(configuration.phases.warm_up > Span::from_secs(60));
     }
     assert!(longer > 0, "the generated limits reach beyond the library's warm-up");
 }
 
 #[test]
-fn seeds_of_a_world_differ_in_their_schedules_alone() {
+fn seeds_of_a_configuration_differ_in_their_schedules_alone() {
     let swarm = swarm("stretch-cluster", Profile::Everything);
     let cases: Vec<_> = (0..SEEDS_PER_WORLD * 2).map(|seed| swarm.case(seed)).collect();
     for (seed, case) in (0..).zip(&cases) {
@@ -107,22 +116,25 @@ fn seeds_of_a_world_differ_in_their_schedules_alone() {
 }
 
 #[test]
-fn worlds_reach_every_size_and_switch_kinds_off() {
+fn configurations_reach_every_size_and_switch_kinds_off() {
     let swarm = swarm("stretch-cluster", Profile::Everything);
-    let (mut brokers, mut servers, mut sites, mut shapes) =
-        (BTreeSet::new(), BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
-    let (mut on, mut unclean) = (std::collections::BTreeMap::new(), 0);
+    let mut brokers = BTreeSet::new();
+    let mut servers = BTreeSet::new();
+    let mut sites = BTreeSet::new();
+    let mut shapes = BTreeSet::new();
+    let mut on = std::collections::BTreeMap::new();
+    let mut unclean = 0;
     const CONFIGURATIONS: u32 = 400;
-    for world in 0..CONFIGURATIONS {
-        let drawn = swarm.world(world.into());
-        brokers.insert(drawn.cluster.kafka.brokers.len());
-        servers.insert(drawn.cluster.zookeeper.servers.len());
-        sites.insert(drawn.topology.sites.len());
-        let config = &drawn.cluster.kafka.brokers[0].config;
+    for config_number in 0..CONFIGURATIONS {
+        let generated = swarm.world(config_number.into());
+        brokers.insert(generated.cluster.kafka.brokers.len());
+        servers.insert(generated.cluster.zookeeper.servers.len());
+        sites.insert(generated.topology.sites.len());
+        let config = &generated.cluster.kafka.brokers[0].config;
         assert!(config.min_insync_replicas <= config.default_replication_factor);
         unclean += u32::from(config.unclean_leader_election_enable);
         shapes.insert((config.default_replication_factor, config.min_insync_replicas));
-        for (kind, _) in drawn.chaos.as_ref().unwrap().weights.iter() {
+        for (kind, _) in generated.chaos.as_ref().unwrap().weights.iter() {
             *on.entry(kind).or_insert(0u32) += 1;
         }
     }
@@ -142,9 +154,9 @@ fn worlds_reach_every_size_and_switch_kinds_off() {
 fn a_kept_configuration_leaves_the_cluster_unchanged() {
     let mut swarm = swarm("stretch-cluster", Profile::Wan);
     swarm.configuration = Configuration::Kept;
-    let world = swarm.world(5);
-    assert_eq!((&world.cluster, &world.topology), (&swarm.base.cluster, &swarm.base.topology));
-    assert_eq!(world.workload, swarm.base.workload);
+    let configuration = swarm.world(5);
+    assert_eq!((&configuration.cluster, &configuration.topology), (&swarm.base.cluster, &swarm.base.topology));
+    assert_eq!(configuration.workload, swarm.base.workload);
 }
 
 #[test]
@@ -152,7 +164,8 @@ fn a_varied_case_is_the_steady_one_with_less_load_and_no_idle_time() {
     for base in ["stretch-cluster", "kraft-stretch-cluster", "mirror-wan-cut", "zookeeper-2-2-cut"] {
         let steady = swarm(base, Profile::Everything);
         let varied = Swarm { configuration: Configuration::Varied, ..steady.clone() };
-        let (mut full, mut bursts) = (0, 0);
+        let mut full = 0;
+        let mut bursts = 0;
         for seed in (0..1_000).step_by(7) {
             let (long, short) = (steady.case(seed), varied.case(seed));
             assert!(short.scenario.round_trips(), "{base}, seed {seed}");
@@ -160,7 +173,8 @@ fn a_varied_case_is_the_steady_one_with_less_load_and_no_idle_time() {
             assert_eq!(short.scenario.topology, long.scenario.topology);
             assert!(short.schedule.faults.first().is_none_or(|first| first.at < Span::from_secs(3)));
             assert!(short.scenario.phases.faults - short.schedule.end() <= Span::from_secs(1));
-            let (most, load) = (&long.scenario.workload, &short.scenario.workload);
+            let most = &long.scenario.workload;
+            let load = &short.scenario.workload;
             let peak = load.records_per_second + load.bursts.map_or(0, |bursts| bursts.records_per_second);
             assert!(peak <= most.records_per_second && load.partitions <= most.partitions, "{base}, seed {seed}");
             full += usize::from(load == most);
@@ -235,7 +249,7 @@ fn cases_with_applications_can_be_written_as_files_and_use_every_feature() {
 }
 
 #[test]
-fn worlds_of_old_releases_and_of_other_clients_are_valid() {
+fn configurations_of_old_releases_and_of_other_clients_are_valid() {
     let old =
         |version| swarm("stretch-cluster", Profile::Applications).base.with_setting("kafka.version", version).unwrap();
     let sarama =
@@ -246,8 +260,13 @@ fn worlds_of_old_releases_and_of_other_clients_are_valid() {
     {
         for &profile in profiles {
             let swarm = Swarm { base: base.clone(), profile, configuration: Configuration::Varied };
-            for world in (0..30).map(|world| swarm.world(world)) {
-                assert_eq!(Scenario::parse("world", &world.to_yaml()).err(), None, "{}", world.to_yaml());
+            for configuration in (0..30).map(|number| swarm.world(number)) {
+                assert_eq!(
+                    Scenario::parse("world", &configuration.to_yaml()).err(),
+                    None,
+                    "{}",
+                    configuration.to_yaml()
+                );
             }
         }
     }

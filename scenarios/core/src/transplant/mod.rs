@@ -95,7 +95,8 @@ impl Scenario {
         scenario.workload.auto_create_topics = false;
         let new: Vec<Topic> = self.workload.all_topics().map(|it| steps::counterpart(it, self, &scenario)).collect();
         scenario.workload.map_client_topics(|topic| new.get(usize::from(topic.0)).copied());
-        let (moves, mut remarks) = (moves(self, self), Vec::new());
+        let moves = moves(self, self);
+        let mut remarks = Vec::new();
         let mut faults = std::mem::take(&mut scenario.faults);
         for planned in faults.iter_mut().filter(|planned| planned.cluster == self.cluster_id) {
             if planned.fault.operation().is_some() {
@@ -125,7 +126,8 @@ fn moved_step(
     to: &Scenario,
     remarks: &mut Vec<String>,
 ) -> Result<Planned, String> {
-    let (mut moved, before) = (planned.clone(), planned.fault.text(from));
+    let mut moved = planned.clone();
+    let before = planned.fault.text(from);
     if let Fault::Step(step) = &mut moved.fault {
         steps::relocate(&mut step.operation, moves, from, to)
             .map_err(|why| format!("the step `{before}` of `{}` does not fit this cluster: {why}", from.name))?;
@@ -337,7 +339,7 @@ mod tests {
     }
 
     #[test]
-    fn controllers_stand_for_zookeeper_servers_and_the_other_way_round() {
+    fn controllers_map_to_zookeeper_servers_and_back() {
         let scenario =
             |name: &str| find(name).and_then(|entry| entry.scenario().map_err(|e| format!("{e:?}"))).unwrap();
         let with = |name: &str, faults: &str| {
@@ -352,7 +354,8 @@ mod tests {
         };
         let faults = "{at: 1s, for: 1s, fault: kill, process: zk2}, {at: 2s, for: 1s, fault: pause, process: zk-leader}, \
                       {at: 3s, fault: delete-controller}, {at: 4s, for: 1s, fault: kill, process: broker3}";
-        let (old, kraft) = (with("stretch-cluster", faults), scenario("kraft-stretch-cluster"));
+        let old = with("stretch-cluster", faults);
+        let kraft = scenario("kraft-stretch-cluster");
         let (moved, remarks) = kraft.under_faults_of(&old).unwrap();
         assert_eq!(text(&moved), ["kill controller102", "pause controller", "kill broker3"]);
         assert!(remarks[0].starts_with("skipped: "), "{remarks:?}");

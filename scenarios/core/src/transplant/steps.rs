@@ -50,7 +50,8 @@ pub(super) fn relocate(
             !moves.is_empty()
         }
         Operation::ElectLeaders { partitions, .. } | Operation::CancelReassignment { partitions } => {
-            let (topic, means_all) = (partitions.topic, partitions.numbers.is_empty());
+            let topic = partitions.topic;
+            let means_all = partitions.numbers.is_empty();
             partitions.numbers.retain(|number| topic.is_none_or(|topic| exists(topic, *number)));
             means_all || !partitions.numbers.is_empty()
         }

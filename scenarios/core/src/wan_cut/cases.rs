@@ -61,7 +61,8 @@ impl Case {
             let kind = Kind::Faults(format!("{word}-site-{}", site.0 + 1), faults);
             cases.push(Self { name: format!("{word}-{place}"), text, kind });
         }
-        let (plain, text) = (Variant::Plain.word().to_owned(), "every site is partitioned from every other".to_owned());
+        let plain = Variant::Plain.word().to_owned();
+        let text = "every site is partitioned from every other".to_owned();
         cases.push(Self {
             name: plain.clone(),
             text,

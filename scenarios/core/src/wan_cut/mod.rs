@@ -256,7 +256,8 @@ impl Variant {
         let cut = |from: &[HostId], to: &[HostId]| {
             Fault::cut(Route { from: places(from), to: places(to), both_ways: true, ..Route::default() })
         };
-        let ([brokers_a, brokers_b], [servers_a, servers_b]) = (&sides.brokers, &sides.servers);
+        let [brokers_a, brokers_b] = &sides.brokers;
+        let [servers_a, servers_b] = &sides.servers;
         let both_have = |hosts: &[Vec<HostId>; 2]| hosts.iter().all(|hosts| !hosts.is_empty());
         Some(match self {
             Self::BrokerOnly | Self::ZooKeeperOnly

@@ -149,7 +149,8 @@ fn read_kafka(item: &Item<'_>, topology: &Topology, zookeeper: &ZooKeeper) -> Ka
         let id = number(key, &item, 0..=32_767);
         let mut config = common.clone();
         let mut connect = zookeeper.servers.iter().map(|server| server.sid).collect();
-        let (mut stands_by, mut replacement) = (false, None);
+        let mut stands_by = false;
+        let mut replacement = None;
         let host = host_entry(&item, topology, |fields| {
             let begins = fields.optional("begins");
             stands_by = begins.and_then(|it| it.choice(&[("at-once", false), ("by-hand", true)])).unwrap_or(false);
@@ -214,7 +215,8 @@ fn read_controller_options(fields: &mut Fields<'_>, kafka: &mut Kafka, common: B
     if let Some(item) = item {
         apply_broker(&item, &mut controllers.broker, Some(&mut controllers.quorum));
     }
-    let (release, common) = (kafka.kraft_release(), node(&common));
+    let release = kafka.kraft_release();
+    let common = node(&common);
     let defaults = NodeOptions { broker: kafka.broker_defaults(), quorum: QuorumConfig::default() };
     let mut misplaced: Vec<Misplaced> = Misplaced::find(release, false, [&controllers, &inherited, &common]).collect();
     // A default value on the controllers means that their files do not set the option, so it is not misplaced.

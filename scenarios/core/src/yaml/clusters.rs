@@ -16,12 +16,14 @@ const MAX_CLUSTERS: usize = 50;
 
 /// Reads all clusters; always returns at least one.
 pub(super) fn read(fields: &mut Fields<'_>, topology: &Topology) -> Vec<NamedCluster> {
-    let (cluster, several, workload) =
-        (fields.optional("cluster"), fields.optional("clusters"), fields.optional("workload"));
+    let cluster = fields.optional("cluster");
+    let several = fields.optional("clusters");
+    let workload = fields.optional("workload");
     let expect = fields.optional("expect").map_or_else(Expect::default, |item| expect::read(&item, topology));
     if cluster.is_none() && several.is_none() && fields.item().node.get("guests").is_some() {
         workload.inspect(|item| item.error("`workload` needs a `cluster`"));
-        let (cluster, workload) = (cluster::no_cluster(), workload::no_workload());
+        let cluster = cluster::no_cluster();
+        let workload = workload::no_workload();
         return vec![NamedCluster { id: ClusterId(0), name: String::new(), cluster, workload, expect }];
     }
     let Some(several) = several else {
@@ -57,7 +59,8 @@ pub(super) fn read(fields: &mut Fields<'_>, topology: &Topology) -> Vec<NamedClu
         clusters.truncate(MAX_CLUSTERS);
     }
     if clusters.is_empty() {
-        let (cluster, workload) = (cluster::no_cluster(), workload::no_workload());
+        let cluster = cluster::no_cluster();
+        let workload = workload::no_workload();
         clusters.push(NamedCluster { id: ClusterId(0), name: String::new(), cluster, workload, expect });
     }
     clusters

@@ -70,8 +70,11 @@ fn check(item: &Item<'_>, topology: &Topology) -> Option<Check> {
         found.extend(bound.map(|bound| (what, bound)));
     }
     let span = |fields: &mut Fields<'_>, name| fields.optional(name).and_then(|item| item.span());
-    let (at, from, until) = (span(&mut fields, "at"), span(&mut fields, "from"), span(&mut fields, "until"));
-    let (over, patience) = (span(&mut fields, "over"), span(&mut fields, "for"));
+    let at = span(&mut fields, "at");
+    let from = span(&mut fields, "from");
+    let until = span(&mut fields, "until");
+    let over = span(&mut fields, "over");
+    let patience = span(&mut fields, "for");
     let severity = fields.optional("severity").and_then(|item| item.choice(Severity::WORDS)).unwrap_or_default();
     let [(what, bound)] = found[..] else {
         fields.finish();

@@ -267,9 +267,9 @@ fn random_choices_are_resolved_in_the_schedule_and_differ_between_seeds() {
         schedule.faults.iter().map(|timed| timed.text(&scenario)).collect::<Vec<_>>()
     };
     assert_eq!(texts(1), texts(1));
-    let drawn: std::collections::BTreeSet<Vec<String>> = (0..20).map(texts).collect();
-    assert!(drawn.len() > 10, "{drawn:?}");
-    for texts in &drawn {
+    let generated: std::collections::BTreeSet<Vec<String>> = (0..20).map(texts).collect();
+    assert!(generated.len() > 10, "{generated:?}");
+    for texts in &generated {
         assert_eq!(texts.len(), 5, "{texts:?}");
         let two: Vec<&String> = texts.iter().filter(|text| text.starts_with("two-")).collect();
         assert!(two.len() == 2 && two[0][5..] != two[1][5..], "two different ones: {texts:?}");
@@ -285,7 +285,7 @@ fn random_choices_are_resolved_in_the_schedule_and_differ_between_seeds() {
 }
 
 #[test]
-fn shapes_split_the_servers_as_their_names_say() {
+fn shapes_split_the_servers_according_to_their_names() {
     for (shape, groups) in [
         ("halves", vec![2, 3]),
         ("one", vec![1, 4]),
@@ -299,8 +299,8 @@ fn shapes_split_the_servers_as_their_names_say() {
         let mut splits = std::collections::BTreeSet::new();
         for seed in 0..20 {
             let fault = Schedule::draw(&scenario, seed).faults.remove(0).fault;
-            let Fault::Partition { groups: drawn, mode: Mode::Reset } = &fault else { panic!("{fault:?}") };
-            assert_eq!(drawn.iter().map(Vec::len).collect::<Vec<_>>(), groups, "{shape}");
+            let Fault::Partition { groups: generated, mode: Mode::Reset } = &fault else { panic!("{fault:?}") };
+            assert_eq!(generated.iter().map(Vec::len).collect::<Vec<_>>(), groups, "{shape}");
             splits.insert(fault.text(&scenario));
         }
         assert!(splits.len() > 3, "{shape}: {splits:?}");
@@ -310,8 +310,8 @@ fn shapes_split_the_servers_as_their_names_say() {
         Fault::Cut { route, mode: Mode::Silent } if route.to.len() == 5 && route.both_ways => route.from,
         other => panic!("{other:?}"),
     };
-    let drawn: Vec<Vec<Place>> = (0..20).map(target_of).collect();
-    assert!(drawn.iter().any(|from| from.len() == 2) && drawn.iter().any(|from| from.len() == 1));
+    let generated: Vec<Vec<Place>> = (0..20).map(target_of).collect();
+    assert!(generated.iter().any(|from| from.len() == 2) && generated.iter().any(|from| from.len() == 1));
 }
 
 #[test]

@@ -72,7 +72,6 @@ fn errors_name_the_line_and_what_is_valid() {
         let error = parse(rest).unwrap_err();
         assert!(error.contains(expected), "{rest}: {error}");
     }
-    let beside_clients =
-        Scenario::parse("x.yaml", "base: stretch-cluster\nguests: {api: {host: zk4.fra}}").unwrap_err();
-    assert!(beside_clients[0].message.starts_with("guests replace the simulated Kafka clients"), "{beside_clients:?}");
+    let with_clients = Scenario::parse("x.yaml", "base: stretch-cluster\nguests: {api: {host: zk4.fra}}").unwrap_err();
+    assert!(with_clients[0].message.starts_with("guests replace the simulated Kafka clients"), "{with_clients:?}");
 }

@@ -22,7 +22,8 @@ const RESERVED: [&str; 6] = ["brokers", "controllers", "zookeepers", "guests", "
 
 /// Reads the guests of a scenario whose hosts, cluster and expectations are known.
 pub(super) fn read(fields: &mut Fields<'_>, scenario: &Scenario) -> Guests {
-    let (listed, shared) = (fields.optional("guests"), fields.optional("guest_options"));
+    let listed = fields.optional("guests");
+    let shared = fields.optional("guest_options");
     let Some(listed) = listed else {
         shared.inspect(|item| item.error("`guest_options` needs `guests`"));
         if !scenario.expect.guests.is_empty() {
@@ -70,7 +71,8 @@ fn guest(name: &str, item: &Item<'_>, scenario: &Scenario) -> Option<Guest> {
 
 /// Checks the guests against each other and against the rest of the scenario.
 fn check(item: &Item<'_>, guests: &Guests, scenario: &Scenario) {
-    let (all, workload) = (&guests.processes, &scenario.workload);
+    let all = &guests.processes;
+    let workload = &scenario.workload;
     if all.is_empty() {
         item.error("expected at least one guest");
     }

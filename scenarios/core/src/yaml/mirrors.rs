@@ -123,7 +123,8 @@ fn check(item: &Item<'_>, scenario: &Scenario, mirror: &Mirror) {
     }
     let brokers: Vec<_> = target.cluster.kafka.initial_brokers().collect();
     let refuse = |option: &str, factor: u32| {
-        let (count, name) = (brokers.len(), &target.cluster_name);
+        let count = brokers.len();
+        let name = &target.cluster_name;
         item.error(format!("`{option}` is {factor}, but cluster {name} has {count} brokers"));
     };
     let factor = u32::from(mirror.config.connect.replication_factor);
@@ -146,7 +147,8 @@ fn check(item: &Item<'_>, scenario: &Scenario, mirror: &Mirror) {
 /// Returns why a topic cannot be mirrored under its own name. The models identify topics by their position in the
 /// workload, so both clusters must have it at the same one.
 fn mismatch(topic: Topic, source: &Scenario, target: &Scenario) -> Option<String> {
-    let (name, cluster) = (source.workload.topic_name(topic), &target.cluster_name);
+    let name = source.workload.topic_name(topic);
+    let cluster = &target.cluster_name;
     if target.workload.topic_name(topic) != name {
         return Some(format!("cluster {cluster} must also list `{name}` as entry {} of its `topics`", topic.0 + 1));
     }

@@ -334,7 +334,7 @@ fn merge(entries: Vec<(Key, Node)>) -> Vec<(Key, Node)> {
 }
 
 #[test]
-fn aliases_stand_for_what_they_name() {
+fn aliases_resolve_to_their_targets() {
     let text = "a: &a {x: 1, y: [2]}\nb: {<<: *a, x: 3}\nc: *a\n---\nd: 1\n";
     let documents = documents(text).expect("valid");
     assert_eq!(documents.len(), 2);

@@ -34,7 +34,8 @@ workload:
 #[test]
 fn a_release_has_its_own_defaults() {
     let old = read(["3.4.14", "2.4"], "").expect("a valid scenario");
-    let (kafka, workload) = (&old.cluster.kafka, &old.workload);
+    let kafka = &old.cluster.kafka;
+    let workload = &old.workload;
     assert_eq!((kafka.version.as_str(), kafka.defects.has(Defect::FetchWithoutEpoch)), ("2.4.1", false));
     let config = &kafka.brokers[0].config;
     assert_eq!((config.zookeeper_session_timeout_ms, config.replica_lag_time_max_ms), (6_000, 10_000));

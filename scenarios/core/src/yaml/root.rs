@@ -125,7 +125,8 @@ fn read_supervisor(item: &Item<'_>) -> (Restart, StartUp, Option<StartUp>) {
         }
         Some(range)
     };
-    let (all, brokers) = (start_up("start_up"), start_up("broker_start_up"));
+    let all = start_up("start_up");
+    let brokers = start_up("broker_start_up");
     fields.finish();
     (restart.unwrap_or_default(), all.unwrap_or_default(), brokers)
 }

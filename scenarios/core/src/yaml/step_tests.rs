@@ -77,7 +77,7 @@ fn each_reader_reads_exactly_the_fields_of_its_row() {
 }
 
 #[test]
-fn a_wrong_step_is_one_error_that_says_what_would_be_valid() {
+fn a_wrong_step_is_one_error_that_lists_the_valid_values() {
     for (step, expected) in [
         ("step: reasign", "did you mean `reassign`?"),
         ("step: kill, process: broker1", "`kill` is a fault"),
@@ -118,7 +118,8 @@ fn a_wrong_step_is_one_error_that_says_what_would_be_valid() {
 
 #[test]
 fn a_step_sees_the_partitions_that_earlier_steps_leave() {
-    let (grow, elect) = (STEPS[13], "step: elect-leaders, type: preferred, topic: orders, partitions: 4");
+    let grow = STEPS[13];
+    let elect = "step: elect-leaders, type: preferred, topic: orders, partitions: 4";
     assert_eq!(with_steps(&[grow, elect]).faults.len(), 2);
     let errors = errors(&[grow, "step: delete-topic, topic: orders", "step: create-topic, topic: orders", elect]);
     assert!(errors[0].contains("from 0 to 1"), "{errors:?}");

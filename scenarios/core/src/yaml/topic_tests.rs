@@ -53,7 +53,7 @@ fn named_topics_and_spare_brokers_are_written_as_they_were_read() {
 }
 
 #[test]
-fn a_wrong_topic_is_one_error_that_says_what_would_be_valid() {
+fn a_wrong_topic_is_one_error_that_lists_the_valid_values() {
     let listed = [
         ("", "expected 1 to 10000 topics"),
         ("{assignment: 1}", "field `name` is missing"),

@@ -191,7 +191,8 @@ fn netem_of(item: &Item<'_>) -> Netem {
 pub(super) fn read_netem(fields: &mut Fields<'_>) -> Netem {
     let late = jittered(fields);
     let loss = fields.optional("loss").map_or_else(Loss::default, |loss| read_loss(&loss));
-    let (duplicate, corrupt) = (correlated(fields, "duplicate"), correlated(fields, "corrupt"));
+    let duplicate = correlated(fields, "duplicate");
+    let corrupt = correlated(fields, "corrupt");
     let reorder = correlated(fields, "reorder");
     let gap = fields.optional("gap").and_then(|gap| gap.integer(0..=1_000_000)).unwrap_or(0);
     let slot = fields.optional("slot").map(|slot| {
@@ -306,7 +307,8 @@ pub(super) fn read_loss_model(fields: &mut Fields<'_>) -> Loss {
     let share = |fields: &mut Fields<'_>, name, default| {
         fields.optional(name).map_or(default, |item: Item<'_>| item.share().unwrap_or_default())
     };
-    let (gemodel, state) = (fields.optional("gemodel"), fields.optional("state"));
+    let gemodel = fields.optional("gemodel");
+    let state = fields.optional("state");
     if let (Some(_), Some(state)) = (&gemodel, &state) {
         state.error("give one model of loss, `gemodel` or `state`");
     }

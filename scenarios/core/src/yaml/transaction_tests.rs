@@ -96,7 +96,8 @@ fn a_transform_has_the_defaults_of_exactly_once_processing() {
          transactions: {abort: 5%}, options: {transaction.timeout.ms: 9000}}}",
     );
     let entry = &scenario.workload.consumers[0];
-    let (config, transform) = (&entry.config, entry.transform.as_ref().unwrap());
+    let config = &entry.config;
+    let transform = entry.transform.as_ref().unwrap();
     assert_eq!((config.isolation_level, config.enable_auto_commit), (IsolationLevel::ReadCommitted, false));
     assert_eq!(config.auto_offset_reset, OffsetReset::Earliest);
     assert_eq!((transform.to, transform.mistake), (Topic(2), Some(Mistake::NoRewind)));
@@ -190,7 +191,8 @@ fn transactions_that_are_not_simulated_are_refused() {
 
 #[test]
 fn invalid_group_members_are_refused() {
-    let (old, modern) = (zookeeper("version: 2.2.2"), zookeeper("version: 3.9.1"));
+    let old = zookeeper("version: 2.2.2");
+    let modern = zookeeper("version: 3.9.1");
     for (cluster, fields, expected) in [
         (&*modern, "options: {group.protocol: consumer}", "needs Kafka 4.0 or later in KRaft mode"),
         (KRAFT, "client: sarama, options: {group.protocol: consumer}", "sarama has only"),

@@ -141,7 +141,8 @@ fn read_bursts(item: &Item<'_>) -> Bursts {
 
 /// Checks that automatically created topics would get the workload's partition count and replication factor.
 fn check_auto_creation(item: &Item<'_>, workload: &Workload, cluster: &Cluster) {
-    let (partitions, factor) = (u32::from(workload.partitions), u32::from(workload.replication_factor));
+    let partitions = u32::from(workload.partitions);
+    let factor = u32::from(workload.replication_factor);
     let fits = |config: &BrokerConfig| {
         config.auto_create_topics_enable
             && (config.num_partitions, config.default_replication_factor) == (partitions, factor)
@@ -213,7 +214,8 @@ fn read_consumers(
     let client = clients::read_profile(&mut fields);
     let config = clients::read_consumer(&mut fields, kafka, client, transform.is_some());
     let entry = read_clients(&mut fields, topology, workload, config);
-    let (group, on_sigterm) = (fields.optional("group"), fields.optional("on_sigterm"));
+    let group = fields.optional("group");
+    let on_sigterm = fields.optional("on_sigterm");
     if let (None, Some(on_sigterm)) = (&group, &on_sigterm) {
         on_sigterm.error("`on_sigterm` needs `group`: a consumer without a group has nothing to commit or leave");
     }

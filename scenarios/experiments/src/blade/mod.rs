@@ -25,7 +25,8 @@ pub(super) type Flags = BTreeMap<String, String>;
 
 /// Splits words into flags (`--name value`, `--name=value`, `--name`) and operands.
 pub(super) fn flags(words: &[String]) -> (Flags, Vec<&str>) {
-    let (mut flags, mut operands) = (Flags::new(), Vec::new());
+    let mut flags = Flags::new();
+    let mut operands = Vec::new();
     let mut words = words.iter().take_while(|word| *word != ">").peekable();
     while let Some(word) = words.next() {
         let Some(name) = word.strip_prefix('-').filter(|name| !name.is_empty()) else {
@@ -61,14 +62,14 @@ pub(super) fn create(words: &[String], here: &str) -> Result<ToolAction, Refusal
     if target == "k8s" {
         target = operands.next().unwrap_or_default();
     }
-    let whom = whom(&flags, here);
+    let selector = target_selector(&flags, here);
     // `pod-network`, `node-cpu`, `container-process`
     let target = ["pod-", "node-", "container-"].iter().find_map(|scope| target.strip_prefix(scope)).unwrap_or(target);
     let action = operands.next().unwrap_or(if target == "mem" || target == "cpu" { "load" } else { "" });
-    tool_action(target, action, &flags, whom)
+    tool_action(target, action, &flags, selector)
 }
 
-fn whom(flags: &Flags, here: &str) -> TargetSelector {
+fn target_selector(flags: &Flags, here: &str) -> TargetSelector {
     let get = |names: &[&str]| names.iter().find_map(|name| flags.get(*name)).filter(|value| !value.is_empty());
     let names: Vec<String> = match get(&["names", "container-name", "container-names", "container-id", "ssh-host"]) {
         Some(names) => names.split(',').map(str::to_owned).collect(),
@@ -76,10 +77,10 @@ fn whom(flags: &Flags, here: &str) -> TargetSelector {
     };
     let number = |name| flags.get(name).and_then(|value| value.parse().ok());
     // The operator takes the pods in list order unless `--random` is set.
-    let is_drawn = flags.get("random").is_some_and(|value| value != "false");
+    let is_random = flags.get("random").is_some_and(|value| value != "false");
     let pick = match (number("evict-count"), number("evict-percent")) {
-        (Some(count), _) if is_drawn => Pick::Some(count),
-        (None, Some(percent)) if is_drawn => Pick::Percent(percent),
+        (Some(count), _) if is_random => Pick::Some(count),
+        (None, Some(percent)) if is_random => Pick::Percent(percent),
         (Some(count), _) => Pick::First(count),
         (None, Some(percent)) => Pick::FirstPercent(percent),
         (None, None) => Pick::All,
@@ -88,7 +89,7 @@ fn whom(flags: &Flags, here: &str) -> TargetSelector {
     TargetSelector { names, program: None, pick }
 }
 
-fn tool_action(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, Refusal> {
+fn tool_action(target: &str, action: &str, flags: &Flags, selector: TargetSelector) -> Result<ToolAction, Refusal> {
     let wrong = |text: String| Err(text.into());
     let Some((_, _, own, shapes)) = ACTIONS.iter().find(|(t, a, ..)| *t == target && *a == action) else {
         let of_target: Vec<&str> = ACTIONS.iter().filter(|(t, ..)| *t == target).map(|(_, a, ..)| *a).collect();
@@ -130,18 +131,18 @@ fn tool_action(target: &str, action: &str, flags: &Flags, whom: TargetSelector) 
         None => None,
     };
     let done = match target {
-        "network" => network(action, flags, whom),
-        "process" => process(action, flags, whom),
+        "network" => network(action, flags, selector),
+        "process" => process(action, flags, selector),
         "systemd" => {
             let fault = Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) };
-            Ok(ToolAction::one(fault, TargetSelector { program: flags.get("service").cloned(), ..whom }))
+            Ok(ToolAction::one(fault, TargetSelector { program: flags.get("service").cloned(), ..selector }))
         }
         "pod" if action == "delete" => {
-            Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO))
+            Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, selector).lasting(Span::ZERO))
         }
-        "pod" if action == "fail" => Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom)),
-        "container" => Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO)),
-        _ => machine(target, action, flags, whom),
+        "pod" if action == "fail" => Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, selector)),
+        "container" => Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, selector).lasting(Span::ZERO)),
+        _ => machine(target, action, flags, selector),
     };
     let tool_action = done?;
     Ok(ToolAction { length: tool_action.length.or(length), ..tool_action })
@@ -166,7 +167,7 @@ fn whole_ms(flags: &Flags, name: &str) -> Result<Span, Refusal> {
     milliseconds(text).ok_or_else(|| format!("`--{name} {text}`: expected whole milliseconds, without a unit").into())
 }
 
-fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, Refusal> {
+fn network(action: &str, flags: &Flags, selector: TargetSelector) -> Result<ToolAction, Refusal> {
     let get = |name: &str| flags.get(name).map(String::as_str).filter(|value| !value.is_empty());
     let peers = |name: &str| -> Vec<String> {
         get(name).into_iter().flat_map(|text| text.split(',')).map(str::to_owned).collect()
@@ -197,7 +198,7 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
         let fault = Fault::Cut { route, mode: Mode::Silent };
         let incoming = get("network-traffic") == Some("in");
         let tool_action =
-            if incoming { ToolAction::on(fault, peers, whom) } else { ToolAction::on(fault, whom, peers) };
+            if incoming { ToolAction::on(fault, peers, selector) } else { ToolAction::on(fault, selector, peers) };
         let text = "its rules are appended to the existing ones, so they have no effect after an ACCEPT";
         return Ok(ToolAction { differences, ..tool_action }.remark(Severity::Notice, text));
     }
@@ -209,7 +210,7 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
         let answer = if action == "dns" { DnsAnswer::Stale } else { DnsAnswer::Error };
         return Ok(ToolAction::on(
             Fault::Dns { host: NO_HOST, name: HostId(0), answer },
-            whom,
+            selector,
             TargetSelector::named(name),
         ));
     }
@@ -242,7 +243,7 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
     let toward = TargetSelector { names: peers("destination-ip"), ..TargetSelector::default() };
     let excludes = get("exclude-ip").or(get("exclude-port")).is_some();
     let mut tool_action =
-        ToolAction::on(Fault::Impair { route: Route { ports, ..Route::default() }, netem }, whom, toward);
+        ToolAction::on(Fault::Impair { route: Route { ports, ..Route::default() }, netem }, selector, toward);
     tool_action.differences = differences;
     if excludes {
         let text = "with exclusions, the fault also affects ARP, so the host may become unreachable after a minute. Select \
@@ -253,45 +254,42 @@ fn network(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolActi
     Ok(tool_action)
 }
 
-fn process(action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, Refusal> {
+fn process(action: &str, flags: &Flags, selector: TargetSelector) -> Result<ToolAction, Refusal> {
     let program = ["process", "process-cmd"].iter().find_map(|name| flags.get(*name)).cloned();
     let by_port =
         flags.get("local-port").map(|port| if port.starts_with("21") { "zookeeper" } else { "kafka" }.to_owned());
     if program.is_none() && by_port.is_none() && !flags.contains_key("pid") {
         return Err(format!("`process {action}` needs one of --process, --process-cmd, --pid, --local-port").into());
     }
-    let whom = TargetSelector { program: program.or(by_port), ..whom };
+    let selector = TargetSelector { program: program.or(by_port), ..selector };
     if action == "stop" {
-        return Ok(ToolAction::one(Fault::Pause { process: NO_PROCESS }, whom));
+        return Ok(ToolAction::one(Fault::Pause { process: NO_PROCESS }, selector));
     }
     match flags.get("signal").map_or("9", String::as_str) {
-        "9" => Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, whom).lasting(Span::ZERO)),
-        "15" => {
-            Ok(ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) }, whom)
-                .lasting(Span::ZERO))
-        }
+        "9" => Ok(ToolAction::one(Fault::Kill { process: NO_PROCESS }, selector).lasting(Span::ZERO)),
+        "15" => Ok(ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) }, selector)
+            .lasting(Span::ZERO)),
         other => Err(Refusal::unmodelled(format!("signal {other} does not stop a server"))),
     }
 }
 
-fn machine(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> Result<ToolAction, Refusal> {
+fn machine(target: &str, action: &str, flags: &Flags, selector: TargetSelector) -> Result<ToolAction, Refusal> {
     match (target, action) {
-        ("disk", "fill") => {
-            Ok(ToolAction::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom)
-                .differs("the disk is filled completely"))
-        }
+        ("disk", "fill") => Ok(ToolAction::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, selector)
+            .differs("the disk is filled completely")),
         ("cpu", _) => {
             let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
-            Ok(ToolAction::one(fault, whom).differs("CPU load is simulated as 1ms of extra processing time per event"))
+            Ok(ToolAction::one(fault, selector)
+                .differs("CPU load is simulated as 1ms of extra processing time per event"))
         }
         ("time", _) => {
             let text = needed(flags, "offset")?;
             let ns = seconds(text.trim_start_matches(['-', '+'])).and_then(|span| i64::try_from(span.as_ns()).ok());
             let ns = ns.ok_or_else(|| format!("`--offset {text}`: expected a duration such as 5m30s"))?;
             let by_ns = if text.starts_with('-') { -ns } else { ns };
-            Ok(ToolAction::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom))
+            Ok(ToolAction::one(Fault::ClockJump { host: NO_HOST, by_ns }, selector))
         }
-        ("disk", _) => Ok(ToolAction::busy_disk(whom)),
+        ("disk", _) => Ok(ToolAction::busy_disk(selector)),
         ("mem", _) => Err(Refusal::unmodelled(MEMORY)),
         ("strace", "delay") | ("pod", "IO") => {
             let text = needed(flags, if target == "pod" { "delay" } else { "time" })?;
@@ -300,8 +298,9 @@ fn machine(target: &str, action: &str, flags: &Flags, whom: TargetSelector) -> R
             let call =
                 flags.get("syscall-name").or_else(|| flags.get("method")).map(String::as_str).unwrap_or_default();
             let only = |meant: bool| if meant { delay } else { Span::ZERO };
-            let (read, sync) = (only(!call.contains("write") && !call.contains("sync")), only(!call.contains("read")));
-            let mut tool_action = ToolAction::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
+            let read = only(!call.contains("write") && !call.contains("sync"));
+            let sync = only(!call.contains("read"));
+            let mut tool_action = ToolAction::one(Fault::SlowDisk { host: NO_HOST, read, sync }, selector);
             if let Some(percent) = flags.get("percent").filter(|percent| *percent != "100") {
                 tool_action = tool_action.differs(format!("all calls are delayed, not {percent}%"));
             }
@@ -334,8 +333,8 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
         let spec = object.get("spec");
         for experiment in items(spec.and_then(|spec| spec.get("experiments"))) {
             source.only(experiment, &["scope", "target", "action", "desc", "matchers"], "an experiment");
-            let (scope, target) =
-                (experiment.text("scope").unwrap_or("host"), experiment.text("target").unwrap_or_default());
+            let scope = experiment.text("scope").unwrap_or("host");
+            let target = experiment.text("target").unwrap_or_default();
             let action = experiment.text("action").unwrap_or_default();
             let mut flags = Flags::new();
             for matcher in items(experiment.get("matchers")) {
@@ -348,16 +347,16 @@ pub(super) fn read(text: &str, given: &Given) -> Result<Experiment, Problem> {
                 }
                 flags.insert(matcher.text("name").unwrap_or_default().to_owned(), list(matcher.get("value")).join(","));
             }
-            let mut whom = whom(&flags, "");
-            whom.names.retain(|name| !name.is_empty());
+            let mut selector = target_selector(&flags, "");
+            selector.names.retain(|name| !name.is_empty());
             let prefix = if scope == "node" { "node/" } else { "pod/" };
-            whom.names = whom
+            selector.names = selector
                 .names
                 .iter()
                 .map(|name| if name.contains('=') { name.clone() } else { format!("{prefix}{name}") })
                 .collect();
             let words = format!("{scope} {target} {action}");
-            let imported = tool_action(target, action, &flags, whom);
+            let imported = tool_action(target, action, &flags, selector);
             if let Ok(action) = &imported {
                 source.inject(experiment.at, action, Span::ZERO, action.length);
             }

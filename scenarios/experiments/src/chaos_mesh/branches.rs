@@ -9,7 +9,8 @@ use crate::step::Verdict;
 /// is assumed to run.
 pub(super) fn taken<'n>(source: &mut Source<'_>, template: &'n Node) -> Vec<&'n str> {
     let printed = printed(template);
-    let (mut targets, mut has_guessed) = (Vec::new(), false);
+    let mut targets = Vec::new();
+    let mut has_guessed = false;
     for branch in items(template.get("conditionalBranches")) {
         let Some(target) = branch.text("target") else {
             source.wrong(branch.at, "`target` is missing: the template that the branch runs");

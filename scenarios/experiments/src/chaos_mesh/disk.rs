@@ -30,7 +30,7 @@ fn ops(methods: &[&str]) -> DiskOps {
 
 /// Translates an `IOChaos` spec.
 pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<ToolAction, Refused> {
-    let whom = selector::read(source, spec);
+    let selector = selector::read(source, spec);
     if spec.get("volumePath").is_none() {
         source.wrong(spec.at, "`volumePath` is missing: the mount point of the volume, such as /var/lib/kafka");
     }
@@ -41,8 +41,9 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
             let delay =
                 source.value(spec, "delay", "a duration such as \"100ms\"", seconds).ok_or("`delay` is missing")?;
             let only = |meant: bool| if meant { delay } else { Span::ZERO };
-            let (read, sync) = (only(ops.read), only(ops.sync || ops.write));
-            let does = ToolAction::one(Fault::SlowDisk { host: NO_HOST, read, sync }, whom);
+            let read = only(ops.read);
+            let sync = only(ops.sync || ops.write);
+            let does = ToolAction::one(Fault::SlowDisk { host: NO_HOST, read, sync }, selector);
             if share == Share::ALL { does } else { does.differs(format!("all operations are delayed, not {share}")) }
         }
         "fault" => {
@@ -68,7 +69,7 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
             }
             // The model cannot fail only a share of the writes, so all operations fail.
             let does =
-                ToolAction::one(Fault::FailDisk { host: NO_HOST, dir: None, errno, ops, share: Share::ALL }, whom);
+                ToolAction::one(Fault::FailDisk { host: NO_HOST, dir: None, errno, ops, share: Share::ALL }, selector);
             if share == Share::ALL { does } else { does.differs(format!("all operations fail, not {share}")) }
         }
         "mistake" | "attrOverride" => {
@@ -86,9 +87,9 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
 
 /// Translates a `BlockChaos` spec to a slow disk.
 pub(super) fn block(source: &mut Source<'_>, spec: &Node) -> Result<ToolAction, Refused> {
-    let whom = selector::read(source, spec);
+    let selector = selector::read(source, spec);
     let delay = spec.get("delay").ok_or("`delay` is missing")?;
     let latency =
         source.value(delay, "latency", "a duration such as \"100ms\"", seconds).ok_or("`latency` is missing")?;
-    Ok(ToolAction::one(Fault::SlowDisk { host: NO_HOST, read: latency, sync: latency }, whom))
+    Ok(ToolAction::one(Fault::SlowDisk { host: NO_HOST, read: latency, sync: latency }, selector))
 }

@@ -114,7 +114,8 @@ pub(super) fn rounds(
         return 1;
     };
     let max_rounds = if when.limit.is_some() { MAX_ROUNDS } else { ROUNDS };
-    let (mut count, mut waits) = (0, false);
+    let mut count = 0;
+    let mut waits = false;
     while count < max_rounds && when.limit.is_none_or(|limit| when.at < limit) {
         let before = source.hits.len();
         run(source, when);

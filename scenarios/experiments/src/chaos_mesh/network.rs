@@ -42,7 +42,7 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
         source.wrong(at, text.clone());
         return Err(text);
     }
-    let whom = selector::read(source, spec);
+    let selector = selector::read(source, spec);
     let target = spec.get("target").map(|target| {
         source.only(target, &["selector", "mode", "value"], "`target`");
         selector::read(source, target)
@@ -67,8 +67,11 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
         "partition" => Fault::cut(route),
         _ => Fault::Impair { route, netem: netem(source, spec, action)? },
     };
-    let does =
-        if direction == "from" { ToolAction::on(fault, toward, whom) } else { ToolAction::on(fault, whom, toward) };
+    let does = if direction == "from" {
+        ToolAction::on(fault, toward, selector)
+    } else {
+        ToolAction::on(fault, selector, toward)
+    };
     Ok(does)
 }
 
@@ -167,7 +170,7 @@ fn correlated(source: &mut Source<'_>, node: &Node, name: &str) -> Correlated {
 
 /// Translates a `DNSChaos` spec: lookups fail or return a wrong address.
 pub(super) fn dns(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<ToolAction, Refused> {
-    let whom = selector::read(source, spec);
+    let selector = selector::read(source, spec);
     let answer = match action {
         "error" => DnsAnswer::Error,
         "random" => DnsAnswer::Stale,
@@ -183,5 +186,5 @@ pub(super) fn dns(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<
         names.clear();
     }
     let toward = TargetSelector { names, ..TargetSelector::default() };
-    Ok(ToolAction::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, whom, toward))
+    Ok(ToolAction::on(Fault::Dns { host: NO_HOST, name: HostId(0), answer }, selector, toward))
 }

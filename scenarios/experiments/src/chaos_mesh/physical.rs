@@ -83,7 +83,7 @@ pub(super) const CLOUD_FIELDS: &[&str] = &[
 /// Translates a `PhysicalMachineChaos` spec.
 pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result<ToolAction, Refused> {
     let addresses = list(spec.get("address"));
-    let whom = if addresses.is_empty() {
+    let selector = if addresses.is_empty() {
         selector::read(source, spec)
     } else {
         let host = |address: &&str| {
@@ -104,43 +104,42 @@ pub(super) fn read(source: &mut Source<'_>, spec: &Node, action: &str) -> Result
         return Err(format!("`{action}` is missing"));
     };
     if let Some(kind) = action.strip_prefix("network-") {
-        return network(source, body, kind, whom);
+        return network(source, body, kind, selector);
     }
     match action {
         "stress-cpu" => {
             let fault = Fault::Cpu { process: NO_PROCESS, delay: Span::from_ms(1) };
-            Ok(ToolAction::one(fault, whom).differs("CPU load is simulated as 1ms of extra processing time per event"))
+            Ok(ToolAction::one(fault, selector)
+                .differs("CPU load is simulated as 1ms of extra processing time per event"))
         }
-        "disk-fill" | "kafka-fill" => {
-            Ok(ToolAction::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, whom)
-                .differs("the disk is filled completely"))
-        }
+        "disk-fill" | "kafka-fill" => Ok(ToolAction::one(Fault::FillDisk { host: NO_HOST, leave: 0 }, selector)
+            .differs("the disk is filled completely")),
         "process" => {
             let program = body.text("process").map(str::to_owned);
             let signal = source.value(body, "signal", "a signal number", |text| text.parse::<u8>().ok()).unwrap_or(9);
-            let whom = TargetSelector { program, ..whom };
+            let selector = TargetSelector { program, ..selector };
             let fault = match signal {
                 9 => Fault::Kill { process: NO_PROCESS },
                 19 => Fault::Pause { process: NO_PROCESS },
                 15 => Fault::Stop { process: NO_PROCESS, grace: Span::from_secs(90) },
                 other => return Err(format!("signal {other} does not stop a server")),
             };
-            Ok(ToolAction::one(fault, whom))
+            Ok(ToolAction::one(fault, selector))
         }
         "clock" => {
             let text = body.text("time-offset").unwrap_or_default();
             let ns = seconds(text.trim_start_matches(['-', '+'])).and_then(|span| i64::try_from(span.as_ns()).ok());
             let ns = ns.filter(|ns| *ns != 0).ok_or("`time-offset` is missing")?;
             let by_ns = if text.starts_with('-') { -ns } else { ns };
-            Ok(ToolAction::one(Fault::ClockJump { host: NO_HOST, by_ns }, whom))
+            Ok(ToolAction::one(Fault::ClockJump { host: NO_HOST, by_ns }, selector))
         }
-        "vm" => Ok(ToolAction::one(Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Torn }, whom)),
+        "vm" => Ok(ToolAction::one(Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Torn }, selector)),
         "stress-mem" => Err(MEMORY.to_owned()),
         _ => Err(format!("`{action}` is not simulated")),
     }
 }
 
-fn network(source: &mut Source<'_>, body: &Node, kind: &str, whom: TargetSelector) -> Result<ToolAction, Refused> {
+fn network(source: &mut Source<'_>, body: &Node, kind: &str, selector: TargetSelector) -> Result<ToolAction, Refused> {
     let peers = [body.text("ip-address"), body.text("hostname")].into_iter().flatten().flat_map(|text| text.split(','));
     let toward = TargetSelector { names: peers.map(str::to_owned).collect(), ..TargetSelector::default() };
     let mut ports = Ports::default();
@@ -159,10 +158,10 @@ fn network(source: &mut Source<'_>, body: &Node, kind: &str, whom: TargetSelecto
     };
     let netem = match kind {
         "partition" if body.text("direction") == Some("from") => {
-            return Ok(ToolAction::on(Fault::cut(route), toward, whom));
+            return Ok(ToolAction::on(Fault::cut(route), toward, selector));
         }
-        "partition" => return Ok(ToolAction::on(Fault::cut(route), whom, toward)),
-        "down" => return Ok(ToolAction::one(Fault::LinkDown { host: NO_HOST }, whom)),
+        "partition" => return Ok(ToolAction::on(Fault::cut(route), selector, toward)),
+        "down" => return Ok(ToolAction::one(Fault::LinkDown { host: NO_HOST }, selector)),
         "delay" => Netem {
             delay: span(source, "latency"),
             jitter: span(source, "jitter"),
@@ -183,25 +182,26 @@ fn network(source: &mut Source<'_>, body: &Node, kind: &str, whom: TargetSelecto
     if netem == Netem::default() {
         return Err("it does nothing to packets".to_owned());
     }
-    Ok(ToolAction::on(Fault::Impair { route, netem }, whom, toward))
+    Ok(ToolAction::on(Fault::Impair { route, netem }, selector, toward))
 }
 
 /// Translates a fault of a cloud instance or volume.
 pub(super) fn cloud(spec: &Node, action: &str) -> Result<ToolAction, Refused> {
     let name = ["ec2Instance", "instance", "vmName"].iter().find_map(|field| spec.text(field));
-    let whom = TargetSelector::named(name.ok_or("no instance is specified")?);
+    let selector = TargetSelector::named(name.ok_or("no instance is specified")?);
     match action {
         "ec2-stop" | "node-stop" | "vm-stop" => {
-            Ok(ToolAction::one(Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Keep }, whom))
+            Ok(ToolAction::one(Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Keep }, selector))
         }
         "ec2-restart" | "node-reset" | "vm-restart" => {
             let fault = Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Keep };
-            let does = ToolAction::one(fault, whom).lasting(Span::from_secs(60));
+            let does = ToolAction::one(fault, selector).lasting(Span::from_secs(60));
             Ok(does.differs("the instance is assumed to restart in 1 min"))
         }
         "detach-volume" | "disk-loss" | "disk-detach" => {
-            let (errno, ops) = (faultline_scenario::fault::Errno::Io, faultline_scenario::fault::DiskOps::ALL);
-            Ok(ToolAction::one(Fault::FailDisk { host: NO_HOST, dir: None, errno, ops, share: Share::ALL }, whom))
+            let errno = faultline_scenario::fault::Errno::Io;
+            let ops = faultline_scenario::fault::DiskOps::ALL;
+            Ok(ToolAction::one(Fault::FailDisk { host: NO_HOST, dir: None, errno, ops, share: Share::ALL }, selector))
         }
         other => Err(format!("there is no action `{other}`")),
     }

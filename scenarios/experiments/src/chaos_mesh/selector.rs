@@ -53,8 +53,8 @@ pub(super) fn read(source: &mut Source<'_>, node: &Node) -> TargetSelector {
     let all = [labels("labelSelectors"), labels("nodeSelectors"), labels("annotationSelectors")].concat();
     let mut alternatives = vec![all];
     for expression in items(field("expressionSelectors")) {
-        let (key, operator) =
-            (expression.text("key").unwrap_or_default(), expression.text("operator").unwrap_or_default());
+        let key = expression.text("key").unwrap_or_default();
+        let operator = expression.text("operator").unwrap_or_default();
         let values = list(expression.get("values"));
         if operator == "In" && !values.is_empty() {
             let with = |value: &&str| {

@@ -17,7 +17,8 @@ fn schedule(text: &str) -> Vec<String> {
     assert_eq!(again.faults, placed.scenario.faults);
     let show = |planned: &faultline_scenario::schedule::Planned| {
         let chosen = if planned.choice.is_some() { " (chosen)" } else { "" };
-        let (at, end) = (show_span(planned.at), show_span(planned.end()));
+        let at = show_span(planned.at);
+        let end = show_span(planned.end());
         format!("{at}..{end} {}{chosen}", planned.fault.text(&placed.scenario))
     };
     placed.scenario.faults.iter().map(show).collect()
@@ -189,7 +190,7 @@ fn rounds_of_a_schedule_overlap_only_where_that_is_allowed() {
 }
 
 #[test]
-fn a_task_goes_on_with_the_branches_that_hold() {
+fn a_task_continues_with_the_branches_that_hold() {
     for (command, long, short) in [
         ("[probe]", "exitCode != 0", "exitCode == 0"),
         ("[probe]", "exitCode > 0 && stdout == 'x'", ""),

@@ -31,7 +31,8 @@ struct Entry {
 
 /// Appends the list and the checksum to a script.
 pub(super) fn append(mut script: String, writer: &Writer<'_>, resolved_faults: &[&ResolvedFault]) -> String {
-    let (topology, deployment) = (&writer.scenario.topology, writer.scenario.deployment());
+    let topology = &writer.scenario.topology;
+    let deployment = writer.scenario.deployment();
     let names = |hosts: &[HostId]| hosts.iter().map(|host| topology.host_name(*host).to_owned()).collect();
     script.push_str("\n# ---- The faults as data, for `sim import` ----\n");
     for resolved_fault in resolved_faults {
@@ -107,6 +108,14 @@ fn hit(line: usize, json: &str) -> Result<Hit, String> {
     if !(has_victim || fault == Fault::DeleteController) || until < at || until > LATEST {
         return Err("this fault cannot come from an export".to_owned());
     }
-    let whom = |names| TargetSelector { names, ..TargetSelector::default() };
-    Ok(Hit { line, words: shortened(&text), at, until: Some(until), fault, whom: whom(on), toward: whom(toward) })
+    let selector = |names| TargetSelector { names, ..TargetSelector::default() };
+    Ok(Hit {
+        line,
+        words: shortened(&text),
+        at,
+        until: Some(until),
+        fault,
+        whom: selector(on),
+        toward: selector(toward),
+    })
 }

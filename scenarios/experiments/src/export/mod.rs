@@ -174,16 +174,16 @@ pub fn write_with(
     options: &Options,
     settings: &Settings,
 ) -> Exported {
-    let (deeds, notes) = deeds(scenario, schedule);
+    let (resolved_faults, notes) = deeds(scenario, schedule);
     let options = &options.filled(scenario);
     let mut writer = Writer { scenario, schedule, options, settings, notes };
     let text = match target {
-        Target::Shell => shell::write(&mut writer, &deeds),
-        Target::ChaosMesh => chaos_mesh::write(&mut writer, &deeds),
-        Target::ChaosToolkit => toolkit::write(&mut writer, &deeds),
-        Target::ChaosBlade => blade::write(&mut writer, &deeds),
-        Target::Toxiproxy => toxiproxy::write(&mut writer, &deeds),
-        Target::Pumba => pumba::write(&mut writer, &deeds),
+        Target::Shell => shell::write(&mut writer, &resolved_faults),
+        Target::ChaosMesh => chaos_mesh::write(&mut writer, &resolved_faults),
+        Target::ChaosToolkit => toolkit::write(&mut writer, &resolved_faults),
+        Target::ChaosBlade => blade::write(&mut writer, &resolved_faults),
+        Target::Toxiproxy => toxiproxy::write(&mut writer, &resolved_faults),
+        Target::Pumba => pumba::write(&mut writer, &resolved_faults),
     };
     // Notes on approximations are irrelevant for a skipped fault.
     let missing: Vec<usize> = writer.notes.iter().filter(|note| note.missing).map(|note| note.fault).collect();
@@ -269,7 +269,8 @@ impl Writer<'_> {
 
 /// Formats a duration in seconds for `sleep`.
 fn seconds(span: Span) -> String {
-    let (whole, part) = (span.as_ns() / 1_000_000_000, span.as_ns() % 1_000_000_000);
+    let whole = span.as_ns() / 1_000_000_000;
+    let part = span.as_ns() % 1_000_000_000;
     if part == 0 { whole.to_string() } else { format!("{whole}.{part:09}").trim_end_matches('0').to_owned() }
 }
 

@@ -153,7 +153,8 @@ fn shapes(netem: &Netem) -> Vec<String> {
             other => format!(" --distribution {}", other.word()),
         };
         // Always pass `--jitter` and `--correlation`, since Pumba has its own defaults for them.
-        let (jitter, correlation) = (ms(netem.jitter), number(netem.correlation));
+        let jitter = ms(netem.jitter);
+        let correlation = number(netem.correlation);
         if exact && !netem.keep_order {
             shapes.push(format!(
                 "delay --time {} --jitter {jitter} --correlation {correlation}{distribution}",

@@ -60,7 +60,8 @@ pub enum Does {
 /// Returns the effects of a schedule in order of start time, and notes on faults that cannot be exported exactly, such
 /// as those whose target is only known at run time.
 pub fn deeds(scenario: &Scenario, schedule: &Schedule) -> (Vec<ResolvedFault>, Vec<Note>) {
-    let (mut deeds, mut notes) = (Vec::new(), Vec::new());
+    let mut resolved_faults = Vec::new();
+    let mut notes = Vec::new();
     for (fault, timed) in schedule.faults.iter().enumerate() {
         let seen = scenario.seen_from(timed.cluster);
         let deployment = seen.deployment();
@@ -70,14 +71,14 @@ pub fn deeds(scenario: &Scenario, schedule: &Schedule) -> (Vec<ResolvedFault>, V
             Ok(of) if timed.is_permanent() => {
                 let why = format!("the fault is permanent, but the export rolls it back at {}", show_span(end));
                 notes.push(Note { fault, what: timed.text(scenario), why, missing: false });
-                deeds.extend(of);
+                resolved_faults.extend(of);
             }
-            Ok(of) => deeds.extend(of),
+            Ok(of) => resolved_faults.extend(of),
             Err(why) => notes.push(Note { fault, what: timed.text(scenario), why, missing: true }),
         }
     }
-    deeds.sort_by_key(|resolved_fault| (resolved_fault.at, resolved_fault.fault));
-    (deeds, notes)
+    resolved_faults.sort_by_key(|resolved_fault| (resolved_fault.at, resolved_fault.fault));
+    (resolved_faults, notes)
 }
 
 /// Returns the end of a permanent fault. An export always rolls back, so the fault lasts to the end of the fault phase.

@@ -86,7 +86,8 @@ fn body(out: &mut String, writer: &Writer<'_>, parts: &[Part]) -> std::fmt::Resu
     writeln!(out, "    :\n}}")?;
     for (number, part) in (1..).zip(parts) {
         let own: Vec<String> = addressed.contains(&part.id).then(|| address_variable(part.id)).into_iter().collect();
-        let (name, steps) = (directory(part), definitions(&part.host, &own, &part.actions));
+        let name = directory(part);
+        let steps = definitions(&part.host, &own, &part.actions);
         writeln!(
             out,
             "\n# ---- Steps of {name} ----\n\npart_{number}() {{ cat <<'END_OF_PART'\nHOST={name}\n{steps}END_OF_PART\n}}"

@@ -55,30 +55,35 @@ pub(super) fn parts(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) 
     let mut steps: BTreeMap<HostId, Vec<Step>> = BTreeMap::new();
     // A periodic fault has many effects but is compiled once. Its id here is its index in the schedule.
     let mut planned: BTreeMap<usize, (&ResolvedFault, Timed)> = BTreeMap::new();
-    for (index, deed) in resolved_faults.iter().enumerate() {
-        match &deed.does {
+    for (index, resolved) in resolved_faults.iter().enumerate() {
+        match &resolved.does {
             Does::Host { fault: Fault::HostCrash { .. } | Fault::StallDisk { .. }, .. }
             | Does::Operator(Fault::DeleteController) => {
-                if let Some((host, work)) = own_work(writer, deed, &resolved_faults[..index], resolved_faults) {
-                    let step = Step { at: deed.at, until: deed.end, text: writer.comment(deed), work };
+                if let Some((host, work)) = own_work(writer, resolved, &resolved_faults[..index], resolved_faults) {
+                    let step = Step { at: resolved.at, until: resolved.end, text: writer.comment(resolved), work };
                     steps.entry(host).or_default().push(step);
                 }
             }
             _ => {
-                if let Some(timed) = for_bridge(writer, deed) {
-                    planned.entry(deed.fault).or_insert((deed, timed));
+                if let Some(timed) = for_bridge(writer, resolved) {
+                    planned.entry(resolved.fault).or_insert((resolved, timed));
                 }
             }
         }
     }
     let schedule = Schedule { faults: planned.values().map(|(_, timed)| timed.clone()).collect() };
     let (plan, remarks) = plan::compile_for(Purpose::Export, writer.scenario, &schedule, &inventory);
-    let deed = |id: FaultId| planned[&(id.0 as usize)].0;
-    remarks.into_iter().for_each(|(id, remark)| writer.differs(deed(id), remark));
-    plan.refused.into_iter().for_each(|refusal| writer.missing(deed(refusal.fault), refusal.reason));
+    let resolved = |id: FaultId| planned[&(id.0 as usize)].0;
+    remarks.into_iter().for_each(|(id, remark)| writer.differs(resolved(id), remark));
+    plan.refused.into_iter().for_each(|refusal| writer.missing(resolved(refusal.fault), refusal.reason));
     for host in plan.hosts {
         let Some(id) = writer.scenario.topology.host(&host.host.name) else { continue };
-        let step = |plan::Step { at, until, text, deed, .. }| Step { at, until, text, work: Work::Planned(deed) };
+        let step = |plan::Step { at, until, text, deed: resolved, .. }| Step {
+            at,
+            until,
+            text,
+            work: Work::Planned(resolved),
+        };
         steps.entry(id).or_default().extend(host.steps.into_iter().map(step));
     }
     steps.into_iter().flat_map(|(id, steps)| split(id, &inventory.hosts[usize::from(id.0)], steps)).collect()
@@ -86,7 +91,8 @@ pub(super) fn parts(writer: &mut Writer<'_>, resolved_faults: &[ResolvedFault]) 
 
 /// Returns an inventory in which every server is a systemd unit with its usual name.
 fn inventory(writer: &Writer<'_>) -> Inventory {
-    let (topology, deployment) = (&writer.scenario.topology, writer.scenario.deployment());
+    let topology = &writer.scenario.topology;
+    let deployment = writer.scenario.deployment();
     let host = |id: HostId| RealHost {
         name: topology.host_name(id).to_owned(),
         way: HostAccess { ssh: Some(writer.host(id)), inside: Inside::Machine },
@@ -105,48 +111,48 @@ fn inventory(writer: &Writer<'_>) -> Inventory {
 /// Returns the host and the work for a fault that the bridge refuses.
 fn own_work(
     writer: &mut Writer<'_>,
-    deed: &ResolvedFault,
+    resolved: &ResolvedFault,
     before: &[ResolvedFault],
     all: &[ResolvedFault],
 ) -> Option<(HostId, Work)> {
-    if writer.skip_if_overlapping(deed, before) {
+    if writer.skip_if_overlapping(resolved, before) {
         return None;
     }
-    match &deed.does {
+    match &resolved.does {
         Does::Host { host, fault: Fault::HostCrash { .. } } => {
             if !writer.settings.allow_reboot {
-                writer.missing(deed, "it would hard-reboot the host; pass `--allow-reboot` to export it");
+                writer.missing(resolved, "it would hard-reboot the host; pass `--allow-reboot` to export it");
                 return None;
             }
-            let length = show_span(deed.end - deed.at);
+            let length = show_span(resolved.end - resolved.at);
             let why = format!(
                 "hard reboot by sysrq, which cannot be rolled back: the host returns as soon as it has booted, not after \
                  {length}, with whatever reached its disk; its other faults resume after {length}"
             );
-            writer.differs(deed, why);
+            writer.differs(resolved, why);
             Some((*host, Work::Reboot { sync: false }))
         }
         Does::Host { host, .. } => {
             let fills = |other: &ResolvedFault| {
                 matches!(&other.does, Does::Host { host: same, fault: Fault::FillDisk { .. } } if same == host)
-                    && other.at <= deed.end
-                    && deed.at <= other.end
+                    && other.at <= resolved.end
+                    && resolved.at <= other.end
             };
             if all.iter().any(fills) {
                 writer.missing(
-                    deed,
+                    resolved,
                     "an overlapping fill-disk would block on the frozen file system, and with it the rollback",
                 );
                 return None;
             }
-            writer.differs(deed, "a frozen file system still serves reads");
+            writer.differs(resolved, "a frozen file system still serves reads");
             Some((*host, Work::Freeze))
         }
         _ => {
-            let scenario = writer.scenario.seen_from(writer.schedule.faults[deed.fault].cluster);
+            let scenario = writer.scenario.seen_from(writer.schedule.faults[resolved.fault].cluster);
             let server = scenario.cluster.zookeeper.servers.first().map(|server| server.host);
             if server.is_none() {
-                writer.missing(deed, "the cluster has no ZooKeeper");
+                writer.missing(resolved, "the cluster has no ZooKeeper");
             }
             Some((server?, Work::DeleteController))
         }
@@ -154,33 +160,33 @@ fn own_work(
 }
 
 /// Returns an effect's fault in the form that the bridge's compiler accepts.
-fn for_bridge(writer: &mut Writer<'_>, deed: &ResolvedFault) -> Option<Timed> {
-    let mut timed = writer.schedule.faults[deed.fault].clone();
-    timed.id = FaultId(deed.fault as u32);
+fn for_bridge(writer: &mut Writer<'_>, resolved: &ResolvedFault) -> Option<Timed> {
+    let mut timed = writer.schedule.faults[resolved.fault].clone();
+    timed.id = FaultId(resolved.fault as u32);
     if timed.is_permanent() {
         timed.duration = super::resolved::rollback_time(writer.scenario, writer.schedule, &timed) - timed.at;
     }
-    match &deed.does {
+    match &resolved.does {
         Does::Process { process, fault } => {
             let deployment = writer.scenario.deployment();
             if deployment.process(*process).and_then(|process| unit(&process.kind)).is_none() {
-                writer.missing(deed, "clients have no known systemd unit");
+                writer.missing(resolved, "clients have no known systemd unit");
                 return None;
             }
             if matches!(fault, Fault::Stop { .. } | Fault::Restart { .. }) {
-                writer.differs(deed, "the unit's TimeoutStopSec applies if it is shorter than the grace period");
+                writer.differs(resolved, "the unit's TimeoutStopSec applies if it is shorter than the grace period");
             }
         }
         Does::Packets { fault: fault @ Fault::RouteLost { .. }, .. } if ports(fault) != Ports::default() => {
-            writer.differs(deed, "a route applies to all ports");
+            writer.differs(resolved, "a route applies to all ports");
             timed.fault = timed.fault.with_route(|route| route.ports = Ports::default());
         }
         Does::Packets { fault: Fault::Impair { netem, .. }, .. } => {
             if netem.shared {
-                writer.differs(deed, "each sender has its own queue");
+                writer.differs(resolved, "each sender has its own queue");
             }
             if netem.duplicate.share != Share::NONE {
-                writer.differs(deed, "kernels since 2025 refuse a netem that duplicates next to any other netem");
+                writer.differs(resolved, "kernels since 2025 refuse a netem that duplicates next to any other netem");
             }
         }
         _ => {}
@@ -193,7 +199,8 @@ fn split(id: HostId, host: &RealHost, mut steps: Vec<Step>) -> Vec<Part> {
     steps.sort_by_key(|step| (step.at, step.until));
     let (reboots, steps): (Vec<Step>, Vec<Step>) =
         steps.into_iter().partition(|step| matches!(step.work, Work::Reboot { .. }));
-    let (mut parts, mut after_reboot) = (Vec::new(), None);
+    let mut parts = Vec::new();
+    let mut after_reboot = None;
     for reboot in reboots.iter().map(Some).chain([None]) {
         let from = after_reboot.unwrap_or(Span::ZERO);
         let applies = |step: &&Step| {
@@ -229,7 +236,7 @@ fn split(id: HostId, host: &RealHost, mut steps: Vec<Step>) -> Vec<Part> {
 fn action(number: usize, Step { at, until, text, work }: Step) -> Action {
     let lines = |lines: &[&str]| lines.iter().map(|line| (*line).to_owned()).collect::<Vec<_>>();
     let shell = match work {
-        Work::Planned(deed) => script::shell(number, &deed, Purpose::Export),
+        Work::Planned(resolved) => script::shell(number, &resolved, Purpose::Export),
         Work::Freeze => Shell::new(
             &lines(&[
                 r#"fsfreeze --freeze "$(findmnt --noheadings --output TARGET --target "$DISK")""#,

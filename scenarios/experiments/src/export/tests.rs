@@ -53,7 +53,7 @@ fn plain(mut fault: Fault) -> Fault {
 }
 
 /// Returns the intervals of each effect on each target, regardless of which faults cause it.
-fn meaning(deeds: &[ResolvedFault]) -> BTreeMap<String, Vec<(Span, Span)>> {
+fn meaning(resolved_faults: &[ResolvedFault]) -> BTreeMap<String, Vec<(Span, Span)>> {
     let mut all: BTreeMap<String, Vec<(Span, Span)>> = BTreeMap::new();
     let mut add = |text: String, resolved_fault: &ResolvedFault| {
         // An instantaneous fault has no separate end.
@@ -62,7 +62,7 @@ fn meaning(deeds: &[ResolvedFault]) -> BTreeMap<String, Vec<(Span, Span)>> {
             .or_default()
             .push((resolved_fault.at, if momentary { resolved_fault.at } else { resolved_fault.end }));
     };
-    for resolved_fault in deeds {
+    for resolved_fault in resolved_faults {
         match &resolved_fault.does {
             Does::Packets { pairs, fault } => {
                 let ports = super::resolved::ports(fault);
@@ -132,13 +132,13 @@ fn exactly_exportable(target: Target, scenario: &Scenario, mut schedule: Schedul
 
 /// Exports and re-imports the schedule of `seed`. Returns the number of faults that round-trip, and the total.
 fn round_trip(target: Target, file: &str, scenario: &Scenario, seed: u64) -> (usize, usize) {
-    let drawn = Schedule::draw(scenario, seed);
+    let generated = Schedule::draw(scenario, seed);
     let by_address = target == Target::ChaosBlade;
     let (options, given) = if by_address { called(scenario) } else { Default::default() };
-    let timed = if by_address { in_seconds(drawn.clone()) } else { drawn.clone() };
+    let timed = if by_address { in_seconds(generated.clone()) } else { generated.clone() };
     let schedule = exactly_exportable(target, scenario, timed, &options);
     if schedule.faults.is_empty() {
-        return (0, drawn.faults.len());
+        return (0, generated.faults.len());
     }
     let text = write(target, scenario, &schedule, &options).text;
     let tool = recognise(file, &text).unwrap_or_else(|| panic!("{target:?} {seed}: format not recognised\n{text}"));
@@ -165,7 +165,7 @@ fn round_trip(target: Target, file: &str, scenario: &Scenario, seed: u64) -> (us
         format!("before {:#?}\nafter {:#?}", only(&before, &after), only(&after, &before))
     };
     assert!(before == after, "{target:?} {seed}\n{}\n{text}", differ());
-    (schedule.faults.len(), drawn.faults.len())
+    (schedule.faults.len(), generated.faults.len())
 }
 
 /// Asserts that at least `percent` of the faults round-trip. The others must have a note.
@@ -173,11 +173,12 @@ fn assert_round_trips(target: Target, file: &str, percent: usize) {
     let scenario = cluster();
     #[expect(clippy::disallowed_methods, reason = "the number of seeds is set from outside")]
     let seeds = std::env::var("SEEDS").map_or(SEEDS, |seeds| seeds.parse().unwrap());
-    let (mut back, mut all) = (0, 0);
+    let mut back = 0;
+    let mut all = 0;
     for seed in 0..seeds {
-        let (came, drawn) = round_trip(target, file, &scenario, seed);
+        let (came, generated) = round_trip(target, file, &scenario, seed);
         back += came;
-        all += drawn;
+        all += generated;
     }
     assert!(back * 100 >= all * percent, "{target:?}: {back} of {all}");
 }
@@ -244,11 +245,14 @@ fn faults_that_a_tool_cannot_express_are_reported() {
     let schedule = Schedule::draw(&scenario, 3);
     for (word, target) in Target::WORDS {
         let exported = write(*target, &scenario, &schedule, &Options::default());
-        let (deeds, roles) = deeds(&scenario, &schedule);
+        let (resolved_faults, roles) = deeds(&scenario, &schedule);
         let missing: BTreeSet<usize> =
             exported.notes.iter().filter(|note| note.missing).map(|note| note.fault).collect();
-        let written: BTreeSet<usize> =
-            deeds.iter().map(|resolved_fault| resolved_fault.fault).filter(|fault| !missing.contains(fault)).collect();
+        let written: BTreeSet<usize> = resolved_faults
+            .iter()
+            .map(|resolved_fault| resolved_fault.fault)
+            .filter(|fault| !missing.contains(fault))
+            .collect();
         assert!(missing.len() >= roles.len(), "{word}");
         assert_eq!(missing.len() + written.len(), schedule.faults.len(), "{word}: {:?}", exported.notes);
     }

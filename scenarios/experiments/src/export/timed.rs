@@ -32,14 +32,15 @@ pub(super) fn script(
         let undo: String = undo.into_iter().map(|text| format!("  {text} 2>/dev/null\n")).collect();
         script.push_str(&format!("roll_back() {{\n{undo}}}\ntrap 'roll_back; exit 130' INT TERM HUP\n"));
     }
-    let (mut now, mut told) = (Span::ZERO, None);
+    let mut now = Span::ZERO;
+    let mut announced = None;
     for Call { at, text, begins } in calls {
         if at > now {
             script.push_str(&format!("sleep {}\n", seconds(at - now)));
             now = at;
         }
-        if begins.is_some() && told != begins {
-            told = begins;
+        if begins.is_some() && announced != begins {
+            announced = begins;
             let comment = begins
                 .and_then(|index| resolved_faults.get(index))
                 .map(|resolved_fault| writer.comment(resolved_fault));

@@ -187,7 +187,8 @@ impl Shell {
                 Some(span) => all += span,
                 None if word.contains('$') => {
                     all += UNKNOWN_PAUSE;
-                    let (name, value) = (variable(word), if word.starts_with("$((") { "VALUE" } else { "SECONDS" });
+                    let name = variable(word);
+                    let value = if word.starts_with("$((") { "VALUE" } else { "SECONDS" };
                     self.differs(format!(
                         "the duration `{word}` is unknown; assuming 1 minute. Specify it with `--set \
                          {name}={value}`",

@@ -73,19 +73,19 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
         return if compose { Ok(Done::Aside) } else { Err(format!("`{name} {verb}` needs a container name").into()) };
     }
     for name in rest {
-        let whom = TargetSelector::named(super::process::resolve_target(&name));
-        let effect = |fault| Effect { fault, whom: whom.clone(), toward: TargetSelector::default() };
+        let selector = TargetSelector::named(super::process::resolve_target(&name));
+        let effect = |fault| Effect { fault, whom: selector.clone(), toward: TargetSelector::default() };
         match verb {
             "pause" => {
-                signalled(shell, line, whom, "STOP", false)?;
+                signalled(shell, line, selector, "STOP", false)?;
             }
             "unpause" => {
-                signalled(shell, line, whom, "CONT", false)?;
+                signalled(shell, line, selector, "CONT", false)?;
             }
             "kill" => {
                 let signal =
                     option(words, &["-s", "--signal"]).unwrap_or("KILL").trim_start_matches("SIG").to_uppercase();
-                signalled(shell, line, whom, &signal, false)?;
+                signalled(shell, line, selector, &signal, false)?;
             }
             "rm" | "down" => down(shell, line, effect(Fault::LoseDisk { process: NO_PROCESS }), false),
             "stop" => down(shell, line, effect(Fault::Stop { process: NO_PROCESS, grace }), false),
@@ -93,7 +93,7 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
                 let fault = Fault::Restart { process: NO_PROCESS, grace, delay: Span::ZERO };
                 shell.timeline.once(effect(fault), grace, line);
             }
-            _ => up(shell, line, &whom),
+            _ => up(shell, line, &selector),
         }
     }
     Ok(Done::Taken)
@@ -102,11 +102,12 @@ pub(super) fn run(shell: &mut Shell, line: usize, name: &str, words: &[String]) 
 /// Simulates `docker network disconnect NETWORK CONTAINER` and `connect`.
 fn network(shell: &mut Shell, line: usize, words: &[String]) -> Result {
     let (Some(verb), Some(container)) = (words.first(), words.get(2)) else { return Ok(Done::Aside) };
-    let whom = TargetSelector::named(super::process::resolve_target(container));
+    let selector = TargetSelector::named(super::process::resolve_target(container));
     let state = format!("link:{container}");
     match verb.as_str() {
         "disconnect" => {
-            let effect = Effect { fault: Fault::LinkDown { host: NO_HOST }, whom, toward: TargetSelector::default() };
+            let effect =
+                Effect { fault: Fault::LinkDown { host: NO_HOST }, whom: selector, toward: TargetSelector::default() };
             shell.timeline.set(&state, vec![effect], line);
         }
         "connect" => shell.timeline.set(&state, Vec::new(), line),

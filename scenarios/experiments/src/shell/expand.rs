@@ -105,7 +105,8 @@ impl Shell {
     /// text that is parsed again, and the line's words without operators.
     fn render(&mut self, text: &str) -> (String, String) {
         let Ok(tokens) = lex::tokens(text, 1) else { return (without_quotes(text), text.to_owned()) };
-        let (mut line, mut words) = (Vec::new(), Vec::new());
+        let mut line = Vec::new();
+        let mut words = Vec::new();
         for token in &tokens {
             match &token.kind {
                 Kind::Operator(operator) => line.push((*operator).to_owned()),
@@ -138,7 +139,8 @@ impl Shell {
 
     /// Expands the known variables in a here-document, and leaves everything else as written.
     pub(super) fn expand_known(&mut self, text: &str) -> String {
-        let (mut expanded, mut rest) = (String::new(), text);
+        let mut expanded = String::new();
+        let mut rest = text;
         while let Some((before, tail)) = rest.split_once('$').filter(|_| expanded.len() <= MAX_VALUE) {
             let braced = tail.strip_prefix('{').and_then(|inner| inner.split_once('}'));
             let (inner, after) = braced.unwrap_or_else(|| split_name(tail));
@@ -179,7 +181,7 @@ mod tests {
     use faultline_shell::lex::tokens;
 
     #[test]
-    fn what_the_script_says_is_filled_in_and_the_rest_stays() {
+    fn only_values_that_the_script_defines_are_substituted() {
         let values = [("HOSTS", "a b"), ("N", "3")].map(|(name, value)| (name.to_owned(), value.to_owned())).into();
         let mut shell = Shell::new(&Given { values, ..Given::default() });
         let mut words = |text: &str| {

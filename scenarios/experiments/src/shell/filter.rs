@@ -146,12 +146,12 @@ impl<'a> Traversal<'a> {
         if matches.established && spares_established {
             return;
         }
-        let whom = |names: &[String]| TargetSelector { names: names.to_vec(), ..TargetSelector::default() };
+        let selector = |names: &[String]| TargetSelector { names: names.to_vec(), ..TargetSelector::default() };
         let here = TargetSelector::named(self.here);
         let (from, to) = match self.hook {
-            "INPUT" => (whom(&matches.source), here),
-            "OUTPUT" => (here, whom(&matches.destination)),
-            _ => (whom(&matches.source), whom(&matches.destination)),
+            "INPUT" => (selector(&matches.source), here),
+            "OUTPUT" => (here, selector(&matches.destination)),
+            _ => (selector(&matches.source), selector(&matches.destination)),
         };
         let route = Route { ports: matches.ports.clone(), ..Route::default() };
         let new_only = matches.new_only || spares_established;

@@ -233,7 +233,8 @@ fn normal(words: &[String]) -> String {
 fn read(shell: &mut Shell, words: &[String]) -> Result<(Matches, Verdict)> {
     let mut matches = Matches::default();
     let mut verdict = Verdict::Pass;
-    let (mut every, mut protocol) = (None, String::new());
+    let mut every = None;
+    let mut protocol = String::new();
     let mut rest = words.iter().map(String::as_str);
     while let Some(word) = rest.next() {
         let mut value = || rest.next().ok_or_else(|| Refusal::from(format!("`{word}` needs a value")));

@@ -43,13 +43,13 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         "delete" => delete(shell, line, words, rest),
         "drain" => {
             let node = rest.first().ok_or("`kubectl drain` needs a node name")?;
-            let whom = TargetSelector::named(format!("node/{node}"));
+            let selector = TargetSelector::named(format!("node/{node}"));
             let fault = Fault::Stop { process: NO_PROCESS, grace: GRACE };
             shell.differs(
                 "the pods stay down until `uncordon`, as if bound to the node's disk; other pods would be \
                  rescheduled",
             );
-            down(shell, line, Effect { fault, whom, toward: TargetSelector::default() }, false);
+            down(shell, line, Effect { fault, whom: selector, toward: TargetSelector::default() }, false);
             Ok(Done::Taken)
         }
         "uncordon" => {
@@ -63,13 +63,13 @@ pub(super) fn run(shell: &mut Shell, line: usize, words: &[String]) -> Result {
         )),
         "scale" => scale(shell, line, words, rest),
         "rollout" if rest.first() == Some(&"restart") => {
-            let whom = TargetSelector::named(rest.get(1..).unwrap_or_default().join("/"));
+            let selector = TargetSelector::named(rest.get(1..).unwrap_or_default().join("/"));
             let fault = Fault::Restart { process: NO_PROCESS, grace: GRACE, delay: Span::ZERO };
             shell.differs(
                 "all pods restart at once rather than one by one; set `every: 1m` in the scenario file to \
                  stagger them",
             );
-            shell.timeline.once(Effect { fault, whom, toward: TargetSelector::default() }, GRACE, line);
+            shell.timeline.once(Effect { fault, whom: selector, toward: TargetSelector::default() }, GRACE, line);
             Ok(Done::Taken)
         }
         "apply" | "create" | "replace" => manifest::apply(shell, line, words),
@@ -139,8 +139,8 @@ fn delete(shell: &mut Shell, line: usize, words: &[String], rest: &[&str]) -> Re
     if !names.is_empty() && names.iter().all(is_own) {
         return Ok(Done::Aside);
     }
-    let whom = pods(words, &names);
-    let effect = |fault| Effect { fault, whom, toward: TargetSelector::default() };
+    let selector = pods(words, &names);
+    let effect = |fault| Effect { fault, whom: selector, toward: TargetSelector::default() };
     if grace == Span::ZERO || (force && option(words, &["--grace-period"]).is_none()) {
         down(shell, line, effect(Fault::Kill { process: NO_PROCESS }), true);
     } else {
@@ -153,13 +153,13 @@ fn delete(shell: &mut Shell, line: usize, words: &[String], rest: &[&str]) -> Re
 fn scale(shell: &mut Shell, line: usize, words: &[String], rest: &[&str]) -> Result {
     let replicas = option(words, &["--replicas"]).ok_or("`kubectl scale` needs `--replicas=N`")?;
     let name = rest.last().copied().unwrap_or_default();
-    let whom = TargetSelector::named(name.rsplit('/').next().unwrap_or_default());
+    let selector = TargetSelector::named(name.rsplit('/').next().unwrap_or_default());
     match replicas {
         "0" => {
             let fault = Fault::Stop { process: NO_PROCESS, grace: GRACE };
-            down(shell, line, Effect { fault, whom, toward: TargetSelector::default() }, false);
+            down(shell, line, Effect { fault, whom: selector, toward: TargetSelector::default() }, false);
         }
-        _ => up(shell, line, &whom),
+        _ => up(shell, line, &selector),
     }
     Ok(Done::Taken)
 }

@@ -39,7 +39,8 @@ pub(super) fn filtered(commands: &str) -> Option<String> {
     match &filter.split_whitespace().collect::<Vec<_>>()[..] {
         ["sed", how] => {
             let [from, to, _] = how.strip_prefix("s/")?.split('/').collect::<Vec<_>>()[..] else { return None };
-            let (at_end, from) = (from.ends_with('$'), from.trim_end_matches('$'));
+            let at_end = from.ends_with('$');
+            let from = from.trim_end_matches('$');
             let replaced = || match value.strip_suffix(from).filter(|_| at_end) {
                 Some(before) => format!("{before}{to}"),
                 None if at_end => value.to_owned(),

@@ -21,8 +21,8 @@ const OTHERS: &[&str] = &["litmuschaos.io", "chaosblade.io"];
 fn text(shell: &mut Shell, words: &[String]) -> Option<String> {
     let file = || option(words, &["-f", "--filename"]);
     let applied = word_after(words, "<<").map(|text| shell.expand_known(text));
-    let beside = || shell.scripts.get(file()?.rsplit('/').next()?);
-    applied.or_else(|| shell.written.get(file()?).or_else(beside).cloned())
+    let sibling = || shell.scripts.get(file()?.rsplit('/').next()?);
+    applied.or_else(|| shell.written.get(file()?).or_else(sibling).cloned())
 }
 
 /// Records the contents of the file that `cat > FILE <<END` writes.
@@ -191,7 +191,8 @@ fn pods(selector: Option<&Node>) -> Result<TargetSelector> {
     let labels = labels.collect::<Vec<_>>().join(",");
     let mut names = vec![labels];
     for expression in items(selector.and_then(|selector| selector.get("matchExpressions"))) {
-        let (key, values) = (expression.text("key").unwrap_or_default(), list(expression.get("values")));
+        let key = expression.text("key").unwrap_or_default();
+        let values = list(expression.get("values"));
         if expression.text("operator") != Some("In") || names.len() > 1 {
             return Err(Refusal::unmodelled("only one `matchExpressions` entry, with `operator: In`, is supported"));
         }
@@ -213,7 +214,8 @@ fn is_closed(rules: Option<&Node>, side: &str) -> Result<bool> {
             )
             .into());
         }
-        let (ports, peers) = (items(rule.get("ports")), items(rule.get(side)));
+        let ports = items(rule.get("ports"));
+        let peers = items(rule.get(side));
         let mut words = Vec::new();
         peers.iter().for_each(|peer| peer.scalars(&mut words));
         let is_for_names = !ports.is_empty() && ports.iter().all(|port| port.text("port") == Some("53"));

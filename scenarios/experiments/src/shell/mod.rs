@@ -7,8 +7,6 @@
 mod command;
 mod container;
 mod disk;
-mod doubt;
-mod draw;
 mod expand;
 mod filter;
 mod iptables;
@@ -20,10 +18,12 @@ mod manifest;
 mod nft;
 mod options;
 mod process;
+mod random;
 mod run;
 mod scripts;
 mod tc;
 mod tools;
+mod warnings;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -194,7 +194,7 @@ impl Shell {
         self.steps.extend(self.limits.reached.take().map(|(text, line)| Step::gave_up(line, text)));
         let mut hits = self.timeline.finish();
         leader::settle(&mut hits);
-        for (line, words) in draw::settle(&mut hits) {
+        for (line, words) in random::settle(&mut hits) {
             let text =
                 "the script picks a random target once and reuses it; the simulation always uses the first candidate";
             let same = self.steps.iter_mut().filter(|step| step.line == line && step.words == words);
@@ -227,12 +227,12 @@ impl Shell {
     }
 
     /// Simulates a command and records its outcome as a step.
-    pub(super) fn told(&mut self, line: usize, words: &[String]) {
+    pub(super) fn record_command(&mut self, line: usize, words: &[String]) {
         let before = (std::mem::take(&mut self.remarks), std::mem::take(&mut self.differences));
         let place = self.steps.len();
         self.limits.line = line;
-        let told = super::shortened(&leader::plain(&draw::plain(&words.join(" "))));
-        let outside = std::mem::replace(&mut self.timeline.words, told.clone());
+        let command_text = super::shortened(&leader::plain(&random::plain(&words.join(" "))));
+        let outside = std::mem::replace(&mut self.timeline.words, command_text.clone());
         // A command with `--help` has no effect.
         let asks = words.iter().any(|word| word == "--help");
         let done = if asks { Ok(Done::Aside) } else { self.command(line, words) };
@@ -258,7 +258,7 @@ impl Shell {
             Ok(_) => Verdict::imported(&differences),
         };
         if verdict != Verdict::Aside || !remarks.is_empty() || self.steps.len() == place {
-            self.steps.push(Step { line, words: told, verdict, remarks });
+            self.steps.push(Step { line, words: command_text, verdict, remarks });
         }
     }
 }

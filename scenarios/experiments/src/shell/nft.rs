@@ -38,7 +38,9 @@ const SETS: &[&str] = &["saddr", "daddr", "dport", "sport", "state", "=", "vmap"
 /// Reads a rule file: commands, or `table inet x { chain y { type filter hook input priority 0; ... } }`.
 pub(super) fn table(shell: &mut Shell, line: usize, text: &str) -> Result {
     let mut heads: Vec<String> = Vec::new();
-    let (mut now, mut line, mut in_set) = (String::new(), line, false);
+    let mut now = String::new();
+    let mut line = line;
+    let mut in_set = false;
     for c in text.chars() {
         let is_comment = now.contains('#');
         match c {
@@ -181,7 +183,8 @@ fn one(shell: &mut Shell, line: usize, text: &str) -> Result<()> {
 
 fn add(shell: &mut Shell, line: usize, chain: &str, text: &str) -> Result<()> {
     let (matches, verdict) = read(shell, text)?;
-    let (chain, text) = (chain.to_owned(), text.to_owned());
+    let chain = chain.to_owned();
+    let text = text.to_owned();
     if matches == Matches::default() && matches!(verdict, Verdict::Drop | Verdict::Reject | Verdict::Reset) {
         shell.remark(
             Severity::Warning,
@@ -196,7 +199,8 @@ fn add(shell: &mut Shell, line: usize, chain: &str, text: &str) -> Result<()> {
 fn read(shell: &mut Shell, text: &str) -> Result<(Matches, Verdict)> {
     let text = text.replace('{', " { ").replace('}', " } ").replace(',', " , ");
     let mut words = text.split_whitespace().peekable();
-    let (mut matches, mut verdict) = (Matches::default(), Verdict::Pass);
+    let mut matches = Matches::default();
+    let mut verdict = Verdict::Pass;
     while let Some(word) = words.next() {
         // One value, or several in braces.
         let mut values = || -> Vec<String> {

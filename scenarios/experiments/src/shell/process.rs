@@ -4,7 +4,7 @@ use faultline_scenario::fault::Fault;
 use faultline_types::time::Span;
 
 use super::command::{operands, option};
-use super::{Done, Refusal, Result, Shell, draw, leader};
+use super::{Done, Refusal, Result, Shell, leader, random};
 use crate::role_names::is_companion;
 use crate::step::{FIRST_OF, NO_PROCESS, ONE_OF, TargetSelector};
 use crate::timeline::Effect;
@@ -66,7 +66,7 @@ pub(super) fn listed(text: &str) -> Option<String> {
     // `shuf -n 1 -e kafka1 kafka2`
     if let Some(all) = words.iter().position(|word| *word == "-e").filter(|_| words[0] == "shuf") {
         let names: Vec<&str> = words[all + 1..].iter().copied().filter(|word| !word.starts_with('#')).collect();
-        return Some(draw::named(&format!("{ONE_OF}{}", names.join("|")), inner));
+        return Some(random::named(&format!("{ONE_OF}{}", names.join("|")), inner));
     }
     let lists = words.iter().any(|word| matches!(*word, "pod" | "pods" | "po" | "ps"));
     let word_after =
@@ -80,17 +80,17 @@ pub(super) fn listed(text: &str) -> Option<String> {
     };
     let name = || word_after(&["grep", "--filter"]).map(|name| name.trim_start_matches("name="));
     if lists && label.is_none() && name().as_ref().is_some_and(is_state) {
-        return Some(draw::named(ONE_OF, inner));
+        return Some(random::named(ONE_OF, inner));
     }
     let found = label.or_else(|| words.iter().find_map(|word| word.strip_prefix("--selector="))).or_else(name)?;
     let has = |words: &[&str]| words.iter().any(|word| inner.contains(word));
-    let is_drawn = has(&["shuf", "sort -R", "sort --random-sort", "RANDOM", "tail"]);
+    let is_random = has(&["shuf", "sort -R", "sort --random-sort", "RANDOM", "tail"]);
     let which = match has(&["head", "items[0]"]) {
-        _ if is_drawn => ONE_OF,
+        _ if is_random => ONE_OF,
         true => FIRST_OF,
         false => "",
     };
-    lists.then(|| draw::named(&format!("{which}{}", found.trim_matches(['"', '\''])), inner))
+    lists.then(|| random::named(&format!("{which}{}", found.trim_matches(['"', '\''])), inner))
 }
 
 /// Resolves a word that names a container or host, or contains the command that finds one.
@@ -149,7 +149,7 @@ fn patterns(text: &str) -> Vec<String> {
 /// Simulates `kill`, `pkill` and `killall`.
 pub(super) fn kill(shell: &mut Shell, line: usize, name: &str, words: &[String]) -> Result {
     let with_value = ["-s", "--signal", "-u", "--user", "-U", "-g", "-P", "-t", "-F", "--pidfile", "-n"];
-    let whom = operands(words, &with_value);
+    let selector = operands(words, &with_value);
     let file = option(words, &["-F", "--pidfile"]);
     let signal = option(words, &["-s", "--signal", "-n"]).map(str::to_owned).or_else(|| {
         let flag = words.iter().filter_map(|word| word.strip_prefix('-')).find(|flag| {
@@ -162,7 +162,7 @@ pub(super) fn kill(shell: &mut Shell, line: usize, name: &str, words: &[String])
     if signal == "0" {
         return Ok(Done::Aside);
     }
-    let text = whom.join(" ");
+    let text = selector.join(" ");
     let text = if text.is_empty() { file.unwrap_or_default().to_owned() } else { text };
     if text.is_empty() {
         return Err(format!("`{name}` needs a process name or a pid").into());
@@ -170,7 +170,7 @@ pub(super) fn kill(shell: &mut Shell, line: usize, name: &str, words: &[String])
     if text.split_whitespace().all(|pid| pid == OWN) {
         return Ok(Done::Aside);
     }
-    let whom = match (name, owner(&text)) {
+    let selector = match (name, owner(&text)) {
         (_, Some(container)) => TargetSelector::named(container),
         ("kill", None) => match program(&text) {
             Some(program) if program == JAVA => TargetSelector::named(&shell.here),
@@ -188,18 +188,18 @@ pub(super) fn kill(shell: &mut Shell, line: usize, name: &str, words: &[String])
         (_, None) if text == JAVA => TargetSelector::named(&shell.here),
         (_, None) => TargetSelector::running(&shell.here, program(&text).unwrap_or(text)),
     };
-    signalled(shell, line, whom, &signal, true)
+    signalled(shell, line, selector, &signal, true)
 }
 
 /// Sends a signal to a target. `is_supervised` is whether a supervisor restarts it.
 pub(super) fn signalled(
     shell: &mut Shell,
     line: usize,
-    whom: TargetSelector,
+    selector: TargetSelector,
     signal: &str,
     is_supervised: bool,
 ) -> Result {
-    let effect = |fault: Fault| Effect { fault, whom: whom.clone(), toward: TargetSelector::default() };
+    let effect = |fault: Fault| Effect { fault, whom: selector.clone(), toward: TargetSelector::default() };
     match signal {
         "KILL" | "9" | "ABRT" | "6" | "SEGV" | "11" | "QUIT" | "3" => {
             down(shell, line, effect(Fault::Kill { process: NO_PROCESS }), is_supervised);
@@ -208,14 +208,14 @@ pub(super) fn signalled(
             down(shell, line, effect(Fault::Stop { process: NO_PROCESS, grace: SYSTEMD_GRACE }), is_supervised);
         }
         "STOP" | "19" | "TSTP" | "20" => {
-            shell.timeline.set(&paused(&whom), vec![effect(Fault::Pause { process: NO_PROCESS })], line);
+            shell.timeline.set(&paused(&selector), vec![effect(Fault::Pause { process: NO_PROCESS })], line);
         }
         "CONT" | "18" => {
             // A final clean-up may resume a process that the script has already resumed.
-            if !shell.timeline.was_applied(&Fault::Pause { process: NO_PROCESS }, &whom) {
+            if !shell.timeline.was_applied(&Fault::Pause { process: NO_PROCESS }, &selector) {
                 shell.warn("this resumes a process that the script never paused");
             }
-            shell.timeline.set(&paused(&whom), Vec::new(), line);
+            shell.timeline.set(&paused(&selector), Vec::new(), line);
         }
         "HUP" | "1" | "USR1" | "USR2" | "10" | "12" => {
             return Err(Refusal::unmodelled(format!(
@@ -233,12 +233,12 @@ pub(super) fn signalled(
 }
 
 /// Returns the timeline key for a paused target.
-fn paused(whom: &TargetSelector) -> String {
-    format!("paused:{}:{}", whom.text(), whom.program.as_deref().unwrap_or_default())
+fn paused(selector: &TargetSelector) -> String {
+    format!("paused:{}:{}", selector.text(), selector.program.as_deref().unwrap_or_default())
 }
 
-fn down_key(whom: &TargetSelector) -> String {
-    format!("down:{}:{}", whom.text(), whom.program.as_deref().unwrap_or_default())
+fn down_key(selector: &TargetSelector) -> String {
+    format!("down:{}:{}", selector.text(), selector.program.as_deref().unwrap_or_default())
 }
 
 /// Stops a target until it is started again, or only briefly if a supervisor restarts it.
@@ -252,11 +252,11 @@ pub(super) fn down(shell: &mut Shell, line: usize, effect: Effect, is_supervised
 }
 
 /// Starts a target.
-pub(super) fn up(shell: &mut Shell, line: usize, whom: &TargetSelector) {
-    let state = down_key(whom);
+pub(super) fn up(shell: &mut Shell, line: usize, selector: &TargetSelector) {
+    let state = down_key(selector);
     // A process that was stopped by container name may be started by a service on that host.
     let states = match shell.timeline.of(&state).is_empty() {
-        true if whom.program.is_some() => shell.timeline.states(&format!("down:{}:", whom.text())),
+        true if selector.program.is_some() => shell.timeline.states(&format!("down:{}:", selector.text())),
         _ => vec![state],
     };
     states.iter().for_each(|state| shell.timeline.set(state, Vec::new(), line));
@@ -314,14 +314,14 @@ pub(super) fn service(shell: &mut Shell, line: usize, name: &str, words: &[Strin
             continue;
         }
         done = Done::Taken;
-        let whom = TargetSelector::running(&shell.here, program(unit).unwrap_or_else(|| unit.to_owned()));
-        let effect = |fault| Effect { fault, whom: whom.clone(), toward: TargetSelector::default() };
+        let selector = TargetSelector::running(&shell.here, program(unit).unwrap_or_else(|| unit.to_owned()));
+        let effect = |fault| Effect { fault, whom: selector.clone(), toward: TargetSelector::default() };
         match verb {
-            "start" | "up" => up(shell, line, &whom),
+            "start" | "up" => up(shell, line, &selector),
             "kill" => {
                 let signal =
                     option(words, &["-s", "--signal"]).unwrap_or("TERM").trim_start_matches("SIG").to_uppercase();
-                signalled(shell, line, whom, &signal, true)?;
+                signalled(shell, line, selector, &signal, true)?;
             }
             "stop" | "down" => {
                 down(shell, line, effect(Fault::Stop { process: NO_PROCESS, grace: SYSTEMD_GRACE }), false);

@@ -13,7 +13,7 @@ use faultline_types::time::Span;
 
 use super::expand::{is_argument, picked};
 use super::options::is_all_arguments;
-use super::{Shell, draw};
+use super::{Shell, random};
 use crate::step::{NOT_REACHED, Step, Verdict};
 
 /// Maximum number of commands that are evaluated, counting each loop iteration.
@@ -139,7 +139,8 @@ impl Interpreter for Shell {
     }
 
     fn iterate(&mut self, of: &Node, body: &[Node], index: usize) -> Status {
-        let (start, count) = (self.timeline.now, self.count);
+        let start = self.timeline.now;
+        let count = self.count;
         // A loop that has injected no fault in its first iteration is waiting for something.
         let waits = std::mem::replace(&mut self.waits_since, (index > 0).then_some(self.progress.faults));
         let status = self.run_all(body);
@@ -180,7 +181,7 @@ impl Interpreter for Shell {
 
     fn stored(&mut self, value: String) -> String {
         self.assignments += 1;
-        draw::numbered(value, self.assignments)
+        random::numbered(value, self.assignments)
     }
 
     fn is_missing_argument(&self, value: &str) -> bool {
@@ -469,7 +470,7 @@ impl Shell {
             return self.call(&body, &words[1..]);
         }
         super::manifest::write(self, words);
-        self.told(line, words);
+        self.record_command(line, words);
     }
 
     /// Returns whether a command exits or returns with an error.
@@ -496,7 +497,7 @@ impl Shell {
         if let Some(body) = self.functions.get(first).cloned() {
             self.call(&body, &words[1..]);
         } else if first == "sudo" || super::command::KNOWN.contains(&first.as_str()) {
-            self.told(line, &words);
+            self.record_command(line, &words);
         }
     }
 

@@ -392,7 +392,7 @@ impl Device {
             }
             let route = Route { ports: filter.ports.clone(), ..Route::default() };
             let peers = TargetSelector { names: filter.destination.clone(), ..TargetSelector::default() };
-            let (whom, toward) = if reversed {
+            let (selector, toward) = if reversed {
                 (
                     TargetSelector { names: filter.source.clone(), ..TargetSelector::default() },
                     TargetSelector::named(here),
@@ -400,7 +400,7 @@ impl Device {
             } else {
                 (TargetSelector::named(here), peers)
             };
-            effects.push(Effect { fault: Fault::Impair { route, netem: netem.clone() }, whom, toward });
+            effects.push(Effect { fault: Fault::Impair { route, netem: netem.clone() }, whom: selector, toward });
         };
         let everything = Filter::default();
         for discipline in &self.disciplines {
@@ -427,11 +427,11 @@ impl Device {
         for filter in self.filters.iter().filter(|filter| filter.drops) {
             let route = Route { ports: filter.ports.clone(), ..Route::default() };
             let peers = |names: &[String]| TargetSelector { names: names.to_vec(), ..TargetSelector::default() };
-            let (whom, toward) = match filter.incoming {
+            let (selector, toward) = match filter.incoming {
                 true => (peers(&filter.source), TargetSelector::named(here)),
                 false => (TargetSelector::named(here), peers(&filter.destination)),
             };
-            effects.push(Effect { fault: Fault::cut(route), whom, toward });
+            effects.push(Effect { fault: Fault::cut(route), whom: selector, toward });
         }
         effects
     }

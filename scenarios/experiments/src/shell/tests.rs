@@ -321,8 +321,8 @@ fn a_random_target_stays_the_same_until_the_next_pick() {
         experiment.steps[1].words,
         "kubectl delete $(kubectl get pods -l app=kafka -o name | shuf -n 1) --force"
     );
-    let anew = format!("for i in 1 2; do\n{}\ndone\n", twice.rsplit_once("sleep").unwrap().0);
-    let placed = onto(&script(&anew), &cluster(), &Given::default()).unwrap();
+    let looped = format!("for i in 1 2; do\n{}\ndone\n", twice.rsplit_once("sleep").unwrap().0);
+    let placed = onto(&script(&looped), &cluster(), &Given::default()).unwrap();
     assert_eq!(placed.scenario.faults.iter().filter(|planned| planned.choice.is_some()).count(), 2);
     // Shuffling an echoed list picks among the pods of the command that produced it.
     let echoed = "ALL=$(kubectl get pods -l app=kafka -o name)\nfor pod in $(echo \"$ALL\" | tr ' ' '\\n' | shuf | head -n 1); do\n\

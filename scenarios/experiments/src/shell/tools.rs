@@ -68,7 +68,8 @@ impl Shell {
         self.timeline.words = crate::shortened(words);
         let (verdict, remarks) = match tool_action {
             Ok(tool_action) => {
-                let (mut differences, remarks) = (tool_action.differences.clone(), tool_action.remarks.clone());
+                let mut differences = tool_action.differences.clone();
+                let remarks = tool_action.remarks.clone();
                 self.does(line, state, ToolAction { remarks: Vec::new(), differences: Vec::new(), ..tool_action });
                 if std::mem::take(&mut self.timeline.assumed) {
                     differences.push(super::ASSUMED_DURATION.to_owned());
@@ -265,7 +266,8 @@ pub(super) fn curl(shell: &mut Shell, line: usize, words: &[String]) -> Result {
             shell.timeline.set(&format!("toxic:{proxy}:{name}"), Vec::new(), line);
         }
         (Some("toxics"), None, "POST") => {
-            let (kind, upstream) = (text("type"), text("stream") == "upstream");
+            let kind = text("type");
+            let upstream = text("stream") == "upstream";
             let attribute = |name: &str| body?.get("attributes")?.text(name)?.parse().ok();
             let tool_action = toxiproxy::toxic(kind, upstream, proxy, attribute)?;
             let way = if upstream { "upstream" } else { "downstream" };

@@ -87,15 +87,15 @@ impl<'a> TargetResolver<'a> {
     /// Resolves each name of a selector, omitting excluded ones.
     ///
     /// With `as_hosts`, an application's name resolves to the hosts of the scenario's clients.
-    fn find(&self, whom: &TargetSelector, as_hosts: bool) -> Result<Vec<Found>, Question> {
+    fn find(&self, selector: &TargetSelector, as_hosts: bool) -> Result<Vec<Found>, Question> {
         let mut found = Vec::new();
-        for name in &whom.names {
+        for name in &selector.names {
             if let Some(answer) = self.answers.get(name).or_else(|| self.answers.get(name.rsplit('/').next()?)) {
                 if answer != NO_TARGET {
                     found.push(self.answered(name, answer)?);
                 }
             } else if name == HERE {
-                found.push(self.here(whom.program.as_deref()));
+                found.push(self.here(selector.program.as_deref()));
             } else if let Some(hosts) = as_hosts.then(|| self.client_hosts(name)).flatten() {
                 found.push(Found::Hosts(hosts));
             } else if let Some(named) = self.named(name).filter(|_| !self.parts.contains(name)) {
@@ -258,7 +258,8 @@ impl<'a> TargetResolver<'a> {
     /// Returns the hosts whose name is this IP address or is in this network.
     fn addressed(&self, text: &str) -> Option<Vec<HostId>> {
         let (network, length) = text.split_once('/').unwrap_or((text, "32"));
-        let (network, length) = (address(network)?, length.parse::<u32>().ok().filter(|length| *length <= 32)?);
+        let network = address(network)?;
+        let length = length.parse::<u32>().ok().filter(|length| *length <= 32)?;
         let mask = u32::MAX.checked_shl(32 - length).unwrap_or(0);
         let is_in = |host: &HostId| {
             address(self.scenario.topology.host_name(*host)).is_some_and(|address| address & mask == network & mask)
@@ -305,20 +306,20 @@ impl<'a> TargetResolver<'a> {
     }
 
     /// Resolves a selector to processes.
-    pub(super) fn processes(&self, whom: &TargetSelector) -> Result<Vec<ProcessSelector>, Question> {
-        let found = self.find(whom, false)?;
+    pub(super) fn processes(&self, selector: &TargetSelector) -> Result<Vec<ProcessSelector>, Question> {
+        let found = self.find(selector, false)?;
         let mut processes: Vec<ProcessSelector> = Vec::new();
-        let targets_all = whom.names.is_empty();
+        let targets_all = selector.names.is_empty();
         let all = if targets_all { self.nodes() } else { Vec::new() };
         for process in found.iter().flat_map(|found| self.servers(found)).chain(all) {
             if !processes.contains(&process) {
                 processes.push(process);
             }
         }
-        let Some(program) = &whom.program else { return Ok(processes) };
+        let Some(program) = &selector.program else { return Ok(processes) };
         if let Some(found) = self.guests(program).filter(|_| !self.answers.contains_key(program)) {
             // A command without a host of its own runs where the program does.
-            let is_anywhere = whom.names.iter().all(|name| name == HERE && !self.answers.contains_key(HERE));
+            let is_anywhere = selector.names.iter().all(|name| name == HERE && !self.answers.contains_key(HERE));
             return Ok(self.servers(&found).into_iter().filter(|it| is_anywhere || processes.contains(it)).collect());
         }
         let kind = match (kind_of(program), self.answers.get(program)) {
@@ -341,9 +342,9 @@ impl<'a> TargetResolver<'a> {
     }
 
     /// Resolves a selector to hosts.
-    pub(super) fn hosts(&self, whom: &TargetSelector) -> Result<Vec<HostSelector>, Question> {
+    pub(super) fn hosts(&self, selector: &TargetSelector) -> Result<Vec<HostSelector>, Question> {
         let mut hosts = Vec::new();
-        for found in self.find(whom, true)? {
+        for found in self.find(selector, true)? {
             match found {
                 Found::Role(role) => hosts.push(HostSelector::Of(role)),
                 Found::Hosts(all) => hosts.extend(all.into_iter().map(HostSelector::Host)),
@@ -351,8 +352,8 @@ impl<'a> TargetResolver<'a> {
                 Found::Processes(processes) => hosts.extend(processes.iter().map(|process| self.host_of(*process))),
             }
         }
-        if whom.names.is_empty() {
-            hosts.extend(self.processes(whom)?.into_iter().map(|process| self.host_of(process)));
+        if selector.names.is_empty() {
+            hosts.extend(self.processes(selector)?.into_iter().map(|process| self.host_of(process)));
         }
         let mut once: Vec<HostSelector> = Vec::new();
         for host in hosts {
@@ -368,15 +369,15 @@ impl<'a> TargetResolver<'a> {
     }
 
     /// Resolves a selector to places. A single site stays a site.
-    pub(super) fn places(&self, whom: &TargetSelector) -> Result<Vec<Place>, Question> {
-        if whom.names.is_empty() {
+    pub(super) fn places(&self, selector: &TargetSelector) -> Result<Vec<Place>, Question> {
+        if selector.names.is_empty() {
             return Ok(Vec::new());
         }
-        let found = self.find(whom, true)?;
+        let found = self.find(selector, true)?;
         if let [Found::Site(site)] = found[..] {
             return Ok(vec![Place::Site(site)]);
         }
-        Ok(self.hosts(whom)?.into_iter().map(Place::Host).collect())
+        Ok(self.hosts(selector)?.into_iter().map(Place::Host).collect())
     }
 
     /// Returns every site.
@@ -466,7 +467,8 @@ fn guests_are_found_by_name_program_role_and_host() {
     let text = "name: test\ntopology: {sites: [dc], hosts: {a: {site: dc}, b: {site: dc}}}\nguests:\n  \
                 one: {host: a, program: data, roles: [leader]}\n  two: {host: b, program: data}\n  \
                 user: {host: b, client: true}\n";
-    let (scenario, answers) = (Scenario::parse("test", text).unwrap(), BTreeMap::new());
+    let scenario = Scenario::parse("test", text).unwrap();
+    let answers = BTreeMap::new();
     let resolver = TargetResolver::new(&scenario, &answers);
     let found = |name: &str| resolver.processes(&TargetSelector::named(name)).unwrap();
     let [one, two] = ["one", "two"].map(|name| ProcessSelector::Process(resolver.deployment.named(name).unwrap()));

@@ -99,7 +99,7 @@ pub fn outlined(text: &str, given: &Given) -> Result<(Experiment, Outline), Prob
         items(experiment.get("method")).iter().filter_map(|activity| reading.activity(activity, false)).collect();
     let end = reading.shell.now();
     let asks = HypothesisStrategy::of(experiment);
-    let (wishes, answers) = wishes(&reading.looks, asks, end);
+    let (assertions, answers) = imported_assertions(&reading.looks, asks, end);
     let rollbacks =
         items(experiment.get("rollbacks")).iter().filter_map(|activity| reading.activity(activity, true)).collect();
     let title = experiment.text("title").unwrap_or_default().to_owned();
@@ -109,21 +109,21 @@ pub fn outlined(text: &str, given: &Given) -> Result<(Experiment, Outline), Prob
     let Experiment { steps, mut hits, lasts, .. } = shell.finish();
     hits.extend(objects.into_iter().map(|(_, hit)| hit));
     let steps = [source.steps, steps].concat();
-    Ok((Experiment { title, steps, hits, wishes, lasts }.tidy(), outline))
+    Ok((Experiment { title, steps, hits, wishes: assertions, lasts }.tidy(), outline))
 }
 
 /// Converts probes to assertions at the times when the toolkit would run them. Also returns each probe's assertion
 /// indices.
-fn wishes(
+fn imported_assertions(
     looks: &[(usize, Option<Check>)],
     asks: HypothesisStrategy,
     end: Span,
 ) -> (Vec<ImportedAssertion>, Vec<[Option<usize>; 3]>) {
-    let mut wishes = Vec::new();
+    let mut assertions = Vec::new();
     let mut assertion = |is_due: bool, line: usize, check: Check| {
         is_due.then(|| {
-            wishes.push(ImportedAssertion { line, what: AssertionKind::Check(check) });
-            wishes.len() - 1
+            assertions.push(ImportedAssertion { line, what: AssertionKind::Check(check) });
+            assertions.len() - 1
         })
     };
     let answers = looks.iter().map(|(line, check)| {
@@ -136,7 +136,7 @@ fn wishes(
         ]
     });
     let answers = answers.collect();
-    (wishes, answers)
+    (assertions, answers)
 }
 
 struct Reading<'a> {
@@ -171,7 +171,8 @@ impl<'a> Reading<'a> {
         let all =
             items(experiment.get("method")).iter().chain(items(hypothesis)).chain(items(experiment.get("rollbacks")));
         let named = all.filter_map(|activity| Some((activity.text("name")?.to_owned(), activity))).collect();
-        let (source, shell) = (Source::new(text), Shell::new(given));
+        let source = Source::new(text);
+        let shell = Shell::new(given);
         Self { source, shell, values, named, looks: Vec::new(), probes: Vec::new(), objects: Vec::new() }
     }
 
@@ -270,8 +271,8 @@ impl<'a> Reading<'a> {
     fn activity(&mut self, entry: &'a Node, rolls_back: bool) -> Option<Activity> {
         let activity = self.resolved_activity(entry);
         self.source.only(activity, ACTIVITY, "an activity");
-        let (name, kind) =
-            (activity.text("name").unwrap_or_default().to_owned(), activity.text("type").unwrap_or_default());
+        let name = activity.text("name").unwrap_or_default().to_owned();
+        let kind = activity.text("type").unwrap_or_default();
         let Some(provider) = activity.get("provider") else {
             if activity.get("ref").is_none() {
                 self.source.wrong(activity.at, "`provider` is missing");
@@ -286,22 +287,22 @@ impl<'a> Reading<'a> {
         }
         self.pause(activity, "before");
         let now = self.shell.now();
-        let told = (self.source.steps.len(), self.shell.steps_since(0).len());
+        let recorded = (self.source.steps.len(), self.shell.steps_since(0).len());
         self.run(entry, &name, provider, kind == "probe");
         let does = |steps: &[Step]| steps.iter().any(|step| step.verdict != Verdict::Aside);
         let program = provider.text("path").and_then(|path| path.rsplit('/').next()).unwrap_or_default();
         if kind == "action"
             && provider.text("type") == Some("process")
             && !HARMLESS.contains(&program)
-            && !does(&self.source.steps[told.0..])
-            && !does(self.shell.steps_since(told.1))
+            && !does(&self.source.steps[recorded.0..])
+            && !does(self.shell.steps_since(recorded.1))
         {
             let why =
                 format!("`{program}` is not a supported command; use one that is, such as `systemctl stop kafka`");
             self.source.step(entry.at, &name, Verdict::Refused(why));
         }
-        let told = self.source.steps[told.0..].iter().chain(self.shell.steps_since(told.1));
-        let refused = refused(told.map(|step| &step.verdict));
+        let recorded = self.source.steps[recorded.0..].iter().chain(self.shell.steps_since(recorded.1));
+        let refused = refused(recorded.map(|step| &step.verdict));
         let until = self.shell.now();
         if activity.text("background") == Some("true") {
             self.shell.rewind_to(now);
@@ -354,11 +355,11 @@ impl<'a> Reading<'a> {
                     None => Vec::new(),
                 };
                 let words: Vec<String> = [path].into_iter().chain(words).collect();
-                self.shell.told(line, &words);
+                self.shell.record_command(line, &words);
             }
             "python" => {
-                let (module, function) =
-                    (provider.text("module").unwrap_or_default(), provider.text("func").unwrap_or_default());
+                let module = provider.text("module").unwrap_or_default();
+                let function = provider.text("func").unwrap_or_default();
                 if self.object(provider.get("arguments"), function, entry, name) {
                     return;
                 }
@@ -381,7 +382,7 @@ impl<'a> Reading<'a> {
             "http" => {
                 let url = self.filled(provider.text("url").unwrap_or_default());
                 let method = provider.text("method").unwrap_or("GET");
-                self.shell.told(line, &["curl".to_owned(), "-X".to_owned(), method.to_owned(), url]);
+                self.shell.record_command(line, &["curl".to_owned(), "-X".to_owned(), method.to_owned(), url]);
             }
             other => {
                 let hint = faultline_scenario::nearest::hint(other, ["process", "python", "http"]);

@@ -90,9 +90,9 @@ pub(super) fn call(
                 (None, None) if function.contains("random") => Pick::Some(1),
                 (None, None) => Pick::All,
             };
-            let whom = TargetSelector { names, pick, program: None };
+            let selector = TargetSelector { names, pick, program: None };
             let fault = Fault::HostCrash { host: NO_HOST, unsynced: Unsynced::Keep };
-            let tool_action = ToolAction::one(fault, whom);
+            let tool_action = ToolAction::one(fault, selector);
             let tool_action =
                 if function.starts_with("restart") { tool_action.lasting(Span::from_secs(60)) } else { tool_action };
             let known = [
@@ -118,7 +118,7 @@ fn by_name(function: &str, get: &Get<'_>, line: usize) -> Option<StateAndAction>
     let name = get(&["label_selector", "name", "host", "hosts", "service", "services", "container", "broker", "pod"]);
     let count = get(&["num", "count", "qty", "number"]).and_then(|count| count.parse().ok());
     let pick = count.map_or(Pick::All, Pick::Some);
-    let whom = TargetSelector { names: vec![name.unwrap_or(noun).to_owned()], program: None, pick };
+    let selector = TargetSelector { names: vec![name.unwrap_or(noun).to_owned()], program: None, pick };
     let fault = match verb {
         "kill" | "terminate" | "crash" => Fault::Kill { process: NO_PROCESS },
         "stop" | "shutdown" => Fault::Stop { process: NO_PROCESS, grace: GRACE },
@@ -128,7 +128,7 @@ fn by_name(function: &str, get: &Get<'_>, line: usize) -> Option<StateAndAction>
     };
     Some((
         format!("own:{noun}:{line}"),
-        Ok(ToolAction::one(fault, whom).differs("inferred from its name; its Python code is not read")),
+        Ok(ToolAction::one(fault, selector).differs("inferred from its name; its Python code is not read")),
     ))
 }
 
@@ -175,19 +175,19 @@ type StateAndAction = (String, Result<ToolAction, Refusal>);
 fn kubernetes(function: &str, get: &Get<'_>) -> Option<StateAndAction> {
     let name = get(&["name", "name_pattern"]).unwrap_or_default();
     let labels = get(&["label_selector", "label_selectors", "selector", "labels"]);
-    let mut whom = match labels {
+    let mut selector = match labels {
         Some(labels) => TargetSelector::named(labels.trim_matches(['{', '}'])),
         None => TargetSelector::named(name.trim_matches(['^', '$', '.', '*'])),
     };
-    let once = |fault, whom| Ok(ToolAction::one(fault, whom).lasting(Span::ZERO));
-    let netem = |netem: Netem, whom: TargetSelector| {
+    let once = |fault, selector| Ok(ToolAction::one(fault, selector).lasting(Span::ZERO));
+    let netem = |netem: Netem, selector: TargetSelector| {
         let route = Route { both_ways: get(&["direction"]) == Some("both"), ..Route::default() };
         let length = get(&["duration"]).and_then(seconds);
         let targets =
             get(&["external_targets"]).into_iter().flat_map(|text| text.split(',')).map(str::to_owned).collect();
         let tool_action = ToolAction::on(
             Fault::Impair { route, netem },
-            whom,
+            selector,
             TargetSelector { names: targets, ..TargetSelector::default() },
         );
         Ok(ToolAction { length, ..tool_action })
@@ -199,8 +199,8 @@ fn kubernetes(function: &str, get: &Get<'_>) -> Option<StateAndAction> {
     let tool_action = match function {
         "terminate_pods" | "delete_pods" => {
             let count = get(&["qty"]).and_then(|count| count.parse().ok()).unwrap_or(1);
-            let is_drawn = get(&["rand"]).is_some_and(|rand| rand.eq_ignore_ascii_case("true"));
-            whom.pick = match (get(&["all"]), get(&["mode"]), is_drawn) {
+            let is_random = get(&["rand"]).is_some_and(|rand| rand.eq_ignore_ascii_case("true"));
+            selector.pick = match (get(&["all"]), get(&["mode"]), is_random) {
                 (Some("true" | "True"), ..) => Pick::All,
                 (_, Some("percentage"), true) => Pick::Percent(count),
                 (_, Some("percentage"), false) => Pick::FirstPercent(count),
@@ -208,36 +208,36 @@ fn kubernetes(function: &str, get: &Get<'_>) -> Option<StateAndAction> {
                 (.., false) => Pick::First(count),
             };
             match get(&["grace_period"]).and_then(seconds) {
-                Some(Span::ZERO) => once(Fault::Kill { process: NO_PROCESS }, whom),
+                Some(Span::ZERO) => once(Fault::Kill { process: NO_PROCESS }, selector),
                 grace => {
                     let grace = grace.unwrap_or(GRACE);
-                    Ok(ToolAction::one(Fault::Restart { process: NO_PROCESS, grace, delay: Span::ZERO }, whom)
+                    Ok(ToolAction::one(Fault::Restart { process: NO_PROCESS, grace, delay: Span::ZERO }, selector)
                         .lasting(grace))
                 }
             }
         }
-        "kill_microservice" | "remove_service_endpoint" => once(Fault::Kill { process: NO_PROCESS }, whom),
+        "kill_microservice" | "remove_service_endpoint" => once(Fault::Kill { process: NO_PROCESS }, selector),
         "scale_statefulset" | "scale_deployment" | "scale_microservice" => {
             let effects = match get(&["replicas"]) {
-                Some("0") => ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: GRACE }, whom),
+                Some("0") => ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: GRACE }, selector),
                 _ => ToolAction::default(),
             };
             return Some((format!("scale:{name}"), Ok(effects)));
         }
-        "drain_nodes" => Ok(ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: GRACE }, whom)),
-        "deny_all_ingress" => Ok(ToolAction::on(Fault::cut(Route::default()), TargetSelector::default(), whom)),
-        "deny_all_egress" => Ok(ToolAction::one(Fault::cut(Route::default()), whom)),
+        "drain_nodes" => Ok(ToolAction::one(Fault::Stop { process: NO_PROCESS, grace: GRACE }, selector)),
+        "deny_all_ingress" => Ok(ToolAction::on(Fault::cut(Route::default()), TargetSelector::default(), selector)),
+        "deny_all_egress" => Ok(ToolAction::one(Fault::cut(Route::default()), selector)),
         "add_latency" => {
             let span = |name: &str| get(&[name]).and_then(seconds).unwrap_or_default();
-            netem(Netem { delay: span("latency"), jitter: span("jitter"), ..Netem::default() }, whom)
+            netem(Netem { delay: span("latency"), jitter: span("jitter"), ..Netem::default() }, selector)
         }
-        "set_loss" => netem(Netem { loss: Loss::Random(share("loss")), ..Netem::default() }, whom),
-        "corrupt_packets" => netem(Netem { corrupt: share("corrupt"), ..Netem::default() }, whom),
+        "set_loss" => netem(Netem { loss: Loss::Random(share("loss")), ..Netem::default() }, selector),
+        "corrupt_packets" => netem(Netem { corrupt: share("corrupt"), ..Netem::default() }, selector),
         "duplicate_packets" => {
             let duplicate = Correlated { correlation: Share::NONE, ..share("duplicate") };
-            netem(Netem { duplicate, ..Netem::default() }, whom)
+            netem(Netem { duplicate, ..Netem::default() }, selector)
         }
-        "set_bandwidth" => netem(Netem { rate: Some(tc_rate(get(&["rate"])?)?.0), ..Netem::default() }, whom),
+        "set_bandwidth" => netem(Netem { rate: Some(tc_rate(get(&["rate"])?)?.0), ..Netem::default() }, selector),
         _ => return None,
     };
     let is_policy = function.starts_with("deny_all_");

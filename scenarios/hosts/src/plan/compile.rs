@@ -10,7 +10,7 @@ use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_types::id::{FaultId, HostId, ProcessId};
 use faultline_types::time::Span;
 
-use super::line::{self, Impairment};
+use super::link::{self, Impairment};
 use super::roles::role_assignments;
 use super::{Holder, HostAction, HostPlan, Plan, Refusal, Step, cut, server};
 use crate::inventory::{Inventory, RealHost};
@@ -111,8 +111,8 @@ pub(super) struct PlacedAction {
 }
 
 impl PlacedAction {
-    pub(super) fn new(host: HostId, deed: HostAction) -> Self {
-        Self { host, act: Act::HostAction(deed), time: None }
+    pub(super) fn new(host: HostId, action: HostAction) -> Self {
+        Self { host, act: Act::HostAction(action), time: None }
     }
 }
 
@@ -163,9 +163,9 @@ pub fn compile_for(
                     let (at, until) =
                         time.map_or((timed.at, timed.end()), |(from, to)| (timed.at + from, timed.at + to));
                     match act {
-                        Act::HostAction(deed) => {
+                        Act::HostAction(action) => {
                             let faults = vec![timed.id];
-                            let step = Step { at, until, faults, text, only_if: holders, deed };
+                            let step = Step { at, until, faults, text, only_if: holders, deed: action };
                             steps.entry(host).or_default().push(step);
                         }
                         Act::Impair(impairment) => impairments.push((host, holders, impairment)),
@@ -175,7 +175,7 @@ pub fn compile_for(
             Err(reason) => plan.refused.push(Refusal { fault: timed.id, text: timed.text(scenario), reason }),
         }
     }
-    let (shaped, refused) = line::steps(impairments, schedule, scenario, purpose);
+    let (shaped, refused) = link::steps(impairments, schedule, scenario, purpose);
     shaped.into_iter().for_each(|(host, step)| steps.entry(host).or_default().push(step));
     plan.refused.extend(refused);
     plan.refused.sort_by_key(|refusal| refusal.fault);
@@ -213,7 +213,8 @@ fn actions(
     if timed.is_permanent() {
         return Err("a fault on real hosts is always rolled back: replace `for: forever` with a duration".to_owned());
     }
-    let (mut all, mut has_effect) = (Vec::new(), false);
+    let mut all = Vec::new();
+    let mut has_effect = false;
     for assignment in role_assignments(&timed.fault, context.deployment)? {
         let (scope, text) = scope::of(&timed.fault, context.scenario, context.deployment, |selector| {
             assignment.resolve(selector, context.deployment)
@@ -228,7 +229,7 @@ fn actions(
         let actions = match &timed.fault {
             Fault::Impair { netem, route } => {
                 remarks.extend(super::netem::remarks(netem));
-                line::impair(timed, netem, &route.ports, &scope.links, context)?
+                link::impair(timed, netem, &route.ports, &scope.links, context)?
             }
             Fault::Cut { .. }
             | Fault::Partition { .. }

@@ -6,7 +6,7 @@
 
 mod compile;
 mod cut;
-mod line;
+mod link;
 mod netem;
 mod roles;
 mod server;

@@ -17,7 +17,7 @@ pub(super) fn actions(
     context: &PlanContext<'_>,
     remarks: &mut Vec<String>,
 ) -> Result<Vec<PlacedAction>, String> {
-    let each = |deed: fn(String) -> HostAction| on_processes(&scope.processes, context, deed);
+    let each = |action: fn(String) -> HostAction| on_processes(&scope.processes, context, action);
     match &timed.fault {
         Fault::Kill { .. } => {
             check_starts(&scope.processes, context)?;
@@ -32,7 +32,8 @@ pub(super) fn actions(
             check_starts(&scope.processes, context)?;
             // The step covers the grace period and the restart delay.
             let whole = (Span::ZERO, timed.duration.max(*grace + *delay + Span::from_secs(2)));
-            let (grace, again) = (seconds(*grace), Some(seconds(*delay)));
+            let grace = seconds(*grace);
+            let again = Some(seconds(*delay));
             let actions =
                 on_processes(&scope.processes, context, |process| HostAction::Stop { process, grace, again })?;
             Ok(actions.into_iter().map(|one| PlacedAction { time: Some(whole), ..one }).collect())
@@ -83,7 +84,7 @@ impl PlacedAction {
     /// Returns a copy of this action.
     fn again(&self) -> Self {
         let act = match &self.act {
-            Act::HostAction(deed) => Act::HostAction(deed.clone()),
+            Act::HostAction(action) => Act::HostAction(action.clone()),
             Act::Impair(impairment) => Act::Impair(impairment.clone()),
         };
         Self { host: self.host, act, time: self.time }
@@ -145,15 +146,16 @@ fn seconds(span: Span) -> u64 {
 fn on_processes(
     processes: &[ProcessId],
     context: &PlanContext<'_>,
-    deed: impl Fn(String) -> HostAction,
+    action: impl Fn(String) -> HostAction,
 ) -> Result<Vec<PlacedAction>, String> {
-    let (mut actions, mut services) = (Vec::new(), Vec::new());
+    let mut actions = Vec::new();
+    let mut services = Vec::new();
     for id in processes {
         let (host, real, name) = context.process(*id)?;
         // The broker and the controller of a combined node are one service, which gets one signal.
         if !services.contains(&(host, real.service(name))) {
             services.push((host, real.service(name)));
-            actions.push(PlacedAction::new(host, deed(name.to_owned())));
+            actions.push(PlacedAction::new(host, action(name.to_owned())));
         }
     }
     Ok(actions)
@@ -168,7 +170,7 @@ fn on_hosts(
     for host in hosts {
         let name = context.scenario.topology.host_name(*host);
         let real = context.host(*host).ok_or_else(|| format!("{name} is not in the inventory"))?;
-        actions.extend(host_actions(real)?.into_iter().map(|deed| PlacedAction::new(*host, deed)));
+        actions.extend(host_actions(real)?.into_iter().map(|action| PlacedAction::new(*host, action)));
     }
     Ok(actions)
 }

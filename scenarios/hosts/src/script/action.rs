@@ -92,7 +92,8 @@ pub fn shell(number: usize, host_action: &HostAction, purpose: Purpose) -> Shell
             )
         }
         HostAction::LimitDisk { process, directory, bounds } => {
-            let (name, place) = (quoted(process), directory_word(directory));
+            let name = quoted(process);
+            let place = directory_word(directory);
             let act = format!("limit_disk {number} {name} {place} '{bounds}'");
             let needs = vec!["need_tools findmnt".to_owned(), format!("need_io_max {name} {place}")];
             Shell::new(&[act], &[format!("free_disk {number} {name}")], needs)

@@ -35,8 +35,8 @@ pub struct Action {
 pub fn script(scenario: &str, plan: &HostPlan) -> String {
     let HostPlan { host, steps } = plan;
     let action = |(number, step): (usize, &Step)| {
-        let Step { at, until, text, only_if, deed, .. } = step.clone();
-        Action { at, until, text, only_if, shell: shell(number, &deed, Purpose::Bridge) }
+        let Step { at, until, text, only_if, deed: action, .. } = step.clone();
+        Action { at, until, text, only_if, shell: shell(number, &action, Purpose::Bridge) }
     };
     let actions: Vec<Action> = (1..).zip(steps).map(action).collect();
     let addresses: Vec<String> = host.addresses.iter().map(ToString::to_string).collect();
@@ -112,7 +112,8 @@ fn access(out: &mut String, host: &RealHost) -> std::fmt::Result {
             (net, format!("[ ! -e /run/netns/{name} ]"), format!("ip netns pids {name}"))
         }
         Inside::Container(engine, name) => {
-            let (engine, name) = (engine.command(), quoted(name));
+            let engine = engine.command();
+            let name = quoted(name);
             let pid = format!("container {engine} {name} pid");
             (
                 format!("nsenter --net=\"/proc/$({pid})/ns/net\" \"$@\""),

@@ -125,7 +125,8 @@ fn simulated_assignors(setting: &Setting<'_>, findings: &mut Findings) -> Option
 fn join_group(scenario: &mut Scenario, setting: &Setting<'_>, findings: &mut Findings) {
     let brokers = &scenario.cluster.kafka.brokers;
     let obstacle = brokers.iter().find_map(|broker| {
-        let (factor, min_isr) = (broker.config.offsets_topic_replication_factor, broker.config.min_insync_replicas);
+        let factor = broker.config.offsets_topic_replication_factor;
+        let min_isr = broker.config.min_insync_replicas;
         let why = match factor {
             _ if factor as usize > brokers.len() => format!("exceeds the number of brokers ({})", brokers.len()),
             _ if factor < min_isr => format!("is below `min.insync.replicas` ({min_isr})"),

@@ -59,7 +59,8 @@ pub fn apply_clients(scenario: &mut Scenario, files: &[(&str, &str)]) -> Result<
     let mut findings = Findings::default();
     let files: Vec<ClientFile<'_>> =
         files.iter().map(|(name, text)| ClientFile::read(name, text, &mut findings)).collect();
-    let (mut producers, mut consumers) = (Settings::default(), Settings::default());
+    let mut producers = Settings::default();
+    let mut consumers = Settings::default();
     let mut remarks = Vec::new();
     for file in &files {
         let roles = match (file.is_producer, file.is_consumer) {

@@ -34,7 +34,8 @@ pub(super) fn apply(scenario: &mut Scenario, settings: &Settings<'_>, findings: 
 
 /// Follows `ProducerConfig.postProcessAndValidateIdempotenceConfigs`. librdkafka has the same rules.
 fn resolve_idempotence(config: &mut ProducerConfig, settings: &Settings<'_>, findings: &mut Findings) {
-    let (explicit, id) = (settings.get("enable.idempotence"), settings.named(transactions::ID));
+    let explicit = settings.get("enable.idempotence");
+    let id = settings.named(transactions::ID);
     if !config.enable_idempotence {
         if let (Some(explicit), Some(id)) = (explicit, id) {
             findings.invalid(

@@ -259,7 +259,8 @@ impl<'a> File<'a> {
     /// Reports the lines that none of the flows has read.
     pub(super) fn report_unread(&self, findings: &mut Findings) {
         for line in self.lines.iter().filter(|line| !self.read.contains(line.key)) {
-            let (key, place) = (line.key, self.source.place(line.key));
+            let key = line.key;
+            let place = self.source.place(line.key);
             let Some(flow) = self.intended_flow(line) else { continue };
             match (line.scope, line.rest, line.reader) {
                 (Scope::Top, "clusters" | "enabled", _)
@@ -294,7 +295,8 @@ impl<'a> File<'a> {
     }
 
     fn report_misplaced(&self, line: &Line<'_>, flow: Flow<'_>, reader: Reader, findings: &mut Findings) {
-        let (key, place) = (line.key, self.source.place(line.key));
+        let key = line.key;
+        let place = self.source.place(line.key);
         let keys = flow.keys(&line.option, reader);
         let mut right = format!("`{}`", keys.last().map_or("", String::as_str));
         // Without a `consumer.` or `producer.` prefix, an option that both clients have may be meant for either.

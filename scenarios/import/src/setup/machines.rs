@@ -38,7 +38,7 @@ pub(crate) struct Machines<'a> {
     named: &'a [File<'a>],
     /// Replacements for the distribution's default files, by host and kind.
     stand_ins: Vec<(String, Kind, Text)>,
-    pub(crate) beside: Beside<'a>,
+    pub(crate) read_file: Beside<'a>,
     /// The user's files that were read.
     pub(crate) taken: BTreeSet<String>,
     pub(crate) remarks: Vec<Note>,
@@ -52,13 +52,13 @@ pub(crate) struct Machines<'a> {
 }
 
 impl<'a> Machines<'a> {
-    pub(crate) fn new(named: &'a [File<'a>], beside: Beside<'a>) -> Self {
+    pub(crate) fn new(named: &'a [File<'a>], read_file: Beside<'a>) -> Self {
         Self {
             files: Vec::new(),
             started: Vec::new(),
             named,
             stand_ins: Vec::new(),
-            beside,
+            read_file,
             taken: BTreeSet::new(),
             remarks: Vec::new(),
             has_unknown_edit: false,
@@ -174,7 +174,7 @@ impl<'a> Machines<'a> {
     /// Returns the path and text of the project file at `path`, relative to the file of `by`.
     pub(crate) fn project_file(&self, path: &str, by: &Origin) -> Option<(String, String)> {
         let file = project::normal(&project::sibling_path(&by.file, path));
-        let text = (self.beside)(&file)?;
+        let text = (self.read_file)(&file)?;
         Some((file, text))
     }
 
@@ -182,8 +182,8 @@ impl<'a> Machines<'a> {
     /// distribution's default.
     pub(crate) fn read(&mut self, host: &str, path: &str, by: &Origin) -> Option<Text> {
         let stored = self.find(host, path).cloned();
-        let is_beside = !path.starts_with(['/', '$', '~']) && self.project_file(path, by).is_some();
-        if let Some(stored) = stored.filter(|stored| stored.path == path || !is_beside) {
+        let is_in_project = !path.starts_with(['/', '$', '~']) && self.project_file(path, by).is_some();
+        if let Some(stored) = stored.filter(|stored| stored.path == path || !is_in_project) {
             return Some(stored.text);
         }
         let text = self.fallback_text(host, path).or_else(|| self.user_file(path, by)).or_else(|| {
@@ -279,9 +279,9 @@ impl<'a> Machines<'a> {
     }
 
     /// Returns the written files under a directory, with their relative paths.
-    pub(super) fn below(&self, host: &str, folder: &str) -> Vec<(String, Text)> {
+    pub(super) fn below(&self, host: &str, dir: &str) -> Vec<(String, Text)> {
         let own = self.files.iter().filter(|file| file.host == host && file.is_written);
-        own.filter_map(|file| Some((file.path.strip_prefix(folder)?.strip_prefix('/')?.to_owned(), file.text.clone())))
+        own.filter_map(|file| Some((file.path.strip_prefix(dir)?.strip_prefix('/')?.to_owned(), file.text.clone())))
             .collect()
     }
 

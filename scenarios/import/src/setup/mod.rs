@@ -57,24 +57,27 @@ pub(super) fn names_a_node(text: &str) -> bool {
 /// that no script uses. Returns `None` if no script configures any.
 pub(super) fn read(
     files: &Files<'_>,
-    beside: Beside<'_>,
+    read_file: Beside<'_>,
     findings: &mut Findings,
 ) -> Option<(Vec<Source>, Vec<Source>)> {
     let (scripts, others): (Vec<File<'_>>, Vec<File<'_>>) =
         files.brokers.iter().chain(files.ensembles).copied().partition(is_script);
     let mut found = Findings::default();
-    let (mut brokers, mut ensemble, mut taken) = (Vec::new(), Vec::new(), Vec::new());
-    let (mut kafka, mut zookeeper) = (None, None);
+    let mut brokers = Vec::new();
+    let mut ensemble = Vec::new();
+    let mut taken = Vec::new();
+    let mut kafka = None;
+    let mut zookeeper = None;
     // Each script may be meant for a different host.
     for (file, text) in &scripts {
-        let mut machines = Machines::new(&others, beside);
+        let mut machines = Machines::new(&others, read_file);
         machines.kafka.clone_from(&kafka);
         shell::follow(&mut machines, "", text, &Origin::new(file, 1));
-        let is_beside_server = !machines.running(Kind::Ensemble).is_empty();
+        let is_colocated = !machines.running(Kind::Ensemble).is_empty();
         for (kind, sources) in [(Kind::Broker, &mut brokers), (Kind::Ensemble, &mut ensemble)] {
             let of = |stored: &Stored| Source {
                 machine: Some(stored.host.clone()).filter(|host| !host.is_empty() && !host.contains('$')),
-                is_beside_server,
+                is_colocated,
                 ..source(&stored.text, &mut found)
             };
             sources.extend(machines.running(kind).iter().map(of));

@@ -82,7 +82,8 @@ fn python_pattern(text: &str) -> Result<Pattern, Skipped> {
 }
 
 fn line(arguments: &Arguments, old: &Text, origin: &Origin) -> Edited {
-    let (line, part) = (arguments.get(&["line", "value"]), arguments.get(&["search_string"]));
+    let line = arguments.get(&["line", "value"]);
+    let part = arguments.get(&["search_string"]);
     let pattern = arguments.get(&["regexp", "regex"]).map(python_pattern).transpose()?;
     let matches = match &pattern {
         Some(pattern) => pattern.matching_lines(old)?,

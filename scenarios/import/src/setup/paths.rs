@@ -29,12 +29,9 @@ pub(super) fn is_backup_or_template(path: &str) -> bool {
 }
 
 /// Resolves a path against a directory, and removes `.` and `..`.
-pub(super) fn within(folder: &str, path: &str) -> String {
-    let whole = if path.starts_with(['/', '~', '$']) || folder.is_empty() {
-        path.to_owned()
-    } else {
-        format!("{folder}/{path}")
-    };
+pub(super) fn within(dir: &str, path: &str) -> String {
+    let whole =
+        if path.starts_with(['/', '~', '$']) || dir.is_empty() { path.to_owned() } else { format!("{dir}/{path}") };
     let mut parts: Vec<&str> = Vec::new();
     for part in whole.split('/').filter(|part| !matches!(*part, "" | ".")) {
         if parts.pop_if(|last| part == ".." && *last != "..").is_none() {

@@ -73,7 +73,8 @@ impl Pattern {
     /// Replaces the first match, or every match if `all` is set. Returns `None` if there is no match. In the
     /// replacement `with`, `\1` is a group and `\0` the whole match.
     pub(crate) fn replace(&self, line: &str, with: &str, all: bool) -> Result<Option<String>, Skipped> {
-        let (mut new, mut done) = (None::<String>, 0);
+        let mut new = None::<String>;
+        let mut done = 0;
         for captures in self.0.captures_iter(line) {
             let captures = captures.map_err(exhausted)?;
             let Some(found) = captures.get(0) else { continue };
@@ -95,7 +96,8 @@ impl Pattern {
 
 /// Expands `\0` to `\9`, `\n` and `\t` in a replacement.
 fn substitute(with: &str, captures: &Captures<'_, str>) -> String {
-    let (mut text, mut chars) = (String::new(), with.chars());
+    let mut text = String::new();
+    let mut chars = with.chars();
     while let Some(c) = chars.next().filter(|_| text.len() <= MAX_LENGTH) {
         match (c, if c == '\\' { chars.next() } else { None }) {
             (_, Some(digit @ '0'..='9')) => {
@@ -122,7 +124,9 @@ enum Previous {
 /// Translates a pattern into the syntax of `fancy-regex`. Backreferences, flags and named groups are not supported.
 fn translate(text: &str, dialect: Dialect) -> Option<String> {
     let is_extended = dialect == Dialect::Extended;
-    let (mut out, mut chars, mut previous) = (String::new(), text.chars(), Previous::Start);
+    let mut out = String::new();
+    let mut chars = text.chars();
+    let mut previous = Previous::Start;
     while let Some(first) = chars.next() {
         let (c, is_escaped) = if first == '\\' { (chars.next()?, true) } else { (first, false) };
         let is_operator = if "(){|+?".contains(c) { is_escaped != is_extended } else { !is_escaped };
@@ -212,7 +216,7 @@ fn literal(c: char) -> String {
 }
 
 #[test]
-fn patterns_match_as_their_dialect_says() {
+fn patterns_match_according_to_their_dialect() {
     use Dialect::{Basic, Extended};
     for (pattern, dialect, line, with, expected) in [
         (r"^#\?\(port\)=.*", Basic, "#port=1", r"\1=2", "port=2"),

@@ -91,7 +91,9 @@ impl<'a> Sed<'a> {
     pub(super) fn apply(&self, text: &Text, origin: &Origin) -> Result<(Text, bool), Skipped> {
         let script =
             Some(self.scripts.join("\n")).filter(|_| !self.has_unsupported_option).ok_or(Skipped::Unsupported)?;
-        let (mut rest, mut text, mut has_missed) = (script.as_str(), text.clone(), false);
+        let mut rest = script.as_str();
+        let mut text = text.clone();
+        let mut has_missed = false;
         for _ in 0..MAX_COMMANDS {
             rest = rest.trim_start_matches([' ', '\t', '\n', ';']);
             if rest.is_empty() {
@@ -121,7 +123,8 @@ impl Command {
             's' => {
                 let mark = rest.chars().next()?;
                 *rest = &rest[mark.len_utf8()..];
-                let (own, with) = (up_to(rest, mark)?, up_to(rest, mark)?);
+                let own = up_to(rest, mark)?;
+                let with = up_to(rest, mark)?;
                 let (flags, after) = rest.split_at(rest.find([';', '\n']).unwrap_or(rest.len()));
                 *rest = after;
                 flags.trim().chars().all(|c| "g1Ii".contains(c)).then_some(())?;
@@ -146,7 +149,8 @@ impl Command {
         if text.is_shipped && (is_counted(&self.from) || is_counted(&self.to)) {
             return self.apply_anywhere(text, origin);
         }
-        let (mut is_within, mut found) = (matches!(self.from, Some(Address::Number(0))), false);
+        let mut is_within = matches!(self.from, Some(Address::Number(0)));
+        let mut found = false;
         let new = text.try_changed(origin, |index, line| {
             let picks = |address: &Address| match address {
                 Address::Number(number) => Ok(*number == index + 1),
@@ -221,7 +225,8 @@ fn address(rest: &mut &str, dialect: Dialect) -> Option<Option<(Address, Option<
 
 /// Consumes the text up to the next unescaped `mark`.
 fn up_to(rest: &mut &str, mark: char) -> Option<String> {
-    let (mut text, mut chars) = (String::new(), rest.chars());
+    let mut text = String::new();
+    let mut chars = rest.chars();
     loop {
         match chars.next()? {
             c if c == mark => break,
@@ -240,7 +245,8 @@ fn up_to(rest: &mut &str, mark: char) -> Option<String> {
 fn added(rest: &mut &str) -> String {
     let start = rest.trim_start_matches(' ');
     let start = start.strip_prefix("\\\n").or(start.strip_prefix('\\')).unwrap_or(start);
-    let (mut text, mut chars) = (String::new(), start.chars());
+    let mut text = String::new();
+    let mut chars = start.chars();
     while let Some(c) = chars.next().filter(|c| *c != '\n') {
         text.extend(if c == '\\' { chars.next().map(|c| if c == 'n' { '\n' } else { c }) } else { Some(c) });
     }
@@ -250,7 +256,8 @@ fn added(rest: &mut &str) -> String {
 
 /// Rewrites `&` as `\0` in a replacement.
 fn replacement(with: &str) -> String {
-    let (mut text, mut chars) = (String::new(), with.chars());
+    let mut text = String::new();
+    let mut chars = with.chars();
     while let Some(c) = chars.next() {
         match c {
             '&' => text.push_str("\\0"),

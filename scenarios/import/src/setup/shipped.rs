@@ -60,10 +60,10 @@ pub(super) fn file(path: &str, release: Option<&Named>) -> Option<String> {
     let is_later = matches!(with_zookeeper, Some(None));
     let node = |roles: &str, id: u8, listeners: &str, more: &str| {
         let quorum = if is_later { "bootstrap.servers=localhost:9093" } else { "voters=1@localhost:9093" };
-        let folder = if roles.contains(',') { "combined" } else { roles };
+        let dir = if roles.contains(',') { "combined" } else { roles };
         format!(
             "process.roles={roles}\nnode.id={id}\ncontroller.quorum.{quorum}\nlisteners={listeners}\n\
-             controller.listener.names=CONTROLLER\n{more}log.dirs=/tmp/kraft-{folder}-logs\n{COMMON_PROPERTIES}"
+             controller.listener.names=CONTROLLER\n{more}log.dirs=/tmp/kraft-{dir}-logs\n{COMMON_PROPERTIES}"
         )
     };
     Some(match name(path) {

@@ -2,7 +2,8 @@ use super::{Kind, Machines, Origin, kind, shell};
 
 /// Runs a script, and returns the lines of the `server.properties` that it writes, and the remarks.
 fn written(script: &str) -> (String, Vec<String>) {
-    let (mut machines, origin) = (Machines::new(&[], &|_| None), Origin::new("setup.sh", 1));
+    let mut machines = Machines::new(&[], &|_| None);
+    let origin = Origin::new("setup.sh", 1);
     shell::follow(&mut machines, "", script, &origin);
     let text = machines.read("", "server.properties", &origin).unwrap().plain();
     (text, machines.remarks.into_iter().map(|remark| remark.text).collect())

@@ -60,7 +60,8 @@ pub(super) fn apply(
     let mut files: Vec<&str> = own.iter().map(|topic| topic.file.as_str()).collect();
     files.dedup();
     let names = first_few(&topics.iter().map(|topic| &topic.name).collect::<Vec<_>>());
-    let (count, partitions) = (counted("topic", topics.len()), counted("partition", imported));
+    let count = counted("topic", topics.len());
+    let partitions = counted("partition", imported);
     lines.insert(0, Remark::notice(format!("{label}: {count} with {partitions} from {}: {names}", first_few(&files))));
     if real > imported as u64 {
         let without = if removed.is_empty() { String::new() } else { format!(", without {}", first_few(&removed)) };
@@ -84,7 +85,8 @@ pub(super) fn apply(
 
 /// Keeps the last description of each topic.
 fn without_repeats(declared: Vec<Declared>, findings: &mut Findings) -> Vec<Declared> {
-    let (mut positions, mut repeated) = (BTreeMap::new(), BTreeSet::new());
+    let mut positions = BTreeMap::new();
+    let mut repeated = BTreeSet::new();
     let mut unique: Vec<Declared> = Vec::new();
     for topic in declared {
         let position = *positions.entry(topic.name.clone()).or_insert(unique.len());
@@ -162,7 +164,8 @@ fn match_brokers(topics: &mut [Declared], kafka: &Kafka, findings: &mut Findings
         let new: BTreeMap<BrokerId, BrokerId> = listed.into_iter().zip(known).collect();
         topics.iter_mut().flat_map(|topic| &mut topic.assignment).flatten().for_each(|id| *id = new[id]);
     } else {
-        let (unknown, ours) = (list(&(&listed - &known)), list(&known));
+        let unknown = list(&(&listed - &known));
+        let ours = list(&known);
         let why = format!("their assignments name brokers that it lacks: {unknown} (it has {ours})");
         findings.assume(place, format!("the cluster places the replicas of {names}, since {why}"));
         topics.iter_mut().filter(|topic| has_unknown(topic)).for_each(|topic| topic.assignment.clear());
@@ -189,8 +192,9 @@ fn properties(topic: &Declared, findings: &mut Findings) -> Properties {
     let mut kept = Properties::new();
     // The tool prints an empty list as nothing, and a value that it may not show as `null`.
     for property in topic.properties.iter().filter(|it| !matches!(it.value.trim(), "" | "null")) {
-        let (place, key, value) =
-            (Place { line: property.line, ..topic.place() }, &property.key, property.value.trim());
+        let place = Place { line: property.line, ..topic.place() };
+        let key = &property.key;
+        let value = property.value.trim();
         if has_placeholder(value) {
             findings.filled_in(place, key);
             continue;

@@ -37,7 +37,8 @@ impl<'a> Row<'a> {
         let line = &line[prefix.len()..];
         let (labelled, configs) = line.split_once("Configs:").unwrap_or((line, ""));
         let (configs, deletion) = configs.split_at(configs.rfind("MarkedForDeletion:").unwrap_or(configs.len()));
-        let (mut values, mut label) = (BTreeMap::<String, String>::new(), String::new());
+        let mut values = BTreeMap::<String, String>::new();
+        let mut label = String::new();
         let mut words = labelled.split_whitespace().chain(deletion.split_whitespace()).peekable();
         while let Some(mut word) = words.next() {
             let is_first_word =
@@ -148,7 +149,9 @@ fn add(row: &Row<'_>, place: Place<'_>, all: &mut Vec<Listed>) -> Result<(), Str
     let mut replicas = row.required("Replicas", "different broker ids such as 1,2,3", distinct)?;
     // Every version prints the ISR next, so the replicas may be incomplete without it.
     row.required("Isr", "", |_| Some(()))?;
-    let (adding, removing, observers) = (row.brokers("Adding")?, row.brokers("Removing")?, row.brokers("Observers")?);
+    let adding = row.brokers("Adding")?;
+    let removing = row.brokers("Removing")?;
+    let observers = row.brokers("Observers")?;
     listed.is_moving |= !adding.is_empty() || !removing.is_empty();
     listed.has_observers |= !observers.is_empty();
     replicas.retain(|id| !adding.contains(id) && !observers.contains(id));
@@ -165,7 +168,8 @@ fn add(row: &Row<'_>, place: Place<'_>, all: &mut Vec<Listed>) -> Result<(), Str
 /// brackets and a property name follows.
 fn properties(configs: &str, line: usize) -> Result<Vec<Property>, String> {
     let is_name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c));
-    let (mut properties, mut depth) = (Vec::<Property>::new(), 0_usize);
+    let mut properties = Vec::<Property>::new();
+    let mut depth = 0_usize;
     for part in configs.split(',').filter(|part| !part.trim().is_empty()) {
         let entry = part.split_once('=').filter(|(name, _)| depth == 0 && is_name(name.trim()));
         match (entry, properties.last_mut()) {

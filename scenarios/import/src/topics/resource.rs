@@ -87,14 +87,16 @@ pub(super) fn read((file, text): File<'_>, is_only_reader: bool, topics: &mut To
         } else if strimzi::is_kafka(&node) {
             topics.clusters.push(Cluster::of(&node));
         } else if is_only_reader {
-            let (kind, name) = (node.text("kind").unwrap_or_default(), resources::name(&node).unwrap_or_default());
+            let kind = node.text("kind").unwrap_or_default();
+            let name = resources::name(&node).unwrap_or_default();
             topics.findings.not_imported(Place { file, line: node.at.line }, format_args!("{kind} `{name}`"));
         }
     }
 }
 
 fn topic(file: &str, resource: &Node, findings: &mut Findings) -> Option<Declared> {
-    let (place, spec) = (Place { file, line: resource.at.line }, resource.get("spec"));
+    let place = Place { file, line: resource.at.line };
+    let spec = resource.get("spec");
     let own_name = spec.and_then(|spec| spec.text("topicName")).filter(|name| !name.is_empty());
     let Some(name) =
         own_name.or(resources::name(resource)).filter(|name| !has_placeholder(name) || name.starts_with("__"))
@@ -136,7 +138,8 @@ fn size<T: std::str::FromStr + From<u8> + Ord>(
     findings: &mut Findings,
 ) -> Option<T> {
     let node = spec.get(key).filter(|node| node.scalar() != Some(""))?;
-    let (place, text) = (Place { file, line: node.at.line }, node.scalar().unwrap_or(node.kind()));
+    let place = Place { file, line: node.at.line };
+    let text = node.scalar().unwrap_or(node.kind());
     let number = text.trim().parse().ok().filter(|number| *number > T::from(0));
     if has_placeholder(text) {
         findings.filled_in(place, &format!("spec.{key}"));

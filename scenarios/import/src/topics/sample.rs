@@ -26,7 +26,8 @@ pub(super) fn reduce(topics: &mut Vec<TopicSpec>, limit: u16) -> Vec<String> {
     // From the smallest topic up, each gets at most an equal share of what the smaller ones have left.
     let mut by_size: Vec<&mut TopicSpec> = topics.iter_mut().collect();
     by_size.sort_by_key(|topic| topic.partitions);
-    let (mut left, count) = (limit, by_size.len());
+    let mut left = limit;
+    let count = by_size.len();
     for (done, topic) in by_size.into_iter().enumerate() {
         let share = usize::from(topic.partitions).min(left / (count - done));
         topic.set_partitions(share as u16);

@@ -175,7 +175,8 @@ fn mirror_makers_filters_and_policy_apply_to_imported_topics() {
     let topics = format!("Topic: local PartitionCount: 5 ReplicationFactor: 1\n{ORDERS}");
     let files = Files { mirror_makers: &[("mm2", mm2)], topics: &[("t", &topics)], ..Files::default() };
     let (scenario, _) = import_all(&files, &Answers::default()).unwrap();
-    let (mirror, target) = (&scenario.mirrors[0], &scenario.others[0].workload);
+    let mirror = &scenario.mirrors[0];
+    let target = &scenario.others[0].workload;
     let copies: Vec<String> = scenario.mirrored(mirror).1.into_iter().map(|it| target.partition_name(it)).collect();
     assert_eq!(copies, ["orders-0", "orders-1"]);
 }

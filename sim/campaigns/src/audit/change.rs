@@ -92,7 +92,8 @@ impl Change {
             }
             Self::Racks => set_racks(&mut new)?,
             Self::AddVoter { id, host, site } => {
-                let (site, like) = (find_or_add_site(&mut new, site), voters(cluster)[0].1);
+                let site = find_or_add_site(&mut new, site);
+                let like = voters(cluster)[0].1;
                 let host = add_host(&mut new, host, site, like);
                 match &mut new.cluster.kafka.quorum {
                     Some(quorum) => {
@@ -106,8 +107,8 @@ impl Change {
                 }
             }
             Self::MoveVoter { from, host, site } => {
-                let (site, from) =
-                    (find_or_add_site(&mut new, site), cluster.topology.host(from).ok_or("no such host")?);
+                let site = find_or_add_site(&mut new, site);
+                let from = cluster.topology.host(from).ok_or("no such host")?;
                 let moved = &mut new.topology.hosts[usize::from(from.0)];
                 (moved.name, moved.site) = (host.clone(), site);
             }
@@ -209,8 +210,8 @@ pub(super) fn proposals(cluster: &Scenario, causes: &[CauseId], max_outage: Span
     }
     let set = |key, value: &dyn ToString| vec![Change::Setting { key, value: value.to_string() }];
     let brokers: Vec<&Broker> = cluster.cluster.kafka.initial_brokers().collect();
-    let ((factor, _), (lowest_min_isr, highest_min_isr)) =
-        (topics::factor_range(cluster), topics::min_isr_range(cluster));
+    let (factor, _) = topics::factor_range(cluster);
+    let (lowest_min_isr, highest_min_isr) = topics::min_isr_range(cluster);
     let named = &cluster.workload.named_topics;
     let raise_factor = |value: u32| match named.is_empty() {
         true => set(FACTOR, &value),
@@ -319,7 +320,9 @@ fn next_node_id(cluster: &Scenario) -> i32 {
 /// Returns changes after which no site holds half of the voters. If `moves` is true, voters that have a dedicated host
 /// are moved before new voters are added.
 fn balance_voters(cluster: &Scenario, moves: bool) -> Option<Vec<Change>> {
-    let (topology, deployment, mut voters) = (&cluster.topology, cluster.deployment(), voters(cluster));
+    let topology = &cluster.topology;
+    let deployment = cluster.deployment();
+    let mut voters = voters(cluster);
     let mut sites: Vec<&str> = server_sites(cluster).into_iter().map(|site| topology.site_name(site)).collect();
     match sites.len() {
         0 | 1 => return None,
@@ -364,7 +367,8 @@ fn add_broker(cluster: &Scenario) -> Option<Change> {
     cluster.cluster.kafka.initial_brokers().for_each(|it| *counts.entry(site_of(cluster, it.host)).or_default() += 1);
     let (site, fewest) = counts.iter().min_by_key(|(_, count)| **count)?;
     let is_useful = *fewest < topics::min_isr_range(cluster).1 as usize;
-    let (id, site) = (next_node_id(cluster), cluster.topology.site_name(*site).to_owned());
+    let id = next_node_id(cluster);
+    let site = cluster.topology.site_name(*site).to_owned();
     is_useful.then(|| Change::AddBroker { id, host: format!("kafka{id}.{site}"), site })
 }
 

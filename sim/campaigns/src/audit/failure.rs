@@ -79,8 +79,10 @@ pub fn length(max_outage: Span) -> Span {
 
 /// Returns the standard failures of a cluster.
 pub fn standard(cluster: &Scenario, max_outage: Span) -> Vec<Failure> {
-    let (cluster, length) = (without_faults(cluster), length(max_outage));
-    let (sites, topology) = (server_sites(&cluster), &cluster.topology);
+    let cluster = without_faults(cluster);
+    let length = length(max_outage);
+    let sites = server_sites(&cluster);
+    let topology = &cluster.topology;
     let mut all = Vec::new();
     let mut add = |kind, name: String, faults: Vec<Planned>, isolated| {
         let mut scenario = Scenario { name: format!("{}-{}", cluster.name, slug(&name)), ..cluster.clone() };
@@ -142,8 +144,8 @@ pub fn without_faults(cluster: &Scenario) -> Scenario {
             if workload.topics_of(&model).iter().all(|topic| written.contains(topic)) {
                 continue;
             }
-            let (name, existing) =
-                (format!("app.{}", cluster.topology.site_name(site)), local().next().map(|it| it.host));
+            let name = format!("app.{}", cluster.topology.site_name(site));
+            let existing = local().next().map(|it| it.host);
             let host = existing.unwrap_or_else(|| add_host(&mut cluster, &name, site, model.host));
             cluster.workload.producers.push(ClientGroup { host, count: 1, ..model });
         }

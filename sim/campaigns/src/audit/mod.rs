@@ -166,7 +166,8 @@ fn trial(failure: &Failure, seed: u64) -> Trial {
     let scenario = &failure.scenario;
     let (finished, answer) =
         Answer::of_run(Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed)).beyond_violations());
-    let (impact, deployment) = (&answer.impact, scenario.deployment());
+    let impact = &answer.impact;
+    let deployment = scenario.deployment();
     let site = |producer| deployment.process(producer).map(|it| scenario.topology.hosts[usize::from(it.host.0)].site);
     let covered = impact
         .write_stalls

@@ -45,9 +45,12 @@ impl Audit<'_> {
     /// # Errors
     /// The executor was interrupted.
     pub fn search(&self, cluster: &Scenario, matrix: &[Outcome]) -> Result<Search, Interrupted> {
-        let (mut search, mut seen) = (Search::default(), BTreeSet::from([cluster.to_yaml()]));
+        let mut search = Search::default();
+        let mut seen = BTreeSet::from([cluster.to_yaml()]);
         let mut queue: BTreeMap<(u32, usize), (Vec<Change>, Scenario)> = BTreeMap::new();
-        let (mut changes, mut current, mut outcomes) = (Vec::new(), cluster.clone(), matrix.to_vec());
+        let mut changes = Vec::new();
+        let mut current = cluster.clone();
+        let mut outcomes = matrix.to_vec();
         loop {
             for more in proposals(&current, &causes(&outcomes), self.goal.max_outage) {
                 // Skip invalid combinations, such as a timeout below its heartbeat interval.

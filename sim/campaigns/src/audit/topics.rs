@@ -8,7 +8,8 @@ use faultline_types::kafka::dynamic_config::overlay;
 
 /// Returns a topic's `min.insync.replicas`; the highest, if it depends on the leader.
 pub(super) fn min_isr(cluster: &Scenario, topic: Topic) -> u32 {
-    let (kafka, workload) = (&cluster.cluster.kafka, &cluster.workload);
+    let kafka = &cluster.cluster.kafka;
+    let workload = &cluster.workload;
     let on = |config: &BrokerConfig| match workload.spec(topic) {
         Some(spec) => overlay(config, &spec.properties).min_insync_replicas,
         None if topic == Topic::TRANSACTION_STATE => config.transaction_state_log_min_isr,

@@ -1,6 +1,6 @@
 //! Runs the cases of a campaign on several threads.
 //!
-//! Each thread takes one generated configuration (a "world"), warms it up, and forks it for each of its seeds. A case's
+//! Each thread takes one generated configuration, warms it up, and forks it for each of its seeds. A case's
 //! result depends only on its seed; the threads affect only the order in which results arrive.
 
 use std::sync::Arc;
@@ -38,9 +38,9 @@ impl Work<'_> {
     /// Returns the next configuration that has seeds left, with those seeds; `None` when all are done.
     fn next(&self) -> Option<(u64, Vec<u64>)> {
         while !self.stop.load(Ordering::Relaxed) {
-            let world = self.next_configuration.fetch_add(1, Ordering::Relaxed);
+            let config_number = self.next_configuration.fetch_add(1, Ordering::Relaxed);
             let share = self.spec.configuration.seeds_per_world();
-            let first = world.checked_mul(share)?;
+            let first = config_number.checked_mul(share)?;
             if self.spec.to.is_some_and(|to| to <= first) {
                 return None;
             }
@@ -48,7 +48,7 @@ impl Work<'_> {
                 (first..first.saturating_add(share)).filter(|seed| self.spec.includes(*seed) && !(self.is_done)(*seed));
             let seeds: Vec<u64> = seeds.collect();
             if !seeds.is_empty() {
-                return Some((world, seeds));
+                return Some((config_number, seeds));
             }
         }
         None
@@ -73,7 +73,8 @@ pub fn run<R: Runner, E>(
     std::thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
         for _ in 0..jobs.max(1) {
-            let (sender, work) = (sender.clone(), &work);
+            let sender = sender.clone();
+            let work = &work;
             scope.spawn(move || run_configurations(swarm, runner, work, &sender));
         }
         drop(sender);
@@ -94,10 +95,10 @@ pub fn run<R: Runner, E>(
 type Sender = mpsc::Sender<(CaseResult, Option<Box<Record>>)>;
 
 fn run_configurations<R: Runner>(swarm: &Swarm, runner: &R, work: &Work<'_>, sender: &Sender) {
-    while let Some((world, seeds)) = work.next() {
-        tracing::debug!(configuration = world, "warming up");
-        let scenario = Arc::new(swarm.world(world));
-        let started = runner.start_up(&scenario, world, &mut |_: &Observed| {});
+    while let Some((config_number, seeds)) = work.next() {
+        tracing::debug!(configuration = config_number, "warming up");
+        let scenario = Arc::new(swarm.world(config_number));
+        let started = runner.start_up(&scenario, config_number, &mut |_: &Observed| {});
         for seed in seeds {
             if work.stop.load(Ordering::Relaxed) {
                 return;

@@ -8,7 +8,7 @@ use faultline_record::record::{Checkpoint, Outcome, Record};
 use faultline_record::subject::Subject;
 use faultline_report::report::answer::Metrics;
 use faultline_report::report::limits::Limits;
-use faultline_report::travel::doctor;
+use faultline_report::travel::determinism;
 use faultline_run::guard::{Panicked, guard};
 use faultline_run::run::{Finished, Run};
 use faultline_scenario::schedule::Schedule;
@@ -41,7 +41,8 @@ impl CaseResult {
     pub fn enforce(&mut self, limits: &Limits) {
         let missed = self.metrics.as_ref().and_then(|metrics| limits.first_failure(metrics));
         if let (None, Some((flag, what))) = (&self.failure, missed) {
-            let (invariant, signature) = (flag.to_owned(), String::new());
+            let invariant = flag.to_owned();
+            let signature = String::new();
             self.failure =
                 Some(Failure { law: invariant, at_ns: self.virtual_ns, what, signature, faults: 0, replay: None });
         }
@@ -80,7 +81,7 @@ pub trait Runner: Sync {
     /// `on_checkpoint` receives all checkpoints, including those of the warm-up.
     fn run(
         &self,
-        world: &Self::World,
+        warmed_up: &Self::World,
         case: &Case,
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
@@ -89,12 +90,12 @@ pub trait Runner: Sync {
     /// Like [`Self::run`], but also returns the impact on clients if this runner measures it.
     fn run_measured(
         &self,
-        world: &Self::World,
+        warmed_up: &Self::World,
         case: &Case,
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> (Finished, Option<Metrics>) {
-        (self.run(world, case, watcher, on_checkpoint), None)
+        (self.run(warmed_up, case, watcher, on_checkpoint), None)
     }
 }
 
@@ -126,12 +127,12 @@ impl Runner for Forks {
 
     fn run(
         &self,
-        world: &StartedUp,
+        warmed_up: &StartedUp,
         case: &Case,
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> Finished {
-        let Some((run, checkpoints)) = &world.0 else {
+        let Some((run, checkpoints)) = &warmed_up.0 else {
             return Run::new(case.scenario.clone(), case.seeds, &case.schedule).finish(watcher, on_checkpoint);
         };
         // The warm-up has already run, so a request to stop is ignored.
@@ -143,14 +144,14 @@ impl Runner for Forks {
 /// Runs case `number`. A failure comes with its recording, unless it is [`NOT_REPRODUCIBLE`].
 pub fn run<R: Runner>(
     runner: &R,
-    world: &R::World,
+    warmed_up: &R::World,
     number: u64,
     case: &Case,
     watcher: &mut impl Observer,
 ) -> (CaseResult, Option<Box<Record>>) {
     let mut checkpoints = Vec::new();
     let finished = guard(|| {
-        runner.run_measured(world, case, watcher, &mut |checkpoint| {
+        runner.run_measured(warmed_up, case, watcher, &mut |checkpoint| {
             checkpoints.push(checkpoint);
             ControlFlow::Continue(())
         })
@@ -163,21 +164,22 @@ pub fn run<R: Runner>(
         }
         Err(panicked) => (panicked.outcome(checkpoints.last().copied()), 0, Vec::new()),
     };
-    let failure = outcome.violation.as_ref().map(|broken| Failure {
-        law: broken.law.clone(),
-        at_ns: broken.at.as_ns(),
-        signature: broken.signature(),
-        what: faultline_analysis::timeline::topics::TopicNames::of(&case.scenario).message(&broken.what),
+    let failure = outcome.violation.as_ref().map(|violation| Failure {
+        law: violation.law.clone(),
+        at_ns: violation.at.as_ns(),
+        signature: violation.signature(),
+        what: faultline_analysis::timeline::topics::TopicNames::of(&case.scenario).message(&violation.what),
         faults: case.schedule.faults.len(),
         replay: None,
     });
     let is_suspect = failure.is_some() && finished.is_ok() && !case.scenario.guests.is_empty();
     let make = || Run::new(case.scenario.clone(), case.seeds, &case.schedule);
-    let difference = is_suspect.then(|| doctor::confirm(&make, &outcome)).flatten();
+    let difference = is_suspect.then(|| determinism::confirm(&make, &outcome)).flatten();
     let failure = failure.map(|failure| match &difference {
         Some(difference) => {
-            let (law, what) = (NOT_REPRODUCIBLE.to_owned(), difference.trim_end().to_owned());
-            Failure { law, what, signature: String::new(), ..failure }
+            let invariant = NOT_REPRODUCIBLE.to_owned();
+            let what = difference.trim_end().to_owned();
+            Failure { law: invariant, what, signature: String::new(), ..failure }
         }
         None => failure,
     });

@@ -113,11 +113,11 @@ pub trait SearchTarget {
 /// so a violation that they cause by themselves is not attributed to the target bug.
 impl SearchTarget for Defect {
     fn did(&self, failed: &Record) -> bool {
-        let Some(broken) = &failed.outcome.violation else { return false };
-        let repaired = failed.scenario.repaired_of(*self);
+        let Some(violation) = &failed.outcome.violation else { return false };
+        let fixed = failed.scenario.repaired_of(*self);
         let end = &mut |_: Checkpoint| ControlFlow::Continue(());
-        let Ok(outcome) = Guarded(Simulator).run(&repaired, failed.seeds, &failed.schedule, end);
-        outcome.violation.is_none_or(|other| other.law != broken.law)
+        let Ok(outcome) = Guarded(Simulator).run(&fixed, failed.seeds, &failed.schedule, end);
+        outcome.violation.is_none_or(|other| other.law != violation.law)
     }
 }
 

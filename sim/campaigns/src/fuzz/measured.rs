@@ -32,32 +32,32 @@ impl<R: Runner> Runner for Measured<R> {
 
     fn start_up(&self, scenario: &Arc<Scenario>, seed: u64, watcher: &mut impl Observer) -> Self::World {
         let mut recorder = self.enabled.then(|| Recorder::new(scenario));
-        let world = self.inner.start_up(scenario, seed, &mut |seen: &Observed| {
+        let warmed_up = self.inner.start_up(scenario, seed, &mut |seen: &Observed| {
             recorder.iter_mut().for_each(|recorder| recorder.observe(seen));
             watcher.observe(seen);
         });
-        (world, recorder)
+        (warmed_up, recorder)
     }
 
     fn run(
         &self,
-        (world, _): &Self::World,
+        (warmed_up, _): &Self::World,
         case: &Case,
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> Finished {
-        self.inner.run(world, case, watcher, on_checkpoint)
+        self.inner.run(warmed_up, case, watcher, on_checkpoint)
     }
 
     fn run_measured(
         &self,
-        (world, recorder): &Self::World,
+        (warmed_up, recorder): &Self::World,
         case: &Case,
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> (Finished, Option<Metrics>) {
         let Some(mut recorder) = recorder.clone() else {
-            return (self.inner.run(world, case, watcher, on_checkpoint), None);
+            return (self.inner.run(warmed_up, case, watcher, on_checkpoint), None);
         };
         let mut is_first = true;
         let mut both = |seen: &Observed| {
@@ -70,7 +70,7 @@ impl<R: Runner> Runner for Measured<R> {
             recorder.observe(seen);
             watcher.observe(seen);
         };
-        let finished = self.inner.run(world, case, &mut both, on_checkpoint);
+        let finished = self.inner.run(warmed_up, case, &mut both, on_checkpoint);
         let metrics = Answer::new(&case.scenario, &finished, recorder).metrics();
         (finished, Some(metrics))
     }
@@ -94,7 +94,9 @@ impl Spread {
     pub fn of(values: impl IntoIterator<Item = (u64, u64)>, higher_is_worse: bool) -> Option<Self> {
         let mut values: Vec<(u64, u64)> = values.into_iter().collect();
         values.sort_by_key(|(_, value)| *value);
-        let (min, median, max) = (values.first()?.1, values[values.len() / 2].1, values.last()?.1);
+        let min = values.first()?.1;
+        let median = values[values.len() / 2].1;
+        let max = values.last()?.1;
         let worst = if higher_is_worse { max } else { min };
         let (worst_seed, _) = *values.iter().find(|(_, value)| *value == worst)?;
         Some(Self { min, median, max, worst_seed })

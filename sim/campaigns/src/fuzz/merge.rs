@@ -36,14 +36,15 @@ impl Shards {
     ///
     /// # Errors
     /// A directory is unreadable or from another build or campaign, or a shard is missing, duplicated or incomplete.
-    pub fn read(folders: &[PathBuf]) -> Result<Self, MergeError> {
-        let (mut shards, mut problems) = (Vec::new(), Vec::new());
-        for folder in folders {
-            match Stored::read(folder)? {
+    pub fn read(dirs: &[PathBuf]) -> Result<Self, MergeError> {
+        let mut shards = Vec::new();
+        let mut problems = Vec::new();
+        for dir in dirs {
+            match Stored::read(dir)? {
                 Some(shard) => shards.push(shard),
                 None => problems.push(format!(
                     "{} holds no campaign; expected a directory that `sim fuzz` or `sim survey` wrote with --out",
-                    folder.display()
+                    dir.display()
                 )),
             }
         }
@@ -73,7 +74,8 @@ impl Shards {
     /// The directory cannot be written, or holds another campaign or the results of another build.
     pub fn write(self, out: &Path) -> Result<(), MergeError> {
         if let Some(known) = read_spec(out)?.filter(|known| known.build != self.whole.build) {
-            let (out, build) = (out.display(), known.build);
+            let out = out.display();
+            let build = known.build;
             return refuse(vec![format!("{out} holds a campaign of another build, {build}; use a different `--out`")]);
         }
         let (mut store, present) = Store::open(out, &self.whole)?;
@@ -96,39 +98,42 @@ fn refuse(problems: Vec<String>) -> Result<(), MergeError> {
 
 /// Describes why `shard` cannot be part of the same campaign as `first`.
 fn mismatch(first: &Stored, shard: &Stored) -> Option<String> {
-    let (reference, folder, spec) = (first.folder.display(), shard.folder.display(), &shard.spec);
+    let reference = first.folder.display();
+    let dir = shard.folder.display();
+    let spec = &shard.spec;
     if spec.build != first.spec.build {
-        return Some(format!("{folder} is from build {}, but {reference} is from {}", spec.build, first.spec.build));
+        return Some(format!("{dir} is from build {}, but {reference} is from {}", spec.build, first.spec.build));
     }
     if let Some(build) = &shard.resumed_by {
-        return Some(format!("{folder} has results of two builds, {} and {build}; run that shard anew", spec.build));
+        return Some(format!("{dir} has results of two builds, {} and {build}; run that shard anew", spec.build));
     }
     if spec.strategy != Strategy::Random {
-        return Some(format!("{folder} holds a guided search, which has no shards"));
+        return Some(format!("{dir} holds a guided search, which has no shards"));
     }
-    let (of, expected) = (spec.shard.1, first.spec.shard.1);
+    let of = spec.shard.1;
+    let expected = first.spec.shard.1;
     if of != expected {
-        return Some(format!("{folder} is one of {}, but {reference} is one of {expected}", many(of, "shard")));
+        return Some(format!("{dir} is one of {}, but {reference} is one of {expected}", many(of, "shard")));
     }
     let differences = first.spec.differences(&Spec { shard: first.spec.shard, ..spec.clone() });
     (!differences.is_empty())
-        .then(|| format!("{folder} was run with other options than {reference} ({})", differences.join("; ")))
+        .then(|| format!("{dir} was run with other options than {reference} ({})", differences.join("; ")))
 }
 
 /// Describes the duplicate and missing shards. A shard without seeds cannot be run, and is not missed.
 fn coverage(spec: &Spec, given: &[Stored]) -> Vec<String> {
     let of = spec.shard.1;
-    let mut folders: BTreeMap<u64, Vec<String>> = BTreeMap::new();
+    let mut dirs: BTreeMap<u64, Vec<String>> = BTreeMap::new();
     for shard in given {
-        folders.entry(shard.spec.shard.0).or_default().push(shard.folder.display().to_string());
+        dirs.entry(shard.spec.shard.0).or_default().push(shard.folder.display().to_string());
     }
-    let duplicates = folders.iter().filter(|(_, folders)| folders.len() > 1);
+    let duplicates = dirs.iter().filter(|(_, dirs)| dirs.len() > 1);
     let mut problems: Vec<String> =
-        duplicates.map(|(number, folders)| format!("duplicate shard {number}/{of}: {}", folders.join(", "))).collect();
-    let missing = shards::occupied(spec).filter(|number| !folders.contains_key(number));
+        duplicates.map(|(number, dirs)| format!("duplicate shard {number}/{of}: {}", dirs.join(", "))).collect();
+    let missing = shards::occupied(spec).filter(|number| !dirs.contains_key(number));
     let named: Vec<String> = missing.take(MAX_NAMED).map(|number| format!("{number}/{of}")).collect();
     if !named.is_empty() {
-        let more = match shards::most(spec).min(of).saturating_sub((folders.len() + named.len()) as u64) {
+        let more = match shards::most(spec).min(of).saturating_sub((dirs.len() + named.len()) as u64) {
             0 => String::new(),
             count => format!(" and {} more", grouped(count)),
         };
@@ -139,21 +144,22 @@ fn coverage(spec: &Spec, given: &[Stored]) -> Vec<String> {
 }
 
 /// Describes how a shard's results differ from its seeds. A campaign that only a time limit ends is never incomplete.
-fn incomplete(Stored { folder, spec, results, .. }: &Stored) -> Option<String> {
-    let (folder, (number, of)) = (folder.display(), spec.shard);
+fn incomplete(Stored { folder: dir, spec, results, .. }: &Stored) -> Option<String> {
+    let dir = dir.display();
+    let (number, of) = spec.shard;
     if let Some(seed) = results.keys().find(|seed| !spec.includes(**seed)) {
-        return Some(format!("{folder} has a result for seed {seed}, which is not in shard {number}/{of}"));
+        return Some(format!("{dir} has a result for seed {seed}, which is not in shard {number}/{of}"));
     }
     let seed = spec.to.and_then(|_| shards::seeds(spec).find(|seed| !results.contains_key(seed)))?;
     Some(format!(
-        "incomplete shard {number}/{of}: {folder} has {} and lacks seed {seed}; run its command again to finish it",
+        "incomplete shard {number}/{of}: {dir} has {} and lacks seed {seed}; run its command again to finish it",
         many(results.len() as u64, "result")
     ))
 }
 
 /// Names the first replay file that a result refers to and the directory lacks.
-fn lost_replay(Stored { folder, results, .. }: &Stored) -> Option<String> {
+fn lost_replay(Stored { folder: dir, results, .. }: &Stored) -> Option<String> {
     let recorded = results.values().filter(|result| result.failure.as_ref().is_some_and(|it| it.replay.is_some()));
-    let lost = recorded.map(|result| folder.join(replay_name(result.seed))).find(|path| !path.is_file())?;
+    let lost = recorded.map(|result| dir.join(replay_name(result.seed))).find(|path| !path.is_file())?;
     Some(format!("the replay file {} is missing; copy the shard's whole directory", lost.display()))
 }

@@ -13,30 +13,34 @@ fn end(spec: &Spec) -> u64 {
 }
 
 /// Returns the configurations of the whole campaign.
-fn worlds(spec: &Spec) -> Range<u64> {
+fn config_numbers(spec: &Spec) -> Range<u64> {
     spec.world_of(spec.from)..end(spec).div_ceil(spec.configuration.seeds_per_world())
 }
 
 /// Returns the largest number of shards that all contain a seed.
 pub fn most(spec: &Spec) -> u64 {
-    let worlds = worlds(spec);
-    worlds.end.saturating_sub(worlds.start)
+    let numbers = config_numbers(spec);
+    numbers.end.saturating_sub(numbers.start)
 }
 
 /// Returns the numbers of the campaign's shards that contain a seed.
 pub fn occupied(spec: &Spec) -> impl Iterator<Item = u64> {
-    let (first, of) = (worlds(spec).start, spec.shard.1);
+    let first = config_numbers(spec).start;
+    let of = spec.shard.1;
     (0..most(spec).min(of)).map(move |step| (first + step) % of + 1)
 }
 
 /// Returns the seeds of the specification's shard in ascending order.
 pub fn seeds(spec: &Spec) -> impl Iterator<Item = u64> + use<> {
-    let (from, to, group) = (spec.from, end(spec), spec.configuration.seeds_per_world());
-    let ((number, of), worlds) = (spec.shard, worlds(spec));
-    let in_first_round = (worlds.start - worlds.start % of).checked_add(number - 1);
-    std::iter::successors(in_first_round, move |world| world.checked_add(of))
-        .take_while(move |world| *world < worlds.end)
-        .flat_map(move |world| (world * group).max(from)..(world * group).saturating_add(group).min(to))
+    let from = spec.from;
+    let to = end(spec);
+    let group = spec.configuration.seeds_per_world();
+    let (number, of) = spec.shard;
+    let numbers = config_numbers(spec);
+    let in_first_round = (numbers.start - numbers.start % of).checked_add(number - 1);
+    std::iter::successors(in_first_round, move |config| config.checked_add(of))
+        .take_while(move |config| *config < numbers.end)
+        .flat_map(move |config| (config * group).max(from)..(config * group).saturating_add(group).min(to))
 }
 
 #[test]

@@ -73,8 +73,8 @@ impl Spec {
     }
 
     /// Returns whether a configuration belongs to this shard.
-    pub fn includes_world(&self, world: u64) -> bool {
-        world % self.shard.1 == self.shard.0 - 1
+    pub fn includes_world(&self, config_number: u64) -> bool {
+        config_number % self.shard.1 == self.shard.0 - 1
     }
 
     /// Describes the differences between two campaigns, ignoring which build started them.

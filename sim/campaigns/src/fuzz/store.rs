@@ -80,7 +80,7 @@ pub enum StoreError {
 /// An output directory in use.
 #[derive(Debug)]
 pub struct Store {
-    folder: PathBuf,
+    dir: PathBuf,
     results: File,
     begun_by: String,
     /// The current build, if another one started the campaign.
@@ -118,20 +118,20 @@ impl Stored {
     ///
     /// # Errors
     /// A file is unreadable or damaged, or the campaign is still running.
-    pub fn read(folder: &Path) -> Result<Option<Self>, StoreError> {
-        let Some(spec) = read_spec(folder)? else { return Ok(None) };
-        let path = folder.join(RESULTS);
+    pub fn read(dir: &Path) -> Result<Option<Self>, StoreError> {
+        let Some(spec) = read_spec(dir)? else { return Ok(None) };
+        let path = dir.join(RESULTS);
         let file = File::open(&path).map_err(io_error(&path))?;
-        file.try_lock_shared().map_err(lock_error(folder))?;
+        file.try_lock_shared().map_err(lock_error(dir))?;
         let text = fs::read(&path).map_err(io_error(&path))?;
         let results = parse_results(&path, complete_lines(&text))?;
-        let resumed_by = read_resumed_by(folder)?;
-        Ok(Some(Self { folder: folder.to_owned(), spec, resumed_by, results }))
+        let resumed_by = read_resumed_by(dir)?;
+        Ok(Some(Self { folder: dir.to_owned(), spec, resumed_by, results }))
     }
 }
 
-fn read_resumed_by(folder: &Path) -> Result<Option<String>, StoreError> {
-    Ok(read_if_present(&folder.join(RESUMED_BY))?.map(|build| String::from_utf8_lossy(&build).trim().to_owned()))
+fn read_resumed_by(dir: &Path) -> Result<Option<String>, StoreError> {
+    Ok(read_if_present(&dir.join(RESUMED_BY))?.map(|build| String::from_utf8_lossy(&build).trim().to_owned()))
 }
 
 /// Returns the path of a seed's replay file within an output directory.
@@ -144,31 +144,31 @@ fn io_error(path: &Path) -> impl FnOnce(io::Error) -> StoreError {
     |source| StoreError::Io { path, source }
 }
 
-fn lock_error(folder: &Path) -> impl FnOnce(TryLockError) -> StoreError {
+fn lock_error(dir: &Path) -> impl FnOnce(TryLockError) -> StoreError {
     move |error| match error {
-        TryLockError::WouldBlock => StoreError::InUse { path: folder.to_owned() },
-        TryLockError::Error(source) => StoreError::Io { path: folder.join(RESULTS), source },
+        TryLockError::WouldBlock => StoreError::InUse { path: dir.to_owned() },
+        TryLockError::Error(source) => StoreError::Io { path: dir.join(RESULTS), source },
     }
 }
 
 impl Store {
-    /// Starts or resumes a campaign in `folder`, and returns the store with the existing results by seed.
+    /// Starts or resumes a campaign in `dir`, and returns the store with the existing results by seed.
     ///
     /// # Errors
     /// The directory cannot be used, or holds another campaign.
-    pub fn open(folder: &Path, spec: &Spec) -> Result<(Self, BTreeMap<u64, CaseResult>), StoreError> {
-        let failures = folder.join(FAILURES);
+    pub fn open(dir: &Path, spec: &Spec) -> Result<(Self, BTreeMap<u64, CaseResult>), StoreError> {
+        let failures = dir.join(FAILURES);
         fs::create_dir_all(&failures).map_err(io_error(&failures))?;
-        let path = folder.join(RESULTS);
+        let path = dir.join(RESULTS);
         let results = OpenOptions::new().create(true).read(true).append(true).open(&path).map_err(io_error(&path))?;
-        results.try_lock().map_err(lock_error(folder))?;
-        let begun_by = check_campaign(folder, spec)?;
+        results.try_lock().map_err(lock_error(dir))?;
+        let begun_by = check_campaign(dir, spec)?;
         let resumed_by = (begun_by != spec.build).then(|| spec.build.clone());
         let default_build = begun_by.clone();
         let mut store =
-            Self { folder: folder.to_owned(), results, begun_by, resumed_by, builds: BTreeMap::new(), default_build };
+            Self { dir: dir.to_owned(), results, begun_by, resumed_by, builds: BTreeMap::new(), default_build };
         let finished = store.read(&path)?;
-        tracing::debug!(directory = %folder.display(), finished = finished.len(), "opened a campaign");
+        tracing::debug!(directory = %dir.display(), finished = finished.len(), "opened a campaign");
         Ok((store, finished))
     }
 
@@ -190,7 +190,7 @@ impl Store {
         struct Seed {
             seed: u64,
         }
-        let Some(second) = read_resumed_by(&self.folder)? else { return Ok(()) };
+        let Some(second) = read_resumed_by(&self.dir)? else { return Ok(()) };
         let lines: Vec<Line<Seed>> = parse_lines(path, text).collect::<Result<_, _>>()?;
         // Release 83fc46e did not name itself in the results that it added.
         if !lines.iter().any(|line| line.build.as_ref() == Some(&second)) {
@@ -219,7 +219,7 @@ impl Store {
     pub fn keep(&mut self, result: &mut CaseResult, record: Option<&Record>) -> Result<(), StoreError> {
         if let (Some(failure), Some(record)) = (&mut result.failure, record) {
             let name = replay_name(result.seed);
-            faultline_record::file::write(&self.folder.join(&name), record)?;
+            faultline_record::file::write(&self.dir.join(&name), record)?;
             failure.replay = Some(name);
         }
         self.append(result)
@@ -230,19 +230,19 @@ impl Store {
         if result.failure.as_ref().is_some_and(|failure| failure.replay.is_some()) {
             let name = replay_name(result.seed);
             let source = from.join(&name);
-            write_atomically(&self.folder.join(name), &fs::read(&source).map_err(io_error(&source))?)?;
+            write_atomically(&self.dir.join(name), &fs::read(&source).map_err(io_error(&source))?)?;
         }
         self.append(result)
     }
 
     fn append(&mut self, result: &CaseResult) -> Result<(), StoreError> {
-        let marker = self.folder.join(RESUMED_BY);
+        let marker = self.dir.join(RESUMED_BY);
         if let Some(build) = self.resumed_by.as_ref().filter(|_| !marker.exists()) {
             write_atomically(&marker, format!("{build}\n").as_bytes())?;
         }
         self.set_build(result.seed, self.resumed_by.clone());
         let line = Line { result, build: self.resumed_by.clone() };
-        let path = self.folder.join(RESULTS);
+        let path = self.dir.join(RESULTS);
         let mut line = serde_json::to_vec(&line).map_err(io::Error::from).map_err(io_error(&path))?;
         line.push(b'\n');
         tracing::debug!(seed = result.seed, failed = result.failure.is_some(), "storing a result");
@@ -254,7 +254,7 @@ impl Store {
     /// # Errors
     /// The file cannot be read.
     pub fn corpus(&self) -> Result<Corpus, StoreError> {
-        let path = self.folder.join(CORPUS_STATE);
+        let path = self.dir.join(CORPUS_STATE);
         match fs::read(&path) {
             Ok(text) => serde_json::from_slice(&text).map_err(|error| StoreError::Damaged {
                 path,
@@ -271,12 +271,12 @@ impl Store {
     /// # Errors
     /// A file cannot be written.
     pub fn keep_corpus(&self, corpus: &Corpus, admitted: &[Admitted]) -> Result<(), StoreError> {
-        let folder = self.folder.join(CORPUS);
-        fs::create_dir_all(&folder).map_err(io_error(&folder))?;
+        let dir = self.dir.join(CORPUS);
+        fs::create_dir_all(&dir).map_err(io_error(&dir))?;
         for (number, text) in admitted {
-            write_atomically(&folder.join(format!("{number}.yaml")), text.as_bytes())?;
+            write_atomically(&dir.join(format!("{number}.yaml")), text.as_bytes())?;
         }
-        let path = self.folder.join(CORPUS_STATE);
+        let path = self.dir.join(CORPUS_STATE);
         let text = serde_json::to_vec(corpus).map_err(io::Error::from).map_err(io_error(&path))?;
         write_atomically(&path, &text)
     }
@@ -288,7 +288,7 @@ impl Store {
 
     /// Returns the directory.
     pub fn folder(&self) -> &Path {
-        &self.folder
+        &self.dir
     }
 }
 
@@ -312,12 +312,12 @@ fn parse_lines<T: DeserializeOwned>(path: &Path, text: &[u8]) -> impl Iterator<I
     })
 }
 
-/// Reads the specification of the campaign in `folder`; `None` if there is none.
+/// Reads the specification of the campaign in `dir`; `None` if there is none.
 ///
 /// # Errors
 /// The file is unreadable or damaged.
-pub fn read_spec(folder: &Path) -> Result<Option<Spec>, StoreError> {
-    let path = folder.join(CAMPAIGN);
+pub fn read_spec(dir: &Path) -> Result<Option<Spec>, StoreError> {
+    let path = dir.join(CAMPAIGN);
     let Some(text) = read_if_present(&path)? else { return Ok(None) };
     let damaged = |line, why: String| StoreError::Damaged {
         path: path.clone(),
@@ -333,9 +333,9 @@ pub fn read_spec(folder: &Path) -> Result<Option<Spec>, StoreError> {
 }
 
 /// Checks that the directory belongs to this campaign or is new. Returns the build that started it.
-fn check_campaign(folder: &Path, spec: &Spec) -> Result<String, StoreError> {
-    let Some(known) = read_spec(folder)? else {
-        let path = folder.join(CAMPAIGN);
+fn check_campaign(dir: &Path, spec: &Spec) -> Result<String, StoreError> {
+    let Some(known) = read_spec(dir)? else {
+        let path = dir.join(CAMPAIGN);
         let text = serde_json::to_vec_pretty(spec).map_err(io::Error::from).map_err(io_error(&path))?;
         write_atomically(&path, &text)?;
         return Ok(spec.build.clone());
@@ -344,7 +344,7 @@ fn check_campaign(folder: &Path, spec: &Spec) -> Result<String, StoreError> {
     if differences.is_empty() {
         return Ok(known.build);
     }
-    Err(StoreError::Other { path: folder.to_owned(), differences: differences.join("; ") })
+    Err(StoreError::Other { path: dir.to_owned(), differences: differences.join("; ") })
 }
 
 /// Reads a file; `None` if it does not exist.

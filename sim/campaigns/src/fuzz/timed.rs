@@ -38,19 +38,19 @@ impl<R: Runner> Runner for Timed<'_, R> {
 
     fn start_up(&self, scenario: &Arc<Scenario>, seed: u64, watcher: &mut impl Observer) -> Self::World {
         let began = ThreadTime::now();
-        let world = self.inner.start_up(scenario, seed, watcher);
-        (world, Mutex::new(began.elapsed()))
+        let warmed_up = self.inner.start_up(scenario, seed, watcher);
+        (warmed_up, Mutex::new(began.elapsed()))
     }
 
     fn run(
         &self,
-        (world, warm_up): &Self::World,
+        (warmed_up, warm_up): &Self::World,
         case: &Case,
         watcher: &mut impl Observer,
         on_checkpoint: &mut dyn FnMut(Checkpoint) -> ControlFlow<()>,
     ) -> Finished {
         let began = ThreadTime::now();
-        let finished = self.inner.run(world, case, watcher, on_checkpoint);
+        let finished = self.inner.run(warmed_up, case, watcher, on_checkpoint);
         let took = began.elapsed() + std::mem::take(&mut *warm_up.lock().unwrap_or_else(PoisonError::into_inner));
         let mut spent = self.spent.lock().unwrap_or_else(PoisonError::into_inner);
         *spent.entry(finished.outcome.fingerprint).or_default() += took;

@@ -34,7 +34,8 @@ impl fmt::Display for Edit {
 
 /// Returns the edits for `files`, which are pairs of path and content.
 pub(super) fn of(cluster: &Scenario, recommendation: &Recommendation, files: &[(String, String)]) -> Vec<Edit> {
-    let (files, mut edits) = (Files(files), Vec::new());
+    let files = Files(files);
+    let mut edits = Vec::new();
     let note = |text: String| Edit { file: None, line: None, text };
     let mut voters = String::new();
     for change in &recommendation.changes {

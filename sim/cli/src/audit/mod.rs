@@ -179,7 +179,8 @@ fn prepare(scenario: Scenario, args: &AuditArgs) -> Result<Scenario, Failure> {
     let mut cluster = failure::without_faults(&scenario);
     let enough = cluster.cluster.kafka.initial_brokers().count() * PARTITIONS_PER_BROKER;
     let partitions = args.changes.partitions.unwrap_or(u16::try_from(enough).unwrap_or(u16::MAX));
-    let (workload, mut changes) = (&mut cluster.workload, args.changes.clone());
+    let workload = &mut cluster.workload;
+    let mut changes = args.changes.clone();
     let count = if workload.named_topics.is_empty() {
         changes.partitions = Some(partitions);
         let needed = workload.transform_topics().last().map_or(1, |topic| topic.0 + 1);

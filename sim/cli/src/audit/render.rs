@@ -149,8 +149,10 @@ impl Findings<'_> {
     }
 
     fn set_up(&self) -> Vec<String> {
-        let (workload, length) = (&self.cluster.workload, about(length(self.goal.max_outage)));
-        let (topics, partitions) = (many(workload.topics.into(), "topic"), workload.partition_count().into());
+        let workload = &self.cluster.workload;
+        let length = about(length(self.goal.max_outage));
+        let topics = many(workload.topics.into(), "topic");
+        let partitions = workload.partition_count().into();
         let (size, flags) = match workload.named_topics.is_empty() {
             true => (format!("{topics} x {}", many(workload.partitions.into(), "partition")), "--topics, --partitions"),
             false => (format!("{topics} with {}", many(partitions, "partition")), "--partitions"),
@@ -248,7 +250,8 @@ impl Findings<'_> {
                 .push(list(RISKS, self.risks.iter().map(|risk| (risk.id, vec![risk.cause.clone(), risk.fix.clone()]))));
         }
         parts.push(list("Set-up", [("Simulated", self.set_up())].into_iter()));
-        let (title, clean) = (format!("Audit of {}", self.cluster.name), meets_goal(self.matrix));
+        let title = format!("Audit of {}", self.cluster.name);
+        let clean = meets_goal(self.matrix);
         sheet::html(&Sheet { title, verdict: self.summary(), clean, parts, commands: self.commands.clone() })
     }
 }

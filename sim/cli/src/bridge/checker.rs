@@ -11,8 +11,8 @@ use faultline_analysis::timeline::per_cluster::PerCluster;
 use faultline_analysis::timeline::roles::Roles;
 use faultline_analysis::timeline::scope;
 use faultline_analysis::verdict::checker::CheckResults;
+use faultline_bridge::observe::checker::{Source, Verdict};
 use faultline_bridge::observe::history::History;
-use faultline_bridge::observe::trial::{Source, Verdict};
 use faultline_engine::kernel::Observer;
 use faultline_invariants::Outcome as InvariantOutcome;
 use faultline_record::record::{Outcome, RecordedViolation};
@@ -44,7 +44,7 @@ pub struct JudgeArgs {
 ///
 /// # Errors
 /// The history is invalid, or the output cannot be written.
-pub(super) fn judge(args: &JudgeArgs) -> Result<Exit, Failure> {
+pub(super) fn check_history(args: &JudgeArgs) -> Result<Exit, Failure> {
     let history = read(&args.history)?;
     let out = BufWriter::new(output::report(args.output.format));
     match args.output.format {
@@ -100,7 +100,8 @@ fn unchecked(results: &CheckResults) -> String {
 
 fn print_json(history: &History, flags: &OutputFlags, out: impl Write) -> Result<Exit, Failure> {
     let schedule = Schedule::draw(&history.scenario, history.header.seed);
-    let (scenario, deployment) = (&actual_scenario(history), &history.deployment);
+    let scenario = &actual_scenario(history);
+    let deployment = &history.deployment;
     let mut lines = JsonLines::new(out);
     let warnings = [advice::warnings(scenario), history.blind_spots()].concat();
     lines.run(scenario, deployment, Seeds::from(history.header.seed), &schedule, &warnings);
@@ -119,8 +120,8 @@ fn print_json(history: &History, flags: &OutputFlags, out: impl Write) -> Result
 fn check(history: &History, mut watcher: impl FnMut(&Observed)) -> (Verdict, Finished, Report) {
     let scenario = actual_scenario(history);
     let schedule = Schedule::draw(&history.scenario, history.header.seed);
-    let (mut reporter, mut roles) =
-        (Reporter::new(&scenario), PerCluster::new(&history.deployment, |_| Roles::default()));
+    let mut reporter = Reporter::new(&scenario);
+    let mut roles = PerCluster::new(&history.deployment, |_| Roles::default());
     let verdict = history.check(&mut |seen, source| {
         if source == Source::Observers {
             watcher(seen);
@@ -133,8 +134,8 @@ fn check(history: &History, mut watcher: impl FnMut(&Observed)) -> (Verdict, Fin
             && let Some(timed) = schedule.faults.iter().find(|timed| timed.id == fault)
             && let Observation::FaultBegin { scope: hit, .. } = &mut seen.to_mut().what
         {
-            let (scenario, deployment) =
-                (scenario.seen_from(timed.cluster), history.deployment.seen_from(timed.cluster));
+            let scenario = scenario.seen_from(timed.cluster);
+            let deployment = history.deployment.seen_from(timed.cluster);
             **hit = scope::of(&timed.fault, &scenario, &deployment, roles.of(timed.cluster)).0;
         }
         reporter.observe(&seen);
@@ -165,15 +166,15 @@ pub(super) fn actual_scenario(history: &History) -> Scenario {
 
 /// Converts the verdict to the result type of a simulated run, so that both share the report code.
 fn finished(verdict: &Verdict) -> Finished {
-    let Verdict { judgement, clusters, mirrors, start, quiet_since, ended, observations, fingerprint } =
+    let Verdict { judgement: results, clusters, mirrors, start, quiet_since, ended, observations, fingerprint } =
         verdict.clone();
     let violation =
-        judgement.first_broken(ended).map(|(invariant, at, what)| RecordedViolation { law: invariant, at, what });
+        results.first_broken(ended).map(|(invariant, at, what)| RecordedViolation { law: invariant, at, what });
     let outcome = Outcome { ended, events: observations, fingerprint, violation };
     Finished {
         recorded: outcome.clone(),
         outcome,
-        judgement,
+        judgement: results,
         clusters,
         mirrors,
         start,

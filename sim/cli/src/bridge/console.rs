@@ -109,7 +109,9 @@ impl<'a> Lines<'a> {
                 let done: BTreeMap<String, u64> = all.iter().filter_map(done).collect();
                 let last = done.values().copied().max().unwrap_or(*due_ms);
                 let place = if done.len() == 1 { host.clone() } else { many(done.len() as u64, "host") };
-                let (seconds, ms, late) = (last / 1_000, last % 1_000, last.saturating_sub(*due_ms));
+                let seconds = last / 1_000;
+                let ms = last % 1_000;
+                let late = last.saturating_sub(*due_ms);
                 format!("  {seconds:>4}.{ms:03}  {text} {verb} on {place} ({late} ms late)")
             }
             Event::Role { role, process: Some(process) } => format!("{process} is the {role}"),

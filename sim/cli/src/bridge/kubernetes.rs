@@ -22,10 +22,10 @@ pub(super) fn plan(args: &PlanCommand, given: &PlanInputs) -> Result<Exit, Failu
     let options = plan::pods(&given.scenario, &given.inventory).map_err(|missing| args.of.missing(&missing))?;
     let exported =
         export::write_with(Target::ChaosMesh, &given.scenario, &given.schedule, &options, &args.layout.settings());
-    if let Some(folder) = &args.out {
-        let bad = |error: &dyn std::fmt::Display| Failure::Input(format!("{}: {error}", folder.display()));
-        std::fs::create_dir_all(folder).map_err(|error| bad(&error))?;
-        faultline_record::file::write_whole(&folder.join("workflow.yaml"), exported.text.as_bytes())
+    if let Some(dir) = &args.out {
+        let bad = |error: &dyn std::fmt::Display| Failure::Input(format!("{}: {error}", dir.display()));
+        std::fs::create_dir_all(dir).map_err(|error| bad(&error))?;
+        faultline_record::file::write_whole(&dir.join("workflow.yaml"), exported.text.as_bytes())
             .map_err(|error| Failure::Input(error.to_string()))?;
     }
     let notes: Vec<String> = exported.notes.iter().map(ToString::to_string).collect();

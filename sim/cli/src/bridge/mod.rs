@@ -54,7 +54,7 @@ pub enum BridgeCommand {
 pub(super) fn bridge(command: &BridgeCommand) -> Result<Exit, Failure> {
     match command {
         BridgeCommand::Inventory(args) => inventory::inventory(args),
-        BridgeCommand::Judge(args) => checker::judge(args),
+        BridgeCommand::Judge(args) => checker::check_history(args),
         BridgeCommand::Compare(args) => compare::compare(args),
         BridgeCommand::Plan(args) => plan::plan(args),
         BridgeCommand::Run(args) => run::run(args),

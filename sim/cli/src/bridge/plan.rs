@@ -57,8 +57,8 @@ pub(super) fn plan(args: &PlanCommand) -> Result<Exit, Failure> {
             return Err(Failure::Input(format!("--host {name}: the plan has no steps for this host{hint}")));
         }
     }
-    if let Some(folder) = &args.out {
-        write_scripts(folder, &plan)?;
+    if let Some(dir) = &args.out {
+        write_scripts(dir, &plan)?;
     }
     let mut out = output::stdout();
     match (args.format, &args.host, &args.out) {
@@ -77,11 +77,11 @@ pub(super) fn plan(args: &PlanCommand) -> Result<Exit, Failure> {
     Ok(Exit::Clean)
 }
 
-fn write_scripts(folder: &Path, plan: &Plan) -> Result<(), Failure> {
+fn write_scripts(dir: &Path, plan: &Plan) -> Result<(), Failure> {
     let bad = |path: &Path, error: &dyn std::fmt::Display| Failure::Input(format!("{}: {error}", path.display()));
-    std::fs::create_dir_all(folder).map_err(|error| bad(folder, &error))?;
+    std::fs::create_dir_all(dir).map_err(|error| bad(dir, &error))?;
     for host in &plan.hosts {
-        let path = folder.join(script::file_name(&host.host));
+        let path = dir.join(script::file_name(&host.host));
         let text = script::script(&plan.scenario, host);
         faultline_record::file::write_whole(&path, text.as_bytes())
             .map_err(|error| Failure::Input(error.to_string()))?;

@@ -150,7 +150,8 @@ pub(super) fn overview(plan: &Plan, given: &PlanInputs) -> String {
     // Writing to a string cannot fail.
     for timed in &given.schedule.faults {
         let own: Vec<(&str, &Step)> = steps().filter(|(_, step)| step.faults.contains(&timed.id)).collect();
-        let (from, text) = (time(timed.at), timed.text(&given.scenario));
+        let from = time(timed.at);
+        let text = timed.text(&given.scenario);
         if timed.fault.operation().is_some() {
             let _ = writeln!(out, "  {from:>8} {:>10}  {text}  by the observer", "");
         } else if !own.is_empty() {

@@ -80,7 +80,8 @@ pub(super) fn run(args: &RunCommand) -> Result<Exit, Failure> {
     }
     let built_in = setup::is_built_in(&given.inventory).then(|| built_in(args, &given.scenario)).transpose()?;
     if built_in.is_none() && !(args.command_config.is_empty() && args.controller_config.is_empty()) {
-        let (what, file) = ("only the built-in observer takes credentials", args.of.inventory.display());
+        let what = "only the built-in observer takes credentials";
+        let file = args.of.inventory.display();
         return Err(Failure::Input(format!("{what}; set `observer: built-in` in {file}")));
     }
     let has_named_topics = |id| !given.scenario.seen_from(id).workload.named_topics.is_empty();
@@ -90,7 +91,8 @@ pub(super) fn run(args: &RunCommand) -> Result<Exit, Failure> {
         return Err(Failure::Input(format!("{}: {why}; {advice}", args.of.what)));
     }
     let roles = roles(&args.roles, observed || args.ask.is_some(), &plan)?;
-    let (ask, stop) = (args.ask.clone(), campaign::interruptible()?);
+    let ask = args.ask.clone();
+    let stop = campaign::interruptible()?;
     let mut frontend =
         Console { out: output::stdout(), format: args.format, roles, ask, stop, lines: Lines::new(&plan) };
     if args.format == Format::Text {
@@ -111,7 +113,7 @@ pub(super) fn run(args: &RunCommand) -> Result<Exit, Failure> {
         None => run::run_observed(&subject, file, &mut frontend),
     })?;
     drop(frontend);
-    if ended != Exit::Clean { Ok(ended) } else { tell(args, path) }
+    if ended != Exit::Clean { Ok(ended) } else { report_history(args, path) }
 }
 
 fn built_in(args: &RunCommand, scenario: &Scenario) -> Result<BuiltIn, Failure> {
@@ -161,12 +163,12 @@ fn new_history(args: &RunCommand, scenario: &str) -> Result<(PathBuf, File), Fai
 }
 
 /// Reports on the history, as `sim bridge check` and `sim bridge compare` do.
-fn tell(args: &RunCommand, history: PathBuf) -> Result<Exit, Failure> {
+fn report_history(args: &RunCommand, history: PathBuf) -> Result<Exit, Failure> {
     if args.format == Format::Text {
         writeln!(output::stdout(), "\nhistory    {}", history.display())?;
     }
     let output = OutputFlags { format: args.format, no_observations: true, quiet: false, laws: false };
-    let check_result = checker::judge(&JudgeArgs { history: history.clone(), output })?;
+    let check_result = checker::check_history(&JudgeArgs { history: history.clone(), output })?;
     let Some(seeds) = args.compare else { return Ok(check_result) };
     if args.format == Format::Text {
         writeln!(output::stdout())?;

@@ -97,7 +97,8 @@ impl ClusterArgs {
             if named.is_none() {
                 crate::guests::allow_default()?;
             }
-            let (scenario, words) = (input::scenario(name)?, vec![name.to_owned()]);
+            let scenario = input::scenario(name)?;
+            let words = vec![name.to_owned()];
             return Ok(Chosen::new(scenario, words, Vec::new(), None));
         };
         if let Some(name) = named {

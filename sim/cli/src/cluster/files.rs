@@ -133,8 +133,8 @@ impl Files {
     fn add_dynamic(&mut self) -> Result<(), Failure> {
         let named = |(path, text): &(String, String)| {
             let dynamic = import::dynamic_config_file(text)?;
-            let beside = Path::new(path).with_file_name(Path::new(&dynamic).file_name()?);
-            Some(beside).filter(|path| path.exists())
+            let sibling = Path::new(path).with_file_name(Path::new(&dynamic).file_name()?);
+            Some(sibling).filter(|path| path.exists())
         };
         for path in self.ensemble.iter().filter_map(named).collect::<Vec<_>>() {
             self.ensemble.push((path.display().to_string(), input::read_properties(&path)?));
@@ -148,9 +148,9 @@ impl Files {
         {
             return Ok(None);
         }
-        let beside = |path: &str| match (path.strip_suffix('/'), path.rsplit_once("*.")) {
-            (Some(folder), _) => concatenate_files(folder, &import::is_yaml, "---\n"),
-            (_, Some((folder, suffix))) => concatenate_files(folder, &|name| name.ends_with(&format!(".{suffix}")), ""),
+        let read_file = |path: &str| match (path.strip_suffix('/'), path.rsplit_once("*.")) {
+            (Some(dir), _) => concatenate_files(dir, &import::is_yaml, "---\n"),
+            (_, Some((dir, suffix))) => concatenate_files(dir, &|name| name.ends_with(&format!(".{suffix}")), ""),
             _ if Path::new(path).ends_with(".env") && self.variables.is_some() => self.variables.clone(),
             // Read regular files only: a device or a pipe may never reach end of file.
             _ => Some(Path::new(path)).filter(|path| path.is_file()).and_then(|path| input::read_properties(path).ok()),
@@ -163,19 +163,19 @@ impl Files {
             deployments: &borrowed(&self.deployments),
             topics: &borrowed(&self.topics),
         };
-        let beside = |path: &str| {
-            let text = beside(path);
+        let read_file = |path: &str| {
+            let text = read_file(path);
             tracing::debug!(path, found = text.is_some(), "looked up a referenced file");
             text
         };
-        import::clusters(&files, &beside, answers).map(Some).map_err(|errors| input::list(&errors))
+        import::clusters(&files, &read_file, answers).map(Some).map_err(|errors| input::list(&errors))
     }
 }
 
 /// Concatenates the selected files of a directory. Each file is preceded by a line with its path, and files are joined
 /// by `separator`.
-fn concatenate_files(folder: &str, is_selected: &dyn Fn(&str) -> bool, separator: &str) -> Option<String> {
-    let entries = Path::new(if folder.is_empty() { "." } else { folder }).read_dir().ok()?;
+fn concatenate_files(dir: &str, is_selected: &dyn Fn(&str) -> bool, separator: &str) -> Option<String> {
+    let entries = Path::new(if dir.is_empty() { "." } else { dir }).read_dir().ok()?;
     let mut paths: Vec<PathBuf> = entries.filter_map(|entry| Some(entry.ok()?.path())).collect();
     paths.retain(|path| is_selected(&path.to_string_lossy()));
     paths.sort();

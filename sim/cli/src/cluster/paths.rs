@@ -11,10 +11,10 @@ use crate::{Failure, input};
 const PROJECTS: &[&str] = &["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 
 /// Returns the files in a directory that configure a cluster.
-pub(crate) fn within(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let bad = |why: &dyn Display| Failure::Input(format!("{}: {why}", folder.display()));
-    let project = PROJECTS.iter().map(|name| folder.join(name)).find(|path| path.is_file());
-    let entries = folder.read_dir().map_err(|error| bad(&error))?;
+pub(crate) fn within(dir: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let bad = |why: &dyn Display| Failure::Input(format!("{}: {why}", dir.display()));
+    let project = PROJECTS.iter().map(|name| dir.join(name)).find(|path| path.is_file());
+    let entries = dir.read_dir().map_err(|error| bad(&error))?;
     let mut paths: Vec<PathBuf> = entries.filter_map(|entry| Some(entry.ok()?.path())).collect();
     paths.retain(|path| {
         let name = path.to_string_lossy();

@@ -61,7 +61,8 @@ fn summary(comparison: &Comparison) -> Part {
         row.cells[0].runs = outcome.tally.tones();
         row
     };
-    let (title, head) = ("Results (worst seed)".to_owned(), comparison.columns(SUMMARY.map(str::to_owned)));
+    let title = "Results (worst seed)".to_owned();
+    let head = comparison.columns(SUMMARY.map(str::to_owned));
     Part::Grid(Grid { title, corner: "variant", head, rows: comparison.outcomes.iter().map(of).collect() })
 }
 

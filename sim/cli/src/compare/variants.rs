@@ -57,7 +57,8 @@ pub(super) fn all(args: &CompareArgs) -> Result<(Vec<Variant>, Vec<String>), Fai
     check(args)?;
     let mut sources = vec![("first", args.first.as_deref(), args.first_version.as_deref())];
     sources.extend(args.second.as_deref().map(|name| ("second", Some(name), args.second_version.as_deref())));
-    let (mut variants, mut remarks) = (Vec::<Variant>::new(), Vec::new());
+    let mut variants = Vec::<Variant>::new();
+    let mut remarks = Vec::new();
     for (label, named, release) in sources {
         for pairs in combinations(&args.vary)? {
             let Chosen { mut scenario, words, remarks: mut own, .. } = choose(args, label, named, release, &pairs)?;

@@ -84,7 +84,7 @@ pub enum TableFormat {
 struct Cell {
     strategy: Strategy,
     disaster: Disaster,
-    figures: Vec<(u64, Figures)>,
+    metrics: Vec<(u64, Figures)>,
 }
 
 /// Runs the strategies and prints the results.
@@ -116,15 +116,15 @@ pub(super) fn dr(args: &DrArgs) -> Result<Exit, Failure> {
     let cell = |(strategy, _): &(Strategy, Scenario), disaster: &Disaster| Cell {
         strategy: *strategy,
         disaster: *disaster,
-        figures: Vec::new(),
+        metrics: Vec::new(),
     };
     let mut cells: Vec<Cell> =
         strategies.iter().flat_map(|one| disasters.iter().map(move |disaster| cell(one, disaster))).collect();
-    for (number, figures) in runs {
+    for (number, metrics) in runs {
         let (index, seed) = task(number);
         let own = &mut cells[index * disasters.len()..][..disasters.len()];
-        for (cell, figures) in own.iter_mut().zip(figures.map_err(Failure::Input)?) {
-            cell.figures.push((seed, figures));
+        for (cell, metrics) in own.iter_mut().zip(metrics.map_err(Failure::Input)?) {
+            cell.metrics.push((seed, metrics));
         }
     }
     let interrupted = work.end();
@@ -148,7 +148,8 @@ fn strategies(args: &DrArgs) -> Result<Vec<(Strategy, Scenario)>, Failure> {
     let chosen = args.cluster.choose(args.scenario.as_deref(), "")?;
     crate::guests::refuse(&chosen.scenario, "dr", "it fails simulated clients over between clusters")?;
     chosen.remarks.iter().for_each(output::print_stderr);
-    let (mut fitting, mut others) = (Vec::new(), Vec::new());
+    let mut fitting = Vec::new();
+    let mut others = Vec::new();
     for strategy in wanted {
         let (scenario, waiting) = strategy.adapted(&chosen.scenario);
         match strategy.fits(&scenario) {
@@ -173,25 +174,25 @@ fn strategies(args: &DrArgs) -> Result<Vec<(Strategy, Scenario)>, Failure> {
 }
 
 fn json_lines(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
-    for Cell { strategy, disaster, figures } in cells {
-        for (seed, figures) in figures {
+    for Cell { strategy, disaster, metrics } in cells {
+        for (seed, metrics) in metrics {
             let line = json!({
                 "type": "disaster",
                 "strategy": strategy.word(),
                 "disaster": disaster.word(),
                 "seed": seed,
-                "rto_ns": figures.rto,
-                "rpo_ns": figures.rpo,
-                "write_outage_ns": figures.write_outage,
-                "lost": figures.lost,
-                "stranded": figures.stranded,
-                "again": figures.again,
-                "skipped": figures.skipped,
-                "apart": figures.apart,
-                "behind": figures.behind.map(|(records, age)| json!({"records": records, "age_ns": age})),
-                "between_sites": figures.between_sites,
-                "copies": figures.copies,
-                "back": figures.back.map(|back| json!({
+                "rto_ns": metrics.rto,
+                "rpo_ns": metrics.rpo,
+                "write_outage_ns": metrics.write_outage,
+                "lost": metrics.lost,
+                "stranded": metrics.stranded,
+                "again": metrics.again,
+                "skipped": metrics.skipped,
+                "apart": metrics.apart,
+                "behind": metrics.behind.map(|(records, age)| json!({"records": records, "age_ns": age})),
+                "between_sites": metrics.between_sites,
+                "copies": metrics.copies,
+                "back": metrics.back.map(|back| json!({
                     "copied_ns": back.copied,
                     "rto_ns": back.rto,
                     "left": back.left,
@@ -212,11 +213,13 @@ fn csv(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
         "strategy,disaster,seed,rto_ms,rpo_ms,lost,stranded,again,skipped,between_sites,copies,apart,\
          back_copied_ms,back_rto_ms,back_left,back_duplicates,back_reordered,back_again,write_outage_ms"
     )?;
-    for Cell { strategy, disaster, figures } in cells {
-        for (seed, f) in figures {
+    for Cell { strategy, disaster, metrics } in cells {
+        for (seed, f) in metrics {
             // Empty if writes never resumed.
             let rto = f.rto.map_or_else(String::new, |rto| rto.as_ms().to_string());
-            let (strategy, disaster, rpo) = (strategy.word(), disaster.word(), f.rpo.as_ms());
+            let strategy = strategy.word();
+            let disaster = disaster.word();
+            let rpo = f.rpo.as_ms();
             writeln!(
                 out,
                 "{strategy},{disaster},{seed},{rto},{rpo},{},{},{},{},{},{},{},{},{}",

@@ -18,9 +18,9 @@ pub(super) fn html(cells: &[Cell], seeds: u64) -> String {
     let counts = |title, of: fn(Strategy, &Figures) -> Option<u64>| {
         dots(cells, title, DotUnit::Records, of, |count| Some(*count as f64), grouped)
     };
-    let never = cells.iter().flat_map(|cell| &cell.figures).filter(|(_, figures)| figures.rto.is_none()).count();
-    let lost = cells.iter().flat_map(|cell| &cell.figures).filter(|(_, figures)| figures.lost > 0).count();
-    let runs: usize = cells.iter().map(|cell| cell.figures.len()).sum();
+    let never = cells.iter().flat_map(|cell| &cell.metrics).filter(|(_, metrics)| metrics.rto.is_none()).count();
+    let lost = cells.iter().flat_map(|cell| &cell.metrics).filter(|(_, metrics)| metrics.lost > 0).count();
+    let runs: usize = cells.iter().map(|cell| cell.metrics.len()).sum();
     let parts = [
         times("RTO: time until every partition accepts writes again", |_, one| Some(rto_or_never(one))),
         times("RPO: age of the oldest missing acknowledged record", |_, one| Some(one.rpo)),
@@ -52,12 +52,12 @@ fn dots<T: Copy + Ord>(
     text: impl Fn(T) -> String,
 ) -> Option<Part> {
     let row = |cell: &Cell| {
-        let figures: Vec<T> = cell.figures.iter().filter_map(|(_, figures)| of(cell.strategy, figures)).collect();
-        (!figures.is_empty()).then(|| DotRow {
+        let metrics: Vec<T> = cell.metrics.iter().filter_map(|(_, metrics)| of(cell.strategy, metrics)).collect();
+        (!metrics.is_empty()).then(|| DotRow {
             group: cell.disaster.word(),
             name: cell.strategy.word().to_owned(),
-            values: figures.iter().map(&value).collect(),
-            text: spread(figures.iter().copied(), &text),
+            values: metrics.iter().map(&value).collect(),
+            text: spread(metrics.iter().copied(), &text),
         })
     };
     let mut rows: Vec<DotRow> = cells.iter().filter_map(row).collect();

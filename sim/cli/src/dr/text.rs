@@ -17,23 +17,23 @@ pub(super) fn write(out: &mut impl Write, cells: &[Cell], seeds: u64) -> io::Res
         "| strategy | disaster | RTO | RPO | longest write outage | lost | stranded | duplicates | skipped | to reconcile |"
     )?;
     writeln!(out, "|---|---|---|---|---|---|---|---|---|---|")?;
-    for Cell { strategy, disaster, figures } in cells.iter().filter(|cell| !cell.figures.is_empty()) {
-        let figures = || figures.iter().map(|(_, figures)| figures);
-        let spans = |of: fn(&Figures) -> Span| spread(figures().map(of), duration);
-        let counts = |of: fn(&Figures) -> u64| spread(figures().map(of), grouped);
+    for Cell { strategy, disaster, metrics } in cells.iter().filter(|cell| !cell.metrics.is_empty()) {
+        let metrics = || metrics.iter().map(|(_, metrics)| metrics);
+        let spans = |of: fn(&Figures) -> Span| spread(metrics().map(of), duration);
+        let counts = |of: fn(&Figures) -> u64| spread(metrics().map(of), grouped);
         writeln!(
             out,
             "| {} | {} | {} | {} | {} | {} | {} | {} | {} | {} |",
             strategy.word(),
             disaster.word(),
             spans(rto_or_never),
-            spans(|figures| figures.rpo),
-            spans(|figures| figures.write_outage),
-            counts(|figures| figures.lost),
-            counts(|figures| figures.stranded),
-            counts(|figures| figures.again),
-            counts(|figures| figures.skipped),
-            counts(|figures| figures.apart),
+            spans(|metrics| metrics.rpo),
+            spans(|metrics| metrics.write_outage),
+            counts(|metrics| metrics.lost),
+            counts(|metrics| metrics.stranded),
+            counts(|metrics| metrics.again),
+            counts(|metrics| metrics.skipped),
+            counts(|metrics| metrics.apart),
         )?;
     }
     writeln!(out, "\n{DEFINITIONS}\n{}", chance_of_worse(seeds))?;
@@ -60,8 +60,8 @@ fn chance_of_worse(seeds: u64) -> String {
 /// Prints the replication lag at the end of each network partition. That would be the RPO if the site were lost at that
 /// moment.
 fn mirror_lag(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
-    for Cell { strategy, disaster, figures } in cells {
-        let behind = figures.iter().filter_map(|(_, figures)| figures.behind);
+    for Cell { strategy, disaster, metrics } in cells {
+        let behind = metrics.iter().filter_map(|(_, metrics)| metrics.behind);
         if let Some(Spread { max: (records, age), .. }) = Spread::of(behind) {
             writeln!(
                 out,
@@ -77,7 +77,7 @@ fn mirror_lag(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
 }
 
 fn failback(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
-    let back = |cell: &Cell| cell.figures.iter().filter_map(|(_, figures)| figures.back).collect::<Vec<Failback>>();
+    let back = |cell: &Cell| cell.metrics.iter().filter_map(|(_, metrics)| metrics.back).collect::<Vec<Failback>>();
     let cells: Vec<_> = cells.iter().map(|cell| (cell, back(cell))).filter(|(_, back)| !back.is_empty()).collect();
     if cells.is_empty() {
         return Ok(());
@@ -88,9 +88,9 @@ fn failback(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
         "| strategy | disaster | resync time | write downtime | unreconciled | duplicates mirrored | out of order | duplicates read |"
     )?;
     writeln!(out, "|---|---|---|---|---|---|---|---|")?;
-    for (Cell { strategy, disaster, figures }, back) in cells {
+    for (Cell { strategy, disaster, metrics }, back) in cells {
         let counts = |of: fn(&Failback) -> u64| spread(back.iter().map(of), grouped);
-        let downtimes = figures.iter().map(|(_, figures)| failback_downtime(*strategy, figures).unwrap_or_default());
+        let downtimes = metrics.iter().map(|(_, metrics)| failback_downtime(*strategy, metrics).unwrap_or_default());
         writeln!(
             out,
             "| {} | {} | {} | {} | {} | {} | {} | {} |",
@@ -112,9 +112,9 @@ fn costs(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
     writeln!(out, "| strategy | commonly quoted RTO | commonly quoted RPO | cross-site traffic | copies per record |")?;
     writeln!(out, "|---|---|---|---|---|")?;
     for strategy in Strategy::ALL {
-        let own = || cells.iter().filter(|cell| cell.strategy == strategy).flat_map(|cell| &cell.figures);
-        let Some(traffic) = Spread::of(own().map(|(_, figures)| figures.between_sites)) else { continue };
-        let copies = own().map(|(_, figures)| figures.copies).max().unwrap_or(0);
+        let own = || cells.iter().filter(|cell| cell.strategy == strategy).flat_map(|cell| &cell.metrics);
+        let Some(traffic) = Spread::of(own().map(|(_, metrics)| metrics.between_sites)) else { continue };
+        let copies = own().map(|(_, metrics)| metrics.copies).max().unwrap_or(0);
         let (rto, rpo) = strategy.adjectives();
         let megabytes = grouped(traffic.median.div_ceil(1_000_000));
         writeln!(out, "| {} | {rto} | {rpo} | {megabytes} MB/h | {copies} |", strategy.word())?;
@@ -123,15 +123,16 @@ fn costs(out: &mut impl Write, cells: &[Cell]) -> io::Result<()> {
 }
 
 /// Returns the write outage while clients move back to the primary cluster; `None` if the strategy moves no clients.
-pub(super) fn failback_downtime(strategy: Strategy, figures: &Figures) -> Option<Span> {
-    let back = figures.back.filter(|_| strategy == Strategy::ActivePassive)?;
+pub(super) fn failback_downtime(strategy: Strategy, metrics: &Figures) -> Option<Span> {
+    let back = metrics.back.filter(|_| strategy == Strategy::ActivePassive)?;
     Some(back.rto.unwrap_or(Span::MAX))
 }
 
 /// Formats values as `median (max)`, or as one value if both format identically.
 pub(super) fn spread<T: Copy + Ord>(values: impl Iterator<Item = T>, show: impl Fn(T) -> String) -> String {
     let Some(Spread { median, max, .. }) = Spread::of(values) else { return String::new() };
-    let (median, max) = (show(median), show(max));
+    let median = show(median);
+    let max = show(max);
     if median == max { median } else { format!("{median} ({max})") }
 }
 

@@ -133,6 +133,7 @@ pub enum Annotate {
 pub(crate) fn shard(text: &str) -> Result<(u64, u64), String> {
     let expected = || "expected I/N with 1 <= I <= N, such as 1/4".to_owned();
     let (part, of) = text.split_once('/').ok_or_else(expected)?;
-    let (part, of) = (part.parse().map_err(|_| expected())?, of.parse().map_err(|_| expected())?);
+    let part = part.parse().map_err(|_| expected())?;
+    let of = of.parse().map_err(|_| expected())?;
     if (1..=of).contains(&part) { Ok((part, of)) } else { Err(expected()) }
 }

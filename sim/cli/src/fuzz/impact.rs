@@ -159,7 +159,8 @@ impl<'a> Impacts<'a> {
     /// Formats the headline, the causes and the table.
     pub(super) fn text(&self) -> String {
         let mut out = self.headline() + "\n";
-        let (measured, table) = (self.measured().count(), self.table());
+        let measured = self.measured().count();
+        let table = self.table();
         if measured > 0 {
             let [pass, degraded, fail] = self.counts();
             let old = self.results.values().filter(|result| status(result).is_none()).count();
@@ -192,7 +193,8 @@ impl<'a> Impacts<'a> {
             cells: cells.into_iter().map(|text| Cell { text, ..Cell::default() }).collect(),
         };
         let rows: Vec<Row> = self.table().into_iter().map(row).collect();
-        let (title, head) = ("Impact on clients".to_owned(), HEAD.map(str::to_owned).into());
+        let title = "Impact on clients".to_owned();
+        let head = HEAD.map(str::to_owned).into();
         (!rows.is_empty()).then_some(Part::Grid(Grid { title, corner: "metric", head, rows }))
     }
 

@@ -219,13 +219,13 @@ pub(super) fn generated(steady: bool, changes: &Changes) -> Configuration {
     if steady || is_specified { Configuration::Drawn } else { Configuration::Varied }
 }
 
-/// Returns whether `folder` holds this campaign with a steady load. That used to be the default, so the command that
+/// Returns whether `dir` holds this campaign with a steady load. That used to be the default, so the command that
 /// started such a campaign has no `--steady`.
-fn resumes_steady(spec: &Spec, folder: Option<&Path>) -> Result<bool, Failure> {
-    let Some(folder) = folder.filter(|folder| folder.is_dir() && spec.configuration == Configuration::Varied) else {
+fn resumes_steady(spec: &Spec, dir: Option<&Path>) -> Result<bool, Failure> {
+    let Some(dir) = dir.filter(|dir| dir.is_dir() && spec.configuration == Configuration::Varied) else {
         return Ok(false);
     };
-    Ok(read_spec(folder)?.is_some_and(|stored| stored.configuration == Configuration::Drawn))
+    Ok(read_spec(dir)?.is_some_and(|stored| stored.configuration == Configuration::Drawn))
 }
 
 /// Checks that the shard contains a seed.
@@ -233,7 +233,8 @@ pub(super) fn check_shard(spec: &Spec) -> Result<(), Failure> {
     if shards::seeds(spec).next().is_some() {
         return Ok(());
     }
-    let ((part, of), seeds) = (spec.shard, spec.seeds());
+    let (part, of) = spec.shard;
+    let seeds = spec.seeds();
     Err(Failure::Input(format!(
         "--shard {part}/{of}: this shard contains none of the seeds {seeds}. {}",
         seeds_needed(spec, of)
@@ -307,7 +308,8 @@ fn switch_on(scenario: &mut Scenario, words: &[String]) -> Result<(), Failure> {
     for word in words {
         let defect = defect(word)?;
         *scenario = scenario.try_in_each_cluster(|scenario| {
-            let (has_cluster, cluster) = (scenario.has_cluster(), &mut scenario.cluster);
+            let has_cluster = scenario.has_cluster();
+            let cluster = &mut scenario.cluster;
             match defect.facts().system {
                 System::Kafka if !cluster.has_kafka() => {
                     return Err(Failure::Input(format!("--defect {word}: this scenario has no Kafka cluster")));

@@ -14,13 +14,13 @@ use faultline_types::time::Instant;
 
 use super::report::{Report, cases};
 
-/// Renders the report. Replay files are in `folder`. The suggested commands are relative to the campaign's working
+/// Renders the report. Replay files are in `dir`. The suggested commands are relative to the campaign's working
 /// directory.
-pub(super) fn html(report: &Report<'_>, results: &BTreeMap<u64, CaseResult>, folder: &Path) -> String {
+pub(super) fn html(report: &Report<'_>, results: &BTreeMap<u64, CaseResult>, dir: &Path) -> String {
     let Report { spec, summary, impacts, .. } = *report;
     let cases = cases(spec);
     let one = cases.trim_end_matches('s');
-    let failures = summary.groups.iter().map(|group| failure(group, report, folder)).collect();
+    let failures = summary.groups.iter().map(|group| failure(group, report, dir)).collect();
     let share = |(word, count): (&String, &u64)| (word.clone(), *count as f64 / summary.cases.max(1) as f64);
     sheet::html(&Sheet {
         title: format!("{}, seeds {}", spec.name, spec.seeds()),
@@ -46,11 +46,11 @@ pub(super) fn html(report: &Report<'_>, results: &BTreeMap<u64, CaseResult>, fol
     })
 }
 
-fn failure(group: &Group, report: &Report<'_>, folder: &Path) -> FailureKind {
+fn failure(group: &Group, report: &Report<'_>, dir: &Path) -> FailureKind {
     let mut commands =
         vec![Command { what: "Repeat the smallest seed", text: report.provenance.command(group.smallest) }];
     if let Some(file) = &group.replay {
-        let file = folder.join(file).display().to_string();
+        let file = dir.join(file).display().to_string();
         commands.push(Command { what: "Write its HTML report", text: command(["report", &file]) });
         commands.push(Command { what: "Shrink it", text: command(["shrink", &file]) });
     }

@@ -67,17 +67,17 @@ impl Repeat {
     }
 
     /// Reads the template from an output directory; `None` if the build that wrote the directory did not store it.
-    pub(crate) fn load(folder: &Path) -> Result<Option<Self>, Failure> {
-        let path = folder.join(FILE);
+    pub(crate) fn load(dir: &Path) -> Result<Option<Self>, Failure> {
+        let path = dir.join(FILE);
         let parse = |text: Vec<u8>| serde_json::from_slice(&text);
         let repeat = read_if_present(&path)?.map(parse).transpose();
         repeat.map_err(|error| Failure::Input(format!("{}:{}: invalid command: {error}", path.display(), error.line())))
     }
 
     /// Writes the template to an output directory.
-    pub(super) fn save(&self, folder: &Path) -> Result<(), Failure> {
+    pub(super) fn save(&self, dir: &Path) -> Result<(), Failure> {
         let text = serde_json::to_vec(self).map_err(anyhow::Error::from)?;
-        Ok(write_atomically(&folder.join(FILE), &text)?)
+        Ok(write_atomically(&dir.join(FILE), &text)?)
     }
 
     /// Returns the CI gates with their values.

@@ -54,8 +54,8 @@ pub(super) fn cases(spec: &Spec) -> &'static str {
     if spec.configuration == Configuration::AsWritten { "runs" } else { "schedules" }
 }
 
-/// Formats the text report. Replay files are in `folder`. The extra text in `more` is printed before the failures.
-pub(super) fn text(report: &Report<'_>, folder: Option<&Path>, more: &str) -> String {
+/// Formats the text report. Replay files are in `dir`. The extra text in `more` is printed before the failures.
+pub(super) fn text(report: &Report<'_>, dir: Option<&Path>, more: &str) -> String {
     let Report { spec, summary, speed, provenance, defects, .. } = *report;
     let mut out = String::new();
     let cases = cases(spec);
@@ -112,7 +112,8 @@ pub(super) fn text(report: &Report<'_>, folder: Option<&Path>, more: &str) -> St
         } else {
             format!(" ({})", many(group.faults as u64, "fault"))
         };
-        let (runs, Group { law: invariant, smallest, what, .. }) = (many(group.seeds, one), group);
+        let runs = many(group.seeds, one);
+        let Group { law: invariant, smallest, what, .. } = group;
         let invariant = faultline_invariants::Invariant::label_of(invariant);
         let _ = writeln!(out, "\n{invariant} in {runs}; smallest seed {smallest}{faults}: {what}");
         if let Some(cause) = known_defect(&group.law, Instant::ZERO, defects) {
@@ -120,7 +121,7 @@ pub(super) fn text(report: &Report<'_>, folder: Option<&Path>, more: &str) -> St
         }
         let _ = writeln!(out, "  repeat  {}", provenance.command(group.smallest));
         if let Some(file) = group.replay.as_deref() {
-            let file = folder.map_or_else(|| file.to_owned(), |folder| folder.join(file).display().to_string());
+            let file = dir.map_or_else(|| file.to_owned(), |dir| dir.join(file).display().to_string());
             let _ = writeln!(out, "  replay  {}", command(["replay", &file]));
             let _ = writeln!(out, "  shrink  {}", command(["shrink", &file]));
         }

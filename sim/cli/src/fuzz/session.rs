@@ -79,25 +79,25 @@ impl Session {
         let warnings = advice::warnings(base);
         warnings.iter().for_each(|warning| output::print_stderr(format_args!("warning: {warning}")));
         let (store, mut results) = match &outputs.out {
-            Some(folder) => {
-                let (store, results) = match Store::open(folder, spec) {
+            Some(dir) => {
+                let (store, results) = match Store::open(dir, spec) {
                     Err(error @ StoreError::Other { .. }) => {
-                        return Err(Failure::Input(request.explain_refusal(&error, folder)?));
+                        return Err(Failure::Input(request.explain_refusal(&error, dir)?));
                     }
                     opened => opened?,
                 };
                 if store.begun_by() != spec.build {
-                    let folder = folder.display();
+                    let dir = dir.display();
                     output::print_stderr(format_args!(
-                        "{folder} was started by build {}, and this is {}: existing results are kept, and this \
+                        "{dir} was started by build {}, and this is {}: existing results are kept, and this \
                          build runs the rest",
                         store.begun_by(),
                         spec.build
                     ));
                 }
-                repeat.save(folder)?;
+                repeat.save(dir)?;
                 if request.notice.is_some() {
-                    repeat = resume::export_scenario(spec, folder, repeat.gates())?;
+                    repeat = resume::export_scenario(spec, dir, repeat.gates())?;
                 }
                 (Some(store), results)
             }
@@ -244,7 +244,7 @@ impl Session {
             summary.reached.clear();
         }
         let speed = Speed { cases: self.ran.0, inputs: self.ran.1, elapsed: self.stopwatch.elapsed() };
-        let folder = self.store.as_ref().map(Store::folder);
+        let dir = self.store.as_ref().map(Store::folder);
         let mut out = output::report(Format::Text);
         let impacts = Impacts::new(&self.results, report::cases(spec).trim_end_matches('s'), &self.not_simulated);
         if summary.cases > 0 {
@@ -259,13 +259,13 @@ impl Session {
             notices: self.notice.iter().cloned().chain(provenance.notice()).collect(),
             defects: self.defects,
         };
-        write!(out, "{}", report::text(&report, folder, more))?;
+        write!(out, "{}", report::text(&report, dir, more))?;
         if wants_annotations(outputs.annotate) {
             write!(out, "{}", annotate::github(&summary.groups, |seed| provenance.command(seed)))?;
         }
-        if let Some(folder) = folder {
-            let path = folder.join(PAGE);
-            let text = page::html(&report, &self.results, folder);
+        if let Some(dir) = dir {
+            let path = dir.join(PAGE);
+            let text = page::html(&report, &self.results, dir);
             match write_atomically(&path, text.as_bytes()) {
                 Ok(()) => output::print_stderr(format_args!("Wrote {}", path.display())),
                 Err(error) => missing.push(error.into()),
@@ -281,7 +281,7 @@ impl Session {
             missing.extend(write_atomically(path, text.as_bytes()).err().map(Failure::from));
         }
         if self.stopped {
-            let how = if folder.is_some() { "; run the same command to resume" } else { "" };
+            let how = if dir.is_some() { "; run the same command to resume" } else { "" };
             writeln!(out, "interrupted{how}")?;
             return Ok(Exit::Interrupted.with_output_errors(missing));
         }

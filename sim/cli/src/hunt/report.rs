@@ -136,9 +136,9 @@ fn first_at(hunt: &Hunt) -> String {
 impl Searched {
     /// Returns the first cells of a row: the bug's id, mark and name.
     fn names(&self) -> Vec<String> {
-        let facts = self.defect.facts();
-        let mark = facts.mark.map_or_else(|| "-".to_owned(), |mark| mark.to_string());
-        vec![facts.id.to_owned(), mark, facts.word.to_owned()]
+        let info = self.defect.facts();
+        let mark = info.mark.map_or_else(|| "-".to_owned(), |mark| mark.to_string());
+        vec![info.id.to_owned(), mark, info.word.to_owned()]
     }
 
     fn single_row(&self) -> Vec<String> {

@@ -76,9 +76,9 @@ impl<'a> BugSearch<'a> {
         let span = length(&args.shrink).ok_or_else(|| {
             Failure::Input(format!("--shrink {}: expected a number with a unit, such as 30s, or 0s", args.shrink))
         })?;
-        if let Some(folder) = &args.out {
-            std::fs::create_dir_all(folder)
-                .map_err(|error| Failure::Input(format!("--out {}: {error}", folder.display())))?;
+        if let Some(dir) = &args.out {
+            std::fs::create_dir_all(dir)
+                .map_err(|error| Failure::Input(format!("--out {}: {error}", dir.display())))?;
         }
         let shrink = (span.as_ns() > 0).then(|| Duration::from_nanos(span.as_ns()));
         Ok(Self { args, profile, shrink, jobs: threads::threads(args.jobs), stop: threads::interruptible()? })
@@ -133,24 +133,24 @@ impl<'a> BugSearch<'a> {
 
     /// Shrinks a failure and stores its recordings.
     pub(super) fn keep(&self, defect: Defect, first: &FirstFailure) -> Result<Option<ShrinkResult>, Failure> {
-        let folder = self.args.out.as_deref();
-        if let Some(folder) = folder {
-            write(&folder.join(format!("{defect}.flt")), &first.record)?;
+        let dir = self.args.out.as_deref();
+        if let Some(dir) = dir {
+            write(&dir.join(format!("{defect}.flt")), &first.record)?;
         }
-        let (Some(budget), Some(broken)) = (self.shrink, &first.record.outcome.violation) else { return Ok(None) };
+        let (Some(budget), Some(violation)) = (self.shrink, &first.record.outcome.violation) else { return Ok(None) };
         if self.is_interrupted() {
             return Ok(None);
         }
         let stopwatch = Stopwatch::start();
         let case = Case::from(&*first.record);
         let before = Size::of(&case.scenario);
-        let target = Target { law: broken.law.clone(), signature: None, seeds: case.seeds };
+        let target = Target { law: violation.law.clone(), signature: None, seeds: case.seeds };
         let over = || stopwatch.elapsed() >= budget || self.is_interrupted();
         let limits = Budget { runs: None, over: &over, jobs: self.jobs };
         let Ok(shrunk) = shrink(&case, &target, &Guarded(Simulator), &limits, &()) else { return Ok(None) };
         let took = stopwatch.elapsed();
-        if let Some(folder) = folder {
-            write(&folder.join(format!("{defect}.min.flt")), &recorded(&shrunk))?;
+        if let Some(dir) = dir {
+            write(&dir.join(format!("{defect}.min.flt")), &recorded(&shrunk))?;
         }
         Ok(Some(ShrinkResult {
             before,

@@ -152,9 +152,9 @@ fn beyond_the_limit_only_the_smallest_seed_of_a_kind_gets_a_replay_file() {
     let mut replays = Replays { left: 2, smallest: BTreeMap::new(), omitted: 0 };
     let wanted =
         [(5, Some("A")), (6, None), (7, Some("A")), (8, Some("A")), (9, Some("B")), (2, Some("A")), (3, Some("A"))]
-            .map(|(seed, law)| {
-                let failure = law.map(|law| case::Failure {
-                    law: law.to_owned(),
+            .map(|(seed, invariant)| {
+                let failure = invariant.map(|invariant| case::Failure {
+                    law: invariant.to_owned(),
                     at_ns: 0,
                     what: String::new(),
                     signature: String::new(),

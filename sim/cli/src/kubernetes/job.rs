@@ -48,7 +48,8 @@ pub(super) fn start(kubectl: &Kubectl<'_>, plan: &JobPlan<'_>, missing: ShardLis
 
 /// Checks that an existing Job has the planned settings, updates its parallelism, and returns its shards.
 fn attach(kubectl: &Kubectl<'_>, plan: &JobPlan<'_>, job: &Job) -> Result<ShardList, String> {
-    let (name, annotations) = (&plan.name, &job.metadata.annotations);
+    let name = &plan.name;
+    let annotations = &job.metadata.annotations;
     let remove = kubectl.suggest(&["delete", "job", name]);
     let shards = annotations.get(SHARDS).and_then(|shards| shards.parse().ok());
     let (Some(flags), Some(shards)) = (annotations.get(FLAGS), shards) else {

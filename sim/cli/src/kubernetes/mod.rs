@@ -77,7 +77,8 @@ fn run_jobs(
             Err(error) => return Err(Failure::Input(error)),
         };
         kubectl.set_namespace(&job.namespace);
-        let (verb, shards) = (if job.is_new { "Created" } else { "Reattached to" }, job.shards.0.len() as u64);
+        let verb = if job.is_new { "Created" } else { "Reattached to" };
+        let shards = job.shards.0.len() as u64;
         collector.session.print(format_args!(
             "{verb} Job {name} in namespace {}: {}",
             job.namespace,

@@ -104,7 +104,8 @@ fn shard_count(given: Option<u64>, spec: &Spec, seeds: u64) -> Result<u64, Failu
     let most = shards::most(spec);
     let fewest = most.div_ceil(MAX_SEEDS / spec.configuration.seeds_per_world());
     let count = given.unwrap_or_else(|| seeds.div_ceil(DEFAULT_SEEDS_PER_SHARD).min(most).min(MAX_SHARDS));
-    let (range, limit) = (spec.seeds(), grouped(MAX_SEEDS));
+    let range = spec.seeds();
+    let limit = grouped(MAX_SEEDS);
     let why = if fewest > MAX_SHARDS {
         format!("--seeds {range}: a Job has at most {} shards of {limit} seeds; split the range", grouped(MAX_SHARDS))
     } else if count < fewest {

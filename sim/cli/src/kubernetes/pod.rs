@@ -51,7 +51,8 @@ pub(crate) fn pod(args: &PodArgs) -> Result<Exit, Failure> {
     let total = shards::seeds(&task.shard(shard)).count();
     // A container's first process ignores SIGTERM unless it has a handler.
     let stop = threads::interruptible()?;
-    let (mut encoder, mut finished) = (Encoder::new(), 0);
+    let mut encoder = Encoder::new();
+    let mut finished = 0;
     task.run(shard, threads::threads(args.jobs), &|_| false, &stop, &mut |event| {
         let CampaignEvent::Finished(result, _) = event else { return Ok(()) };
         finished += 1;

@@ -38,7 +38,8 @@ impl Task {
         stop: &AtomicBool,
         on_progress: &mut dyn FnMut(CampaignEvent) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
-        let (spec, enabled) = (self.shard(shard), self.measured);
+        let spec = self.shard(shard);
+        let enabled = self.measured;
         let swarm = spec.swarm().map_err(Failure::Input)?;
         if spec.configuration == Configuration::AsWritten {
             let runner = Measured { inner: SweepRunner::default(), enabled };

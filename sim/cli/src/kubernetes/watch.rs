@@ -75,7 +75,8 @@ impl<'a, 'b> Watch<'a, 'b> {
 
     /// Polls the Job until it has ended.
     pub(super) fn run(mut self) -> End {
-        let (since, mut outage) = (Stopwatch::start(), None);
+        let since = Stopwatch::start();
+        let mut outage = None;
         loop {
             let end = match self.fetch() {
                 Ok(None) => Some(End::Deleted),
@@ -149,7 +150,9 @@ impl<'a, 'b> Watch<'a, 'b> {
 
     fn show(&mut self, pods: &[Pod]) {
         let count = |phase| pods.iter().filter(|pod| pod.status.phase == phase).count();
-        let (shards, running, pending) = (self.plan.task.shards, count(Phase::Running), count(Phase::Pending));
+        let shards = self.plan.task.shards;
+        let running = count(Phase::Running);
+        let pending = count(Phase::Pending);
         let done = shards - self.collector.missing().len() as u64;
         self.collector
             .session

@@ -35,19 +35,19 @@ enum FinalState {
 }
 
 impl FinalState {
-    fn of(judgement: &CheckResults) -> Self {
+    fn of(results: &CheckResults) -> Self {
         // After a permanent fault, a liveness invariant may fail to hold without that counting as a violation. Include
         // both cases.
         let fails = |invariant| {
-            let mut reports = judgement.reports.iter().filter(|report| report.law == invariant);
+            let mut reports = results.reports.iter().filter(|report| report.law == invariant);
             reports.any(|report| report.permitted > 0 || matches!(report.outcome, Outcome::Broken(_)))
         };
-        match judgement.controllers_at_end {
+        match results.controllers_at_end {
             _ if fails(Invariant::ZkQuorum) => Self::ZooKeeperStalled,
             0 => Self::NoController,
             1 if fails(Invariant::OneController) => Self::InertController,
             _ if fails(Invariant::OneController) => Self::SeveralControllers,
-            _ if judgement.recovery.is_none() => Self::Impaired,
+            _ if results.recovery.is_none() => Self::Impaired,
             _ => Self::Recovered,
         }
     }
@@ -82,22 +82,25 @@ impl Ended {
     /// Runs the scenario to its end, continuing after violations.
     pub(super) fn of(scenario: &Arc<Scenario>, seed: u64) -> Self {
         let run = Run::new(scenario.clone(), seed, &Schedule::draw(scenario, seed)).beyond_violations();
-        let (start, mut shown, mut recorder) = (run.start(), Shown::default(), Recorder::new(scenario));
+        let start = run.start();
+        let mut shown = Shown::default();
+        let mut recorder = Recorder::new(scenario);
         let mut observe = |seen: &Observed| {
             shown.observe(seen, start);
             recorder.observe(seen);
         };
         let finished = run.finish(&mut observe, &mut |_| ControlFlow::Continue(()));
-        let (answer, judgement) = (Answer::new(scenario, &finished, recorder), &finished.judgement);
+        let answer = Answer::new(scenario, &finished, recorder);
+        let results = &finished.judgement;
         Self {
             metrics: answer.metrics(),
-            state: FinalState::of(judgement),
+            state: FinalState::of(results),
             is_outage_open: answer.impact.worst_stall().is_some_and(|stall| !stall.resumed),
             no_controller: answer.impact.no_controller,
             shown: shown.finish(finished.outcome.ended, start),
-            session_expired: judgement.coverage.session_expired,
-            controller_changed: judgement.coverage.controller_changed,
-            violations: judgement
+            session_expired: results.coverage.session_expired,
+            controller_changed: results.coverage.controller_changed,
+            violations: results
                 .broken()
                 .map(|(_, violation)| {
                     (violation.law, answer.topics.for_violation(violation.law).translate(&violation.what))

@@ -77,7 +77,8 @@ pub(super) fn outcomes(args: &OutcomesArgs) -> Result<Exit, Failure> {
         return Err(Failure::Input(format!("`{}` {what}", base.name)));
     }
     let durations = duration.map_or_else(|| Case::durations(&base), |duration| vec![duration]);
-    let (mut rows, mut skipped) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut skipped = Vec::new();
     for case in cases(args.variant.as_deref(), &base)? {
         match durations.iter().map(|duration| case.scenario(&base, *duration)).collect::<Option<Vec<_>>>() {
             Some(scenarios) => rows.push((case, scenarios)),

@@ -59,12 +59,12 @@ impl ShrinkInput {
 
     /// Returns the path of the output replay file.
     pub(super) fn out(&self, args: &ShrinkArgs) -> Result<PathBuf, Failure> {
-        let mut beside = match &args.file {
+        let mut sibling = match &args.file {
             Some(file) => file.with_extension("").into_os_string(),
             None => format!("{}-{}", self.case.scenario.name, self.case.seeds.faults).into(),
         };
-        beside.push(".min.flt");
-        let out = args.out.clone().unwrap_or_else(|| PathBuf::from(beside));
+        sibling.push(".min.flt");
+        let out = args.out.clone().unwrap_or_else(|| PathBuf::from(sibling));
         if out.extension().is_some_and(|extension| extension == "yaml") {
             let what = "expected the name of a replay file, such as small.flt; the scenario file is written next to it";
             return Err(Failure::Input(format!("--out {}: {what}", out.display())));

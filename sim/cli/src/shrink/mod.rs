@@ -99,7 +99,7 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
         output::print_stderr(difference.trim_end());
         return Ok(Exit::Internal);
     }
-    let broken = match given.violation(&outcome) {
+    let violation = match given.violation(&outcome) {
         Ok(violation) => violation,
         Err(why) => {
             output::print_stderr(notice + &why);
@@ -110,9 +110,9 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
         write!(output::report(Format::Text), "{notice}")?;
     }
     let target = Target {
-        law: broken.law.clone(),
+        law: violation.law.clone(),
         // All panics have the same id, even unrelated ones, so always compare their signatures.
-        signature: (args.same_signature || broken.law == PANIC).then(|| broken.signature()),
+        signature: (args.same_signature || violation.law == PANIC).then(|| violation.signature()),
         seeds: given.case.seeds,
     };
     let stop = campaign::interruptible()?;
@@ -120,9 +120,9 @@ pub(super) fn shrink(args: &ShrinkArgs) -> Result<Exit, Failure> {
     let limits = Budget { runs: args.runs, over: &over, jobs: campaign::threads(args.jobs) };
     let subject = Guarded(match args.any_cause {
         true => SameCause::default(),
-        false => SameCause::of(&case.scenario, case.seeds, &schedule(case), broken),
+        false => SameCause::of(&case.scenario, case.seeds, &schedule(case), violation),
     });
-    let progress = Progress::new(&given.what, &when(broken, &case.scenario), !case.scenario.guests.is_empty());
+    let progress = Progress::new(&given.what, &when(violation, &case.scenario), !case.scenario.guests.is_empty());
     let shrunk = faultline_record::shrink::shrink(&given.case, &target, &subject, &limits, &progress);
     progress.clear();
     let is_interrupted = stop.load(Ordering::Relaxed);

@@ -33,7 +33,8 @@ fn since_warm_up(violation: &RecordedViolation, scenario: &Scenario) -> String {
 /// Describes the minimality and robustness of the result, one line each.
 pub(super) fn qualities(shrunk: &Shrunk) -> Vec<String> {
     // Guests are never removed, and no simulated client can be added to them.
-    let (mut lines, has_guests) = (Vec::new(), !shrunk.case.scenario.guests.is_empty());
+    let mut lines = Vec::new();
+    let has_guests = !shrunk.case.scenario.guests.is_empty();
     lines.push(match shrunk.minimal {
         Some(minimal) if has_guests => match minimal.faults {
             0 => "1-minimal: this failure needs no fault".to_owned(),
@@ -52,9 +53,9 @@ pub(super) fn qualities(shrunk: &Shrunk) -> Vec<String> {
     if let Some(robustness) = shrunk.robustness {
         let (hits, seeds) = robustness.seeds;
         let word = if robustness.stands { "robust" } else { "fragile" };
-        let stands = if robustness.stands { "still fails" } else { "passes" };
+        let outcome = if robustness.stands { "still fails" } else { "passes" };
         let with_client =
-            if has_guests { String::new() } else { format!("{word}: {stands} with an extra idle client; ") };
+            if has_guests { String::new() } else { format!("{word}: {outcome} with an extra idle client; ") };
         lines.push(format!("{with_client}fails with {hits} of {seeds} other seeds"));
     }
     if shrunk.cut {
@@ -78,34 +79,34 @@ const CHANGED_SETTINGS: &str = "settings not default";
 
 impl ShrinkReport<'_> {
     /// Returns the sizes before and after shrinking. The labels are also JSON keys.
-    fn figures(&self) -> Vec<(&'static str, [String; 2])> {
+    fn size_rows(&self) -> Vec<(&'static str, [String; 2])> {
         let sizes = [Size::of(&self.given.case.scenario), Size::of(&self.shrunk.case.scenario)];
-        let figure = |show: fn(&Size) -> String| sizes.each_ref().map(show);
+        let compare = |show: fn(&Size) -> String| sizes.each_ref().map(show);
         let ensemble = match self.given.case.scenario.is_kraft() {
-            true => ("controllers", figure(|size| size.controllers.to_string())),
-            false => ("ZooKeeper servers", figure(|size| size.zookeepers.to_string())),
+            true => ("controllers", compare(|size| size.controllers.to_string())),
+            false => ("ZooKeeper servers", compare(|size| size.zookeepers.to_string())),
         };
         let scenario = &self.given.case.scenario;
         let mut all = vec![
-            ("faults", figure(|size| size.faults.to_string())),
-            (TOTAL_FAULT_TIME, figure(|size| show_span(size.faulty))),
-            ("fault phase", figure(|size| show_span(size.phase))),
-            ("hosts", figure(|size| size.hosts.to_string())),
+            ("faults", compare(|size| size.faults.to_string())),
+            (TOTAL_FAULT_TIME, compare(|size| show_span(size.faulty))),
+            ("fault phase", compare(|size| show_span(size.phase))),
+            ("hosts", compare(|size| size.hosts.to_string())),
         ];
         if scenario.has_cluster() {
             all.extend([
-                ("brokers", figure(|size| size.brokers.to_string())),
+                ("brokers", compare(|size| size.brokers.to_string())),
                 ensemble,
-                ("clients", figure(|size| size.clients.to_string())),
-                ("partitions", figure(|size| size.partitions.to_string())),
-                ("replicas", figure(|size| size.replicas.to_string())),
-                ("records/s", figure(|size| size.records_per_second.to_string())),
-                (CHANGED_SETTINGS, figure(|size| size.settings.to_string())),
+                ("clients", compare(|size| size.clients.to_string())),
+                ("partitions", compare(|size| size.partitions.to_string())),
+                ("replicas", compare(|size| size.replicas.to_string())),
+                ("records/s", compare(|size| size.records_per_second.to_string())),
+                (CHANGED_SETTINGS, compare(|size| size.settings.to_string())),
             ]);
         }
         all.retain(|(name, _)| scenario.guests.is_empty() || !matches!(*name, "clients" | "records/s"));
-        let broken = [&self.shrunk.original, &self.shrunk.broken];
-        all.push(("virtual time until it breaks", broken.map(|broken| broken.at.to_string())));
+        let violation = [&self.shrunk.original, &self.shrunk.broken];
+        all.push(("virtual time until it breaks", violation.map(|violation| violation.at.to_string())));
         all
     }
 
@@ -113,12 +114,12 @@ impl ShrinkReport<'_> {
         let Self { shrunk, files, .. } = self;
         let mut out = format!("{:<30}{:>14}{:>14}\n", "", "before", "after");
         let (before, after) = (&self.given.case.scenario, &shrunk.case.scenario);
-        let mut figures = self.figures();
+        let mut rows = self.size_rows();
         // Replace the last row. In JSON its times include the warm-up, like `at_ns`; in text they count from the end of
         // the warm-up.
-        figures.pop();
-        figures.push(("violation at", [since_warm_up(&shrunk.original, before), since_warm_up(&shrunk.broken, after)]));
-        for (key, [before, after]) in figures {
+        rows.pop();
+        rows.push(("violation at", [since_warm_up(&shrunk.original, before), since_warm_up(&shrunk.broken, after)]));
+        for (key, [before, after]) in rows {
             let name = match key {
                 TOTAL_FAULT_TIME => "total fault duration",
                 CHANGED_SETTINGS => "non-default settings",
@@ -154,8 +155,8 @@ impl ShrinkReport<'_> {
 
     pub(super) fn json(&self, comparison: Option<&Comparison<'_>>) -> serde_json::Value {
         let Self { shrunk, files, .. } = self;
-        let figures: serde_json::Map<String, serde_json::Value> =
-            self.figures().into_iter().map(|(name, sides)| (name.to_owned(), json!(sides))).collect();
+        let rows: serde_json::Map<String, serde_json::Value> =
+            self.size_rows().into_iter().map(|(name, sides)| (name.to_owned(), json!(sides))).collect();
         let robust = shrunk.robustness.filter(|_| shrunk.case.scenario.guests.is_empty()).map(|it| it.stands);
         json!({
             "type": "shrunk",
@@ -163,7 +164,7 @@ impl ShrinkReport<'_> {
             "at_ns": shrunk.broken.at,
             "what": TopicNames::of(&shrunk.case.scenario).message(&shrunk.broken.what),
             "cause": self.cause,
-            "figures": figures,
+            "figures": rows,
             "runs": shrunk.runs,
             "wasted": shrunk.wasted,
             "seconds": self.took.as_secs_f64(),

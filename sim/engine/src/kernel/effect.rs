@@ -83,11 +83,11 @@ impl<P: Process> Simulation<P> {
             let (src, dst) = message.ports().unzip();
             Header { bytes, src, dst, flow, opens: false }
         };
-        let fate = self.network.transit(self.now, path, bytes, header);
-        if let Some(at) = fate.copy {
+        let delivery = self.network.transit(self.now, path, bytes, header);
+        if let Some(at) = delivery.copy {
             self.schedule_copy(at, me, to, &message);
         }
-        match fate.at {
+        match delivery.at {
             Some(at) => self.schedule_datagram(at, me, to, message),
             None => self.counts.lost += 1,
         }

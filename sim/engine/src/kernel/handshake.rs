@@ -102,7 +102,8 @@ impl<P: Process> Simulation<P> {
 
     pub(super) fn on_syn(&mut self, conn: ConnRef) {
         let Some(known) = self.connection(conn) else { return };
-        let (end, port) = (&known.ends[1], known.port);
+        let end = &known.ends[1];
+        let port = known.port;
         let (process, state) = (end.process, end.state);
         let slot = self.slot(process);
         match state {
@@ -143,7 +144,9 @@ impl<P: Process> Simulation<P> {
     /// Completes the handshake at the accepting end. Returns whether a process is still there to accept the connection.
     pub(super) fn on_established(&mut self, conn: ConnRef) -> bool {
         let Some(known) = self.connection(conn) else { return false };
-        let (end, port, peer) = (&known.ends[1], known.port, known.ends[0].process);
+        let end = &known.ends[1];
+        let port = known.port;
+        let peer = known.ends[0].process;
         let (process, incarnation) = (end.process, end.incarnation);
         match end.state {
             EndState::SynReceived => {}

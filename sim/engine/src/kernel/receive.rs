@@ -160,7 +160,8 @@ impl<P: Process> Simulation<P> {
     #[inline(always)]
     fn take_in_order(&mut self, conn: ConnRef, side: Side, sequence: u32) -> bool {
         let Connection { ends, halves, .. } = &mut self.conns[conn.index as usize];
-        let (end, half) = (&ends[usize::from(1 - side)], &mut halves[usize::from(side)]);
+        let end = &ends[usize::from(1 - side)];
+        let half = &mut halves[usize::from(side)];
         let (process, id) = (end.process, end.id);
         let slot = &self.slots[usize::from(process.0)];
         let applies = sequence == half.received
@@ -232,10 +233,10 @@ impl<P: Process> Simulation<P> {
         // Pass the ACK through the link queues now, even if it is delayed, so that it does not block other packets.
         let ack = half.receipt();
         let header = || known.header(1 - side, IP_TCP_HEADERS, false);
-        let fate = self.network.transit(self.now, path, IP_TCP_HEADERS, header);
-        let Some(at) = fate.at.map(|at| at + delay) else {
+        let delivery = self.network.transit(self.now, path, IP_TCP_HEADERS, header);
+        let Some(at) = delivery.at.map(|at| at + delay) else {
             self.counts.lost += 1;
-            self.send_feedback(conn, 1 - side, fate.feedback, false);
+            self.send_feedback(conn, 1 - side, delivery.feedback, false);
             return self.arm_retransmit_timer(conn, side);
         };
         let half = &mut known.halves[usize::from(side)];

@@ -172,8 +172,10 @@ pub(crate) struct Host {
 impl Host {
     pub(crate) fn new(spec: &HostSpec, tcp: TcpConfig, seed: u64, id: HostId) -> Self {
         let stream = spec.stream.unwrap_or(id.0.into());
-        let (disk, clock) = (Disk::new(spec.disk, seed, stream), Clock::new(spec.clock));
-        let (resolver, thread_delay) = (Resolver::default(), spec.thread_delay);
+        let disk = Disk::new(spec.disk, seed, stream);
+        let clock = Clock::new(spec.clock);
+        let resolver = Resolver::default();
+        let thread_delay = spec.thread_delay;
         Self { stream, up: true, disk, clock, resolver, thread_delay, tcp: spec.tcp.unwrap_or(tcp) }
     }
 }

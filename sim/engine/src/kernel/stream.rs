@@ -110,7 +110,8 @@ impl<P: Process> Simulation<P> {
     /// [`Self::transmit`] for a call site where `more` is a constant.
     #[inline(always)]
     fn transmit_inline(&mut self, conn: ConnRef, side: Side, sequence: u32, more: u16) -> Instant {
-        let (now, known) = (self.now, &mut self.conns[conn.index as usize]);
+        let now = self.now;
+        let known = &mut self.conns[conn.index as usize];
         let [from, to] = [known.ends[usize::from(side)].host, known.ends[usize::from(1 - side)].host];
         let tcp = &self.hosts[usize::from(from.0)].tcp;
         let back = &mut known.halves[usize::from(1 - side)];
@@ -119,7 +120,8 @@ impl<P: Process> Simulation<P> {
         let half = &mut known.halves[usize::from(side)];
         let together = (0..u32::from(more) + 1).map(|behind| sequence + behind);
         let data = together.clone().fold(0, |bytes: u32, next| bytes.saturating_add(half.segment(next).bytes));
-        let (bytes, leaves) = (data.saturating_add(IP_TCP_HEADERS), half.departure(now, data));
+        let bytes = data.saturating_add(IP_TCP_HEADERS);
+        let leaves = half.departure(now, data);
         // Large data takes several packets, and the ACK of each restarts the timer. So the timeout counts from the last
         // packet.
         let last_leaves = leaves + self.network.spread(from, to, bytes);
@@ -127,15 +129,15 @@ impl<P: Process> Simulation<P> {
         if half.deadline == Instant::MAX {
             half.deadline = last_leaves + half.rtt.timeout(tcp);
         }
-        let fate = self.network.transit(now, known.path(side), bytes, || known.header(side, bytes, false));
-        let Some(at) = fate.at else {
+        let delivery = self.network.transit(now, known.path(side), bytes, || known.header(side, bytes, false));
+        let Some(at) = delivery.at else {
             self.counts.lost += 1;
-            self.send_feedback(conn, side, fate.feedback, false);
+            self.send_feedback(conn, side, delivery.feedback, false);
             self.arm_retransmit_timer(conn, side);
             return last_leaves;
         };
         let half = &mut known.halves[usize::from(side)];
-        let at = half.arrival(at + leaves.since(now), fate.ordered);
+        let at = half.arrival(at + leaves.since(now), delivery.ordered);
         let late = at > half.deadline;
         let packet = Packet::Data { sequence, more, ack, stamp: Stamp::of(leaves) };
         self.queue.push(at, Event::Packet { conn, side, packet });
@@ -366,20 +368,20 @@ impl<P: Process> Simulation<P> {
         let known = &mut self.conns[conn.index as usize];
         let opens = packet == Packet::Syn;
         let header = || known.header(side, IP_TCP_HEADERS, opens);
-        let fate = if known.misdirected {
+        let delivery = if known.misdirected {
             LOST
         } else {
             self.network.transit(self.now, known.path(side), IP_TCP_HEADERS, header)
         };
-        let Some(at) = fate.at else {
+        let Some(at) = delivery.at else {
             self.counts.lost += 1;
             // An RST never triggers a response.
             if packet != Packet::Reset {
-                self.send_feedback(conn, side, fate.feedback, opens);
+                self.send_feedback(conn, side, delivery.feedback, opens);
             }
             return false;
         };
-        let at = known.halves[usize::from(side)].arrival(at, fate.ordered);
+        let at = known.halves[usize::from(side)].arrival(at, delivery.ordered);
         self.queue.push(at, Event::Packet { conn, side, packet });
         true
     }

@@ -58,7 +58,8 @@ impl<P: Process> Simulation<P> {
         let mut found = Vec::new();
         for conn in &self.conns {
             for side in [0, 1] {
-                let (half, end) = (&conn.halves[side], &conn.ends[side]);
+                let half = &conn.halves[side];
+                let end = &conn.ends[side];
                 let tcp = &self.hosts[usize::from(end.host.0)].tcp;
                 if !matches!(end.state, EndState::Established | EndState::Orphaned) {
                     continue;

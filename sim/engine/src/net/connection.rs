@@ -217,7 +217,9 @@ impl<M> Half<M> {
 
     /// Appends to the stream.
     pub(crate) fn append(&mut self, body: Body<M>, bytes: u32) {
-        let (sent_at, retransmitted, arrived) = (Instant::ZERO, false, false);
+        let sent_at = Instant::ZERO;
+        let retransmitted = false;
+        let arrived = false;
         push_back(&mut self.segments, Segment { body, bytes, sent_at, retransmitted, arrived });
     }
 
@@ -349,7 +351,8 @@ impl<M> Half<M> {
     /// Drops the segments that an ACK newly covers, and updates the round-trip estimate and the timers.
     fn advance(&mut self, at: Instant, Receipt { next: ack, echo }: Receipt, tcp: &TcpConfig) {
         assert!(ack <= self.next, "an ACK covers data that was never sent");
-        let (mut oldest, mut copied) = (None, false);
+        let mut oldest = None;
+        let mut copied = false;
         for segment in (self.una..ack).map_while(|_| self.segments.pop_front()) {
             oldest.get_or_insert(segment.sent_at);
             copied |= segment.retransmitted;

@@ -11,7 +11,8 @@ use super::{Network, Pair};
 impl Network {
     /// Adds hosts without routes. `streams` has one entry for every host, old and new.
     pub(crate) fn grow(&mut self, streams: Arc<[u64]>) {
-        let (before, hosts) = (self.hosts, streams.len());
+        let before = self.hosts;
+        let hosts = streams.len();
         let no_route = self.route_index(None);
         let mut old = std::mem::replace(&mut self.pairs, Vec::with_capacity(hosts * hosts)).into_iter();
         for from in 0..hosts {
@@ -33,7 +34,8 @@ impl Network {
     /// Replaces the route of a pair of hosts. Its rules stay active.
     pub(crate) fn set_link(&mut self, from: HostId, to: HostId, profile: &LinkProfile) {
         let route = inside(profile, None);
-        let (latency, index) = (route.latency, self.route_index(Some(route)));
+        let latency = route.latency;
+        let index = self.route_index(Some(route));
         let pair = &mut self.pairs[usize::from(from.0) * self.hosts + usize::from(to.0)];
         pair.cuts -= u32::from(self.routes[pair.route as usize].is_none());
         (pair.route, pair.latency) = (index, latency);

@@ -23,11 +23,11 @@ use faultline_types::time::{Instant, Span};
 
 use self::netem::{Departures, Netem, NetemState};
 use self::rule::{Effect, FULL_PACKET, Header, Rule, RuleId};
-use self::topology::{CERTAIN, Latency, Line, Route, Routing, Shaper, SiteGraph, ways};
+use self::topology::{CERTAIN, Latency, LimitedLink, Route, Routing, Shaper, SiteGraph, ways};
 
 /// The outcome of sending a packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Fate {
+pub(crate) struct Delivery {
     /// When it arrives, unless it is lost.
     pub(crate) at: Option<Instant>,
     /// Arrival time of the duplicate, if the packet is duplicated.
@@ -48,7 +48,7 @@ pub(crate) enum SenderFeedback {
     NoRoute,
 }
 
-pub(crate) const LOST: Fate = Fate { at: None, copy: None, ordered: true, feedback: SenderFeedback::Nothing };
+pub(crate) const LOST: Delivery = Delivery { at: None, copy: None, ordered: true, feedback: SenderFeedback::Nothing };
 
 /// Selects the RNG streams that decide a packet's jitter and loss. Packets of one lane do not shift the random values of
 /// the other, but both meet the same rules and queues.
@@ -111,7 +111,7 @@ impl Pair {
     fn refresh(&mut self, routes: &[Option<Route>]) {
         let has_rules = self.cuts > 0 || !self.filters.is_empty() || !self.netems.is_empty();
         let route = routes[self.route as usize].as_ref();
-        self.is_plain = !has_rules && route.is_some_and(|route| route.shapers.is_empty() && route.lines.is_empty());
+        self.is_plain = !has_rules && route.is_some_and(|route| route.shapers.is_empty() && route.links.is_empty());
     }
 }
 
@@ -134,7 +134,7 @@ pub(crate) struct Network {
     routes: Arc<[Option<Route>]>,
     /// Index of the route from a host to itself.
     loopback: u32,
-    lines: Vec<Line>,
+    links: Vec<LimitedLink>,
     shapers: Vec<Shaper>,
     pairs: Vec<Pair>,
     rules: BTreeMap<RuleId, ActiveRule>,
@@ -145,7 +145,7 @@ pub(crate) struct Network {
 
 impl Network {
     pub(crate) fn new(seed: u64, graph: &SiteGraph, sites: &[u16], streams: Arc<[u64]>, loopback: Span) -> Self {
-        let Routing { mut routes, lines, shapers } = ways(graph, sites.len());
+        let Routing { mut routes, links, shapers } = ways(graph, sites.len());
         routes.push(Some(Route::fixed(loopback)));
         let width = graph.node_count();
         let mut pairs = Vec::with_capacity(sites.len() * sites.len());
@@ -157,14 +157,15 @@ impl Network {
             }
         }
         let loopback = routes.len() as u32 - 1;
-        let (routes, hosts) = (routes.into(), sites.len());
+        let routes = routes.into();
+        let hosts = sites.len();
         Self {
             seed,
             hosts,
             streams,
             routes,
             loopback,
-            lines,
+            links,
             shapers,
             pairs,
             rules: BTreeMap::new(),
@@ -239,35 +240,41 @@ impl Network {
             Effect::Netem(netem) => Some(netem.rate),
             _ => None,
         });
-        let lines = route.iter().flat_map(|route| &route.lines).map(|line| self.lines[*line as usize].rate);
+        let links = route.iter().flat_map(|route| &route.links).map(|link| self.links[*link as usize].rate);
         let shapers = route.iter().flat_map(|route| &route.shapers).map(|at| self.shapers[*at as usize].netem.rate);
-        let slowest = rules.chain(lines).chain(shapers).filter(|rate| *rate > 0).min();
+        let slowest = rules.chain(links).chain(shapers).filter(|rate| *rate > 0).min();
         slowest.map_or(Span::ZERO, |rate| Span::from_secs(1).scaled(bytes, rate))
     }
 
     /// Decides whether and when a packet that leaves at `now` arrives.
     #[inline(always)]
-    pub(crate) fn transit(&mut self, now: Instant, path: Path, bytes: u32, header: impl FnOnce() -> Header) -> Fate {
+    pub(crate) fn transit(
+        &mut self,
+        now: Instant,
+        path: Path,
+        bytes: u32,
+        header: impl FnOnce() -> Header,
+    ) -> Delivery {
         let index = usize::from(path.from.0) * self.hosts + usize::from(path.to.0);
         let pair = &mut self.pairs[index];
         self.between_sites += if pair.crosses_sites { u64::from(bytes) } else { 0 };
         if !pair.is_plain {
             return self.transit_under_rules(now, path, &header());
         }
-        let draws = || Box::new(stream(self.seed, &self.streams, path, 0));
-        let way = sample(&pair.latency, &mut pair.base[path.lane as usize], draws);
-        Fate { at: way.map(|way| now + way), ..LOST }
+        let new_stream = || Box::new(stream(self.seed, &self.streams, path, 0));
+        let way = sample(&pair.latency, &mut pair.base[path.lane as usize], new_stream);
+        Delivery { at: way.map(|way| now + way), ..LOST }
     }
 
     /// [`Self::transit`] between hosts with a rule, a netem or a bandwidth limit.
     #[inline(never)]
-    fn transit_under_rules(&mut self, now: Instant, path: Path, packet: &Header) -> Fate {
+    fn transit_under_rules(&mut self, now: Instant, path: Path, packet: &Header) -> Delivery {
         let index = usize::from(path.from.0) * self.hosts + usize::from(path.to.0);
         let bytes = packet.bytes;
         if !self.pairs[index].filters.is_empty()
             && let Some(feedback) = self.stopped(index, path, packet)
         {
-            return Fate { feedback, ..LOST };
+            return Delivery { feedback, ..LOST };
         }
         let pair = &mut self.pairs[index];
         if pair.cuts > 0 {
@@ -275,19 +282,20 @@ impl Network {
         }
         let is_disturbed = !pair.netems.is_empty();
         let route = self.routes[pair.route as usize].as_ref().expect("a pair without a route counts as cut");
-        let draws = || Box::new(stream(self.seed, &self.streams, path, 0));
+        let new_stream = || Box::new(stream(self.seed, &self.streams, path, 0));
         let ordered = route.shapers.is_empty();
         let ways = if ordered {
-            let Some(way) = on_links(route, &mut self.lines, &mut pair.base[path.lane as usize], draws, now, bytes)
+            let Some(way) =
+                on_links(route, &mut self.links, &mut pair.base[path.lane as usize], new_stream, now, bytes)
             else {
                 return LOST;
             };
             [Some(way), None]
         } else {
-            let random = pair.base[path.lane as usize].get_or_insert_with(draws);
+            let random = pair.base[path.lane as usize].get_or_insert_with(new_stream);
             let leave = shape(route, &mut self.shapers, random, path.from, now, bytes);
             let mut arrive = leave.into_iter().flatten().filter_map(|leaves| {
-                let way = on_links(route, &mut self.lines, &mut pair.base[path.lane as usize], draws, now, bytes)?;
+                let way = on_links(route, &mut self.links, &mut pair.base[path.lane as usize], new_stream, now, bytes)?;
                 Some(way + (leaves - now))
             });
             [arrive.next(), arrive.next()]
@@ -296,7 +304,7 @@ impl Network {
             return self.disturb(index, path, now, ways, packet);
         }
         let [at, copy] = ways.map(|way| way.map(|way| now + way));
-        Fate { at, copy, ordered, feedback: SenderFeedback::Nothing }
+        Delivery { at, copy, ordered, feedback: SenderFeedback::Nothing }
     }
 
     /// Returns the sender's feedback if one of the pair's rules blocks the packet. The routing table applies before any
@@ -330,7 +338,7 @@ impl Network {
 
     /// Passes a packet through the pair's netem rules in order. `ways` holds the route latency of each copy of the
     /// packet, which is added to the netem delay.
-    fn disturb(&mut self, pair: usize, path: Path, now: Instant, ways: [Option<Span>; 2], packet: &Header) -> Fate {
+    fn disturb(&mut self, pair: usize, path: Path, now: Instant, ways: [Option<Span>; 2], packet: &Header) -> Delivery {
         let pair = &mut self.pairs[pair];
         let random = pair.disturbed[path.lane as usize]
             .get_or_insert_with(|| Box::new(stream(self.seed, &self.streams, path, 1)));
@@ -346,19 +354,19 @@ impl Network {
         }
         let arrivals = |way: Span| copies.into_iter().flatten().map(move |at| at + way);
         let mut arrive = ways.into_iter().flatten().flat_map(arrivals);
-        Fate { at: arrive.next(), copy: arrive.next(), ordered: false, feedback: SenderFeedback::Nothing }
+        Delivery { at: arrive.next(), copy: arrive.next(), ordered: false, feedback: SenderFeedback::Nothing }
     }
 }
 
 /// Returns the latency of one packet; `None` if it is lost.
 #[inline(always)]
-fn sample(latency: &Latency, base: &mut Option<Box<Random>>, draws: impl FnOnce() -> Box<Random>) -> Option<Span> {
+fn sample(latency: &Latency, base: &mut Option<Box<Random>>, new_stream: impl FnOnce() -> Box<Random>) -> Option<Span> {
     let Latency { delay, jitter, survival } = *latency;
     if jitter == Span::ZERO && survival >= CERTAIN {
         return Some(delay);
     }
     // One random word decides both loss and jitter, so that enabling one does not shift the other's random values.
-    let word = base.get_or_insert_with(draws).word();
+    let word = base.get_or_insert_with(new_stream).word();
     if word & u64::from(u32::MAX) >= survival {
         return None;
     }
@@ -371,21 +379,21 @@ fn sample(latency: &Latency, base: &mut Option<Box<Random>>, draws: impl FnOnce(
 #[inline]
 fn on_links(
     route: &Route,
-    lines: &mut [Line],
+    links: &mut [LimitedLink],
     base: &mut Option<Box<Random>>,
-    draws: impl FnOnce() -> Box<Random>,
+    new_stream: impl FnOnce() -> Box<Random>,
     now: Instant,
     bytes: u32,
 ) -> Option<Span> {
-    let mut way = sample(&route.latency, base, draws)?;
-    for line in &route.lines {
-        let line = &mut lines[*line as usize];
-        let start = line.free_at.max(now);
-        if line.queue > Span::ZERO && start - now > line.queue {
+    let mut way = sample(&route.latency, base, new_stream)?;
+    for link in &route.links {
+        let link = &mut links[*link as usize];
+        let start = link.free_at.max(now);
+        if link.queue > Span::ZERO && start - now > link.queue {
             return None;
         }
-        line.free_at = start + Span::from_secs(1).scaled(u64::from(bytes), line.rate);
-        way += line.free_at - now;
+        link.free_at = start + Span::from_secs(1).scaled(u64::from(bytes), link.rate);
+        way += link.free_at - now;
     }
     Some(way)
 }

@@ -42,7 +42,8 @@ impl Resolver {
 
 #[test]
 fn the_newest_wrong_answer_holds_until_it_is_taken_away() {
-    let (name, other) = (HostId(1), HostId(2));
+    let name = HostId(1);
+    let other = HostId(2);
     let mut resolver = Resolver::default();
     assert_eq!(resolver.answer(name), Answer::Right);
     resolver.inject_answer(name, Answer::Host(other));

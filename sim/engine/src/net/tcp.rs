@@ -141,7 +141,8 @@ impl RttEstimator {
     }
 
     fn estimate(&mut self, now: Instant, rtt: Span, rto_min: Span) {
-        let (rtt_ns, floor) = (rtt.as_ns().max(1), rto_min.as_ns());
+        let rtt_ns = rtt.as_ns().max(1);
+        let floor = rto_min.as_ns();
         self.min_rtt = if self.min_rtt == 0 { rtt_ns } else { self.min_rtt.min(rtt_ns) };
         if self.srtt8 == 0 {
             self.srtt8 = rtt_ns << 3;
@@ -153,7 +154,8 @@ impl RttEstimator {
         }
         let srtt = self.srtt8 >> 3;
         self.srtt8 = self.srtt8 - srtt + rtt_ns;
-        let (error, mean) = (rtt_ns.abs_diff(srtt), self.deviation4 >> 2);
+        let error = rtt_ns.abs_diff(srtt);
+        let mean = self.deviation4 >> 2;
         if error >= mean {
             // A sudden drop in the RTT must not look like variation, so it has only an eighth of the weight.
             let more = error - mean;
@@ -226,7 +228,7 @@ fn the_timeout_is_the_round_trip_plus_at_least_200_ms() {
 }
 
 #[test]
-fn a_connection_is_given_up_as_linux_documents() {
+fn a_connection_times_out_as_linux_documents() {
     let tcp = TcpConfig::default();
     assert_eq!(tcp.give_up_time(15), Span::from_ms(924_600));
     assert_eq!(tcp.give_up_time(3), Span::from_ms(3_000));

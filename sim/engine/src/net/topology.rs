@@ -69,8 +69,8 @@ impl Latency {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Route {
     pub(crate) latency: Latency,
-    /// Bandwidth-limited links on the route, as indices into the network's list of [`Line`]s.
-    pub(crate) lines: Vec<u32>,
+    /// Bandwidth-limited links on the route, as indices into the network's list of [`LimitedLink`]s.
+    pub(crate) links: Vec<u32>,
     /// Links with a netem, as indices into the network's shapers, in route order.
     pub(crate) shapers: Vec<u32>,
 }
@@ -78,13 +78,13 @@ pub(crate) struct Route {
 impl Route {
     /// Returns a route that only delays packets, by `delay`.
     pub(crate) fn fixed(delay: Span) -> Self {
-        Self { latency: Latency::fixed(delay), lines: Vec::new(), shapers: Vec::new() }
+        Self { latency: Latency::fixed(delay), links: Vec::new(), shapers: Vec::new() }
     }
 }
 
 /// A link with a bounded rate.
 #[derive(Clone, Debug)]
-pub(crate) struct Line {
+pub(crate) struct LimitedLink {
     pub(crate) rate: u64,
     pub(crate) queue: Span,
     pub(crate) free_at: Instant,
@@ -112,20 +112,21 @@ impl Shaper {
 pub(crate) struct Routing {
     /// Routes indexed by `from * sites + to`; `None` if there is no route.
     pub(crate) routes: Vec<Option<Route>>,
-    pub(crate) lines: Vec<Line>,
+    pub(crate) links: Vec<LimitedLink>,
     pub(crate) shapers: Vec<Shaper>,
 }
 
 /// Indices of an edge's rate limiter and shaper.
 #[derive(Clone, Copy, Debug, Default)]
 struct EdgeResources {
-    line: Option<u32>,
+    link: Option<u32>,
     shaper: Option<u32>,
 }
 
 /// Computes the routes between all sites for a network of `hosts` hosts.
 pub(crate) fn ways(graph: &SiteGraph, hosts: usize) -> Routing {
-    let (mut lines, mut shapers) = (Vec::new(), Vec::new());
+    let mut links = Vec::new();
+    let mut shapers = Vec::new();
     let mut shaper = |netem: Option<Netem>, states| {
         netem.map(|netem| {
             shapers.push(Shaper { netem, states: vec![NetemState::default(); states] });
@@ -138,8 +139,8 @@ pub(crate) fn ways(graph: &SiteGraph, hosts: usize) -> Routing {
         let own = &mut of_edge[edge.id().index()];
         own.shaper = shaper(edge.weight().netem, 1);
         if edge.weight().rate > 0 {
-            own.line = Some(lines.len() as u32);
-            lines.push(Line { rate: edge.weight().rate, queue: edge.weight().queue, free_at: Instant::ZERO });
+            own.link = Some(links.len() as u32);
+            links.push(LimitedLink { rate: edge.weight().rate, queue: edge.weight().queue, free_at: Instant::ZERO });
         }
     }
     let sites: Vec<NodeIndex> = graph.node_indices().collect();
@@ -155,13 +156,13 @@ pub(crate) fn ways(graph: &SiteGraph, hosts: usize) -> Routing {
             routes.push(shortest.map(|(_, path)| along(graph, &path, &of_edge)));
         }
     }
-    Routing { routes, lines, shapers }
+    Routing { routes, links, shapers }
 }
 
 pub(super) fn inside(profile: &LinkProfile, shaper: Option<u32>) -> Route {
     Route {
         latency: Latency { delay: profile.delay, jitter: profile.jitter, survival: survival(profile.loss) },
-        lines: Vec::new(),
+        links: Vec::new(),
         shapers: shaper.into_iter().collect(),
     }
 }
@@ -176,7 +177,7 @@ fn along(graph: &SiteGraph, path: &[NodeIndex], of_edge: &[EdgeResources]) -> Ro
         latency.jitter += edge.weight().jitter;
         latency.survival = ((u128::from(latency.survival) * u128::from(survival(edge.weight().loss))) >> 32) as u64;
         let own = of_edge[edge.id().index()];
-        route.lines.extend(own.line);
+        route.links.extend(own.link);
         route.shapers.extend(own.shaper);
     }
     route

@@ -29,7 +29,8 @@ impl Backlogs {
         if age < MIN_WAIT || age > now - self.start {
             return;
         }
-        let (waits, mut from) = (self.waits.entry((client, partition)).or_default(), now - age);
+        let waits = self.waits.entry((client, partition)).or_default();
+        let mut from = now - age;
         while let Some((earlier, _)) = waits.pop_if(|(_, until)| *until >= from) {
             from = from.min(earlier);
         }

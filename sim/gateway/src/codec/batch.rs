@@ -68,8 +68,9 @@ impl Batch {
         let mut read = || {
             let (_, length, _, magic, crc) =
                 (header.long()?, header.int()?, header.int()?, header.take(1)?[0], header.int()?);
-            let (attributes, last_delta, timestamps) =
-                (header.short()?, header.int()?, (header.long()?, header.long()?));
+            let attributes = header.short()?;
+            let last_delta = header.int()?;
+            let timestamps = (header.long()?, header.long()?);
             let producer = (header.long()?, header.short()?, header.int()?);
             Some((length, magic, crc, attributes, last_delta, timestamps, producer, header.int()?))
         };
@@ -139,7 +140,9 @@ impl Batch {
         let next = |_| {
             let length = usize::try_from(rest.signed_varint()?).ok()?;
             let mut record = Reader(rest.take(length)?);
-            let (_attributes, delta, _offset) = (record.take(1)?, record.signed_varint()?, record.signed_varint()?);
+            let _attributes = record.take(1)?;
+            let delta = record.signed_varint()?;
+            let _offset = record.signed_varint()?;
             Some(map(Record { timestamp: self.first_timestamp.saturating_add(delta), content: record.0 }))
         };
         (0..self.records).map(next).collect()

@@ -33,7 +33,8 @@ impl<'a> LogBatch<'a> {
     /// Splits the records of a Fetch response into batches. A truncated last batch is left out, as the protocol
     /// requires. Returns `None` if a batch is corrupt or of an older format.
     pub fn all(bytes: &'a [u8]) -> Option<Vec<Self>> {
-        let (mut rest, mut batches) = (Reader(bytes), Vec::new());
+        let mut rest = Reader(bytes);
+        let mut batches = Vec::new();
         while let (Some(base_offset), Some(length)) = (rest.long(), rest.int()) {
             let Some(body) = rest.take(usize::try_from(length).ok()?) else { break };
             batches.push(Self::parse(base_offset.try_into().ok()?, body)?);
@@ -43,19 +44,26 @@ impl<'a> LogBatch<'a> {
 
     fn parse(base_offset: u64, body: &'a [u8]) -> Option<Self> {
         let mut rest = Reader(body);
-        let (leader_epoch, magic, crc) = (rest.int()?, rest.take(1)?[0], rest.int()?.cast_unsigned());
+        let leader_epoch = rest.int()?;
+        let magic = rest.take(1)?[0];
+        let crc = rest.int()?.cast_unsigned();
         if magic != 2 || crc32c::crc32c(rest.0) != crc {
             return None;
         }
-        let (attributes, last_delta, _first, timestamp_ms) = (rest.short()?, rest.int()?, rest.long()?, rest.long()?);
+        let attributes = rest.short()?;
+        let last_delta = rest.int()?;
+        let _first = rest.long()?;
+        let timestamp_ms = rest.long()?;
         let producer = match (rest.long()?, rest.short()?, rest.int()?) {
             (id @ 0.., epoch @ 0.., sequence @ 0..) => {
                 Some(ProducerMark { id: ProducerId(id as u64), epoch: epoch as u16, base_sequence: sequence as u32 })
             }
             _ => None,
         };
-        let (next_offset, count) = (base_offset + u64::try_from(last_delta).ok()? + 1, rest.int()?);
-        let (size, records) = (LEADER_EPOCH_AT + body.len(), rest.0);
+        let next_offset = base_offset + u64::try_from(last_delta).ok()? + 1;
+        let count = rest.int()?;
+        let size = LEADER_EPOCH_AT + body.len();
+        let records = rest.0;
         Some(Self {
             base_offset,
             next_offset,
@@ -144,7 +152,8 @@ fn an_encoded_batch_is_valid_for_a_broker_and_reads_back() {
 
     let producer = Some(ProducerMark { id: ProducerId(7), epoch: 1, base_sequence: 40 });
     let values = (0..70).map(ValueId).collect();
-    let (timestamp, transaction) = (Instant::from_ns(5_000_000), Default::default());
+    let timestamp = Instant::from_ns(5_000_000);
+    let transaction = Default::default();
     let batch = RecordBatch {
         base_offset: 0,
         leader_epoch: 0,

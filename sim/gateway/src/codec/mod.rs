@@ -127,7 +127,9 @@ impl Header {
         mut requests: Vec<Request>,
         respond: impl FnOnce(&mut Codec, Vec<Response>) -> R + 'static,
     ) -> Call {
-        let (version, correlation, wanted) = (self.version, self.correlation, requests.len());
+        let version = self.version;
+        let correlation = self.correlation;
+        let wanted = requests.len();
         requests.extend((wanted == 0).then_some(Request::ApiVersions));
         let respond = move |codec: &mut Codec, mut responses: Vec<Response>| {
             responses.truncate(wanted);
@@ -180,7 +182,8 @@ pub struct Codec {
 impl Codec {
     /// Creates a codec for the cluster of `scenario` that stores at most `max_stored` bytes of records and metadata.
     pub fn new(scenario: &Scenario, endpoints: Endpoints, max_stored: u64) -> Self {
-        let (deployment, brokers) = (scenario.deployment(), &scenario.cluster.kafka.brokers);
+        let deployment = scenario.deployment();
+        let brokers = &scenario.cluster.kafka.brokers;
         let processes =
             |id| [deployment.broker(id), deployment.replacement(id)].into_iter().flatten().map(move |it| (it, id));
         Self {

@@ -71,7 +71,8 @@ impl Api {
         check_sender(&head.headers).map_err(|why| (StatusCode::FORBIDDEN, why.to_owned()))?;
         let body = Limited::new(body, MAX_BODY).collect().await;
         let body = body.map_err(|error| bad(format!("{error}; a body has at most {MAX_BODY} bytes")))?.to_bytes();
-        let (method, path) = (&head.method, head.uri.path());
+        let method = &head.method;
+        let path = head.uri.path();
         let mut query: BTreeMap<String, String> =
             form_urlencoded::parse(head.uri.query().unwrap_or_default().as_bytes()).into_owned().collect();
         let (site, duration) = if path == "/cut" { (query.remove("site"), query.remove("for")) } else { (None, None) };
@@ -112,7 +113,9 @@ impl Api {
 
     /// Replays the session so far on another thread, while the session continues.
     async fn verdict(&self) -> Result<Value, Failure> {
-        let (recording, seed, limits) = (self.ask(false, |session| session.recording()).await?, self.seed, self.limits);
+        let recording = self.ask(false, |session| session.recording()).await?;
+        let seed = self.seed;
+        let limits = self.limits;
         let replayed =
             tokio::task::spawn_blocking(move || Verdict::of(recording, seed, &limits).map(|it| it.json())).await;
         let internal = |why: String| (StatusCode::INTERNAL_SERVER_ERROR, why);

@@ -131,7 +131,9 @@ impl Server {
                 .map_err(|error| io::Error::new(error.kind(), format!("cannot listen on {address}: {error}")))
         };
         let api = listen(Ipv4Addr::LOCALHOST.into(), options.api_port)?;
-        let (mut listeners, mut ports, mut sites) = (Vec::new(), Vec::new(), Vec::new());
+        let mut listeners = Vec::new();
+        let mut ports = Vec::new();
+        let mut sites = Vec::new();
         for (index, (site, _)) in served.sites.iter().enumerate() {
             let mut own = BTreeMap::new();
             for broker in &served.scenario.cluster.kafka.brokers {
@@ -185,10 +187,12 @@ impl Server {
     async fn serve(self, control: &mut dyn Control) -> io::Result<Recording> {
         let Self { session, listeners, api, addresses, options: Options { seed, limits, .. } } = self;
         let (events, mut received) = mpsc::channel(QUEUE);
-        let (last_socket, mut ports) = (Arc::new(AtomicU64::new(0)), Vec::new());
+        let last_socket = Arc::new(AtomicU64::new(0));
+        let mut ports = Vec::new();
         for (site, broker, listener) in listeners {
             let (state, follower) = watch::channel(session.reachability(site, broker));
-            let (events, last_socket) = (events.clone(), Arc::clone(&last_socket));
+            let events = events.clone();
+            let last_socket = Arc::clone(&last_socket);
             tokio::spawn(listener::run(listener, follower, move |accepted| match accepted {
                 Ok(stream) => {
                     let socket = Socket(last_socket.fetch_add(1, Ordering::Relaxed));
@@ -205,7 +209,8 @@ impl Server {
         );
 
         let mut pump = Pump { session, ports, connections: BTreeMap::new(), began: None, ends: None, lag: Span::ZERO };
-        let (mut batch, mut next_poll) = (Vec::new(), Instant::now());
+        let mut batch = Vec::new();
+        let mut next_poll = Instant::now();
         while pump.ends.is_none_or(|ends| Instant::now() < ends) {
             tokio::select! {
                 _ = received.recv_many(&mut batch, QUEUE) => {}

@@ -69,7 +69,7 @@ fn a_member_of_version_0_gets_an_id_and_a_topic_that_is_created_later() {
 }
 
 #[test]
-fn an_invalid_heartbeat_gets_an_error_that_says_why() {
+fn an_invalid_heartbeat_gets_an_error_with_the_reason() {
     use ResponseError::{InvalidRegularExpression, InvalidRequest, UnsupportedAssignor};
     let mut rig = Rig::new(KRAFT);
     let (_, socket) = rig.coordinator(1);
@@ -93,7 +93,7 @@ fn an_invalid_heartbeat_gets_an_error_that_says_why() {
 }
 
 #[test]
-fn a_group_refuses_members_of_the_other_protocol_and_the_verdict_says_so() {
+fn a_group_refuses_members_of_the_other_protocol_and_the_verdict_reports_it() {
     for is_classic in [true, false] {
         let mut rig = Rig::new(KRAFT);
         let (_, socket) = rig.coordinator(1);

@@ -186,12 +186,14 @@ fn repair_checksum(frame: &mut [u8], sample: &[u8]) {
 fn damaged_frames_affect_only_their_own_connection() {
     let samples: Vec<Bytes> = samples().into_iter().map(|(frame, _)| frame).collect();
     for (seed, mode) in (0..).zip(MODES) {
-        let (mut rig, mut random) = (Rig::new(mode), Random::new(seed, Purpose::Process, 0));
+        let mut rig = Rig::new(mode);
+        let mut random = Random::new(seed, Purpose::Process, 0);
         let bystander = rig.create(LONDON, &[1, 2, 3], &[]);
         // This mode's release lacks some versions.
         let offered = rig.call(bystander, 3, &ApiVersionsRequest::default()).api_keys;
         let is_offered = |frame: &&Bytes| {
-            let (key, version) = (i16::from(frame[1]), i16::from(frame[3]));
+            let key = i16::from(frame[1]);
+            let version = i16::from(frame[3]);
             offered.iter().any(|api| api.api_key == key && api.max_version >= version)
         };
         let samples: Vec<&Bytes> = samples.iter().filter(is_offered).collect();

@@ -23,7 +23,8 @@ fn batches_come_back_intact_and_are_found_by_timestamp_in_every_codec() {
         let mut rig = Rig::new(mode);
         let leader = rig.create(LONDON, REPLICAS, &[]);
         for (index, compression) in (0..).zip(Compression::ALL) {
-            let (offset, first_ms) = (3 * index, NOW_MS + 10 * index);
+            let offset = 3 * index;
+            let first_ms = NOW_MS + 10 * index;
             let sent = batch_with(&["a", "b", "c"], compression, first_ms, None);
             assert_eq!(rig.write(leader, -1, sent.clone()), (0, offset));
             // A fetch inside a batch returns all of it.

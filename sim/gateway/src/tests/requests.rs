@@ -89,7 +89,8 @@ pub(super) fn batch_with(
         plain.extend([2 * (length + 6), 0, 2 * index, 2 * index, 1, 2 * length]);
         plain.extend(value.bytes().chain([0]));
     }
-    let ((codec, records), last) = (compression.apply(&plain), values.len() as i32 - 1);
+    let (codec, records) = compression.apply(&plain);
+    let last = values.len() as i32 - 1;
     let (id, epoch, sequence) = producer.map_or((-1, -1, -1), |(id, sequence)| (id, 0, sequence));
     let mut body = BytesMut::new();
     body.put_i16(codec);

@@ -31,7 +31,8 @@ impl Rig {
     /// Starts a producer for a topic that broker 1 leads.
     fn producer(&mut self, name: &'static str, is_v2: bool) -> Client {
         let find = FindCoordinatorRequest::default().with_key(name.into()).with_key_type(1);
-        let (coordinator, leader) = (self.find_coordinator(1, &find).1, self.connect(LONDON, 1));
+        let coordinator = self.find_coordinator(1, &find).1;
+        let leader = self.connect(LONDON, 1);
         let request = Producer { name, id: -1, epoch: -1 }.init();
         let found = (0..30).find_map(|_| {
             self.sleep(1);
@@ -193,7 +194,8 @@ fn a_fenced_producer_gets_the_error_that_its_version_knows() {
     zombie.send(&mut rig, &["a"]);
     let successor = rig.producer(TRANSACTIONAL_ID, false);
     let (old, new) = (ResponseError::InvalidProducerEpoch.code(), ResponseError::ProducerFenced.code());
-    let (socket, producer) = (zombie.coordinator, zombie.producer);
+    let socket = zombie.coordinator;
+    let producer = zombie.producer;
     assert_eq!([1, 2].map(|version| rig.call(socket, version, &producer.end(true)).error_code), [old, new]);
     assert_eq!([3, 4].map(|version| rig.call(socket, version, &producer.init()).error_code), [old, new]);
     assert_eq!(rig.events(), ["begin payments V1", "end Some(Abort) Some(ProducerFenced)"]);
@@ -257,7 +259,8 @@ fn producers_and_consumers_that_share_a_client_id_cause_no_false_violation() {
     first.end(&mut rig, false);
     rig.read_committed(first.leader, 0);
     rig.read(first.leader, 0);
-    let (payments, unknown) = ("begin payments V2", "end None None");
+    let payments = "begin payments V2";
+    let unknown = "end None None";
     let expected = [
         &[payments, unknown, "begin refunds V1", unknown, payments, "end Some(Abort) None"][..],
         &["ReadsCommitted", "skip 0", "poll 1", "poll 2", "skip 3", "skip 4", "skip 5"],
@@ -289,7 +292,8 @@ fn malformed_requests_get_errors_and_leave_the_producer_usable() {
     use ResponseError::*;
     let (mut rig, mut client) = start(KRAFT, false);
     let Client { producer, coordinator, leader, .. } = client;
-    let (nameless, negative) = (Producer { name: "", ..producer }, Producer { id: -2, ..producer });
+    let nameless = Producer { name: "", ..producer };
+    let negative = Producer { id: -2, ..producer };
 
     let finds = [("", 1), (TRANSACTIONAL_ID, 2)].map(|(key, kind)| {
         rig.call(leader, 2, &FindCoordinatorRequest::default().with_key(key.into()).with_key_type(kind)).error_code

@@ -22,7 +22,9 @@ impl TcpListener {
     /// # Errors
     /// The address belongs to another host, or the port is in use on this one.
     pub async fn bind<A: ToSocketAddrs>(address: A) -> io::Result<Self> {
-        os::with(|os| Ok(Self { address: os.listen(address.to_socket_addr(&os.dns)?)?, owner: os.me().life.owner }))
+        os::with(|os| {
+            Ok(Self { address: os.listen(address.to_socket_addr(&os.dns)?)?, owner: os.me().incarnation.owner })
+        })
     }
 
     /// Waits for a connection, and returns it with the peer's address.

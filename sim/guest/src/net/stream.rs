@@ -89,7 +89,7 @@ impl TcpStream {
     /// The name is unknown, nothing listens on the port, the host is unreachable, or the attempt timed out.
     pub async fn connect<A: ToSocketAddrs>(address: A) -> io::Result<Self> {
         let (owner, (conn, addresses)) =
-            os::with(|os| io::Result::Ok((os.me().life.owner, os.connect(address.to_socket_addr(&os.dns)?)?)))?;
+            os::with(|os| io::Result::Ok((os.me().incarnation.owner, os.connect(address.to_socket_addr(&os.dns)?)?)))?;
         let stream = Self::new(owner, conn, addresses);
         poll_fn(|cx| stream.0.poll(|os, conn| os.poll_connected(conn, cx))).await?;
         Ok(stream)

@@ -23,7 +23,9 @@ impl UdpSocket {
     /// # Errors
     /// The address belongs to another host, or the port is in use on this one.
     pub async fn bind<A: ToSocketAddrs>(address: A) -> io::Result<Self> {
-        os::with(|os| Ok(Self { address: os.bind_udp(address.to_socket_addr(&os.dns)?)?, owner: os.me().life.owner }))
+        os::with(|os| {
+            Ok(Self { address: os.bind_udp(address.to_socket_addr(&os.dns)?)?, owner: os.me().incarnation.owner })
+        })
     }
 
     fn with_os<T>(&self, call: impl FnOnce(&mut Os) -> io::Result<T>) -> io::Result<T> {

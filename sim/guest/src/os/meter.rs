@@ -29,7 +29,8 @@ impl Meter {
     /// Consumes bytes until their size reaches `budget`. Returns their number, and their size, which may exceed the
     /// budget by [`BLOCK_SIZE`].
     pub(super) fn take(&mut self, bytes: &[u8], budget: u32) -> (usize, u32) {
-        let (mut taken, mut size) = (0, 0);
+        let mut taken = 0;
+        let mut size = 0;
         while taken < bytes.len() && (size < budget || matches!(self, Self::Payload { is_block: true, .. })) {
             let rest = &bytes[taken..];
             let fitting = rest.len().min(budget.saturating_sub(size) as usize);
@@ -74,7 +75,8 @@ fn segments_of_an_http2_response_do_not_depend_on_the_length_of_its_header_block
         [&[0, (length >> 8) as u8, length as u8, kind, 0, 0, 0, 0, 0], &*vec![7; length]].concat()
     };
     let sizes = |first: Vec<u8>, block: usize| {
-        let (bytes, mut meter) = ([first, frame(HEADERS, block), frame(0, 300)].concat(), Meter::default());
+        let bytes = [first, frame(HEADERS, block), frame(0, 300)].concat();
+        let mut meter = Meter::default();
         let mut rest = &bytes[..];
         let next = || {
             let (count, size) = meter.take(rest, 100);

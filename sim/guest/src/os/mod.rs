@@ -20,7 +20,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::task::{Context, Waker};
 use std::time::Duration;
 
-use faultline_cluster::world::{Ctx, In, Message, Timer};
+use faultline_cluster::messages::{Ctx, In, Message, Timer};
 use faultline_types::guest::{Endpoint, Phase, Report};
 use faultline_types::id::ProcessId;
 use faultline_types::observation::Observation;
@@ -86,7 +86,8 @@ pub(crate) struct Turn {
 
 impl Turn {
     pub(crate) fn begin(ctx: &mut Ctx<'_>, phase: Phase) -> Self {
-        let (numbers, disk) = (ctx.numbers.clone(), ctx.disk.clone());
+        let numbers = ctx.numbers.clone();
+        let disk = ctx.disk.clone();
         Self { me: ctx.me, now: ctx.now, wall: ctx.wall, phase, seed: ctx.random.word(), numbers, disk }
     }
 }
@@ -147,7 +148,7 @@ pub(crate) struct Guest {
     /// The time from which [`elapsed`](crate::elapsed) counts.
     pub(crate) since: Instant,
     pub(crate) files: files::Files,
-    pub(crate) life: Incarnation,
+    pub(crate) incarnation: Incarnation,
 }
 
 /// The state of a guest that a restart clears.
@@ -167,8 +168,8 @@ pub(crate) struct Incarnation {
 
 impl Guest {
     pub(crate) fn new(name: String, ip: IpAddr) -> Self {
-        let (options, since, files, life) = Default::default();
-        Self { program: name.clone(), name, ip, roles: None, options, since, files, life }
+        let (options, since, files, incarnation) = Default::default();
+        Self { program: name.clone(), name, ip, roles: None, options, since, files, incarnation }
     }
 }
 
@@ -240,7 +241,7 @@ impl Os {
     }
 
     pub(crate) fn report(&mut self, report: Report) {
-        if !self.me().life.is_dying {
+        if !self.me().incarnation.is_dying {
             self.ctx().observe(Observation::Guest { report: Box::new(report) });
         }
     }
@@ -253,21 +254,21 @@ impl Os {
     /// Fails unless the current guest is `owner`, and alive.
     pub(crate) fn check_owner(&mut self, owner: Owner) -> io::Result<()> {
         // tokio drops tasks in an order that depends on their process-wide ids, so `release` closes the sockets instead.
-        if self.me().life.is_dying {
+        if self.me().incarnation.is_dying {
             return Err(ErrorKind::NotConnected.into());
         }
         let why =
             "the socket belongs to another guest, incarnation or run; do not share sockets or keep them in statics";
-        if self.me().life.owner == owner { Ok(()) } else { Err(io::Error::new(ErrorKind::NotConnected, why)) }
+        if self.me().incarnation.owner == owner { Ok(()) } else { Err(io::Error::new(ErrorKind::NotConnected, why)) }
     }
 
     /// Applies an input, and wakes the tasks that wait for it.
     pub(crate) fn on_input(&mut self, input: In) {
         let phase = self.turn.phase;
-        let life = &mut self.me().life;
-        life.is_terminating |= matches!(input, In::Terminate);
-        if std::mem::replace(&mut life.phase, phase) != phase || life.is_terminating {
-            life.signalled.wake();
+        let incarnation = &mut self.me().incarnation;
+        incarnation.is_terminating |= matches!(input, In::Terminate);
+        if std::mem::replace(&mut incarnation.phase, phase) != phase || incarnation.is_terminating {
+            incarnation.signalled.wake();
         }
         match input {
             In::Start | In::Terminate | In::Timer { .. } => {}
@@ -281,7 +282,7 @@ impl Os {
     pub(crate) fn release(&mut self) {
         self.close_all_tcp();
         self.udp.close_all(self.turn.me);
-        self.me().life = Incarnation::default();
+        self.me().incarnation = Incarnation::default();
     }
 
     /// Returns the host that an address leads to from the current guest.
@@ -302,7 +303,8 @@ impl Os {
     }
 
     fn ephemeral_port(&mut self) -> io::Result<u16> {
-        let (host, range) = (self.me().ip, self.limits.ephemeral_ports.clone());
+        let host = self.me().ip;
+        let range = self.limits.ephemeral_ports.clone();
         let next = self.next_ports.entry(host).or_insert(*range.start());
         let is_free = |port: &u16| {
             let key = (host, *port);

@@ -9,7 +9,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
-use faultline_cluster::world::{Ctx, In, Message, Timer};
+use faultline_cluster::messages::{Ctx, In, Message, Timer};
 use faultline_types::guest::Packet;
 use faultline_types::id::{Address, ConnId, Port, ProcessId};
 use faultline_types::process::{CloseReason, Effect};
@@ -157,7 +157,8 @@ impl Os {
 
     /// Sends a SYN. Returns the connection with its local and remote address.
     pub(crate) fn connect(&mut self, to: SocketAddr) -> io::Result<(ConnId, [SocketAddr; 2])> {
-        let (own, host) = (self.me().ip, self.host_of(to.ip()));
+        let own = self.me().ip;
+        let host = self.host_of(to.ip());
         let local = SocketAddr::new(if to.ip().is_loopback() { to.ip() } else { own }, self.ephemeral_port()?);
         let broker = self.with_brokers(|brokers, ctx| brokers.connect(ctx, (host, to.port()).into())).flatten();
         let is_to_broker = broker.is_some();
@@ -210,7 +211,8 @@ impl Os {
         std::task::ready!(self.poll_readable(conn, cx))?;
         let (_, least, step) = self.window();
         let stream = self.stream(conn)?;
-        let (mut offset, mut finished) = (stream.offset, 0);
+        let mut offset = stream.offset;
+        let mut finished = 0;
         for (bytes, _) in &stream.unread {
             let count = buffer.remaining().min(bytes.len() - offset);
             buffer.put_slice(&bytes[offset..offset + count]);
@@ -384,7 +386,8 @@ impl Os {
             Packet::Addresses(addresses) => {
                 let [remote, local] = from_endpoints(&addresses);
                 (stream.addresses, stream.is_established) = (Some([local, remote]), true);
-                let (me, key) = (self.turn.me, (self.me().ip, local.port()));
+                let me = self.turn.me;
+                let key = (self.me().ip, local.port());
                 match self.tcp.listeners.get_mut(&key).filter(|it| it.guest == me && accepts(it.bound, local.ip())) {
                     Some(listener) => {
                         listener.backlog.push_back(conn);

@@ -5,7 +5,7 @@ use std::io::{self, ErrorKind};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
-use faultline_cluster::world::Message;
+use faultline_cluster::messages::Message;
 use faultline_types::guest::Packet;
 use faultline_types::id::ProcessId;
 
@@ -53,7 +53,9 @@ impl Os {
         if self.udp.is_bound(key) {
             return Err(in_use(address));
         }
-        let (guest, bound, (groups, unread, readers)) = (self.turn.me, address.ip(), Default::default());
+        let guest = self.turn.me;
+        let bound = address.ip();
+        let (groups, unread, readers) = Default::default();
         let socket =
             Socket { guest, bound, peer: None, broadcasts: false, loops_multicast: true, groups, unread, readers };
         self.udp.0.insert(key, socket);
@@ -72,7 +74,8 @@ impl Os {
                 format!("a datagram holds at most {MAX_PAYLOAD} bytes"),
             ));
         }
-        let (own, host) = (self.me().ip, self.host_of(to.ip()));
+        let own = self.me().ip;
+        let host = self.host_of(to.ip());
         let is_broadcast = matches!(to.ip(), IpAddr::V4(address) if address.is_broadcast());
         let socket = self.udp_socket(port)?;
         if is_broadcast && !socket.broadcasts {
@@ -104,7 +107,9 @@ impl Os {
 
     pub(super) fn on_datagram(&mut self, message: Message) {
         let Message::Guest(Packet::Datagram { addresses, bytes }) = message else { return };
-        let ([from, to], me, capacity) = (from_endpoints(&addresses), self.turn.me, self.limits.unread_datagrams);
+        let [from, to] = from_endpoints(&addresses);
+        let me = self.turn.me;
+        let capacity = self.limits.unread_datagrams;
         if let Ok(socket) = self.udp_socket(to.port())
             && socket.guest == me
             && accepts(socket.bound, to.ip())

@@ -11,7 +11,7 @@ use std::panic::RefUnwindSafe;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use faultline_cluster::guest::Backend;
-use faultline_cluster::world::{Ctx, In};
+use faultline_cluster::messages::{Ctx, In};
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::guest::{Detail, Phase, REPRODUCIBLE, Report};
@@ -102,7 +102,7 @@ fn replay(live: &mut Live, entry: Entry) {
         Entry::Input(turn, input, recorded) => {
             let now = turn.now;
             live.run(turn, input);
-            let mut os = live.world.os.borrow_mut();
+            let mut os = live.executor.os.borrow_mut();
             if digest(&std::mem::take(&mut os.effects)) != recorded && live.divergence.is_none() {
                 live.divergence = Some(format!("{} behaved differently at {now} on its clock", os.me().name));
             }
@@ -131,13 +131,13 @@ impl Backend for Journalled {
         self.append(|live| {
             let turn = Turn::begin(ctx, phase);
             live.run(turn.clone(), input.clone());
-            let entry = Entry::Input(turn, input, digest(&live.world.os.borrow().effects));
+            let entry = Entry::Input(turn, input, digest(&live.executor.os.borrow().effects));
             if let Some(what) = live.divergence.take() {
                 let detail = format!("when a snapshot was restored, {what}; `run --check-determinism` shows the cause");
                 let report = Box::new(Report::Violation { name: REPRODUCIBLE.into(), detail: Detail(detail.into()) });
                 ctx.observe(faultline_types::observation::Observation::Guest { report });
             }
-            live.world.end_turn(ctx);
+            live.executor.end_turn(ctx);
             (entry, ())
         });
     }

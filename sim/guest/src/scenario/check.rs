@@ -9,7 +9,7 @@ use faultline_campaigns::check::{self as plain, Source};
 use faultline_record::shrink::{Budget, Case, Target, shrink};
 use faultline_report::plan::Plan;
 use faultline_report::report::text;
-use faultline_report::travel::doctor;
+use faultline_report::travel::determinism;
 use faultline_run::run::Simulator;
 use faultline_scenario::schedule::Schedule;
 use faultline_scenario::yaml::scalar;
@@ -30,7 +30,7 @@ pub struct Check {
     seeds: Range<u64>,
     jobs: Option<usize>,
     shrink_runs: u64,
-    folder: Option<PathBuf>,
+    dir: Option<PathBuf>,
 }
 
 /// The failing run with the smallest seed.
@@ -59,7 +59,7 @@ impl Guests {
         let guests = Self { watchdog: self.watchdog.fresh(), ..self.clone() };
         let scenario = Scenario::parse("the default scenario", &self.default_scenario());
         let scenario = scenario.map_err(|errors| faultline_scenario::build::BuildError::Invalid(errors).into());
-        Check { guests, scenario, settings: Vec::new(), seeds: 0..1, jobs: None, shrink_runs: 200, folder: None }
+        Check { guests, scenario, settings: Vec::new(), seeds: 0..1, jobs: None, shrink_runs: 200, dir: None }
     }
 
     fn default_scenario(&self) -> String {
@@ -118,7 +118,7 @@ impl Check {
 
     /// Sets the directory for a failure's files. The default is `faultline` in cargo's target directory.
     pub fn output_dir(self, directory: impl Into<PathBuf>) -> Self {
-        Self { folder: Some(directory.into()), ..self }
+        Self { dir: Some(directory.into()), ..self }
     }
 
     /// Former name of [`Self::output_dir`].
@@ -133,14 +133,14 @@ impl Check {
     /// # Errors
     /// The scenario or a setting is invalid, a program is missing, or the seed range is empty.
     pub fn run(self) -> Result<Option<Failure>, CheckError> {
-        let Self { guests, scenario, settings, seeds, jobs, shrink_runs, folder } = self;
+        let Self { guests, scenario, settings, seeds, jobs, shrink_runs, dir } = self;
         let scenario = Arc::new(guests.attach(scenario?.with_settings(&settings).map_err(CheckError::Guests)?));
         faultline_run::guests::check(&scenario).map_err(CheckError::Guests)?;
         if seeds.is_empty() {
             return Err(CheckError::NoSeeds(seeds));
         }
         let jobs = jobs.unwrap_or_else(|| std::thread::available_parallelism().map_or(1, usize::from));
-        let search = Search { scenario, jobs, shrink_runs, folder: folder.unwrap_or_else(plain::default_output_dir) };
+        let search = Search { scenario, jobs, shrink_runs, dir: dir.unwrap_or_else(plain::default_output_dir) };
         Ok(guests.watchdog.supervise(move || search.run(seeds)).unwrap_or_else(|hang| {
             Some(Failure::built_in(&hang.scenario, hang.seeds.faults, NOT_BUSY, format!("FAIL  {hang}\n")))
         }))
@@ -165,7 +165,7 @@ struct Search {
     scenario: Arc<Scenario>,
     jobs: usize,
     shrink_runs: u64,
-    folder: PathBuf,
+    dir: PathBuf,
 }
 
 impl Search {
@@ -174,15 +174,15 @@ impl Search {
         let seed = failing.unwrap_or(seeds.start);
         let plan = Plan::new(Arc::clone(&self.scenario), Seeds::from(seed));
         let unreproducible = |what| Failure::built_in(&self.scenario, seed, REPRODUCIBLE, what);
-        if let (false, difference) = doctor::check_run(&|| plan.begin(), Instant::MAX) {
+        if let (false, difference) = determinism::check_run(&|| plan.begin(), Instant::MAX) {
             return Some(unreproducible(difference));
         }
-        let Some(found) = plain::failure(&plan, &self.folder, &[]).filter(|_| failing.is_some()) else {
-            return failing.map(|_| unreproducible(doctor::passed_when_repeated()));
+        let Some(found) = plain::failure(&plan, &self.dir, &[]).filter(|_| failing.is_some()) else {
+            return failing.map(|_| unreproducible(determinism::passed_when_repeated()));
         };
         let mut files = vec![("replay file", found.replay), ("HTML report", found.page)];
         let shrunk = self.shrink(&plan, &found.law);
-        let path = self.folder.join(format!("{}-{seed}.shrunk.yaml", self.scenario.name));
+        let path = self.dir.join(format!("{}-{seed}.shrunk.yaml", self.scenario.name));
         files.extend(shrunk.as_ref().map(|scenario| ("shrunk", write(&path, scenario))));
         Some(Failure { scenario: found.scenario, seed, invariant: found.law, what: found.what, shrunk, files })
     }

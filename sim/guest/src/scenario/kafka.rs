@@ -8,7 +8,7 @@ use std::sync::Arc;
 use bytes::{Buf, Bytes, BytesMut};
 use faultline_cluster::kafka::Addresses;
 use faultline_cluster::kafka::client::Relay;
-use faultline_cluster::world::{Ctx, In, Message};
+use faultline_cluster::messages::{Ctx, In, Message};
 use faultline_gateway::codec::{Call, Caller, Codec};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
@@ -58,15 +58,16 @@ fn conn(socket: Socket) -> ConnId {
 impl Kafka {
     /// Gives each broker its process name and port 9092. Further brokers on the same host get the following ports.
     pub(super) fn new(scenario: &Scenario, deployment: &Deployment, address: impl Fn(HostId) -> IpAddr) -> Self {
-        let (mut brokers, mut advertised) = (BTreeMap::new(), BTreeMap::new());
+        let mut brokers = BTreeMap::new();
+        let mut advertised = BTreeMap::new();
         for (broker, process) in deployment.brokers().filter_map(|(id, it)| Some((id, deployment.process(it)?))) {
             let host = address(process.host);
             let port = KAFKA_PORT.0 + brokers.keys().filter(|other: &&SocketAddr| other.ip() == host).count() as u16;
             brokers.insert((host, port).into(), broker);
             advertised.insert(broker, (process.name.clone(), port));
         }
-        let (codec, processes) =
-            (Codec::for_guests(scenario, advertised, MAX_STORED), Arc::new(deployment.broker_addresses()));
+        let codec = Codec::for_guests(scenario, advertised, MAX_STORED);
+        let processes = Arc::new(deployment.broker_addresses());
         Self { codec, processes, brokers, relays: BTreeMap::new(), connections: BTreeMap::new(), reported_notes: 0 }
     }
 
@@ -89,8 +90,8 @@ impl Kafka {
             return Ok(false);
         }
         buffer.advance(4);
-        let (frame, caller) =
-            (buffer.split_to(length).freeze(), Caller { client: ctx.me.0, site: 0, socket, broker: *broker });
+        let frame = buffer.split_to(length).freeze();
+        let caller = Caller { client: ctx.me.0, site: 0, socket, broker: *broker };
         let mut call = self.codec.decode(caller, frame).map_err(|error| error.to_string())?;
         let requests = std::mem::take(&mut call.requests);
         calls.extend(call.is_answered().then_some((call, requests.len())));
@@ -136,7 +137,8 @@ impl Brokers for Kafka {
         let broker = *self.brokers.get(&to)?;
         // The relay takes the next connection id.
         let conn = ctx.numbers.clone().next_conn();
-        let (socket, (buffer, calls, responses)) = (socket(ctx.me, conn), Default::default());
+        let socket = socket(ctx.me, conn);
+        let (buffer, calls, responses) = Default::default();
         self.relay(ctx.me).execute(ctx, ClientInput::Open(socket, broker));
         self.connections.insert(socket, Connection { broker, buffer, calls, responses });
         Some(Ok((conn, self.processes[&broker].process)))

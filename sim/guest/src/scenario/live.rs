@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_cluster::guest::GuestTimer;
-use faultline_cluster::world::{In, Timer};
+use faultline_cluster::messages::{In, Timer};
 use faultline_run::guard::guard;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::guest::{CLIENTS_FINISH, Detail, NO_CLIENT_ERROR, NO_PANIC, NOT_BUSY, Phase, Report};
@@ -14,15 +14,15 @@ use faultline_types::process::{Loss, TERMINATED};
 use super::backend::Setup;
 use super::watchdog::Pulse;
 use crate::dns::Dns;
+use crate::executor::{Executor, Stop};
 use crate::os::{Guest, Limits, Os, Turn};
 use crate::report::printable;
-use crate::world::{Stop, World};
 
 /// A server that exits with an error this often after the fault phase has not recovered.
 const CRASH_LOOP: u32 = 3;
 
 pub(super) struct Live {
-    pub(super) world: World<'static>,
+    pub(super) executor: Executor<'static>,
     /// The first difference from the journal, until it has been reported.
     pub(super) divergence: Option<String>,
     clients: BTreeSet<ProcessId>,
@@ -33,7 +33,8 @@ pub(super) struct Live {
 
 impl Live {
     pub(super) fn new(Setup { guests, scenario, seeds }: &Setup) -> Self {
-        let (deployment, mut os) = (scenario.deployment(), Os::new(Dns::default(), Limits::default()));
+        let deployment = scenario.deployment();
+        let mut os = Os::new(Dns::default(), Limits::default());
         let addresses: Vec<_> = scenario.topology.hosts.iter().map(|host| os.dns.assign(&host.name)).collect();
         let address = |host: faultline_types::id::HostId| addresses[usize::from(host.0)];
         // Guests come last in a deployment, and take precedence as a host's first process.
@@ -52,18 +53,18 @@ impl Live {
             let brokers = scenario.cluster.kafka.brokers.iter().map(|broker| address(broker.host));
             os.tcp.brokers = Some(Box::new(super::no_kafka::NoKafka(brokers.collect())));
         }
-        let mut world = World::new(os);
+        let mut executor = Executor::new(os);
         for (id, spec) in deployment.guests() {
             let Some(program) = guests.programs.iter().find(|it| it.name == spec.program) else { continue };
             let mut guest = Guest::new(spec.name.clone(), address(spec.host));
             (guest.program, guest.roles) = (spec.program.clone(), Some(spec.roles.clone()));
             guest.options = scenario.guests.options.clone().into_iter().chain(spec.options.clone()).collect();
             let start = Arc::clone(&program.start);
-            world.add(id, guest, Box::new(move || Some(start())));
+            executor.add(id, guest, Box::new(move || Some(start())));
         }
         let clients = deployment.guests().filter(|(_, guest)| guest.is_client).map(|(id, _)| id).collect();
         Self {
-            world,
+            executor,
             divergence: None,
             clients,
             late_exits: BTreeMap::new(),
@@ -73,16 +74,17 @@ impl Live {
 
     /// Lets a guest handle an input. The effects stay in the system.
     pub(super) fn run(&mut self, turn: Turn, input: In) {
-        let (me, ends) = (turn.me, matches!(input, In::Timer { timer: Timer::Guest(GuestTimer::End), .. }));
+        let me = turn.me;
+        let ends = matches!(input, In::Timer { timer: Timer::Guest(GuestTimer::End), .. });
         let beat = self.pulse.begin(me, turn.now);
-        let outcome = guard(|| self.world.run(turn, input));
+        let outcome = guard(|| self.executor.run(turn, input));
         let is_client = self.clients.contains(&me);
-        let mut os = self.world.os.borrow_mut();
-        let is_terminating = os.me().life.is_terminating;
+        let mut os = self.executor.os.borrow_mut();
+        let is_terminating = os.me().incarnation.is_terminating;
         let exit = match outcome {
             Ok(None) => {
                 if ends {
-                    end(&mut os, is_client && self.world.is_running(me));
+                    end(&mut os, is_client && self.executor.is_running(me));
                 }
                 return;
             }
@@ -91,7 +93,7 @@ impl Live {
                 // The error's `Display` is the user's code, which may call into the system.
                 drop(os);
                 let error = result.err().map(|error| Detail(printable(chain(&*error))));
-                os = self.world.os.borrow_mut();
+                os = self.executor.os.borrow_mut();
                 if let Some(Detail(error)) = &error {
                     let late_exits = self.late_exits.entry(me).or_default();
                     *late_exits += u32::from(os.turn.phase >= Phase::Recovery);
@@ -124,19 +126,19 @@ impl Live {
             }
         };
         drop(os);
-        self.stop(|world| world.stop(me));
+        self.stop(|executor| executor.stop(me));
         drop(beat);
         // A program that has returned successfully stays idle, so that the supervisor does not run it again.
-        exit.into_iter().for_each(|reason| self.world.os.borrow_mut().ctx().exit(reason));
+        exit.into_iter().for_each(|reason| self.executor.os.borrow_mut().ctx().exit(reason));
     }
 
     pub(super) fn crash(&mut self, guest: ProcessId, loss: Loss, seed: u64) -> bool {
-        self.stop(|world| world.crash(guest, loss, seed)).unwrap_or(false)
+        self.stop(|executor| executor.crash(guest, loss, seed)).unwrap_or(false)
     }
 
     /// Tears a guest down. A real process would not run its destructors, so their panics do not count.
-    fn stop<R>(&mut self, stop: impl FnOnce(&mut World<'static>) -> R) -> Option<R> {
-        guard(|| stop(&mut self.world)).ok()
+    fn stop<R>(&mut self, stop: impl FnOnce(&mut Executor<'static>) -> R) -> Option<R> {
+        guard(|| stop(&mut self.executor)).ok()
     }
 }
 

@@ -3,7 +3,7 @@
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, SocketAddr};
 
-use faultline_cluster::world::{Ctx, In};
+use faultline_cluster::messages::{Ctx, In};
 use faultline_types::id::{ConnId, ProcessId};
 use faultline_types::ports::KAFKA_PORT;
 

@@ -119,7 +119,8 @@ impl Watchdog {
             age.is_ok_and(|age| INTERVAL * (age - 1) as u32 >= self.limit.max(INTERVAL))
         };
         let pulse = pulses.iter().filter_map(Weak::upgrade).find(is_overdue)?;
-        let (guest, at) = (ProcessId(pulse.guest.load(Relaxed) as u16), Instant::from_ns(pulse.at.load(Relaxed)));
+        let guest = ProcessId(pulse.guest.load(Relaxed) as u16);
+        let at = Instant::from_ns(pulse.at.load(Relaxed));
         Some(Hang { scenario: Arc::clone(&pulse.scenario), seeds: pulse.seeds, guest, at, limit: self.limit })
     }
 }

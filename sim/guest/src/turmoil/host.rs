@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
 use faultline_cluster::guest::GuestTimer;
-use faultline_cluster::world::{Ctx, In, Message, Timer};
+use faultline_cluster::messages::{Ctx, In, Message, Timer};
 use faultline_types::fingerprint::Fingerprint;
 use faultline_types::guest::Phase;
 use faultline_types::id::ProcessId;
@@ -13,8 +13,8 @@ use faultline_types::process::{Loss, Process};
 use faultline_types::random::Random;
 
 use super::Control;
+use crate::executor::{Executor, Stop};
 use crate::os::{Effects, Turn};
-use crate::world::{Stop, World};
 
 /// The timer that makes a host execute [`Hosts::resumed`].
 pub(super) const RESUME: Timer = Timer::Guest(GuestTimer::End);
@@ -30,7 +30,7 @@ pub(super) enum Deferred {
 
 /// The state that the `Sim` shares with its hosts.
 pub(super) struct Hosts<'a> {
-    pub(super) world: World<'a>,
+    pub(super) executor: Executor<'a>,
     pub(super) deferred: VecDeque<Deferred>,
     pub(super) resumed: Option<Deferred>,
     /// The directions that are on hold, as sender and receiver.
@@ -66,7 +66,7 @@ impl Process for Host<'_> {
         let hosts = &mut *self.hosts.borrow_mut();
         hosts.held.retain(|((_, to), _)| *to != self.id);
         hosts.running_clients.remove(&self.id);
-        hosts.world.crash(self.id, loss, random.word())
+        hosts.executor.crash(self.id, loss, random.word())
     }
 
     fn fold_state(&self, _: &mut Fingerprint) {}
@@ -79,29 +79,30 @@ impl Hosts<'_> {
             _ if self.holds.is_empty() => None,
             In::Datagram { from, .. } => Some(from),
             In::Opened { conn } | In::Message { conn, .. } | In::Closed { conn, .. } => {
-                self.world.os.borrow().tcp.peer(me, conn)
+                self.executor.os.borrow().tcp.peer(me, conn)
             }
             _ => None,
         };
         if let Some(pair) = sender.map(|sender| (sender, me)).filter(|pair| self.holds.contains(pair)) {
             return self.held.push((pair, input));
         }
-        if let Some(stop) = self.world.run(Turn::begin(ctx, Phase::WarmUp), input) {
-            self.world.stop(me);
+        if let Some(stop) = self.executor.run(Turn::begin(ctx, Phase::WarmUp), input) {
+            self.executor.stop(me);
             self.running_clients.remove(&me);
             self.errors.extend(match stop {
                 Stop::Returned(result) => result.err(),
-                Stop::Busy(text) => Some(format!("{}: {text}", self.world.os.borrow_mut().me().name).into()),
+                Stop::Busy(text) => Some(format!("{}: {text}", self.executor.os.borrow_mut().me().name).into()),
                 Stop::Terminated => None,
             });
         }
-        self.world.end_turn(ctx);
-        let controls = self.world.os.borrow_mut().controls.replace(Vec::new()).unwrap_or_default();
+        self.executor.end_turn(ctx);
+        let controls = self.executor.os.borrow_mut().controls.replace(Vec::new()).unwrap_or_default();
         if controls.is_empty() && !self.deferred.iter().any(|it| matches!(it, Deferred::Effects(id, _) if *id == me)) {
             return;
         }
         // Keep the order of effects and controls: a packet that is sent after `partition` must be dropped.
-        let (mut effects, mut done) = (ctx.effects.drain(..), 0);
+        let mut effects = ctx.effects.drain(..);
+        let mut done = 0;
         for (position, control) in controls {
             self.deferred.push_back(Deferred::Effects(me, effects.by_ref().take(position - done).collect()));
             self.deferred.push_back(Deferred::Control(control));

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use faultline_cluster::guest::GuestTimer;
-use faultline_cluster::world::Timer;
+use faultline_cluster::messages::Timer;
 use faultline_engine::clock::WALL_ORIGIN_NS;
 use faultline_engine::kernel::{HostSpec, LOOPBACK, ProcessSpec, RestartPolicy, Simulation, SimulationSpec};
 use faultline_engine::net::rule::{Effect, PortFilter, Rule, RuleId};
@@ -22,9 +22,9 @@ use super::host::{Deferred, Host, Hosts, RESUME};
 use super::links::Profile;
 use super::{Action, Builder, Control, pairs};
 use crate::dns::Dns;
+use crate::executor::{Executor, Program};
 use crate::os::{Guest, Os};
 use crate::report::span;
-use crate::world::{Program, World};
 use crate::{Result, ToIpAddr, ToIpAddrs};
 
 /// Maximum number of turns that hosts may give each other at one instant by waking tasks through shared channels.
@@ -59,15 +59,17 @@ impl<'a> Sim<'a> {
     pub(super) fn new(config: Builder, seed: u64) -> Self {
         let mut os = Os::new(Dns::new(config.ip_version), config.limits.clone());
         (os.epoch, os.controls) = (config.epoch, Some(Vec::new()));
-        let mut world = World::new(os);
-        world.has_io = config.has_io;
+        let mut executor = Executor::new(os);
+        executor.has_io = config.has_io;
         let (deferred, holds, held, running_clients, errors) = Default::default();
-        let hosts = Hosts { world, deferred, resumed: None, holds, held, running_clients, errors };
+        let hosts = Hosts { executor, deferred, resumed: None, holds, held, running_clients, errors };
         let (sites, tcp, ids, own_links, partitions) = Default::default();
         let spec = SimulationSpec { seed, sites, loopback: LOOPBACK, tcp, hosts: Vec::new(), processes: Vec::new() };
-        let (kernel, link) = (Simulation::new(spec), config.link);
+        let kernel = Simulation::new(spec);
+        let link = config.link;
         let network = Network { kernel, ids, connected: 0, link, own_links, are_links_stale: false, partitions };
-        let (hosts, network) = (Rc::new(RefCell::new(hosts)), RefCell::new(network));
+        let hosts = Rc::new(RefCell::new(hosts));
+        let network = RefCell::new(network);
         Self {
             config,
             seed,
@@ -81,7 +83,7 @@ impl<'a> Sim<'a> {
     }
 
     pub(super) fn with_os<R>(&self, call: impl FnOnce(&mut Os) -> R) -> R {
-        call(&mut self.hosts.borrow().world.os.borrow_mut())
+        call(&mut self.hosts.borrow().executor.os.borrow_mut())
     }
 
     /// Returns the virtual time since the start.
@@ -124,13 +126,15 @@ impl<'a> Sim<'a> {
         let network = self.network.get_mut();
         let id = ProcessId(u16::try_from(network.ids.len()).expect("a simulation has at most 65,536 hosts"));
         assert!(network.ids.insert(ip, id).is_none(), "already registered host for the given ip address");
-        let (process, start_up) = (Host { id, hosts: Rc::clone(&self.hosts) }, (Span::ZERO, Span::ZERO));
-        let (host, restart) = (HostId(id.0), RestartPolicy::Never);
+        let process = Host { id, hosts: Rc::clone(&self.hosts) };
+        let start_up = (Span::ZERO, Span::ZERO);
+        let host = HostId(id.0);
+        let restart = RestartPolicy::Never;
         network.kernel.add_process(
             ProcessSpec { stream: None, process, host, restart, start_at: Instant::MAX, start_up },
             self.seed,
         );
-        self.hosts.borrow_mut().world.add(id, guest, program);
+        self.hosts.borrow_mut().executor.add(id, guest, program);
         self.starting.push(id);
         id
     }
@@ -175,7 +179,7 @@ impl<'a> Sim<'a> {
 
     /// Returns whether a host's program has neither returned nor crashed.
     pub fn is_host_running(&mut self, host: impl ToIpAddr) -> bool {
-        self.ids(host).iter().any(|id| self.starting.contains(id) || self.hosts.borrow().world.is_running(*id))
+        self.ids(host).iter().any(|id| self.starting.contains(id) || self.hosts.borrow().executor.is_running(*id))
     }
 
     /// Returns the address of a host.
@@ -275,7 +279,8 @@ impl<'a> Sim<'a> {
     pub fn step(&mut self) -> Result<bool> {
         let begin = Instant::ZERO + span(self.elapsed);
         self.elapsed += self.config.tick;
-        let (network, hosts) = (self.network.get_mut(), &self.hosts);
+        let network = self.network.get_mut();
+        let hosts = &self.hosts;
         network.connect(self.seed);
         network.run_until(begin, hosts);
         for id in self.starting.drain(..) {
@@ -366,7 +371,7 @@ impl Network<'_> {
                     shared.resumed = Some(work);
                     (id, RESUME)
                 }
-                None => match shared.world.pop_woken() {
+                None => match shared.executor.pop_woken() {
                     Some(id) => (id, Timer::Guest(GuestTimer::Wake)),
                     None => return,
                 },

@@ -23,8 +23,10 @@ async fn echo() -> Result {
 /// Pings once a second. The option `patience` is the number of seconds for which `echo` may be silent.
 async fn pinger() -> Result {
     let seconds = |name| guest::option(name).ok_or("missing option")?.parse::<u32>().map_err(Box::<dyn Error>::from);
-    let (limit, patience) = (SECOND * seconds("timeout")?, SECOND * seconds("patience")?);
-    let (socket, mut answered) = (UdpSocket::bind("0.0.0.0:0").await?, Instant::now());
+    let limit = SECOND * seconds("timeout")?;
+    let patience = SECOND * seconds("patience")?;
+    let socket = UdpSocket::bind("0.0.0.0:0").await?;
+    let mut answered = Instant::now();
     while guest::phase() < Phase::Final {
         socket.send_to(b"ping", "echo:7").await?;
         if guest::measure("ping", timeout(limit, socket.recv_from(&mut [0; 8]))).await.is_ok() {

@@ -211,7 +211,7 @@ fn no_command_falls_back_to_a_kafka_scenario() {
 }
 
 #[test]
-fn commands_that_cannot_run_guests_say_so() {
+fn commands_that_cannot_run_guests_report_it() {
     let here = Directory::new();
     for command in [
         "audit",

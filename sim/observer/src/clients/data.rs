@@ -69,14 +69,16 @@ impl Codec {
         request: &R,
         translate: impl FnOnce(&Self, R::Response) -> Result<Response, Error> + 'static,
     ) -> Encoded {
-        let ((frame, version), codec) = (encoder.encode(newest, request)?, self.clone());
+        let (frame, version) = encoder.encode(newest, request)?;
+        let codec = self.clone();
         Ok((frame, Box::new(move |frame| translate(&codec, decode::<R>(frame, version)?))))
     }
 
     fn metadata(&self, response: wire::MetadataResponse) -> Result<Response, Error> {
         self.cluster.learn(&response);
         let ids = |ids: &[wire::BrokerId]| Unhashed(ids.iter().map(|id| BrokerId(id.0)).collect());
-        let (mut partitions, mut unknown_topics) = (Vec::new(), Vec::new());
+        let mut partitions = Vec::new();
+        let mut unknown_topics = Vec::new();
         for topic in &response.topics {
             let name = topic.name.as_ref().map_or("", |name| name.as_str());
             if error(topic.error_code)? != ErrorCode::None {
@@ -126,7 +128,8 @@ impl Codec {
                 for it in &topic.partition_responses {
                     let Some(partition) = codec.cluster.partition(&topic.name, it.index) else { continue };
                     let current_leader = hint(it.current_leader.leader_id, it.current_leader.leader_epoch);
-                    let (error, base_offset) = (error(it.error_code)?, it.base_offset.try_into().ok());
+                    let error = error(it.error_code)?;
+                    let base_offset = it.base_offset.try_into().ok();
                     results.push(ProduceResult { partition, error, base_offset, current_leader });
                 }
             }
@@ -178,7 +181,8 @@ impl Codec {
                     });
                 }
             }
-            let (error, session) = (error(response.error_code)?, response.session_id.cast_unsigned());
+            let error = error(response.error_code)?;
+            let session = response.session_id.cast_unsigned();
             Ok(Response::Fetch(FetchResponse { error, session, partitions }))
         })
     }
@@ -200,7 +204,8 @@ impl Codec {
             for topic in &response.topics {
                 for it in &topic.partitions {
                     let Some(partition) = codec.cluster.partition(&topic.name, it.partition_index) else { continue };
-                    let (error, offset) = (error(it.error_code)?, it.offset.max(0) as u64);
+                    let error = error(it.error_code)?;
+                    let offset = it.offset.max(0) as u64;
                     answers.push(OffsetAnswer { partition, error, offset, leader_epoch: it.leader_epoch });
                 }
             }

@@ -1,7 +1,7 @@
 //! Converts a modelled client's observations to history entries.
 
 use faultline_bridge::observe::history::Saw;
-use faultline_bridge::observe::words::{Partition, ProtocolError};
+use faultline_bridge::observe::names::{Partition, ProtocolError};
 use faultline_types::id::TopicPartition;
 use faultline_types::kafka::group::events::MembershipEvent;
 use faultline_types::observation::Observation;

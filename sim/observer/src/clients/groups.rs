@@ -115,7 +115,8 @@ impl Codec {
                 .with_metadata(metadata.clone())
         });
         // A static member gets its real id with its first response, but the model has already numbered it.
-        let (own, is_new) = (join.member, join.is_direct.0);
+        let own = join.member;
+        let is_new = join.is_direct.0;
         let request = wire::JoinGroupRequest::default()
             .with_group_id(self.cluster.group(&join.group))
             .with_session_timeout_ms(ms(join.session_timeout))
@@ -138,7 +139,8 @@ impl Codec {
                 let subscription = codec.subscription(&member.metadata, member.group_instance_id.as_deref())?;
                 members.push((ids.number(&member.member_id), subscription));
             }
-            let (generation, leader) = (response.generation_id, ids.number(&response.leader));
+            let generation = response.generation_id;
+            let leader = ids.number(&response.leader);
             Ok(Response::Group(GroupResponse::Join(Ok(Joined {
                 generation,
                 strategy,
@@ -236,7 +238,8 @@ impl Codec {
             .with_topics(Some(topics.collect()))
             .with_require_stable(is_stable);
         self.exchange(encoder, 7, &request, |codec, response| {
-            let (mut code, mut offsets) = (response.error_code, Vec::new());
+            let mut code = response.error_code;
+            let mut offsets = Vec::new();
             for topic in &response.topics {
                 for it in &topic.partitions {
                     code = if code == 0 { it.error_code } else { code };

@@ -2,7 +2,7 @@
 
 use std::io::ErrorKind;
 
-use faultline_cluster::world::{In, Message};
+use faultline_cluster::messages::{In, Message};
 use faultline_types::id::ConnId;
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::protocol::{Body, Frame, Request, Response};

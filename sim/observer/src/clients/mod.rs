@@ -14,8 +14,8 @@ use faultline_bridge::observe::history::Saw;
 use faultline_bridge::observe::record::now_us;
 use faultline_cluster::kafka::Timer as KafkaTimer;
 use faultline_cluster::kafka::client::ClientTimer;
+use faultline_cluster::messages::{In, Message, Timer};
 use faultline_cluster::node::Node;
-use faultline_cluster::world::{In, Message, Timer};
 use faultline_scenario::deployment::{Process, ProcessKind};
 use faultline_types::id::{ConnId, ProcessId, TimerId};
 use faultline_types::process::{Context, DiskState, Effect, Numbers, Process as _};
@@ -118,7 +118,8 @@ impl Driver {
         if is_stale {
             return true;
         }
-        let (now, mut effects) = (tokio::time::Instant::now(), Vec::new());
+        let now = tokio::time::Instant::now();
+        let mut effects = Vec::new();
         let mut context = Context {
             me: self.process.id,
             now: Instant::from_ns((now - self.began).as_nanos() as u64),

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use faultline_bridge::observe::history::Saw;
+use faultline_bridge::observe::names::Partition;
 use faultline_bridge::observe::state::{LogBatch, PartitionState};
-use faultline_bridge::observe::words::Partition;
 use faultline_types::id::{BrokerId, TopicPartition};
 use kafka_protocol::messages::fetch_request::{FetchPartition, FetchTopic};
 use kafka_protocol::messages::list_offsets_request::{ListOffsetsPartition, ListOffsetsTopic};
@@ -56,7 +56,8 @@ pub(crate) async fn watch(cluster: Rc<Cluster>, id: BrokerId, name: String, asks
 async fn poll(cluster: &Cluster, id: BrokerId, name: &str) -> Result<(), Error> {
     let mut connection = within(TIMEOUT, cluster.connect(id)).await?;
     let request = cluster.metadata_request(cluster.scenario.workload.all_topics());
-    let (mut known, mut header) = (BTreeMap::new(), None);
+    let mut known = BTreeMap::new();
+    let mut header = None;
     loop {
         let response = within(TIMEOUT, connection.call(METADATA, &request)).await?;
         cluster.learn(&response);
@@ -81,8 +82,10 @@ pub(crate) fn states(cluster: &Cluster, response: &MetadataResponse) -> impl Ite
     response.topics.iter().flat_map(move |topic| {
         topic.partitions.iter().filter_map(move |it| {
             let partition = Partition(cluster.partition(topic.name.as_ref()?, it.partition_index)?);
-            let (leader, leader_epoch) = (broker(it.leader_id).map(|id| id.0), it.leader_epoch);
-            let (replicas, isr) = (ids(&it.replica_nodes), ids(&it.isr_nodes));
+            let leader = broker(it.leader_id).map(|id| id.0);
+            let leader_epoch = it.leader_epoch;
+            let replicas = ids(&it.replica_nodes);
+            let isr = ids(&it.isr_nodes);
             Some(PartitionState { leader, leader_epoch, replicas, isr, ..PartitionState::new(partition) })
         })
     })
@@ -114,7 +117,8 @@ async fn read_log(
     connection: &mut Connection,
     id: TopicPartition,
 ) -> Result<Result<Vec<LogBatch>, Error>, Error> {
-    let (mut log, mut offset) = (Vec::new(), 0);
+    let mut log = Vec::new();
+    let mut offset = 0;
     loop {
         let partition = FetchPartition::default()
             .with_partition(id.partition.into())

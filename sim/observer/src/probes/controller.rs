@@ -102,8 +102,8 @@ impl Probe {
         let mut connection = within(TIMEOUT, cluster.controllers.connect(endpoint)).await?;
         loop {
             let fetched = within(TIMEOUT, fetch(&mut connection, self.epoch, self.position)).await?;
-            let (epoch, leader) =
-                (fetched.current_leader.leader_epoch, broker(fetched.current_leader.leader_id).map(|id| id.0));
+            let epoch = fetched.current_leader.leader_epoch;
+            let leader = broker(fetched.current_leader.leader_id).map(|id| id.0);
             // The controller answered for another epoch, and so without its role.
             if std::mem::replace(&mut self.epoch, epoch.max(0)) != epoch.max(0) {
                 continue;
@@ -144,8 +144,9 @@ impl Probe {
                 .log
                 .apply(&batch, |name| cluster.topic(name).filter(|it| it.source().is_none()))
                 .ok_or_else(malformed)?;
-            let (offset, count, epoch) =
-                (batch.base_offset, (batch.next_offset - batch.base_offset) as u32, batch.leader_epoch);
+            let offset = batch.base_offset;
+            let count = (batch.next_offset - batch.base_offset) as u32;
+            let epoch = batch.leader_epoch;
             output::see(&self.name, Saw::Metadata { offset, count, epoch, crc: batch.crc, high_watermark, records });
             self.position = LogPosition { offset: batch.next_offset, epoch };
         }

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
+use faultline_bridge::observe::names::Partition;
 use faultline_bridge::observe::state::{MetadataRecord, PartitionState};
-use faultline_bridge::observe::words::Partition;
 use faultline_gateway::codec::log::LogBatch;
 use faultline_gateway::codec::reader::Reader;
 use faultline_types::id::{Topic, TopicPartition};
@@ -48,7 +48,9 @@ impl MetadataLog {
     }
 
     fn record(&mut self, mut it: Reader<'_>, own: impl Fn(&str) -> Option<Topic>) -> Option<Option<MetadataRecord>> {
-        let (_frame, kind, version) = (it.length_varint()?, it.length_varint()?, it.length_varint()?);
+        let _frame = it.length_varint()?;
+        let kind = it.length_varint()?;
+        let version = it.length_varint()?;
         Some(match kind {
             REGISTER_BROKER => {
                 let broker = it.int()?;
@@ -56,21 +58,27 @@ impl MetadataLog {
                 Some(MetadataRecord::Registered { broker, epoch: it.long()?, fenced: is_fenced(it)? })
             }
             FENCE_BROKER | UNFENCE_BROKER => {
-                let (broker, epoch, fenced) = (it.int()?, it.long()?, Some(kind == FENCE_BROKER));
+                let broker = it.int()?;
+                let epoch = it.long()?;
+                let fenced = Some(kind == FENCE_BROKER);
                 Some(MetadataRecord::Broker { broker, epoch, fenced, shutting_down: false })
             }
             BROKER_REGISTRATION_CHANGE => {
-                let (broker, epoch, tags) = (it.int()?, it.long()?, tags(&mut it)?);
+                let broker = it.int()?;
+                let epoch = it.long()?;
+                let tags = tags(&mut it)?;
                 let flag = |tag| tags.get(&tag).and_then(|value| value.0.first()).map(|byte| *byte == 1);
                 Some(MetadataRecord::Broker { broker, epoch, fenced: flag(0), shutting_down: flag(1) == Some(true) })
             }
             TOPIC => {
-                let (name, id) = (string(&mut it)?, it.take(UUID_BYTES)?);
+                let name = string(&mut it)?;
+                let id = it.take(UUID_BYTES)?;
                 self.topics.extend(own(name).map(|topic| (id.to_vec(), topic)));
                 None
             }
             PARTITION | PARTITION_CHANGE => {
-                let (index, id) = (it.int()?, it.take(UUID_BYTES)?);
+                let index = it.int()?;
+                let id = it.take(UUID_BYTES)?;
                 let Some(&topic) = self.topics.get(id) else { return Some(None) };
                 let partition = TopicPartition { topic, partition: index.try_into().ok()? };
                 let state =
@@ -80,7 +88,8 @@ impl MetadataLog {
             }
             CLEAR_ELR => {
                 let name = string(&mut it)?;
-                let (topic, is_all) = (own(name), name.is_empty());
+                let topic = own(name);
+                let is_all = name.is_empty();
                 for state in self.partitions.values_mut().filter(|it| is_all || Some(it.partition.0.topic) == topic) {
                     (state.eligible, state.last_known) = Default::default();
                 }
@@ -149,7 +158,8 @@ fn ints(it: &mut Reader<'_>) -> Option<Vec<i32>> {
 fn tags<'a>(it: &mut Reader<'a>) -> Option<BTreeMap<usize, Reader<'a>>> {
     let count = it.length_varint()?;
     let field = |_| {
-        let (tag, length) = (it.length_varint()?, it.length_varint()?);
+        let tag = it.length_varint()?;
+        let length = it.length_varint()?;
         Some((tag, Reader(it.take(length)?)))
     };
     (0..count).map(field).collect()
@@ -157,7 +167,8 @@ fn tags<'a>(it: &mut Reader<'a>) -> Option<BTreeMap<usize, Reader<'a>>> {
 
 #[test]
 fn changes_apply_to_the_runs_own_partitions_only() {
-    let (mut log, own) = (MetadataLog::default(), |name: &str| (name == "t").then_some(Topic(0)));
+    let mut log = MetadataLog::default();
+    let own = |name: &str| (name == "t").then_some(Topic(0));
     let int = |value: i32| value.to_be_bytes();
     let mut apply = |parts: &[&[u8]]| log.record(Reader(&parts.concat()), own);
     assert_eq!(apply(&[&[1, 2, 0, 2], b"t", &[7; 16]]), Some(None));

@@ -28,7 +28,8 @@ pub(crate) async fn watch(name: String, endpoint: String) {
 
 pub(crate) async fn status(endpoint: &str) -> Result<(ZkRole, Zxid), Error> {
     let ask = async {
-        let (mut socket, mut response) = (TcpStream::connect(endpoint).await?, String::new());
+        let mut socket = TcpStream::connect(endpoint).await?;
+        let mut response = String::new();
         socket.write_all(b"srvr").await?;
         socket.take(MAX_RESPONSE).read_to_string(&mut response).await?;
         Ok::<_, std::io::Error>(response)

@@ -14,8 +14,8 @@ use faultline_bridge::observe::record::now_us;
 use faultline_bridge::observe::setup::{Setup, Survey};
 use faultline_bridge::observe::tasks::observer_of;
 use faultline_cluster::kafka::client::{Consumer, ConsumerSpec, Subscribed};
+use faultline_cluster::messages::In;
 use faultline_cluster::node::Node;
-use faultline_cluster::world::In;
 use faultline_run::external::{self, Runbook};
 use faultline_scenario::Scenario;
 use faultline_scenario::deployment::{Process, ProcessKind};
@@ -33,7 +33,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use crate::admin::AdminClient;
 use crate::clients::Client;
 use crate::cluster::{Cluster, RETRY_BACKOFF, retry};
-use crate::output::{say, see};
+use crate::output::{report, see};
 use crate::{Error, probes};
 
 /// Time allowed for the topics to appear. The bridge gives up first, and says what it was waiting for.
@@ -85,10 +85,10 @@ async fn follow(
     while let Some(line) = commands.recv().await {
         let (command, argument) = line.split_once(' ').unwrap_or((&line, ""));
         match (command, &mut *session) {
-            ("clock", _) => say(&format!("clock {}", now_us())),
+            ("clock", _) => report(&format!("clock {}", now_us())),
             ("setup", None) => {
                 let new = session.insert(Session::new(serde_json::from_str(argument).map_err(malformed)?, &failures)?);
-                say(&format!("found {}", serde_json::to_string(&new.survey().await?).map_err(malformed)?));
+                report(&format!("found {}", serde_json::to_string(&new.survey().await?).map_err(malformed)?));
             }
             ("start", Some(session)) => session.start(&serde_json::from_str(argument).map_err(malformed)?).await?,
             ("faults", Some(session)) => session.begin_faults(),
@@ -152,7 +152,9 @@ impl Session {
         for cluster in self.clusters() {
             let log = survey.logs.get(&cluster.deployment.cluster).filter(|_| reads_log);
             for process in self.own(&cluster) {
-                let (cluster, name, endpoint) = (Rc::clone(&cluster), process.name.clone(), self.endpoint(process));
+                let cluster = Rc::clone(&cluster);
+                let name = process.name.clone();
+                let endpoint = self.endpoint(process);
                 let asks_for_quorum = !reads_log && cluster.scenario.cluster.kafka.quorum.is_some();
                 self.tasks.extend(match (&process.kind, log) {
                     (ProcessKind::Broker { broker }, _) => {
@@ -170,7 +172,7 @@ impl Session {
             if cluster.scenario.workload.admin == self.setup.host {
                 let admin = Rc::new(Mutex::new(AdminClient::new(Rc::clone(&cluster))));
                 self.admins.push(Rc::clone(&admin));
-                say("changes");
+                report("changes");
                 if cluster.scenario.workload.topics > 0 {
                     admin.lock().await.create_topics().await?;
                 }
@@ -188,7 +190,7 @@ impl Session {
                 self.clients.push(Rc::new(Client::start(&cluster, process, node)));
             }
         }
-        say("ready");
+        report("ready");
         self.read_mirrors().await
     }
 
@@ -232,7 +234,9 @@ impl Session {
         }
         let (done, mut all_done) = unbounded_channel::<()>();
         for admin in &self.admins {
-            let (admin, schedule, done) = (Rc::clone(admin), self.schedule.clone(), done.clone());
+            let admin = Rc::clone(admin);
+            let schedule = self.schedule.clone();
+            let done = done.clone();
             self.tasks.push(spawn_local(async move {
                 operate(&mut *admin.lock().await, &schedule, start).await;
                 drop(done);
@@ -240,7 +244,7 @@ impl Session {
         }
         self.tasks.push(spawn_local(async move {
             all_done.recv().await;
-            say("operated");
+            report("operated");
         }));
     }
 
@@ -258,7 +262,7 @@ impl Session {
         }
         // An acknowledgement after the final read would look like a lost record.
         self.clients.iter().filter(|it| matches!(*it.node.borrow(), Node::Producer(_))).for_each(|it| it.task.abort());
-        say("stopped");
+        report("stopped");
     }
 
     async fn drain(&mut self) {
@@ -274,12 +278,12 @@ impl Session {
                 if let ProcessKind::Broker { broker } = process.kind
                     && let Err(error) = probes::broker::read_logs(&cluster, broker, &process.name).await
                 {
-                    say(&format!("note warning: the replicas of {} cannot be read: {error}", process.name));
+                    report(&format!("note warning: the replicas of {} cannot be read: {error}", process.name));
                 }
             }
         }
         self.tasks.iter().for_each(JoinHandle::abort);
-        say("drained");
+        report("drained");
     }
 
     async fn clean_up(self) {
@@ -299,8 +303,8 @@ impl Session {
                 sleep(LEAVE_TIMEOUT * 2).await;
                 left.extend(admin.undo(remote).await);
             }
-            left.iter().for_each(|what| say(&format!("left {what}")));
-            say("undone");
+            left.iter().for_each(|what| report(&format!("left {what}")));
+            report("undone");
         }
     }
 }
@@ -329,12 +333,16 @@ async fn has_read_all(client: &Client) -> Result<bool, Error> {
 
 /// Runs the steps of the admin client's cluster in order.
 async fn operate(admin: &mut AdminClient, schedule: &Schedule, start: Instant) {
-    let (cluster, mut runbook, mut has_stopped) = (admin.cluster(), Runbook::default(), false);
+    let cluster = admin.cluster();
+    let mut runbook = Runbook::default();
+    let mut has_stopped = false;
     for timed in schedule.faults.iter().filter(|timed| timed.cluster == cluster.deployment.cluster) {
         let Fault::Step(step) = &timed.fault else { continue };
-        let (fault, text) = (timed.id.0, timed.text(&cluster.scenario));
+        let fault = timed.id.0;
+        let text = timed.text(&cluster.scenario);
         if has_stopped {
-            let (outcome, detail) = (StepOutcome::Skipped, "an earlier step did not succeed".to_owned());
+            let outcome = StepOutcome::Skipped;
+            let detail = "an earlier step did not succeed".to_owned();
             see(RUN, Saw::StepEnds { fault, outcome, detail });
             continue;
         }
@@ -343,7 +351,7 @@ async fn operate(admin: &mut AdminClient, schedule: &Schedule, start: Instant) {
         let (outcome, detail) = runbook.run(&step.operation, &cluster.scenario, admin).await;
         let result = if outcome == StepOutcome::Done { "done" } else { "failed" };
         let reason = if detail.is_empty() { String::new() } else { format!(": {detail}") };
-        say(&format!("note   {:>8.3}  {text} {result}{reason}", start.elapsed().as_secs_f64()));
+        report(&format!("note   {:>8.3}  {text} {result}{reason}", start.elapsed().as_secs_f64()));
         see(RUN, Saw::StepEnds { fault, outcome, detail });
         see(RUN, Saw::FaultEnds { fault });
         has_stopped = outcome != StepOutcome::Done && !step.continue_on_error;

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 
 use super::{Session, hazard};
 use crate::cluster::{Cluster, retry};
-use crate::output::say;
+use crate::output::report;
 use crate::{Error, probes};
 
 /// Time allowed for all brokers to be live. They may have just been started.
@@ -56,7 +56,8 @@ impl Session {
 
 async fn await_brokers(cluster: &Cluster, reports_progress: bool) -> Result<(), Error> {
     let expected: BTreeSet<i32> = cluster.deployment.brokers().map(|(id, _)| id.0).collect();
-    let (began, mut next_report) = (Instant::now(), PROGRESS);
+    let began = Instant::now();
+    let mut next_report = PROGRESS;
     let look = async || {
         let live: BTreeSet<i32> =
             cluster.metadata(std::iter::empty()).await?.brokers.iter().map(|it| it.node_id.0).collect();
@@ -78,7 +79,7 @@ async fn await_brokers(cluster: &Cluster, reports_progress: bool) -> Result<(), 
             && began.elapsed() > next_report
         {
             next_report += PROGRESS;
-            say(&format!("note waited {} s for the brokers: {why}", began.elapsed().as_secs()));
+            report(&format!("note waited {} s for the brokers: {why}", began.elapsed().as_secs()));
         }
         result
     })

@@ -117,7 +117,7 @@ impl Collector {
         self.end_seconds(end);
         let Report { answer, timeline } = self.reporter.finish(finished);
         let to = seconds(end, start);
-        let broken = violations(&finished.judgement, &answer.topics, start);
+        let violated = violations(&finished.judgement, &answer.topics, start);
         let mut partitions = Vec::new();
         let mut plots = finished.judgement.guests.as_ref().map_or_else(Vec::new, |it| guests::plots(it, start));
         for part in self.parts.into_all().into_iter().filter(|_| !self.has_only_guests) {
@@ -145,12 +145,12 @@ impl Collector {
         Page {
             title: self.title,
             verdict: verdict::text(&answer, &finished.judgement, false),
-            header: Some(Header::new(&answer, &finished.judgement, &broken, start)),
+            header: Some(Header::new(&answer, &finished.judgement, &violated, start)),
             clean: finished.judgement.is_clean(),
             from: seconds(Instant::ZERO, start),
             quiet: seconds(finished.quiet_since, start),
             to,
-            broken,
+            broken: violated,
             faults: self.faults.finish(end),
             steps: answer.impact.steps.iter().map(|step| faults::step(step, start)).collect(),
             links: self.links,
@@ -166,21 +166,21 @@ impl Collector {
 }
 
 /// Lists the violations in the order of the verdict: by time, then by position in the table of invariants.
-fn violations(judgement: &CheckResults, topics: &TopicNames, start: Instant) -> Vec<ViolationMarker> {
+fn violations(results: &CheckResults, topics: &TopicNames, start: Instant) -> Vec<ViolationMarker> {
     let marker = |(report, violation): (&InvariantReport, &Violation)| ViolationMarker {
         law: report.name.to_owned(),
         says: report.law.description().to_owned(),
         at: seconds(violation.at, start),
         what: topics.for_violation(violation.law).translate(&violation.what),
     };
-    let of_guests = judgement.guests.iter().flat_map(|guests| &guests.violations).map(|it| ViolationMarker {
+    let of_guests = results.guests.iter().flat_map(|guests| &guests.violations).map(|it| ViolationMarker {
         law: it.id.clone(),
         says: it.what.clone(),
         at: seconds(it.at, start),
         what: it.what.clone(),
     });
     let mut all: Vec<_> =
-        of_guests.chain(crate::report::violations::in_order(judgement).into_iter().map(marker)).collect();
+        of_guests.chain(crate::report::violations::in_order(results).into_iter().map(marker)).collect();
     all.sort_by(|a, b| a.at.total_cmp(&b.at));
     all
 }

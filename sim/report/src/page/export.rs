@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn curves_are_tables_and_names_stay_fields() {
+    fn charts_are_tables_and_names_stay_fields() {
         let curves = vec![Curve { name: "a, \"b\"".to_owned(), tone: None, values: vec![Some(1.5), None] }];
         let plot = Plot { title: "Records".to_owned(), at: vec![0.0, 1.0], curves, ..Plot::default() };
         let page = Page { plots: vec![plot], ..Page::default() };

@@ -25,7 +25,8 @@ pub(super) struct Failures {
 
 impl Failures {
     pub(super) fn observe(&mut self, seen: &Observed) {
-        let (guest, now) = (seen.process, seen.at);
+        let guest = seen.process;
+        let now = seen.at;
         match &seen.what {
             Observation::Guest { report } => match &**report {
                 Report::OperationBegin { name, id } => _ = self.pending.insert(*id, (guest, Arc::clone(name), now)),
@@ -58,7 +59,8 @@ impl Failures {
         self.past.extend(open.map(|(guest, name, since)| (guest, since, end, name)));
         self.past.sort();
         for periods in self.past.chunk_by(|a, b| a.0 == b.0) {
-            let (mut covered, mut intervals) = (Instant::ZERO, Vec::new());
+            let mut covered = Instant::ZERO;
+            let mut intervals = Vec::new();
             for (_, from, until, name) in periods {
                 if *until > covered {
                     let (from, to) = (seconds(covered.max(*from), start), seconds(*until, start));
@@ -83,7 +85,8 @@ pub(super) fn plots(guests: &GuestResults, start: Instant) -> Vec<Plot> {
 /// Returns the charts of one metric, with a value for the second before each of `ends`.
 fn plots_of(name: &str, series: &Series, ends: &[Instant], start: Instant) -> Vec<Plot> {
     let plot = |suffix: &str, unit, curves| {
-        let (title, at) = (format!("{name}{suffix}"), ends.iter().map(|end| seconds(*end, start)).collect());
+        let title = format!("{name}{suffix}");
+        let at = ends.iter().map(|end| seconds(*end, start)).collect();
         Plot { label: title.clone(), title, unit, at, curves, ..Plot::default() }
     };
     let curve = |name: &str, tone, values| Curve { name: name.to_owned(), tone, values };

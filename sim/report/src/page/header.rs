@@ -44,12 +44,7 @@ pub struct Item {
 
 impl Header {
     /// Builds the header. `violations` are in order of time, and `start` is the end of the warm-up.
-    pub(super) fn new(
-        answer: &Answer,
-        judgement: &CheckResults,
-        violations: &[ViolationMarker],
-        start: Instant,
-    ) -> Self {
+    pub(super) fn new(answer: &Answer, results: &CheckResults, violations: &[ViolationMarker], start: Instant) -> Self {
         let plain = |text: String| Item { text, ..Item::default() };
         let effect = |effect: &Effect| Item { status: Some(effect.status), ..plain(effect.text.clone()) };
         let cause = |cause: &Cause| Item { at: Some(seconds(cause.at, start)), ..plain(cause.text.clone()) };
@@ -71,7 +66,7 @@ impl Header {
             Row { collapsed: clients.len() > applications::MAX_CLIENTS, ..row("Clients", clients.collect()) },
             row("Not checked", applications::not_checked(&answer.impact).map(plain).collect()),
             row("Not simulated", answer.not_simulated.iter().cloned().map(plain).collect()),
-            row("Checks", verdict::checks(judgement).into_iter().map(plain).collect()),
+            row("Checks", verdict::checks(results).into_iter().map(plain).collect()),
             Row { collapsed: true, ..row("Later violations", violations.iter().skip(1).map(invariant).collect()) },
             Row { collapsed: true, ..row("Minor causes", answer.minor_causes.iter().map(cause).collect()) },
         ];

@@ -182,7 +182,8 @@ impl Processes {
     }
 
     pub(super) fn observe(&mut self, seen: &Observed) {
-        let (at, who) = (seen.at, seen.process);
+        let at = seen.at;
+        let who = seen.process;
         let Some(member) = self.members.get_mut(usize::from(who.0)) else { return };
         match &seen.what {
             Observation::Up => (member.has_started, member.is_up) = (true, true),

@@ -92,7 +92,8 @@ fn a_write_counts_in_every_bucket_that_holds_it() {
     assert_eq!(latencies.text(), "");
     for (second, ms) in [(1, 30), (2, 90), (7, 60_000)] {
         let partition = TopicPartition { topic: Topic(0), partition: 0 };
-        let (value, latency) = (ValueId(second), Span::from_ms(ms));
+        let value = ValueId(second);
+        let latency = Span::from_ms(ms);
         let what = Observation::SendOk { partition, value, offset: None, acks: Acks::All, latency };
         let at = Instant::ZERO + Span::from_secs(second);
         latencies.observe(&Observed { at, process: ProcessId(0), incarnation: 1, what });

@@ -15,9 +15,9 @@ use faultline_types::time::{Instant, Span};
 use serde::Serialize;
 
 use super::data::seconds;
-use crate::travel::post::InFlight;
-use crate::travel::tape::NodeNoted;
-use crate::travel::words;
+use crate::travel::event_text;
+use crate::travel::in_flight::InFlight;
+use crate::travel::seek::NodeNoted;
 
 /// Extent of the window before and after an event.
 pub(super) const AROUND: (Span, Span) = (Span::from_ms(250), Span::from_secs(1));
@@ -106,7 +106,7 @@ impl MessageLog {
 
     fn send(&mut self, at: Instant, from: ProcessId, to: ProcessId, message: &impl Payload) {
         let next = self.names.len() as u32;
-        let name = *self.names.entry(words::message(message)).or_insert(next);
+        let name = *self.names.entry(event_text::message(message)).or_insert(next);
         self.under_way.send(from, to, message, self.sent.len());
         self.sent.push((seconds(at, self.start), None, from.0, to.0, name));
     }

@@ -38,7 +38,8 @@ impl Partitions {
     }
 
     pub(super) fn observe(&mut self, seen: &Observed, name: impl Fn(ProcessId) -> String) {
-        let (at, who) = (seen.at, seen.process);
+        let at = seen.at;
+        let who = seen.process;
         for change in self.metadata.observe(seen) {
             self.on_change(at, &change, &name);
         }

@@ -27,7 +27,8 @@ pub(super) struct Service {
 
 impl Service {
     pub(super) fn new(deployment: &Deployment) -> Self {
-        let (mut written, mut readers) = (BTreeMap::new(), BTreeMap::new());
+        let mut written = BTreeMap::new();
+        let mut readers = BTreeMap::new();
         for process in &deployment.processes {
             if let ProcessKind::Producer { .. } | ProcessKind::Application = process.kind {
                 written.insert(process.id, BTreeSet::new());
@@ -100,7 +101,8 @@ fn tenures(owners: &[(Instant, ProcessId)], end: Instant) -> impl Iterator<Item 
 /// Returns the intervals in which some or all of a client's partitions were stalled.
 fn stalled(changes: &Changes, verb: &str, start: Instant) -> Vec<StateInterval> {
     let mut stretches: Vec<StateInterval> = Vec::new();
-    let (mut stalled, mut used) = (0, 0);
+    let mut stalled = 0;
+    let mut used = 0;
     for ((from, change), until) in changes.iter().zip(changes.keys().skip(1)) {
         (stalled, used) = (stalled + change.0, used + change.1);
         let (from, to) = (seconds(*from, start), seconds(*until, start));

@@ -30,8 +30,8 @@ pub(super) fn coverage(scenario: &Scenario) -> Vec<Effect> {
     if applications.clients.is_empty() {
         add("no-clients", "no client connected, so nothing was tested".to_owned());
     } else if applications.missed_faults > 0 {
-        let (length, missed) =
-            (about(scenario.phases.faults), many(applications.missed_faults.into(), "scheduled fault"));
+        let length = about(scenario.phases.faults);
+        let missed = many(applications.missed_faults.into(), "scheduled fault");
         add("missed-faults", format!("the session ended after {length}, before {missed} had begun"));
     }
     effects
@@ -39,7 +39,8 @@ pub(super) fn coverage(scenario: &Scenario) -> Vec<Effect> {
 
 /// Formats one entry per real client. Returns nothing for a run without real clients.
 pub(super) fn text(impact: &Impact, verbose: bool) -> String {
-    let (mut out, clients) = (String::new(), entries(impact, verbose));
+    let mut out = String::new();
+    let clients = entries(impact, verbose);
     let shown = if verbose { clients.len() } else { MAX_CLIENTS.min(clients.len()) };
     let hidden = (clients.len() - shown) as u64;
     clients.into_iter().take(shown).for_each(|lines| rows(&mut out, "Client", lines));
@@ -102,7 +103,8 @@ fn errors(RequestErrors { api, error, requests }: &RequestErrors) -> String {
 }
 
 fn list(label: &str, items: impl ExactSizeIterator<Item = String>, verbose: bool) -> Option<String> {
-    let (all, shown) = (items.len(), if verbose { usize::MAX } else { MAX_ITEMS });
+    let all = items.len();
+    let shown = if verbose { usize::MAX } else { MAX_ITEMS };
     let more = if all > shown { format!(", and {} more (--verbose)", all - shown) } else { String::new() };
     (all > 0).then(|| format!("{label}{}{more}", items.take(shown).collect::<Vec<_>>().join(", ")))
 }

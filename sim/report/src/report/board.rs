@@ -229,7 +229,8 @@ impl Board {
 
     fn processes(&self, out: &mut String, sim: &Simulation<Node>, start: Instant) {
         for process in &self.deployment.processes {
-            let (who, name) = (process.id, &process.name);
+            let who = process.id;
+            let name = &process.name;
             if let Some(since) = self.paused.get(&who) {
                 let _ = writeln!(out, "  process      {name} paused since {}", moment(*since, start));
             } else if !sim.is_up(who) {
@@ -290,7 +291,8 @@ fn connections(out: &mut String, all: &[Unacknowledged], now: Instant, deploymen
             if one.is_half_open { "; half-open: the peer is gone" } else { "" },
         );
     }
-    let (late_count, all_count) = (all.iter().filter(late).count(), all.len());
+    let late_count = all.iter().filter(late).count();
+    let all_count = all.len();
     let _ = writeln!(
         out,
         "  unacked      {all_count} connection directions with data in flight, {late_count} of them for over 200 ms"
@@ -301,7 +303,8 @@ fn connections(out: &mut String, all: &[Unacknowledged], now: Instant, deploymen
 pub fn moment(at: Instant, start: Instant) -> String {
     let (sign, span) = if at >= start { ('+', at - start) } else { ('-', start - at) };
     let ns = span.as_ns();
-    let (seconds, rest) = (ns / 1_000_000_000, ns % 1_000_000_000);
+    let seconds = ns / 1_000_000_000;
+    let rest = ns % 1_000_000_000;
     if rest.is_multiple_of(1_000_000) {
         format!("{sign}{seconds}.{:03}s", rest / 1_000_000)
     } else {

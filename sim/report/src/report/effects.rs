@@ -93,15 +93,17 @@ impl Effects<'_> {
     }
 
     fn data_loss(&mut self) {
-        let (impact, lost) = (self.impact, self.impact.summary.lost);
+        let impact = self.impact;
+        let lost = self.impact.summary.lost;
         if lost.records > 0 {
-            let (records, partitions) = (many(lost.records, "acknowledged record"), many(lost.partitions, "partition"));
+            let records = many(lost.records, "acknowledged record");
+            let partitions = many(lost.partitions, "partition");
             self.add("lost-records", true, format!("{records} lost in {partitions}{}", self.clusters_with_loss()));
         }
         let readers: BTreeSet<String> = impact.skips.iter().map(|skip| skip.reader.name(&self.deployment)).collect();
         if !readers.is_empty() {
-            let (readers, records) =
-                (names(readers.into_iter().collect(), "reader"), many(impact.skipped_records(), "record"));
+            let readers = names(readers.into_iter().collect(), "reader");
+            let records = many(impact.skipped_records(), "record");
             self.add("skipped-records", true, format!("{readers} skipped {records} and never read them"));
         }
     }
@@ -216,7 +218,8 @@ impl Effects<'_> {
 
     fn failed_sends(&mut self) {
         let impact = self.impact;
-        let (failed, indeterminate) = (impact.failed_sends(), impact.indeterminate_sends.count());
+        let failed = impact.failed_sends();
+        let indeterminate = impact.indeterminate_sends.count();
         if failed > 0 {
             let mut errors = impact.rejected_sends.clone();
             errors.merge(&impact.indeterminate_sends);
@@ -225,7 +228,8 @@ impl Effects<'_> {
                 _ if indeterminate == failed => "; they may or may not be in the log".to_owned(),
                 _ => format!("; {} of them may or may not be in the log", grouped(indeterminate)),
             };
-            let (failed, sent) = (grouped(failed), many(impact.summary.counts.sent, "send"));
+            let failed = grouped(failed);
+            let sent = many(impact.summary.counts.sent, "send");
             self.add("failed-sends", true, format!("{failed} of {sent} failed ({errors}){open}"));
         }
         if impact.duplicates > 0 {
@@ -288,7 +292,8 @@ impl Effects<'_> {
     fn consumers(&mut self) {
         let impact = self.impact;
         if let Some(stall) = impact.worst_read_stall() {
-            let (reader, delay) = (stall.reader.name(&self.deployment), about(stall.delay));
+            let reader = stall.reader.name(&self.deployment);
+            let delay = about(stall.delay);
             let is_held = |it: &Cause| it.id == CauseId::LastStableOffset && it.duration * 2 >= stall.delay;
             let covers = |it: &LsoStall| {
                 (it.cluster, it.partition) == (stall.cluster, stall.partition)
@@ -319,7 +324,7 @@ impl Effects<'_> {
     }
 
     fn recovery(&mut self, finished: &Finished) {
-        let failed = finished.clusters.iter().filter(|(_, judgement)| judgement.recovery.is_none());
+        let failed = finished.clusters.iter().filter(|(_, results)| results.recovery.is_none());
         let subject = match names(failed.map(|(name, _)| name.clone()).collect(), "cluster") {
             names if names.is_empty() => "the cluster".to_owned(),
             names => format!("cluster {names}"),
@@ -361,8 +366,7 @@ impl Effects<'_> {
         }
         let is_permanent = self.scenario.faults.iter().any(Planned::is_permanent);
         let is_settled = impact.impaired_partitions + impact.open_reassignments == 0;
-        if let Some(text) = recovered(&finished.judgement, is_permanent, disturbance(impact)).filter(|_| is_settled)
-        {
+        if let Some(text) = recovered(&finished.judgement, is_permanent, disturbance(impact)).filter(|_| is_settled) {
             self.add("recovered", false, text);
         }
     }
@@ -383,19 +387,19 @@ pub(super) fn outage(length: Span) -> String {
     if is_just_above { length.to_string() } else { about(length) }
 }
 
-fn recovered(judgement: &CheckResults, is_permanent: bool, last: &str) -> Option<String> {
-    judgement.recovered.healed?;
-    Some(match judgement.recovery? {
+fn recovered(results: &CheckResults, is_permanent: bool, last: &str) -> Option<String> {
+    results.recovered.healed?;
+    Some(match results.recovery? {
         took if is_permanent => format!("the remaining cluster was stable {} after the last {last}", about(took)),
         Span::ZERO => format!("the cluster had already recovered when the last {last} ended"),
         took => format!("the cluster recovered {} after the last {last} ended", about(took)),
     })
 }
 
-fn mirror(MirrorVerdict { name, figures, .. }: &MirrorVerdict) -> Option<Effect> {
-    let most = figures.lag.iter().map(|(_, lag)| lag.records).max()?;
-    let oldest = figures.lag.iter().map(|(_, lag)| lag.age).max().filter(|age| *age >= LATE)?;
-    let end = match figures.missing {
+fn mirror(MirrorVerdict { name, figures: metrics, .. }: &MirrorVerdict) -> Option<Effect> {
+    let most = metrics.lag.iter().map(|(_, lag)| lag.records).max()?;
+    let oldest = metrics.lag.iter().map(|(_, lag)| lag.age).max().filter(|age| *age >= LATE)?;
+    let end = match metrics.missing {
         0 => "and caught up".to_owned(),
         missing => format!("and {} had not been mirrored at the end", many(missing, "record")),
     };

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use faultline_analysis::timeline::figures::{Balance, Summary};
+use faultline_analysis::timeline::metrics::{Balance, Summary};
 use faultline_analysis::timeline::phases::{Phase, PhaseSummary};
 use faultline_analysis::timeline::{about, many};
 use faultline_analysis::verdict::checker::CheckResults;
@@ -49,7 +49,7 @@ impl fmt::Display for Finding {
 }
 
 /// Returns the findings of a run, worst first.
-pub fn findings(summary: &Summary, judgement: &CheckResults, is_kraft: bool) -> Vec<Finding> {
+pub fn findings(summary: &Summary, results: &CheckResults, is_kraft: bool) -> Vec<Finding> {
     let mut all = Vec::new();
     let mut found = |weight, class, text| all.push(Finding { weight, class, text });
     let phase = |phase| summary.phases.iter().find(|one: &&PhaseSummary| one.phase == phase);
@@ -69,16 +69,16 @@ pub fn findings(summary: &Summary, judgement: &CheckResults, is_kraft: bool) -> 
             }
         }
     }
-    if judgement.sessions_expired > 0 && summary.phases.iter().all(|one| one.phase == Phase::Before) {
-        let sessions = many(judgement.sessions_expired, if is_kraft { "broker" } else { "session" });
+    if results.sessions_expired > 0 && summary.phases.iter().all(|one| one.phase == Phase::Before) {
+        let sessions = many(results.sessions_expired, if is_kraft { "broker" } else { "session" });
         found(Weight::Medium, "false alarm", format!("{sessions} fenced or expired without any fault"));
     }
-    let each = summary.counts.leader_changes / judgement.service.partitions.max(1);
+    let each = summary.counts.leader_changes / results.service.partitions.max(1);
     if each >= LEADER_CHURN {
         found(Weight::Medium, "leader churn", format!("a partition changed its leader {each} times on average"));
     }
-    if let Some(took) = judgement.recovery.filter(|took| *took > SLOW_RECOVERY) {
-        let last = judgement
+    if let Some(took) = results.recovery.filter(|took| *took > SLOW_RECOVERY) {
+        let last = results
             .recovered
             .back
             .first()

@@ -1,6 +1,6 @@
 //! Kept for callers that have only the counters of a run. [`super::answer`] has the full impact.
 
-use faultline_analysis::timeline::figures::Summary;
+use faultline_analysis::timeline::metrics::Summary;
 use faultline_analysis::timeline::names::Names;
 use faultline_analysis::timeline::{about, many};
 use faultline_run::run::Finished;

@@ -60,7 +60,8 @@ impl GuestBoard {
         }
         for ((name, guest), unfinished) in &self.operations {
             let Some(oldest) = unfinished.values().min() else { continue };
-            let (count, guest) = (many(unfinished.len() as u64, "operation"), deployment.name(*guest));
+            let count = many(unfinished.len() as u64, "operation");
+            let guest = deployment.name(*guest);
             let _ = writeln!(out, "  unfinished   {name}: {count} in {guest}, since {}", moment(*oldest, start));
         }
     }

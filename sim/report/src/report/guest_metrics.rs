@@ -109,7 +109,8 @@ impl Field {
 
 impl GuestMetric {
     fn of(series: &Series, window: &RangeInclusive<Instant>) -> Self {
-        let (of, periods) = (|statistic| series.statistic(statistic, window), series.periods(window));
+        let of = |statistic| series.statistic(statistic, window);
+        let periods = series.periods(window);
         let levels = || periods.iter().map(|(.., value)| *value);
         let values = [
             (Field::Count, of(Statistic::Count)),

@@ -21,7 +21,7 @@ const MAX_NAMED: usize = 6;
 
 /// Returns the effects on the guests' operations, the longest outage first. There is at least one, unless
 /// the run has a violation.
-pub(super) fn effects(guests: &GuestResults, judgement: &CheckResults) -> Vec<Effect> {
+pub(super) fn effects(guests: &GuestResults, results: &CheckResults) -> Vec<Effect> {
     let mut operations: Vec<_> = guests.operations().collect();
     operations.sort_by_key(|(_, series)| Reverse(series.outage(&guests.window)));
     let mut all: Vec<Effect> = operations.iter().filter_map(|(name, it)| operation(guests, name, it)).collect();
@@ -29,7 +29,7 @@ pub(super) fn effects(guests: &GuestResults, judgement: &CheckResults) -> Vec<Ef
         let text = format!("{} exited with an error {}, first: {error}", guests.name(*guest), many(*count, "time"));
         all.push(Effect { id: "guest-exits", status: Status::Degraded, text });
     }
-    let is_complete = !judgement.ended_early && guests.violations.is_empty();
+    let is_complete = !results.ended_early && guests.violations.is_empty();
     for client in guests.absent_clients().filter(|_| is_complete) {
         let text = format!(
             "the client {client} was not running at the end and had not returned, so its checks are incomplete"
@@ -37,7 +37,7 @@ pub(super) fn effects(guests: &GuestResults, judgement: &CheckResults) -> Vec<Ef
         all.push(Effect { id: "guest-exits", status: Status::Degraded, text });
     }
     if all.is_empty() && is_complete {
-        let text = match guests.passed.len() + judgement.expectations.len() {
+        let text = match guests.passed.len() + results.expectations.len() {
             0 => "no guest panicked or failed; they reported no operation or invariant, so nothing else was checked",
             _ => "no guest panicked or failed",
         };
@@ -49,7 +49,8 @@ pub(super) fn effects(guests: &GuestResults, judgement: &CheckResults) -> Vec<Ef
 fn operation(guests: &GuestResults, name: &str, series: &Series) -> Option<Effect> {
     let (outage, _) = series.outage(&guests.window)?;
     let of = |statistic| series.statistic(statistic, &guests.window).unwrap_or(0);
-    let (count, failures) = (of(Statistic::Count), of(Statistic::Failures));
+    let count = of(Statistic::Count);
+    let failures = of(Statistic::Failures);
     let mut text = match failures {
         0 => format!("{name}: {} without a failure", many(count, "operation")),
         _ => format!("{name}: {} of {} failed", grouped(failures), many(count, "operation")),
@@ -72,10 +73,10 @@ fn operation(guests: &GuestResults, name: &str, series: &Series) -> Option<Effec
 }
 
 /// Returns the faults that coincide with the guests' worst result. Only `sim shrink` shows that they are necessary.
-pub(super) fn cause(guests: &GuestResults, judgement: &CheckResults) -> Option<Cause> {
+pub(super) fn cause(guests: &GuestResults, results: &CheckResults) -> Option<Cause> {
     let violation = guests.violations.first().map(|it| ("the violation".to_owned(), it.at..=it.at));
     let unmet = || {
-        let since = judgement.expectations.iter().filter(|met| met.fails()).find_map(|met| met.since)?;
+        let since = results.expectations.iter().filter(|met| met.fails()).find_map(|met| met.since)?;
         Some(("the missed expectation".to_owned(), since..=guests.end_of(since)))
     };
     let outage = || {
@@ -91,7 +92,8 @@ pub(super) fn cause(guests: &GuestResults, judgement: &CheckResults) -> Option<C
 
 fn faults(guests: &GuestResults, what: &str, period: RangeInclusive<Instant>) -> String {
     let begun = guests.faults.iter().filter(|fault| fault.from <= *period.end()).count();
-    let (at, faults) = (*period.start(), guests.faults_around(period));
+    let at = *period.start();
+    let faults = guests.faults_around(period);
     let earlier = match begun - faults.len() {
         0 => String::new(),
         count => format!(" The cause may also be among {}.", many(count as u64, "earlier fault")),

@@ -114,10 +114,10 @@ pub fn table(reports: &[InvariantReport]) -> String {
             Outcome::NotJudged(why) => format!("{}: {why}", Status::of(report).text()),
             _ => Status::of(report).text().to_owned(),
         };
-        let facts = if report.judged == 1 { "check" } else { "checks" };
+        let noun = if report.judged == 1 { "check" } else { "checks" };
         let wait = report.longest_wait.filter(|wait| *wait > Span::ZERO);
         let wait = wait.map_or_else(String::new, |wait| format!(", longest wait {wait}"));
-        let _ = writeln!(out, "  {:<26} {outcome:<18} {:>9} {facts}{wait}", report.name, report.judged);
+        let _ = writeln!(out, "  {:<26} {outcome:<18} {:>9} {noun}{wait}", report.name, report.judged);
         for note in &report.notes {
             let _ = writeln!(out, "  {:<26}   {note}", "");
         }

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use faultline_analysis::timeline::figures::Summary;
+use faultline_analysis::timeline::metrics::Summary;
 use faultline_analysis::timeline::names::Names;
 use faultline_analysis::timeline::topics::TopicNames;
 use faultline_analysis::verdict::checker::CheckResults;
@@ -107,11 +107,11 @@ impl<W: Write> JsonLines<W> {
     }
 
     /// Writes the `cluster` line for one of several clusters: its metrics and violated invariants.
-    pub fn cluster(&mut self, name: &str, figures: &Summary, judgement: &CheckResults) {
-        let mut line = figures_line(figures, judgement);
+    pub fn cluster(&mut self, name: &str, metrics: &Summary, results: &CheckResults) {
+        let mut line = metrics_line(metrics, results);
         line["type"] = json!("cluster");
         line["cluster"] = json!(name);
-        line["broken"] = json!(judgement.violations().map(|(invariant, ..)| invariant).collect::<Vec<_>>());
+        line["broken"] = json!(results.violations().map(|(invariant, ..)| invariant).collect::<Vec<_>>());
         self.line(&line);
     }
 
@@ -138,8 +138,8 @@ impl<W: Write> JsonLines<W> {
         transactions.waits.iter().for_each(|wait| self.typed("transaction_wait", wait));
         transactions.failed.iter().for_each(|failed| self.typed("failed_transaction", failed));
         transactions.fatal_errors.iter().for_each(|error| self.typed("fatal_error", error));
-        for (summary, (name, judgement)) in impact.clusters.iter().zip(&finished.clusters) {
-            self.cluster(name, summary, judgement);
+        for (summary, (name, results)) in impact.clusters.iter().zip(&finished.clusters) {
+            self.cluster(name, summary, results);
         }
         finished.mirrors.iter().for_each(|mirror| self.mirror(mirror));
         self.typed("summary", &summary(&report.answer));
@@ -147,7 +147,7 @@ impl<W: Write> JsonLines<W> {
     }
 
     /// Writes the lines for invariants, expectations and metrics, and the final `end` line.
-    pub fn end(&mut self, finished: &Finished, figures: &Summary, replay: Option<&str>, exit: u8) {
+    pub fn end(&mut self, finished: &Finished, metrics: &Summary, replay: Option<&str>, exit: u8) {
         for report in &violations::with_names(finished, self.names.topics()) {
             self.invariant(report);
         }
@@ -165,7 +165,7 @@ impl<W: Write> JsonLines<W> {
         }
         let has_cluster = finished.judgement.guests.is_none() || !finished.judgement.reports.is_empty();
         if has_cluster {
-            self.line(&figures_line(figures, &finished.judgement));
+            self.line(&metrics_line(metrics, &finished.judgement));
         }
         self.last_line(finished, replay, exit);
     }
@@ -268,7 +268,8 @@ pub fn session_verdict(finished: &Finished, answer: &Answer) -> serde_json::Valu
 
 /// Returns the fields of the `summary` line.
 fn summary(answer: &Answer) -> serde_json::Value {
-    let (impact, metrics) = (&answer.impact, answer.metrics());
+    let impact = &answer.impact;
+    let metrics = answer.metrics();
     let mut line = metrics.json();
     line["causes"] = json!(answer.causes.iter().chain(&answer.minor_causes).collect::<Vec<_>>());
     line["effects"] = json!(answer.effects);
@@ -291,15 +292,15 @@ fn summary(answer: &Answer) -> serde_json::Value {
     line
 }
 
-fn figures_line(figures: &Summary, judgement: &CheckResults) -> serde_json::Value {
-    let [zero, one, more]: [Span; 3] = judgement.controllers;
+fn metrics_line(metrics: &Summary, results: &CheckResults) -> serde_json::Value {
+    let [zero, one, more]: [Span; 3] = results.controllers;
     json!({
         "type": "figures",
-        "figures": figures,
+        "figures": metrics,
         "controllers_ns": {"none": zero, "one": one, "more": more},
-        "recovery_ns": judgement.recovery,
-        "recovered": recovered(&judgement.recovered),
-        "service": service(&judgement.service),
+        "recovery_ns": results.recovery,
+        "recovered": recovered(&results.recovered),
+        "service": service(&results.service),
     })
 }
 

@@ -52,7 +52,8 @@ impl Limits {
             add("--max-lost", maximum.to_string(), lost, (!has_records).then_some(NO_RECORD));
         }
         if let Some(maximum) = self.max_outage {
-            let (outage, of_guests) = (metrics.outage(), worst(Field::OutageNs));
+            let outage = metrics.outage();
+            let of_guests = worst(Field::OutageNs);
             let subject = of_guests.filter(|(_, ns)| *ns == outage.as_ns()).map_or("write", |(metric, _)| metric);
             // Rounding must not make the outage look equal to its limit.
             let shown = if about(outage) == about(maximum) { outage.to_string() } else { about(outage) };

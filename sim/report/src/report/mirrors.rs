@@ -17,15 +17,15 @@ const LEVELS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█
 /// Formats the section for all mirrors.
 pub fn text(mirrors: &[MirrorVerdict], start: Instant) -> String {
     let mut out = String::new();
-    for MirrorVerdict { name, figures, .. } in mirrors {
+    for MirrorVerdict { name, figures: metrics, .. } in mirrors {
         // Writing to a string cannot fail.
         let _ = writeln!(out, "\nMirror {name}");
-        let copied = many(figures.copied, "record");
-        let _ = writeln!(out, "  mirrored         {copied}, {}", many(figures.duplicates, "duplicate"));
+        let copied = many(metrics.copied, "record");
+        let _ = writeln!(out, "  mirrored         {copied}, {}", many(metrics.duplicates, "duplicate"));
         let _ =
-            writeln!(out, "  missing          {} that the source has acknowledged", many(figures.missing, "record"));
-        lag(&mut out, figures, start);
-        heartbeats(&mut out, &figures.heartbeats, start);
+            writeln!(out, "  missing          {} that the source has acknowledged", many(metrics.missing, "record"));
+        lag(&mut out, metrics, start);
+        heartbeats(&mut out, &metrics.heartbeats, start);
     }
     out
 }
@@ -45,10 +45,10 @@ fn heartbeats(out: &mut String, heartbeats: &Heartbeats, start: Instant) {
     }
 }
 
-fn lag(out: &mut String, figures: &MirrorFigures, start: Instant) {
-    let Some((at, max_lag)) = figures.lag.iter().max_by_key(|(_, lag)| lag.records) else { return };
-    let oldest = figures.lag.iter().map(|(_, lag)| lag.age).max().unwrap_or_default();
-    let median = median(&figures.lag);
+fn lag(out: &mut String, metrics: &MirrorFigures, start: Instant) {
+    let Some((at, max_lag)) = metrics.lag.iter().max_by_key(|(_, lag)| lag.records) else { return };
+    let oldest = metrics.lag.iter().map(|(_, lag)| lag.age).max().unwrap_or_default();
+    let median = median(&metrics.lag);
     let _ = writeln!(
         out,
         "  lag              median {}, maximum {} (at {} s); the oldest waited {}",
@@ -58,7 +58,7 @@ fn lag(out: &mut String, figures: &MirrorFigures, start: Instant) {
         about(oldest),
     );
     if max_lag.records > 0 {
-        let _ = writeln!(out, "                   {}", chart(&figures.lag, max_lag.records));
+        let _ = writeln!(out, "                   {}", chart(&metrics.lag, max_lag.records));
     }
 }
 
@@ -81,20 +81,20 @@ fn chart(lag: &[(Instant, Lag)], max_lag: u64) -> String {
 /// Returns the JSON line. Its `lag` field has one triple per second: the time, the number of unmirrored records, and
 /// the age of the oldest one.
 pub fn json(mirror: &MirrorVerdict) -> Value {
-    let MirrorVerdict { name, reports, figures } = mirror;
-    let broken = reports.iter().filter(|report| matches!(report.outcome, faultline_invariants::Outcome::Broken(_)));
+    let MirrorVerdict { name, reports, figures: metrics } = mirror;
+    let violated = reports.iter().filter(|report| matches!(report.outcome, faultline_invariants::Outcome::Broken(_)));
     json!({
         "type": "mirror",
         "mirror": name,
-        "copied": figures.copied,
-        "duplicates": figures.duplicates,
-        "missing": figures.missing,
-        "broken": broken.map(|report| report.name).collect::<Vec<_>>(),
+        "copied": metrics.copied,
+        "duplicates": metrics.duplicates,
+        "missing": metrics.missing,
+        "broken": violated.map(|report| report.name).collect::<Vec<_>>(),
         "heartbeats": {
-            "last": figures.heartbeats.last,
-            "silence": figures.heartbeats.silence.map(|(since, silence)| json!([since, silence])),
+            "last": metrics.heartbeats.last,
+            "silence": metrics.heartbeats.silence.map(|(since, silence)| json!([since, silence])),
         },
-        "lag": figures.lag.iter().map(|(at, lag)| json!([at, lag.records, lag.age])).collect::<Vec<_>>(),
+        "lag": metrics.lag.iter().map(|(at, lag)| json!([at, lag.records, lag.age])).collect::<Vec<_>>(),
     })
 }
 

@@ -26,7 +26,7 @@ pub mod transactions;
 pub mod verdict;
 pub mod violations;
 
-pub use faultline_analysis::timeline::{builder as timeline, figures, names, sessions};
+pub use faultline_analysis::timeline::{builder as timeline, metrics as figures, names, sessions};
 
 // Former names, kept for compatibility.
 #[doc(hidden)]

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use faultline_analysis::impact::{Impact, Replication, STALL};
-use faultline_analysis::timeline::figures::{Counts, Summary};
+use faultline_analysis::timeline::metrics::{Counts, Summary};
 use faultline_analysis::timeline::phases::{Phase, PhaseSummary};
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_analysis::verdict::checker::CheckResults;
@@ -21,26 +21,21 @@ const SLOWEST: usize = 3;
 
 /// Formats the metrics that need no [`Impact`]. If there are several clusters, `of` is a suffix that names the cluster,
 /// such as ` of east`.
-pub fn figures(of: &str, summary: &Summary, judgement: &CheckResults) -> String {
-    metrics(of, summary, judgement, None)
+pub fn figures(of: &str, summary: &Summary, results: &CheckResults) -> String {
+    metrics(of, summary, results, None)
 }
 
 /// Formats the metrics of one cluster. `impact` holds the impact of the whole run and the index of this cluster.
-pub(super) fn metrics(
-    of: &str,
-    summary: &Summary,
-    judgement: &CheckResults,
-    impact: Option<(&Impact, usize)>,
-) -> String {
+pub(super) fn metrics(of: &str, summary: &Summary, results: &CheckResults, impact: Option<(&Impact, usize)>) -> String {
     let counts = &summary.counts;
-    let until = if judgement.ended_early { " to where the run stopped" } else { "" };
+    let until = if results.ended_early { " to where the run stopped" } else { "" };
     let mut out = format!("\nMetrics{of} (from the end of the warm-up{until})\n");
     let mut row = |name: &str, text: String| {
         if !text.is_empty() {
             let _ = writeln!(out, "  {name:<16} {text}");
         }
     };
-    let service = &judgement.service;
+    let service = &results.service;
     let one = impact.map_or("fault", |(impact, _)| super::effects::disturbance(impact));
     let several = impact.map_or("faults", |(impact, _)| impact.disturbances().1);
     // List the metrics of the whole run under a cluster only if the run has no other cluster.
@@ -67,7 +62,9 @@ pub(super) fn metrics(
     }
     if summary.sessions.writes > 0 {
         let sessions = &summary.sessions;
-        let (all, acknowledged, unknown) = (sessions.writes, sessions.acknowledged, sessions.unknown);
+        let all = sessions.writes;
+        let acknowledged = sessions.acknowledged;
+        let unknown = sessions.unknown;
         let gap = about(sessions.longest_gap);
         row(
             "sessions",
@@ -75,7 +72,7 @@ pub(super) fn metrics(
         );
     }
     // Without ZooKeeper there are no sessions: the controller fences silent brokers.
-    let is_kraft = judgement.reports.iter().any(|report| Family::of(report.law) == Family::Quorum && report.judged > 0);
+    let is_kraft = results.reports.iter().any(|report| Family::of(report.law) == Family::Quorum && report.judged > 0);
     let changes = changes(counts, whole, is_kraft);
     let detected = service.detect.filter(|_| !changes.is_empty());
     row("changes", if changes.is_empty() { "none".to_owned() } else { changes });
@@ -88,8 +85,8 @@ pub(super) fn metrics(
         row("replication", health.map_or_else(String::new, |health| replication(health, service)));
         row("reads", format!("{} delivered, summed over all consumers", many(summary.polled, "record")));
     }
-    out.push_str(&recovery(&judgement.recovered));
-    let findings = findings(summary, judgement, is_kraft);
+    out.push_str(&recovery(&results.recovered));
+    let findings = findings(summary, results, is_kraft);
     if !findings.is_empty() {
         let _ = writeln!(out, "\nTo look into{of}");
         for finding in findings {

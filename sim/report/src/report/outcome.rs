@@ -46,7 +46,8 @@ impl Reporter {
     /// Returns the report of the finished run.
     pub fn finish(self, finished: &Finished) -> Report {
         let answer = Answer::new(&self.scenario, finished, self.recorder);
-        let (ended, deployment) = (finished.outcome.ended, self.scenario.deployment());
+        let ended = finished.outcome.ended;
+        let deployment = self.scenario.deployment();
         Report {
             timeline: self.run_timeline.finish_with(ended, &finished.mirrors, &answer.impact, &deployment),
             answer,
@@ -75,8 +76,8 @@ impl Report {
         if impact.clusters.is_empty() {
             out.push_str(&numbers::metrics("", &impact.summary, &finished.judgement, Some((impact, 0))));
         }
-        for (index, ((name, judgement), summary)) in finished.clusters.iter().zip(&impact.clusters).enumerate() {
-            out.push_str(&numbers::metrics(&format!(" of {name}"), summary, judgement, Some((impact, index))));
+        for (index, ((name, results), summary)) in finished.clusters.iter().zip(&impact.clusters).enumerate() {
+            out.push_str(&numbers::metrics(&format!(" of {name}"), summary, results, Some((impact, index))));
         }
         out.push_str(&mirrors::text(&finished.mirrors, finished.start));
         let reports = &violations::with_names(finished, &self.answer.topics);

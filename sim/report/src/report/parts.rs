@@ -39,8 +39,8 @@ impl Parts {
     pub fn new(plan: &Plan, finished: &Finished, sentences: &[String], warnings: &[String]) -> Self {
         let failures =
             violations::effects(finished, &TopicNames::of(&plan.scenario)).into_iter().map(|effect| effect.text);
-        let (observed, causes) =
-            (failures.chain(sentences.to_vec()).collect(), violations::causes(&plan.scenario, finished));
+        let observed = failures.chain(sentences.to_vec()).collect();
+        let causes = violations::causes(&plan.scenario, finished);
         Self::assemble(plan, finished, observed, &[], &causes, warnings, finished.judgement.is_clean())
     }
 
@@ -112,10 +112,10 @@ fn steps(scenario: &Scenario, schedule: &Schedule, results: &[StepResult], start
 }
 
 fn expected(finished: &Finished) -> Vec<String> {
-    let judged = finished.judgement.reports.iter().filter(|report| report.judged > 0).count();
+    let checked = finished.judgement.reports.iter().filter(|report| report.judged > 0).count();
     let guests = finished.judgement.guests.as_ref();
-    let of_cluster = (guests.is_none() || judged > 0)
-        .then(|| format!("the invariants of Kafka and ZooKeeper hold ({judged} were checked)"));
+    let of_cluster = (guests.is_none() || checked > 0)
+        .then(|| format!("the invariants of Kafka and ZooKeeper hold ({checked} were checked)"));
     let of_guests = guests.map(|_| "no guest panics, hangs or violates one of its invariants".to_owned());
     let own = finished.judgement.expectations.iter().map(|met| met.expected.clone());
     of_cluster.into_iter().chain(of_guests).chain(own).collect()

@@ -50,7 +50,8 @@ pub fn header(scenario: &Scenario, seeds: Seeds, schedule: &Schedule) -> String 
     }
     out.push_str(&super::guests::header(scenario));
     out.push_str(&links(&scenario.topology));
-    let (warm_up, faults) = (about(scenario.phases.warm_up), about(scenario.phases.faults));
+    let warm_up = about(scenario.phases.warm_up);
+    let faults = about(scenario.phases.faults);
     let last = if scenario.guests.is_empty() { "a final read" } else { "the final phase" };
     let _ = writeln!(out, "phases     {warm_up} of warm-up, {faults} of faults, then recovery and {last}");
     if let (minimum, maximum) = scenario.broker_restart_time()
@@ -150,7 +151,8 @@ fn cluster(scenario: &Scenario, sites: &str) -> String {
             let _ = writeln!(out, "bugs       {}", defects.join(", "));
         }
         all => {
-            let (some, more) = (defects[..MAX_DEFECTS].join(", "), all - MAX_DEFECTS);
+            let some = defects[..MAX_DEFECTS].join(", ");
+            let more = all - MAX_DEFECTS;
             let _ = writeln!(out, "bugs       {some} and {more} more that these releases have: see `sim defects list`");
         }
     }
@@ -177,7 +179,8 @@ fn topics(workload: &Workload) -> String {
 
 /// Describes a named topic with its effective min ISR.
 fn topic(spec: &TopicSpec, cluster: &Cluster) -> String {
-    let (kafka, factor) = (&cluster.kafka, u32::from(spec.replication_factor));
+    let kafka = &cluster.kafka;
+    let factor = u32::from(spec.replication_factor);
     let own = spec.properties.get(MIN_ISR).and_then(|value| value.trim().parse::<u32>().ok());
     let min_isr =
         own.map_or_else(|| kafka.min_isr(factor), |it| if kafka.has_strict_min_isr() { it.min(factor) } else { it });

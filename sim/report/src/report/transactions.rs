@@ -70,7 +70,8 @@ fn applications(processes: impl Iterator<Item = ProcessId>, deployment: &Deploym
 }
 
 fn lso_stall(impact: &TransactionImpact, topics: &TopicNames) -> Option<Effect> {
-    let (stalls, longest) = (&impact.lso_stalls, impact.longest_lso_stall());
+    let stalls = &impact.lso_stalls;
+    let longest = impact.longest_lso_stall();
     let long = || stalls.iter().filter(|it| it.duration() * 2 >= longest);
     let example = LsoStall::example(long())?;
     let name = topics.in_cluster(example.cluster).partition(example.partition);
@@ -90,8 +91,8 @@ fn lso_stall(impact: &TransactionImpact, topics: &TopicNames) -> Option<Effect> 
 fn blocked(impact: &TransactionImpact, deployment: &Deployment) -> Option<Effect> {
     let longest = Some(impact.longest_wait()).filter(|longest| *longest > Span::ZERO)?;
     let long: Vec<_> = impact.waits.iter().filter(|it| (it.until - it.from) * 2 >= longest).collect();
-    let (who, up_to) =
-        (applications(long.iter().map(|it| it.producer), deployment), if long.len() > 1 { "up to " } else { "" });
+    let who = applications(long.iter().map(|it| it.producer), deployment);
+    let up_to = if long.len() > 1 { "up to " } else { "" };
     let text = format!("{who} could not complete a transaction for {up_to}{}", outage(longest));
     Some(effect("blocked-transactions", longest > MAX_PASSING_OUTAGE, text))
 }
@@ -109,7 +110,8 @@ fn aborted(impact: &TransactionImpact, deployment: &Deployment) -> Option<Effect
     let failed = || impact.failed.iter().filter(|it| !it.unknown);
     let count = Some(failed().count()).filter(|count| *count > 0)?;
     let by = |ending| failed().filter(|it| it.ended_by == Some(ending)).count();
-    let (timeouts, fenced) = (by(Ending::Timeout), by(Ending::Fencing));
+    let timeouts = by(Ending::Timeout);
+    let fenced = by(Ending::Fencing);
     let reasons = [(timeouts, "by a timeout"), (fenced, "by fencing"), (count - timeouts - fenced, "after an error")];
     let reason = |(some, why): (usize, &str)| if some == count { why.to_owned() } else { format!("{some} {why}") };
     let reasons: Vec<String> = reasons.into_iter().filter(|(some, _)| *some > 0).map(reason).collect();
@@ -125,7 +127,8 @@ fn aborted(impact: &TransactionImpact, deployment: &Deployment) -> Option<Effect
 
 /// Describes fatal errors that either all stopped their application, or all did not.
 fn fatal_errors(errors: &[&FatalError], deployment: &Deployment) -> Option<Effect> {
-    let (is_stopped, who) = (errors.first()?.stopped, applications(errors.iter().map(|it| it.producer), deployment));
+    let is_stopped = errors.first()?.stopped;
+    let who = applications(errors.iter().map(|it| it.producer), deployment);
     let kinds = Vec::from_iter(errors.iter().map(|it| it.name()).collect::<BTreeSet<_>>()).join(", ");
     let count = many(errors.len() as u64, "fatal error");
     Some(match is_stopped {

@@ -29,9 +29,9 @@ pub fn headline(answer: &Answer) -> String {
 }
 
 /// Formats the verdict with its effects, causes and checks. `verbose` adds the minor causes.
-pub fn text(answer: &Answer, judgement: &CheckResults, verbose: bool) -> String {
+pub fn text(answer: &Answer, results: &CheckResults, verbose: bool) -> String {
     let mut out = headline(answer) + "\n";
-    let violated = violations::in_order(judgement);
+    let violated = violations::in_order(results);
     if let [(report, first), later @ ..] = &violated[..] {
         rows(&mut out, "Invariant", [format!("{} ({})", report.law.description(), report.source)]);
         rows(&mut out, "State", [answer.topics.for_violation(first.law).translate(&first.state)]);
@@ -41,7 +41,8 @@ pub fn text(answer: &Answer, judgement: &CheckResults, verbose: bool) -> String 
             } else {
                 format!("within {}", about(last.at - first.at))
             };
-            let (count, names) = (many(later.len() as u64, "more invariant"), named(later.iter().map(|(it, _)| *it)));
+            let count = many(later.len() as u64, "more invariant");
+            let names = named(later.iter().map(|(it, _)| *it));
             rows(&mut out, "Then", [format!("{count} violated {when}, mostly as a consequence: {names}")]);
         }
     }
@@ -49,7 +50,7 @@ pub fn text(answer: &Answer, judgement: &CheckResults, verbose: bool) -> String 
     out.push_str(&causes(answer, verbose));
     out.push_str(&applications::text(&answer.impact, verbose));
     rows(&mut out, "Not simulated", answer.not_simulated.iter().cloned());
-    rows(&mut out, "Checks", checks(judgement));
+    rows(&mut out, "Checks", checks(results));
     out
 }
 
@@ -71,7 +72,8 @@ pub fn causes(answer: &Answer, verbose: bool) -> String {
 
 /// Returns the first causes, and in any case those of the failed steps that the verdict names.
 fn main_causes(answer: &Answer) -> impl Iterator<Item = &Cause> {
-    let (mut of_steps, mut others) = (0..steps::MAX_FAILURES, 0..MAX_CAUSES);
+    let mut of_steps = 0..steps::MAX_FAILURES;
+    let mut others = 0..MAX_CAUSES;
     let has_room =
         move |cause: &&Cause| if cause.id == CauseId::StepFailed { of_steps.next() } else { others.next() }.is_some();
     answer.causes.iter().filter(has_room)
@@ -87,20 +89,21 @@ pub fn rows(out: &mut String, label: &str, lines: impl IntoIterator<Item = Strin
 }
 
 /// Summarises which invariants and expectations were checked.
-pub(crate) fn checks(judgement: &CheckResults) -> Vec<String> {
-    let reports = || judgement.reports.iter();
+pub(crate) fn checks(results: &CheckResults) -> Vec<String> {
+    let reports = || results.reports.iter();
     let passed = reports().filter(|it| it.outcome == Outcome::Held && it.permitted == 0).count();
     let of_guests = |guests: &GuestResults| {
         let is_violated = |name| guests.violations.iter().any(|it| it.id.strip_prefix(INVARIANT_PREFIX) == Some(name));
-        let is_checked = |name| name != CLIENTS_FINISH || !judgement.ended_early;
+        let is_checked = |name| name != CLIENTS_FINISH || !results.ended_early;
         let built_in = [NO_PANIC, NOT_BUSY, NO_CLIENT_ERROR, CLIENTS_FINISH].into_iter();
         guests.passed.len() + built_in.filter(|name| is_checked(*name) && !is_violated(*name)).count()
     };
-    let passed = passed + judgement.guests.as_ref().map_or(0, of_guests);
+    let passed = passed + results.guests.as_ref().map_or(0, of_guests);
     let mut counts = vec![format!("{} passed", many(passed as u64, "invariant"))];
     let unchecked = reports().filter(|it| matches!(it.outcome, Outcome::NotJudged(_))).count();
     counts.extend((unchecked > 0).then(|| format!("{unchecked} could not be checked")));
-    let (met, all) = (judgement.expectations.iter().filter(|met| met.met).count(), judgement.expectations.len());
+    let met = results.expectations.iter().filter(|met| met.met).count();
+    let all = results.expectations.len();
     counts.extend((all > 0).then(|| format!("{met} of {} met", many(all as u64, "expectation"))));
     let (by_design, allowed): (Vec<&InvariantReport>, Vec<_>) =
         reports().filter(|it| it.permitted > 0).partition(|it| it.law == Invariant::WriteCycle);
@@ -139,12 +142,12 @@ pub(super) fn word(met: &Met) -> &'static str {
 }
 
 /// Formats the table of the scenario's expectations.
-pub fn expectations(judgement: &CheckResults) -> String {
-    if judgement.expectations.is_empty() {
+pub fn expectations(results: &CheckResults) -> String {
+    if results.expectations.is_empty() {
         return String::new();
     }
     let mut out = String::from("\nExpectations of the scenario\n");
-    for met in &judgement.expectations {
+    for met in &results.expectations {
         let _ = writeln!(out, "  {:<8} {}", word(met), met.what);
     }
     out

@@ -39,8 +39,8 @@ pub fn violated(invariant: &str, at: Instant, start: Instant, what: &str) -> Str
 
 /// Returns the first violation and every unmet expectation as effects.
 pub(super) fn effects(finished: &Finished, topics: &TopicNames) -> Vec<Effect> {
-    let judgement = &finished.judgement;
-    let invariant = in_order(judgement).first().map(|(report, first)| Effect {
+    let results = &finished.judgement;
+    let invariant = in_order(results).first().map(|(report, first)| Effect {
         id: "invariant",
         status: Status::Fail,
         text: violated(report.name, first.at, finished.start, &topics.for_violation(first.law).translate(&first.what)),
@@ -54,7 +54,7 @@ pub(super) fn effects(finished: &Finished, topics: &TopicNames) -> Vec<Effect> {
         };
         Effect { id: "expectation", status, text: format!("{label}: {}", met.what) }
     };
-    let of_guests = judgement.guests.iter().flat_map(|guests| &guests.violations).map(|it| Effect {
+    let of_guests = results.guests.iter().flat_map(|guests| &guests.violations).map(|it| Effect {
         id: "invariant",
         status: Status::Fail,
         text: violated(&it.id, it.at, finished.start, &it.what),
@@ -62,18 +62,18 @@ pub(super) fn effects(finished: &Finished, topics: &TopicNames) -> Vec<Effect> {
     invariant
         .into_iter()
         .chain(of_guests)
-        .chain(judgement.expectations.iter().filter(|met| !met.met).map(expectation))
+        .chain(results.expectations.iter().filter(|met| !met.met).map(expectation))
         .collect()
 }
 
 /// Returns the causes of the first violation and of a failure to recover.
 pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
     let sim = super::command::name();
-    let judgement = &finished.judgement;
-    let first = in_order(judgement).first().map(|(report, violation)| (report.name, violation.at));
+    let results = &finished.judgement;
+    let first = in_order(results).first().map(|(report, violation)| (report.name, violation.at));
     let mut causes = Vec::new();
     if let Some((invariant, at)) = first {
-        causes.push(known_defect(invariant, at, judgement.defects).unwrap_or_else(|| {
+        causes.push(known_defect(invariant, at, results.defects).unwrap_or_else(|| {
             let text = format!(
                 "No known bug of the simulated versions violates {invariant} in {}; `{sim} explain` traces the events that led to it.",
                 scenario.name
@@ -81,10 +81,10 @@ pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
             Cause::new(CauseId::Violation, Symptom::Violation, at, text)
         }));
     }
-    causes.extend(judgement.guests.as_ref().and_then(|guests| super::guests::cause(guests, judgement)));
+    causes.extend(results.guests.as_ref().and_then(|guests| super::guests::cause(guests, results)));
     let is_liveness = |report: &InvariantReport| report.longest_wait.is_some();
-    let has_violated_liveness = in_order(judgement).iter().any(|(report, _)| is_liveness(report));
-    if judgement.recovery.is_none() && !judgement.ended_early && !has_violated_liveness && scenario.has_cluster() {
+    let has_violated_liveness = in_order(results).iter().any(|(report, _)| is_liveness(report));
+    if results.recovery.is_none() && !results.ended_early && !has_violated_liveness && scenario.has_cluster() {
         let mut liveness = with_names(finished, &TopicNames::of(scenario));
         liveness.retain(is_liveness);
         let text = match allowed(&liveness).first() {
@@ -97,8 +97,8 @@ pub(super) fn causes(scenario: &Scenario, finished: &Finished) -> Vec<Cause> {
 }
 
 /// Replaces the list of suspected bugs by the cause that the events show, if that explains the first violation.
-pub(super) fn narrow(causes: &mut Vec<Cause>, explanation: Explanation, judgement: &CheckResults) {
-    let is_first = in_order(judgement).first().is_some_and(|(report, _)| report.name == explanation.invariant);
+pub(super) fn narrow(causes: &mut Vec<Cause>, explanation: Explanation, results: &CheckResults) {
+    let is_first = in_order(results).first().is_some_and(|(report, _)| report.name == explanation.invariant);
     let is_proven = explanation.defect.is_some() || explanation.cause == CauseId::ApplicationMistake;
     if !is_first || !is_proven {
         return;
@@ -106,7 +106,8 @@ pub(super) fn narrow(causes: &mut Vec<Cause>, explanation: Explanation, judgemen
     causes.retain(|cause| !matches!(cause.id, CauseId::KnownDefect | CauseId::Violation));
     let shown = causes.iter().position(|it| (it.id, it.explains) == (explanation.cause, Symptom::Violation));
     if let Some((defect, index)) = explanation.defect.zip(shown) {
-        let (word, invariant) = (defect.word(), explanation.invariant);
+        let word = defect.word();
+        let invariant = explanation.invariant;
         let text = format!("Known bug {word} ({}) is enabled in this run and violates {invariant}.", defect.ticket());
         let cause = Cause::new(CauseId::KnownDefect, Symptom::Violation, causes[index].at, text);
         causes.insert(index + 1, Cause { fix: remaining_fix(defect, &causes[index]), ..cause });

@@ -17,9 +17,9 @@ use faultline_types::observation::Observed;
 use faultline_types::process::{Effect, Input, Payload};
 use faultline_types::time::Instant;
 
-use super::post::InFlight;
-use super::tape::NodeNoted;
-use super::words;
+use super::event_text;
+use super::in_flight::InFlight;
+use super::seek::NodeNoted;
 
 /// Maximum number of steps in a chain. A longer chain is traced back only this far.
 const MAX_CHAIN_LENGTH: usize = 20_000;
@@ -187,7 +187,7 @@ fn links(mut run: Run, chain: &[u32]) -> Vec<Link> {
                     Input::Datagram { from, .. } => Some(*from),
                     _ => None,
                 };
-                let what = words::trigger(input);
+                let what = event_text::trigger(input);
                 links.push(Link { at: noted.at, since, process: noted.process, from, what });
                 since = noted.at;
             }

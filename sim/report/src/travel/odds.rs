@@ -102,8 +102,8 @@ pub type Map<'a> = &'a dyn Fn(u64, &(dyn Fn(u64) -> Fate + Sync)) -> Vec<Fate>;
 
 struct Sampler<'a> {
     seed: u64,
-    law: &'a str,
-    futures: u64,
+    invariant: &'a str,
+    forks: u64,
     map: Map<'a>,
 }
 
@@ -112,17 +112,18 @@ struct Sampler<'a> {
 pub fn ask(record: &Record, effort: Effort, map: Map<'_>) -> Option<Odds> {
     let violation = record.outcome.violation.as_ref()?;
     let run = Run::new(record.scenario.clone(), record.seeds, &record.schedule);
-    let (start, broken_at) = (run.start(), violation.at);
-    let sampler = Sampler { seed: record.seeds.faults, law: &violation.law, futures: effort.futures, map };
-    let mut story = RunTimeline::of(run.scenario());
+    let start = run.start();
+    let violated_at = violation.at;
+    let sampler = Sampler { seed: record.seeds.faults, invariant: &violation.law, forks: effort.futures, map };
+    let mut timeline = RunTimeline::of(run.scenario());
     let mut known = Vec::new();
     let mut run = run;
-    for at in moments(start, broken_at, effort.moments) {
-        advance(&mut run, at, &mut |seen| story.observe(seen));
+    for at in moments(start, violated_at, effort.moments) {
+        advance(&mut run, at, &mut |seen| timeline.observe(seen));
         let Some(point) = sampler.point(&run, at) else { break };
         known.push((run.clone(), point));
     }
-    advance(&mut run, broken_at, &mut |seen| story.observe(seen));
+    advance(&mut run, violated_at, &mut |seen| timeline.observe(seen));
     let mut window = steepest(&known);
     for _ in 0..effort.refinements {
         let Some(index) = window else { break };
@@ -146,7 +147,7 @@ pub fn ask(record: &Record, effort: Effort, map: Map<'_>) -> Option<Odds> {
         window = Some(if first_half { index } else { index + 1 });
     }
     let points: Vec<_> = known.iter().map(|(_, point)| *point).collect();
-    let lines = story.finish(broken_at, &[]);
+    let lines = timeline.finish(violated_at, &[]);
     let jump = window.map(|index| (points[index], points[index + 1])).or_else(|| widest(&points));
     let jump = jump.map(|(from, to)| Jump {
         from,
@@ -154,12 +155,12 @@ pub fn ask(record: &Record, effort: Effort, map: Map<'_>) -> Option<Odds> {
         is_significant: from.is_below(&to),
         story: lines.into_iter().filter(|line| line.until > from.at && line.at <= to.at).collect(),
     });
-    Some(Odds { law: violation.law.clone(), broken_at, start, points, jump })
+    Some(Odds { law: violation.law.clone(), broken_at: violated_at, start, points, jump })
 }
 
 /// Returns evenly spaced times from the end of the warm-up to just before the violation.
-fn moments(start: Instant, broken_at: Instant, count: u64) -> Vec<Instant> {
-    let last = Instant::from_ns(broken_at.as_ns().saturating_sub(1));
+fn moments(start: Instant, violated_at: Instant, count: u64) -> Vec<Instant> {
+    let last = Instant::from_ns(violated_at.as_ns().saturating_sub(1));
     if last <= start {
         return vec![last];
     }
@@ -194,21 +195,23 @@ fn widest(points: &[Point]) -> Option<(Point, Point)> {
 impl Sampler<'_> {
     /// Forks `run` and counts the results; `None` if no fork was run.
     fn point(&self, run: &Run, at: Instant) -> Option<Point> {
-        let (seed, invariant) = (self.seed, self.law);
-        let fates = (self.map)(self.futures, &|number| {
+        let seed = self.seed;
+        let invariant = self.invariant;
+        let outcomes = (self.map)(self.forks, &|number| {
             let future = run.branch(together(&[seed, at.as_ns(), number]));
-            fate(&future.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(())), invariant)
+            fork_outcome(&future.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(())), invariant)
         });
-        let count = |wanted| fates.iter().filter(|fate| **fate == wanted).count() as u64;
-        let (broke, broke_another) = (count(Fate::Broke), count(Fate::BrokeAnother));
-        (!fates.is_empty()).then_some(Point { at, futures: fates.len() as u64, broke, broke_another })
+        let count = |wanted| outcomes.iter().filter(|outcome| **outcome == wanted).count() as u64;
+        let broke = count(Fate::Broke);
+        let broke_another = count(Fate::BrokeAnother);
+        (!outcomes.is_empty()).then_some(Point { at, futures: outcomes.len() as u64, broke, broke_another })
     }
 }
 
-fn fate(finished: &Finished, invariant: &str) -> Fate {
-    let broken = finished.judgement.violations().map(|(invariant, ..)| invariant);
+fn fork_outcome(finished: &Finished, invariant: &str) -> Fate {
+    let violated = finished.judgement.violations().map(|(invariant, ..)| invariant);
     let unmet = finished.judgement.expectations.iter().filter(|met| met.fails()).map(|met| met.name.as_str());
-    let all: Vec<_> = broken.chain(unmet).collect();
+    let all: Vec<_> = violated.chain(unmet).collect();
     match all.is_empty() {
         true => Fate::Held,
         false if all.contains(&invariant) => Fate::Broke,

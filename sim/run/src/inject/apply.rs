@@ -6,8 +6,8 @@ use std::sync::Arc;
 use faultline_cluster::kafka;
 use faultline_cluster::kafka::broker::BrokerTimer;
 use faultline_cluster::kafka::client::ClientTimer;
+use faultline_cluster::messages::Timer;
 use faultline_cluster::node::Node;
-use faultline_cluster::world::Timer;
 use faultline_cluster::zk::server::Ensemble;
 use faultline_engine::disk::DiskFault;
 use faultline_engine::kernel::Simulation;
@@ -316,7 +316,9 @@ fn apply_to_disks(
         }
         Fault::StallDisk { .. } => undo.extend(hosts.iter().map(|h| Undo::Disk(*h, DiskFault::Stall))),
         Fault::DiskRate { read, write, iops, .. } => {
-            let (read, write, iops) = (read.unwrap_or(0), write.unwrap_or(0), iops.unwrap_or(0));
+            let read = read.unwrap_or(0);
+            let write = write.unwrap_or(0);
+            let iops = iops.unwrap_or(0);
             undo.extend(hosts.iter().map(|h| Undo::Disk(*h, DiskFault::Limited { read, write, iops })));
         }
         Fault::FailDisk { dir: None, errno, ops, share, .. } => {

@@ -4,8 +4,8 @@
 use faultline_cluster::kafka::Timer as KafkaTimer;
 use faultline_cluster::kafka::kraft::KraftTimer;
 use faultline_cluster::kafka::kraft::raft::Raft;
+use faultline_cluster::messages::Timer;
 use faultline_cluster::node::Node;
-use faultline_cluster::world::Timer;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::deployment::Deployment;
 use faultline_scenario::fault::Fault;
@@ -52,8 +52,8 @@ impl Injector {
             return;
         }
         let fault = &self.faults[index].fault;
-        let (adds, upgrades) =
-            (matches!(fault, Fault::AddController { .. }), matches!(fault, Fault::UpgradeKraftVersion));
+        let adds = matches!(fault, Fault::AddController { .. });
+        let upgrades = matches!(fault, Fault::UpgradeKraftVersion);
         let own = |sim: &Simulation<Node>| raft(sim, controller).map(Raft::replica);
         let change = |replica| if adds { VoterChange::Add(replica) } else { VoterChange::Remove(replica) };
         if sim.now() - since >= API_TIMEOUT {

@@ -161,7 +161,8 @@ impl LiveRun {
 
     /// Begins a fault now. Its `at` and `id` are replaced. Returns its id.
     pub fn add_fault(&mut self, fault: Timed, watcher: &mut dyn Observer) -> FaultId {
-        let (at, id) = (self.run.now() + TICK, FaultId(self.schedule.faults.len() as u32));
+        let at = self.run.now() + TICK;
+        let id = FaultId(self.schedule.faults.len() as u32);
         let fault = Timed { id, at: at - self.run.start(), ..fault };
         self.run.injector.add(fault.clone());
         self.schedule.faults.push(fault);
@@ -179,7 +180,8 @@ impl LiveRun {
     pub fn heal(&mut self, watcher: &mut dyn Observer) -> Vec<FaultId> {
         let mut healed = Vec::new();
         for index in 0..self.schedule.faults.len() {
-            let (fault, elapsed) = (&mut self.schedule.faults[index], self.run.now() - self.run.start());
+            let fault = &mut self.schedule.faults[index];
+            let elapsed = self.run.now() - self.run.start();
             if is_active(fault, elapsed) {
                 fault.duration = elapsed + TICK - fault.at;
                 healed.push(fault.id);
@@ -193,7 +195,8 @@ impl LiveRun {
     /// Returns the session as if it ended now: temporary faults end, and faults that have not begun are dropped.
     /// `topics` and `notes` complete the [`Applications`].
     pub fn recording(&self, topics: Vec<String>, notes: Vec<String>, backlogs: Vec<Backlog>) -> Recording {
-        let (end, elapsed) = (self.run.now() + TICK, self.run.now() - self.run.start());
+        let end = self.run.now() + TICK;
+        let elapsed = self.run.now() - self.run.start();
         let (mut faults, missed): (Vec<Timed>, Vec<Timed>) =
             self.schedule.faults.iter().cloned().partition(|fault| fault.at <= elapsed && elapsed > Span::ZERO);
         for fault in faults.iter_mut().filter(|fault| is_active(fault, elapsed) && !fault.is_permanent()) {

@@ -15,8 +15,8 @@ use std::sync::Arc;
 use faultline_analysis::verdict::checker::CheckResults;
 use faultline_analysis::verdict::mirrors::MirrorVerdict;
 use faultline_cluster::kafka::{self, client::ClientTimer};
+use faultline_cluster::messages::Timer;
 use faultline_cluster::node::Node;
-use faultline_cluster::world::Timer;
 use faultline_engine::kernel::{Observer, Simulation};
 use faultline_record::record::{Checkpoint, Outcome, RecordedViolation};
 use faultline_record::subject::Subject;
@@ -117,10 +117,10 @@ pub struct Finished {
     pub delivered: u64,
 }
 
-fn outcome(end: Checkpoint, judgement: &CheckResults) -> Outcome {
+fn outcome(end: Checkpoint, results: &CheckResults) -> Outcome {
     let Checkpoint { at: ended, events, fingerprint } = end;
     let violation =
-        judgement.first_broken(ended).map(|(invariant, at, what)| RecordedViolation { law: invariant, at, what });
+        results.first_broken(ended).map(|(invariant, at, what)| RecordedViolation { law: invariant, at, what });
     Outcome { ended, events, fingerprint, violation }
 }
 
@@ -333,12 +333,12 @@ impl Run {
         self.advance_to(Instant::MAX, watcher, on_checkpoint);
         let early = self.phase == Phase::Over { early: true };
         let end = self.checkpoint();
-        let Verdicts { whole: judgement, clusters, mirrors } = self.clusters.finish(end.at, early);
-        let outcome = outcome(end, &judgement);
+        let Verdicts { whole: results, clusters, mirrors } = self.clusters.finish(end.at, early);
+        let outcome = outcome(end, &results);
         Finished {
             recorded: self.first_end.unwrap_or_else(|| outcome.clone()),
             outcome,
-            judgement,
+            judgement: results,
             clusters,
             mirrors,
             start: Instant::ZERO + self.scenario.phases.warm_up,

@@ -13,7 +13,7 @@ const RESTORES_PER_SECOND: u64 = 100_000_000;
 
 /// Returns the results for one cluster with backups. `alive` holds the results of the simulated cluster, which are
 /// returned unchanged unless the disaster requires a restore.
-pub(super) fn figures(
+pub(super) fn metrics(
     alive: Figures,
     tracker: &RecordTracker,
     service: &Service,

@@ -78,8 +78,8 @@ impl<T: Copy + Ord> Spread<T> {
 }
 
 /// Returns the RTO, with [`Span::MAX`] for a run that never recovered.
-pub fn rto_or_never(figures: &Figures) -> Span {
-    figures.rto.unwrap_or(Span::MAX)
+pub fn rto_or_never(metrics: &Figures) -> Span {
+    metrics.rto.unwrap_or(Span::MAX)
 }
 
 // Former names, kept for compatibility.

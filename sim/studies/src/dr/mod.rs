@@ -54,16 +54,17 @@ pub fn measure(
             Observers { tracker: before.tracker.for_disaster(&plan, &service), recorder: before.recorder.clone() };
         let mut run = prefix.with_schedule(&plan.schedule);
         run.advance_to(plan.ends, &mut observers, &mut |_| ControlFlow::Continue(()));
-        let (end, bytes) = (run.now(), run.simulation().bytes_between_sites());
+        let end = run.now();
+        let bytes = run.simulation().bytes_between_sites();
         let finished = run.finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Break(()));
         let Observers { tracker, recorder } = observers;
-        let measured = tracker.figures(&plan, &recorder.finish(end, &finished.judgement, &finished.clusters), end);
-        let figures = match strategy {
-            Strategy::Backup => backup::figures(measured, &tracker, &service, &plan, operator, seed),
+        let measured = tracker.metrics(&plan, &recorder.finish(end, &finished.judgement, &finished.clusters), end);
+        let metrics = match strategy {
+            Strategy::Backup => backup::metrics(measured, &tracker, &service, &plan, operator, seed),
             Strategy::ActivePassive | Strategy::DualWrite | Strategy::Stretch => measured,
         };
         let an_hour = Span::from_secs(3_600).scaled(bytes, (end - Instant::ZERO).as_ns().max(1));
-        Figures { between_sites: an_hour.as_ns(), copies, ..figures }
+        Figures { between_sites: an_hour.as_ns(), copies, ..metrics }
     };
     Ok(disasters.iter().map(after).collect())
 }

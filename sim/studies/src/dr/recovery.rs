@@ -65,7 +65,8 @@ fn covered<'a>(periods: impl Iterator<Item = &'a Period>, count: usize) -> Vec<P
         *changes.entry(*from).or_default() += 1;
         *changes.entry(*until).or_default() -= 1;
     }
-    let (mut depth, mut found) = (0, Vec::<Period>::new());
+    let mut depth = 0;
+    let mut found = Vec::<Period>::new();
     for ((from, change), until) in changes.iter().zip(changes.keys().skip(1)) {
         depth += change;
         match found.last_mut() {

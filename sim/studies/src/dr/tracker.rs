@@ -199,31 +199,32 @@ impl RecordTracker {
     }
 
     /// Returns the results of a run that ended at `end`, except for traffic and copies.
-    pub(super) fn figures(&self, plan: &DisasterPlan, impact: &Impact, end: Instant) -> Figures {
+    pub(super) fn metrics(&self, plan: &DisasterPlan, impact: &Impact, end: Instant) -> Figures {
         let outages = Outages::new(impact, &self.started, self.pause, end);
-        let (rto, write_outage) = (outages.recovery_time(self.disaster_at), impact.write_outage());
-        let mut figures = Figures { rto, write_outage, again: self.again[0], ..Figures::default() };
+        let rto = outages.recovery_time(self.disaster_at);
+        let write_outage = impact.write_outage();
+        let mut metrics = Figures { rto, write_outage, again: self.again[0], ..Figures::default() };
         let mut oldest: Option<Instant> = None;
         for state in self.records.values() {
             let Some(acknowledged) = state.acknowledged else { continue };
             let is_there = self.survives(state, plan) || state.copied.is_some_and(|copied| copied < self.returns);
             if is_there {
-                figures.skipped += u64::from(!state.read);
+                metrics.skipped += u64::from(!state.read);
             } else if acknowledged < self.disaster_at {
                 oldest = Some(oldest.map_or(acknowledged, |oldest| oldest.min(acknowledged)));
                 match plan.disaster {
-                    Disaster::SiteLost => figures.stranded += 1,
-                    _ => figures.lost += 1,
+                    Disaster::SiteLost => metrics.stranded += 1,
+                    _ => metrics.lost += 1,
                 }
             }
-            figures.apart += u64::from(self.is_unreconciled(self.kept(state)));
+            metrics.apart += u64::from(self.is_unreconciled(self.kept(state)));
         }
-        figures.rpo = oldest.map_or(Span::ZERO, |oldest| self.disaster_at - oldest);
+        metrics.rpo = oldest.map_or(Span::ZERO, |oldest| self.disaster_at - oldest);
         if let Disaster::Cut(length) = plan.disaster {
-            figures.behind = self.behind(self.disaster_at + length);
+            metrics.behind = self.behind(self.disaster_at + length);
         }
-        figures.back = plan.failback.map(|failback| self.failback(failback, &outages));
-        figures
+        metrics.back = plan.failback.map(|failback| self.failback(failback, &outages));
+        metrics
     }
 
     fn failback(&self, failback: FailbackPlan, outages: &Outages) -> Failback {

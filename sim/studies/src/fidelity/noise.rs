@@ -73,7 +73,8 @@ pub fn unlikely(reports: &[CaseReport]) -> Vec<(&str, &Finding)> {
 
 /// Returns the share of disagreeing findings when randomly chosen simulated runs stand in for the measured ones.
 fn share(cases: &[CaseRuns], round: u64) -> f64 {
-    let (mut disagreeing, mut all) = (0, 0);
+    let mut disagreeing = 0;
+    let mut all = 0;
     for (at, case) in cases.iter().enumerate() {
         let mut random = Random::new(round, Purpose::Resampling, at as u64);
         let mut rest = case.simulated.clone();
@@ -127,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_simulated_run_does_is_not_explained() {
+    fn behaviour_that_no_simulated_run_shows_is_not_explained() {
         assert_eq!(
             record_checks(runs([9_000.0, 9_100.0, 9_200.0].into_iter(), "0"), runs(bimodal(51), "0")),
             (false, false)

@@ -21,7 +21,8 @@ impl Outcome {
     /// sampling noise, as estimated in `chance`, must explain the disagreements.
     pub fn of(reports: &[CaseReport], chance: Option<&Chance>, floor: Option<u8>) -> Self {
         let findings = || reports.iter().flat_map(|report| &report.findings);
-        let (total, disagreeing) = (findings().count(), findings().filter(|finding| !finding.agree).count());
+        let total = findings().count();
+        let disagreeing = findings().filter(|finding| !finding.agree).count();
         let impossible = findings().filter(|finding| !finding.agree && finding.p.is_none()).count();
         let disagreements = |count: usize| many(count as u64, "disagreement");
         let (pass, reason) = match (floor, chance) {
@@ -32,7 +33,8 @@ impl Outcome {
                 format!("{} in results that must match exactly, such as lost writes", disagreements(impossible)),
             ),
             (Some(floor), _) => {
-                let (agreeing, needed) = (total - disagreeing, (total * usize::from(floor)).div_ceil(100));
+                let agreeing = total - disagreeing;
+                let needed = (total * usize::from(floor)).div_ceil(100);
                 (
                     agreeing >= needed,
                     format!("{agreeing} of {total} findings agree; --at-least {floor}% requires {needed}"),

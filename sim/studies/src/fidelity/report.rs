@@ -27,7 +27,8 @@ pub fn verdict(reports: &[CaseReport], chance: Option<&Chance>) -> String {
     let total = all.count();
     let mut out = format!("\n{agreeing} of {total} findings agree; {cases} of {} cases agree in all\n", reports.len());
     if let Some(chance) = chance {
-        let (mean, least) = (total as f64 * (1.0 - chance.mean), total - chance.max_disagreements(total));
+        let mean = total as f64 * (1.0 - chance.mean);
+        let least = total - chance.max_disagreements(total);
         let _ = writeln!(
             out,
             "baseline: compared with their own runs, the models agree in {mean:.0} on average, and in at least {least} in 95 % of trials"

@@ -9,7 +9,7 @@ use super::{Broker, BrokerTimer};
 use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::channel::ConnInput;
 use crate::kafka::protocol::{AlterPartitionRequest, ErrorCode, Request, Response};
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 
 impl Broker {
     /// Handles a connection event. Returns it if the connection belongs to neither controller channel.

@@ -9,7 +9,7 @@ use faultline_types::id::TopicPartition;
 use super::Broker;
 use crate::kafka::group::messages::GroupRequest;
 use crate::kafka::protocol::{Origin, Request};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Waiting requests, in arrival order.
 #[derive(Clone, Debug, Default, Hash)]

@@ -8,7 +8,7 @@ use faultline_types::process::Effect;
 
 use super::parts::Parts;
 use crate::kafka::protocol::{Body, CurrentLeader, ErrorCode, Frame, Response};
-use crate::world::{Ctx, Message};
+use crate::messages::{Ctx, Message};
 
 impl Parts {
     /// Adds leader hints to the responses that the current input has produced.

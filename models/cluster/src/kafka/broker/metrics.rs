@@ -2,7 +2,7 @@
 
 use super::Broker;
 use crate::kafka::metrics::Metric;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl Broker {
     /// Returns whether this broker considers itself the active controller (the live value of ActiveControllerCount).

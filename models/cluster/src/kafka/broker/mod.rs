@@ -45,7 +45,7 @@ use super::release::KafkaRelease;
 use super::timer_phase::TimerPhase;
 use super::transaction::{LinkInput, Transactions, TxnTimer};
 use super::{Addresses, Racks, Timer as KafkaTimer};
-use crate::world::{Ctx, In, Message, Timer};
+use crate::messages::{Ctx, In, Message, Timer};
 
 faultline_types::numbered! {
     /// The broker's timers.

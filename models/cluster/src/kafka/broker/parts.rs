@@ -18,7 +18,7 @@ use crate::kafka::protocol::{
 };
 use crate::kafka::replica::ReplicaManager;
 use crate::kafka::timer_phase::TimerPhase;
-use crate::world::{Ctx, KAFKA_PORT};
+use crate::messages::{Ctx, KAFKA_PORT};
 
 /// Lifecycle phase of a broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

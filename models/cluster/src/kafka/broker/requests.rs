@@ -10,7 +10,7 @@ use crate::kafka::config::Acks;
 use crate::kafka::group::Host;
 use crate::kafka::group::messages::{GroupRequest, GroupResponse};
 use crate::kafka::protocol::{ErrorCode, OffsetAnswer, OffsetQuery, OffsetSpec, Origin, Request, Response};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl Broker {
     /// Handles a request. The response may be sent now or on a later input.
@@ -123,7 +123,8 @@ impl Broker {
     /// Asks the controller for a block of producer ids, if one is needed.
     pub(super) fn request_producer_ids(&mut self, ctx: &mut Ctx<'_>) {
         if self.producer_ids.take_block_request() {
-            let (broker, broker_epoch) = (self.parts.spec.id(), self.mode.broker_epoch());
+            let broker = self.parts.spec.id();
+            let broker_epoch = self.mode.broker_epoch();
             self.allocate_ids.ask(ctx, Request::AllocateProducerIds { broker, broker_epoch });
             self.after_allocate_ids(ctx, None);
         }

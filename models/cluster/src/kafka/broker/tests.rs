@@ -9,8 +9,8 @@ use super::*;
 use crate::kafka::protocol::{
     ErrorCode, LeaderAndIsrRequest, Request, Response, StopReplicaRequest, UpdateMetadataRequest,
 };
+use crate::messages::KAFKA_PORT;
 use crate::testing::Harness;
-use crate::world::KAFKA_PORT;
 use crate::zk::client::scripted::{ScriptedServer, ServerBehaviour, TestNode, server_address};
 
 /// Scripted peer. A test injects requests as datagrams, and the peer sends them to the broker at `to`. The peer answers
@@ -115,7 +115,7 @@ impl Process for Actor {
         match self {
             Self::Broker(broker) => broker.on_input(input, ctx),
             Self::Peer(peer) => peer.on_input(input, ctx),
-            Self::ChannelClient(asker) => asker.on_input(input, ctx),
+            Self::ChannelClient(requester) => requester.on_input(input, ctx),
         }
     }
 
@@ -367,15 +367,15 @@ fn requests_of_a_connection_are_handled_one_after_the_other() {
 
 #[test]
 fn the_channel_keeps_its_controller_until_it_fails() {
-    let asker = ChannelClient {
+    let requester = ChannelClient {
         channel: ToController::new(ALLOCATE_PRODUCER_IDS, &BrokerConfig::default(), None),
         controller: None,
         answers: Vec::new(),
     };
-    let mut stage: Stage = Harness::new(vec![TestNode::Subject(Actor::ChannelClient(asker)), peer(0), peer(0)]);
+    let mut stage: Stage = Harness::new(vec![TestNode::Subject(Actor::ChannelClient(requester)), peer(0), peer(0)]);
     let name = |stage: &mut Stage, controller| {
-        let Actor::ChannelClient(asker) = stage.process_mut(0).subject_mut() else { panic!("no asker") };
-        asker.controller = Some(controller);
+        let Actor::ChannelClient(requester) = stage.process_mut(0).subject_mut() else { panic!("no asker") };
+        requester.controller = Some(controller);
     };
     let asked = |stage: &mut Stage| {
         [1, 2].map(|id| peer_mut(stage, id).asked.iter().map(|(at, _)| at.as_ms()).collect::<Vec<_>>())
@@ -400,7 +400,7 @@ fn the_channel_keeps_its_controller_until_it_fails() {
     let [first, second] = asked(&mut stage);
     assert_eq!((first.len(), second.len()), (1, 2), "NOT_CONTROLLER is retried");
     assert!((40..=70).contains(&(second[1] - second[0])), "after the reconnect back-off: {second:?}");
-    let Actor::ChannelClient(asker) = stage.process(0).subject() else { panic!("no asker") };
-    assert_eq!(asker.answers, [refusal(ErrorCode::StaleBrokerEpoch)]);
-    assert!(!asker.channel.is_busy());
+    let Actor::ChannelClient(requester) = stage.process(0).subject() else { panic!("no asker") };
+    assert_eq!(requester.answers, [refusal(ErrorCode::StaleBrokerEpoch)]);
+    assert!(!requester.channel.is_busy());
 }

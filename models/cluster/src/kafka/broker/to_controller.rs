@@ -10,7 +10,7 @@ use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::channel::{Channel, ChannelEvent, ChannelId, ChannelLimits, ChannelTimerKind, ConnInput};
 use crate::kafka::config::BrokerConfig;
 use crate::kafka::protocol::{ErrorCode, Request, Response};
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 
 #[derive(Clone, Debug, Hash)]
 struct PendingRequest {

@@ -7,7 +7,7 @@ use faultline_types::time::Span;
 use super::Broker;
 use crate::kafka::protocol::Origin;
 use crate::kafka::transaction::{Host, Transactions};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl Broker {
     /// Lets the transaction component act, and requests producer ids if it ran out of them.
@@ -17,7 +17,9 @@ impl Broker {
         act: impl FnOnce(&mut Transactions, &mut Host<'_, '_>),
     ) {
         let Self { transactions, parts, groups, producer_ids, mode, .. } = self;
-        let (replicas, cache, session) = (&mut parts.replicas, &parts.cache, mode.session());
+        let replicas = &mut parts.replicas;
+        let cache = &parts.cache;
+        let session = mode.session();
         act(transactions, &mut Host { ctx, replicas, cache, groups, producer_ids, session });
         self.request_producer_ids(ctx);
     }
@@ -30,8 +32,8 @@ impl Broker {
             && !self.mode.is_creating(topic)
         {
             let config = &self.parts.spec.config;
-            let (partitions, factor) =
-                (config.transaction_state_log_num_partitions, config.transaction_state_log_replication_factor);
+            let partitions = config.transaction_state_log_num_partitions;
+            let factor = config.transaction_state_log_replication_factor;
             self.mode.create_topics(
                 ctx,
                 &mut self.parts,

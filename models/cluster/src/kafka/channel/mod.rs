@@ -19,7 +19,7 @@ use super::client::ClientId;
 use super::config::BrokerConfig;
 use super::protocol::{Body, Frame, Request, Response};
 use super::transaction::TxnChannel;
-use crate::world::{Ctx, Message, Timer};
+use crate::messages::{Ctx, Message, Timer};
 
 /// Identifies a channel within its process. The owner chooses it, and uses it to route the channel's timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

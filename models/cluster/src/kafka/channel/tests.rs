@@ -6,8 +6,8 @@ use faultline_types::process::{Input, Loss, Process};
 use faultline_types::random::Random;
 
 use super::*;
+use crate::messages::{In, KAFKA_PORT};
 use crate::testing::Harness;
-use crate::world::{In, KAFKA_PORT};
 
 /// Test process that keeps one channel connected, and records when it connects and disconnects.
 #[derive(Clone, Debug, Hash)]

@@ -21,7 +21,7 @@ use super::{ClientId, ClientTimer, Wake};
 use crate::kafka::channel::ChannelLimits;
 use crate::kafka::protocol::{ErrorCode, MetadataResponse, Request, Response};
 use crate::kafka::{Addresses, Timer as KafkaTimer};
-use crate::world::{Ctx, In, Message, Timer};
+use crate::messages::{Ctx, In, Message, Timer};
 
 /// The admin client's `retry.backoff.ms`, also its metadata polling interval.
 pub(super) const RETRY_BACKOFF: Span = Span::from_ms(100);
@@ -307,7 +307,8 @@ impl Process for AdminClient {
     fn crash(&mut self, _loss: Loss, _random: &mut Random) -> bool {
         // Once an operator has acted, a missing topic may have been deleted on purpose.
         let phase = if self.is_operated { Phase::Done } else { Phase::WaitForBrokers };
-        let (definitions, is_operated) = (std::mem::take(&mut self.definitions), self.is_operated);
+        let definitions = std::mem::take(&mut self.definitions);
+        let is_operated = self.is_operated;
         *self = Self { phase, definitions, is_operated, ..Self::new(self.spec.clone()) };
         false
     }

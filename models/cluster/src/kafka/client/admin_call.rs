@@ -14,7 +14,7 @@ use super::network::{Network, NetworkEvent, Node};
 use super::{ClientId, ClientTimer, Wake};
 use crate::kafka::protocol::{ErrorCode, Request, Response};
 use crate::kafka::{Addresses, Timer as KafkaTimer};
-use crate::world::{Ctx, In, Timer};
+use crate::messages::{Ctx, In, Timer};
 
 /// The admin client's `default.api.timeout.ms`.
 pub const API_TIMEOUT: Span = Span::from_secs(60);

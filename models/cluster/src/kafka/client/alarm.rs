@@ -5,7 +5,7 @@ use faultline_types::time::Instant;
 
 use super::{ClientId, ClientTimer, Wake};
 use crate::kafka::Timer as KafkaTimer;
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 
 /// One timer of one kind. When it fires, the owner calls [`Alarm::fired`], handles what is due, and sets it again.
 #[derive(Clone, Debug, Hash)]

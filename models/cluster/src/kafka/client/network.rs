@@ -14,7 +14,7 @@ use super::{ClientId, ClientTimer, Wake};
 use crate::kafka::channel::{Channel, ChannelEvent, ChannelId, ChannelLimits, ChannelTimer, ConnInput};
 use crate::kafka::protocol::{MetadataResponse, Request, Response};
 use crate::kafka::{Addresses, Timer as KafkaTimer};
-use crate::world::{Ctx, In, Message, Timer};
+use crate::messages::{Ctx, In, Message, Timer};
 
 /// librdkafka's `api.version.request.timeout.ms`.
 const LIBRDKAFKA_VERSIONS_TIMEOUT: Span = Span::from_secs(10);
@@ -488,8 +488,8 @@ impl Network {
         self.rotation.iter_mut().for_each(Rotation::reset);
         self.links.retain(|link| !matches!(link.node, Node::Bootstrap(_)) || !link.channel.is_idle());
         let known: Vec<Node> = self.links.iter().map(|link| link.node).collect();
-        let anew = bootstrap_links(self.client, &self.addresses, self.limits, self.handshake_timeout());
-        self.links.extend(anew.filter(|link| !known.contains(&link.node)));
+        let fresh = bootstrap_links(self.client, &self.addresses, self.limits, self.handshake_timeout());
+        self.links.extend(fresh.filter(|link| !known.contains(&link.node)));
         events
     }
 
@@ -539,7 +539,9 @@ impl Network {
             return None;
         }
         let offset = ctx.random.below(self.links.len() as u64) as usize;
-        let (mut sendable, mut connecting, mut idle) = (None::<&Link>, None::<&Link>, None::<&Link>);
+        let mut sendable = None::<&Link>;
+        let mut connecting = None::<&Link>;
+        let mut idle = None::<&Link>;
         for link in
             self.links.iter().cycle().skip(offset).take(self.links.len()).filter(|link| link.node.is_among(nodes))
         {

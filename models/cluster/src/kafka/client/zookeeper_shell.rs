@@ -5,7 +5,7 @@ use faultline_types::process::Input;
 use faultline_types::time::Span;
 
 use crate::kafka::znode;
-use crate::world::{Ctx, In, Message, Timer};
+use crate::messages::{Ctx, In, Message, Timer};
 use crate::zk::client::{ClientCnxnSocket, ZkClientEvent, ZkClientSpec, ZooKeeper};
 use crate::zk::protocol::{ANY_VERSION, Op, ZkError};
 

@@ -184,7 +184,9 @@ mod tests {
             self.1 += 1;
             let now = Instant::ZERO + Span::from_secs(at);
             let reported = &shares(reported);
-            let (generation, max_delay, forgets) = (self.1, self.2, self.3);
+            let generation = self.1;
+            let max_delay = self.2;
+            let forgets = self.3;
             self.0.assign(AssignmentInput { now, tasks, reported, generation, completed, max_delay, forgets })
         }
     }

@@ -9,7 +9,7 @@ use faultline_types::time::{Instant, Span};
 
 use crate::kafka::client::{ClientSpec, Fetched, KafkaConsumer, KafkaProducer, Subscribed};
 use crate::kafka::config::{ConsumerConfig, ProducerConfig};
-use crate::world::{Ctx, In};
+use crate::messages::{Ctx, In};
 
 /// Retry interval for end offset requests.
 const END_OFFSETS_RETRY: Span = Span::from_ms(500);

@@ -24,7 +24,7 @@ use super::offset_syncs::{OffsetSync, SyncStore};
 use crate::kafka::client::ClientSpec;
 use crate::kafka::config::ConsumerConfig;
 use crate::kafka::group::messages::{CommittedOffsets, Position};
-use crate::world::{Ctx, In};
+use crate::messages::{Ctx, In};
 
 /// Size of a checkpoint in bytes: group and topic names, offsets, metadata.
 const RECORD_SIZE: u32 = 200;

@@ -22,7 +22,7 @@ use crate::kafka::group::messages::{
     CommittedOffsets, GroupRequest, GroupResponse, Membership, OffsetCommit, Position,
 };
 use crate::kafka::protocol::{ErrorCode, Request, Response};
-use crate::world::{Ctx, In, Timer};
+use crate::messages::{Ctx, In, Timer};
 
 /// `request.timeout.ms` of the admin client.
 const REQUEST_TIMEOUT: Span = Span::from_secs(30);
@@ -233,7 +233,8 @@ impl GroupOffsets {
         };
         let (node, request) = request;
         if let GroupRequest::Commit(OffsetCommit { membership, offsets }) = &request {
-            let (group, generation) = (membership.group.clone(), membership.generation);
+            let group = membership.group.clone();
+            let generation = membership.generation;
             let offsets = offsets.iter().map(|(partition, position)| (*partition, position.offset)).collect();
             ctx.observe(Observation::Commit { group, generation, offsets });
         }

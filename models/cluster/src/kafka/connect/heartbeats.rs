@@ -14,7 +14,7 @@ use faultline_types::time::{Instant, Span};
 use super::worker_group::WorkerGroup;
 use crate::kafka::client::{ClientSpec, KafkaProducer};
 use crate::kafka::config::ProducerConfig;
-use crate::world::{Ctx, In};
+use crate::messages::{Ctx, In};
 
 /// Size of a heartbeat in bytes: both cluster aliases and a timestamp.
 pub(super) const SIZE: u32 = 50;

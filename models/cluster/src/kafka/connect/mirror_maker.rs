@@ -27,7 +27,7 @@ use crate::kafka::client::{ClientId, ClientSpec, ClientTimer, KafkaConsumer, Sub
 use crate::kafka::config::{ConsumerConfig, OffsetReset, ProducerConfig};
 use crate::kafka::kraft::rules::KraftRelease;
 use crate::kafka::{Addresses, Timer as KafkaTimer};
-use crate::world::{Ctx, In, Message, Timer};
+use crate::messages::{Ctx, In, Message, Timer};
 
 /// Time a worker waits for its internal topics before the process exits. Dedicated mode also runs a worker for the
 /// opposite direction, whose topics are on the source cluster, unless both that flow and its heartbeats are disabled

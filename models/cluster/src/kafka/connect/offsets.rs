@@ -7,7 +7,7 @@ use std::hash::Hash;
 use faultline_types::id::ValueId;
 
 use super::backing_log::BackingLog;
-use crate::world::{Ctx, In};
+use crate::messages::{Ctx, In};
 
 /// Size of a record in bytes: connector, cluster and topic names, partition and offset, as JSON.
 const RECORD_SIZE: u32 = 150;

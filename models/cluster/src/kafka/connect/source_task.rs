@@ -20,7 +20,7 @@ use super::offsets::OffsetStore;
 use crate::kafka::client::{ClientSpec, Fetched, KafkaConsumer, KafkaProducer, Subscribed};
 use crate::kafka::config::{ConsumerConfig, ProducerConfig};
 use crate::kafka::protocol::ErrorCode;
-use crate::world::{Ctx, In};
+use crate::messages::{Ctx, In};
 
 /// The configuration of a source task.
 #[derive(Clone, Debug)]

@@ -26,7 +26,7 @@ use crate::kafka::group::messages::{
     Assignment, GroupRequest, GroupResponse, JoinGroup, JoinRefused, Joined, Membership, Subscription, SyncGroup,
 };
 use crate::kafka::protocol::{ErrorCode, Request, Response};
-use crate::world::{Ctx, In, Timer};
+use crate::messages::{Ctx, In, Timer};
 
 /// `request.timeout.ms` of a worker.
 const REQUEST_TIMEOUT: Span = Span::from_secs(40);

@@ -9,7 +9,7 @@ use super::KafkaController;
 use super::context::{ReplicaGroups, ReplicaState};
 use super::election::Strategy;
 use super::failover::{FailoverStep, child_names, read_topic, topics_of};
-use super::life_cycle::unexpected;
+use super::lifecycle::unexpected;
 use super::thread::{Call, Continuation, Failure, Frame, Io, Results};
 use crate::kafka::protocol::ErrorCode;
 use crate::kafka::znode;

@@ -10,7 +10,7 @@ use crate::kafka::Addresses;
 use crate::kafka::channel::{Channel, ChannelEvent, ChannelId, ChannelLimits, ChannelTimer, ConnInput};
 use crate::kafka::config::BrokerConfig;
 use crate::kafka::protocol::{Request, Response};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The send threads.
 #[derive(Clone, Debug, Hash)]

@@ -173,7 +173,8 @@ impl ControllerContext {
     pub(super) fn describe(&self, partition: TopicPartition, is_new: bool) -> Option<PartitionLeadership> {
         let info = self.partitions.get(&partition)?;
         let Leadership { state, controller_epoch } = info.leadership.clone()?;
-        let (replicas, topic_id) = (Arc::clone(&info.replicas), self.topic_id(partition.topic));
+        let replicas = Arc::clone(&info.replicas);
+        let topic_id = self.topic_id(partition.topic);
         Some(PartitionLeadership { partition, controller_epoch, state, replicas, is_new, topic_id })
     }
 

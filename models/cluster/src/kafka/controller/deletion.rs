@@ -110,7 +110,8 @@ impl KafkaController {
 
     /// `completeDeleteTopic`.
     fn complete_deletions(&mut self, io: &mut Io<'_, '_>) {
-        let (mut topics, mut rounds) = (Vec::new(), <[Vec<Path>; ROUNDS]>::default());
+        let mut topics = Vec::new();
+        let mut rounds = <[Vec<Path>; ROUNDS]>::default();
         for (topic, deletion) in &self.context.deletions {
             if let Deletion::Started { partitions, pending } = deletion
                 && pending.is_empty()

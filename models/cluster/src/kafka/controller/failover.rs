@@ -11,7 +11,7 @@ use faultline_types::time::Span;
 use super::KafkaController;
 use super::broker_changes::BrokersFor;
 use super::deletion::Deletion;
-use super::life_cycle::unexpected;
+use super::lifecycle::unexpected;
 use super::thread::{Call, Continuation, Failure, Io, Results};
 use crate::kafka::znode::{self, PartitionStateZnode, TopicZnode};
 use crate::zk::protocol::{ANY_VERSION, CreateMode, Data, Op, OpResult, Path, ZkError};

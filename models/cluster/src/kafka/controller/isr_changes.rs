@@ -5,7 +5,7 @@ use faultline_types::id::TopicPartition;
 
 use super::KafkaController;
 use super::failover::{child_names, read_state};
-use super::life_cycle::unexpected;
+use super::lifecycle::unexpected;
 use super::thread::{Call, Continuation, Failure, Frame, Guard, Io, Results};
 use crate::kafka::znode::{self, IsrChangeZnode};
 use crate::zk::protocol::{ANY_VERSION, Op, OpResult, Path, ZkError};

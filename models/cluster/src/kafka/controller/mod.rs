@@ -19,7 +19,7 @@ mod dispatch;
 mod election;
 mod failover;
 mod isr_changes;
-mod life_cycle;
+mod lifecycle;
 mod log_dir_events;
 mod metrics;
 mod partition_state_machine;

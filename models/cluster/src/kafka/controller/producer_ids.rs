@@ -4,7 +4,7 @@ use faultline_types::id::BrokerId;
 use serde::{Deserialize, Serialize};
 
 use super::KafkaController;
-use super::life_cycle::unexpected;
+use super::lifecycle::unexpected;
 use super::thread::{Call, Continuation, Failure, Frame, Guard, Io, Results};
 use crate::kafka::protocol::{ErrorCode, Origin, Response};
 use crate::kafka::znode;

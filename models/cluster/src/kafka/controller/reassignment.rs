@@ -127,7 +127,8 @@ impl KafkaController {
                 }
             }
             Step::AdoptTarget => {
-                let (target, removed) = (current.target(), Arc::clone(&current.removing));
+                let target = current.target();
+                let removed = Arc::clone(&current.removing);
                 if self.state(id).and_then(|state| state.leader).is_some_and(|leader| target.contains(&leader)) {
                     self.context.assign(id, Assignment::settled(Arc::clone(&target)));
                     let store = Step::Store(Assignment::settled(target));

@@ -9,7 +9,7 @@ use super::election::{self, Strategy};
 use super::thread::{Call, Frame, Guard, Io};
 use super::{ControllerTimer, KafkaController};
 use crate::kafka;
-use crate::world::Timer;
+use crate::messages::Timer;
 
 impl KafkaController {
     pub(super) fn rebalance(&mut self) {

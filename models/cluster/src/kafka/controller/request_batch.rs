@@ -11,7 +11,7 @@ use super::context::ControllerContext;
 use crate::kafka::protocol::{
     LeaderAndIsrRequest, PartitionLeadership, Request, StopReplicaRequest, UpdateMetadataRequest,
 };
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// A request batch. It belongs to the process, not to the controller's term; see `Defect::PoisonedRequestBatch`.
 #[derive(Clone, Debug, Default, Hash)]

@@ -25,7 +25,7 @@ use crate::kafka::answers::Answers;
 use crate::kafka::protocol::{AlterPartitionRequest, ErrorCode, LeaderAndIsr, Origin, Response};
 use crate::kafka::zk_client::{ZkBatch, ZkReply, ZkRequests, ZkUser};
 use crate::kafka::znode;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 use crate::zk::protocol::{Op, OpResult, Path, ZkError};
 
 /// The I/O context of the event thread.
@@ -414,7 +414,8 @@ impl KafkaController {
     /// Submits writes that succeed only while this controller's epoch is the latest, and blocks
     /// (`wrapRequestWithControllerEpochCheck`, KAFKA-6082).
     pub(super) fn submit_fenced(&mut self, io: &mut Io<'_, '_>, ops: Vec<Op>, then: Continuation) {
-        let (epoch, version) = (self.context.epoch, self.context.epoch_zk_version);
+        let epoch = self.context.epoch;
+        let version = self.context.epoch_zk_version;
         self.submit_fenced_by(io, epoch, version, ops, then);
     }
 
@@ -505,7 +506,8 @@ impl KafkaController {
                     continue;
                 }
             };
-            let (inner, check) = (parts.remove(1), parts.remove(0));
+            let inner = parts.remove(1);
+            let check = parts.remove(0);
             match check {
                 Err(ZkError::BadVersion) => failure = failure.or(Some(Failure::ControllerMoved)),
                 Ok(_) | Err(ZkError::RolledBack) => {}

@@ -39,7 +39,8 @@ impl GroupCoordinator {
         }
         self.groups.remove(name);
         host.ctx.observe(Observation::GroupDeleted { group: name.clone() });
-        let (partition, record) = (self.partition_of(name), CoordinatorRecord::GroupTombstone(name.clone()));
+        let partition = self.partition_of(name);
+        let record = CoordinatorRecord::GroupTombstone(name.clone());
         self.appends.append(host, &self.config, partition, [record].into(), Pending::Nothing);
         Ok(())
     }

@@ -74,7 +74,8 @@ fn sticky(
         return;
     }
     let mut free: BTreeSet<_> = partitions.iter().copied().collect();
-    let (base_share, mut larger) = (partitions.len() / readers.len(), partitions.len() % readers.len());
+    let base_share = partitions.len() / readers.len();
+    let mut larger = partitions.len() % readers.len();
     for (id, subscription) in &readers {
         let kept: Vec<_> = subscription.owned.iter().filter(|partition| free.contains(partition)).copied().collect();
         let quota = if kept.len() > base_share && larger > 0 {

@@ -13,7 +13,7 @@ use super::messages::{CoordinatorRecord, GroupResponse, JoinGroup, JoinRefused, 
 use super::state::{GroupMetadata, JoinWait, Member, NEW_MEMBER_JOIN_TIMEOUT, Phase};
 use super::{GroupCoordinator, Host, Pending, observe_membership, observe_state};
 use crate::kafka::protocol::{ErrorCode, Origin};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl GroupCoordinator {
     pub(super) fn join(&mut self, host: &mut Host<'_, '_>, origin: Origin, join: JoinGroup) {

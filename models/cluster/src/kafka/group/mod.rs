@@ -48,7 +48,7 @@ use super::config::BrokerConfig;
 use super::metadata_cache::MetadataCache;
 use super::protocol::{ErrorCode, Origin, Response};
 use super::replica::{CoordinatorEvent, ReplicaManager};
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 
 /// The parts of the broker that the coordinator uses while it handles an input.
 #[derive(Debug)]

@@ -34,7 +34,8 @@ impl GroupCoordinator {
         id: MemberId,
         join: &JoinGroup,
     ) -> Result<(), ErrorCode> {
-        let (name, instance) = (&join.group, join.subscription.instance);
+        let name = &join.group;
+        let instance = join.subscription.instance;
         let group = self.groups.entry(name.clone()).or_default();
         if !group.supports(&join.strategies) {
             return Err(ErrorCode::InconsistentGroupProtocol);

@@ -22,7 +22,8 @@ impl GroupCoordinator {
 
     fn try_sync(&mut self, host: &mut Host<'_, '_>, origin: Origin, sync: SyncGroup) -> Result<(), ErrorCode> {
         let SyncGroup { membership, assignment, encoded } = sync;
-        let (name, id) = (&membership.group, membership.member);
+        let name = &membership.group;
+        let id = membership.member;
         // A rebalance in progress is lost with the previous coordinator, so the member must restart it.
         self.check(name).map_err(|error| match error {
             ErrorCode::CoordinatorLoadInProgress => ErrorCode::RebalanceInProgress,

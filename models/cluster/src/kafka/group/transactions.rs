@@ -87,20 +87,20 @@ impl GroupCoordinator {
     /// Applies or drops a producer's pending offsets, after its marker at `offset` was committed.
     pub(in crate::kafka) fn complete_transaction(
         &mut self,
-        home: TopicPartition,
+        offsets_partition: TopicPartition,
         producer: ProducerId,
         outcome: Outcome,
         offset: u64,
     ) {
-        let Some(pending) = self.pending_offsets.get_mut(&home.partition) else { return };
+        let Some(pending) = self.pending_offsets.get_mut(&offsets_partition.partition) else { return };
         for (group, partition, stored) in pending.end(producer, outcome, offset) {
             apply(&mut self.groups.entry(group).or_default().offsets, partition, stored);
         }
     }
 
     /// Returns whether a partition of `__consumer_offsets` is being loaded.
-    pub(in crate::kafka) fn is_loading(&self, home: TopicPartition) -> bool {
-        self.partitions.get(&home.partition) == Some(&Role::Loading)
+    pub(in crate::kafka) fn is_loading(&self, offsets_partition: TopicPartition) -> bool {
+        self.partitions.get(&offsets_partition.partition) == Some(&Role::Loading)
     }
 
     /// Returns UNSTABLE_OFFSET_COMMIT if a transaction may still change the group's offset for one of the partitions.
@@ -110,12 +110,14 @@ impl GroupCoordinator {
         group: &Group,
         partitions: &[TopicPartition],
     ) -> Result<(), ErrorCode> {
-        let home = self.partition_of(group);
-        let Some(pending) = self.pending_offsets.get(&home.partition).filter(|it| it.is_used) else { return Ok(()) };
+        let offsets_partition = self.partition_of(group);
+        let Some(pending) = self.pending_offsets.get(&offsets_partition.partition).filter(|it| it.is_used) else {
+            return Ok(());
+        };
         let is_open =
             |(of, partition, _): &(Group, TopicPartition, Stored)| of == group && partitions.contains(partition);
-        let may_be_deposed =
-            !self.defects.has(Defect::StaleOffsetsAfterAbort) && !host.replicas.is_followed(home, host.ctx.now);
+        let may_be_deposed = !self.defects.has(Defect::StaleOffsetsAfterAbort)
+            && !host.replicas.is_followed(offsets_partition, host.ctx.now);
         match may_be_deposed || pending.open.values().flatten().any(is_open) {
             true => Err(ErrorCode::UnstableOffsetCommit),
             false => Ok(()),

@@ -17,7 +17,7 @@ use crate::kafka::channel::{ChannelId, ConnInput};
 use crate::kafka::config::BrokerConfig;
 use crate::kafka::protocol::{Body, Frame, Origin, Request, Response};
 use crate::kafka::{Racks, Timer as KafkaTimer};
-use crate::world::{CONTROLLER_PORT, Ctx, In, Message, Timer};
+use crate::messages::{CONTROLLER_PORT, Ctx, In, Message, Timer};
 
 /// The configuration of a controller.
 #[derive(Clone, Debug, Hash)]

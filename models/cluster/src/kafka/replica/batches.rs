@@ -54,7 +54,8 @@ impl Row for Header {
 
     fn to_columns(self) -> Self::Columns {
         let [id, epoch, sequence] = self.producer.to_columns();
-        let (records, leader_epoch) = (self.records as u64, self.leader_epoch.cast_unsigned().into());
+        let records = self.records as u64;
+        let leader_epoch = self.leader_epoch.cast_unsigned().into();
         let part = match self.transaction {
             None => 0,
             Some(TxnPart::Data) => 1,
@@ -313,7 +314,9 @@ mod tests {
     fn batches_behave_like_a_vector() {
         let mut random = Random::new(1, Purpose::Process, 0);
         // `all` also holds the deleted batches, which are the first `deleted`.
-        let (mut batches, mut all, mut deleted) = (Batches::default(), Vec::<Arc<RecordBatch>>::new(), 0);
+        let mut batches = Batches::default();
+        let mut all = Vec::<Arc<RecordBatch>>::new();
+        let mut deleted = 0;
         for _ in 0..300 {
             let end = |all: &[Arc<RecordBatch>]| all.last().map_or(7, |batch| batch.next_offset());
             let offset = (end(&all) + 1).saturating_sub(random.below(500));

@@ -14,7 +14,7 @@ use crate::kafka::config::Acks;
 use crate::kafka::group::messages::CoordinatorRecord;
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{ErrorCode, ProduceResult, RecordBatch};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Size of a batch header in bytes.
 const BATCH_OVERHEAD: u32 = 61;
@@ -75,7 +75,8 @@ impl ReplicaManager {
         timeout: Span,
         append: u64,
     ) {
-        let (batch, deadline) = (self.coordinator_batch(ctx, id, records), ctx.now + timeout);
+        let batch = self.coordinator_batch(ctx, id, records);
+        let deadline = ctx.now + timeout;
         self.append_and_respond(ctx, cache, Requester::Coordinator(append), Acks::All, deadline, &[(id, batch)]);
     }
 
@@ -146,7 +147,8 @@ impl ReplicaManager {
             return;
         }
         let Some(Partition { leader_epoch, epoch_start, .. }) = self.partitions.get(id) else { return };
-        let (partition, leader_epoch) = (id.partition, *leader_epoch);
+        let partition = id.partition;
+        let leader_epoch = *leader_epoch;
         if epoch_start.is_none() {
             let leader_epoch = Some(leader_epoch);
             self.notify_coordinator(id.topic, CoordinatorEvent::Resigned { partition, leader_epoch });

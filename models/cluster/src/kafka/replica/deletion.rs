@@ -6,7 +6,7 @@ use faultline_types::observation::Observation;
 use super::small_files::new_log_bytes;
 use super::{CoordinatorEvent, ReplicaManager};
 use crate::kafka::metadata_cache::MetadataCache;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl ReplicaManager {
     /// Iterates over the logs in online directories, with their topic ids.

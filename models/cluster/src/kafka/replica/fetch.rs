@@ -11,7 +11,7 @@ use super::partition::Read;
 use super::session::{SessionPartition, WaitingFetch};
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{ErrorCode, FetchRequest, FetchResponse, FetchedPartition, Origin, Response};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// A fetch response under construction.
 #[derive(Debug, Default)]
@@ -124,7 +124,8 @@ impl ReplicaManager {
         let is_stale = self.shared.rejects_stale_fetches
             && replica.zip(replica_epoch).is_some_and(|(id, epoch)| cache.broker_epoch(id) > Some(epoch));
         let reader = Reader { session_id: id, replica, max_bytes };
-        let (mut next, mut near) = (session.first_dirty(), 0);
+        let mut next = session.first_dirty();
+        let mut near = 0;
         while let Some(tp) = next {
             let Some(session) = self.shared.sessions.get(id) else { break };
             next = session.next_dirty(tp, &mut near);
@@ -165,7 +166,8 @@ impl ReplicaManager {
         let mut collected = Collected::default();
         let Some(session) = self.shared.sessions.get(id) else { return collected };
         let reader = Reader { session_id: id, replica: session.replica, max_bytes: session.max_bytes };
-        let (mut next, mut near) = (session.first_dirty(), 0);
+        let mut next = session.first_dirty();
+        let mut near = 0;
         while let Some(tp) = next {
             let Some(session) = self.shared.sessions.get(id) else { break };
             next = session.next_dirty(tp, &mut near);

@@ -320,7 +320,8 @@ impl Fetcher {
     pub(super) fn build(&mut self, shared: &Shared, logs: &Partitions) -> Option<FetchRequest> {
         let config = &*shared.config;
         let mut changed = std::mem::take(&mut self.changed);
-        let (mut partitions, mut forgotten) = (Vec::with_capacity(changed.iter().len()), Vec::new());
+        let mut partitions = Vec::with_capacity(changed.iter().len());
+        let mut forgotten = Vec::new();
         if self.session.next.epoch == 0 {
             partitions.extend(self.partitions.keys().filter_map(|id| self.wanted(id, config, logs)));
             self.session.partitions = partitions.iter().map(|wanted| (wanted.partition, *wanted)).collect();

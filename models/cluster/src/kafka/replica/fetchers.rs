@@ -46,7 +46,8 @@ impl Fetchers {
             self.0.insert(at, (source, Vec::new()));
             at
         });
-        let (threads, number) = (&mut self.0[at].1, usize::from(number));
+        let threads = &mut self.0[at].1;
+        let number = usize::from(number);
         if threads.len() <= number {
             threads.resize_with(number + 1, || None);
         }

@@ -9,7 +9,7 @@ use faultline_types::observation::{Observation, TruncateReason};
 use super::isr::IsrState;
 use super::partition::{Partition, Shared, Wake};
 use crate::kafka::protocol::{EpochEnd, ErrorCode, PartitionLeadership, RecordBatch, UNDEFINED_EPOCH};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Reason why a follower cannot append fetched records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -115,10 +115,11 @@ impl Partition {
 
     /// Truncates the log to end at or before `to`.
     pub(super) fn truncate(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, to: u64, reason: TruncateReason) {
-        let permitted = !self.is_leader() || shared.defects.has(Defect::TruncateAfterRoleChange);
-        assert!(permitted, "a leader never truncates (KAFKA-13207)");
+        let allowed = !self.is_leader() || shared.defects.has(Defect::TruncateAfterRoleChange);
+        assert!(allowed, "a leader never truncates (KAFKA-13207)");
         self.notify_sessions(&mut shared.sessions, Wake::Everyone);
-        let (from, high_watermark) = (self.log.log_end(), self.log.high_watermark());
+        let from = self.log.log_end();
+        let high_watermark = self.log.high_watermark();
         let Some(bytes) = self.log.truncate(to) else { return };
         ctx.free(bytes);
         self.observe_truncate(ctx, from, high_watermark, reason);
@@ -129,7 +130,8 @@ impl Partition {
     pub(super) fn truncate_fully(&mut self, ctx: &mut Ctx<'_>, shared: &mut Shared, start: u64) {
         assert!(!self.is_leader(), "a leader never truncates (KAFKA-13207)");
         self.notify_sessions(&mut shared.sessions, Wake::Everyone);
-        let (from, high_watermark) = (self.log.log_end(), self.log.high_watermark());
+        let from = self.log.log_end();
+        let high_watermark = self.log.high_watermark();
         let bytes = self.log.restart_at(start);
         // KAFKA-9491 (R16): with the bug, the high watermark stays below the new log start offset.
         if shared.defects.has(Defect::StaleHwAfterFullTruncation) {

@@ -16,7 +16,7 @@ use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{
     ErrorCode, FetchResponse, FetchedPartition, OffsetAnswer, OffsetQuery, OffsetSpec, Request, Response,
 };
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 
 impl ReplicaManager {
     /// Handles a connection event. Returns it if no fetcher owns the connection.
@@ -249,7 +249,8 @@ impl ReplicaManager {
 
     fn restart_at_log_end(&mut self, key: FetcherId, id: TopicPartition, state: FetchState) {
         let (Some(fetcher), Some(partition)) = (self.fetchers.get_mut(key), self.partitions.get(id)) else { return };
-        let (offset, last_fetched_epoch) = (partition.log.log_end(), partition.log.epochs().latest());
+        let offset = partition.log.log_end();
+        let last_fetched_epoch = partition.log.epochs().latest();
         fetcher.set(id, FetchState { offset, last_fetched_epoch, ..state });
     }
 

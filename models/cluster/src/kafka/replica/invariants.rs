@@ -12,8 +12,11 @@ impl Partition {
     ///
     /// If an assertion fails. That indicates a bug in this model, never in the simulated cluster.
     pub(super) fn assert_consistent(&self, shared: &Shared) {
-        let (id, log) = (self.id, &self.log);
-        let (start, high_watermark, end) = (log.log_start(), log.high_watermark(), log.log_end());
+        let id = self.id;
+        let log = &self.log;
+        let start = log.log_start();
+        let high_watermark = log.high_watermark();
+        let end = log.log_end();
         assert!(
             start <= end && log.synced() <= end,
             "{id}: inconsistent log: start {start}, end {end}, synced to {}",

@@ -21,7 +21,7 @@ use crate::kafka::metrics::Metric;
 use crate::kafka::protocol::{
     AlterPartitionItem, ErrorCode, FetchPartition, LeaderAndIsr, PartitionLeadership, RecordBatch,
 };
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// `producer.id.expiration.check.interval.ms`.
 const PRODUCER_EXPIRY_CHECK: Span = Span::from_secs(600);
@@ -70,7 +70,8 @@ impl Partition {
         self.partition_epoch = assigned.state.partition_epoch;
         self.epoch_start = Some(epoch_start);
         shared.metrics.changed = true;
-        let (partition, leader_epoch) = (self.id, self.leader_epoch);
+        let partition = self.id;
+        let leader_epoch = self.leader_epoch;
         ctx.observe(Observation::LeaderBegin { partition, leader_epoch, leo: epoch_start });
         self.observe_isr(ctx);
         self.observe_unstable(ctx, true);
@@ -276,7 +277,8 @@ impl Partition {
         broker_epoch: Option<i64>,
         fetch: &FetchPartition,
     ) {
-        let (offset, log_end) = (fetch.fetch_offset, self.log.log_end());
+        let offset = fetch.fetch_offset;
+        let log_end = self.log.log_end();
         let Some(remote) = self.remotes.iter_mut().find(|remote| remote.id == follower) else { return };
         let before = remote.log_end;
         remote.settle(&shared.sessions, log_end);
@@ -304,7 +306,8 @@ impl Partition {
         let proposed: Arc<[BrokerId]> = isr.iter().copied().chain([follower]).collect();
         let committed = Arc::clone(isr);
         if self.propose(ctx, shared, IsrState::PendingExpand { committed, proposed }) {
-            let (partition, leader_epoch) = (self.id, self.leader_epoch);
+            let partition = self.id;
+            let leader_epoch = self.leader_epoch;
             ctx.observe(Observation::IsrJoin { partition, leader_epoch, follower, fetch_offset: offset });
         }
     }
@@ -334,7 +337,9 @@ impl Partition {
         let submitted = pending.proposed().is_some_and(|proposed| shared.isr_changes.submit(self.change(proposed)));
         if submitted {
             if let Some(proposed) = pending.proposed() {
-                let (partition, leader_epoch, isr) = (self.id, self.leader_epoch, Arc::clone(proposed));
+                let partition = self.id;
+                let leader_epoch = self.leader_epoch;
+                let isr = Arc::clone(proposed);
                 ctx.observe(Observation::IsrChange { partition, leader_epoch, isr });
             }
             self.isr = pending;
@@ -451,7 +456,9 @@ impl Partition {
     }
 
     pub(super) fn observe_change_end(&self, ctx: &mut Ctx<'_>, stored: Option<i32>) {
-        let (partition, leader_epoch, isr) = (self.id, self.leader_epoch, Arc::clone(self.isr.isr()));
+        let partition = self.id;
+        let leader_epoch = self.leader_epoch;
+        let isr = Arc::clone(self.isr.isr());
         ctx.observe(Observation::IsrChangeEnd { partition, leader_epoch, isr, stored });
     }
 

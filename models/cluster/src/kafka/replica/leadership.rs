@@ -10,7 +10,7 @@ use super::fetcher::{Fetcher, FetcherId};
 use super::{ReplicaManager, ReplicaTimer};
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{ErrorCode, LeaderAndIsrRequest, PartitionLeadership, Response, StopReplicaRequest};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// `LeaderAndIsr.EpochDuringDelete` and `LeaderAndIsr.NoEpoch`: accepted whatever the local epoch is.
 const UNFENCED_EPOCHS: [i32; 2] = [-2, -1];
@@ -31,7 +31,8 @@ impl ReplicaManager {
         self.accept_controller_epoch(request.controller_epoch);
         let me = self.shared.broker;
         let mut results = Vec::with_capacity(request.partitions.len());
-        let (mut leaders, mut followers) = (Vec::new(), Vec::new());
+        let mut leaders = Vec::new();
+        let mut followers = Vec::new();
         for assigned in &request.partitions {
             let is_stray = self.partitions.get(assigned.partition).is_some_and(|it| it.topic_id != assigned.topic_id);
             // A request on a closed connection can arrive after the StopReplica that followed it. Kafka then creates

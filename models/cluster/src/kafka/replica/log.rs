@@ -204,7 +204,8 @@ impl Log {
     /// Returns up to `max_bytes` of batches, starting with the one that contains `from` and ending at or before `end`.
     /// With `min_one`, the first batch is returned even if it is too large.
     pub(super) fn read(&self, from: u64, end: u64, max_bytes: u64, min_one: bool) -> Vec<Arc<RecordBatch>> {
-        let (mut found, mut left) = (Vec::new(), max_bytes);
+        let mut found = Vec::new();
+        let mut left = max_bytes;
         self.content.batches.visit_from(self.index_of(from), |batch| {
             let size = u64::from(batch.size);
             if batch.next_offset() > end || size > left && !(min_one && found.is_empty()) {
@@ -235,7 +236,8 @@ impl Log {
         if from >= end {
             return false;
         }
-        let (batches, index) = (&self.content.batches, self.index_of(from));
+        let batches = &self.content.batches;
+        let index = self.index_of(from);
         index < batches.end() && batches.header(index).next_offset() <= end
     }
 

@@ -11,7 +11,7 @@ use super::partition::{Partition, Wake};
 use super::small_files::new_log_bytes;
 use super::storage::{Flush, checkpointed};
 use super::{ReplicaManager, ReplicaTimer};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Exit reason when the last log directory fails (`LogManager.handleLogDirFailure` halts the JVM).
 pub(super) const LOG_DIRS_FAILED: &str = "all log directories have failed";
@@ -301,7 +301,8 @@ impl ReplicaManager {
     /// Writes checkpoints and clean shutdown markers for the directories whose final flush succeeded.
     pub(super) fn on_closed(&mut self, ctx: &mut Ctx<'_>, result: Result<(), DiskError>) {
         self.closed = true;
-        let (mut bytes, mut closed) = (0, result);
+        let mut bytes = 0;
+        let mut closed = result;
         for dir in self.shared.storage.dirs.online() {
             if closed.is_err() || ctx.check_dir(dir).is_err() {
                 continue;
@@ -352,7 +353,8 @@ fn end_recovery_of(ctx: &mut Ctx<'_>, partition: &mut Partition) -> Result<(), R
 
 /// Trims the indexes and writes a producer snapshot (`ProducerStateManager.takeSnapshot`).
 fn close_small_files(ctx: &mut Ctx<'_>, partition: &mut Partition) -> Result<(), DiskError> {
-    let (log, block) = (&mut partition.log, ctx.disk.block);
+    let log = &mut partition.log;
+    let block = ctx.disk.block;
     ctx.free(log.files.trim_indexes(log.active_bytes(), block));
     let room = log.files.snapshot_room(block);
     if log.size() > 0 && room > 0 {

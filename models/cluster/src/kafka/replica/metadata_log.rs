@@ -11,7 +11,7 @@ use super::{CoordinatorEvent, ReplicaManager};
 use crate::kafka::kraft::rules::Rules;
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::PartitionLeadership;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl ReplicaManager {
     /// Switches the min ISR rules of KAFKA-15583 on or off; see [`Rules::guards_high_watermark`].
@@ -34,7 +34,8 @@ impl ReplicaManager {
     /// Applies the changes that [`ReplicaManager::leader_and_isr`] ignores. Call it first, with the same partitions.
     pub fn follow_metadata(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, updates: &[PartitionLeadership]) {
         for assigned in updates {
-            let (id, state) = (assigned.partition, &assigned.state);
+            let id = assigned.partition;
+            let state = &assigned.state;
             // The coordinator follows the metadata, not the replica (`BrokerMetadataPublisher.updateCoordinator`).
             if self.offline.contains_key(id) && state.leader != Some(self.shared.broker) {
                 let leader_epoch = Some(state.leader_epoch);

@@ -7,7 +7,7 @@ use faultline_types::id::TopicPartition;
 use super::ReplicaManager;
 use super::partition::Partition;
 use crate::kafka::metrics::{Metric, Metrics};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// State behind the replica metrics.
 #[derive(Clone, Debug, Default, Hash)]

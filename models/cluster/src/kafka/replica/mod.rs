@@ -88,7 +88,7 @@ use super::protocol::{
 use super::release::KafkaRelease;
 use super::timer_phase::TimerPhase;
 use super::{Addresses, Racks};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, ConnId, TopicPartition};
 use faultline_types::time::Span;

@@ -27,7 +27,7 @@ use crate::kafka::inter_broker_protocol::ProtocolVersion;
 use crate::kafka::protocol::{EpochEnd, ErrorCode, FetchPartition, RecordBatch};
 use crate::kafka::release::KafkaRelease;
 use crate::kafka::timer_phase::TimerPhase;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// State shared by all partitions of a broker.
 #[derive(Clone, Debug, Hash)]
@@ -251,7 +251,8 @@ impl Partition {
             return Read::failed(ErrorCode::UnknownLeaderEpoch);
         }
         let offset = fetch.fetch_offset;
-        let (high_watermark, log_start) = (self.log.high_watermark(), self.log.log_start());
+        let high_watermark = self.log.high_watermark();
+        let log_start = self.log.log_start();
         // `fetchOffsetSnapshot` resolves the high watermark's position, so every fetch fails if it is outside the log
         // (KAFKA-9491).
         if high_watermark < log_start {

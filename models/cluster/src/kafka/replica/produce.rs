@@ -14,7 +14,7 @@ use super::storage::FlushWaiter;
 use crate::kafka::config::Acks;
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{ErrorCode, Origin, ProduceRequest, ProduceResult, RecordBatch};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The parameters of an append that apply to all of its batches.
 #[derive(Clone, Copy)]

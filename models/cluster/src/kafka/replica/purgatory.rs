@@ -10,7 +10,7 @@ use super::coordinator::{CoordinatorEvent, appended};
 use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::answers::Answers;
 use crate::kafka::protocol::{ErrorCode, Origin, ProduceResult, Response};
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 
 /// Deadlines of delayed requests. One timer is set for the earliest deadline and is not moved when that request
 /// completes, so requests that complete in time need no timer of their own.

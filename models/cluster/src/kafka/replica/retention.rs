@@ -7,7 +7,7 @@ use faultline_types::time::Span;
 use super::partition::{Partition, Shared, Wake};
 use super::segments::Retention;
 use super::{ReplicaManager, ReplicaTimer};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl ReplicaManager {
     /// `kafka-log-retention`. Files are deleted immediately, not after `file.delete.delay.ms`.

@@ -17,7 +17,7 @@ use super::purgatory::Deadlines;
 use crate::kafka::by_partition::ByPartition;
 use crate::kafka::config::Text;
 use crate::kafka::protocol::{ErrorCode, FetchPartition, FetchRequest, Origin};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// One partition of a session.
 #[derive(Clone, Copy, Debug, Hash)]

@@ -15,7 +15,7 @@ use super::partition::Partition;
 use super::{CoordinatorEvent, Partitions, ReplicaManager, ReplicaTimer};
 use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::metadata_cache::MetadataCache;
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 
 /// Approximate size of one line of a checkpoint file.
 const CHECKPOINT_ENTRY_BYTES: u64 = 20;
@@ -230,7 +230,8 @@ impl ReplicaManager {
         }
         let storage = std::mem::replace(&mut self.shared.storage, Storage::new(0));
         let vanished = std::mem::take(&mut self.vanished);
-        let (shared, addresses) = (&self.shared, Arc::clone(&self.addresses));
+        let shared = &self.shared;
+        let addresses = Arc::clone(&self.addresses);
         let racks = Arc::clone(&shared.racks);
         *self = Self::new(
             shared.broker,

@@ -8,7 +8,7 @@ use faultline_types::time::{Instant, Span};
 use super::ReplicaManager;
 use super::fetcher::FetcherId;
 use super::partition::{Partition, Shared};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// `replication.quota.window.size.seconds`.
 const SAMPLE: Span = Span::from_secs(1);

@@ -18,7 +18,7 @@ use crate::kafka::config::Acks;
 use crate::kafka::group::messages::CoordinatorRecord;
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{ErrorCode, ProducerMark, RecordBatch};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Size of a control batch in bytes.
 const MARKER_SIZE: u32 = 78;
@@ -106,7 +106,8 @@ impl ReplicaManager {
         if partition.log.producers().is_open(mark.id, mark.epoch) {
             return None;
         }
-        let (memory, first) = (&mut partition.txn, (mark.epoch, mark.base_sequence));
+        let memory = &mut partition.txn;
+        let first = (mark.epoch, mark.base_sequence);
         memory.last_token += 1;
         let token = GuardToken(memory.last_token);
         let guard = memory.guards.get_or_insert_with(mark.id, || Guard { token, first, version });
@@ -178,7 +179,8 @@ impl ReplicaManager {
                 transaction: IfSet(Some(TxnPart::Marker { outcome, coordinator_epoch })),
             }),
         };
-        let (requester, deadline) = (Requester::Transactions(append), ctx.now + timeout);
+        let requester = Requester::Transactions(append);
+        let deadline = ctx.now + timeout;
         self.append_and_respond(ctx, cache, requester, Acks::All, deadline, &[(id, batch)]);
         end.filter(|_| self.log_end(id) > end)
     }

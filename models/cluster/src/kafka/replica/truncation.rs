@@ -8,7 +8,7 @@ use faultline_types::observation::TruncateReason;
 use super::ReplicaManager;
 use super::fetcher::{FetchState, FetcherId};
 use crate::kafka::protocol::{EpochAnswer, EpochQuery, ErrorCode};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl ReplicaManager {
     /// Truncates the partitions that need no epoch query, and returns the queries for the others.

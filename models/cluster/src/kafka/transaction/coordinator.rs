@@ -53,7 +53,8 @@ impl Transactions {
         if timeout == Span::ZERO || timeout > ms(self.config.transaction_max_timeout_ms) {
             return self.answer(host, requester, Err(ErrorCode::InvalidTransactionTimeout));
         }
-        let (now, fence) = (host.ctx.now, self.fence());
+        let now = host.ctx.now;
+        let fence = self.fence();
         let mut new_id = || host.producer_ids.generate(now);
         let mut decision = match self.entry(id) {
             Ok(entry) => entry.init(timeout, current, fence, &mut new_id),
@@ -187,7 +188,8 @@ impl Transactions {
 
     /// Appends a state, and waits for it for as long as the transaction's timeout (`appendTransactionToLog`).
     fn write(&mut self, host: &mut Host<'_, '_>, record: TxnRecord, cause: StateCause, requester: Requester) {
-        let (partition, record) = (self.partition_of(&record.id), Arc::new(record));
+        let partition = self.partition_of(&record.id);
+        let record = Arc::new(record);
         let shard = self.shards.get_mut(&partition.partition).expect("decisions are made only for loaded ids");
         let is_first = !shard.ids.contains_key(&record.id);
         shard

@@ -38,7 +38,7 @@ use self::load::{Shard, Unload};
 use self::markers::Unmarked;
 use self::outbox::Outbox;
 use self::participant::{MarkerAppend, OffsetsAppend};
-use self::verification::{Question, Verification};
+use self::verification::{Verification, VerificationRequest};
 use super::Timer as KafkaTimer;
 use super::broker::producer_ids::ProducerIdManager;
 use super::broker::{BrokerSpec, BrokerTimer};
@@ -48,7 +48,7 @@ use super::group::GroupCoordinator;
 use super::metadata_cache::MetadataCache;
 use super::protocol::{ErrorCode, Origin, Response};
 use super::replica::{CoordinatorEvent, ReplicaManager, TxnAppend};
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 
 /// The two threads that send requests to other brokers. Each has its own connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -148,7 +148,7 @@ pub(super) struct Transactions {
     /// The time since which InitProducerId has found no producer id.
     starved_since: Option<Instant>,
     verifications: BTreeMap<u64, Verification>,
-    questions: Outbox<Question>,
+    verification_requests: Outbox<VerificationRequest>,
 }
 
 impl Transactions {
@@ -170,7 +170,7 @@ impl Transactions {
             is_scanning: false,
             starved_since: None,
             verifications: BTreeMap::new(),
-            questions: Outbox::new(TxnChannel::Verification, spec),
+            verification_requests: Outbox::new(TxnChannel::Verification, spec),
         }
     }
 
@@ -250,7 +250,7 @@ impl Transactions {
     /// Returns the thread that owns an outgoing connection, and the broker at its other end.
     pub(super) fn owner_of(&self, input: &ConnInput) -> Option<(TxnChannel, BrokerId)> {
         let markers = self.markers.peer(input.conn()).map(|to| (TxnChannel::Markers, to));
-        markers.or_else(|| Some((TxnChannel::Verification, self.questions.peer(input.conn())?)))
+        markers.or_else(|| Some((TxnChannel::Verification, self.verification_requests.peer(input.conn())?)))
     }
 
     /// Handles an event of a connection to another broker.
@@ -262,8 +262,8 @@ impl Transactions {
                 }
             }
             TxnChannel::Verification => {
-                for (question, error) in self.questions.on_input(host.ctx, to, input) {
-                    self.verified(host, question.number, error);
+                for (verification, error) in self.verification_requests.on_input(host.ctx, to, input) {
+                    self.verified(host, verification.number, error);
                 }
             }
         }
@@ -272,7 +272,7 @@ impl Transactions {
 
     fn flush(&mut self, host: &mut Host<'_, '_>) {
         self.markers.flush(host.ctx, markers::request);
-        self.questions.flush(host.ctx, verification::request);
+        self.verification_requests.flush(host.ctx, verification::request);
     }
 
     fn next_number(&mut self) -> u64 {

@@ -11,7 +11,7 @@ use crate::kafka::Addresses;
 use crate::kafka::broker::BrokerSpec;
 use crate::kafka::channel::{Channel, ChannelEvent, ChannelId, ChannelLimits};
 use crate::kafka::protocol::{ErrorCode, Request, Response};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The reconnect backoff of both threads' network clients.
 const RECONNECT_BACKOFF: Span = Span::from_ms(50);

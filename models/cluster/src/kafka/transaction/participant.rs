@@ -71,7 +71,8 @@ impl Transactions {
         let group = &commit.membership.group;
         let record = |&(partition, position)| CoordinatorRecord::Offset { group: group.clone(), partition, position };
         let content = TxnAppend::Offsets(producer, commit.offsets.iter().map(record).collect());
-        let (partition, timeout) = (host.groups.partition_of(group), ms(self.config.offsets_commit_timeout_ms));
+        let partition = host.groups.partition_of(group);
+        let timeout = ms(self.config.offsets_commit_timeout_ms);
         if let Some(offset) = self.append(host, partition, content, timeout, Append::Offsets(OffsetsAppend(origin))) {
             host.groups.add_pending_offsets(producer.id, commit, offset);
         }

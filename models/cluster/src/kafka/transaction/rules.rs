@@ -107,7 +107,8 @@ impl Entry {
             ProducerEpoch { id, epoch: LAST_EPOCH.. } => (ProducerEpoch { id: new_id()?, epoch: 0 }, Some(id)),
             ProducerEpoch { id, epoch } => (ProducerEpoch { id, epoch: epoch + 1 }, record.previous_id),
         };
-        let (state, partitions) = (TxnState::Empty, Arc::default());
+        let state = TxnState::Empty;
+        let partitions = Arc::default();
         Ok(Decision::Store(TxnRecord { producer, previous_id, timeout, state, partitions, ..record.clone() }))
     }
 
@@ -153,7 +154,8 @@ impl Entry {
     /// Decides EndTxn. Nothing in a request of version 1 says which transaction it ends (KAFKA-17754). In version 2 the
     /// epoch does: a retry has the epoch before the current one.
     pub(super) fn end(&self, sender: &TxnSender, outcome: Outcome, new_id: NewId<'_>) -> Result<Decision, ErrorCode> {
-        let (record, asked) = (&*self.record, sender.producer);
+        let record = &*self.record;
+        let asked = sender.producer;
         let repeated = || match record.state {
             TxnState::Complete(earlier) if earlier == outcome => Ok(Decision::Unchanged),
             _ => Err(ErrorCode::InvalidTxnState),

@@ -38,15 +38,15 @@ pub(super) struct Verification {
 
 /// A verification as it is sent.
 #[derive(Clone, Debug, Hash)]
-pub(super) struct Question {
+pub(super) struct VerificationRequest {
     pub(super) number: u64,
     sender: TxnSender,
     partitions: Arc<[TopicPartition]>,
 }
 
 /// Builds the request for a coordinator.
-pub(super) fn request(questions: &[Question]) -> TxnRequest {
-    TxnRequest::Verify(questions.iter().map(|it| (it.sender.clone(), Arc::clone(&it.partitions))).collect())
+pub(super) fn request(requests: &[VerificationRequest]) -> TxnRequest {
+    TxnRequest::Verify(requests.iter().map(|it| (it.sender.clone(), Arc::clone(&it.partitions))).collect())
 }
 
 impl Transactions {
@@ -94,10 +94,13 @@ impl Transactions {
 
     pub(super) fn ask_coordinator(&mut self, host: &mut Host<'_, '_>, number: u64) {
         let Some(Verification { sender, guards, .. }) = self.verifications.get(&number) else { return };
-        let question =
-            Question { number, sender: sender.clone(), partitions: guards.iter().map(|(id, _)| *id).collect() };
+        let verification = VerificationRequest {
+            number,
+            sender: sender.clone(),
+            partitions: guards.iter().map(|(id, _)| *id).collect(),
+        };
         let coordinator = host.leader(self.partition_of(&sender.id));
-        if coordinator.is_none_or(|to| self.questions.push(to, question).is_err()) {
+        if coordinator.is_none_or(|to| self.verification_requests.push(to, verification).is_err()) {
             self.verified(host, number, ErrorCode::CoordinatorNotAvailable);
         }
     }

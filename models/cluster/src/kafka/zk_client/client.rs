@@ -15,7 +15,7 @@ use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::broker::BrokerTimer;
 use crate::kafka::config::BrokerConfig;
 use crate::kafka::znode::{self, BrokerZnode};
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 use crate::zk::client::{ZkClientEvent, ZkClientSpec, ZkClientTimer, ZkRequestId, ZooKeeper};
 use crate::zk::protocol::{ClientMessage, Op, ZkError};
 

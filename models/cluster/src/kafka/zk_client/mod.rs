@@ -13,7 +13,7 @@ mod tests;
 use std::sync::Arc;
 
 pub use self::client::{KafkaZkClient, KafkaZkSpec, ZkNotice};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 use crate::zk::protocol::{Op, OpResult, Path, WatchKind, ZkError};
 use faultline_types::id::{SessionId, Zxid};
 

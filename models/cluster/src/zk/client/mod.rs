@@ -20,7 +20,7 @@ pub use self::spec::ZkClientSpec;
 use self::watches::{RequestedWatch, WatchTables};
 pub use super::config::ClientCnxnSocket;
 use super::protocol::{ClientMessage, Op, OpResult, Path, WatchKind, ZkError};
-use crate::world::{Ctx, Message, Timer};
+use crate::messages::{Ctx, Message, Timer};
 use faultline_types::id::{Address, ConnId, SessionId, TimerId, Zxid};
 use faultline_types::observation::{Observation, ZkClientState};
 use faultline_types::time::{Instant, Span};

@@ -9,7 +9,7 @@ use faultline_types::process::{Input, Loss, Process};
 use faultline_types::random::Random;
 use faultline_types::time::{Instant, Span};
 
-use crate::world::{Ctx, In, Message, Timer, ZK_CLIENT_PORT};
+use crate::messages::{Ctx, In, Message, Timer, ZK_CLIENT_PORT};
 use crate::zk::protocol::{ANY_VERSION, ClientMessage, CreateMode, Data, Op, OpResult, Path, Stat, WatchKind, ZkError};
 
 /// The server's current behaviour towards its clients.
@@ -57,7 +57,8 @@ impl ScriptedServer {
     /// Creates a node owned by a session (0 for none).
     pub(crate) fn plant(&mut self, path: &str, owner: u64) {
         self.zxid += 1;
-        let (czxid, ephemeral_owner) = (Zxid(self.zxid), SessionId(owner));
+        let czxid = Zxid(self.zxid);
+        let ephemeral_owner = SessionId(owner);
         self.nodes.insert(path.into(), ("".into(), Stat { czxid, ephemeral_owner, ..Stat::default() }));
     }
 

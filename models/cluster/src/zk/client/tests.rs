@@ -9,8 +9,8 @@ use faultline_types::random::Random;
 
 use super::scripted::{ScriptedServer, ServerBehaviour, TestNode, server_address};
 use super::*;
+use crate::messages::In;
 use crate::testing::{Harness, LATENCY};
-use crate::world::In;
 
 /// A process that consists of just a handle. A datagram makes it submit an operation.
 #[derive(Clone, Debug)]
@@ -155,7 +155,7 @@ fn an_idle_connection_is_pinged_after_half_the_read_timeout_and_dropped_after_al
 }
 
 #[test]
-fn what_is_queued_while_disconnected_shares_the_fate_of_the_next_attempt() {
+fn requests_queued_while_disconnected_succeed_or_fail_with_the_next_attempt() {
     let mut stage = Stage::new(ClientCnxnSocket::Nio, &[ServerBehaviour::Serve]);
     stage.run_ms(10);
     stage.server(0).behaviour = ServerBehaviour::HangUp;

@@ -11,7 +11,7 @@ use super::packet::{QuorumPacket, Request, RequestKind};
 use super::sessions::{Owner, round_up};
 use super::tree::WatchTable;
 use super::{Role, Server, ZkServerTimer};
-use crate::world::{Ctx, Message, Timer};
+use crate::messages::{Ctx, Message, Timer};
 use crate::zk::protocol::{ClientMessage, Op, OpResult, Path, TxnBody, WatchKind, ZkError};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -8,7 +8,7 @@ use faultline_types::time::Span;
 
 use super::ZkServerTimer;
 use super::election::Notification;
-use crate::world::{Ctx, Message, Timer, ZK_ELECTION_PORT};
+use crate::messages::{Ctx, Message, Timer, ZK_ELECTION_PORT};
 
 faultline_types::numbered! {
     /// A packet on the election port.

@@ -13,7 +13,7 @@ use super::prep::Prep;
 use super::sessions::{Expired, Owner, SessionTracker};
 use super::storage::DiskOp;
 use super::{Role, Server, ZkServerTimer};
-use crate::world::{Ctx, Message, Timer, ZK_QUORUM_PORT};
+use crate::messages::{Ctx, Message, Timer, ZK_QUORUM_PORT};
 use crate::zk::protocol::{Op, Txn, TxnBody};
 
 /// The protocol phase of a leader.
@@ -192,7 +192,9 @@ impl Server {
             leader.phase = LeaderPhase::Synchronization;
             leader.last_proposed = leader.new_leader_zxid();
             let op = DiskOp::CurrentEpoch(leader.epoch);
-            let (role, epoch, last_zxid) = (ZkRole::Synchronizing, leader.epoch, self.storage.last_zxid());
+            let role = ZkRole::Synchronizing;
+            let epoch = leader.epoch;
+            let last_zxid = self.storage.last_zxid();
             ctx.observe(Observation::ZkRole { role, epoch, last_zxid });
             self.leader_deadline(ctx);
             self.write_epoch(ctx, op);
@@ -204,7 +206,9 @@ impl Server {
     /// Counts the leader's own ACK of NEWLEADER once its `currentEpoch` is on disk.
     pub(super) fn leader_epoch_entered(&mut self, ctx: &mut Ctx<'_>) {
         let Role::Leading(leader) = &self.role else { return };
-        let (epoch, zxid, history) = (leader.epoch, leader.new_leader_zxid(), self.tree.applied().zxid);
+        let epoch = leader.epoch;
+        let zxid = leader.new_leader_zxid();
+        let history = self.tree.applied().zxid;
         ctx.observe(Observation::ZkEpochEntered { epoch, history });
         ctx.observe(Observation::ZkAck { zxid, history });
         self.ack_new_leader(ctx, self.spec.sid);
@@ -218,7 +222,8 @@ impl Server {
             return;
         }
         leader.new_leader_acks.insert(sid);
-        let (acks, me) = (&leader.new_leader_acks, self.spec.sid);
+        let acks = &leader.new_leader_acks;
+        let me = self.spec.sid;
         if acks.len() > self.spec.ensemble.len() / 2 && acks.contains(&me) {
             self.start_broadcast(ctx);
         }

@@ -13,7 +13,7 @@ use super::log::Proposal;
 use super::packet::{QuorumPacket, Request, RequestKind, Snapshot};
 use super::storage::DiskOp;
 use super::{DISK_FAILED, Role, Server, ZkServerTimer};
-use crate::world::{Ctx, Message, Timer, ZK_QUORUM_PORT};
+use crate::messages::{Ctx, Message, Timer, ZK_QUORUM_PORT};
 use crate::zk::config::ZooKeeperConfig;
 
 /// The protocol phase of a learner.
@@ -137,7 +137,8 @@ impl Server {
 
     /// First half of `registerWithLeader`: sends FOLLOWERINFO and starts reading from the leader.
     pub(super) fn send_follower_info(&mut self, ctx: &mut Ctx<'_>) {
-        let (sid, accepted_epoch) = (self.spec.sid, self.storage.accepted_epoch);
+        let sid = self.spec.sid;
+        let accepted_epoch = self.storage.accepted_epoch;
         let generation = self.generation;
         let Role::Following(learner) = &mut self.role else { return };
         learner.last_read = ctx.now;
@@ -424,11 +425,11 @@ impl Server {
 
     /// Returns the last transaction that the leader has reported as committed.
     fn committed_history(&self) -> Zxid {
-        let told = match &self.role {
+        let announced = match &self.role {
             Role::Following(learner) => learner.committed.back().copied(),
             Role::Joining | Role::Looking(_) | Role::Leading(_) => None,
         };
-        told.unwrap_or(self.tree.applied().zxid)
+        announced.unwrap_or(self.tree.applied().zxid)
     }
 
     /// Handles UPTODATE: starts serving, logs the proposals received since NEWLEADER, and applies the committed ones.

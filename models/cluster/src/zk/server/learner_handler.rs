@@ -12,7 +12,7 @@ use super::log::{Log, Proposal};
 use super::packet::{QuorumPacket, Request, RequestKind, Snapshot};
 use super::sessions::Owner;
 use super::{Role, Server, ZkServerTimer};
-use crate::world::{Ctx, Message, Timer};
+use crate::messages::{Ctx, Message, Timer};
 use crate::zk::config::ZooKeeperConfig;
 use crate::zk::protocol::Op;
 

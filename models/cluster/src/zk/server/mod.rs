@@ -45,7 +45,7 @@ use storage::{DiskOp, Storage, SyncRequest};
 use tree::DataTree;
 use watches::Watches;
 
-use crate::world::{Ctx, In, Message, Timer, ZK_CLIENT_PORT, ZK_ELECTION_PORT, ZK_QUORUM_PORT};
+use crate::messages::{Ctx, In, Message, Timer, ZK_CLIENT_PORT, ZK_ELECTION_PORT, ZK_QUORUM_PORT};
 use crate::zk::config::ZooKeeperConfig;
 use crate::zk::protocol::TxnBody;
 use faultline_types::defect::Defects;
@@ -283,7 +283,8 @@ impl Server {
         let result = self.tree.apply(proposal, &mut changes);
         let txn = proposal.txn();
         self.reported = self.tree.applied();
-        let (digest, tree) = (self.reported.digest, Some(self.tree.digest()));
+        let digest = self.reported.digest;
+        let tree = Some(self.tree.digest());
         ctx.observe(Observation::ZkApply { txn: txn.clone(), digest, tree });
         self.add_committed_proposal(proposal.clone());
         let closes = matches!(txn.body, TxnBody::CloseSession { .. });
@@ -294,7 +295,9 @@ impl Server {
             }
         }
         if closes {
-            let (session, zxid, left) = (txn.session, txn.zxid, self.tree.owned_by(txn.session));
+            let session = txn.session;
+            let zxid = txn.zxid;
+            let left = self.tree.owned_by(txn.session);
             ctx.observe(Observation::ZkSessionClosed { session, zxid, left });
         }
         for (conn, path, kind) in self.watches.trigger(&changes) {

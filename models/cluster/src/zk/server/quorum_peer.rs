@@ -13,7 +13,7 @@ use super::election::{Election, FINALIZE_WAIT, Notification, PeerState, Step, Vo
 use super::log::Position;
 use super::storage::DiskOp;
 use super::{DISK_FAILED, EPOCH_FILE_BYTES, Looking, Role, Server, ZkServerTimer};
-use crate::world::{Ctx, Timer, ZK_QUORUM_PORT};
+use crate::messages::{Ctx, Timer, ZK_QUORUM_PORT};
 
 impl Server {
     /// Leaves the current role and goes LOOKING: closes client and peer connections, stops the threads, then flushes

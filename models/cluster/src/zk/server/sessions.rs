@@ -129,7 +129,8 @@ impl SessionTracker {
         for session in due {
             if let Some(tracked) = self.sessions.get_mut(&session).filter(|tracked| !tracked.closing) {
                 tracked.closing = true;
-                let (timeout, silent) = (tracked.timeout, now.since(tracked.touched));
+                let timeout = tracked.timeout;
+                let silent = now.since(tracked.touched);
                 expired.push(Expired { session, timeout, silent });
             }
         }
@@ -178,7 +179,9 @@ fn a_session_expires_between_its_timeout_and_one_interval_later() {
 #[test]
 fn a_request_from_a_previous_owner_fails_with_session_moved() {
     let mut tracker = SessionTracker::new(Span::from_ms(2000), &BTreeMap::new(), Instant::ZERO);
-    let (session, old, new) = (SessionId(7), Owner::Learner(ConnId(1)), Owner::Me);
+    let session = SessionId(7);
+    let old = Owner::Learner(ConnId(1));
+    let new = Owner::Me;
     tracker.track(session, Span::from_ms(18_000), Instant::ZERO);
     assert_eq!(tracker.check(session, old), Ok(()));
     tracker.set_owner(session, new);

@@ -8,7 +8,7 @@ use faultline_types::random::Random;
 
 use super::log::{Log, Position, Proposal};
 use super::tree::DataTree;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// A transaction queued for the sync thread, and the role that waits for it.
 #[derive(Clone, Debug, Hash)]

@@ -98,13 +98,16 @@ impl StoreView {
             Record::Partition { partition, replicas, state } => {
                 let assignment = Assignment::settled(Arc::clone(replicas));
                 self.take(at, StoreChange::Assignment { partition: *partition, assignment }, roster, out);
-                let (partition, state, reserve) = (*partition, state.as_ref().clone(), EligibleLeaders::default());
+                let partition = *partition;
+                let state = state.as_ref().clone();
+                let reserve = EligibleLeaders::default();
                 self.take(at, StoreChange::Partition { partition, state, reserve }, roster, out);
             }
             Record::PartitionChange { partition, state, eligible, last_known_leader }
             | Record::Reassignment { partition, state, eligible, last_known_leader, .. } => {
                 let reserve = EligibleLeaders { eligible: eligible.to_vec(), last_known_leader: *last_known_leader };
-                let (partition, state) = (*partition, state.as_ref().clone());
+                let partition = *partition;
+                let state = state.as_ref().clone();
                 let mut completes = false;
                 if let Record::Reassignment { assignment, .. } = record {
                     let moving = roster.partition(partition).and_then(|index| self.assignment(index));

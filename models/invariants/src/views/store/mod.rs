@@ -180,13 +180,13 @@ pub(crate) struct StoreView {
 impl StoreView {
     pub(crate) fn new(roster: &Roster) -> Self {
         let limits = |partition: usize| Limits {
-            replication_factor: roster.facts.partitions[partition].replication_factor,
-            min_isr: roster.facts.min_isr_of(partition),
+            replication_factor: roster.config.partitions[partition].replication_factor,
+            min_isr: roster.config.min_isr_of(partition),
         };
         Self {
-            partitions: vec![None; roster.facts.partitions.len()],
-            reserves: vec![EligibleLeaders::default(); roster.facts.partitions.len()],
-            limits: (0..roster.facts.partitions.len()).map(limits).collect(),
+            partitions: vec![None; roster.config.partitions.len()],
+            reserves: vec![EligibleLeaders::default(); roster.config.partitions.len()],
+            limits: (0..roster.config.partitions.len()).map(limits).collect(),
             topics: Topics::new(roster),
             configs: Arc::default(),
             has_unannounced_config: false,
@@ -196,7 +196,7 @@ impl StoreView {
             sessions: Sessions::default(),
             read: Read::default(),
             summary: StoreSummary::default(),
-            written: vec![0; roster.facts.partitions.len()],
+            written: vec![0; roster.config.partitions.len()],
             newest: 0,
             producer_ids: 0,
             taken_over: 0,

@@ -12,7 +12,7 @@ use crate::config::{PartitionInfo, Roster};
 
 /// The stage of a partition's life.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Fate {
+enum Stage {
     Live,
     /// Marked for deletion in ZooKeeper.
     Deleting,
@@ -26,7 +26,7 @@ struct Name {
     id: TopicId,
     /// All ids that it has had, latest last.
     ids: Vec<TopicId>,
-    fate: Fate,
+    stage: Stage,
     was_deleted: bool,
 }
 
@@ -49,15 +49,16 @@ pub(super) struct Topics {
     names: Arc<BTreeMap<Topic, Name>>,
     /// The topics that the current transaction or batch creates.
     creating: Vec<Topic>,
-    fates: Vec<Fate>,
+    stages: Vec<Stage>,
     placements: SharedVec<Placement>,
 }
 
 impl Topics {
     pub(super) fn new(roster: &Roster) -> Self {
-        let partitions = roster.facts.partitions.len();
-        let (fates, placements) = (vec![Fate::Live; partitions], SharedVec::new(partitions));
-        Self { names: Arc::default(), creating: Vec::new(), fates, placements }
+        let partitions = roster.config.partitions.len();
+        let stages = vec![Stage::Live; partitions];
+        let placements = SharedVec::new(partitions);
+        Self { names: Arc::default(), creating: Vec::new(), stages, placements }
     }
 
     /// Marks the end of a transaction or batch.
@@ -76,12 +77,12 @@ impl Topics {
 impl StoreView {
     /// Returns whether a partition's topic is neither deleted nor marked for deletion.
     pub(crate) fn is_live(&self, partition: usize) -> bool {
-        self.topics.fates[partition] == Fate::Live
+        self.topics.stages[partition] == Stage::Live
     }
 
     /// Returns whether a partition's topic is marked for deletion and still has its znode.
     pub(crate) fn is_deleting(&self, partition: usize) -> bool {
-        self.topics.fates[partition] == Fate::Deleting
+        self.topics.stages[partition] == Stage::Deleting
     }
 
     /// Iterates over the indexes of the partitions for which [`Self::is_live`] is true.
@@ -130,13 +131,13 @@ impl StoreView {
     pub(super) fn on_topic(&mut self, topic: Topic, id: Option<TopicId>, out: &mut Vec<StoreEvent>) {
         let Some(name) = Arc::make_mut(&mut self.topics.names).get_mut(&topic) else {
             let id = id.unwrap_or_default();
-            let name = Name { id, ids: vec![id], fate: Fate::Live, was_deleted: false };
+            let name = Name { id, ids: vec![id], stage: Stage::Live, was_deleted: false };
             Arc::make_mut(&mut self.topics.names).insert(topic, name);
             return self.topics.creating.push(topic);
         };
-        let is_new = name.fate == Fate::Deleted;
+        let is_new = name.stage == Stage::Deleted;
         if is_new {
-            (name.id, name.fate) = (id.unwrap_or_default(), Fate::Live);
+            (name.id, name.stage) = (id.unwrap_or_default(), Stage::Live);
         }
         let Some(id) = id.filter(|id| is_new || name.ids.last() != Some(id)) else { return };
         let history = match is_new {
@@ -155,7 +156,7 @@ impl StoreView {
         roster: &mut Arc<Roster>,
         out: &mut Vec<StoreEvent>,
     ) {
-        let known = roster.partition(name).filter(|index| self.topics.fates[*index] != Fate::Deleted);
+        let known = roster.partition(name).filter(|index| self.topics.stages[*index] != Stage::Deleted);
         let Some(partition) = known.or_else(|| self.add_partition(name, &assignment, roster, out)) else { return };
         let Some(before) = self.assignment(partition).cloned() else {
             let initial = Arc::clone(&assignment.replicas);
@@ -184,11 +185,11 @@ impl StoreView {
         roster: &mut Arc<Roster>,
         out: &mut Vec<StoreEvent>,
     ) -> Option<usize> {
-        let checks_all = roster.facts.has_real_clients;
+        let checks_all = roster.config.has_real_clients;
         if !checks_all {
             roster.partition(TopicPartition { partition: 0, ..name })?;
         }
-        let topic = self.topics.names.get(&name.topic).filter(|topic| topic.fate == Fate::Live)?;
+        let topic = self.topics.names.get(&name.topic).filter(|topic| topic.stage == Stage::Live)?;
         // Partitions that a topic has from the start are checked only if the configuration lists them.
         let previous = TopicPartition { partition: name.partition.saturating_sub(1), ..name };
         let is_unlisted = self.topics.creating.contains(&name.topic) || roster.partition(previous).is_none();
@@ -201,24 +202,24 @@ impl StoreView {
         self.partitions.push(None);
         self.reserves.push(EligibleLeaders::default());
         self.written.push(0);
-        self.limits.push(Limits { replication_factor, min_isr: roster.facts.min_isr_of(index) });
-        self.topics.fates.push(Fate::Live);
+        self.limits.push(Limits { replication_factor, min_isr: roster.config.min_isr_of(index) });
+        self.topics.stages.push(Stage::Live);
         self.topics.placements.push(Placement::default());
         out.push(StoreEvent::PartitionAdded);
         Some(index)
     }
 
     pub(super) fn on_deletion(&mut self, topic: Topic, is_done: bool, roster: &Roster, out: &mut Vec<StoreEvent>) {
-        let fate = if is_done { Fate::Deleted } else { Fate::Deleting };
+        let stage = if is_done { Stage::Deleted } else { Stage::Deleting };
         let names = Arc::make_mut(&mut self.topics.names);
-        let Some(name) = names.get_mut(&topic).filter(|name| name.fate != Fate::Deleted) else { return };
-        (name.fate, name.was_deleted) = (fate, true);
+        let Some(name) = names.get_mut(&topic).filter(|name| name.stage != Stage::Deleted) else { return };
+        (name.stage, name.was_deleted) = (stage, true);
         for partition in (0..self.partitions.len()).filter(|index| roster.name(*index).topic == topic) {
             if self.is_live(partition) {
                 out.push(StoreEvent::PartitionDeleted { partition });
             }
-            if self.topics.fates[partition] != Fate::Deleted {
-                self.recount(partition, |store| store.topics.fates[partition] = fate);
+            if self.topics.stages[partition] != Stage::Deleted {
+                self.recount(partition, |store| store.topics.stages[partition] = stage);
             }
         }
     }

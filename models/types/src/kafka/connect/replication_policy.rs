@@ -43,7 +43,8 @@ impl OptionValue for ReplicationPolicy {
 
 #[test]
 fn an_identity_policy_keeps_all_names_but_that_of_heartbeats() {
-    let (topic, source) = (Topic(3), ClusterId(0));
+    let topic = Topic(3);
+    let source = ClusterId(0);
     let named = |policy: ReplicationPolicy, topic: Topic| policy.copy_of(topic, source).map(Topic::name);
     assert_eq!(named(ReplicationPolicy::Default, topic).as_deref(), Some("A.topic-3"));
     assert_eq!(named(ReplicationPolicy::Identity, topic).as_deref(), Some("topic-3"));

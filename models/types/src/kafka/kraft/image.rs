@@ -72,8 +72,10 @@ impl Image {
         match record {
             Record::LeaderChange { .. } | Record::NoOp | Record::Topic(_) | Record::Voters(_) => {}
             Record::RegisterBroker { broker, broker_epoch, incarnation, fenced, shutting_down } => {
-                let (broker_epoch, incarnation) = (*broker_epoch, *incarnation);
-                let (fenced, shutting_down) = (*fenced, *shutting_down);
+                let broker_epoch = *broker_epoch;
+                let incarnation = *incarnation;
+                let fenced = *fenced;
+                let shutting_down = *shutting_down;
                 let registration = Registration { broker_epoch, incarnation, fenced, shutting_down, offset };
                 self.supported.remove(broker);
                 if self.brokers.insert(*broker, registration).is_some_and(|old| old.incarnation != incarnation) {

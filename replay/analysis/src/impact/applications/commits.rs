@@ -125,8 +125,9 @@ impl Commits {
                     true => CauseId::Truncation,
                     false => reads.iter().find_map(|read| read.reset).unwrap_or(CauseId::CommitAhead),
                 };
-            let (cluster, reader, records) =
-                (ClusterId::default(), Reader::Group(group.clone()), 1 + unread.count() as u64);
+            let cluster = ClusterId::default();
+            let reader = Reader::Group(group.clone());
+            let records = 1 + unread.count() as u64;
             Some((
                 committed.by,
                 Skip { cluster, reader, partition: *partition, at: committed.at, offset, records, cause },

@@ -79,7 +79,8 @@ impl Acknowledgements {
 
 impl Fetches {
     pub(super) fn observe(&mut self, seen: &Observed, state: &State, commits: &Commits) {
-        let (client, now) = (seen.process, seen.at);
+        let client = seen.process;
+        let now = seen.at;
         if let Some((partition, base_offset, values)) = received(&seen.what) {
             // Another member of the group may have taken over the partition.
             let waiting = self.waits.range((partition, ProcessId(0))..=(partition, ProcessId(u16::MAX)));
@@ -146,7 +147,8 @@ impl Fetches {
         let Some((value, acknowledged)) = self.acknowledged.get(partition, wait.offset) else { return };
         let (from, until) = (wait.since.max(acknowledged), delivered.unwrap_or(wait.until));
         if until >= from + STALL {
-            let (cluster, reader) = (ClusterId::default(), Reader::Consumer(consumer));
+            let cluster = ClusterId::default();
+            let reader = Reader::Consumer(consumer);
             let stall = ReadStall { cluster, reader, consumer, partition, from, until, delay: until - from };
             self.stalls.push((stall, (wait.offset, value), wait.samples));
         }

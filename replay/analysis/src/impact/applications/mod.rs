@@ -183,7 +183,8 @@ impl Applications {
             if matches!(process.kind, ProcessKind::Guest(_)) && !self.clients.contains_key(&process.id) {
                 continue;
             }
-            let (id, tally) = (process.id, self.clients.remove(&process.id).unwrap_or_default());
+            let id = process.id;
+            let tally = self.clients.remove(&process.id).unwrap_or_default();
             causes.extend(tally.causes(&process.name, now));
             let error = |((api, error), requests): ((Arc<str>, Option<ErrorCode>), u64)| RequestErrors {
                 api,

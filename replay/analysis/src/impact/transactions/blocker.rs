@@ -199,7 +199,8 @@ impl Blocker {
 
     /// Returns a clause that can follow "because", with its full stop and any further sentences.
     pub(in crate::impact) fn text(&self, producer: ProcessId, state: &State) -> String {
-        let (name, topics) = (state.name(producer), &state.topics);
+        let name = state.name(producer);
+        let topics = &state.topics;
         match self {
             Self::Hanging => "its coordinator did not know of it, so no timeout applied to it.".to_owned(),
             Self::Coordinator(log, reason) => {

@@ -29,7 +29,8 @@ pub(super) fn results(
     state: &State,
     ledger: &Ledger,
 ) -> (TransactionCounts, Vec<(FailedTransaction, Cause)>) {
-    let (mut counts, mut failed) = (TransactionCounts::default(), Vec::new());
+    let mut counts = TransactionCounts::default();
+    let mut failed = Vec::new();
     let is_counted = |txn: &&Txn| txn.end.is_none_or(|end| end.at >= state.start);
     for txn in ledger.all().iter().filter(is_counted) {
         let (outcome, error) = txn.end.map_or((None, None), |end| (end.outcome, end.error));
@@ -52,7 +53,9 @@ pub(super) fn results(
             if unknown {
                 cause.text.push_str(&unknown_outcome(txn));
             }
-            let (producer, transactional_id, began) = (txn.producer, txn.id.clone(), txn.began);
+            let producer = txn.producer;
+            let transactional_id = txn.id.clone();
+            let began = txn.began;
             let it = FailedTransaction {
                 cluster,
                 producer,

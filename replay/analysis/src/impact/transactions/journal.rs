@@ -95,8 +95,8 @@ impl Journal {
             let TxnState::Prepare(outcome) = record.state else { return None };
             return Some((record.id.clone(), Kind::Proposed(outcome)));
         };
-        let (id, place) =
-            (ledger.id_of(batch)?, Place { partition, offset: batch.base_offset, epoch: batch.producer?.epoch });
+        let id = ledger.id_of(batch)?;
+        let place = Place { partition, offset: batch.base_offset, epoch: batch.producer?.epoch };
         let kind = match part {
             TxnPart::Marker { outcome, .. } => Kind::Marker(place, outcome, self.open.remove(&(id.clone(), partition))),
             TxnPart::Data => {

@@ -98,7 +98,8 @@ impl Stalls {
     }
 
     pub(super) fn sample(&mut self, situation: &Situation<'_>) {
-        let (state, now) = (situation.state, situation.state.now);
+        let state = situation.state;
+        let now = situation.state.now;
         for (partition, hold) in self.latest.iter_mut().filter(|(_, hold)| hold.until.is_none()) {
             if state.operations.metadata.is_deleted(partition.topic) {
                 hold.until = Some(now);
@@ -111,7 +112,8 @@ impl Stalls {
     /// Returns the stalls of a run that ends `now`, by start time.
     pub(super) fn finish(self, now: Instant, cluster: ClusterId, ledger: &Ledger) -> Vec<Stall> {
         let stall = |(partition, hold): (TopicPartition, Hold)| {
-            let (txn, until) = (&ledger.all()[hold.txn], hold.until.unwrap_or(now));
+            let txn = &ledger.all()[hold.txn];
+            let until = hold.until.unwrap_or(now);
             let blocker = hold.blockers.main().filter(|_| until >= hold.overdue)?.clone();
             let decision = txn.decision.filter(|it| hold.until.is_some() && it.at <= until);
             let measured = LsoStall {
@@ -137,7 +139,8 @@ impl Stalls {
 
 impl Stall {
     pub(super) fn cause(&self, explains: Symptom, state: &State, ledger: &Ledger) -> Cause {
-        let (stall, txn) = (&self.measured, &ledger.all()[self.txn]);
+        let stall = &self.measured;
+        let txn = &ledger.all()[self.txn];
         let end = match (stall.ended_by.zip(txn.decision), stall.resumed) {
             (Some((Ending::Timeout, decision)), _) => format!(
                 " The coordinator aborted it at {} (transaction.timeout.ms={}).",

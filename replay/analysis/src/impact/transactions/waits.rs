@@ -36,7 +36,8 @@ pub(super) struct Waits {
 
 impl Waits {
     pub(super) fn observe(&mut self, seen: &Observed, state: &State) {
-        let (who, now) = (seen.process, seen.at);
+        let who = seen.process;
+        let now = seen.at;
         // A script keeps transactions open, and delays its first call, on purpose.
         let interval = || settings(who, state).filter(|it| it.calls.is_empty()).map(|it| it.commit_interval);
         match &seen.what {
@@ -138,7 +139,8 @@ impl Waits {
             let duration = *until - *from;
             let is_longest = |id| causes.get(&id).is_none_or(|known| known.duration < duration);
             if let Some(blocker) = blockers.main().filter(|it| is_longest(it.id())) {
-                let (name, why) = (state.name(*who), blocker.text(*who, state));
+                let name = state.name(*who);
+                let why = blocker.text(*who, state);
                 let text = format!("{name} could not complete a transaction for {}, because {why}", about(duration));
                 let cause = Cause::new(blocker.id(), Symptom::WriteOutage, *from, text);
                 causes.insert(blocker.id(), Cause { duration, fix: blocker.fix(state), ..cause });

@@ -63,7 +63,8 @@ impl Writes {
 
     pub(crate) fn observe(&mut self, seen: &Observed) {
         self.real.iter_mut().for_each(|real| real.observe(seen, &mut self.waits, &mut self.stalls));
-        let (producer, now) = (seen.process, seen.at.max(self.start));
+        let producer = seen.process;
+        let now = seen.at.max(self.start);
         match seen.what {
             _ if self.stopped => {}
             Observation::Send { partition, .. } => {

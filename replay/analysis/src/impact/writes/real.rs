@@ -77,7 +77,8 @@ impl RealProducers {
 
     /// Adjusts the waits before an observation is handled as for a modelled producer.
     pub(super) fn observe(&mut self, seen: &Observed, waits: &mut BTreeMap<Key, Wait>, stalls: &mut Vec<WriteStall>) {
-        let (producer, now) = (seen.process, seen.at);
+        let producer = seen.process;
+        let now = seen.at;
         self.advance(waits, now);
         match seen.what {
             Observation::Send { partition, value, .. } => {

@@ -88,7 +88,8 @@ impl GuestResults {
 
     /// Handles an observation.
     pub fn observe(&mut self, seen: &Observed) {
-        let (guest, now) = (seen.process, seen.at);
+        let guest = seen.process;
+        let now = seen.at;
         match &seen.what {
             Observation::Guest { report } => self.on_report(guest, report, now),
             Observation::Up if self.is_client(guest) => _ = self.running_clients.insert(guest),

@@ -148,7 +148,8 @@ impl Series {
     /// Durations are in nanoseconds and shares in parts per million.
     pub fn statistic(&self, statistic: Statistic, window: &RangeInclusive<Instant>) -> Option<u64> {
         let samples = || self.samples.iter().filter(|it| window.contains(&it.at));
-        let (count, failures) = (samples().count() as u64, samples().filter(|it| !it.ok).count() as u64);
+        let count = samples().count() as u64;
+        let failures = samples().filter(|it| !it.ok).count() as u64;
         let is_timed = matches!(self.kind, MetricKind::Operation | MetricKind::Duration);
         let percentile = |percent: usize| {
             let mut all: Vec<Span> = samples().filter(|_| is_timed).map(|it| it.took).collect();

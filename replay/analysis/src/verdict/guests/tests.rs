@@ -52,7 +52,8 @@ fn an_unfinished_operation_counts_with_its_age_and_fails_only_when_it_is_stuck()
 
 #[test]
 fn a_handover_within_one_instant_is_no_gap_and_a_stopped_guest_has_no_share() {
-    let (mut series, other) = (Series::new(MetricKind::Role), ProcessId(1));
+    let mut series = Series::new(MetricKind::Role);
+    let other = ProcessId(1);
     series.set(GUEST, 1, at(1));
     series.set(GUEST, 0, at(5));
     series.set(other, 1, at(5));

@@ -12,7 +12,7 @@ use faultline_types::observation::{GroupState, Observation};
 
 use super::Output;
 use crate::observe::history::Saw;
-use crate::observe::words::{Partition, ProtocolError};
+use crate::observe::names::{Partition, ProtocolError};
 
 /// Stands for the partition that stores a group, which members do not learn.
 const UNKNOWN: TopicPartition = TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition: 0 };
@@ -28,7 +28,8 @@ pub(super) struct Members {
 impl Members {
     pub(super) fn take(&mut self, process: &Process, saw: &Saw, out: &mut Output) {
         let ProcessKind::Consumer { group: Some(group), partitions: subscribed, .. } = &process.kind else { return };
-        let (group, mut see) = (group.clone(), |what| out.seen.push((process.id, what)));
+        let group = group.clone();
+        let mut see = |what| out.seen.push((process.id, what));
         let all = |partitions: &[Partition]| partitions.iter().map(|it| it.0).collect::<Arc<[_]>>();
         match *saw {
             Saw::Started => {
@@ -43,7 +44,9 @@ impl Members {
                     (*newest, *joined) = (generation, BTreeSet::new());
                 }
                 if generation == *newest && joined.insert(process.id) {
-                    let (group, state, members) = (group.clone(), GroupState::Stable, joined.len() as u32);
+                    let group = group.clone();
+                    let state = GroupState::Stable;
+                    let members = joined.len() as u32;
                     see(Observation::GroupState { partition: UNKNOWN, group, state, generation, members });
                 }
                 see(Observation::Assigned { group, member, generation, partitions: all(partitions) });

@@ -77,7 +77,9 @@ impl Flow {
     fn report(&mut self, out: &mut Output) {
         while let Some((offset, record)) = self.arrived.pop_front_if(|(_, it)| self.offsets.get(it) != Some(&None)) {
             let Some(&Some(base_offset)) = self.offsets.get(&record) else { continue };
-            let (value, offset, replica) = (ValueId(record), Some(offset), BrokerId(-1));
+            let value = ValueId(record);
+            let offset = Some(offset);
+            let replica = BrokerId(-1);
             let read = Observation::Poll { partition: self.source.1, base_offset, values: [value].into(), replica };
             let written =
                 Observation::SendOk { partition: self.remote, value, offset, acks: Acks::All, latency: Span::ZERO };

@@ -90,10 +90,12 @@ impl ProtocolTranslator {
         logs.sort_by_key(|log| log.leads_in.is_none());
         for FinalLog { broker, partition, leads_in, batches } in logs {
             let role = if leads_in.is_some() { ReplicaRole::Leader } else { ReplicaRole::Follower };
-            let (mut end, mut newest) = (0, 0);
+            let mut end = 0;
+            let mut newest = 0;
             for LogBatch { leader_epoch, producer, records } in batches.into_iter().filter(|it| !it.records.is_empty())
             {
-                let (base_offset, values): (_, Arc<[_]>) = (end, records.into_iter().map(ValueId).collect());
+                let base_offset = end;
+                let values: Arc<[_]> = records.into_iter().map(ValueId).collect();
                 (end, newest) = (end + values.len() as u64, leader_epoch);
                 let append = Observation::Append { partition, base_offset, leader_epoch, values, producer, role };
                 out.seen.push((broker, append));

@@ -93,7 +93,8 @@ impl Store {
             ) => {
                 let append =
                     Observation::QuorumAppend { base_offset: offset, epoch, records: count, digest: crc.into() };
-                let (leads, batches) = (self.active.get(&id).copied(), Default::default());
+                let leads = self.active.get(&id).copied();
+                let batches = Default::default();
                 let (value, leads, leads_in) = (high_watermark, leads.is_some(), leads.unwrap_or(epoch));
                 out.seen.push((id, append));
                 out.seen.push((id, Observation::QuorumHighWatermark { value, epoch: leads_in, leads, batches }));
@@ -197,7 +198,8 @@ impl Store {
             if self.listed.values().filter(|other| other.contains(&broker) == is_live).count() == 1
                 || is_live && self.listed.values().all(|other| other.contains(&broker))
             {
-                let (epoch, fenced) = (self.reported as i64 + 1, Some(!is_live));
+                let epoch = self.reported as i64 + 1;
+                let fenced = Some(!is_live);
                 records.push(MetadataRecord::Broker { broker, epoch, fenced, shutting_down: false });
             }
         }
@@ -221,7 +223,8 @@ impl Store {
     }
 
     fn on_batch(&mut self, process: ProcessId, epoch: i32, batch: &[MetadataRecord], out: &mut Output) {
-        let (mut records, mut changed) = (Vec::new(), BTreeSet::new());
+        let mut records = Vec::new();
+        let mut changed = BTreeSet::new();
         for record in batch {
             match *record {
                 MetadataRecord::Leader(_) if self.epoch >= Some(epoch) => {}
@@ -230,7 +233,9 @@ impl Store {
                     records.push(Record::LeaderChange { leader: BrokerId(node) });
                 }
                 MetadataRecord::Registered { broker: id, epoch: broker_epoch, fenced } => {
-                    let (broker, incarnation, shutting_down) = (BrokerId(id), 0, false);
+                    let broker = BrokerId(id);
+                    let incarnation = 0;
+                    let shutting_down = false;
                     records.push(Record::RegisterBroker { broker, broker_epoch, incarnation, fenced, shutting_down });
                     self.on_registration(broker, broker_epoch, Some(fenced), out);
                 }
@@ -272,7 +277,8 @@ impl Store {
         if records.is_empty() {
             records.push(Record::NoOp);
         }
-        let (base_offset, epoch) = (self.reported, self.epoch.unwrap_or(0));
+        let base_offset = self.reported;
+        let epoch = self.epoch.unwrap_or(0);
         self.reported += records.len() as u64;
         out.seen.push((process, Observation::MetadataCommitted { base_offset, epoch, records: records.into() }));
     }
@@ -290,7 +296,8 @@ impl Store {
         }
         let version = self.stored.get(&partition).map_or(0, |(_, version)| version.saturating_add(1));
         let state = Arc::new(leader_and_isr(new, version));
-        let (eligible, last_known_leader) = (ids(&new.eligible), new.last_known.first().copied().map(BrokerId));
+        let eligible = ids(&new.eligible);
+        let last_known_leader = new.last_known.first().copied().map(BrokerId);
         records.push(match self.stored.insert(partition, (new.clone(), version)) {
             None => Record::Partition { partition, replicas: ids(&new.replicas), state },
             Some((old, _)) if assignment(&old) == assignment(new) => {
@@ -323,7 +330,8 @@ impl Store {
                     let leo = self.acknowledged.get(&partition).copied().unwrap_or(0);
                     out.seen.push((process, Observation::LeaderBegin { partition, leader_epoch, leo }));
                 }
-                let (isr, maximal_isr) = (ids(&state.isr), ids(&state.isr));
+                let isr = ids(&state.isr);
+                let maximal_isr = ids(&state.isr);
                 let partition_epoch = self.stored.get(&partition).map_or(0, |(_, version)| *version);
                 let local = Observation::IsrLocal { partition, leader_epoch, isr, maximal_isr, partition_epoch };
                 out.retold.push((process, local));

@@ -129,10 +129,12 @@ impl Targets<'_> {
             Hit::Chosen(_, count) => u64::from(*count),
         };
         let stagger = every * (count.max(1) - 1);
-        let (last, phase) = (planned.last_event() + stagger, self.scenario.phases.faults);
+        let last = planned.last_event() + stagger;
+        let phase = self.scenario.phases.faults;
         if last > phase {
             let verb = if planned.is_permanent() { "begins" } else { "ends" };
-            let (last, phase) = (show_span(last), show_span(phase));
+            let last = show_span(last);
+            let phase = show_span(phase);
             let why = if length.is_none() { restart_length(&planned.fault, item) } else { String::new() };
             item.error(format!("{verb} at {last}, after the fault phase of {phase} (`phases.faults`){why}"));
         }
@@ -165,12 +167,14 @@ impl Targets<'_> {
         let Some(step) = step::read(&kind, &mut fields, self.scenario, &earlier) else { return };
         fields.finish();
         if at < previous {
-            let (at, previous) = (show_span(at), show_span(previous));
+            let at = show_span(at);
+            let previous = show_span(previous);
             item.error(format!(
                 "begins at {at}, before the previous step at {previous}; steps run in the listed order"
             ));
         } else if at > self.scenario.phases.faults {
-            let (at, phase) = (show_span(at), show_span(self.scenario.phases.faults));
+            let at = show_span(at);
+            let phase = show_span(self.scenario.phases.faults);
             item.error(format!("begins at {at}, after the fault phase of {phase} (`phases.faults`)"));
         }
         entries.planned.push(Planned { name, cluster, ..Planned::new(at, Span::ZERO, Fault::Step(Box::new(step))) });

@@ -203,7 +203,8 @@ impl<'t, 'f> Given<'t, 'f> {
 
     /// `pause` and `period`.
     pub(crate) fn pauses(&mut self) -> (Span, Span) {
-        let (pause, period) = (self.positive("pause"), self.interval("period"));
+        let pause = self.positive("pause");
+        let period = self.interval("period");
         let item = self.fields.item();
         if pause >= period && item.report.is_clean() {
             item.error("`pause` must be shorter than `period`; for a continuous pause, use the `pause` fault");
@@ -241,7 +242,8 @@ impl Given<'_, '_> {
     /// Reads the added read and fsync latencies: `latency` for both, or `read` and `sync` separately.
     pub(crate) fn latencies(&mut self) -> (Span, Span) {
         let latency = self.fields.optional("latency");
-        let (read, sync) = (self.fields.optional("read"), self.fields.optional("sync"));
+        let read = self.fields.optional("read");
+        let sync = self.fields.optional("sync");
         if let Some(write) = self.fields.optional("write") {
             write.error("writes go to the page cache and take no time until the next fsync; use `sync`");
         }

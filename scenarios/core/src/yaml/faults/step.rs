@@ -126,7 +126,8 @@ impl StepFields<'_, '_> {
         }
         let list = fields.required("partitions");
         fields.finish();
-        let (mut moves, mut seen) = (Vec::new(), BTreeSet::new());
+        let mut moves = Vec::new();
+        let mut seen = BTreeSet::new();
         for entry in list.as_ref()?.list() {
             let mut fields = entry.fields();
             let topic = self.topic(&fields.required("topic")?)?;
@@ -162,7 +163,8 @@ impl StepFields<'_, '_> {
 
     pub(crate) fn add_partitions(&mut self) -> Option<Operation> {
         let topic = self.own_topic()?;
-        let (item, existing) = (self.fields.required("count")?, self.partition_count(topic));
+        let item = self.fields.required("count")?;
+        let existing = self.partition_count(topic);
         let count = item.integer(1..=Workload::MAX_PARTITIONS_PER_TOPIC)?;
         if count <= existing {
             return fail(&item, format!("`count` is the new total, so it must be above the topic's {existing}"));
@@ -197,7 +199,8 @@ impl StepFields<'_, '_> {
             }
         }
         let until = self.fields.optional("until").and_then(|item| item.choice(Condition::WORDS));
-        let (until, timeout) = (until.unwrap_or(Condition::NoUnderReplicated), self.timeout());
+        let until = until.unwrap_or(Condition::NoUnderReplicated);
+        let timeout = self.timeout();
         Roll { nodes, version, properties, until, timeout, grace: self.bounded("grace", DEFAULT_GRACE) }
     }
 
@@ -239,7 +242,8 @@ impl StepFields<'_, '_> {
 
     /// Reads the optional `topic` and `partitions`.
     pub(crate) fn partitions(&mut self) -> Option<Partitions> {
-        let (topic, list) = (self.fields.optional("topic"), self.fields.optional("partitions"));
+        let topic = self.fields.optional("topic");
+        let list = self.fields.optional("partitions");
         let Some(topic) = topic else {
             return list.map_or(Some(Partitions::default()), |list| fail(&list, "`partitions` needs a `topic`"));
         };
@@ -289,7 +293,8 @@ impl StepFields<'_, '_> {
     }
 
     fn topic(&self, item: &Item<'_>) -> Option<Topic> {
-        let (name, workload) = (item.text("the name of a topic")?, self.workload());
+        let name = item.text("the name of a topic")?;
+        let workload = self.workload();
         let found = workload.topic_named(name).or_else(|| workload.internal_topics().find(|it| it.name() == name));
         if found.is_none() {
             let names: Vec<String> =

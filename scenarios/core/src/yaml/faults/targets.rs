@@ -135,7 +135,8 @@ impl Targets<'_> {
 
     /// Reads `groups: [[a, b], c]`, or a `shape` that splits `hosts` (default: all servers).
     pub(super) fn groups(&self, fields: &mut Fields<'_>) -> (Vec<Vec<Place>>, Option<Choice>) {
-        let (groups, shape) = (fields.optional("groups"), fields.optional("shape"));
+        let groups = fields.optional("groups");
+        let shape = fields.optional("shape");
         match (groups, shape) {
             (Some(item), None) => {
                 let groups: Vec<Vec<Place>> = item.list().iter().map(|group| self.places(group)).collect();
@@ -172,7 +173,8 @@ impl Targets<'_> {
         named.dedup();
         let count = if hosts.is_some() { named.len() } else { server_hosts(self.scenario).len() };
         if item.report.is_clean() && count < shape.least_hosts() {
-            let (word, min_hosts) = (shape.word(), shape.least_hosts());
+            let word = shape.word();
+            let min_hosts = shape.least_hosts();
             item.error(format!("shape `{word}` needs at least {min_hosts} hosts; found {count}"));
         }
         Choice::Split { shape, hosts: named }

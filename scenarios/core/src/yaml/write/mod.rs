@@ -480,7 +480,8 @@ fn expect(out: &mut Text, expect: &Expect, topology: &Topology) {
     };
     let gauges = |out: &mut Text, name: &str, gauges: &[(Gauge, Bound)]| {
         out.map(name, |out| {
-            let (mut sites, mut metrics) = (Vec::new(), Vec::new());
+            let mut sites = Vec::new();
+            let mut metrics = Vec::new();
             for (gauge, value) in gauges {
                 let bound = bound(*value, gauge.unit());
                 match gauge {

@@ -37,7 +37,8 @@ pub(crate) fn step(step: &Step, workload: &Workload) -> Written {
         }
         Operation::Reassign { moves, throttle: rate } => {
             let is_uniform = moves.windows(2).all(|pair| {
-                let ((a, to_a), (b, to_b)) = (&pair[0], &pair[1]);
+                let (a, to_a) = &pair[0];
+                let (b, to_b) = &pair[1];
                 a.topic == b.topic && a < b && to_a == to_b
             });
             match moves.first().filter(|_| is_uniform) {

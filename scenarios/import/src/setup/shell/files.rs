@@ -19,11 +19,11 @@ const SHIPPED: &[&str] = &["kafka-", "zookeeper-", "connect-", "zkCli", "zkEnv",
 
 impl Shell<'_, '_> {
     pub(super) fn read(&mut self, path: &str) -> Text {
-        self.machines.read(&self.host, &paths::within(&self.folder, path), &self.origin).unwrap_or_else(Text::unknown)
+        self.machines.read(&self.host, &paths::within(&self.dir, path), &self.origin).unwrap_or_else(Text::unknown)
     }
 
     pub(super) fn write(&mut self, path: &str, text: Text, appends: bool) {
-        let path = paths::within(&self.folder, path);
+        let path = paths::within(&self.dir, path);
         if !appends {
             return self.machines.write(&self.host, &path, text, &self.origin);
         }
@@ -97,7 +97,7 @@ impl Shell<'_, '_> {
                 from.iter().for_each(|from| self.copy(from, to, name == "mv"));
             }
             "rm" => {
-                operands.iter().for_each(|path| self.machines.remove(&self.host, &paths::within(&self.folder, path)));
+                operands.iter().for_each(|path| self.machines.remove(&self.host, &paths::within(&self.dir, path)));
             }
             name if name.contains("-server-start") => self.start(operands.first()?, arguments),
             name if name.starts_with("zkServer") => {
@@ -127,7 +127,7 @@ impl Shell<'_, '_> {
             let new = sed.apply(&old, &origin).inspect_err(|why| why.report_limit(self.machines, &origin));
             return out.append(new.map_or_else(|_| Text::unknown(), |(new, _)| new));
         }
-        for path in sed.files.iter().map(|path| paths::within(&self.folder, path)) {
+        for path in sed.files.iter().map(|path| paths::within(&self.dir, path)) {
             if paths::name(&path).starts_with('$') && sed.sets_option_of_server() {
                 self.machines
                     .remark(&origin, format!("the file `{path}` is unknown, so this `sed` edit is not followed"));
@@ -147,7 +147,8 @@ impl Shell<'_, '_> {
 
     /// Evaluates `tr A B` and `tr -d A` with single characters, and `cut -d: -f1`.
     fn cut(&self, program: &str, arguments: &[String], text: &Text) -> Option<Text> {
-        let (plain, all) = (Some(text.plain()).filter(|it| !text.has_gap && !it.contains('$'))?, arguments.concat());
+        let plain = Some(text.plain()).filter(|it| !text.has_gap && !it.contains('$'))?;
+        let all = arguments.concat();
         let new = if program == "tr" {
             let signs: Vec<char> = all.strip_prefix("-d").unwrap_or(&all).replace("\\n", "\n").chars().collect();
             match signs[..] {
@@ -167,12 +168,13 @@ impl Shell<'_, '_> {
     fn place(&self, word: &str) -> (String, String) {
         match word.split_once(':').filter(|(login, _)| !login.contains('/')) {
             Some((login, path)) => (login.rsplit('@').next().unwrap_or_default().to_owned(), paths::within("~", path)),
-            None => (self.host.clone(), paths::within(&self.folder, word)),
+            None => (self.host.clone(), paths::within(&self.dir, word)),
         }
     }
 
     fn copy(&mut self, from: &str, to: &str, moves: bool) {
-        let ((host, path), (other, target)) = (self.place(from.trim_end_matches('*')), self.place(to));
+        let (host, path) = self.place(from.trim_end_matches('*'));
+        let (other, target) = self.place(to);
         let mut files = self.machines.below(&host, &path);
         let is_wanted = [&path, &target].iter().any(|path| paths::is_configuration(path));
         if files.is_empty() && (is_wanted || self.machines.has(&host, &path)) {
@@ -201,6 +203,6 @@ impl Shell<'_, '_> {
         for pair in arguments.windows(2).filter(|pair| pair[0] == "--override") {
             text.append(Text::written(&format!("{OVERRIDE}{}", pair[1]), &self.origin));
         }
-        self.machines.start(&self.host, &paths::within(&self.folder, path), text);
+        self.machines.start(&self.host, &paths::within(&self.dir, path), text);
     }
 }

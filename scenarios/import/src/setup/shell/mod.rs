@@ -24,7 +24,7 @@ struct Shell<'a, 'm> {
     machines: &'a mut Machines<'m>,
     host: String,
     /// The working directory; empty for the one in which the script started.
-    folder: String,
+    dir: String,
     /// Location of the current command.
     origin: Origin,
     state: State,
@@ -42,7 +42,7 @@ pub(crate) fn follow(machines: &mut Machines<'_>, host: &str, script: &str, orig
     let mut shell = Shell {
         machines,
         host: host.to_owned(),
-        folder: String::new(),
+        dir: String::new(),
         origin: origin.clone(),
         state: State::default(),
         functions: BTreeMap::new(),
@@ -80,9 +80,11 @@ impl Interpreter for Shell<'_, '_> {
     }
 
     fn substitute(&mut self, command: &str) -> String {
-        let (mut printed, folder, origin) = (Text::default(), self.folder.clone(), self.origin.clone());
+        let mut printed = Text::default();
+        let dir = self.dir.clone();
+        let origin = self.origin.clone();
         self.script(command, &origin, &mut printed);
-        self.folder = folder;
+        self.dir = dir;
         if printed.has_gap { open(command.split_whitespace().next().unwrap_or_default()) } else { printed.plain() }
     }
 
@@ -153,7 +155,7 @@ impl Interpreter for Shell<'_, '_> {
     fn unary_test(&self, operator: &str, operand: &str) -> Status {
         match operator {
             "-f" | "-e" | "-s" => {
-                self.machines.has(&self.host, &super::paths::within(&self.folder, operand)).then_some(true)
+                self.machines.has(&self.host, &super::paths::within(&self.dir, operand)).then_some(true)
             }
             // Text around a placeholder makes the value non-empty.
             "-z" | "-n" if !(operand.starts_with('$') && operand.ends_with('}')) => Some(operator == "-n"),
@@ -259,7 +261,7 @@ impl Shell<'_, '_> {
     }
 
     fn working_directory(&self) -> String {
-        if self.folder.is_empty() { ".".to_owned() } else { self.folder.clone() }
+        if self.dir.is_empty() { ".".to_owned() } else { self.dir.clone() }
     }
 
     /// Expands the variables and commands in a here-document. A malformed line stays as written.

@@ -40,7 +40,8 @@ fn is_sign(word: &[Part], sign: &str) -> bool {
 
 impl Shell<'_, '_> {
     pub(super) fn simple(&mut self, command: &Simple, mut input: Option<Text>, out: &mut Text) -> Status {
-        let (mut words, mut target): (Vec<&[Part]>, _) = (Vec::new(), None);
+        let mut words: Vec<&[Part]> = Vec::new();
+        let mut target = None;
         let mut rest = command.words.iter().peekable();
         while let Some(word) = rest.next() {
             if words.iter().take(2).any(|word| is_sign(word, "[["))
@@ -129,7 +130,7 @@ impl Shell<'_, '_> {
             "seq" => builtin::seq(self, arguments).unwrap_or_else(|| words::open("seq")),
             "hostname" if !self.host.is_empty() => self.host.clone(),
             "pwd" => self.working_directory(),
-            "dirname" => first.rsplit_once('/').map_or(".", |(folder, _)| folder).to_owned(),
+            "dirname" => first.rsplit_once('/').map_or(".", |(dir, _)| dir).to_owned(),
             "basename" => paths::name(first).to_owned(),
             "realpath" | "readlink" => arguments.last()?.clone(),
             name => return self.run_shell_command(program, name, arguments, input, out),
@@ -149,7 +150,7 @@ impl Shell<'_, '_> {
     ) -> Status {
         let operands = after_options(arguments, &[]);
         match name {
-            "cd" | "pushd" => self.folder = paths::within(&self.folder, operands.first().map_or("~", String::as_str)),
+            "cd" | "pushd" => self.dir = paths::within(&self.dir, operands.first().map_or("~", String::as_str)),
             // The script is assumed to succeed, so a failing `exit` does not end it.
             "exit" if arguments.first().is_some_and(|code| code != "0") => return Some(false),
             "read" | "mapfile" | "readarray" => return self.read_into(name, arguments, input),
@@ -178,7 +179,7 @@ impl Shell<'_, '_> {
         let (login, rest) = words.split_first()?;
         let command = after_options(rest, &["-o", "-i", "-p"]).join(" ");
         let host = login.rsplit('@').next().unwrap_or_default().to_owned();
-        let outside = (std::mem::replace(&mut self.host, host), std::mem::replace(&mut self.folder, "~".to_owned()));
+        let outside = (std::mem::replace(&mut self.host, host), std::mem::replace(&mut self.dir, "~".to_owned()));
         let script = match input {
             Some(input) if command.contains(['>', '/']) && !command.contains("bash") => {
                 Text::written(&format!("{command} <<END_OF_INPUT\n{}\nEND_OF_INPUT", input.plain()), &self.origin)
@@ -187,15 +188,15 @@ impl Shell<'_, '_> {
             None => Text::written(&command, &self.origin),
         };
         let status = self.run_isolated(&script, out);
-        (self.host, self.folder) = outside;
+        (self.host, self.dir) = outside;
         status
     }
 
     /// Runs a script whose `cd` and `exit` do not affect the caller.
     fn run_isolated(&mut self, script: &Text, out: &mut Text) -> Status {
-        let folder = self.folder.clone();
+        let dir = self.dir.clone();
         let status = self.script(&script.plain(), &script.lines.first()?.origin, out);
-        (self.folder, self.state.jump) = (folder, None);
+        (self.dir, self.state.jump) = (dir, None);
         status
     }
 

@@ -144,7 +144,8 @@ impl Drill {
     }
 
     fn finish(&self, mut run: Run, mut watcher: Watcher) -> Results {
-        let (first_step, deadline) = (run.start() + CUT_AT + REACTION_TIME, run.start() + self.deadline);
+        let first_step = run.start() + CUT_AT + REACTION_TIME;
+        let deadline = run.start() + self.deadline;
         run.advance_to(deadline, &mut watcher, &mut |_| ControlFlow::Continue(()));
         let isr_sizes = watcher.metadata.partitions.iter().map(|(id, partition)| (*id, partition.isr.len())).collect();
         let stalled_groups = watcher.commits.values().filter(|at| **at + GROUP_STALL < deadline).count();

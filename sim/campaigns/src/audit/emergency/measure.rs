@@ -114,7 +114,8 @@ pub(super) fn steps(measures: &[Measure], drill: &Drill, situation: &Situation, 
     };
     let affected = before.unavailable.iter().chain(situation.partitions.keys().filter(is_blocking)).copied().collect();
     let mut plan = Plan { drill, situation, affected, targets: BTreeMap::new() };
-    let (mut at, mut all) = (CUT_AT + REACTION_TIME, Vec::new());
+    let mut at = CUT_AT + REACTION_TIME;
+    let mut all = Vec::new();
     for measure in measures {
         let operations = match measure {
             Measure::ForceQuorum => {
@@ -169,7 +170,8 @@ impl Plan<'_> {
 
     /// Applies if a leader that some producers cannot reach keeps its session, so that no failover happens.
     fn move_leaders(&self) -> Vec<Operation> {
-        let (situation, deployment) = (self.situation, self.drill.scenario.deployment());
+        let situation = self.situation;
+        let deployment = self.drill.scenario.deployment();
         let reorder = |(turn, id): (usize, &TopicPartition)| {
             let partition = situation.partitions.get(id)?;
             let is_reachable = situation.brokers.iter().any(|broker| deployment.broker(*broker) == partition.leader);
@@ -194,7 +196,8 @@ impl Plan<'_> {
         situation.partitions.values().flat_map(|it| &it.replicas).for_each(|id| *load.entry(*id).or_default() += 1);
         for id in self.affected.clone() {
             let factor = situation.partitions.get(&id).map_or(0, |it| it.replicas.len());
-            let (mut target, needed) = (self.replicas(id), self.min_isr(id.topic).min(factor));
+            let mut target = self.replicas(id);
+            let needed = self.min_isr(id.topic).min(factor);
             let survivors = target.len();
             if survivors >= needed {
                 continue;

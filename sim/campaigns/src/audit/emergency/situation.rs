@@ -70,7 +70,9 @@ impl Situation {
     /// Reads the present state of a run.
     pub(super) fn of(run: &Run, drill: &Drill, metadata: Metadata) -> Self {
         let Metadata { partitions, fenced, .. } = metadata;
-        let (sim, deployment, kafka) = (run.simulation(), run.deployment(), &drill.scenario.cluster.kafka);
+        let sim = run.simulation();
+        let deployment = run.deployment();
+        let kafka = &drill.scenario.cluster.kafka;
         let connects = |a: HostId, b: HostId| sim.is_host_up(b) && sim.is_open(a, b) && sim.is_open(b, a);
         let serves_all = |host: HostId| {
             !drill.producer_hosts.is_empty() && drill.producer_hosts.iter().all(|producer| connects(*producer, host))

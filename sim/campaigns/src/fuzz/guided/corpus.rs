@@ -91,8 +91,8 @@ impl Corpus {
     }
 
     /// Picks another schedule of the same configuration.
-    pub fn other_of(&self, world: u64, than: u64, random: &mut Random) -> Option<&Entry> {
-        let is_other = |entry: &&Entry| entry.seeds.start_up == world && entry.number != than;
+    pub fn other_of(&self, config_number: u64, than: u64, random: &mut Random) -> Option<&Entry> {
+        let is_other = |entry: &&Entry| entry.seeds.start_up == config_number && entry.number != than;
         let others: Vec<&Entry> = self.entries.iter().filter(is_other).collect();
         (!others.is_empty()).then(|| *random.pick(&others))
     }

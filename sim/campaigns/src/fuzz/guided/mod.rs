@@ -114,9 +114,9 @@ fn plan(swarm: &Swarm, corpus: &Corpus, number: u64) -> Planned {
     let Some(parent) = parent else {
         return Planned { number, case: swarm.case(number), parent: None };
     };
-    let world = parent.seeds.start_up;
-    let scenario = Arc::new(swarm.world(world));
-    let other = corpus.other_of(world, parent.number, &mut random);
+    let config_number = parent.seeds.start_up;
+    let scenario = Arc::new(swarm.world(config_number));
+    let other = corpus.other_of(config_number, parent.number, &mut random);
     let every_kind = swarm.every_kind(&scenario);
     let material = Material {
         scenario: &scenario,
@@ -128,7 +128,7 @@ fn plan(swarm: &Swarm, corpus: &Corpus, number: u64) -> Planned {
     // Occasionally use a new seed. Mutating only the schedule cannot find failures that depend on the run's other
     // randomness.
     let faults = if random.chance(3, 4) { parent.seeds.faults } else { number };
-    let case = swarm.case_with(scenario, Seeds { start_up: world, faults }, schedule);
+    let case = swarm.case_with(scenario, Seeds { start_up: config_number, faults }, schedule);
     Planned { number, case, parent: Some(parent.number) }
 }
 
@@ -149,12 +149,14 @@ fn run_generation<R: Runner, E>(
     std::thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
         for _ in 0..jobs.max(1) {
-            let (sender, configurations, next) = (sender.clone(), &configurations, &next);
+            let sender = sender.clone();
+            let configurations = &configurations;
+            let next = &next;
             scope.spawn(move || {
-                while let Some((world, indices)) = configurations.get(next.fetch_add(1, Ordering::Relaxed)) {
+                while let Some((config_number, indices)) = configurations.get(next.fetch_add(1, Ordering::Relaxed)) {
                     let scenario = &planned[indices[0]].case.scenario;
                     let mut started_up = Trace::new(scenario);
-                    let started = runner.start_up(scenario, *world, &mut started_up);
+                    let started = runner.start_up(scenario, *config_number, &mut started_up);
                     for &index in indices {
                         if stop.load(Ordering::Relaxed) {
                             return;

@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn an_invariant_that_held_at_the_heal_was_back_after_no_time() {
+    fn an_invariant_that_passes_when_the_partition_heals_has_zero_recovery_time() {
         let simulated = measuring(Metric::Back(Invariant::Produce), [None, Some(0.99), Some(4.0), Some(4.0)]);
         for real in [None, Some(0.97)] {
             assert!(only(&measuring(Metric::Back(Invariant::Produce), [real]), &simulated).agree);

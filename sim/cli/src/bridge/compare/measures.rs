@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use faultline_analysis::timeline::figures::{Figures, Summary};
+use faultline_analysis::timeline::metrics::{Figures, Summary};
+use faultline_bridge::observe::checker::{PhasedChecker, Verdict};
 use faultline_bridge::observe::history::{History, Phase};
-use faultline_bridge::observe::trial::{PhasedChecker, Verdict};
 use faultline_invariants::{Invariant, Outcome, Visibility};
 use faultline_run::run::Run;
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
@@ -86,41 +86,42 @@ impl Metric {
 impl Measures {
     /// Measures a run on real hosts.
     pub(super) fn of_history(history: &History) -> Self {
-        let mut figures = Figures::new(history.start());
+        let mut metrics = Figures::new(history.start());
         let verdict = history.check(&mut |seen, _| {
             if is_measured(seen, &history.deployment) {
-                figures.observe(seen);
+                metrics.observe(seen);
             }
         });
-        Self::new(&verdict, &figures.of(verdict.ended, &verdict.judgement))
+        Self::new(&verdict, &metrics.of(verdict.ended, &verdict.judgement))
     }
 
     /// Measures a simulated run, with the checker limited to the visibility of the real runs.
     pub(super) fn simulated(run: Run, visibility: Visibility) -> Self {
-        let (start, deployment) = (run.start(), Arc::clone(run.deployment()));
+        let start = run.start();
+        let deployment = Arc::clone(run.deployment());
         // The fault phase lasts until the operator's last step has ended, which only a run shows.
         let has_steps = Schedule::draw(run.scenario(), 0).faults.iter().any(|it| it.fault.operation().is_some());
         let finish = || run.clone().finish(&mut |_: &Observed| {}, &mut |_| ControlFlow::Continue(())).quiet_since;
         let quiet = if has_steps { finish() } else { run.faults_end() };
-        let mut bench = PhasedChecker::new(run.scenario(), run.deployment(), start, visibility);
-        let mut figures = Figures::new(start);
+        let mut checker = PhasedChecker::new(run.scenario(), run.deployment(), start, visibility);
+        let mut metrics = Figures::new(start);
         let mut phases = [(start, Phase::Faults), (quiet, Phase::Quiet)].into_iter().peekable();
         let mut watcher = |seen: &Observed| {
             while let Some((at, phase)) = phases.next_if(|(at, _)| *at <= seen.at) {
-                bench.enter(phase, at);
+                checker.enter(phase, at);
             }
             if seen.what == Observation::LastRead {
-                bench.enter(Phase::LastRead, seen.at);
+                checker.enter(Phase::LastRead, seen.at);
             }
-            bench.observe(seen);
+            checker.observe(seen);
             if is_measured(seen, &deployment) {
-                figures.observe(seen);
+                metrics.observe(seen);
             }
         };
         let ended = run.finish(&mut watcher, &mut |_| ControlFlow::Continue(())).outcome.ended;
-        bench.enter(Phase::End, ended);
-        let verdict = bench.verdict();
-        Self::new(&verdict, &figures.of(ended, &verdict.judgement))
+        checker.enter(Phase::End, ended);
+        let verdict = checker.verdict();
+        Self::new(&verdict, &metrics.of(ended, &verdict.judgement))
     }
 
     /// Returns the metrics that have a value in this run.
@@ -135,10 +136,10 @@ impl Measures {
         self.numbers.get(&metric).copied().or(held_at_once.then_some(0.0))
     }
 
-    fn new(Verdict { judgement, mirrors, .. }: &Verdict, summary: &Summary) -> Self {
-        let violated = judgement.reports.iter().filter(|report| matches!(report.outcome, Outcome::Broken(_)));
+    fn new(Verdict { judgement: results, mirrors, .. }: &Verdict, summary: &Summary) -> Self {
+        let violated = results.reports.iter().filter(|report| matches!(report.outcome, Outcome::Broken(_)));
         let seconds = |span: Span| span.as_ns() as f64 / 1e9;
-        let [none, _, several] = judgement.controllers;
+        let [none, _, several] = results.controllers;
         let counts = &summary.counts;
         let times = [
             (Metric::NoController, none),
@@ -162,10 +163,9 @@ impl Measures {
         numbers.extend(counted.map(|(metric, count)| (metric, count as f64)));
         let lag = mirrors.iter().flat_map(|mirror| &mirror.figures.lag).map(|(_, lag)| lag.age).max();
         numbers.extend(lag.map(|lag| (Metric::MirrorLag, seconds(lag))));
-        numbers.extend(judgement.recovery.map(|took| (Metric::Recovery, seconds(took))));
-        numbers.extend(
-            judgement.recovered.back.iter().map(|(invariant, took)| (Metric::Back(*invariant), seconds(*took))),
-        );
+        numbers.extend(results.recovery.map(|took| (Metric::Recovery, seconds(took))));
+        numbers
+            .extend(results.recovered.back.iter().map(|(invariant, took)| (Metric::Back(*invariant), seconds(*took))));
         Self { violated: violated.map(|report| report.law).collect(), numbers }
     }
 }

@@ -67,7 +67,8 @@ pub(super) struct Start {
 impl Start {
     /// Reads the state at the end of the history's warm-up.
     pub(super) fn of(history: &History) -> Self {
-        let (start, mut real) = (history.start(), Leaders::default());
+        let start = history.start();
+        let mut real = Leaders::default();
         history.check(&mut |seen, _| {
             if seen.at <= start {
                 real.observe(seen, &history.deployment);
@@ -113,7 +114,9 @@ impl Start {
     }
 
     fn is_reached_by(&self, mut run: Run) -> bool {
-        let (mut leaders, mut now, deployment) = (Leaders::default(), Instant::ZERO, Arc::clone(run.deployment()));
+        let mut leaders = Leaders::default();
+        let mut now = Instant::ZERO;
+        let deployment = Arc::clone(run.deployment());
         while now < run.start() {
             now = (now + STEP).min(run.start());
             run.advance_to(now, &mut |seen: &Observed| leaders.observe(seen, &deployment), &mut |_| {

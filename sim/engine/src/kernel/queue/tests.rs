@@ -121,7 +121,8 @@ fn all_kinds_do_the_same_whatever_is_asked() {
         let mut random = Random::new(seed, Purpose::Process, 0);
         let mut queues = QueueKind::ALL.map(Queue::new);
         let mut tickets: Vec<[Ticket; 4]> = Vec::new();
-        let (mut now, mut turn) = (Instant::ZERO, 0);
+        let mut now = Instant::ZERO;
+        let mut turn = 0;
         for step in 0..3_000u64 {
             match random.below(8) {
                 0..3 => {

@@ -203,7 +203,8 @@ impl Wheel {
     fn first_in_levels(&self, origin: u64) -> Option<(usize, u64)> {
         let levels = &self.occupied[RING_WORDS..];
         let level = levels.iter().position(|buckets| *buckets != 0)?;
-        let (digit, shift) = (levels[level].trailing_zeros(), level as u32 * LEVEL_BITS);
+        let digit = levels[level].trailing_zeros();
+        let shift = level as u32 * LEVEL_BITS;
         let above = origin >> shift >> LEVEL_BITS;
         Some((RING_BUCKETS + level * WORD + digit as usize, (above << LEVEL_BITS | u64::from(digit)) << shift))
     }

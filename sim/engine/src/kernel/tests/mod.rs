@@ -109,12 +109,12 @@ impl Process for Node {
 }
 
 /// A simulation in which each process has its own host and site. The round-trip time between any two is `rtt`.
-struct World {
+struct Harness {
     sim: Simulation<Node>,
     seen: Vec<Observed>,
 }
 
-impl World {
+impl Harness {
     fn new(processes: u16, rtt: Span) -> Self {
         Self::with(processes, LinkProfile { delay: rtt / 2, ..LinkProfile::default() }, RestartPolicy::default())
     }
@@ -177,9 +177,9 @@ impl World {
                 })
                 .collect(),
         };
-        let mut world = Self { sim: Simulation::new(spec), seen: Vec::new() };
-        world.run_to(0);
-        world
+        let mut harness = Self { sim: Simulation::new(spec), seen: Vec::new() };
+        harness.run_to(0);
+        harness
     }
 
     fn run_to(&mut self, ms: u64) {

@@ -5,49 +5,49 @@ use crate::net::rule::Effect as RuleEffect;
 
 #[test]
 fn a_connection_opens_talks_and_closes_at_latency() {
-    let mut world = World::new(2, Span::from_ms(10));
-    world.sim.process_mut(ProcessId(1)).echo = true;
-    let conn = world.dial(0, 1);
-    world.run_to(100);
-    world.send(0, conn, 1..4);
-    world.act(0, Effect::Close(conn));
-    world.run_to(1_000);
-    assert_eq!(world.when(0, Note::Opened(conn)), Some(10));
-    assert_eq!(world.when(1, Note::Accepted(ConnId(1))), Some(15));
-    assert_eq!((world.received(1), world.when(1, Note::Received(3))), (vec![1, 2, 3], Some(105)));
+    let mut harness = Harness::new(2, Span::from_ms(10));
+    harness.sim.process_mut(ProcessId(1)).echo = true;
+    let conn = harness.dial(0, 1);
+    harness.run_to(100);
+    harness.send(0, conn, 1..4);
+    harness.act(0, Effect::Close(conn));
+    harness.run_to(1_000);
+    assert_eq!(harness.when(0, Note::Opened(conn)), Some(10));
+    assert_eq!(harness.when(1, Note::Accepted(ConnId(1))), Some(15));
+    assert_eq!((harness.received(1), harness.when(1, Note::Received(3))), (vec![1, 2, 3], Some(105)));
     assert_eq!(
-        world.when(1, Note::Closed(CloseReason::Reset)),
+        harness.when(1, Note::Closed(CloseReason::Reset)),
         None,
         "everything sent was read before the answer's RST"
     );
-    assert_eq!(world.when(1, Note::Closed(CloseReason::Eof)), Some(105));
-    assert_eq!(world.received(0), Vec::<u32>::new(), "nothing is received on a closed connection");
-    assert_eq!(world.sim.free_conns.len(), 1);
+    assert_eq!(harness.when(1, Note::Closed(CloseReason::Eof)), Some(105));
+    assert_eq!(harness.received(0), Vec::<u32>::new(), "nothing is received on a closed connection");
+    assert_eq!(harness.sim.free_conns.len(), 1);
 }
 
 #[test]
 fn a_healthy_stream_costs_one_event_a_message() {
-    let mut world = World::new(2, Span::from_ms(10));
-    let conn = world.open(0, 1);
-    let before = world.sim.events().queued;
+    let mut harness = Harness::new(2, Span::from_ms(10));
+    let conn = harness.open(0, 1);
+    let before = harness.sim.events().queued;
     for n in 0..100 {
-        world.send(0, conn, n..n + 1);
-        let now = world.sim.now().as_ms();
-        world.run_to(now + 700);
+        harness.send(0, conn, n..n + 1);
+        let now = harness.sim.now().as_ms();
+        harness.run_to(now + 700);
     }
-    assert_eq!(world.sim.events().queued - before, 100);
+    assert_eq!(harness.sim.events().queued - before, 100);
 }
 
 #[test]
-fn syn_is_retried_at_1_2_3_4_5_7_11_19_35_67_s_and_given_up_at_131() {
+fn syn_is_retried_at_1_2_3_4_5_7_11_19_35_67_s_and_times_out_at_131() {
     let opened_after = |heal_ms| {
-        let mut world = World::new(2, Span::ZERO);
-        let rule = world.cut(0, 1);
-        let conn = world.dial(0, 1);
-        world.run_to(heal_ms);
-        world.sim.remove_rule(rule);
-        world.run_to(200_000);
-        (world.when(0, Note::Opened(conn)), world.when(0, Note::Closed(CloseReason::TimedOut)))
+        let mut harness = Harness::new(2, Span::ZERO);
+        let rule = harness.cut(0, 1);
+        let conn = harness.dial(0, 1);
+        harness.run_to(heal_ms);
+        harness.sim.remove_rule(rule);
+        harness.run_to(200_000);
+        (harness.when(0, Note::Opened(conn)), harness.when(0, Note::Closed(CloseReason::TimedOut)))
     };
     // The timer wheel delays each retry slightly.
     let is_at = |at: Option<u64>, due: u64| at.is_some_and(|at| (due..=due + due / 16 + 40).contains(&at));
@@ -61,97 +61,97 @@ fn syn_is_retried_at_1_2_3_4_5_7_11_19_35_67_s_and_given_up_at_131() {
 
 #[test]
 fn refused_by_a_live_host_silence_from_a_dead_one() {
-    let mut world = World::new(2, Span::from_ms(10));
-    world.act(1, Effect::Unlisten(PORT));
-    world.dial(0, 1);
-    world.run_to(500);
-    assert_eq!(world.when(0, Note::Closed(CloseReason::Refused)), Some(10));
+    let mut harness = Harness::new(2, Span::from_ms(10));
+    harness.act(1, Effect::Unlisten(PORT));
+    harness.dial(0, 1);
+    harness.run_to(500);
+    assert_eq!(harness.when(0, Note::Closed(CloseReason::Refused)), Some(10));
 
-    let mut world = World::new(2, Span::from_ms(10));
-    world.sim.crash_host(HostId(1), Loss::PageCache);
-    let conn = world.dial(0, 1);
-    world.run_to(2_500);
-    world.sim.boot_host(HostId(1));
-    world.run_to(10_000);
-    let opened = world.when(0, Note::Opened(conn)).expect("the SYN is repeated");
-    assert!((3_010..3_110).contains(&opened) && world.when(1, Note::Start) == Some(0), "{opened}");
+    let mut harness = Harness::new(2, Span::from_ms(10));
+    harness.sim.crash_host(HostId(1), Loss::PageCache);
+    let conn = harness.dial(0, 1);
+    harness.run_to(2_500);
+    harness.sim.boot_host(HostId(1));
+    harness.run_to(10_000);
+    let opened = harness.when(0, Note::Opened(conn)).expect("the SYN is repeated");
+    assert!((3_010..3_110).contains(&opened) && harness.when(1, Note::Start) == Some(0), "{opened}");
 }
 
 #[test]
 fn kill_is_seen_at_once_a_host_crash_when_the_host_is_back() {
-    let mut world = World::new(2, Span::from_ms(10));
-    let conn = world.open(0, 1);
-    world.sim.kill(ProcessId(1));
-    world.run_to(1_100);
-    assert_eq!(world.when(0, Note::Closed(CloseReason::Eof)), Some(1_005));
-    world.send(0, conn, 1..2);
+    let mut harness = Harness::new(2, Span::from_ms(10));
+    let conn = harness.open(0, 1);
+    harness.sim.kill(ProcessId(1));
+    harness.run_to(1_100);
+    assert_eq!(harness.when(0, Note::Closed(CloseReason::Eof)), Some(1_005));
+    harness.send(0, conn, 1..2);
 
-    let mut world = World::new(2, Span::from_ms(10));
-    let conn = world.open(0, 1);
-    world.sim.crash_host(HostId(1), Loss::PageCache);
-    world.send(0, conn, 1..2);
-    world.run_to(2_000);
-    world.sim.boot_host(HostId(1));
-    world.run_to(10_000);
+    let mut harness = Harness::new(2, Span::from_ms(10));
+    let conn = harness.open(0, 1);
+    harness.sim.crash_host(HostId(1), Loss::PageCache);
+    harness.send(0, conn, 1..2);
+    harness.run_to(2_000);
+    harness.sim.boot_host(HostId(1));
+    harness.run_to(10_000);
     // Retransmissions follow after 215 ms times 1, 2, 4 and 8. The first one after the boot is answered by RST.
-    let reset = world.when(0, Note::Closed(CloseReason::Reset)).expect("the new kernel does not know it") - 1_000;
+    let reset = harness.when(0, Note::Closed(CloseReason::Reset)).expect("the new kernel does not know it") - 1_000;
     assert!((1_700..1_900).contains(&reset), "{reset}");
-    assert!(world.received(1).is_empty());
+    assert!(harness.received(1).is_empty());
 }
 
 #[test]
 fn a_paused_process_reads_in_order_what_its_kernel_kept_and_the_rest_follows() {
-    let mut world = World::new(2, Span::from_ms(10));
-    let conn = world.open(0, 1);
-    world.sim.pause(ProcessId(1));
-    world.send(0, conn, 0..100);
-    world.run_to(30_000);
-    assert!(world.received(1).is_empty());
-    assert_eq!(world.sim.slot(ProcessId(1)).inbox.len(), 65, "65,536 bytes of 1,000 each");
-    world.sim.resume(ProcessId(1));
-    assert_eq!(world.received(1), (0..65).collect::<Vec<_>>());
-    world.run_to(30_030);
-    assert_eq!(world.received(1), (0..100).collect::<Vec<_>>(), "a window update at once, no timer");
+    let mut harness = Harness::new(2, Span::from_ms(10));
+    let conn = harness.open(0, 1);
+    harness.sim.pause(ProcessId(1));
+    harness.send(0, conn, 0..100);
+    harness.run_to(30_000);
+    assert!(harness.received(1).is_empty());
+    assert_eq!(harness.sim.slot(ProcessId(1)).inbox.len(), 65, "65,536 bytes of 1,000 each");
+    harness.sim.resume(ProcessId(1));
+    assert_eq!(harness.received(1), (0..65).collect::<Vec<_>>());
+    harness.run_to(30_030);
+    assert_eq!(harness.received(1), (0..100).collect::<Vec<_>>(), "a window update at once, no timer");
 }
 
 #[test]
 fn a_full_buffer_is_never_a_timeout_and_killing_its_owner_is_a_reset() {
-    let mut world = World::new(2, Span::from_ms(10));
-    let conn = world.open(0, 1);
-    world.sim.pause(ProcessId(1));
-    world.send(0, conn, 0..100);
-    world.run_to(3_000_000);
-    assert_eq!(world.when(0, Note::Closed(CloseReason::TimedOut)), None, "probes are answered");
-    world.sim.kill(ProcessId(1));
-    world.run_to(3_000_100);
-    assert_eq!(world.when(0, Note::Closed(CloseReason::Reset)), Some(3_000_005));
+    let mut harness = Harness::new(2, Span::from_ms(10));
+    let conn = harness.open(0, 1);
+    harness.sim.pause(ProcessId(1));
+    harness.send(0, conn, 0..100);
+    harness.run_to(3_000_000);
+    assert_eq!(harness.when(0, Note::Closed(CloseReason::TimedOut)), None, "probes are answered");
+    harness.sim.kill(ProcessId(1));
+    harness.run_to(3_000_100);
+    assert_eq!(harness.when(0, Note::Closed(CloseReason::Reset)), Some(3_000_005));
 }
 
 #[test]
-fn reset_connections_tells_both_ends_and_leaves_others() {
-    let mut world = World::new(3, Span::from_ms(10));
-    world.open(0, 1);
-    let other = world.open(0, 2);
-    world.sim.reset_connections(&[HostId(1)], &[HostId(0)], &[]);
+fn reset_connections_notifies_both_ends_and_leaves_others() {
+    let mut harness = Harness::new(3, Span::from_ms(10));
+    harness.open(0, 1);
+    let other = harness.open(0, 2);
+    harness.sim.reset_connections(&[HostId(1)], &[HostId(0)], &[]);
     for id in [0, 1] {
-        assert_eq!(world.when(id, Note::Closed(CloseReason::Reset)), Some(2_000));
+        assert_eq!(harness.when(id, Note::Closed(CloseReason::Reset)), Some(2_000));
     }
-    world.send(0, other, 5..6);
-    world.run_to(3_000);
-    assert_eq!(world.received(2), [5]);
+    harness.send(0, other, 5..6);
+    harness.run_to(3_000);
+    assert_eq!(harness.received(2), [5]);
 }
 
 #[test]
 fn a_process_may_talk_to_itself() {
-    let mut world = World::new(1, Span::ZERO);
-    world.sim.process_mut(ProcessId(0)).echo = false;
-    let conn = world.open(0, 0);
-    world.send(0, conn, 1..5);
-    world.run_to(2_000);
-    assert_eq!(world.received(0), [1, 2, 3, 4]);
-    world.sim.kill(ProcessId(0));
-    world.run_to(3_000);
-    assert_eq!(world.sim.free_conns.len(), 1);
+    let mut harness = Harness::new(1, Span::ZERO);
+    harness.sim.process_mut(ProcessId(0)).echo = false;
+    let conn = harness.open(0, 0);
+    harness.send(0, conn, 1..5);
+    harness.run_to(2_000);
+    assert_eq!(harness.received(0), [1, 2, 3, 4]);
+    harness.sim.kill(ProcessId(0));
+    harness.run_to(3_000);
+    assert_eq!(harness.sim.free_conns.len(), 1);
 }
 
 /// A delayed ACK is dropped by a rule that begins during its delay, so the sender retransmits data that has arrived. If
@@ -159,22 +159,22 @@ fn a_process_may_talk_to_itself() {
 #[test]
 fn an_ack_that_waits_meets_a_rule_that_begins_before_it_is_sent() {
     let after = |effect: RuleEffect, rule_after_ms: u64| {
-        let mut world = World::new(2, Span::from_ms(10));
-        let conn = world.open(0, 1);
+        let mut harness = Harness::new(2, Span::from_ms(10));
+        let conn = harness.open(0, 1);
         // The receiver has replied immediately before, so it delays its ACKs.
-        world.sim.process_mut(ProcessId(1)).echo = true;
-        world.send(0, conn, 0..1);
-        world.run_to(2_000);
-        world.sim.process_mut(ProcessId(1)).echo = false;
-        world.send(0, conn, 1..2);
-        let before = world.sim.events().retransmissions;
-        world.run_to(2_000 + rule_after_ms);
-        let rule = world.sim.add_rule(Rule::new(vec![HostId(1)], vec![HostId(0)], effect));
-        world.run_to(2_100);
-        world.sim.remove_rule(rule);
-        world.run_to(5_000);
-        assert_eq!(world.received(1), vec![0, 1]);
-        (world.sim.events().retransmissions - before, world.when(1, Note::Closed(CloseReason::Reset)))
+        harness.sim.process_mut(ProcessId(1)).echo = true;
+        harness.send(0, conn, 0..1);
+        harness.run_to(2_000);
+        harness.sim.process_mut(ProcessId(1)).echo = false;
+        harness.send(0, conn, 1..2);
+        let before = harness.sim.events().retransmissions;
+        harness.run_to(2_000 + rule_after_ms);
+        let rule = harness.sim.add_rule(Rule::new(vec![HostId(1)], vec![HostId(0)], effect));
+        harness.run_to(2_100);
+        harness.sim.remove_rule(rule);
+        harness.run_to(5_000);
+        assert_eq!(harness.received(1), vec![0, 1]);
+        (harness.sim.events().retransmissions - before, harness.when(1, Note::Closed(CloseReason::Reset)))
     };
     use RuleEffect::{Above, Cut, NoRoute, Reset};
     // The message arrives after 5 ms. Its ACK has 52 bytes and is delayed by 40 ms.
@@ -190,35 +190,35 @@ fn an_ack_that_waits_meets_a_rule_that_begins_before_it_is_sent() {
 /// messages, plus one more packet.
 #[test]
 fn bulk_data_arrives_in_windows_that_double_each_round_trip() {
-    let mut world = World::new(2, Span::from_ms(10));
-    let conn = world.open(0, 1);
-    world.send(0, conn, 0..100);
+    let mut harness = Harness::new(2, Span::from_ms(10));
+    let conn = harness.open(0, 1);
+    harness.send(0, conn, 0..100);
     let mut deliveries = Vec::new();
     for round in 0..4 {
-        world.run_to(1_006 + 10 * round);
-        deliveries.push(world.received(1).len());
+        harness.run_to(1_006 + 10 * round);
+        deliveries.push(harness.received(1).len());
     }
     assert_eq!(deliveries, [10, 38, 96, 100]);
-    assert_eq!(world.sim.counts.retransmissions, 0, "what has not left is not late");
+    assert_eq!(harness.sim.counts.retransmissions, 0, "what has not left is not late");
 }
 
 #[test]
 fn after_a_timeout_what_was_lost_follows_in_windows_that_double() {
-    let mut world = World::new(2, Span::from_ms(10));
-    let conn = world.open(0, 1);
-    let rule = world.cut(0, 1);
-    world.send(0, conn, 0..10);
-    world.run_to(1_500);
-    assert!(world.sim.remove_rule(rule));
-    while world.received(1).is_empty() {
-        let now = world.sim.now().as_ms();
-        world.run_to(now + 1);
+    let mut harness = Harness::new(2, Span::from_ms(10));
+    let conn = harness.open(0, 1);
+    let rule = harness.cut(0, 1);
+    harness.send(0, conn, 0..10);
+    harness.run_to(1_500);
+    assert!(harness.sim.remove_rule(rule));
+    while harness.received(1).is_empty() {
+        let now = harness.sim.now().as_ms();
+        harness.run_to(now + 1);
     }
-    let first = world.sim.now().as_ms();
+    let first = harness.sim.now().as_ms();
     let mut deliveries = Vec::new();
     for round in 0..4 {
-        world.run_to(first + 1 + 10 * round);
-        deliveries.push(world.received(1).len());
+        harness.run_to(first + 1 + 10 * round);
+        deliveries.push(harness.received(1).len());
     }
     // Four packets hold almost six messages.
     assert_eq!(deliveries, [1, 3, 8, 10]);

@@ -261,7 +261,8 @@ impl NetemState {
             return netem.delay;
         }
         let draw = correlated(netem.delay_correlation, &mut self.last_delay, random);
-        let (delay, jitter) = (i128::from(netem.delay.as_ns()), i128::from(netem.jitter.as_ns()));
+        let delay = i128::from(netem.delay.as_ns());
+        let jitter = i128::from(netem.jitter.as_ns());
         let off = match netem.distribution {
             Distribution::Uniform => ((2 * jitter * i128::from(draw)) >> 32) - jitter,
             Distribution::Normal => jitter * normal(draw >> 24) / NORMAL_ONE,

@@ -7,7 +7,9 @@ use super::*;
 fn run(netem: Netem, packets: u64) -> (u64, u64, Vec<u64>) {
     let mut random = Random::new(3, Purpose::Link, 0);
     let mut state = NetemState::default();
-    let (mut lost, mut doubled, mut delays) = (0, 0, Vec::new());
+    let mut lost = 0;
+    let mut doubled = 0;
+    let mut delays = Vec::new();
     for n in 0..packets {
         let now = Instant::from_ns(n * 1_000_000);
         let [first, second] = state.pass(&netem, &mut random, now, 100);
@@ -127,7 +129,7 @@ fn bursts_have_the_rates_that_were_measured_in_a_real_kernel() {
 }
 
 #[test]
-fn a_packet_that_is_doubled_and_lost_arrives_once_and_its_copy_takes_its_own_chance() {
+fn a_packet_that_is_doubled_and_lost_arrives_once_and_its_copy_is_dropped_independently() {
     let half = Loss::Random(Chance { probability: Ppm(500_000), correlation: Ppm::NEVER });
     let always = Chance { probability: Ppm::ALWAYS, correlation: Ppm::NEVER };
     // A real kernel delivered all of 400 packets, 107 of them twice.
@@ -164,9 +166,9 @@ fn a_full_queue_drops_at_its_tail_at_the_rate_of_the_link() {
     // A corrupt packet also takes transmission time. Cells and overhead add to the transmission time.
     let damaged = Chance { probability: Ppm::ALWAYS, correlation: Ppm::NEVER };
     let mut state = NetemState::default();
-    let line = Netem { rate: 100_000, overhead: 20, cell: 50, ..Netem::default() };
-    state.pass(&Netem { corrupt: damaged, ..line }, &mut random, Instant::ZERO, 100);
-    let next = state.pass(&line, &mut random, Instant::ZERO, 100)[0].expect("it passes");
+    let link = Netem { rate: 100_000, overhead: 20, cell: 50, ..Netem::default() };
+    state.pass(&Netem { corrupt: damaged, ..link }, &mut random, Instant::ZERO, 100);
+    let next = state.pass(&link, &mut random, Instant::ZERO, 100)[0].expect("it passes");
     assert_eq!(next.as_ms(), 3, "twice 120 bytes in cells of 50 are 300 bytes");
 }
 

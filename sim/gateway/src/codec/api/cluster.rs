@@ -41,7 +41,8 @@ fn api_keys(versions: &Versions) -> ApiVersionsResponse {
 pub(super) fn api_versions(_: &mut Codec, header: &Header, _: ApiVersionsRequest) -> Call {
     let version = header.version;
     header.call(Vec::new(), move |codec, _| {
-        let (response, features) = (api_keys(&codec.versions), &codec.versions.features);
+        let response = api_keys(&codec.versions);
+        let features = &codec.versions.features;
         if version < 3 || features.is_empty() {
             return response;
         }
@@ -98,7 +99,8 @@ pub(super) fn metadata(codec: &mut Codec, header: &Header, request: MetadataRequ
     };
     let identified = ids.iter().filter_map(|id| Some(names::incarnation(*id)?.0));
     let topics = wanted.is_some().then(|| named.iter().filter_map(number).chain(identified).collect());
-    let (site, is_all) = (header.caller.site, wanted.is_none());
+    let site = header.caller.site;
+    let is_all = wanted.is_none();
     header.call(vec![Request::Metadata { topics, allow_auto_topic_creation: creates }], move |codec, mut responses| {
         let Some(Response::Metadata(found)) = responses.pop() else { return MetadataResponse::default() };
         let broker = |id: &BrokerId| {
@@ -109,8 +111,8 @@ pub(super) fn metadata(codec: &mut Codec, header: &Header, request: MetadataRequ
             named.into_iter().map(|name| (name, MetadataResponseTopic::default())).collect();
         let mut unknown = ids.clone();
         for known in &found.partitions {
-            let (name, id) =
-                (codec.topics.name(known.partition.topic), names::uuid(known.partition.topic, known.topic_id));
+            let name = codec.topics.name(known.partition.topic);
+            let id = names::uuid(known.partition.topic, known.topic_id);
             if is_all || ids.contains(&id) || topics.contains_key(&name) {
                 unknown.remove(&id);
                 let topic = topics.entry(name).or_default();
@@ -158,8 +160,8 @@ fn partition(known: &model::PartitionMetadata, live: &[BrokerId]) -> MetadataRes
 }
 
 pub(super) fn describe_cluster(_: &mut Codec, header: &Header, _: DescribeClusterRequest) -> Call {
-    let (site, request) =
-        (header.caller.site, Request::Metadata { topics: Some(Vec::new()), allow_auto_topic_creation: false });
+    let site = header.caller.site;
+    let request = Request::Metadata { topics: Some(Vec::new()), allow_auto_topic_creation: false };
     header.call(vec![request], move |codec, mut responses| {
         let response = DescribeClusterResponse::default().with_cluster_id(text(CLUSTER_ID));
         let Some(Response::Metadata(found)) = responses.pop() else { return response.with_error_code(UNEXPECTED) };
@@ -179,7 +181,8 @@ pub(super) fn find_coordinator(_: &mut Codec, header: &Header, request: FindCoor
         1 => transactional_id(&request.key).map(TxnRequest::FindCoordinator).map(transaction_request),
         _ => Err(ResponseError::InvalidRequest),
     };
-    let (site, refused) = (header.caller.site, find.as_ref().err().map(ResponseError::code));
+    let site = header.caller.site;
+    let refused = find.as_ref().err().map(ResponseError::code);
     header.call(find.into_iter().collect(), move |codec, mut responses| {
         let found = match responses.pop() {
             Some(

@@ -40,7 +40,8 @@ impl Offsets {
         leader_epoch: i32,
         metadata: Option<&str>,
     ) -> Result<(), ResponseError> {
-        let (partition, metadata) = (codec.topics.partition(topic, index)?, metadata.unwrap_or_default());
+        let partition = codec.topics.partition(topic, index)?;
+        let metadata = metadata.unwrap_or_default();
         if metadata.len() > MAX_METADATA {
             return Err(ResponseError::OffsetMetadataTooLarge);
         }
@@ -48,7 +49,8 @@ impl Offsets {
             return Err(ResponseError::UnknownServerError);
         }
         // Kafka stores a negative offset like any other.
-        let (offset, leader_epoch) = (offset.cast_unsigned(), epoch(leader_epoch));
+        let offset = offset.cast_unsigned();
+        let leader_epoch = epoch(leader_epoch);
         self.0.insert(partition, Position { offset, leader_epoch, metadata: codec.groups.insert(metadata.as_bytes()) });
         Ok(())
     }
@@ -60,7 +62,8 @@ impl Offsets {
 }
 
 pub(super) fn commit(codec: &mut Codec, header: &Header, request: OffsetCommitRequest) -> Call {
-    let (mut offsets, mut topics) = (Offsets::default(), Vec::new());
+    let mut offsets = Offsets::default();
+    let mut topics = Vec::new();
     for topic in request.topics {
         let admit = |it: &OffsetCommitRequestPartition| {
             let index = it.partition_index;
@@ -73,7 +76,8 @@ pub(super) fn commit(codec: &mut Codec, header: &Header, request: OffsetCommitRe
         let refused: Vec<_> = topic.partitions.iter().map(admit).collect();
         topics.push((topic.name, refused));
     }
-    let (generation, instance) = (request.generation_id_or_member_epoch, request.group_instance_id.as_deref());
+    let generation = request.generation_id_or_member_epoch;
+    let instance = request.group_instance_id.as_deref();
     let membership = membership(codec, &request.group_id, &request.member_id, generation, instance);
     let commit = offsets.finish().map(|offsets| OffsetCommit { membership, offsets });
     header.call(commit.map(GroupRequest::Commit).map(group_request).into_iter().collect(), move |_, mut responses| {

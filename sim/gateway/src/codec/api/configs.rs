@@ -143,7 +143,8 @@ pub(super) fn describe(codec: &mut Codec, header: &Header, request: DescribeConf
         let resource = codec.resource(wanted.resource_type, &wanted.resource_name)?;
         Ok((if let Resource::Topic(topic) = resource { existence(topic) } else { Request::ApiVersions }, resource))
     };
-    let ((requests, plans), asked) = (requests(request.resources.iter().map(plan).collect()), header.caller.broker);
+    let (requests, plans) = requests(request.resources.iter().map(plan).collect());
+    let asked = header.caller.broker;
     header.call(requests, move |codec, responses| {
         let mut responses = responses.into_iter();
         let one = |(wanted, plan): (DescribeConfigsResource, _)| {

@@ -68,7 +68,8 @@ pub(super) fn note_migration(codec: &mut Codec, group: &Group) {
 
 /// `GroupCoordinatorService.throwIfConsumerGroupHeartbeatRequestIsInvalid`.
 fn validate(request: &ConsumerGroupHeartbeatRequest) -> Result<(), Refusal> {
-    let (epoch, instance) = (request.member_epoch, request.instance_id.as_deref());
+    let epoch = request.member_epoch;
+    let instance = request.instance_id.as_deref();
     let is_join = epoch == ConsumerHeartbeat::JOIN;
     let has_subscription = request.subscribed_topic_names.is_some() || request.subscribed_topic_regex.is_some();
     let rules = [

@@ -133,7 +133,8 @@ pub(super) fn join(codec: &mut Codec, header: &Header, request: JoinGroupRequest
     if let Some(error) = refused {
         return header.call(Vec::new(), move |_, _| failed(error.code(), request.member_id));
     }
-    let (groups, group) = (&mut codec.groups, group(&request.group_id));
+    let groups = &mut codec.groups;
+    let group = group(&request.group_id);
     let protocol_type = text(request.protocol_type.as_str());
     let mut metadata = Vec::new();
     for protocol in &request.protocols {
@@ -206,7 +207,8 @@ pub(super) fn sync(codec: &mut Codec, header: &Header, request: SyncGroupRequest
     let instance = request.group_instance_id.as_deref();
     let membership = membership(codec, &request.group_id, &request.member_id, request.generation_id, instance);
     let is_consumer = codec.groups.protocol_type(&membership.group).as_str() == "consumer";
-    let (mut assignment, mut encoded) = (Vec::new(), Vec::new());
+    let mut assignment = Vec::new();
+    let mut encoded = Vec::new();
     for share in &request.assignments {
         let member = member_id(&share.member_id);
         let partitions = is_consumer.then(|| partitions(&codec.topics, &share.assignment)).flatten();
@@ -226,7 +228,8 @@ pub(super) fn sync(codec: &mut Codec, header: &Header, request: SyncGroupRequest
 
 /// Reads the partitions of a `ConsumerProtocolAssignment`, for reports only. All its versions begin alike.
 fn partitions(topics: &Topics, assignment: &[u8]) -> Option<Vec<TopicPartition>> {
-    let (mut reader, mut partitions) = (Reader(assignment), Vec::new());
+    let mut reader = Reader(assignment);
+    let mut partitions = Vec::new();
     let _version = reader.short()?;
     for _ in 0..reader.int()? {
         let name = std::str::from_utf8(reader.text()?).ok()?;
@@ -246,7 +249,8 @@ pub(super) fn heartbeat(codec: &mut Codec, header: &Header, request: HeartbeatRe
 }
 
 pub(super) fn leave(codec: &mut Codec, header: &Header, request: LeaveGroupRequest) -> Call {
-    let (is_batched, group) = (header.version >= 3, group(&request.group_id));
+    let is_batched = header.version >= 3;
+    let group = group(&request.group_id);
     let members =
         if is_batched { request.members } else { vec![MemberIdentity::default().with_member_id(request.member_id)] };
     let leave = |identity: &MemberIdentity| {

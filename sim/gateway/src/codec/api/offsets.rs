@@ -28,7 +28,9 @@ const NOT_FOUND: Found = (-1, -1, -1);
 pub(super) fn list_offsets(codec: &mut Codec, header: &Header, request: ListOffsetsRequest) -> Call {
     let isolation = isolation(request.isolation_level);
     let is_stable = isolation == Ok(IsolationLevel::ReadCommitted);
-    let (mut ends, mut times, mut topics) = (Vec::new(), Vec::new(), Vec::new());
+    let mut ends = Vec::new();
+    let mut times = Vec::new();
+    let mut topics = Vec::new();
     for topic in request.topics {
         let mut admit = |wanted: &ListOffsetsPartition| {
             let partition = isolation.and(codec.topics.partition(&topic.name, wanted.partition_index))?;
@@ -53,7 +55,8 @@ pub(super) fn list_offsets(codec: &mut Codec, header: &Header, request: ListOffs
     let times = (!times.is_empty()).then_some(Request::OffsetsForTimes(times));
     let has_epochs = header.version >= 4;
     header.call(ends.into_iter().chain(times).collect(), move |codec, responses| {
-        let (mut ends, mut times) = (Vec::new().into_iter(), Vec::new().into_iter());
+        let mut ends = Vec::new().into_iter();
+        let mut times = Vec::new().into_iter();
         for response in responses {
             match response {
                 Response::ListOffsets(answers) => ends = answers.into_iter(),
@@ -112,11 +115,13 @@ pub(super) fn offset_for_leader_epoch(
     header: &Header,
     request: OffsetForLeaderEpochRequest,
 ) -> Call {
-    let (mut queries, mut topics) = (Vec::new(), Vec::new());
+    let mut queries = Vec::new();
+    let mut topics = Vec::new();
     for topic in request.topics {
         let mut admitted = Vec::new();
         for wanted in &topic.partitions {
-            let (current_leader_epoch, leader_epoch) = (epoch(wanted.current_leader_epoch), wanted.leader_epoch);
+            let current_leader_epoch = epoch(wanted.current_leader_epoch);
+            let leader_epoch = wanted.leader_epoch;
             let partition = codec.topics.partition(&topic.topic, wanted.partition);
             queries.extend(partition.map(|partition| EpochQuery { partition, current_leader_epoch, leader_epoch }));
             admitted.push((wanted.partition, partition.err()));

@@ -106,7 +106,9 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
         return Call { requests: requests.into_iter().collect(), respond: None, attempts };
     }
     attempts.iter().for_each(|attempt| codec.retries.on_sent(attempt, codec.now));
-    let (sent, version, site) = (attempts.clone(), header.version, header.caller.site);
+    let sent = attempts.clone();
+    let version = header.version;
+    let site = header.caller.site;
     let call = header.call(requests.into_iter().collect(), move |codec, mut responses| {
         let results = if let Some(Response::Produce(results)) = responses.pop() { results } else { Vec::new() };
         let results: BTreeMap<_, _> = results.into_iter().map(|result| (result.partition, result)).collect();

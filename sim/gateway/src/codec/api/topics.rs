@@ -154,7 +154,9 @@ fn definition(
     let properties: Properties = simulated.into_iter().filter_map(|(name, value)| Some((name, value?))).collect();
     let topic = codec.reserve(&wanted.name, partitions)?;
     codec.last_topic_id += u32::from(codec.last_topic_id > 0);
-    let (id, partitions, replication_factor) = (TopicId(codec.last_topic_id), partitions as u16, replicas as u16);
+    let id = TopicId(codec.last_topic_id);
+    let partitions = partitions as u16;
+    let replication_factor = replicas as u16;
     Ok((TopicDefinition { topic, id, partitions, replication_factor, assignment, properties }, ignored))
 }
 

@@ -75,7 +75,8 @@ impl Changes {
         request: Result<TxnRequest, ResponseError>,
         respond: impl FnOnce(Result<TxnResponse, i16>) -> R + 'static,
     ) -> Call {
-        let (version, refused) = (header.version, request.as_ref().err().map(ResponseError::code));
+        let version = header.version;
+        let refused = request.as_ref().err().map(ResponseError::code);
         header.call(request.map(transaction_request).into_iter().collect(), move |_, mut responses| {
             respond(match responses.pop() {
                 Some(Response::Transaction(it)) => it.error().map_or(Ok(it), |error| Err(self.code(version, error))),
@@ -177,7 +178,8 @@ pub(super) fn add_offsets(_: &mut Codec, header: &Header, request: AddOffsetsToT
 }
 
 pub(super) fn commit_offsets(codec: &mut Codec, header: &Header, request: TxnOffsetCommitRequest) -> Call {
-    let (mut offsets, mut topics) = (Offsets::default(), Vec::new());
+    let mut offsets = Offsets::default();
+    let mut topics = Vec::new();
     for topic in request.topics {
         let admit = |it: &TxnOffsetCommitRequestPartition| {
             let index = it.partition_index;

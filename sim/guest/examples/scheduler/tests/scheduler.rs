@@ -13,8 +13,8 @@ fn check(scenario: &str) -> Check {
 }
 
 fn failure(check: Check) -> Failure {
-    let folder = tempfile::tempdir().unwrap();
-    check.output_dir(folder.path()).run().unwrap().expect("a seed fails")
+    let dir = tempfile::tempdir().unwrap();
+    check.output_dir(dir.path()).run().unwrap().expect("a seed fails")
 }
 
 /// Runs seed 1 of a scenario in a new process. `Check` would run it three times, which is slow for the long scenarios.

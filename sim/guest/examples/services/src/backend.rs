@@ -39,7 +39,8 @@ pub(crate) async fn run() -> Result {
 
 /// Renews the lease until SIGTERM, and then tries once to revoke it.
 async fn hold_lease(registry: String) {
-    let (client, path) = (Client::new(&registry), format!("/instances/{}", guest::name()));
+    let client = Client::new(&registry);
+    let path = format!("/instances/{}", guest::name());
     let send = async |method| {
         if !matches!(timeout(REGISTRY_TIMEOUT, client.send(method, &path)).await, Ok(Ok(_))) {
             guest::count("backend.registry_errors");

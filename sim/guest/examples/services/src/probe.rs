@@ -16,7 +16,8 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Echoes datagrams and accepts connections.
 pub(crate) async fn responder() -> Result {
-    let (socket, listener) = (UdpSocket::bind("0.0.0.0:53").await?, TcpListener::bind("0.0.0.0:53").await?);
+    let socket = UdpSocket::bind("0.0.0.0:53").await?;
+    let listener = TcpListener::bind("0.0.0.0:53").await?;
     let mut buffer = [0; 512];
     loop {
         tokio::select! {

@@ -12,8 +12,8 @@ use std::collections::VecDeque;
 
 use faultline_cluster::kafka;
 use faultline_cluster::kafka::client::{API_TIMEOUT, ClientTimer};
+use faultline_cluster::messages::Timer;
 use faultline_cluster::node::Node;
-use faultline_cluster::world::Timer;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::fault::Fault;
 use faultline_scenario::operation::Condition;
@@ -126,7 +126,8 @@ impl Injector {
         let timed = &self.faults[index];
         let Fault::Step(step) = timed.fault.clone() else { unreachable!("the queue holds only steps") };
         if operator.has_stopped {
-            let (fault, detail) = (timed.id, "an earlier step did not succeed".into());
+            let fault = timed.id;
+            let detail = "an earlier step did not succeed".into();
             return sim.observe(ProcessId(0), Observation::StepEnd { fault, outcome: StepOutcome::Skipped, detail });
         }
         self.announce(index, sim, cluster);
@@ -219,7 +220,8 @@ fn call(
     cluster: &Member,
     sim: &mut Simulation<Node>,
 ) -> Option<AdminResponse> {
-    let (now, process) = (sim.now(), cluster.deployment.admin().expect("a cluster with brokers has an admin client"));
+    let now = sim.now();
+    let process = cluster.deployment.admin().expect("a cluster with brokers has an admin client");
     let Node::Admin(admin) = sim.process_mut(process) else { unreachable!("the deployment lists the admin client") };
     let Some(asked) = progress.asked else {
         admin.submit(request.clone());

@@ -50,11 +50,13 @@ impl Rig {
     /// # Errors
     /// The run cannot be expressed as a scenario.
     pub fn new(run: &GroupsRun, groups: &[String], cut: Instant) -> Result<Self, String> {
-        let (at, length) =
-            (Span::from_ms((cut - Instant::ZERO).saturating_sub(WARM_UP).as_ms()), span(run.events.heal));
-        let (mut consumers, mut faults) = (String::new(), String::new());
+        let at = Span::from_ms((cut - Instant::ZERO).saturating_sub(WARM_UP).as_ms());
+        let length = span(run.events.heal);
+        let mut consumers = String::new();
+        let mut faults = String::new();
         let mut add = |host: &str, protocol: usize| {
-            let (group, (_, property)) = (&groups[protocol], PROTOCOLS[protocol]);
+            let group = &groups[protocol];
+            let (_, property) = PROTOCOLS[protocol];
             let options = format!("{{auto.offset.reset: earliest, {property}}}");
             let _ = writeln!(consumers, "    - {{host: {host}, group: {group}, options: {options}}}");
         };
@@ -63,7 +65,8 @@ impl Rig {
         }
         if run.has_newcomer() {
             add("app", run.protocol);
-            let (down, number) = (show_span(at + NEWCOMER_AFTER), 3 * PROTOCOLS.len() + 1);
+            let down = show_span(at + NEWCOMER_AFTER);
+            let number = 3 * PROTOCOLS.len() + 1;
             faults = format!("    - {{at: 0s, for: {down}, fault: kill, process: consumer-lab-{number}}}\n");
         }
         let rest = format!(

@@ -173,7 +173,8 @@ impl Health {
     fn set_role(&mut self, at: Instant, server: ProcessId, role: Option<ZkRole>) {
         self.servers.insert(server, role);
         let serving = |role: &&Option<ZkRole>| matches!(role, Some(ZkRole::Leading | ZkRole::Following));
-        let (count, all) = (self.servers.values().filter(serving).count(), self.servers.len());
+        let count = self.servers.values().filter(serving).count();
+        let all = self.servers.len();
         let led = self.servers.values().any(|role| *role == Some(ZkRole::Leading));
         track(&mut self.events.after_heal.zookeeper_quorum, ms(at.since(self.heal)), led && count > all / 2);
         track(&mut self.events.after_heal.zookeeper_all, ms(at.since(self.heal)), led && count == all);

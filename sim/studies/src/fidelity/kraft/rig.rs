@@ -51,7 +51,8 @@ pub fn scenario(run: &KraftRun, moves: u32, leader: Option<(BrokerId, Span)>) ->
             scenario.faults.extend(displaced.iter().map(|broker| Planned::new(ready, DISPLACE.0, stop(broker))));
             ready += DISPLACE.1;
         }
-        let (at, duration) = (ready + after, span_us(run.t_heal));
+        let at = ready + after;
+        let duration = span_us(run.t_heal);
         scenario.faults.push(Planned::new(at, duration, fault(run, here)?));
         scenario.phases.faults = at + duration + OBSERVATION_PERIOD;
     }

@@ -101,8 +101,8 @@ impl MirrorRun {
 
     /// Returns the metric under which this run's duplicates are counted.
     pub fn duplicates(&self) -> Metric {
-        let begins_anew = self.fault().starts_with("kill") || self.params.mm2_at.starts_with("source");
-        if begins_anew { Metric::CopiedAgain } else { Metric::Duplicates }
+        let restarts = self.fault().starts_with("kill") || self.params.mm2_at.starts_with("source");
+        if restarts { Metric::CopiedAgain } else { Metric::Duplicates }
     }
 
     /// Returns the measured metrics.

@@ -98,7 +98,9 @@ fn reassignment(
     let fill_time = MEAN_START_DELAY + Span::from_secs(missing) / (MOVE_RATE * fillers);
     let filled =
         show_span(Span::from_ms(fill_time.saturating_sub(Span::from_secs(FILL_SECONDS)).min(EARLIEST_CUT / 2).as_ms()));
-    let (rate, at, length) = (MOVE_RATE * (fillers + 2), show_span(cut), show_span(span(run.events.heal)));
+    let rate = MOVE_RATE * (fillers + 2);
+    let at = show_span(cut);
+    let length = show_span(span(run.events.heal));
     let mut text = format!(
         "workload:
   topics:
@@ -133,7 +135,8 @@ schedule:
         let followers = format!("follower.replication.throttled.replicas: '0:{cut_off}'");
         step(Span::ZERO, format!("step: set-config, topic: moved, options: {{{leaders}, {followers}}}"));
     }
-    let (mut repeated, mut is_moving) = (Vec::new(), false);
+    let mut repeated = Vec::new();
+    let mut is_moving = false;
     for request in &subject.requests {
         let at = since_warm_up(cut, request.at, "a request")?;
         match &request.target {
@@ -153,10 +156,13 @@ schedule:
 /// lab's consumers started, since their metadata and their preferred replica expire relative to that time.
 fn follower_fetching(subject: &Fetch, cut: Span, length: Span, nodes: [BrokerId; 3]) -> Result<String, String> {
     let [controller, cut_off, third] = nodes;
-    let (max_age, at, length) = (subject.metadata_max_age, show_span(cut), show_span(length));
+    let max_age = subject.metadata_max_age;
+    let at = show_span(cut);
+    let length = show_span(length);
     let options =
         format!("{{auto.offset.reset: earliest, client.rack: rack{cut_off}, metadata.max.age.ms: {max_age}}}");
-    let (mut consumers, mut restarts) = (String::new(), String::new());
+    let mut consumers = String::new();
+    let mut restarts = String::new();
     for (number, consumer) in (1..).zip(&subject.consumers) {
         let down =
             show_span(since_warm_up(cut, consumer.metadata.first().copied().unwrap_or(0.0), "a consumer's start")?);

@@ -1,8 +1,8 @@
 //! Simulates the rig of a measured run.
 
 use faultline_cluster::kafka::{self, client::ClientTimer};
+use faultline_cluster::messages::Timer;
 use faultline_cluster::node::Node;
-use faultline_cluster::world::Timer;
 use faultline_types::id::{BrokerId, ProcessId};
 use faultline_types::kafka::admin::{AdminRequest, AdminResponse};
 use faultline_types::time::{Instant, Span};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_cluster::world::{Message, Timer};
+use faultline_cluster::messages::{Message, Timer};
 use faultline_engine::kernel::trace::{TraceEntry, What};
 use faultline_types::id::{BrokerId, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::admin::AdminRequest;

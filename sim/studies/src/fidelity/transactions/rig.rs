@@ -65,7 +65,8 @@ impl Rig {
         let end = fault + length.unwrap_or(Span::ZERO) + OBSERVATION_PERIOD;
         let Layout { victim, coordinator, assignment } = Layout::of(&procedure.kind, placement.nodes);
         let assignment: Vec<Vec<i32>> = assignment.iter().map(|it| it.iter().map(|node| node.0).collect()).collect();
-        let (id, timeout) = (&placement.id, procedure.timeout.as_ms());
+        let id = &placement.id;
+        let timeout = procedure.timeout.as_ms();
         let transactional = |host: &str, on_fatal: &str| {
             let transactions = format!("{{id: {id}, on_fatal: {on_fatal}}}");
             format!("{{host: {host}, options: {{transaction.timeout.ms: {timeout}}}, transactions: {transactions}}}")
@@ -154,7 +155,9 @@ fn schedule(kind: &Kind, [controller, _, third]: [BrokerId; 3], victim: BrokerId
             let commit = steps.iter().find(|step| step.op == Op::Commit).map_or(0.0, |step| step.at.min(0.0));
             let hold = at.saturating_sub(span(-commit) + HOLD_LEAD);
             let route = format!("from: node{victim}, to: node{third}, ports: {{dst: [9092]}}");
-            let (from, held, restart) = (show_span(hold), show_span(at + length - hold), show_span(at + length));
+            let from = show_span(hold);
+            let held = show_span(at + length - hold);
+            let restart = show_span(at + length);
             format!(
                 "{}    - {{at: {from}, for: {held}, fault: cut, {route}}}
   steps:
@@ -182,7 +185,8 @@ fn stream(fault: Span, end: Span) -> Vec<Step> {
 /// Returns the calls that make `steps`, and the label of each record. A last call at `end` keeps the producer from
 /// starting its regular traffic.
 fn calls(steps: &[Step], partitions: u16, fault: Span, end: Span) -> Result<(Vec<ScriptedCall>, Vec<String>), String> {
-    let (mut calls, mut labels) = (Vec::<ScriptedCall>::new(), Vec::new());
+    let mut calls = Vec::<ScriptedCall>::new();
+    let mut labels = Vec::new();
     for step in steps {
         let at = span((ms(fault) + step.at).round());
         if at > end || calls.last().is_some_and(|last| at < last.at) {

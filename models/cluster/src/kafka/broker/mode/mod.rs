@@ -53,7 +53,7 @@ pub(crate) use super::parts::Parts;
 use crate::kafka::channel::ConnInput;
 use crate::kafka::protocol::{Origin, Request};
 use crate::kafka::transaction::Session;
-use crate::world::{Ctx, Message, Timer};
+use crate::messages::{Ctx, Message, Timer};
 use faultline_types::id::{Address, BrokerId, ConnId, DiskToken, Topic, TopicPartition};
 use faultline_types::process::{DiskError, Loss};
 use faultline_types::random::Random;

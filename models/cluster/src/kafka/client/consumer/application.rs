@@ -15,7 +15,7 @@ use super::{KafkaConsumer, Subscribed};
 use crate::kafka::client::{ClientId, ClientSpec, ClientTimer};
 use crate::kafka::config::ConsumerConfig;
 use crate::kafka::{Addresses, Timer as KafkaTimer};
-use crate::world::{Ctx, In, Message, Timer};
+use crate::messages::{Ctx, In, Message, Timer};
 
 /// Configuration of a consumer application.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -11,7 +11,7 @@ use super::member::{Member, Stage};
 use crate::kafka::client::network::Node;
 use crate::kafka::group::messages::GroupRequest;
 use crate::kafka::protocol::Request;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Time limit of `close()`, unless `request.timeout.ms` is shorter (`DEFAULT_CLOSE_TIMEOUT_MS`).
 const CLOSE_TIMEOUT: Span = Span::from_secs(30);
@@ -69,7 +69,8 @@ impl KafkaConsumer {
     pub(super) fn leave(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, mut closing: Closing) {
         self.revoke_if_assigned(ctx, member);
         member.stage = Stage::Unjoined;
-        let (is_classic, is_static) = (member.rebalancing != Rebalancing::Consumer, !member.instance.is_none());
+        let is_classic = member.rebalancing != Rebalancing::Consumer;
+        let is_static = !member.instance.is_none();
         let recipient = member.coordinator.map(Node::Coordinator).zip(member.id).filter(|_| !(is_classic && is_static));
         if let Some((channel, id)) = recipient
             && closing.step == CloseStep::Committing

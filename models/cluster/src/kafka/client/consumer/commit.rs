@@ -17,7 +17,7 @@ use super::{KafkaConsumer, Phase, Position};
 use crate::kafka::client::network::Node;
 use crate::kafka::group::messages::{CommittedOffsets, GroupRequest, OffsetCommit};
 use crate::kafka::protocol::{ErrorCode, Request};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The timeout that the application passes to `poll`. It matters only with [`Defect::CommitBlocksJoin`].
 const POLL_TIMEOUT: Span = Span::from_ms(100);
@@ -124,7 +124,8 @@ impl KafkaConsumer {
     pub(super) fn on_committed(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, correlation: u32, error: ErrorCode) {
         let Some(commit) = member.commit.take_if(|commit| commit.correlation == correlation) else { return };
         if error == ErrorCode::None {
-            let (group, generation) = (member.group.clone(), commit.generation);
+            let group = member.group.clone();
+            let generation = commit.generation;
             ctx.observe(Observation::CommitOk { group, generation, offsets: offsets_of(&commit.offsets) });
             member.processed = None;
             // With this bug, the next poll ignores the result and commits again (KAFKA-14024).
@@ -163,7 +164,8 @@ impl KafkaConsumer {
         commit: &InFlightCommit,
         error: ErrorCode,
     ) {
-        let (group, generation) = (member.group.clone(), commit.generation);
+        let group = member.group.clone();
+        let generation = commit.generation;
         ctx.observe(Observation::CommitFailed { group, generation, error });
         let retriable = match error {
             ErrorCode::UnknownMemberId

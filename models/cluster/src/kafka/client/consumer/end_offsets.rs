@@ -9,7 +9,7 @@ use super::KafkaConsumer;
 use super::position::latest;
 use crate::kafka::client::network::Node;
 use crate::kafka::protocol::{ErrorCode, OffsetAnswer, OffsetQuery, Request};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl KafkaConsumer {
     /// Requests end offsets from every leader with a ready connection. Other leaders are skipped until the next call.

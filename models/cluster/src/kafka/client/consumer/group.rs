@@ -18,7 +18,7 @@ use super::{KafkaConsumer, Phase, Position};
 use crate::kafka::client::network::Node;
 use crate::kafka::group::messages::{Assignment, GroupRequest, GroupResponse, JoinRefused, Joined, SyncGroup};
 use crate::kafka::protocol::{ErrorCode, Request};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Margin added to the rebalance timeout for a JoinGroup request (`JOIN_GROUP_TIMEOUT_LAPSE`).
 const JOIN_LAPSE: Span = Span::from_secs(5);
@@ -50,7 +50,8 @@ impl KafkaConsumer {
         let is_rebalancing = matches!(member.stage, Stage::Joining(_) | Stage::Assigning | Stage::Syncing(_));
         if is_rebalancing && member.processed.take().is_some() {
             // A cooperative member keeps reading, but its `commitSync` throws RebalanceInProgressException.
-            let (group, generation) = (member.group.clone(), member.generation.unwrap_or(-1));
+            let group = member.group.clone();
+            let generation = member.generation.unwrap_or(-1);
             ctx.observe(Observation::CommitFailed { group, generation, error: ErrorCode::RebalanceInProgress });
         }
         if self.gives_up_at(member).is_some_and(|at| ctx.now >= at) {

@@ -13,7 +13,7 @@ use super::member::{Member, Stage};
 use crate::kafka::client::network::Node;
 use crate::kafka::group::messages::GroupRequest;
 use crate::kafka::protocol::{ErrorCode, Request};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl KafkaConsumer {
     /// Advances a member whose connection to the coordinator is ready.

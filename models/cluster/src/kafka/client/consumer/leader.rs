@@ -15,7 +15,7 @@ use crate::kafka::client::network::Node;
 use crate::kafka::config::Strategy;
 use crate::kafka::group::assignor::assign;
 use crate::kafka::group::messages::Joined;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The topics of all members, and the partitions that the leader assigned (`assignmentSnapshot`).
 #[derive(Clone, Debug, Hash)]
@@ -38,7 +38,8 @@ impl KafkaConsumer {
     /// Computes the assignment and sends it, unless metadata is still awaited.
     pub(super) fn assign_partitions(&mut self, ctx: &mut Ctx<'_>, member: &mut Member, channel: Node) {
         let Some(joined) = member.joined.take_if(|_| !member.awaits_metadata) else { return };
-        let (metadata, topics) = (&self.network.metadata, topics_of(&joined));
+        let metadata = &self.network.metadata;
+        let topics = topics_of(&joined);
         let partitions = partitions_of(metadata, &topics);
         let assignment = match joined.strategy {
             Strategy::CooperativeSticky => cooperative::assign(&joined.members, &partitions, self.spec.defects),

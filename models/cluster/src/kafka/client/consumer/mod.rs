@@ -45,7 +45,7 @@ use crate::kafka::channel::ChannelLimits;
 use crate::kafka::config::ConsumerConfig;
 use crate::kafka::group::messages::Position;
 use crate::kafka::protocol::{ErrorCode, FetchedPartition, OffsetSpec, Response};
-use crate::world::{Ctx, In, Timer};
+use crate::messages::{Ctx, In, Timer};
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, Group, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::group::config::Rebalancing;
@@ -231,7 +231,8 @@ impl KafkaConsumer {
         match &self.member {
             None => ctx.observe(Observation::Assign { partitions: Arc::clone(&self.spec.partitions) }),
             Some(member) => {
-                let (group, topics) = (member.group.clone(), Arc::clone(&member.topics));
+                let group = member.group.clone();
+                let topics = Arc::clone(&member.topics);
                 ctx.observe(Observation::Subscribe { group, topics });
             }
         }

@@ -10,7 +10,7 @@ use super::{
 use crate::kafka::client::metadata::Leadership;
 use crate::kafka::client::visibility::Filter;
 use crate::kafka::config::{ConsumerConfig, OffsetReset};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Fetch state of a partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -187,7 +187,8 @@ impl PartitionState {
         assert_eq!(fetched.error, ErrorCode::None);
         let Some(mut position) = self.offset else { return };
         let partition = fetched.partition;
-        let (mut base_offset, mut run) = (position, Run::Empty);
+        let mut base_offset = position;
+        let mut run = Run::Empty;
         let mut report = |ctx: &mut Ctx<'_>, base_offset: u64, values: Arc<[ValueId]>| {
             if let Some(buffer) = &mut buffer {
                 buffer.push(Fetched { partition, base_offset, values: Arc::clone(&values) });

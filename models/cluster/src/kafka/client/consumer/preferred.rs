@@ -7,7 +7,7 @@ use faultline_types::id::BrokerId;
 use faultline_types::time::Span;
 
 use super::{KafkaConsumer, Phase};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl KafkaConsumer {
     /// Returns whether the consumer stays with its read replica after an error, a failed fetch or a reassignment
@@ -19,7 +19,8 @@ impl KafkaConsumer {
     /// Returns the preferred read replica, if any (`AbstractFetch.selectReadReplica`). If the metadata lacks that
     /// broker or does not list it as a replica (`Cluster.nodeIfOnline`), clears the preference and requests a refresh.
     pub(super) fn read_replica(&mut self, index: u32) -> Option<BrokerId> {
-        let (is_kept, metadata) = (self.keeps_read_replica(), &self.network.metadata);
+        let is_kept = self.keeps_read_replica();
+        let metadata = &self.network.metadata;
         let partition = &mut self.partitions[index as usize];
         let (replica, _) = partition.preferred.filter(|_| partition.phase == Phase::Fetch)?;
         if metadata.nodes().contains(&replica) && (is_kept || metadata.is_replica(index, replica)) {

@@ -20,7 +20,7 @@ use crate::kafka::client::producer::{Driver, KafkaProducer, TxnClientSpec};
 use crate::kafka::client::{ClientSpec, ClientTimer, Wake};
 use crate::kafka::config::ProducerConfig;
 use crate::kafka::group::messages::{Membership, OffsetCommit};
-use crate::world::{Ctx, In, Timer};
+use crate::messages::{Ctx, In, Timer};
 
 /// Configuration of the output side.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

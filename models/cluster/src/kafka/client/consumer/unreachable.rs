@@ -7,7 +7,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::KafkaConsumer;
 use super::member::{Member, Stage};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Failed heartbeats that end a sarama session: the first, and `Metadata.Retry.Max` more (`heartbeatLoop`).
 const SARAMA_ATTEMPTS: u32 = 4;
@@ -19,7 +19,8 @@ impl KafkaConsumer {
         if member.assigned.is_empty() || member.rebalancing == Rebalancing::Consumer || is_parked {
             return None;
         }
-        let (config, ms) = (&self.spec.config, |ms: u32| Span::from_ms(ms.into()));
+        let config = &self.spec.config;
+        let ms = |ms: u32| Span::from_ms(ms.into());
         let patience = match config.client {
             ClientProfile::Java => return None,
             // `rd_kafka_cgrp_session_timeout_check`.

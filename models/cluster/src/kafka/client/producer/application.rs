@@ -24,7 +24,7 @@ use super::transactional::TxnClientSpec;
 use crate::kafka::client::{ClientId, ClientSpec, ClientTimer, Wake};
 use crate::kafka::config::ProducerConfig;
 use crate::kafka::{Addresses, Timer as KafkaTimer};
-use crate::world::{Ctx, In, Message, Timer};
+use crate::messages::{Ctx, In, Message, Timer};
 
 /// Number of low bits of a value that hold the producer's counter. The bits above hold [`ProducerSpec::client`].
 const VALUE_BITS: u32 = ValueId::PRODUCER_SHIFT;
@@ -171,7 +171,8 @@ impl Producer {
         let is_hot = self.spec.skew_ppm > 0 && ctx.random.below(1_000_000) < u64::from(self.spec.skew_ppm);
         let turn = if is_hot { 0 } else { self.next_turn() };
         let KafkaProducer { network, accumulator, .. } = &self.client;
-        let (metadata, topic) = (&network.metadata, network.metadata.partition(turn).topic);
+        let metadata = &network.metadata;
+        let topic = network.metadata.partition(turn).topic;
         if !metadata.is_missing(turn) {
             self.skipped.remove(&topic);
         } else if self.skipped.contains(&topic) {

@@ -13,7 +13,7 @@ use crate::kafka::client::Wake;
 use crate::kafka::client::alarm::Alarm;
 use crate::kafka::group::messages::OffsetCommit;
 use crate::kafka::protocol::ErrorCode;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Phase {
@@ -144,7 +144,9 @@ impl Driver {
             client.run(ctx);
             let is_drained = client.is_drained();
             let txn = client.txn.as_mut().expect("the driver's producer is transactional");
-            let (is_fatal, was_commit_sent, failure) = (txn.is_fatal(), txn.was_commit_sent(), txn.error());
+            let is_fatal = txn.is_fatal();
+            let was_commit_sent = txn.was_commit_sent();
+            let failure = txn.error();
             match (self.phase, txn.take_returned()) {
                 (Phase::Flushing, _) if is_drained || failure.is_some() => {
                     self.error = failure;

@@ -13,7 +13,7 @@ use crate::kafka::client::backoff::Backoff;
 use crate::kafka::client::errors::is_retriable;
 use crate::kafka::config::ProducerConfig;
 use crate::kafka::protocol::ErrorCode;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Time that librdkafka gives a request whose records are about to expire (`rd_kafka_ProduceRequest`).
 const MIN_RESPONSE_TIMEOUT: Span = Span::from_ms(100);
@@ -126,7 +126,8 @@ impl KafkaProducer {
     /// (`retryMessages`), and holds the partition until its leader has been looked up again.
     fn charge_attempt(&mut self, ctx: &mut Ctx<'_>, index: u32, error: ErrorCode) {
         let config = &self.spec.config;
-        let (retries, backoff) = (config.retries, Backoff::new(config.retry_backoff_ms, config.retry_backoff_max_ms));
+        let retries = config.retries;
+        let backoff = Backoff::new(config.retry_backoff_ms, config.retry_backoff_max_ms);
         self.fail_queued(ctx, index, error, |batch| batch.attempts >= retries);
         let partition = &mut self.accumulator.partitions[index as usize];
         partition.awaits_metadata = true;

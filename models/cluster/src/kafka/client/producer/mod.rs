@@ -39,7 +39,7 @@ use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::channel::ChannelLimits;
 use crate::kafka::config::{Acks, ProducerConfig};
 use crate::kafka::protocol::ErrorCode;
-use crate::world::{Ctx, In, Timer};
+use crate::messages::{Ctx, In, Timer};
 use faultline_types::id::{BrokerId, TopicPartition, ValueId};
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::observation::Observation;

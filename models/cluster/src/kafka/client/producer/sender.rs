@@ -19,7 +19,7 @@ use crate::kafka::client::errors::{is_definite_rejection, is_invalid_metadata};
 use crate::kafka::client::network::Node;
 use crate::kafka::config::Acks;
 use crate::kafka::protocol::{ErrorCode, ProduceRequest, ProduceResult, Request, Response};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl KafkaProducer {
     /// Runs one iteration of the sender thread.
@@ -101,7 +101,9 @@ impl KafkaProducer {
             if self.spec.config.linger_ms > 0 {
                 self.stop_lingering(ctx.now, broker);
             }
-            let (mut batches, mut batch_ids, mut size) = (Vec::with_capacity(1), Vec::with_capacity(1), 0);
+            let mut batches = Vec::with_capacity(1);
+            let mut batch_ids = Vec::with_capacity(1);
+            let mut size = 0;
             // A request has at most one batch per partition, so a partition becomes ready again only after the request
             // is sent.
             while let Some(index) = self.accumulator.next_ready(broker, |partition| {

@@ -9,7 +9,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::KafkaProducer;
 use crate::kafka::channel::{ChannelTimer, ChannelTimerKind};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The sender's current sleep.
 #[derive(Clone, Debug, Hash)]

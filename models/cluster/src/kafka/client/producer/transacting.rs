@@ -9,7 +9,7 @@ use super::KafkaProducer;
 use super::application::Producer;
 use super::driver::Driver;
 use super::transactional::TxnClientSpec;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The state that transactions add to a producing application.
 #[derive(Clone, Debug, Hash)]

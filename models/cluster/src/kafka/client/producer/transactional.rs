@@ -20,7 +20,7 @@ use crate::kafka::client::errors::is_retriable;
 use crate::kafka::client::network::Node;
 use crate::kafka::group::messages::{GroupRequest, GroupResponse, OffsetCommit};
 use crate::kafka::protocol::{ErrorCode, Request, Response};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Backoff after CONCURRENT_TRANSACTIONS for a transaction's first partitions (`ADD_PARTITIONS_RETRY_BACKOFF_MS`).
 const FIRST_ADD_BACKOFF: Span = Span::from_ms(20);

@@ -15,7 +15,7 @@ use self::wire::Wire;
 use crate::kafka::Addresses;
 use crate::kafka::config::Acks;
 use crate::kafka::protocol::{Body, Frame, Request};
-use crate::world::{Ctx, In, Message};
+use crate::messages::{Ctx, In, Message};
 
 /// Relays the connections of one real client.
 #[derive(Clone, Debug, Hash)]
@@ -44,7 +44,8 @@ struct Connection {
 impl Relay {
     /// Creates a relay without connections. It collects events for [`Relay::take_output`] only if `is_live`.
     pub fn new(brokers: Addresses, is_live: bool) -> Self {
-        let (sockets, connections) = (BTreeMap::new(), BTreeMap::new());
+        let sockets = BTreeMap::new();
+        let connections = BTreeMap::new();
         Self { brokers, sockets, connections, input: None, output: is_live.then(Vec::new), wire: Wire::default() }
     }
 
@@ -102,7 +103,8 @@ impl Relay {
             ClientInput::Open(socket, broker) => {
                 let Some(address) = self.brokers.get(&broker) else { return self.refuse(&input) };
                 let conn = ctx.connect(*address);
-                let (unsent, unanswered) = (Some(Vec::new()), VecDeque::new());
+                let unsent = Some(Vec::new());
+                let unanswered = VecDeque::new();
                 self.sockets.insert(socket, conn);
                 self.connections.insert(conn, Connection { socket, broker, unsent, unanswered, last_correlation: 0 });
             }

@@ -11,7 +11,7 @@ use faultline_types::kafka::transaction::messages::{TxnRequest, TxnResponse, Txn
 use faultline_types::kafka::transaction::{Outcome, ProducerEpoch, TransactionalId};
 
 use crate::kafka::protocol::ErrorCode;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The open transactions of one client.
 #[derive(Clone, Debug, Default, Hash)]

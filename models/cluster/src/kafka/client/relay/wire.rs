@@ -21,7 +21,7 @@ use crate::kafka::group::messages::{GroupRequest, GroupResponse, OffsetCommit};
 use crate::kafka::protocol::{
     ErrorCode, FetchRequest, FetchResponse, ProduceRequest, ProduceResult, Request, Response,
 };
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// A request that is abandoned sooner than this is not a failure: clients close connections with requests in flight
 /// when they shut down.
@@ -68,7 +68,8 @@ impl Wire {
                     ctx.observe(Observation::Subscribe { group: it.group.clone(), topics: Arc::default() });
                 }
                 GroupRequest::Commit(commit) => {
-                    let (group, generation) = (commit.membership.group.clone(), commit.membership.generation);
+                    let group = commit.membership.group.clone();
+                    let generation = commit.membership.generation;
                     ctx.observe(Observation::Commit { group, generation, offsets: offsets(commit) });
                 }
                 _ => {}
@@ -79,7 +80,9 @@ impl Wire {
 
     fn on_produce(&mut self, ctx: &mut Ctx<'_>, ProduceRequest { acks, batches, sender, .. }: &ProduceRequest) {
         for (partition, batch) in batches {
-            let (partition, acks, idempotent) = (*partition, *acks, batch.producer.is_some());
+            let partition = *partition;
+            let acks = *acks;
+            let idempotent = batch.producer.is_some();
             if batch.values.iter().any(|value| Some(*value) > self.newest) {
                 self.transactions.before_send(ctx, sender.0.as_deref().filter(|_| batch.transaction.0.is_some()));
             }
@@ -143,7 +146,8 @@ impl Wire {
         for (index, &value) in (0..).zip(batch.values.iter()) {
             let Some(pending) = self.unacknowledged.get_mut(&value) else { continue };
             if error == ErrorCode::None {
-                let (offset, latency) = (base_offset.map(|base| base + index), ctx.now - pending.since);
+                let offset = base_offset.map(|base| base + index);
+                let latency = ctx.now - pending.since;
                 self.unacknowledged.remove(&value);
                 ctx.observe(Observation::SendOk { partition, value, offset, acks: produce.acks, latency });
             } else {
@@ -220,20 +224,23 @@ fn on_fetched(ctx: &mut Ctx<'_>, replica: BrokerId, request: &FetchRequest, resp
 fn on_group(ctx: &mut Ctx<'_>, request: &GroupRequest, response: &GroupResponse) {
     match (request, response) {
         (GroupRequest::Commit(commit), GroupResponse::Commit(error)) => {
-            let (group, generation) = (commit.membership.group.clone(), commit.membership.generation);
+            let group = commit.membership.group.clone();
+            let generation = commit.membership.generation;
             ctx.observe(match *error {
                 ErrorCode::None => Observation::CommitOk { group, generation, offsets: offsets(commit) },
                 error => Observation::CommitFailed { group, generation, error },
             });
         }
         (GroupRequest::Sync(sync), GroupResponse::SyncEncoded { partitions, .. }) => {
-            let (group, partitions) = (sync.membership.group.clone(), Arc::clone(partitions));
+            let group = sync.membership.group.clone();
+            let partitions = Arc::clone(partitions);
             let (member, generation) = (sync.membership.member, sync.membership.generation);
             ctx.observe(Observation::Assigned { group, member, generation, partitions });
         }
         (GroupRequest::ConsumerHeartbeat(heartbeat), GroupResponse::ConsumerHeartbeat(Ok(response))) => {
             if let Some(partitions) = response.assignment.clone() {
-                let (group, member) = (heartbeat.group.clone(), heartbeat.member);
+                let group = heartbeat.group.clone();
+                let member = heartbeat.member;
                 ctx.observe(Observation::Assigned { group, member, generation: response.member_epoch, partitions });
             }
         }

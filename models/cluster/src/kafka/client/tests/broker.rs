@@ -15,7 +15,7 @@ use crate::kafka::protocol::{
     FetchedPartition, Frame, MetadataResponse, OffsetAnswer, OffsetQuery, OffsetSpec, PartitionMetadata,
     ProduceRequest, ProduceResult, RecordBatch, Request, Response,
 };
-use crate::world::{Ctx, In, KAFKA_PORT, Message, Timer};
+use crate::messages::{Ctx, In, KAFKA_PORT, Message, Timer};
 
 /// Scripted behaviour for one produce request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub(super) enum Script {
     Append,
     Refuse(ErrorCode),
     AppendThenRefuse(ErrorCode),
-    AppendThenSay(ErrorCode),
+    AppendThenRespond(ErrorCode),
     AppendThenClose,
     Close,
     Silence,
@@ -164,7 +164,7 @@ impl FakeBroker {
         let results = request.batches.iter().map(|(partition, batch)| {
             let base_offset = appends.then(|| self.append(*partition, batch, 0));
             let error = match script {
-                Script::Refuse(error) | Script::AppendThenRefuse(error) | Script::AppendThenSay(error) => error,
+                Script::Refuse(error) | Script::AppendThenRefuse(error) | Script::AppendThenRespond(error) => error,
                 _ => ErrorCode::None,
             };
             let base_offset = base_offset.filter(|_| error == ErrorCode::None);

@@ -40,7 +40,9 @@ pub(super) fn configured(n: u16, config: ConsumerConfig, defects: Defects) -> Ha
 /// Appends one batch to a partition's log on a broker.
 pub(super) fn append(harness: &mut Harness<Node>, broker: u16, partition: TopicPartition, epoch: i32, values: &[u64]) {
     let values = values.iter().map(|value| ValueId(*value)).collect();
-    let (base_offset, size, timestamp) = (0, 100, Instant::ZERO);
+    let base_offset = 0;
+    let size = 100;
+    let timestamp = Instant::ZERO;
     let batch = RecordBatch {
         base_offset,
         leader_epoch: epoch,
@@ -178,7 +180,7 @@ fn an_offset_out_of_range_is_reset_by_the_policy() {
 }
 
 #[test]
-fn a_broken_connection_opens_the_session_anew_and_loses_nothing() {
+fn a_broken_connection_reopens_the_session_and_loses_nothing() {
     let mut harness = consumer(3, "earliest");
     append(&mut harness, 1, P0, 0, &[10]);
     harness.run_for(SECOND);
@@ -193,7 +195,7 @@ fn a_broken_connection_opens_the_session_anew_and_loses_nothing() {
 }
 
 #[test]
-fn a_new_position_is_where_the_policy_says() {
+fn a_new_offset_follows_the_reset_policy() {
     let check = |reset: &str, expected: &[(u64, u64)], first: u64| {
         let mut harness = consumer(1, reset);
         append(&mut harness, 1, P0, 0, &[10, 11]);

@@ -53,7 +53,8 @@ fn leader_epochs_only_move_forward() {
 
 #[test]
 fn a_refresh_is_due_when_asked_for_or_old_and_never_within_the_backoff() {
-    let (backoff, age) = (Span::from_ms(100), Span::from_secs(300));
+    let backoff = Span::from_ms(100);
+    let age = Span::from_secs(300);
     let mut metadata = Metadata::new(partitions(1), false, Backoff::constant(backoff), age);
     let mut random = Random::new(1, Purpose::Process, 0);
     let now = Instant::from_ns(7_000_000_000);

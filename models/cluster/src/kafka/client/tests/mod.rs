@@ -20,8 +20,8 @@ use faultline_types::random::Random;
 
 use super::{AdminClient, Consumer, Producer};
 use crate::kafka::Addresses;
+use crate::messages::{Ctx, In, KAFKA_PORT, Message, Timer};
 use crate::testing::Harness;
-use crate::world::{Ctx, In, KAFKA_PORT, Message, Timer};
 use broker::{FakeBroker, Script};
 
 #[derive(Clone, Hash)]

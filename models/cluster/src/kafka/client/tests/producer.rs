@@ -100,7 +100,7 @@ fn every_record_is_acknowledged_once_and_numbered_per_partition() {
 fn each_answer_has_the_outcome_of_the_table() {
     use ErrorCode as E;
     use Outcome::{Fail, Ok, Unknown};
-    use Script::{Append, AppendThenRefuse, AppendThenSay, Close, Refuse};
+    use Script::{Append, AppendThenRefuse, AppendThenRespond, Close, Refuse};
     let check = |options: &[(&str, &str)], script: &[Script], expected: Outcome, last: Option<(u16, u32)>| {
         let mut harness = producer(1, Span::from_ms(10), options);
         harness.script(script);
@@ -127,7 +127,7 @@ fn each_answer_has_the_outcome_of_the_table() {
         check(idempotent, &[AppendThenRefuse(error), Append], Ok(Some(0)), Some((0, 0)));
     }
     check(idempotent, &[Close, Append], Ok(Some(0)), Some((0, 0)));
-    check(idempotent, &[AppendThenSay(E::DuplicateSequenceNumber)], Ok(None), Some((0, 0)));
+    check(idempotent, &[AppendThenRespond(E::DuplicateSequenceNumber)], Ok(None), Some((0, 0)));
     check(idempotent, &[Refuse(E::OutOfOrderSequenceNumber), Append], Ok(Some(0)), Some((1, 0)));
     check(idempotent, &[Refuse(E::UnknownProducerId), Append], Ok(Some(0)), Some((1, 0)));
     check(idempotent, &[Refuse(E::InvalidProducerEpoch)], Fail(E::InvalidProducerEpoch), Some((0, 0)));

@@ -21,7 +21,7 @@ use crate::kafka::protocol::{
 };
 use crate::kafka::zk_client::{ZkAnswer, ZkBatch, ZkReply, ZkRequests, ZkUser};
 use crate::kafka::{self, Addresses, znode};
-use crate::world::{Ctx, Message, Timer};
+use crate::messages::{Ctx, Message, Timer};
 use crate::zk::protocol::{CreateMode, Op, Path, WatchKind};
 
 /// Id of the connection on which brokers send requests to the controller.

@@ -1,7 +1,7 @@
 //! Controller tests over an in-memory ZooKeeper tree: controller elections and partition state changes.
 
 mod cluster;
-mod life_cycle;
+mod lifecycle;
 mod metrics;
 mod operations;
 mod partitions;

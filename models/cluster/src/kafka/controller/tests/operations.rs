@@ -15,7 +15,8 @@ use crate::kafka::znode::{self, TopicZnode};
 impl Cluster {
     /// Sends a request to the active controller and returns its response.
     fn admin(&mut self, request: AdminRequest) -> AdminResponse {
-        let (id, origin) = (self.active()[0], Origin { conn: ConnId(1_000_001), correlation: 0 });
+        let id = self.active()[0];
+        let origin = Origin { conn: ConnId(1_000_001), correlation: 0 };
         self.with(id, |controller, io| controller.on_admin(io, origin, Arc::new(request), Vec::new()));
         self.run();
         match self.nodes[&id].answers.last() {
@@ -143,7 +144,8 @@ fn a_deletion_waits_for_a_reassignment_and_for_every_replica() {
 #[test]
 fn a_deletion_removes_every_znode_in_whatever_order_a_batch_is_applied() {
     let mut cluster = Cluster::settled(4, &[&[2], &[3]], &BrokerConfig::default(), Defects::NONE);
-    let (origin, request) = (Origin { conn: ConnId(1_000_001), correlation: 0 }, AdminRequest::DeleteTopic(Topic(0)));
+    let origin = Origin { conn: ConnId(1_000_001), correlation: 0 };
+    let request = AdminRequest::DeleteTopic(Topic(0));
     cluster.with(1, |controller, io| controller.on_admin(io, origin, Arc::new(request), Vec::new()));
     while cluster.step(1) {
         // After a lost connection, the first requests of a batch are resent last.

@@ -17,7 +17,7 @@ use crate::kafka::group::runtime::Reply;
 use crate::kafka::group::state::{GroupMetadata, Phase};
 use crate::kafka::group::{GroupCoordinator, Host, observe_membership};
 use crate::kafka::protocol::{ErrorCode, Origin};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The shortest time between two target assignments of a group, since 4.3.
 const ASSIGNMENT_INTERVAL: Span = Span::from_secs(1);
@@ -42,10 +42,13 @@ impl GroupCoordinator {
     ) -> Result<ConsumerHeartbeatResponse, ErrorCode> {
         let rules = self.appends.runtime.as_ref().ok_or(ErrorCode::UnsupportedVersion)?.rules;
         validate(request)?;
-        let (name, id, now) = (&request.group, request.member, host.ctx.now);
+        let name = &request.group;
+        let id = request.member;
+        let now = host.ctx.now;
         self.check(name)?;
         let heartbeat_interval = Span::from_ms(self.config.group_consumer_heartbeat_interval_ms.into());
-        let (session, refuses_zero) = (session_timeout(&self.config), self.defects.has(Defect::EpochZeroRefused));
+        let session = session_timeout(&self.config);
+        let refuses_zero = self.defects.has(Defect::EpochZeroRefused);
         let group = self.consumer_group(request)?;
         let mut state = ConsumerGroupState::clone(&group.state);
         if request.member_epoch < ConsumerHeartbeat::JOIN {
@@ -152,8 +155,10 @@ fn admit(
     request: &ConsumerHeartbeat,
     refuses_zero: bool,
 ) -> Result<Option<ConsumerMember>, ErrorCode> {
-    let (id, epoch) = (request.member, request.member_epoch);
-    let (joins, holder) = (epoch == ConsumerHeartbeat::JOIN, holder_of_instance(state, request));
+    let id = request.member;
+    let epoch = request.member_epoch;
+    let joins = epoch == ConsumerHeartbeat::JOIN;
+    let holder = holder_of_instance(state, request);
     if joins && !request.instance.is_none() {
         // Unlike in a classic group, the first holder wins.
         let has_left = |holder: &MemberId| state.members[holder].epoch == ConsumerHeartbeat::LEAVE_TEMPORARILY;

@@ -137,7 +137,8 @@ impl GroupCoordinator {
 
     /// Applies a group's next state and appends it, unless nothing has changed.
     fn write_consumer_group(&mut self, host: &mut Host<'_, '_>, state: ConsumerGroupState) {
-        let (partition, state) = (self.partition_of(&state.group), Arc::new(state));
+        let partition = self.partition_of(&state.group);
+        let state = Arc::new(state);
         let Some(metadata) = self.groups.get_mut(&state.group) else { return };
         let Some(group) = metadata.consumer.as_mut().filter(|it| it.state != state || it.is_unwritten) else { return };
         let before = std::mem::replace(&mut group.state, Arc::clone(&state));
@@ -158,7 +159,8 @@ impl GroupCoordinator {
         state: Arc<ConsumerGroupState>,
         offset: Option<u64>,
     ) {
-        let (name, leader_epoch) = (state.group.clone(), self.epoch_of(&state.group));
+        let name = state.group.clone();
+        let leader_epoch = self.epoch_of(&state.group);
         let Some(group) = self.groups.get_mut(&name).and_then(|group| group.consumer.as_mut()) else { return };
         let Some(offset) = offset else {
             group.is_unwritten = true;

@@ -26,7 +26,8 @@ pub(super) fn step(
         member.assigned.iter().partition(|(partition, _)| member.target.binary_search(partition).is_ok());
     let next = ConsumerMember { previous_epoch: member.epoch, ..member.clone() };
     if owns_any(&revoking) {
-        let (assigned, revoking) = (assigned.into(), revoking.into());
+        let assigned = assigned.into();
+        let revoking = revoking.into();
         return Some(ConsumerMember { state: MemberState::UnrevokedPartitions, epoch, assigned, revoking, ..next });
     }
     let others = state.members.iter().filter(|(other, _)| **other != id).flat_map(|(_, other)| other.held());

@@ -26,8 +26,8 @@ use crate::kafka::config::{Acks, BrokerConfig, ConsumerConfig, Strategy};
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::*;
 use crate::kafka::replica::ReplicaManager;
+use crate::messages::{Ctx, In, KAFKA_PORT, Message, Timer};
 use crate::testing::Harness;
-use crate::world::{Ctx, In, KAFKA_PORT, Message, Timer};
 
 /// The test's connection to each broker.
 const CLIENT: ConnId = ConnId(1_000_000);
@@ -231,7 +231,9 @@ impl Cluster {
             topic_id: Default::default(),
         };
         let partitions: Vec<_> = ids.iter().map(leadership).collect();
-        let (controller, controller_epoch, broker_epoch) = (BrokerId(0), 1, 0);
+        let controller = BrokerId(0);
+        let controller_epoch = 1;
+        let broker_epoch = 0;
         for broker in notified {
             self.ask(
                 *broker,
@@ -569,7 +571,8 @@ fn since_4_0_responses_wait_behind_a_stalled_commit_which_takes_effect_after_its
             GroupRequest::Sync(SyncGroup { membership: membership.clone(), assignment, encoded: Default::default() }),
         );
         cluster.harness.hold(0, 1);
-        let (first, offsets): (Arc<[_]>, _) = ([partitions()[0]].into(), [(partitions()[0], position)].into());
+        let first: Arc<[_]> = [partitions()[0]].into();
+        let offsets = [(partitions()[0], position)].into();
         let fetch = GroupRequest::Fetch { group: group(), partitions: Arc::clone(&first) };
         assert_eq!(
             cluster.answer(0, GroupRequest::Commit(OffsetCommit { membership: membership.clone(), offsets })),

@@ -188,7 +188,8 @@ fn each<K>(
     decisions: impl Iterator<Item = (K, Decision)>,
     response: fn(Vec<(K, ErrorCode)>) -> AdminResponse,
 ) -> (Vec<Record>, AdminResponse) {
-    let (mut records, mut results) = (Vec::new(), Vec::new());
+    let mut records = Vec::new();
+    let mut results = Vec::new();
     for (key, decision) in decisions {
         results.push((key, decision.as_ref().err().copied().unwrap_or(ErrorCode::None)));
         records.extend(decision.unwrap_or_default());

@@ -66,7 +66,8 @@ pub(super) struct ProposedChange<'a> {
 impl<'a> ProposedChange<'a> {
     /// Creates a proposal that changes nothing.
     pub(super) fn of(image: &'a Image, partition: TopicPartition, before: &'a PartitionImage) -> Self {
-        let (isr, recovering) = (before.state.isr.to_vec(), before.state.recovering);
+        let isr = before.state.isr.to_vec();
+        let recovering = before.state.recovering;
         let moving = image.reassignment(partition).map(|assignment| &**assignment);
         Self { partition, before, isr, recovering, unclean: None, moving, assignment: None }
     }
@@ -150,7 +151,8 @@ impl<'a> ProposedChange<'a> {
             partition_epoch: known.partition_epoch + 1,
             recovering,
         };
-        let (state, eligible) = (Arc::new(state), eligible.into());
+        let state = Arc::new(state);
+        let eligible = eligible.into();
         Some(match assignment.map(Arc::new) {
             Some(assignment) => Record::Reassignment { partition, assignment, state, eligible, last_known_leader },
             None => Record::PartitionChange { partition, state, eligible, last_known_leader },
@@ -244,7 +246,8 @@ mod tests {
         let terms =
             ElectionRules { election: Election::Online, eligible_below: Some(2), completion: Completion::Targets };
         let next = |before: &PartitionImage, isr: &[i32], unclean: Option<i32>| {
-            let (partition, unclean) = (TopicPartition::default(), unclean.map(BrokerId));
+            let partition = TopicPartition::default();
+            let unclean = unclean.map(BrokerId);
             let proposal = ProposedChange {
                 partition,
                 before,

@@ -41,7 +41,7 @@ use super::snapshot::{Snapshot, SnapshotGenerator};
 use crate::kafka::config::BrokerConfig;
 use crate::kafka::protocol::{AlterPartitionResponse, ErrorCode, Frame, Origin, Request, Response};
 use crate::kafka::{Racks, Timer as KafkaTimer};
-use crate::world::{Ctx, Message, Timer};
+use crate::messages::{Ctx, Message, Timer};
 
 /// A controller.
 #[derive(Clone, Debug, Hash)]
@@ -93,7 +93,8 @@ struct Io<'a, 'b> {
 impl QuorumController {
     /// Creates a controller with empty metadata.
     pub fn new(me: BrokerId, config: Arc<BrokerConfig>, quorum: Arc<QuorumConfig>, rules: Rules, racks: Racks) -> Self {
-        let (defects, committed) = (Defects::NONE, Image::default());
+        let defects = Defects::NONE;
+        let committed = Image::default();
         let snapshots = SnapshotGenerator::new(Arc::clone(&quorum));
         Self {
             me,

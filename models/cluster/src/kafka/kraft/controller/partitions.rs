@@ -118,7 +118,8 @@ impl QuorumController {
             let response = AlterPartitionResponse { error: ErrorCode::StaleBrokerEpoch, partitions: Vec::new() };
             return answer(io.ctx, origin, Response::AlterPartition(response));
         }
-        let (mut records, mut partitions) = (Vec::new(), Vec::with_capacity(request.partitions.len()));
+        let mut records = Vec::new();
+        let mut partitions = Vec::with_capacity(request.partitions.len());
         for item in &request.partitions {
             let result = self.alter_one(request.broker, item).and_then(|(record, state)| {
                 records.extend(record);
@@ -142,7 +143,8 @@ impl QuorumController {
             return Err(ErrorCode::UnknownTopicId);
         }
         self.check(requester, item, before)?;
-        let (isr, recovering) = (item.new_isr.to_vec(), item.recovering);
+        let isr = item.new_isr.to_vec();
+        let recovering = item.recovering;
         let proposal = ProposedChange { isr, recovering, ..ProposedChange::of(self.image(), item.partition, before) };
         let record =
             proposal.record(self.terms(item.partition), |broker| self.image().may_lead(broker, item.partition));
@@ -167,8 +169,8 @@ impl QuorumController {
         if item.partition_epoch < known.partition_epoch {
             return Err(ErrorCode::InvalidUpdateVersion);
         }
-        let is_sound = item.new_isr.contains(&requester) && item.new_isr.iter().all(|id| before.replicas.contains(id));
-        if !is_sound || item.recovering && (item.new_isr.len() > 1 || !known.recovering) {
+        let is_valid = item.new_isr.contains(&requester) && item.new_isr.iter().all(|id| before.replicas.contains(id));
+        if !is_valid || item.recovering && (item.new_isr.len() > 1 || !known.recovering) {
             return Err(ErrorCode::InvalidRequest);
         }
         let image = self.image();

@@ -10,7 +10,7 @@ use crate::kafka::kraft::config::ms;
 use crate::kafka::kraft::messages::{RaftAnswer, RaftRequest};
 use crate::kafka::kraft::voters::{Replica, VoterChange, VoterChangeEnd};
 use crate::kafka::protocol::{ErrorCode, Origin};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The origin of a voter change.
 #[derive(Clone, Copy, Debug, Hash)]

@@ -14,7 +14,7 @@ use crate::kafka::kraft::image::Image;
 use crate::kafka::kraft::records::Batch;
 use crate::kafka::kraft::snapshot::Snapshot;
 use crate::kafka::kraft::voters::{Directory, Voters};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// `ElectionState`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

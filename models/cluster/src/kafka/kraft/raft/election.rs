@@ -13,7 +13,7 @@ use crate::kafka::kraft::messages::{RaftAnswer, RaftRequest, RaftResponse};
 use crate::kafka::kraft::records::Record;
 use crate::kafka::kraft::voters::VoterChangeEnd;
 use crate::kafka::protocol::ErrorCode;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl Raft {
     /// `QuorumState.initialize`: restores the role from disk. A node never leads twice in the same epoch.
@@ -142,7 +142,9 @@ impl Raft {
         let voters = self.voters().len();
         let (Role::Candidate(nomination) | Role::Prospective(nomination)) = &mut self.role else { return };
         nomination.record(from, granted);
-        let (won, lost, attempt) = (nomination.is_won(), nomination.is_lost(voters), nomination.attempt);
+        let won = nomination.is_won();
+        let lost = nomination.is_lost(voters);
+        let attempt = nomination.attempt;
         let is_candidate = matches!(self.role, Role::Candidate(_));
         if won && is_candidate {
             self.become_leader(ctx);
@@ -248,7 +250,8 @@ impl Raft {
     /// Returns to the previous role after a pre-vote was rejected or timed out.
     pub(super) fn abandon_pre_vote(&mut self, ctx: &mut Ctx<'_>, lost: bool) {
         let Role::Prospective(nomination) = &self.role else { return };
-        let (left, leader_endpoint) = (nomination.deadline, nomination.leader_endpoint);
+        let left = nomination.deadline;
+        let leader_endpoint = nomination.leader_endpoint;
         let known = self
             .disk
             .election

@@ -12,7 +12,7 @@ use crate::kafka::kraft::messages::{RaftAnswer, RaftRequest, RaftResponse};
 use crate::kafka::kraft::records::{Batch, Record};
 use crate::kafka::kraft::voters::Replica;
 use crate::kafka::protocol::{EpochEnd, ErrorCode, Origin};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// A delayed fetch that found no new records.
 #[derive(Clone, Debug, Hash)]
@@ -116,7 +116,9 @@ impl Raft {
     }
 
     fn append_batch(&mut self, ctx: &mut Ctx<'_>, batch: Arc<Batch>) -> bool {
-        let (base_offset, epoch, records) = (batch.base_offset, batch.epoch, batch.records.len() as u32);
+        let base_offset = batch.base_offset;
+        let epoch = batch.epoch;
+        let records = batch.records.len() as u32;
         if self.disk.append(ctx, batch).is_err() {
             ctx.exit(super::DISK_FAILED);
             return false;
@@ -140,7 +142,8 @@ impl Raft {
                 RaftEvent::Commit(batch) if leads => Some(Arc::clone(batch)),
                 _ => None,
             });
-            let (epoch, batches) = (self.disk.election.epoch, Unhashed(batches.collect()));
+            let epoch = self.disk.election.epoch;
+            let batches = Unhashed(batches.collect());
             ctx.observe(Observation::QuorumHighWatermark { value, epoch, leads, batches });
         }
         self.complete_change(ctx);

@@ -51,7 +51,7 @@ use super::voters::{Directory, Replica, VoterChange, VoterChangeEnd, Voters};
 use crate::kafka::channel::{ChannelTimerKind, ConnInput};
 use crate::kafka::protocol::{ErrorCode, Frame, Origin, Response};
 use crate::kafka::{Addresses, Timer as KafkaTimer};
-use crate::world::{Ctx, Message, Timer};
+use crate::messages::{Ctx, Message, Timer};
 
 /// The configuration of a quorum node.
 #[derive(Clone, Debug, Hash)]
@@ -337,7 +337,8 @@ impl Raft {
                     if is_awaited && self.awaits_new_voter(outcome.from) {
                         self.on_new_voter_response(ctx, outcome.response.is_some());
                     } else if is_awaited && let Some(response) = outcome.response {
-                        let (before, refused) = (self.leadership(), response.error != ErrorCode::None);
+                        let before = self.leadership();
+                        let refused = response.error != ErrorCode::None;
                         self.on_response(ctx, outcome.from, response);
                         // A real node retries as fast as the network allows.
                         if refused && self.leadership() == before {

@@ -13,7 +13,7 @@ use crate::kafka::kraft::config::{QuorumConfig, ms};
 use crate::kafka::kraft::messages::{RaftRequest, RaftResponse};
 use crate::kafka::protocol::{Request, Response};
 use crate::kafka::{Addresses, Timer as KafkaTimer};
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 
 /// The result of a request.
 #[derive(Clone, Debug, Hash)]
@@ -273,8 +273,8 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
+    use crate::messages::{CONTROLLER_PORT, In};
     use crate::testing::Harness;
-    use crate::world::{CONTROLLER_PORT, In};
     use faultline_types::fingerprint::Fingerprint;
     use faultline_types::id::ProcessId;
     use faultline_types::process::{Input, Loss, Process};
@@ -288,7 +288,7 @@ mod tests {
     }
 
     impl Process for Node {
-        type Message = crate::world::Message;
+        type Message = crate::messages::Message;
         type Timer = Timer;
 
         fn on_input(&mut self, input: In, ctx: &mut Ctx<'_>) {
@@ -298,7 +298,8 @@ mod tests {
                 }
                 return;
             };
-            let (other, begin) = (BrokerId(2), RaftRequest::BeginQuorumEpoch { leader: BrokerId(1), epoch: 1 });
+            let other = BrokerId(2);
+            let begin = RaftRequest::BeginQuorumEpoch { leader: BrokerId(1), epoch: 1 };
             let outcomes = match input {
                 Input::Start => network.send(ctx, other, begin),
                 Input::Opened { conn } => network.on_conn(ctx, other, ConnInput::Opened(conn)),

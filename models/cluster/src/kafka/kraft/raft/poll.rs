@@ -10,7 +10,7 @@ use super::role::Role;
 use crate::kafka::kraft::config::ms;
 use crate::kafka::kraft::messages::RaftRequest;
 use crate::kafka::kraft::voters::Replica;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl Raft {
     pub(super) fn poll(&mut self, ctx: &mut Ctx<'_>) -> Option<Instant> {
@@ -19,7 +19,8 @@ impl Raft {
             Role::Leader(_) => self.poll_leader(ctx),
             Role::Candidate(_) | Role::Prospective(_) => self.poll_nominee(ctx),
             Role::Follower { leader, deadline, .. } => {
-                let (leader, deadline) = (*leader, *deadline);
+                let leader = *leader;
+                let deadline = *deadline;
                 self.poll_follower(ctx, leader, deadline)
             }
             Role::Unattached { deadline } => {
@@ -36,7 +37,8 @@ impl Raft {
     }
 
     fn poll_leader(&mut self, ctx: &mut Ctx<'_>) -> Option<Instant> {
-        let (me, end) = (self.replica(), self.disk.log().end());
+        let me = self.replica();
+        let end = self.disk.log().end();
         if let Role::Leader(leading) = &mut self.role {
             // The leader's log is flushed by now, so its end offset counts towards the majority. That commits records
             // by itself only if the leader is the only voter.
@@ -201,7 +203,8 @@ impl Raft {
     /// Fetches records from a node. If the leader has announced a snapshot, fetches that snapshot instead
     /// (`maybeSendFetchOrFetchSnapshot`).
     fn fetch_from(&mut self, ctx: &mut Ctx<'_>, node: BrokerId) -> Instant {
-        let (replica, epoch) = (self.replica(), self.disk.election.epoch);
+        let replica = self.replica();
+        let epoch = self.disk.election.epoch;
         if let Role::Follower { leader, snapshot: Some(snapshot), .. } = self.role
             && leader == node
         {

@@ -12,7 +12,7 @@ use crate::kafka::kraft::messages::{RaftAnswer, RaftResponse};
 use crate::kafka::kraft::snapshot::Snapshot;
 use crate::kafka::kraft::voters::Replica;
 use crate::kafka::protocol::{EpochEnd, ErrorCode};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl Raft {
     /// Returns the high watermark known to this node.
@@ -79,7 +79,8 @@ impl Raft {
     /// Everything in the snapshot is committed.
     pub(super) fn on_snapshot_stored(&mut self, ctx: &mut Ctx<'_>, from: u64) {
         let Some(snapshot) = self.disk.log().latest_snapshot() else { return };
-        let (EpochEnd { epoch, end_offset: end }, digest) = (snapshot.id, snapshot.digest);
+        let EpochEnd { epoch, end_offset: end } = snapshot.id;
+        let digest = snapshot.digest;
         ctx.observe(Observation::MetadataSnapshotLoaded { from, end, epoch, digest });
         self.raise_high_watermark(ctx, Some(end));
     }

@@ -7,7 +7,7 @@ use faultline_types::time::Instant;
 use super::Raft;
 use super::role::Role;
 use crate::kafka::kraft::voters::{VoterChangeEnd, Voters};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 impl Raft {
     /// Submits an operator's upgrade (`kafka-features.sh upgrade --feature kraft.version=1`). Only the leader can

@@ -27,8 +27,8 @@ use super::voters::{Directory, VoterChange, VoterChangeEnd, Voters};
 use crate::kafka::Timer as KafkaTimer;
 use crate::kafka::config::BrokerConfig;
 use crate::kafka::protocol::{Frame, Request};
+use crate::messages::{CONTROLLER_PORT, Message, Timer};
 use crate::testing::Harness;
-use crate::world::{CONTROLLER_PORT, Message, Timer};
 
 pub(super) struct Cluster {
     pub(super) harness: Harness<Controller>,
@@ -91,7 +91,8 @@ impl Cluster {
             defects: Defects::NONE,
         };
         let harness = Harness::new((0..voters).map(|process| Controller::new(spec(process))).collect());
-        let (beating, reachable) = (BTreeMap::new(), (0..voters).collect());
+        let beating = BTreeMap::new();
+        let reachable = (0..voters).collect();
         Self { harness, voters, beating, reachable, down: Vec::new(), correlation: 0 }
     }
 
@@ -166,7 +167,8 @@ impl Cluster {
         }));
         let known = self.metadata().broker(id).filter(|known| known.incarnation == incarnation);
         let broker_epoch = known.map_or(-1, |known| known.broker_epoch);
-        let (want_fence, want_shut_down) = (false, false);
+        let want_fence = false;
+        let want_shut_down = false;
         let beat = BrokerHeartbeat {
             broker: id,
             broker_epoch,

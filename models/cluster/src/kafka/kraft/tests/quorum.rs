@@ -37,7 +37,9 @@ fn a_leader_that_is_cut_off_is_replaced_and_resigns_since_3_7() {
     for release in RELEASES {
         let mut cluster = Cluster::new(3, release);
         cluster.run_for(SECOND * 20);
-        let (old, epoch, cut) = (cluster.leader(), cluster.epoch(cluster.leader()), cluster.harness.now());
+        let old = cluster.leader();
+        let epoch = cluster.epoch(cluster.leader());
+        let cut = cluster.harness.now();
         cluster.isolate(old);
         cluster.run_for(SECOND * 30);
         let others = (0..3).filter(|voter| *voter != old);
@@ -66,7 +68,8 @@ fn a_voter_that_was_cut_off_deposes_the_leader_unless_it_runs_a_pre_vote() {
         let mut cluster = Cluster::new(3, release);
         cluster.run_for(SECOND * 20);
         let leader = cluster.leader();
-        let (epoch, cut_off) = (cluster.epoch(leader), (leader + 1) % 3);
+        let epoch = cluster.epoch(leader);
+        let cut_off = (leader + 1) % 3;
         cluster.isolate(cut_off);
         cluster.run_for(SECOND * 30);
         let grown = cluster.epoch(cut_off) - epoch;
@@ -84,7 +87,8 @@ fn a_voter_that_was_cut_off_deposes_the_leader_unless_it_runs_a_pre_vote() {
 
 /// Returns a voter that was a candidate in the current leader's epoch and lost.
 fn loser(cluster: &Cluster) -> Option<u16> {
-    let (leader, epoch) = (cluster.leader(), cluster.epoch(cluster.leader()));
+    let leader = cluster.leader();
+    let epoch = cluster.epoch(cluster.leader());
     let stood = |voter: &u16| {
         cluster.harness.observed.iter().any(|seen| {
             let own = Observation::QuorumVote { epoch, candidate: node(*voter) };
@@ -130,7 +134,8 @@ fn a_stopping_candidate_continues_its_election() {
         let mut cluster = Cluster::new(3, release);
         cluster.run_for(SECOND * 20);
         let old = cluster.leader();
-        let (ending, other) = ((old + 1) % 3, (old + 2) % 3);
+        let ending = (old + 1) % 3;
+        let other = (old + 2) % 3;
         [old, other].iter().for_each(|voter| cluster.harness.crash(*voter, Loss::Memory));
         cluster.run_for(SECOND * 5);
         let signalled_at = cluster.harness.now();

@@ -42,7 +42,8 @@ fn snapshots_fetched_after_outage(cluster: &mut Cluster, loss: Loss) -> Vec<(u64
     cluster.run_for(SECOND * 50);
     cluster.harness.restart(away);
     cluster.run_for(SECOND * 5);
-    let (leader, back) = (cluster.leader(), cluster.harness.process(away));
+    let leader = cluster.leader();
+    let back = cluster.harness.process(away);
     let knows = |broker| back.metadata().broker(BrokerId(broker)).map(|known| known.incarnation);
     assert_eq!((knows(1), knows(2)), (Some(7), Some(8)));
     assert!(back.raft().next_offset() + 5 > cluster.harness.process(leader).raft().next_offset(), "it follows");

@@ -16,7 +16,8 @@ const SECOND: Span = Span::from_secs(1);
 fn elect_with_lagging_and_wiped_voters(mut cluster: Cluster) -> (bool, bool) {
     cluster.run_for(SECOND * 10);
     let leader = cluster.leader();
-    let (lagging, replaced) = ((leader + 1) % 3, (leader + 2) % 3);
+    let lagging = (leader + 1) % 3;
+    let replaced = (leader + 2) % 3;
     cluster.isolate(lagging);
     cluster.run_for(SECOND * 10);
     let committed = cluster.harness.process(leader).raft().next_offset();
@@ -97,7 +98,8 @@ fn a_controller_on_a_new_disk_votes_again_once_its_old_replica_is_removed() {
     for release in ["3.9.0", "4.1.0"] {
         let mut cluster = Cluster::dynamic(3, 3, release);
         cluster.run_for(SECOND * 10);
-        let (leader, other) = (cluster.leader(), (cluster.leader() + 1) % 3);
+        let leader = cluster.leader();
+        let other = (cluster.leader() + 1) % 3;
         cluster.harness.crash(other, Loss::Disk);
         cluster.harness.restart(other);
         cluster.run_for(SECOND * 5);
@@ -202,7 +204,8 @@ fn removing_a_healthy_controller_before_the_lost_one_loses_the_quorum() {
     let mut cluster = Cluster::dynamic(3, 3, "4.2.0");
     cluster.run_for(SECOND * 10);
     let leader = cluster.leader();
-    let (lost, healthy) = ((leader + 1) % 3, (leader + 2) % 3);
+    let lost = (leader + 1) % 3;
+    let healthy = (leader + 2) % 3;
     cluster.harness.crash(lost, Loss::Disk);
     cluster.harness.restart(lost);
     cluster.run_for(SECOND * 5);
@@ -245,7 +248,8 @@ fn changes_of_voters_crashes_and_cuts_at_random_never_break_agreement() {
         let mut random = Random::new(seed, Purpose::Schedule, 1);
         let controllers = random.within(3, 6) as u16;
         let mut cluster = Cluster::dynamic(controllers, random.within(1, controllers.into()) as u16, release);
-        let (mut agreement, mut changed) = (Agreement::default(), 0);
+        let mut agreement = Agreement::default();
+        let mut changed = 0;
         for _ in 0..70 {
             cluster.run_for(Span::from_ms(random.within(50, 2_500)));
             let one = random.below(controllers.into()) as u16;
@@ -285,7 +289,8 @@ fn since_4_1_an_upgrade_lets_voters_change() {
     }
     let mut cluster = Cluster::new(3, "4.1.0");
     cluster.run_for(SECOND * 10);
-    let (old, away) = (cluster.leader(), (cluster.leader() + 1) % 3);
+    let old = cluster.leader();
+    let away = (cluster.leader() + 1) % 3;
     cluster.harness.crash(away, Loss::Memory);
     cluster.harness.crash(old, Loss::Memory);
     cluster.harness.restart(old);

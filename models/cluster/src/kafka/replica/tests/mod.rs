@@ -27,8 +27,8 @@ use crate::kafka::config::{Acks, BrokerConfig, Text};
 use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::*;
 use crate::kafka::{Racks, Timer as KafkaTimer};
+use crate::messages::{Ctx, In, KAFKA_PORT, Message, Timer};
 use crate::testing::Harness;
-use crate::world::{Ctx, In, KAFKA_PORT, Message, Timer};
 
 /// The test's connection to each broker.
 const CLIENT: ConnId = ConnId(1_000_000);

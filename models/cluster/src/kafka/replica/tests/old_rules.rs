@@ -40,10 +40,10 @@ fn an_epoch_that_the_leader_does_not_know_is_asked_about_until_both_agree() {
         cluster.run_ms(2_000);
         assert_eq!(cluster.values(1), expected, "{protocol:?} {defects:?}");
     };
-    let repaired = [1, 2, 3, 4, 5, 6, 8];
-    check(Some("2.6"), &[], &repaired);
-    check(Some("2.0"), &[], &repaired);
-    check(Some("2.7-IV1"), &[], &repaired);
+    let fixed = [1, 2, 3, 4, 5, 6, 8];
+    check(Some("2.6"), &[], &fixed);
+    check(Some("2.0"), &[], &fixed);
+    check(Some("2.7-IV1"), &[], &fixed);
     let forked = [1, 2, 3, 4, 5, 7, 8];
     check(None, &[Defect::EpochQueryTooCoarse], &forked);
     check(Some("1.1"), &[], &forked);
@@ -119,7 +119,9 @@ fn a_follower_that_misses_an_epoch_is_not_served_in_the_next_one() {
         cluster.run_ms(3_000);
         assert_eq!(cluster.values(1), expected, "{protocol:?} {defects:?} {notified}");
     };
-    let (right, fenced, forked) = ([1, 3, 4], [1, 2], [1, 2, 4]);
+    let right = [1, 3, 4];
+    let fenced = [1, 2];
+    let forked = [1, 2, 4];
     check(Some("2.6"), &[], true, &right);
     check(Some("2.6"), &[], false, &fenced);
     check(None, &[Defect::FetchWithoutEpoch], true, &right);

@@ -70,7 +70,7 @@ fn a_new_epoch_of_the_same_leader_holds_writes_up_for_a_second() {
 
 /// KAFKA-18991: the error for a fetch of the old epoch is dropped like any other stale response.
 #[test]
-fn a_follower_that_compares_epochs_goes_on_at_once_in_a_new_one() {
+fn a_follower_that_compares_epochs_continues_at_once_in_a_new_one() {
     let mut cluster = Cluster::led_by_0(|_| {});
     cluster.elect(&ALL, 0, 2, &ALL);
     cluster.produce(0, Acks::All, 1);
@@ -243,7 +243,8 @@ fn a_log_of_an_earlier_topic_id_is_replaced_unless_the_known_bug_keeps_it() {
         cluster.elect(&[0], 0, 5, &[0]);
         cluster.produce(0, Acks::Leader, 2);
         let recreated = PartitionLeadership { topic_id: TopicId(1), ..cluster.leadership(P0, 0, 0, &[0]) };
-        let (controller, partitions) = (BrokerId(0), vec![recreated]);
+        let controller = BrokerId(0);
+        let partitions = vec![recreated];
         let live_leaders = vec![controller];
         let request =
             LeaderAndIsrRequest { controller, controller_epoch: 1, broker_epoch: 0, live_leaders, partitions };
@@ -258,7 +259,8 @@ fn a_late_request_recreates_a_removed_replica_only_with_the_known_bug() {
         let mut cluster = Cluster::with_defects(|_| {}, defects);
         let moved = PartitionLeadership { replicas: [BrokerId(1)].into(), ..cluster.leadership(P0, 1, 6, &[1]) };
         cluster.update_metadata(0, &ALL, vec![moved]);
-        let (controller, partitions) = (BrokerId(0), vec![cluster.leadership(P0, 0, 5, &[0])]);
+        let controller = BrokerId(0);
+        let partitions = vec![cluster.leadership(P0, 0, 5, &[0])];
         let live_leaders = vec![controller];
         let request =
             LeaderAndIsrRequest { controller, controller_epoch: 1, broker_epoch: 0, live_leaders, partitions };

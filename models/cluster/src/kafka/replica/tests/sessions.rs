@@ -29,7 +29,8 @@ fn idle_partitions_cost_nothing_and_a_busy_one_costs_itself() {
     assert_eq!(opening[0], 300, "a session begins with everything");
     sizes(&mut cluster, 0);
     cluster.run_ms(5_000);
-    let (leader, follower) = (sizes(&mut cluster, 0), sizes(&mut cluster, 1));
+    let leader = sizes(&mut cluster, 0);
+    let follower = sizes(&mut cluster, 1);
     assert_eq!((leader.iter().sum::<usize>(), follower.iter().sum::<usize>()), (0, 0));
     assert_eq!(follower.len(), 10, "a fetch each 500 ms");
     cluster.produce(0, Acks::All, 1);

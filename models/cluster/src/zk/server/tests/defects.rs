@@ -110,10 +110,10 @@ fn zookeeper_4685_an_ack_of_a_proposal_is_swallowed_and_the_write_hangs() {
 
 #[test]
 fn zookeeper_4712_a_surviving_sync_thread_makes_log_and_memory_differ() {
-    let broken = |defects: &[Defect]| (0..400).find(|seed| !chaos(*seed, defects).broken.is_empty());
-    assert!(broken(&[Defect::SyncThreadSurvivesShutdown]).is_some());
+    let violated = |defects: &[Defect]| (0..400).find(|seed| !chaos(*seed, defects).violated.is_empty());
+    assert!(violated(&[Defect::SyncThreadSurvivesShutdown]).is_some());
     // With all bugs enabled, invariants are violated but the model never panics.
-    assert!(broken(Defect::ALL).is_some());
+    assert!(violated(Defect::ALL).is_some());
     (0..100).for_each(|seed| drop(chaos(seed, Defect::ALL)));
 }
 

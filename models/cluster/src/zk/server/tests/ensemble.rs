@@ -172,7 +172,7 @@ fn random_crashes_and_cuts_never_break_agreement() {
     let mut acknowledged = 0;
     for seed in 0..300 {
         let outcome = chaos(seed, &[]);
-        assert_eq!(outcome.broken, Vec::<String>::new(), "seed {seed}");
+        assert_eq!(outcome.violated, Vec::<String>::new(), "seed {seed}");
         acknowledged += outcome.acknowledged;
     }
     assert!(acknowledged > 2_000, "{acknowledged} writes were acknowledged: the runs prove little");

@@ -19,8 +19,8 @@ use faultline_types::time::{Instant, Span};
 
 use super::{Role, Server, ServerSpec, ZkServerTimer};
 use crate::kafka::config::Acks;
+use crate::messages::{Ctx, In, Message, Timer, ZK_CLIENT_PORT};
 use crate::testing::Harness;
-use crate::world::{Ctx, In, Message, Timer, ZK_CLIENT_PORT};
 use crate::zk::config::ZooKeeperConfig;
 use crate::zk::protocol::{ClientMessage, CreateMode, Op, OpResult, ZkError};
 
@@ -277,18 +277,18 @@ pub(super) fn create_as(path: &str, mode: CreateMode) -> Op {
 pub(super) fn violated_invariants(observed: &[faultline_types::observation::Observed]) -> Vec<String> {
     let is_server = |o: &&faultline_types::observation::Observed| matches!(o.what, Observation::ZkLoaded { .. });
     let servers = observed.iter().filter(is_server).map(|o| o.process.0 + 1).max().unwrap_or(0);
-    let mut checker = InvariantChecker::new(facts(servers));
+    let mut checker = InvariantChecker::new(checker_config(servers));
     observed.iter().for_each(|o| checker.observe(o));
     let now = observed.last().map_or(Instant::ZERO, |o| o.at);
-    let broken = checker.finish(now).into_iter().filter_map(|report| match report.outcome {
+    let violated = checker.finish(now).into_iter().filter_map(|report| match report.outcome {
         Outcome::Broken(violation) => Some(violation.to_string()),
         _ => None,
     });
-    broken.collect()
+    violated.collect()
 }
 
 /// Returns the checker configuration for an ensemble without Kafka.
-fn facts(servers: u16) -> CheckerConfig {
+fn checker_config(servers: u16) -> CheckerConfig {
     let kinds = (1..=servers).map(|sid| ProcessKind::ZooKeeper(Sid(sid as u8)));
     CheckerConfig {
         transactions: None,
@@ -325,7 +325,7 @@ fn facts(servers: u16) -> CheckerConfig {
 
 /// The result of [`chaos`].
 pub(super) struct Chaos {
-    pub(super) broken: Vec<String>,
+    pub(super) violated: Vec<String>,
     pub(super) acknowledged: usize,
 }
 
@@ -364,20 +364,20 @@ pub(super) fn chaos(seed: u64, defects: &[Defect]) -> Chaos {
     [(0, 1), (0, 2), (1, 2)].into_iter().for_each(|(a, b)| e.h.release(a, b));
     (0..3).filter(|id| !up[usize::from(*id)]).for_each(|id| e.h.restart(id));
     e.ms(90_000);
-    let mut broken = violated_invariants(&e.h.observed);
+    let mut violated = violated_invariants(&e.h.observed);
     sent.retain(|(xid, _)| e.reply(0, *xid).is_some_and(|reply| reply.is_ok()));
     for id in 0..3 {
         let server = e.server(id);
         if !server.is_serving() {
-            broken.push(format!("server {id} does not serve after the quiet time"));
+            violated.push(format!("server {id} does not serve after the quiet time"));
         }
         for (_, path) in sent.iter().filter(|(_, path)| server.tree.node(path).is_none()) {
-            broken.push(format!("acknowledged {path} is missing on server {id}"));
+            violated.push(format!("acknowledged {path} is missing on server {id}"));
         }
         let ends = [server.tree.applied(), server.storage.log().end(), server.storage.load().applied()];
         if ends.iter().any(|end| *end != e.server(0).tree.applied()) {
-            broken.push(format!("tree or log of server {id} ends elsewhere"));
+            violated.push(format!("tree or log of server {id} ends elsewhere"));
         }
     }
-    Chaos { broken, acknowledged: sent.len() }
+    Chaos { violated, acknowledged: sent.len() }
 }

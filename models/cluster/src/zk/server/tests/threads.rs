@@ -28,7 +28,8 @@ fn a_servers_own_vote_counts_only_after_passing_through_its_threads() {
 #[test]
 fn servers_of_one_site_resend_in_step() {
     let mut e = Ensemble::busy(4, 0, &[], DELAY);
-    let (mut in_step, mut seen) = (0, 0);
+    let mut in_step = 0;
+    let mut seen = 0;
     for _ in 0..40 {
         (0..4).for_each(|id| e.h.crash(id, Loss::Memory));
         (0..2).for_each(|id| e.h.restart(id));
@@ -131,7 +132,8 @@ fn a_new_leader_refuses_no_learner_and_reads_nothing_before_its_acceptor_runs() 
 /// `Learner.connectToLeader`: `LeaderConnector` is a thread of its own, and the main thread waits for it.
 #[test]
 fn a_learner_dials_from_a_thread_of_its_own_and_introduces_itself_from_the_main_one() {
-    let (mut before, mut between) = (0, 0);
+    let mut before = 0;
+    let mut between = 0;
     each_election(|e| {
         for id in 0..3 {
             let Role::Following(learner) = &e.server(id).role else { continue };
@@ -176,9 +178,11 @@ fn a_followers_sync_thread_has_to_wake_and_either_follower_may_be_the_last() {
         let mut e = Ensemble::busy(3, 1, &[], delay);
         e.ms(5_000);
         e.dial(0, 2);
-        let (mut last, mut slowest) = ([0, 0], Span::ZERO);
+        let mut last = [0, 0];
+        let mut slowest = Span::ZERO;
         for n in 0..100 {
-            let (began, seen) = (e.h.now(), e.h.observed.len());
+            let began = e.h.now();
+            let seen = e.h.observed.len();
             e.send(0, create(&format!("/n{n}")));
             e.ms(400);
             let acks = e.h.observed[seen..].iter().filter(|o| matches!(o.what, Observation::ZkAck { .. }));

@@ -38,7 +38,8 @@ pub(crate) async fn start() -> guest::Result<(Raft, watch::Receiver<Table>)> {
     let members: BTreeMap<u64, _> = (1..).zip(guest::peers("master").into_iter().map(BasicNode::new)).collect();
     let (&id, _) = members.iter().find(|(_, node)| node.addr == guest::name()).ok_or("this guest is not a master")?;
     let (sender, table) = watch::channel(Table::default());
-    let (log, state_machine) = (log::Log::open().await?, state_machine::StateMachine::new(sender));
+    let log = log::Log::open().await?;
+    let state_machine = state_machine::StateMachine::new(sender);
     let is_new = log.is_empty();
     let raft = Raft::new(id, Arc::new(config.validate()?), network::Network, log, state_machine).await?;
     if is_new {

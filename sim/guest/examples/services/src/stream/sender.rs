@@ -77,10 +77,13 @@ async fn push(endpoint: &Endpoint, state: &mut State) -> Result<Infallible> {
     let mut client = Grpc::new(endpoint.connect_with_connector(Connector).await?);
     client.ready().await?;
     let (samples, queue) = mpsc::channel(1);
-    let (request, path) = (Request::new(ReceiverStream::new(queue)), PathAndQuery::from_static(PUSH_PATH));
+    let request = Request::new(ReceiverStream::new(queue));
+    let path = PathAndQuery::from_static(PUSH_PATH);
     let mut acks = client.streaming(request, path, ProstCodec::<Sample, Ack>::default()).await?.into_inner();
 
-    let (mut sent, mut acknowledged, mut last_ack) = (0, 0, Instant::now());
+    let mut sent = 0;
+    let mut acknowledged = 0;
+    let mut last_ack = Instant::now();
     let mut ticks = interval(SAMPLE_INTERVAL);
     let error = loop {
         state.set(if last_ack.elapsed() < ACK_OVERDUE { State::Active } else { State::HalfClosed });

@@ -16,7 +16,7 @@ use crate::kafka::kraft::config::{QuorumConfig, ms};
 use crate::kafka::kraft::messages::{BrokerHeartbeat, BrokerRegistration, HeartbeatAnswer};
 use crate::kafka::protocol::{ErrorCode, Request, Response};
 use crate::kafka::timer_phase::TimerPhase;
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 
 /// The `BrokerState` values that depend on the controller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

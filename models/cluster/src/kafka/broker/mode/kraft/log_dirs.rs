@@ -15,7 +15,7 @@ use super::lifecycle::set_timer;
 use crate::kafka::broker::mode::Parts;
 use crate::kafka::kraft::KraftTimer;
 use crate::kafka::kraft::raft::RaftSpec;
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// Exit reason of a broker whose metadata log cannot be written.
 const METADATA_DIR_FAILED: &str = "the metadata log directory has failed";

@@ -13,7 +13,7 @@ use crate::kafka::kraft::image::{Image, PartitionImage};
 use crate::kafka::kraft::records::{Batch, Record};
 use crate::kafka::kraft::snapshot::Snapshot;
 use crate::kafka::protocol::{LeaderAndIsrRequest, PartitionLeadership, UpdateMetadataRequest};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The metadata image and the changes that are not yet published.
 #[derive(Clone, Debug, Hash)]
@@ -135,7 +135,8 @@ impl Metadata {
         let Epochs { controller_epoch, broker_epoch } = stamp;
         let leadership = |partition: TopicPartition| {
             let PartitionImage { replicas, state, .. } = self.image.partition(partition)?;
-            let (state, replicas) = (state.as_ref().clone(), Arc::clone(replicas));
+            let state = state.as_ref().clone();
+            let replicas = Arc::clone(replicas);
             let topic_id = self.image.topic_id(partition.topic);
             Some(PartitionLeadership { partition, controller_epoch, state, replicas, is_new: false, topic_id })
         };

@@ -32,7 +32,7 @@ use crate::kafka::kraft::raft::{Raft, RaftEvent, RaftSpec};
 use crate::kafka::kraft::rules::Rules;
 use crate::kafka::kraft::snapshot::SnapshotGenerator;
 use crate::kafka::protocol::{ErrorCode, Origin, Request, Response};
-use crate::world::{Ctx, Message, Timer};
+use crate::messages::{Ctx, Message, Timer};
 
 /// A request to forward to the controller.
 #[derive(Clone, Debug, Hash)]
@@ -327,7 +327,8 @@ impl Coordination for KraftMode {
     ) {
         let request = match *topics {
             [(topic @ Topic::TRANSACTION_STATE, partitions, replication_factor)] if origin.is_none() => {
-                let (id, properties) = (TopicId::FIRST, transaction_topic_properties(&parts.spec.config));
+                let id = TopicId::FIRST;
+                let properties = transaction_topic_properties(&parts.spec.config);
                 let definition =
                     TopicDefinition { topic, id, partitions, replication_factor, assignment: Vec::new(), properties };
                 Request::Admin(Arc::new(AdminRequest::CreateTopics(vec![definition])))

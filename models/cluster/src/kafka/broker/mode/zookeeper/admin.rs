@@ -15,7 +15,7 @@ use crate::kafka::broker::mode::Parts;
 use crate::kafka::protocol::{ErrorCode, Origin, Response};
 use crate::kafka::zk_client::{ZkAnswer, ZkBatch, ZkReply, ZkRequests, ZkUser};
 use crate::kafka::znode::{self, ConfigZnode, TopicZnode};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 use crate::zk::protocol::{ANY_VERSION, CreateMode, Op, OpResult, ZkError};
 
 /// Admin requests that wait for ZooKeeper.
@@ -141,7 +141,9 @@ fn writes(ctx: &mut Ctx<'_>, parts: &Parts, request: &AdminRequest, replies: &[Z
             (vec![write_config(*resource, stored.is_some(), properties), notification()], AdminResponse::Done)
         }
         AdminRequest::CreateTopics(topics) => {
-            let (mut ops, mut creates, mut results) = (Vec::new(), Vec::new(), Vec::new());
+            let mut ops = Vec::new();
+            let mut creates = Vec::new();
+            let mut results = Vec::new();
             for (definition, replies) in topics.iter().zip(replies.chunks(3)) {
                 // A deletion marker that outlives the topic's znode would apply to the new topic
                 // (`validateTopicCreate`).
@@ -151,7 +153,8 @@ fn writes(ctx: &mut Ctx<'_>, parts: &Parts, request: &AdminRequest, replies: &[Z
                 };
                 results.push((definition.topic, created.as_ref().err().copied().unwrap_or(ErrorCode::None)));
                 if let Ok(create) = created {
-                    let (resource, exists) = (Resource::Topic(definition.topic), replies[1].result.is_ok());
+                    let resource = Resource::Topic(definition.topic);
+                    let exists = replies[1].result.is_ok();
                     ops.push(write_config(resource, exists, definition.properties.clone()));
                     creates.push(create);
                 }
@@ -190,7 +193,8 @@ fn stored_properties(reply: &ZkReply) -> Option<Properties> {
 }
 
 pub(super) fn write_config(resource: Resource, exists: bool, config: Properties) -> Op {
-    let (path, data) = (znode::config_path(resource), znode::encode(&ConfigZnode { version: 1, config }));
+    let path = znode::config_path(resource);
+    let data = znode::encode(&ConfigZnode { version: 1, config });
     if exists {
         Op::SetData { path, data, version: ANY_VERSION }
     } else {

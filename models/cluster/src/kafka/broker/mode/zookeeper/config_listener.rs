@@ -7,7 +7,7 @@ use faultline_types::kafka::dynamic_config::{DynamicConfigs, Resource};
 
 use crate::kafka::zk_client::{KafkaZkClient, ZkAnswer, ZkBatch, ZkReply, ZkRequests, ZkUser};
 use crate::kafka::znode::{self, ConfigZnode};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 use crate::zk::protocol::{Op, OpResult};
 
 /// The parents of the configuration znodes.

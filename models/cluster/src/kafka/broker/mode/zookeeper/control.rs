@@ -11,7 +11,7 @@ use crate::kafka::controller::Io;
 use crate::kafka::protocol::{
     ErrorCode, LeaderAndIsrRequest, Origin, Response, StopReplicaRequest, UpdateMetadataRequest,
 };
-use crate::world::Ctx;
+use crate::messages::Ctx;
 
 /// The fields common to the three control requests.
 #[derive(Clone, Copy)]

@@ -12,7 +12,7 @@ use crate::kafka::channel::{Channel, ChannelEvent, ChannelId, ChannelLimits, Cha
 use crate::kafka::protocol::{Request, Response};
 use crate::kafka::zk_client::{ZkAnswer, ZkBatch, ZkReply, ZkRequests, ZkUser};
 use crate::kafka::znode::{self, ControllerZnode};
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 use crate::zk::protocol::{Op, OpResult, Path};
 
 /// Number of the channel for ControlledShutdown, distinct from the broker's other controller channels.
@@ -133,7 +133,8 @@ impl ZooKeeperMode {
     }
 
     fn request_controlled_shutdown(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts) {
-        let (broker, broker_epoch) = (parts.spec.id(), self.controller.broker_epoch());
+        let broker = parts.spec.id();
+        let broker_epoch = self.controller.broker_epoch();
         let Some(ControlledShutdown { step, controller, .. }) = &mut self.shutdown else { return };
         let Some((_, channel)) = controller else { return self.end_attempt(ctx, parts, None) };
         *step = if channel.ready(ctx) {

@@ -17,7 +17,7 @@ use crate::kafka::protocol::{AlterPartitionItem, AlterPartitionResponse, ErrorCo
 use crate::kafka::release::KafkaRelease;
 use crate::kafka::zk_client::{ZkAnswer, ZkBatch, ZkReply, ZkRequests, ZkUser};
 use crate::kafka::znode::{self, IsrChangeZnode, PartitionStateZnode};
-use crate::world::Ctx;
+use crate::messages::Ctx;
 use crate::zk::protocol::{CreateMode, Data, Op, OpResult, ZkError};
 
 /// `IsrChangePropagation.CheckIntervalMs`: interval between checks for changes to propagate.
@@ -122,9 +122,9 @@ impl IsrWrites {
             ZkAnswer::SessionExpired(batch) => (*batch, None),
             ZkAnswer::Registered(..) | ZkAnswer::Watch(..) => return None,
         };
-        if let Some((_, untold)) = self.notifying.take_if(|(notifying, _)| *notifying == batch) {
+        if let Some((_, unsent)) = self.notifying.take_if(|(notifying, _)| *notifying == batch) {
             // If the notification failed with an exception, its partitions still have to be propagated.
-            self.changed.extend(untold.into_iter().filter(|_| replies.is_none()));
+            self.changed.extend(unsent.into_iter().filter(|_| replies.is_none()));
             return None;
         }
         let reply = replies.and_then(<[ZkReply]>::first).map(|reply| &reply.result);

@@ -37,7 +37,7 @@ use crate::kafka::protocol::{AlterPartitionItem, Origin, Request};
 use crate::kafka::transaction::Session;
 use crate::kafka::zk_client::{KafkaZkClient, KafkaZkSpec, ZkAnswer, ZkNotice, ZkRequests, ZkUser};
 use crate::kafka::znode;
-use crate::world::{Ctx, Message, Timer};
+use crate::messages::{Ctx, Message, Timer};
 
 /// Broker state specific to ZooKeeper mode.
 #[derive(Clone, Debug, Hash)]
@@ -129,7 +129,8 @@ impl ZooKeeperMode {
     fn on_config_answer(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, answer: ZkAnswer) {
         let Some(configs) = self.configs.on_answer(ctx, &mut self.zk, answer).map(Arc::new) else { return };
         if parts.apply_configs(ctx, &configs) {
-            let (config, enables_unclean) = (Arc::clone(parts.replicas.config()), configs.enables_unclean_elections());
+            let config = Arc::clone(parts.replicas.config());
+            let enables_unclean = configs.enables_unclean_elections();
             self.with_controller(ctx, parts, |controller, io| controller.on_configs(io, config, enables_unclean));
         }
     }

@@ -9,7 +9,7 @@ use crate::kafka::broker::BrokerTimer;
 use crate::kafka::broker::mode::Parts;
 use crate::kafka::zk_client::{ZkAnswer, ZkReply, ZkRequests, ZkUser};
 use crate::kafka::znode;
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 use crate::zk::protocol::{CreateMode, Op, OpResult, ZkError};
 
 /// Progress of the start-up steps that precede log loading.

@@ -15,8 +15,8 @@ use crate::kafka::protocol::{
     Body, ErrorCode, Frame, LeaderAndIsr, PartitionLeadership, Response, UpdateMetadataRequest,
 };
 use crate::kafka::{Addresses, Racks, znode};
+use crate::messages::In;
 use crate::testing::Harness;
-use crate::world::In;
 use crate::zk::client::scripted::{ScriptedServer, ServerBehaviour, TestNode, server_address};
 
 /// Test process that runs topic creation on a ZooKeeper client. Datagrams request topics or update the metadata.

@@ -19,7 +19,7 @@ use crate::kafka::protocol::{ErrorCode, Origin, Response};
 use crate::kafka::transaction::transaction_topic_properties;
 use crate::kafka::zk_client::{ZkAnswer, ZkBatch, ZkReply, ZkUser};
 use crate::kafka::znode::{self, BrokerZnode, TopicZnode};
-use crate::world::{Ctx, Timer};
+use crate::messages::{Ctx, Timer};
 use crate::zk::protocol::{CreateMode, Op, OpResult, ZkError};
 
 /// A topic to be created.

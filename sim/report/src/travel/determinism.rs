@@ -20,7 +20,7 @@ use faultline_types::observation::Observed;
 use faultline_types::process::{Payload, Process};
 use faultline_types::time::{Instant, Span};
 
-use super::words::{self, Names};
+use super::event_text::{self, Names};
 use crate::report::board::moment;
 
 /// Length of the intervals in which runs are compared.
@@ -49,8 +49,8 @@ pub trait Examinable {
 }
 
 impl Examinable for Run {
-    type Message = faultline_cluster::world::Message;
-    type Timer = faultline_cluster::world::Timer;
+    type Message = faultline_cluster::messages::Message;
+    type Timer = faultline_cluster::messages::Timer;
 
     fn watch(&mut self) {
         self.simulation_mut().start_trace();
@@ -255,7 +255,8 @@ fn compare<P: Examinable>(
     first: &Receiver<Stretch<P>>,
     second: &Receiver<Stretch<P>>,
 ) -> Diagnosis<P::Message, P::Timer> {
-    let (mut compared, mut fingerprint) = (0, 0);
+    let mut compared = 0;
+    let mut fingerprint = 0;
     loop {
         let (one, two) = (first.recv().ok(), second.recv().ok());
         let (Some(one), Some(two)) = (&one, &two) else {
@@ -340,7 +341,8 @@ pub fn check_run(make: &(impl Fn() -> Run + Sync), limit: Instant) -> (bool, Str
         }
         Diagnosis::Parted(difference) => (false, text(&difference, run.start(), name)),
         Diagnosis::Remembers { process, until } => {
-            let (who, at) = (name(process), moment(until, run.start()));
+            let who = name(process);
+            let at = moment(until, run.start());
             let text = format!("the internal state of {who} differs between two runs with identical events");
             (false, format!("NOT DETERMINISTIC: by {at}, {text}\n"))
         }
@@ -407,7 +409,7 @@ pub fn sides<M: Debug, T: Debug>(
 /// Like [`sides`], with the names of topics too.
 pub fn sides_with<M: Debug, T: Debug>(difference: &Difference<M, T>, start: Instant, names: &impl Names) -> String {
     let describe = |noted: &Option<TraceEntry<M, T>>| match noted {
-        Some(noted) => format!("{}  {}", moment(noted.at, start), words::noted(noted, names)),
+        Some(noted) => format!("{}  {}", moment(noted.at, start), event_text::noted(noted, names)),
         None => "nothing more happens in this second".to_owned(),
     };
     let mut out =

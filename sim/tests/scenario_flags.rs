@@ -4,7 +4,7 @@ mod common;
 
 use std::path::PathBuf;
 
-use crate::common::{all_output, assert_contains, assert_exit, assert_refused, errors, folder, sim, text, write};
+use crate::common::{all_output, assert_contains, assert_exit, assert_refused, errors, sim, test_dir, text, write};
 
 /// Returns the path of one of the example configuration files.
 fn sample(name: &str) -> String {
@@ -14,9 +14,9 @@ fn sample(name: &str) -> String {
 
 #[test]
 fn a_wan_cut_is_the_only_fault_of_an_imported_cluster() {
-    let folder = folder();
+    let dir = test_dir();
     let files = ["--server-properties", &sample("broker-*.properties"), "--zoo-cfg", &sample("zoo.cfg")];
-    let run = sim(folder.path(), &[&["run"], &files[..], &["--cut", "40s", "--seed", "1"]].concat());
+    let run = sim(dir.path(), &[&["run"], &files[..], &["--cut", "40s", "--seed", "1"]].concat());
     let report_text = assert_exit(&run, 0);
     let schedule: Vec<&str> = report_text.lines().filter(|line| line.starts_with("schedule ")).collect();
     assert_eq!(schedule, ["schedule   f0 at +10.000 for 40.000 s: wan: cut london <-> frankfurt"]);
@@ -25,8 +25,8 @@ fn a_wan_cut_is_the_only_fault_of_an_imported_cluster() {
 /// Writes a tutorial's setup: three brokers and three ZooKeeper servers on one machine, without racks, and some
 /// unrelated files.
 fn tutorial() -> tempfile::TempDir {
-    let folder = folder();
-    let write = |name: &str, text: &str| write(folder.path(), name, text);
+    let dir = test_dir();
+    let write = |name: &str, text: &str| write(dir.path(), name, text);
     let servers: String = (1..=3).map(|id| format!("server.{id}=localhost:288{id}:388{id}\n")).collect();
     for id in 1..=3 {
         let connect = "zookeeper.connect=localhost:2181,localhost:2182,localhost:2183";
@@ -41,14 +41,14 @@ fn tutorial() -> tempfile::TempDir {
     }
     write("jaas.conf", "KafkaServer { };\n");
     write("myid", "1\n");
-    folder
+    dir
 }
 
 #[test]
 fn files_without_sites_get_two_when_a_wan_is_needed() {
-    let folder = tutorial();
+    let dir = tutorial();
     let run_small = |args: &[&str]| {
-        let output = sim(folder.path(), &[args, &["--rate", "5", "--topics", "1"]].concat());
+        let output = sim(dir.path(), &[args, &["--rate", "5", "--topics", "1"]].concat());
         (output.status.code(), all_output(&output))
     };
     let assumed = "assumed: two sites, since the files name none";
@@ -67,7 +67,7 @@ fn files_without_sites_get_two_when_a_wan_is_needed() {
         Some(2),
         "an explicit --sites wins"
     );
-    write(folder.path(), "one.properties", "broker.id=1\nzookeeper.connect=localhost:2181\n");
+    write(dir.path(), "one.properties", "broker.id=1\nzookeeper.connect=localhost:2181\n");
     let (status, report_text) = run_small(&["run", "--cut", "20s", "--cluster", "one.properties"]);
     assert!(status == Some(2) && report_text.contains("--brokers 3"), "{report_text}");
     assert_eq!(run_small(&["run", "--cut", "20s", "--cluster", "one.properties", "--brokers", "3"]).0, Some(0));
@@ -75,14 +75,14 @@ fn files_without_sites_get_two_when_a_wan_is_needed() {
 
 #[test]
 fn each_class_of_finding_is_reported_when_it_occurs() {
-    let folder = folder();
+    let dir = test_dir();
     let report = |options: &str, faults: &str| {
         let scenario = format!(
             "base: kraft-stretch-cluster\nexpect:\ncluster: {{kafka: {{options: {{{options}}}}}}}\nphases: {{faults: 130s}}\n\
              workload: {{topics: 1, records_per_second: 10}}\nschedule: {{faults: [{faults}]}}\n"
         );
-        write(folder.path(), "it.yaml", scenario);
-        let report_text = text(&sim(folder.path(), &["run", "it.yaml"]));
+        write(dir.path(), "it.yaml", scenario);
+        let report_text = text(&sim(dir.path(), &["run", "it.yaml"]));
         assert!(report_text.contains("\nMetrics ("), "{faults}");
         report_text
     };
@@ -115,19 +115,19 @@ fn each_class_of_finding_is_reported_when_it_occurs() {
 
 #[test]
 fn an_experiment_in_yaml_is_not_mistaken_for_a_cluster() {
-    let folder = folder();
+    let dir = test_dir();
     let object = "apiVersion: chaos-mesh.org/v1alpha1\nkind: PodChaos\nmetadata: {name: it}\n\
                   spec: {action: pod-kill, mode: all, selector: {labelSelectors: {app: kafka}}}\n";
-    write(folder.path(), "it.yaml", object);
-    let output = sim(folder.path(), &["import", "it.yaml"]);
+    write(dir.path(), "it.yaml", object);
+    let output = sim(dir.path(), &["import", "it.yaml"]);
     assert!(output.status.success() && text(&output).contains("fault: kill"), "{output:?}");
 }
 
 /// Asserts that each command exits with status 2 and prints the given error.
 fn refuses(table: &[(&[&str], &str)]) {
-    let folder = folder();
+    let dir = test_dir();
     for (args, expected) in table {
-        assert_refused(&sim(folder.path(), args), expected);
+        assert_refused(&sim(dir.path(), args), expected);
     }
 }
 
@@ -146,14 +146,15 @@ fn an_invalid_cut_is_refused_with_what_would_be_valid() {
 fn keep_going_reports_the_violation_and_records_the_run_up_to_it() {
     let fingerprint =
         |report_text: &str| report_text.lines().find(|line| line.contains("fingerprint ")).map(str::to_owned);
-    let (plain, on) = (folder(), folder());
+    let plain = test_dir();
+    let on = test_dir();
     let short = sim(plain.path(), &["run", "no-min-isr"]);
     let long = sim(on.path(), &["run", "no-min-isr", "--keep-going"]);
     assert_eq!((short.status.code(), long.status.code()), (Some(1), Some(1)));
     assert!(text(&long).contains("FAIL  R-ACK-RULE violated"), "{}", text(&long));
     assert_ne!(fingerprint(&text(&short)), fingerprint(&text(&long)), "the run continued");
-    let record = |folder: &tempfile::TempDir| {
-        let file = std::fs::read_dir(folder.path()).unwrap().next().expect("a failure leaves a file").unwrap();
+    let record = |dir: &tempfile::TempDir| {
+        let file = std::fs::read_dir(dir.path()).unwrap().next().expect("a failure leaves a file").unwrap();
         std::fs::read(file.path()).unwrap()
     };
     assert_eq!(record(&plain), record(&on));
@@ -172,14 +173,14 @@ fn an_empty_set_of_seeds_is_refused() {
 
 #[test]
 fn an_error_about_a_flag_names_the_flag_and_not_a_generated_file() {
-    let folder = folder();
-    let run = sim(folder.path(), &["run", "no-min-isr", "--duration", "1"]);
+    let dir = test_dir();
+    let run = sim(dir.path(), &["run", "no-min-isr", "--duration", "1"]);
     let errors = errors(&run);
     assert_eq!(run.status.code(), Some(2), "{errors}");
     assert!(errors.starts_with("--duration 1: too short for the faults of `no-min-isr`"), "{errors}");
     // A campaign generates its own faults.
     let show = sim(
-        folder.path(),
+        dir.path(),
         &["fuzz", "--scenario", "no-min-isr", "--keep-configuration", "--duration", "1s", "--seeds", "0..2", "--show"],
     );
     assert_exit(&show, 0);
@@ -187,11 +188,11 @@ fn an_error_about_a_flag_names_the_flag_and_not_a_generated_file() {
 
 #[test]
 fn all_files_are_checked_even_if_the_first_is_invalid() {
-    let folder = folder();
-    let good = text(&sim(folder.path(), &["scenarios", "show", "no-min-isr"]));
-    write(folder.path(), "good.yaml", good);
-    write(folder.path(), "bad.yaml", "name: bad");
-    let check = sim(folder.path(), &["scenarios", "check", "bad.yaml", "good.yaml", "missing.yaml"]);
+    let dir = test_dir();
+    let good = text(&sim(dir.path(), &["scenarios", "show", "no-min-isr"]));
+    write(dir.path(), "good.yaml", good);
+    write(dir.path(), "bad.yaml", "name: bad");
+    let check = sim(dir.path(), &["scenarios", "check", "bad.yaml", "good.yaml", "missing.yaml"]);
     let errors = errors(&check);
     assert_eq!((check.status.code(), text(&check).as_str()), (Some(2), "good.yaml: a valid scenario\n"));
     assert!(errors.contains("bad.yaml:1:1: ") && errors.contains("missing.yaml: "), "{errors}");
@@ -199,21 +200,21 @@ fn all_files_are_checked_even_if_the_first_is_invalid() {
 
 #[test]
 fn a_survey_writes_ci_reports_and_resumes() {
-    let folder = folder();
+    let dir = test_dir();
     let args =
         ["survey", "no-min-isr", "--verbose", "--seeds", "2", "--out", "kept", "--junit", "s.xml", "--json", "s.json"];
-    let report_text = assert_exit(&sim(folder.path(), &[&args[..], &["--annotate", "github"]].concat()), 1);
+    let report_text = assert_exit(&sim(dir.path(), &[&args[..], &["--annotate", "github"]].concat()), 1);
     let parts = ["2 of 2 runs failed", "run no-min-isr --seed 0", "::error title=R-ACK-RULE", "invariants: checks"];
     assert_contains(&report_text, &parts);
-    let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).unwrap();
+    let read = |name: &str| std::fs::read_to_string(dir.path().join(name)).unwrap();
     assert!(read("s.xml").contains("<testsuite name=\"sim survey no-min-isr\" tests=\"2\""), "{}", read("s.xml"));
     let summary: serde_json::Value = serde_json::from_str(&read("s.json")).unwrap();
     assert_eq!((&summary["type"], &summary["failures"]), (&"survey".into(), &2.into()));
     // A survey's seed gives the same run as `sim run` with that seed.
-    let run = sim(folder.path(), &["run", "no-min-isr", "--record", "run.flt"]);
+    let run = sim(dir.path(), &["run", "no-min-isr", "--record", "run.flt"]);
     assert_eq!(run.status.code(), Some(1));
-    let bytes = |name: &str| std::fs::read(folder.path().join(name)).unwrap();
+    let bytes = |name: &str| std::fs::read(dir.path().join(name)).unwrap();
     assert_eq!(bytes("kept/failures/0.flt"), bytes("run.flt"));
-    let again = text(&sim(folder.path(), &args));
+    let again = text(&sim(dir.path(), &args));
     assert!(again.contains("2 of 2 runs failed") && !again.contains("invariants: checks"), "{again}");
 }

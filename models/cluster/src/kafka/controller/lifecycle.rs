@@ -237,7 +237,8 @@ impl KafkaController {
     pub(super) fn on_move_read(&mut self, io: &mut Io<'_, '_>, results: &Results) -> Result<(), Failure> {
         self.set_active_controller(io, controller_id(results)?);
         if self.is_active() {
-            let (epoch, version) = (self.context.epoch, self.context.epoch_zk_version);
+            let epoch = self.context.epoch;
+            let version = self.context.epoch_zk_version;
             self.set_active_controller(io, None);
             self.resign(io);
             self.thread.push([Frame::Guard(Guard::Move)]);

@@ -294,9 +294,9 @@ impl Figures {
     }
 
     /// Returns the metrics of a run that ended at `ended`, including those that only the checker has.
-    pub fn of(&self, ended: Instant, judgement: &CheckResults) -> Summary {
+    pub fn of(&self, ended: Instant, results: &CheckResults) -> Summary {
         let mut summary = self.summary(ended);
-        summary.counts.sessions_expired = judgement.sessions_expired;
+        summary.counts.sessions_expired = results.sessions_expired;
         summary
     }
 

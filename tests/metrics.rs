@@ -19,7 +19,7 @@ fn text(name: &str) -> String {
 }
 
 #[test]
-fn recovery_time_counts_from_the_heal_however_long_the_fault_phase_is() {
+fn recovery_time_counts_from_the_end_of_the_partition_however_long_the_fault_phase_is() {
     let mut cut = scenario("end-of-run-outage");
     let recovery = [40, 80].map(|faults| {
         cut.phases.faults = Span::from_secs(faults);
@@ -33,13 +33,13 @@ fn recovery_time_counts_from_the_heal_however_long_the_fault_phase_is() {
 fn report(scenario: &Scenario, seed: u64) -> (Vec<String>, Summary) {
     let names = scenario.deployment().processes.iter().map(|process| process.name.clone()).collect::<Vec<_>>();
     let mut timeline = Timeline::new(Names::new(names));
-    let mut figures = Figures::new(models::time::Instant::ZERO + scenario.phases.warm_up);
+    let mut metrics = Figures::new(models::time::Instant::ZERO + scenario.phases.warm_up);
     let finished = watch(scenario, seed, |seen| {
         timeline.observe(seen);
-        figures.observe(seen);
+        metrics.observe(seen);
     });
     let lines = timeline.finish(finished.outcome.ended).into_iter().map(|line| line.text).collect();
-    (lines, figures.of(finished.outcome.ended, &finished.judgement))
+    (lines, metrics.of(finished.outcome.ended, &finished.judgement))
 }
 
 #[test]
@@ -58,23 +58,23 @@ fn nothing_is_an_outage_once_the_producers_have_stopped() {
 #[test]
 fn a_graceful_shutdown_closes_the_session_and_a_kill_lets_it_expire() {
     let restart = scenario("clean-restart-sessions");
-    let figures = |scenario: &Scenario| report(scenario, 1).1.counts.sessions_expired;
-    assert_eq!((failures(&run(&restart, 1)), figures(&restart)), (Vec::new(), 0));
+    let metrics = |scenario: &Scenario| report(scenario, 1).1.counts.sessions_expired;
+    assert_eq!((failures(&run(&restart, 1)), metrics(&restart)), (Vec::new(), 0));
 
     let killed =
         text("clean-restart-sessions").replace("fault: restart", "for: 20s, fault: kill").replace(", grace: 20s", "");
     let killed = parse(&killed);
     let failures = failures(&run(&killed, 1));
     assert!(failures.iter().any(|what| what.contains("sessions_expired 0; measured 1")), "{failures:?}");
-    assert_eq!(figures(&killed), 1);
+    assert_eq!(metrics(&killed), 1);
 }
 
 #[test]
 fn the_timeline_shows_when_and_where_records_are_lost() {
-    let (report_text, figures) = report(&scenario("end-of-run-outage"), 1);
+    let (report_text, metrics) = report(&scenario("end-of-run-outage"), 1);
     let doomed = report_text.iter().find(|line| line.contains("is a stale leader of topic-0-0 and still acknowledges"));
     assert!(doomed.is_some_and(|line| line.contains(" lost: ")), "{report_text:#?}");
-    assert!(figures.lost.records > 0, "{figures:?}");
+    assert!(metrics.lost.records > 0, "{metrics:?}");
 }
 
 #[test]

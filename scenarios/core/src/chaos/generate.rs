@@ -153,7 +153,8 @@ impl ChaosProfile {
             ChaosKind::RollingRestart => return rolling_restart(scenario, at, duration),
             ChaosKind::Pause => Fault::Pause { process: server(random) },
             ChaosKind::Gc => {
-                let (pause, work) = (log_span(GC, random), log_span(GC, random));
+                let pause = log_span(GC, random);
+                let work = log_span(GC, random);
                 Fault::Gc { process: server(random), pause, period: pause + work }
             }
             ChaosKind::Cpu => {
@@ -323,7 +324,8 @@ fn jittered(delay: (Span, Span), random: &mut Random) -> Netem {
 fn bursts(random: &mut Random) -> Netem {
     let p = Share::from_ppm(random.within(1, 20) as u32 * 1_000);
     let r = Share::from_ppm(random.within(1, 25) as u32 * 10_000);
-    let (one_minus_h, one_minus_k) = (Share::from_ppm(950_000), Share::NONE);
+    let one_minus_h = Share::from_ppm(950_000);
+    let one_minus_k = Share::NONE;
     Netem { loss: Loss::GilbertElliott { p, r, one_minus_h, one_minus_k }, ..Netem::default() }
 }
 
@@ -364,8 +366,8 @@ fn share((low, high): (Share, Share), random: &mut Random) -> Share {
 pub(super) fn log_span((low, high): (Span, Span), random: &mut Random) -> Span {
     const STEP: u64 = 100_000;
     let low = low.as_ns().max(1);
-    let drawn = random.log_uniform(low, high.as_ns().max(low));
-    Span::from_ns((drawn / STEP * STEP).max(low))
+    let sample = random.log_uniform(low, high.as_ns().max(low));
+    Span::from_ns((sample / STEP * STEP).max(low))
 }
 
 /// Picks a route between two sites, bidirectional three times in four.

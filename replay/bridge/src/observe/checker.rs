@@ -48,7 +48,7 @@ struct Cluster {
 #[derive(Clone, Debug)]
 pub struct HistoryChecker {
     translator: Translator,
-    bench: PhasedChecker,
+    checker: PhasedChecker,
     observations: u64,
     fingerprint: Fingerprint,
     translated: Translated,
@@ -88,7 +88,8 @@ impl PhasedChecker {
     /// Creates a checker for a run whose warm-up ends at `start`.
     pub fn new(scenario: &Scenario, deployment: &Deployment, start: Instant, visibility: Visibility) -> Self {
         let cluster = |id| {
-            let (scenario, deployment) = (scenario.seen_from(id), deployment.seen_from(id));
+            let scenario = scenario.seen_from(id);
+            let deployment = deployment.seen_from(id);
             let checker = RunChecker::with_visibility(&scenario, &deployment, start, visibility);
             let absent = absent(&scenario);
             Cluster { name: scenario.cluster_name, checker, absent }
@@ -190,7 +191,8 @@ impl PhasedChecker {
 
     /// Like [`Self::finish`], with the results of each cluster and mirror. The observations are not counted.
     pub fn verdict(self) -> Verdict {
-        let (now, is_early) = (self.now, self.phase != Some(Phase::End));
+        let now = self.now;
+        let is_early = self.phase != Some(Phase::End);
         let finish = |Cluster { name, checker, absent }| {
             let mut results = checker.finish(now, is_early);
             for report in &mut results.reports {
@@ -247,7 +249,7 @@ impl HistoryChecker {
     ) -> Self {
         Self {
             translator: Translator::new(deployment, clock).over_the_protocol(scenario, visibility),
-            bench: PhasedChecker::new(scenario, deployment, start, visibility),
+            checker: PhasedChecker::new(scenario, deployment, start, visibility),
             observations: 0,
             fingerprint: Fingerprint::default(),
             translated: Translated::default(),
@@ -257,11 +259,11 @@ impl HistoryChecker {
     /// Checks an entry and passes the derived observations to `watcher`.
     pub fn take(&mut self, entry: &Entry, watcher: &mut impl FnMut(&Observed, Source)) {
         if let Saw::Phase(phase) = entry.saw {
-            self.bench.enter(phase, self.translator.clock().instant(entry.at_us));
+            self.checker.enter(phase, self.translator.clock().instant(entry.at_us));
         }
         self.translator.translate(entry, &mut self.translated);
         for observed in self.translated.seen.drain(..) {
-            self.bench.observe(&observed);
+            self.checker.observe(&observed);
             watcher(&observed, Source::Observers);
             observed.hash(&mut self.fingerprint);
             self.observations += 1;
@@ -271,17 +273,17 @@ impl HistoryChecker {
 
     /// Advances time to `now_us`, in microseconds since the Unix epoch.
     pub fn wait_until_us(&mut self, now_us: u64) {
-        self.bench.wait_until(self.translator.clock().instant(now_us));
+        self.checker.wait_until(self.translator.clock().instant(now_us));
     }
 
     /// Returns the underlying checker.
     pub fn bench(&mut self) -> &mut PhasedChecker {
-        &mut self.bench
+        &mut self.checker
     }
 
     /// Returns the result.
     pub fn finish(self) -> Verdict {
-        Verdict { observations: self.observations, fingerprint: self.fingerprint.value(), ..self.bench.verdict() }
+        Verdict { observations: self.observations, fingerprint: self.fingerprint.value(), ..self.checker.verdict() }
     }
 }
 
@@ -309,11 +311,12 @@ impl History {
 
     /// Checks the history and passes each derived observation to `watcher`.
     pub fn check(&self, watcher: &mut impl FnMut(&Observed, Source)) -> Verdict {
-        let (clock, visibility) = (self.header.clock, self.visibility());
-        let mut trial =
+        let clock = self.header.clock;
+        let visibility = self.visibility();
+        let mut checker =
             HistoryChecker::with_visibility(clock, visibility, &self.scenario, &self.deployment, self.start());
-        self.entries.iter().for_each(|entry| trial.take(entry, watcher));
-        trial.finish()
+        self.entries.iter().for_each(|entry| checker.take(entry, watcher));
+        checker.finish()
     }
 
     /// Former name of [`Self::check`].

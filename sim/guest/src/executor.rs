@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use faultline_cluster::guest::GuestTimer;
-use faultline_cluster::world::{Ctx, In, Timer};
+use faultline_cluster::messages::{Ctx, In, Timer};
 use faultline_types::id::{ProcessId, TimerId};
 use faultline_types::process::Loss;
 use faultline_types::time::Instant;
@@ -27,7 +27,7 @@ pub(crate) enum Stop {
     Busy(String),
 }
 
-pub(crate) struct World<'a> {
+pub(crate) struct Executor<'a> {
     pub(crate) os: Rc<RefCell<Os>>,
     /// Whether runtimes get tokio's I/O driver.
     pub(crate) has_io: bool,
@@ -43,7 +43,7 @@ struct Slot<'a> {
     alarm: Option<(Instant, TimerId)>,
 }
 
-impl<'a> World<'a> {
+impl<'a> Executor<'a> {
     pub(crate) fn new(os: Os) -> Self {
         Self { os: Rc::new(RefCell::new(os)), has_io: false, slots: BTreeMap::new(), woken: Arc::default() }
     }
@@ -70,7 +70,10 @@ impl<'a> World<'a> {
     /// # Panics
     /// If a task of the guest panics.
     pub(crate) fn run(&mut self, turn: Turn, input: In) -> Option<Stop> {
-        let (me, now, seed, starts) = (turn.me, turn.now, turn.seed, matches!(input, In::Start));
+        let me = turn.me;
+        let now = turn.now;
+        let seed = turn.seed;
+        let starts = matches!(input, In::Start);
         let slot = self.slots.get_mut(&me)?;
         let mut os = self.os.borrow_mut();
         (os.turn, os.calls) = (turn, 0);
@@ -78,14 +81,15 @@ impl<'a> World<'a> {
             let woken = Arc::clone(&self.woken);
             let on_wake = move || _ = woken.lock().unwrap_or_else(PoisonError::into_inner).insert(me);
             slot.runtime = Some(Runtime::new(seed, now, self.has_io, on_wake));
-            os.me().life.owner = Owner::unique();
+            os.me().incarnation.owner = Owner::unique();
         }
-        if matches!(input, In::Terminate) && !os.me().life.handles_sigterm {
+        if matches!(input, In::Terminate) && !os.me().incarnation.handles_sigterm {
             return Some(Stop::Terminated);
         }
         slot.alarm.take_if(|(_, alarm)| matches!(input, In::Timer { id, .. } if id == *alarm));
         drop(os);
-        let (runtime, _entered) = (slot.runtime.as_mut()?, os::enter(&self.os));
+        let runtime = slot.runtime.as_mut()?;
+        let _entered = os::enter(&self.os);
         let status = runtime.run(now, || {
             self.os.borrow_mut().on_input(input);
             starts.then(|| (slot.program)().unwrap_or_else(|| Box::pin(async { Ok(()) })))
@@ -113,7 +117,7 @@ impl<'a> World<'a> {
         let Some(slot) = self.slots.get_mut(&id) else { return };
         let mut os = self.os.borrow_mut();
         (os.turn.me, os.calls) = (id, 0);
-        os.me().life.is_dying = true;
+        os.me().incarnation.is_dying = true;
         drop(os);
         let entered = os::enter(&self.os);
         slot.runtime = None;
@@ -142,7 +146,7 @@ impl<'a> World<'a> {
     }
 }
 
-impl Drop for World<'_> {
+impl Drop for Executor<'_> {
     /// Drops each guest's tasks with the system current, since their destructors may use it.
     fn drop(&mut self) {
         self.slots.keys().copied().collect::<Vec<_>>().into_iter().for_each(|id| self.stop(id));

@@ -21,7 +21,7 @@ pub(super) fn join(brokers: &[Source], ensemble: &mut [Source], findings: &mut F
     let is_one = servers.len() == ensemble.len() && ensemble.iter().all(|source| listed(source) == servers);
     let named: Vec<Option<String>> = of_servers
         .iter()
-        .map(|folder| brokers.get(of_brokers.iter().position(|other| other == folder)?).and_then(host))
+        .map(|dir| brokers.get(of_brokers.iter().position(|other| other == dir)?).and_then(host))
         .collect();
     let Some(named) = named.into_iter().collect::<Option<Vec<String>>>().filter(|_| is_one) else { return };
     if servers.iter().any(|(_, host)| is_local(host) || named.contains(host)) {

@@ -35,9 +35,9 @@ enum Known {
 
 /// The result of trying a candidate.
 #[derive(Clone, Debug)]
-struct TrialResult {
+struct Evaluation {
     /// Its violation, if any.
-    broken: Option<RecordedViolation>,
+    violation: Option<RecordedViolation>,
     /// The runs that this took, in order.
     runs: Vec<(Key, Known)>,
 }
@@ -50,11 +50,11 @@ pub(super) struct Found {
     /// The candidate.
     pub(super) scenario: Scenario,
     /// Its violation.
-    pub(super) broken: RecordedViolation,
+    pub(super) violation: RecordedViolation,
 }
 
 /// Runs candidates.
-pub(super) struct Trials<'a, S> {
+pub(super) struct Evaluator<'a, S> {
     subject: &'a S,
     target: &'a Target,
     budget: &'a Budget<'a>,
@@ -73,7 +73,7 @@ pub(super) struct Trials<'a, S> {
     pub(super) limit: Instant,
 }
 
-impl<'a, S: Subject + Sync> Trials<'a, S> {
+impl<'a, S: Subject + Sync> Evaluator<'a, S> {
     pub(super) fn new(subject: &'a S, target: &'a Target, budget: &'a Budget<'a>, watcher: &'a dyn Watcher) -> Self {
         Self {
             subject,
@@ -119,8 +119,8 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
                     self.known.insert(key.clone(), known.clone());
                 }
             }
-            if let Some(broken) = tried.broken.clone() {
-                found = Ok(Some(Found { index, scenario: scenario.clone(), broken }));
+            if let Some(violation) = tried.violation.clone() {
+                found = Ok(Some(Found { index, scenario: scenario.clone(), violation }));
                 break;
             }
         }
@@ -141,12 +141,12 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
     }
 
     /// Tries candidates in parallel, until one reproduces the failure and all earlier candidates have been tried.
-    fn try_all(&self, candidates: &[Scenario]) -> BTreeMap<usize, TrialResult> {
+    fn try_all(&self, candidates: &[Scenario]) -> BTreeMap<usize, Evaluation> {
         let best = AtomicUsize::new(usize::MAX);
         let is_cancelled = |index: usize| best.load(Ordering::Relaxed) < index || self.budget.is_over();
         let attempt = |(index, candidate): (usize, &Scenario)| {
             let tried = self.try_one(candidate, &|| is_cancelled(index))?;
-            if tried.broken.is_some() {
+            if tried.violation.is_some() {
                 best.fetch_min(index, Ordering::Relaxed);
             }
             Some((index, tried))
@@ -158,8 +158,8 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
 
     /// Tries a candidate and its perturbed copies, stopping at the first that does not fail. Returns `None` if it was
     /// cancelled.
-    fn try_one(&self, candidate: &Scenario, is_cancelled: &dyn Fn() -> bool) -> Option<TrialResult> {
-        let mut tried = TrialResult { broken: None, runs: Vec::new() };
+    fn try_one(&self, candidate: &Scenario, is_cancelled: &dyn Fn() -> bool) -> Option<Evaluation> {
+        let mut tried = Evaluation { violation: None, runs: Vec::new() };
         if !candidate.round_trips() {
             return Some(tried);
         }
@@ -171,15 +171,15 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
                 Some(known) => known,
                 None => self.run(&scenario, self.target.seeds, self.limit, is_cancelled)?,
             };
-            let broken = match &known {
-                Known::Breaks(broken) => Some(broken.clone()),
+            let violation = match &known {
+                Known::Breaks(violation) => Some(violation.clone()),
                 Known::Holds(_) => None,
             };
             tried.runs.push((key, known));
-            let Some(broken) = broken else { return Some(tried) };
-            first.get_or_insert(broken);
+            let Some(violation) = violation else { return Some(tried) };
+            first.get_or_insert(violation);
         }
-        tried.broken = first;
+        tried.violation = first;
         Some(tried)
     }
 
@@ -188,7 +188,7 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
         let known = self.known.get(key).or_else(|| self.speculative.get(key))?;
         match known {
             Known::Holds(until) if *until < self.limit => None,
-            Known::Breaks(broken) if broken.at > self.limit => Some(Known::Holds(self.limit)),
+            Known::Breaks(violation) if violation.at > self.limit => Some(Known::Holds(self.limit)),
             known => Some(known.clone()),
         }
     }
@@ -196,7 +196,8 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
     /// Runs a scenario. Returns `None` if the run was cancelled.
     fn run(&self, scenario: &Scenario, seeds: Seeds, limit: Instant, is_cancelled: &dyn Fn() -> bool) -> Option<Known> {
         let schedule = Schedule::new(scenario.faults.clone());
-        let (mut late, mut given_up) = (false, false);
+        let mut late = false;
+        let mut given_up = false;
         let outcome = self.subject.run(scenario, seeds, &schedule, &mut |checkpoint| {
             late = checkpoint.at > limit;
             given_up = is_cancelled();
@@ -207,9 +208,9 @@ impl<'a, S: Subject + Sync> Trials<'a, S> {
             return None;
         }
         // A scenario that cannot be run does not count as failing.
-        let broken = outcome.ok().and_then(|outcome| outcome.violation);
-        Some(match broken.filter(|broken| self.target.is_met(broken)) {
-            Some(broken) if !late => Known::Breaks(broken),
+        let violation = outcome.ok().and_then(|outcome| outcome.violation);
+        Some(match violation.filter(|violation| self.target.is_met(violation)) {
+            Some(violation) if !late => Known::Breaks(violation),
             _ => Known::Holds(if late { limit } else { Instant::MAX }),
         })
     }

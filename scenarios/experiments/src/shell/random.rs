@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::step::{Hit, Pick};
 
 /// Commands and variables that make a random choice.
-const DRAWS: &[&str] = &["shuf", "sort -R", "sort --random-sort", "RANDOM"];
+const RANDOM_SOURCES: &[&str] = &["shuf", "sort -R", "sort --random-sort", "RANDOM"];
 /// Prefix of the number that identifies a random pick.
 const MARK: char = '#';
 /// Maximum length of a value that is examined, since a loop may reassign a growing value many times.
@@ -16,8 +16,8 @@ pub(super) fn numbered(value: String, number: usize) -> String {
     if value.len() > MAX_LENGTH {
         return value;
     }
-    let is_drawn = DRAWS.iter().any(|word| value.contains(word)) && number_of(&value).is_none();
-    match value.strip_suffix(')').filter(|_| is_drawn && value.starts_with("$(")) {
+    let is_random = RANDOM_SOURCES.iter().any(|word| value.contains(word)) && number_of(&value).is_none();
+    match value.strip_suffix(')').filter(|_| is_random && value.starts_with("$(")) {
         Some(command) => format!("{command} {MARK}{number})"),
         None => value,
     }
@@ -66,17 +66,17 @@ pub(super) fn settle(hits: &mut [Hit]) -> Vec<(usize, String)> {
     for hit in hits {
         let Some(number) = of(hit) else { continue };
         let is_hit_again = count.get(&number).is_some_and(|count| *count > 1);
-        for whom in [&mut hit.whom, &mut hit.toward] {
+        for selector in [&mut hit.whom, &mut hit.toward] {
             let end = format!("{MARK}{number}");
-            let mut is_drawn = false;
-            for name in &mut whom.names {
-                is_drawn |= name.ends_with(&end);
+            let mut is_random = false;
+            for name in &mut selector.names {
+                is_random |= name.ends_with(&end);
                 name.truncate(name.strip_suffix(&end).unwrap_or(name).len());
             }
             // A pick among all processes has only its tag as a name.
-            whom.names.retain(|name| !name.is_empty());
-            if let (true, true, Pick::Some(drawn)) = (is_drawn, is_hit_again, whom.pick) {
-                whom.pick = Pick::First(drawn);
+            selector.names.retain(|name| !name.is_empty());
+            if let (true, true, Pick::Some(picked)) = (is_random, is_hit_again, selector.pick) {
+                selector.pick = Pick::First(picked);
             }
         }
         if is_hit_again {

@@ -121,9 +121,9 @@ struct Interval {
 impl Interval {
     fn step(self, text: impl Fn(&FaultId) -> String) -> (HostId, Step) {
         let text = self.faults.iter().map(text).collect::<Vec<_>>().join("; ");
-        let deed = HostAction::Shape { netem: self.arguments, matches: self.matches };
+        let action = HostAction::Shape { netem: self.arguments, matches: self.matches };
         let Self { host, at, until, faults, holders, .. } = self;
-        (host, Step { at, until, faults, text, only_if: holders, deed })
+        (host, Step { at, until, faults, text, only_if: holders, deed: action })
     }
 }
 
@@ -156,7 +156,9 @@ fn intervals<'a>(
                 }
                 let last = *faults.last().expect("an interval has at least one fault");
                 let arguments = netem::arguments(&netem).map_err(|reason| (last, reason))?;
-                let (at, until, holders) = (*at, *until, holders.clone());
+                let at = *at;
+                let until = *until;
+                let holders = holders.clone();
                 intervals.push(Interval { host, at, until, faults, holders, netem, arguments, matches });
             }
         }
@@ -204,10 +206,10 @@ fn combine_active<'a>(on: &[&AssignedImpairment<'a>]) -> Result<Vec<Combined<'a>
 /// this since 2025.
 fn check_duplicates(intervals: &[Interval]) -> Result<(), (FaultId, String)> {
     for one in intervals.iter().filter(|one| one.netem.duplicate.share != Share::NONE) {
-        let beside = |other: &&Interval| {
+        let overlaps = |other: &&Interval| {
             !std::ptr::eq(*other, one) && other.host == one.host && other.at < one.until && one.at < other.until
         };
-        if let Some(other) = intervals.iter().find(beside) {
+        if let Some(other) = intervals.iter().find(overlaps) {
             let later = one.faults.iter().chain(&other.faults).max().expect("an interval has at least one fault");
             let reason =
                 "the kernel does not allow packet duplication together with another impairment on one interface"

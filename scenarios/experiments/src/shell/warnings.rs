@@ -14,7 +14,8 @@ impl Shell {
         let Some(body) = self.functions.get(name) else { return };
         let [Node::Pipeline(commands)] = ungrouped(body) else { return };
         let [Simple { line, words }] = &commands[..] else { return };
-        let (line, words) = (*line, words.clone());
+        let line = *line;
+        let words = words.clone();
         let words = run::subshell(self, |shell| shell.fields(&words));
         if let [echo, answer] = &words[..]
             && echo == "echo"

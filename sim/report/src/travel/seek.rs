@@ -122,7 +122,8 @@ impl Tape {
                 }
             }
         }
-        let (end, steps) = (head.run.now(), head.steps);
+        let end = head.run.now();
+        let steps = head.steps;
         Self { head: snapshots[0].clone(), snapshots, distance, end, steps }
     }
 

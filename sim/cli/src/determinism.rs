@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use faultline_report::report::text;
-use faultline_report::travel::doctor;
+use faultline_report::travel::determinism;
 use faultline_run::run::Run;
 use faultline_types::time::Instant;
 use serde_json::json;
@@ -22,7 +22,7 @@ pub(super) fn check(plan: &Plan, flags: &RunFlags, out: &mut impl Write) -> Resu
         out.flush()?;
     }
     let make = || Run::new(plan.scenario.clone(), plan.seeds, &plan.schedule);
-    let (same, words) = doctor::check_run(&make, Instant::MAX);
+    let (same, words) = determinism::check_run(&make, Instant::MAX);
     match flags.output.format {
         Format::Json => {
             let difference = (!same).then_some(&words);
