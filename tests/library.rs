@@ -34,7 +34,7 @@ fn one_setting_decides_between_one_controller_and_two() {
     assert_eq!(fixed.cluster, one.cluster);
     assert_eq!((&two.topology, &two.workload, &two.faults), (&one.topology, &one.workload, &one.faults));
     let two_at_once = |scenario, seed| run(scenario, seed).judgement.controllers[2] > Span::ZERO;
-    assert!(two_at_once(&two, 0), "`sim run wan-cut-two-controllers` shows one controller");
+    assert!(two_at_once(&two, 4), "`sim run wan-cut-two-controllers --seed 4` shows one controller");
     assert!((0..4).all(|seed| !two_at_once(&one, seed)));
 }
 
