@@ -156,13 +156,10 @@ fn both_seeds_can_be_given_and_are_reported() {
 fn odds_name_the_moment_at_which_a_loss_became_likely() {
     let dir = test_dir();
     let scenario = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/last-moment.yaml").display().to_string();
-    let lossy = (0..30).find(|seed: &u64| {
-        let args = ["run", &scenario, "--duration", "36s", "-q", "--seed", &seed.to_string()];
-        sim(dir.path(), &args).status.code() == Some(1)
-    });
-    let file = format!("last-moment-{}.flt", lossy.expect("one seed of thirty loses a record"));
+    // Most seeds that lose a record are certain to from the start. With this one, the loss is decided later.
+    assert_exit(&sim(dir.path(), &["run", &scenario, "--duration", "36s", "-q", "--seed", "172"]), 1);
     let ask = |jobs: &str, format: &str| {
-        let args = ["odds", &file, "--forks", "40", "--moments", "4", "--refine", "3", "--jobs", jobs];
+        let args = ["odds", "last-moment-172.flt", "--forks", "40", "--moments", "4", "--refine", "3", "--jobs", jobs];
         assert_exit(&sim(dir.path(), &[&args[..], &["--format", format]].concat()), 0)
     };
     let lines = ask("1", "json");

@@ -319,7 +319,7 @@ impl Run {
 
 /// Compares the summary of a run with the recomputed one, and returns the summary.
 fn check(label: &str, output: &Output, scenario: &str) -> Value {
-    assert!(matches!(output.status.code(), Some(0 | 1)), "{label}: {}", errors(&output));
+    assert!(matches!(output.status.code(), Some(0 | 1)), "{label}: {}", errors(output));
     let run = Run::parse(str::from_utf8(&output.stdout).expect("output is UTF-8"));
     let summary = run.lines("summary").next().expect("a run has a summary");
     let outage = run.longest_stall().max(run.longest_without_producer(scenario.contains("begins: fail-over")));

@@ -74,7 +74,6 @@ faultline_types::numbered! {
         /// A single extra ZooKeeper ping, which shifts all later pings to a random point of the ping interval.
         ZkPing = 10,
         /// Has no effect. Kept for compatibility.
-        #[doc(hidden)]
         OperationsBegin = 11,
         /// A timer of the transaction coordinator, or of a verification.
         Transaction(TxnTimer) = 20,
@@ -284,7 +283,7 @@ impl Broker {
         let Some(input) = parts.replicas.on_conn(ctx, &parts.cache, input) else { return };
         if let Some((channel, to)) = self.transactions.owner_of(&input) {
             self.with_transactions(ctx, |transactions, host| {
-                transactions.on_link(host, channel, to, LinkInput::Conn(input))
+                transactions.on_link(host, channel, to, LinkInput::Conn(input));
             });
         } else if let Some(input) = self.on_controller_conn(ctx, input) {
             self.mode.on_conn(ctx, &mut self.parts, input);
@@ -458,8 +457,7 @@ impl Process for Broker {
         }
         self.parts.replicas = old.replicas;
         let lost = self.mode.inherit(mode, &self.parts.spec, loss, random);
-        let lost = self.parts.replicas.crash(loss, random) || lost;
-        lost
+        self.parts.replicas.crash(loss, random) || lost
     }
 
     fn fold_state(&self, into: &mut Fingerprint) {
