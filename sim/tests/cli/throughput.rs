@@ -69,6 +69,41 @@ fn a_remote_consumer_has_its_own_buffer_and_finishes_the_final_read() {
     assert!(!text.contains("had not read"), "{text}");
 }
 
+#[test]
+fn a_reader_that_cannot_keep_up_neither_passes_nor_recovers() {
+    let workload =
+        |consumer| format!("workload: {{topics: [{{name: orders, assignment: [[1]]}}], consumers: [{consumer}]}}");
+    let alone = sim(&workload("{host: reader}"), "run case.yaml --rate 22", 0);
+    line_with(&alone, &["DEGRADED", "did not catch up under load"]);
+    let group = workload("{host: reader, group: g}");
+    let text = sim(&group, "run case.yaml", 0);
+    line_with(&text, &["DEGRADED", "NO RECOVERY"]);
+    line_with(&text, &["Rerun with", "--set consumer.receive.buffer.bytes=-1", "the cluster recovers"]);
+    assert!(!text.contains("ause unknown"), "{text}");
+    assert!(sim(&group, "run case.yaml --rate 18", 0).starts_with("PASS"));
+
+    // 120 s at 1.8 MB/s take over ten minutes with the remaining 0.3 MB/s.
+    let cut = format!("{group}\n{}", fault("fault: cut"));
+    let lines = parse_lines(&sim(&cut, "run case.yaml --rate 18 --format json", 0));
+    let recovery = lines.iter().find_map(|line| line["recovery_ns"].as_u64()).unwrap() / 1_000_000_000;
+    assert!((600..1_200).contains(&recovery), "{recovery} s");
+}
+
+#[test]
+fn a_saturated_mirror_has_one_cause() {
+    let dir = test_dir();
+    let scenario = "
+base: mirror-wan-cut
+topology: {links: [{between: [london, frankfurt], delay: 40ms}]}
+clusters: {active: {workload: {records_per_second: 20, record_size: 500kB}}}
+phases: {faults: 60s}
+schedule: {faults: []}";
+    write(dir.path(), "mirror.yaml", scenario);
+    let text = assert_exit(&sim_line(dir.path(), "run mirror.yaml"), 1);
+    line_with(&text, &["Cause", "could carry at most 800 kB/s"]);
+    assert!(!text.contains("ause unknown"), "{text}");
+}
+
 /// 120 s at 1.8 MB/s, worked off with the remaining 0.35 MB/s.
 #[test]
 fn a_follower_that_catches_up_slowly_has_recovered() {
@@ -95,9 +130,14 @@ fn the_audit_misses_its_goal_unless_replication_keeps_up_and_catches_up() {
     let stuck = at("80MB/s", 1);
     assert!(stuck["keeps_up"] == true && stuck["recoveries"][0]["catch_up_s"].is_null(), "{stuck}");
     assert_eq!(at("30MB/s --wan-bandwidth 50Mbit", 1)["bottleneck"]["is_link"], true);
-    for flags in ["120MB/s", "30MB/s --wan-loss 1%"] {
+    for (flags, limit) in [
+        ("120MB/s", "receive_buffer"),
+        ("240MB/s --set replica.socket.receive.buffer.bytes=-1", "send_buffer"),
+        ("30MB/s --wan-loss 1%", "packet_loss"),
+    ] {
         let slow = at(flags, 1);
         assert_eq!(slow["keeps_up"], false);
+        assert_eq!(slow["bottleneck"]["limit"], limit);
         let fix: Vec<&str> = slow["fix"]["set"].as_array().unwrap().iter().filter_map(Value::as_str).collect();
         at(&format!("{flags} --set {}", fix.join(" --set ")), 0);
     }

@@ -75,7 +75,9 @@ impl InvariantChecker {
         }
         let views = self.seen.views(now, OBSERVER);
         self.no_offline.look(views);
-        self.deadline.on_backlog(&views.roster.config, now, || self.fully_replicated.backlog(views));
+        self.deadline.on_backlog(&views.roster.config, now, || {
+            [self.fully_replicated.backlog(views), self.groups.backlog(views)]
+        });
         self.fully_replicated.look(views);
         self.required(waits)
     }

@@ -1,6 +1,7 @@
 //! L-CONSUME: each group reads every partition of its topics at least up to the end offset that the partition had when
 //! the last fault ended. It also reads the first record that is acknowledged after that, since a group that is stuck
-//! has nothing else to catch up with if the faults stopped the producers too.
+//! has nothing else to catch up with if the faults stopped the producers too. A group that reads this record late must
+//! then reach the partition's new end, and so on until it is on time. A group that cannot keep up never is.
 
 use std::collections::BTreeMap;
 
@@ -25,20 +26,45 @@ pub(super) struct Consume {
     targets: Option<(Instant, Vec<u64>)>,
     /// Per partition, the time and end offset of the first acknowledgement in the recovery phase.
     probes: Vec<Option<(Instant, u64)>>,
-    read: BTreeMap<Group, Vec<u64>>,
+    read: BTreeMap<Group, Vec<Progress>>,
+}
+
+/// One group's progress in one partition.
+#[derive(Clone, Copy, Debug, Default)]
+struct Progress {
+    end: u64,
+    /// The time at which the group last reached a goal late, and the partition's end at that time.
+    next_goal: Option<(Instant, u64)>,
+}
+
+/// A partition in which a group has not caught up.
+struct Shortfall<'a> {
+    group: &'a Group,
+    partition: usize,
+    since: Instant,
+    read_to: u64,
+    goal: u64,
+}
+
+fn delivery(roster: &Roster) -> Span {
+    DELIVERY + roster.config.transactions.as_ref().map_or(Span::ZERO, |it| it.longest)
 }
 
 impl Consume {
     pub(super) fn new(roster: &Roster) -> Self {
         let partitions = roster.config.partitions.len();
-        let read = roster.config.groups.iter().map(|group_info| (group_info.group.clone(), vec![0; partitions]));
+        let read = roster
+            .config
+            .groups
+            .iter()
+            .map(|group_info| (group_info.group.clone(), vec![Progress::default(); partitions]));
         Self { acknowledged: vec![0; partitions], targets: None, probes: vec![None; partitions], read: read.collect() }
     }
 
     pub(super) fn add_partition(&mut self) {
         self.acknowledged.push(0);
         self.probes.push(None);
-        self.read.values_mut().for_each(|read| read.push(0));
+        self.read.values_mut().for_each(|read| read.push(Progress::default()));
     }
 
     pub(super) fn on_ack(&mut self, partition: usize, end: u64, at: Instant) {
@@ -48,14 +74,19 @@ impl Consume {
         self.acknowledged[partition] = self.acknowledged[partition].max(end);
     }
 
-    pub(super) fn on_poll(&mut self, group: &Group, partition: usize, end: u64) {
-        if let Some(read) = self.read.get_mut(group) {
-            read[partition] = read[partition].max(end);
+    pub(super) fn on_poll(&mut self, group: &Group, partition: usize, end: u64, views: Views<'_>) {
+        let Some(progress) = self.read.get_mut(group).map(|read| &mut read[partition]) else { return };
+        if let Some((at, goal)) = progress.next_goal.or(self.probes[partition])
+            && (progress.end + 1..=end).contains(&goal)
+            && at + delivery(&views.roster) < views.at
+        {
+            progress.next_goal = Some((views.at, self.acknowledged[partition]));
         }
+        progress.end = progress.end.max(end);
     }
 
     pub(super) fn read_to(&self, group: &Group, partition: usize) -> Option<u64> {
-        self.read.get(group).map(|read| read[partition])
+        self.read.get(group).map(|read| read[partition].end)
     }
 
     pub(super) fn recovery_begins(&mut self, now: Instant) {
@@ -64,27 +95,42 @@ impl Consume {
 
     /// Reports the partitions in which a group has not caught up.
     pub(super) fn unmet(&self, subscriptions: &Subscriptions, views: Views<'_>, unmet: &mut Conditions<'_>) {
-        let Some((since, targets)) = &self.targets else { return };
-        let delivery = DELIVERY + views.roster.config.transactions.as_ref().map_or(Span::ZERO, |it| it.longest);
+        for Shortfall { group, partition, since, read_to, goal } in self.shortfalls(subscriptions, views) {
+            unmet.add(since, Subject::Reads(group, partition), || {
+                let name = views.roster.name(partition);
+                format!("group {group} has read {name} up to offset {read_to} and has not reached {goal}")
+            });
+        }
+    }
+
+    /// Returns the number of unread records in those partitions.
+    pub(super) fn backlog(&self, subscriptions: &Subscriptions, views: Views<'_>) -> u64 {
+        let unread = |it: &Shortfall<'_>| self.acknowledged[it.partition].saturating_sub(it.read_to);
+        self.shortfalls(subscriptions, views).iter().map(unread).sum()
+    }
+
+    fn shortfalls(&self, subscriptions: &Subscriptions, views: Views<'_>) -> Vec<Shortfall<'_>> {
+        let mut all = Vec::new();
+        let Some((since, targets)) = &self.targets else { return all };
+        let delivery = delivery(&views.roster);
         let is_lost = |group| {
             let members = views.roster.config.group(group).map_or(&[][..], |group_info| &group_info.members);
             !members.is_empty() && members.iter().all(|member| !views.must_read(*member))
         };
         for (group, read) in self.read.iter().filter(|(group, _)| !is_lost(group)) {
-            for (partition, to) in read.iter().enumerate() {
+            for (partition, &Progress { end: read_to, next_goal }) in read.iter().enumerate() {
                 let committed = views.logs.committed(partition).true_hw();
                 let target = targets.get(partition).copied().unwrap_or(0);
                 // A log that has lost records may not grow to its former end again.
                 let target = if views.preconditions.loss(partition).is_some() { target.min(committed) } else { target };
-                let probe = self.probes[partition].filter(|(at, _)| *to >= target && *at + delivery < views.at);
-                let (since, end) = probe.map_or((*since, target), |(at, end)| (at, end.min(committed)));
-                if *to < end && subscriptions.includes(group, partition, views) {
-                    unmet.add(since, Subject::Reads(group, partition), || {
-                        let name = views.roster.name(partition);
-                        format!("group {group} has read {name} up to offset {to} and has not reached {end}")
-                    });
+                let probe = self.probes[partition].filter(|(at, _)| read_to >= target && *at + delivery < views.at);
+                let probe = probe.map(|(at, end)| (at, next_goal.map_or(end, |(_, next)| next)));
+                let (since, goal) = probe.map_or((*since, target), |(at, end)| (at, end.min(committed)));
+                if read_to < goal && subscriptions.includes(group, partition, views) {
+                    all.push(Shortfall { group, partition, since, read_to, goal });
                 }
             }
         }
+        all
     }
 }

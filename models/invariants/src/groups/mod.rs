@@ -160,7 +160,12 @@ impl GroupInvariants {
         self.group_no_loss.on_poll(group, partition, previous_offset.unwrap_or(base_offset).min(base_offset), end);
         self.overlap_bound.on_poll(group, name, views, check_log);
         self.revoke_committed.on_poll(views.process, end - base_offset);
-        self.consume.on_poll(group, partition, end);
+        self.consume.on_poll(group, partition, end, views);
+    }
+
+    /// Returns the number of records that groups have yet to read where they have not caught up.
+    pub(super) fn backlog(&self, views: Views<'_>) -> u64 {
+        self.consume.backlog(&self.subscriptions, views)
     }
 
     /// Records that a partition has acknowledged all offsets below `end`.

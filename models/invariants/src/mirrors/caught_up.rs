@@ -27,7 +27,7 @@ pub(super) fn finish(
         check_log.record_violation(Invariant::MirrorCaughtUp, permit, now, ProcessId(0), || {
             let Lag { records, age } = lag;
             let what = format!("the target is missing records: {records}, the oldest acknowledged {age} ago; {why}");
-            (what, format!("the last fault ended {} ago", now - quiet))
+            (what, format!("the recovery phase began {} ago", now - quiet))
         });
     }
 }

@@ -9,7 +9,7 @@ const PATIENCE: Span = Span::from_secs(60);
 /// Records in flight make a backlog too, but not one that lasts this long.
 const MIN_LENGTH: Span = Span::from_secs(30);
 
-/// The progress of the followers of a cluster, or of a mirror.
+/// The progress of a cluster's followers, of its consumer groups, or of a mirror.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Backlog {
     /// Its size in records at its peak or its last step.

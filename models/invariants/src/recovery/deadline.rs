@@ -18,7 +18,8 @@ pub(crate) struct Deadline {
     permanent: Option<Instant>,
     /// Additional time that an operator's changes need.
     extension: Span,
-    backlog: Backlog,
+    /// The backlogs of the followers and of the consumer groups.
+    backlogs: [Backlog; 2],
 }
 
 impl Deadline {
@@ -84,17 +85,19 @@ impl Deadline {
 
     /// Returns the recovery deadline: the start of the recovery phase plus the recovery bound (`Tq + B`).
     pub(crate) fn deadline(&self, config: &CheckerConfig) -> Option<Instant> {
-        Some(self.backlog.extend(self.without_backlog(config)?))
+        Some(self.backlogs.iter().fold(self.without_backlog(config)?, |deadline, backlog| backlog.extend(deadline)))
     }
 
     fn without_backlog(&self, config: &CheckerConfig) -> Option<Instant> {
         Some(self.quiet? + bound(config, self.longest) + self.extension)
     }
 
-    /// Records how many committed records the followers lack. `records` is called only in the recovery phase.
-    pub(crate) fn on_backlog(&mut self, config: &CheckerConfig, now: Instant, records: impl FnOnce() -> u64) {
+    /// Records how many records the followers and the groups lack. `records` is called only in the recovery phase.
+    pub(crate) fn on_backlog(&mut self, config: &CheckerConfig, now: Instant, records: impl FnOnce() -> [u64; 2]) {
         if let Some(deadline) = self.without_backlog(config) {
-            self.backlog.look(now, records(), deadline);
+            for (backlog, records) in self.backlogs.iter_mut().zip(records()) {
+                backlog.look(now, records, deadline);
+            }
         }
     }
 }

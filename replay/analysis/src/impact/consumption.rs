@@ -56,6 +56,8 @@ pub struct ReaderProgress {
     pub longest_pause: Span,
     /// Acknowledged records that it had not received at the end, in the partitions that were stalled then.
     pub unread: u64,
+    /// The age of its oldest unread record when the producers stopped, if it had been reading late for some time.
+    pub final_delay: Span,
 }
 
 /// The progress of a MirrorMaker flow.

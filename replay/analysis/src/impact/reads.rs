@@ -25,6 +25,9 @@ use super::{ReadStall, Reader, STALL, Skip, batching};
 use crate::timeline::metadata::Change;
 use crate::verdict::losses::Losses;
 
+/// A reader that has been late for this long is not just working off a burst.
+const LASTING_DELAY: Span = Span::from_secs(20);
+
 /// Follows every reader's position in every partition.
 #[derive(Clone, Debug)]
 pub(super) struct Reads {
@@ -77,6 +80,8 @@ struct Cursor {
     /// The last time that `unread` advanced.
     advanced: Instant,
     longest_pause: Span,
+    /// See [`ReaderProgress::final_delay`].
+    final_delay: Span,
     /// The first position. Earlier records are not meant for this reader.
     first: u64,
     position: u64,
@@ -173,6 +178,7 @@ impl Reads {
             }
             Observation::SendOk { value, acks: Acks::None, .. } => _ = self.unconfirmed.insert(*value),
             Observation::Subscribe { .. } | Observation::Assign { .. } => self.start(seen),
+            Observation::LastRead => self.on_final_read(seen.at),
             Observation::Down { .. } => self.on_down(seen, state),
             Observation::FetchCommitted { offsets, .. } => {
                 let Some(index) = self.consumers.get(&seen.process).copied() else { return };
@@ -243,6 +249,18 @@ impl Reads {
         if let Some((consumer, started)) = subscription.started.filter(|_| subscription.covers(partition)) {
             let new = || Cursor { lacks_position: true, consumer, started, ..Cursor::default() };
             self.cursors.get_or_insert_with((reader, partition), new);
+        }
+    }
+
+    /// Records who is behind when the producers stop, since even a reader that cannot keep up catches up after that.
+    fn on_final_read(&mut self, now: Instant) {
+        for ((_, partition), cursor) in self.cursors.iter_mut() {
+            if let Some((.., since)) = self.logs.get(partition).and_then(|log| log.pending(cursor.unread).next())
+                && cursor.stalls.last().is_some_and(|it| it.from + LASTING_DELAY <= now && since <= it.until)
+                && cursor.is_late(since, now)
+            {
+                cursor.final_delay = now - since;
+            }
         }
     }
 
@@ -411,6 +429,7 @@ impl Reads {
         for ((index, partition), cursor) in self.cursors.iter() {
             let progress = all.entry(self.readers[index].clone()).or_default();
             progress.partitions += 1;
+            progress.final_delay = progress.final_delay.max(cursor.final_delay);
             progress.longest_pause = progress.longest_pause.max(cursor.longest_pause);
             let retired = self.subscriptions[index].retired;
             let until = retired.unwrap_or(now);

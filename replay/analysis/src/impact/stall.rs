@@ -79,6 +79,11 @@ impl Episodes {
         self.0.push((now, samples));
     }
 
+    /// Returns the samples of the stall that a sample at `now` would continue.
+    pub(super) fn current(&self, now: Instant) -> Option<&Samples> {
+        self.0.last().filter(|(last, _)| now - *last <= SAMPLE).map(|(_, samples)| samples)
+    }
+
     /// Returns the faults behind the main chains of the stall that lasted until `at` or beyond.
     pub(super) fn faults_at(&self, at: Instant) -> Vec<FaultId> {
         let covers = |(last, samples): &&(Instant, Samples)| *last + SAMPLE >= at && *last <= at + samples.duration();

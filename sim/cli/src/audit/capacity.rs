@@ -3,7 +3,7 @@
 use clap::Args;
 use faultline_analysis::timeline::{about, many, size};
 use faultline_campaigns::audit::Goal;
-use faultline_campaigns::audit::capacity::{Capacity, Load, Partitions, Recovery, Usage};
+use faultline_campaigns::audit::capacity::{Capacity, Limit, Load, Partitions, Recovery, Usage};
 use faultline_campaigns::audit::failure::Kind;
 use faultline_scenario::Scenario;
 use faultline_scenario::units::{self, Share};
@@ -100,7 +100,16 @@ fn partitions(cluster: &Scenario, args: &AuditArgs) -> Partitions {
 }
 
 fn describe(usage: &Usage) -> String {
-    format!("{} can carry {}/s and needs {}/s", usage.name, size(usage.capacity), size(usage.load))
+    let limit = match usage.limit {
+        Limit::Bandwidth => "",
+        Limit::PacketLoss => " (limited by packet loss)",
+        Limit::SendBuffer => " (limited by the send buffer)",
+        Limit::ReceiveBuffer => " (limited by the receive buffer)",
+        Limit::RequestSize => " (limited by the fetch or batch size)",
+        Limit::Autotuning => " (limited by net.ipv4.tcp_wmem and tcp_rmem)",
+        Limit::NoRoute => " (no link joins the sites)",
+    };
+    format!("{} can carry {}/s{limit} and needs {}/s", usage.name, size(usage.capacity), size(usage.load))
 }
 
 fn duration(seconds: u64) -> String {

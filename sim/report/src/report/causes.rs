@@ -6,6 +6,7 @@ use faultline_analysis::impact::{Cause, CauseId, Impact, STALL, Symptom};
 use faultline_types::time::{Instant, Span};
 
 use super::answer::{Answer, Effect, MAX_PASSING_OUTAGE, Status, is_silent_stall};
+use super::violations::is_mechanism;
 
 /// Consumer delay and metadata stalls below this need no explanation next to the verdict.
 const MIN_EXPLAINED_DELAY: Span = Span::from_secs(10);
@@ -22,6 +23,8 @@ pub(super) fn select(mut all: Vec<Cause>, effects: &[Effect], impact: &Impact) -
     if let Some((explains @ (Symptom::WriteOutage | Symptom::ConsumerDelay), effect)) = lead
         && effect.status != Status::Pass
         && !all.iter().any(|cause| cause.explains == explains)
+        // The cause of a lag that violates an invariant is filed under the violation.
+        && !(effect.id == "mirror-lag" && all.iter().any(is_mechanism))
     {
         all.push(Cause::new(CauseId::Stuck, explains, Instant::ZERO, format!("Cause unknown: {}.", effect.text)));
     }
@@ -78,7 +81,8 @@ pub(super) fn symptom(effect: &Effect, impact: &Impact, all: &[Effect]) -> Optio
         }
         "not-recovered"
             if all.iter().any(|it| {
-                it.status != Status::Pass && matches!(it.id, "unread-records" | "commit-outage" | "mirror-lag")
+                it.status != Status::Pass
+                    && matches!(it.id, "slow-reads" | "unread-records" | "commit-outage" | "mirror-lag")
             }) =>
         {
             Symptom::ConsumerDelay
@@ -86,7 +90,7 @@ pub(super) fn symptom(effect: &Effect, impact: &Impact, all: &[Effect]) -> Optio
         "not-recovered" => Symptom::NoRecovery,
         "split-brain" => Symptom::SplitBrain,
         "metadata-stall" | "zookeeper-outage" => Symptom::MetadataStall,
-        "consumer-delay" | "unread-records" | "commit-outage" | "mirror-lag" | "stuck-checkpoints" => {
+        "consumer-delay" | "slow-reads" | "unread-records" | "commit-outage" | "mirror-lag" | "stuck-checkpoints" => {
             Symptom::ConsumerDelay
         }
         _ => return None,

@@ -378,7 +378,10 @@ impl Effects<'_> {
                 false => "no record was sent, so availability and durability were not measured".to_owned(),
             };
             self.add("no-records", false, text);
-        } else if impact.write_outage() == Span::ZERO && impact.failed_sends() == 0 {
+        } else if impact.write_outage() == Span::ZERO
+            && impact.failed_sends() == 0
+            && impact.blocked_producers.is_empty()
+        {
             // A record that never left a real client is unknown here.
             let seen = if impact.applications.is_empty() { "" } else { " that reached a broker" };
             self.add("no-outage", false, format!("no write{seen} stalled for 1 s or more"));

@@ -83,7 +83,8 @@ pub fn findings(summary: &Summary, results: &CheckResults, is_kraft: bool) -> Ve
             .back
             .first()
             .map(|(invariant, _)| format!("; last to be restored: {}", invariant.description()));
-        let text = format!("{} after the last fault{}", about(took), last.unwrap_or_default());
+        let start = if results.recovered.healed.is_some() { "the last fault" } else { "the recovery phase began" };
+        let text = format!("{} after {start}{}", about(took), last.unwrap_or_default());
         found(Weight::Medium, "slow recovery", text);
     }
     let Balance { partitions, most_led_before: before, most_led_after: after } = summary.balance;

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use faultline_analysis::impact::consumption::{Activity, Consumption, MirrorProgress, outage_of};
-use faultline_analysis::impact::{Cause, CauseId, Impact, LsoStall, ReadStall, Reader};
+use faultline_analysis::impact::{Cause, CauseId, Impact, LsoStall, ReadStall, Reader, Relief, Symptom};
 use faultline_analysis::timeline::mirrors::LATE;
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_analysis::verdict::mirrors::MirrorVerdict;
@@ -34,6 +34,7 @@ pub(super) fn effects(scenario: &Scenario, finished: &Finished, impact: &Impact,
         Effects { scenario, deployment: scenario.deployment(), impact, consumption, is_complete, all: Vec::new() };
     list.reads();
     list.unread();
+    list.left_behind();
     list.commits();
     for ((mirror, verdict), progress) in scenario.mirrors.iter().zip(&finished.mirrors).zip(&consumption.mirrors) {
         if progress.has_started || !mirror.stands_by {
@@ -126,6 +127,21 @@ impl Effects<'_> {
         let up_to = if behind().count() > 1 { "up to " } else { "" };
         let text = format!("{who} had not read {up_to}{} at the end of the run", many(most, "acknowledged record"));
         self.add("unread-records", Span::ZERO, true, text);
+    }
+
+    /// Reports a reader that a saturated connection kept behind. The length of the run bounds its delay, not the cluster.
+    fn left_behind(&mut self) {
+        let is_saturated = |it: &Cause| it.explains == Symptom::ConsumerDelay && Relief::of(it).is_some();
+        let worst = self.consumption.readers.iter().max_by_key(|(_, progress)| progress.final_delay);
+        if let Some(((cluster, reader), progress)) = worst
+            && progress.final_delay > Span::ZERO
+            && self.impact.causes.iter().any(is_saturated)
+        {
+            let (reader, delay) = (self.name(*cluster, reader), about(progress.final_delay));
+            let text =
+                format!("{reader} did not catch up under load, and was {delay} behind when the producers stopped");
+            self.add("slow-reads", progress.final_delay, true, text);
+        }
     }
 
     fn commits(&mut self) {

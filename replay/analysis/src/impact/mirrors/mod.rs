@@ -14,7 +14,7 @@ use faultline_types::waits::Facts;
 
 use self::checkpoints::Checkpoints;
 use super::consumption::MirrorProgress;
-use super::diagnosis::{Diagnosis, MirrorDiagnosis, Side};
+use super::diagnosis::{Chain, Diagnosis, MirrorDiagnosis, Side};
 use super::reads::Reads;
 use super::stall::{self, Episodes};
 use super::state::State;
@@ -215,7 +215,11 @@ impl Flow {
             (None, Some((group, since))) => diagnosis().checkpoint(group, checkpoints::log_of(self.source), since),
             (None, None) => return,
         };
-        self.samples.entry(side).or_default().add([chain], now);
+        // A flow that one side slows down is now and then busy with the other. That is part of the same stall.
+        match self.samples.iter_mut().find(|(other, episodes)| **other != side && episodes.current(now).is_some()) {
+            Some((_, episodes)) if !chain.is_known() => episodes.add([Chain::unknown()], now),
+            _ => self.samples.entry(side).or_default().add([chain], now),
+        }
     }
 
     /// Returns the faults behind the flow's longest stall.

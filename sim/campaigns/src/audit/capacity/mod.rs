@@ -64,6 +64,28 @@ pub struct Usage {
     pub load: u64,
     /// The rate that it can carry.
     pub capacity: u64,
+    /// The reason why it cannot carry more.
+    pub limit: Limit,
+}
+
+/// The limit of a connection or link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Limit {
+    /// The link's rate.
+    Bandwidth,
+    /// Packet loss, which keeps the congestion window below the buffers.
+    PacketLoss,
+    /// The sender's socket buffer.
+    SendBuffer,
+    /// The receiver's socket buffer.
+    ReceiveBuffer,
+    /// The bytes that one fetch, or the produce requests in flight, can hold.
+    RequestSize,
+    /// The largest window that autotuning grants.
+    Autotuning,
+    /// The lack of a route between the sites.
+    NoRoute,
 }
 
 /// The return of a site, or of a mirror.

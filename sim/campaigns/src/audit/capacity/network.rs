@@ -10,10 +10,12 @@ use faultline_types::socket::SocketBuffers;
 use faultline_types::time::Span;
 
 use super::connections::Connection;
-use super::{Load, Usage};
+use super::{Limit, Load, Usage};
 
 /// The TCP payload of a packet, and its size.
 pub(super) const PAYLOAD: (u64, u64) = (1_448, 1_500);
+/// Packet loss is named as the limit if it costs more than this share of the goodput.
+const LIMITING_LOSS_PERCENT: u64 = 25;
 
 /// A topology, with the goodput of the connections that were simulated on it.
 pub(super) struct Network {
@@ -55,12 +57,13 @@ impl Network {
             for link in self.routes.get(&connection.sites).into_iter().flatten() {
                 *on_links.entry(*link).or_default() += connection.partitions;
             }
-            let capacity = self.goodput(connection);
+            let (capacity, limit) = self.capacity(connection);
             usages.push(Usage {
                 name: connection.name.clone(),
                 is_link: false,
                 load: load(connection.partitions),
                 capacity,
+                limit,
             });
         }
         for (link, partitions) in on_links {
@@ -70,25 +73,50 @@ impl Network {
                 is_link: true,
                 load: load(partitions),
                 capacity: (bits / 8).saturating_mul(PAYLOAD.0) / PAYLOAD.1,
+                limit: Limit::Bandwidth,
             }));
         }
         usages
     }
 
-    /// Returns the bytes per second of a connection, if the bandwidth did not limit it.
-    fn goodput(&mut self, connection: &Connection) -> u64 {
+    /// Returns the bytes per second of a connection and their limit, ignoring the bandwidth.
+    fn capacity(&mut self, connection: &Connection) -> (u64, Limit) {
         let Connection { sites: (from, to), buffers: (send, receive), response, .. } = *connection;
         let route = |sites| match &self.routes.get(&sites)?[..] {
             [] => Some(vec![self.topology.lan.clone()]),
             links => Some(links.iter().map(|at| self.topology.links[*at].netem.clone()).collect()),
         };
-        let (Some(out), Some(back)) = (route((from, to)), route((to, from))) else { return 0 };
+        let (Some(out), Some(back)) = (route((from, to)), route((to, from))) else { return (0, Limit::NoRoute) };
         let transfer = Transfer { routes: [out, back], buffers: SocketBuffers::new(send, receive), response };
+        let mut lossless = transfer.clone();
+        lossless.routes.iter_mut().flatten().for_each(|netem| netem.loss = Loss::default());
+        let goodput = self.goodput(transfer);
+        let is_lossy = goodput * 100 < self.goodput(lossless) * (100 - LIMITING_LOSS_PERCENT);
+        (goodput, if is_lossy { Limit::PacketLoss } else { lossless_limit(connection) })
+    }
+
+    fn goodput(&mut self, transfer: Transfer) -> u64 {
         if let Some((_, known)) = self.simulated.iter().find(|(other, _)| *other == transfer) {
             return *known;
         }
         let goodput = transfer.steady_goodput();
         self.simulated.push((transfer, goodput));
         goodput
+    }
+}
+
+/// Returns the setting that allows the fewest bytes per round trip.
+fn lossless_limit(connection: &Connection) -> Limit {
+    let window = |send, receive| {
+        let buffers = SocketBuffers::new(send, receive);
+        buffers.window_to(buffers)
+    };
+    let (send, receive) = connection.buffers;
+    let is_sender = window(send, i32::MAX) < window(i32::MAX, receive);
+    match (is_sender, send, receive) {
+        _ if connection.response < window(send, receive) => Limit::RequestSize,
+        (true, 1.., _) => Limit::SendBuffer,
+        (false, _, 1..) => Limit::ReceiveBuffer,
+        _ => Limit::Autotuning,
     }
 }
