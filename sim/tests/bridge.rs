@@ -189,3 +189,16 @@ fn failed_preconditions_are_reported_before_any_fault() {
     let parts = ["b: you are connected from 10.77.0.1, which these steps cut off: run from another host"];
     assert_contains(&printed, &parts);
 }
+
+#[test]
+fn a_cut_that_misses_its_target_is_not_silent() {
+    let Some(lab) = Lab::new("adr", "{at: 0s, for: 100ms, fault: cut, from: one, to: two}") else { return };
+    let run = || common::sim_line(lab.path(), "bridge run lab.yaml --inventory hosts.yaml");
+    assert!(common::errors(&run()).contains("matched no packet"));
+    // Only the receiver has a step.
+    let hosts = std::fs::read_to_string(lab.path().join("hosts.yaml")).expect("it was written");
+    lab.write("hosts.yaml", &hosts.replace("10.77.0.1", "10.77.0.9"));
+    let refused = run();
+    assert_eq!(refused.status.code(), Some(2));
+    assert!(common::errors(&refused).contains("10.77.0.9 is not an address of this host"), "{refused:?}");
+}

@@ -127,6 +127,7 @@ def later_change(rig: Rig) -> None:
 
 def active_run(rig: Rig) -> None:
     run = change_settings(rig)
+    Bridge(f"{RUN} {CREDENTIALS}").expect(2, "another run is using this cluster")
     Bridge(f"clean {CREDENTIALS}").expect(0, "stopping the observer")
     run.expect(2, "stopped by `sim bridge clean`")
 

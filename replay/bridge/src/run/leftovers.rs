@@ -144,7 +144,7 @@ fn bootstrap_servers(inventory: &Inventory) -> BTreeMap<&str, Vec<String>> {
 }
 
 /// Returns whether a topic, or the source of a remote topic, starts with the prefix and a run's hexadecimal id.
-fn is_of_a_run(topic: &str, prefix: &str) -> bool {
+pub fn is_of_a_run(topic: &str, prefix: &str) -> bool {
     let mut ids = topic.split('.').filter_map(|part| part.strip_prefix(prefix)?.split_once('-'));
     ids.any(|(id, _)| u64::from_str_radix(id, 16).is_ok())
 }

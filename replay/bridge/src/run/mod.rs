@@ -4,6 +4,7 @@
 //! back when its input ends, its connection closes, or it receives no keep-alive for [`LEASE`].
 
 mod active;
+mod addresses;
 mod built_in;
 mod leftovers;
 mod observed;
@@ -24,8 +25,10 @@ use super::inventory::{Inventory, RealHost};
 use super::observe::history::Phase;
 use super::plan::{Holder, Plan, Step};
 use super::script::{self, events};
+use addresses::Matches;
+pub use addresses::check_peers;
 pub use built_in::BuiltIn;
-pub use leftovers::{Cleaned, clean_clusters};
+pub use leftovers::{Cleaned, clean_clusters, is_of_a_run};
 pub use observed::{Subject, is_observed, run_observed, run_with_built_in, run_with_injector};
 pub use session::apart;
 use session::{Answer, HostMessage, HostOutput, Session};
@@ -185,6 +188,7 @@ pub fn clean(inventory: &Inventory, frontend: &mut dyn Desk) -> Result<(), Vec<T
 struct Hosts<'a> {
     hosts: Vec<Host<'a>>,
     host_output: Receiver<HostMessage>,
+    matches: Matches,
 }
 
 struct Host<'a> {
@@ -235,7 +239,7 @@ impl<'a> Hosts<'a> {
                 is_rolled_back: false,
             });
         }
-        Ok(Self { hosts, host_output })
+        Ok(Self { hosts, host_output, matches: Matches::default() })
     }
 
     /// Returns the next response, if one arrives within the timeout.
@@ -341,6 +345,7 @@ impl<'a> Hosts<'a> {
                 self.hosts.iter_mut().for_each(|host| host.order("live"));
             }
             if due.is_empty() && self.hosts.iter().all(|host| host.open.is_empty()) {
+                self.matches.warn(frontend);
                 return Ok(());
             }
             let next = due.front().map_or(TICK, |(at, ..)| at.saturating_sub(start.elapsed()).min(TICK));
@@ -352,7 +357,13 @@ impl<'a> Hosts<'a> {
     }
 
     /// Reports a step that was applied or rolled back.
-    fn note(&self, plan: &Plan, answered: &Answered, start: Instant, frontend: &mut dyn Desk) -> Result<(), Trouble> {
+    fn note(
+        &mut self,
+        plan: &Plan,
+        answered: &Answered,
+        start: Instant,
+        frontend: &mut dyn Desk,
+    ) -> Result<(), Trouble> {
         let Answered { host, answer, given, at } = answered;
         let name = &self.hosts[*host].real.name;
         if !answer.is_done {
@@ -366,6 +377,9 @@ impl<'a> Hosts<'a> {
             return Ok(());
         };
         let is_begin = verb == "begin";
+        if !is_begin {
+            self.matches.step_ended(step, &answer.lines);
+        }
         let ms = |instant: &Instant| instant.saturating_duration_since(start).as_millis() as u64;
         frontend.tell(&Event::Step {
             host: name.clone(),

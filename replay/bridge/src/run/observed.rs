@@ -14,7 +14,7 @@ use faultline_types::time::Span;
 use super::active::ActiveFaults;
 use super::built_in::{self, BuiltIn};
 use super::processes::Processes;
-use super::{Desk, Event, Trouble, apply, check, session};
+use super::{Desk, Event, Trouble, apply, check, check_peers, session};
 use crate::inventory::{Inventory, RealHost};
 use crate::observe::history::{Clock, FORMAT, Header, Phase, RUN, Releases, Saw, Sees};
 use crate::observe::record::{Record, now_us};
@@ -102,6 +102,7 @@ fn observe(
     let hosts =
         observers(subject, &deployment, built_in.is_some()).map_err(|missing| vec![Trouble::Missing(missing)])?;
     check(subject.plan, frontend).map_err(|failure| vec![failure])?;
+    check_peers(subject.plan, subject.inventory, frontend).map_err(|failure| vec![failure])?;
     for warning in tasks::unobserved_sites(subject.scenario, &deployment) {
         frontend.remark(&format!("warning: {warning}"));
     }
@@ -413,6 +414,10 @@ impl Lead for ObservedRun<'_> {
 }
 
 impl Desk for ObservedRun<'_> {
+    fn remark(&mut self, text: &str) {
+        self.frontend.remark(text);
+    }
+
     /// Asks the frontend first, which knows holders that the user named or that can be queried. Falls back to the
     /// observed holder of the role.
     fn who_is(&mut self, role: &str) -> Option<String> {

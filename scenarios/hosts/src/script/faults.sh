@@ -13,6 +13,10 @@ uptime_cs() { read -r up _ </proc/uptime; say "${up%.*}${up#*.}"; }    # hundred
 # -- Cuts: chains of our own table. Adding what is there and deleting it in one transaction succeeds in any state.
 
 uncut() { # CHAIN
+    case $(net nft list chain $TABLE "$1" 2>/dev/null) in
+        *'packets '[1-9]*) ;;
+        *'packets 0'*) say "$1 matched no packet" ;;
+    esac
     gone || net nft -f - <<RULES
 add table $TABLE
 add chain $TABLE $1

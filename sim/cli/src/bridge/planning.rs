@@ -184,6 +184,9 @@ pub(super) fn overview(plan: &Plan, given: &PlanInputs) -> String {
             let missing = missing.join(", ");
             let _ = writeln!(out, "warning: `run` also needs `observer: built-in` for the clients on {missing}");
         }
+        for problem in setup::unsupported(scenario) {
+            let _ = writeln!(out, "warning: `run` refuses this scenario: {problem}");
+        }
         let hosts = list(hosts.into_iter());
         let topics =
             many(scenario.cluster_ids().map(|id| u64::from(scenario.seen_from(id).workload.topics)).sum(), "topic");

@@ -125,7 +125,8 @@ pub(super) fn run(args: &RunCommand, &RunFlags { allow_mismatch, keep_targets }:
         );
     }
     if !observed {
-        return end(run::run(&plan, &mut frontend));
+        let checked = run::check_peers(&plan, &given.inventory, &mut frontend).map_err(|failure| vec![failure]);
+        return end(checked.and_then(|()| run::run(&plan, &mut frontend)));
     }
     let (path, file) = new_history(args, &given.scenario.name)?;
     let PlanInputs { scenario, schedule, seed, inventory, .. } = &given;

@@ -100,6 +100,15 @@ pub(super) fn ask_to_stop(path: &Path) -> Result<(), Error> {
     fs::write(stop_file(path), "").map_err(about(path))
 }
 
+/// Returns whether the observer of a journal is running.
+pub(super) fn is_active(path: &Path) -> Result<bool, Error> {
+    match if_exists(File::open(path)).map_err(about(path))?.map(|file| file.try_lock_shared()) {
+        None | Some(Ok(())) => Ok(false),
+        Some(Err(TryLockError::WouldBlock)) => Ok(true),
+        Some(Err(TryLockError::Error(error))) => Err(about(path)(error)),
+    }
+}
+
 fn stop_file(path: &Path) -> PathBuf {
     path.with_extension("stop")
 }

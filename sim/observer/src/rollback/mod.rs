@@ -42,6 +42,20 @@ pub(crate) fn refuse_unfinished(cluster_id: &str, own: Option<&Path>) -> Result<
     Ok(())
 }
 
+/// Fails if another run from this host uses the cluster. Together, their faults could exceed what either one planned.
+pub(crate) fn refuse_active(cluster_id: &str) -> Result<(), Error> {
+    for path in journal::all()? {
+        let record = journal::read(&path)?.unwrap_or_default();
+        if record.clusters.values().any(|changes| changes.cluster_id == cluster_id) && journal::is_active(&path)? {
+            return Err(Error::Invalid(format!(
+                "another run is using this cluster (its observer has pid {}); wait for it, or stop it with `sim bridge clean`",
+                record.pid
+            )));
+        }
+    }
+    Ok(())
+}
+
 /// Undoes and verifies everything in a journal, and then deletes it. Returns a message for each change that may remain.
 pub(crate) async fn undo(mut journal: Journal, clusters: &Clusters) -> Vec<String> {
     let mut left = restore_properties(&mut journal, clusters).await;

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use faultline_bridge::observe::requests::Comparison;
 use faultline_bridge::observe::setup::{LogPosition, Survey};
+use faultline_bridge::run::is_of_a_run;
 use faultline_scenario::deployment::{Process, ProcessKind};
 use faultline_types::id::BrokerId;
 use tokio::time::Instant;
@@ -35,8 +36,10 @@ impl Session {
                 hazard::check(&cluster, &self.schedule).await?;
                 let id = retry(SERVER_TIMEOUT, async || cluster.brokers.cluster_id().await).await?;
                 if let Some(own) = self.journal.borrow().path() {
+                    rollback::refuse_active(&id)?;
                     rollback::refuse_unfinished(&id, Some(own))?;
                 }
+                warn_of_other_runs(&cluster, &self.setup.prefix).await?;
                 comparison::brokers(&cluster, &mut compared).await?;
             }
             for process in self.own(&cluster) {
@@ -93,6 +96,17 @@ impl Session {
         })
         .await
     }
+}
+
+/// Looks for the topics of a run whose journal is on another host. This run has not created its own yet.
+async fn warn_of_other_runs(cluster: &Cluster, own_prefix: &str) -> Result<(), Error> {
+    let prefix = own_prefix.split_inclusive('-').next().unwrap_or_default();
+    let metadata = retry(SERVER_TIMEOUT, async || cluster.brokers.metadata(None).await).await?;
+    let mut names = metadata.topics.iter().filter_map(|topic| Some(topic.name.as_ref()?.as_str()));
+    if let Some(topic) = names.find(|name| is_of_a_run(name, prefix)) {
+        report(&format!("note warning: {topic} belongs to another run; if that is active, its faults add to these"));
+    }
+    Ok(())
 }
 
 async fn await_brokers(cluster: &Cluster, reports_progress: bool) -> Result<(), Error> {
