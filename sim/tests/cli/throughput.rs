@@ -75,7 +75,8 @@ fn a_reader_that_cannot_keep_up_neither_passes_nor_recovers() {
         |consumer| format!("workload: {{topics: [{{name: orders, assignment: [[1]]}}], consumers: [{consumer}]}}");
     let alone = sim(&workload("{host: reader}"), "run case.yaml --rate 22", 0);
     line_with(&alone, &["DEGRADED", "did not catch up under load"]);
-    let group = workload("{host: reader, group: g}");
+    let group =
+        workload("{host: reader, group: g}") + "\ncluster: {kafka: {options: {offsets.topic.replication.factor: 1}}}";
     let text = sim(&group, "run case.yaml", 0);
     line_with(&text, &["DEGRADED", "NO RECOVERY"]);
     line_with(&text, &["Rerun with", "--set consumer.receive.buffer.bytes=-1", "the cluster recovers"]);

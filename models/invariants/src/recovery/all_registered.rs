@@ -42,7 +42,7 @@ fn why(broker: usize, views: Views<'_>) -> String {
     let is_up = views.processes.is_up(views.roster.brokers[broker].1);
     match (is_up, views.store.broker_epoch(broker), views.processes.broker_epoch(broker)) {
         (false, ..) => "it is not running".to_owned(),
-        (true, None, _) => "the metadata has no registration for it".to_owned(),
+        (true, None, _) => "the metadata has no registration for it, or it is fenced".to_owned(),
         (true, Some(stored), None) => format!("its registration has epoch {stored}, which it has not learned yet"),
         (true, Some(stored), Some(known)) => format!("its registration has epoch {stored}, but it uses epoch {known}"),
     }

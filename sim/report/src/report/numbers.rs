@@ -126,6 +126,9 @@ fn latency(summary: &Summary) -> String {
     format!("median {half}, 99th percentile {most}, 99.9th {nearly_all}, slowest {slowest}")
 }
 
+/// Number of records from which the time before the faults is reported.
+const MIN_SAMPLE: u64 = 10;
+
 /// Formats availability and median latency before, during and after the `disturbances`.
 fn phases(phases: &[PhaseSummary], disturbances: &str) -> String {
     let before = format!("before the {disturbances}");
@@ -142,7 +145,9 @@ fn phases(phases: &[PhaseSummary], disturbances: &str) -> String {
         };
         format!("{} {when} ({median})", percent(one.availability_ppm))
     };
-    format!("acknowledged within 1 s: {}", phases.iter().map(one).collect::<Vec<_>>().join("; "))
+    // Before a fault at the very start, the only records are those that it catches in flight.
+    let has_sample = |one: &&PhaseSummary| one.phase != Phase::Before || one.sent >= MIN_SAMPLE || phases.len() == 1;
+    format!("acknowledged within 1 s: {}", phases.iter().filter(has_sample).map(one).collect::<Vec<_>>().join("; "))
 }
 
 /// Formats parts per million as a percentage, rounded down.
