@@ -83,11 +83,17 @@ fn a_reader_that_cannot_keep_up_neither_passes_nor_recovers() {
     assert!(!text.contains("ause unknown"), "{text}");
     assert!(sim(&group, "run case.yaml --rate 18", 0).starts_with("PASS"));
 
-    // 120 s at 1.8 MB/s take over ten minutes with the remaining 0.3 MB/s.
     let cut = format!("{group}\n{}", fault("fault: cut"));
-    let lines = parse_lines(&sim(&cut, "run case.yaml --rate 18 --format json", 0));
-    let recovery = lines.iter().find_map(|line| line["recovery_ns"].as_u64()).unwrap() / 1_000_000_000;
-    assert!((600..1_200).contains(&recovery), "{recovery} s");
+    line_with(&sim(&cut, "run case.yaml --rate 1", 0), &["Cause", "cut a"]);
+
+    // 100 s at 1.8 MB/s take ten minutes with the remaining 0.3 MB/s.
+    let later = cut.replace("at: 0s, for: 120s", "at: 20s, for: 100s");
+    for duration in ["120s", "200s"] {
+        let text = sim(&later, &format!("run case.yaml --rate 18 --duration {duration}"), 0);
+        assert_contains(&text, &["recovered 10 min", "could carry at most"]);
+        line_with(&text, &["Cause", "cut a"]);
+        assert!(!text.contains("did not catch up"), "{text}");
+    }
 }
 
 #[test]

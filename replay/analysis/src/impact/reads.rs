@@ -256,7 +256,9 @@ impl Reads {
     fn on_final_read(&mut self, now: Instant) {
         for ((_, partition), cursor) in self.cursors.iter_mut() {
             if let Some((.., since)) = self.logs.get(partition).and_then(|log| log.pending(cursor.unread).next())
-                && cursor.stalls.last().is_some_and(|it| it.from + LASTING_DELAY <= now && since <= it.until)
+                && let Some(stall) = cursor.stalls.last().filter(|it| it.from + LASTING_DELAY <= now && since <= it.until)
+                // One that has worked off half of its delay is catching up.
+                && (now - since) * 2 > stall.delay
                 && cursor.is_late(since, now)
             {
                 cursor.final_delay = now - since;

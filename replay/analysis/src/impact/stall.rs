@@ -13,6 +13,8 @@ use super::state::State;
 pub(super) const SAMPLE: Span = Span::from_ms(500);
 /// A reason is a main cause of a stall if it held in at least 1 / `MAIN_SHARE` of the samples.
 const MAIN_SHARE: u64 = 5;
+/// So is a reason that blocked the client for this long, however long the catch-up over a saturated connection took.
+const LONG_BLOCK: Span = Span::from_secs(30);
 
 /// The chains seen during one stall, each with its first moment and its number of samples.
 #[derive(Clone, Debug, Default)]
@@ -45,7 +47,7 @@ impl Samples {
         merged
     }
 
-    /// The main chains with their first moment and duration, one of each kind, the longest first.
+    /// The main chains with their first moment and duration, one of each kind, the most important first.
     pub(super) fn main(&self) -> Vec<(&Chain, Instant, Span)> {
         // Chains of one kind differ in details, such as the number of replicas that are down. Report the most frequent
         // one for each kind.
@@ -62,7 +64,13 @@ impl Samples {
         main.retain(|(chain, _, samples)| chain.is_known() || samples * 2 > self.count);
         main.sort_by_key(|(_, _, samples)| std::cmp::Reverse(*samples));
         let longest = main.first().map_or(0, |(_, _, samples)| *samples);
-        main.retain(|(_, _, samples)| *samples == longest || samples * MAIN_SHARE >= self.count);
+        let is_catch_up = main.first().is_some_and(|(chain, ..)| chain.id() == CauseId::Overload);
+        let began_it =
+            |chain: &Chain, samples| is_catch_up && chain.reason.is_blocking() && SAMPLE * samples >= LONG_BLOCK;
+        main.retain(|(chain, _, samples)| {
+            *samples == longest || samples * MAIN_SHARE >= self.count || began_it(chain, *samples)
+        });
+        main.sort_by_key(|(chain, _, samples)| !began_it(chain, *samples));
         main.into_iter().map(|(chain, at, samples)| (chain, at, SAMPLE * samples)).collect()
     }
 }

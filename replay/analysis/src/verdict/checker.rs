@@ -1,9 +1,9 @@
 //! Feeds observations to the invariants and the scenario's expectations, and returns their results.
 
 use faultline_invariants::{
-    CheckerConfig, Coverage, GroupInfo, Impairment, InvariantChecker, InvariantReport, OperationsInfo, Outcome,
-    PartitionInfo, ProcessInfo, ProcessKind as Kind, ServiceLevels, StoreSummary, TransactionsInfo, Unmet, Violation,
-    Visibility, impair, limit_sends, restrict_bootstrap, unwaived,
+    CheckerConfig, Coverage, GroupInfo, Impairment, Invariant, InvariantChecker, InvariantReport, OperationsInfo,
+    Outcome, PartitionInfo, ProcessInfo, ProcessKind as Kind, ServiceLevels, StoreSummary, TransactionsInfo, Unmet,
+    Violation, Visibility, impair, limit_sends, restrict_bootstrap, unwaived,
 };
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::Broker;
@@ -28,7 +28,7 @@ use crate::verdict::expectations::{Met, Meter, SurvivorAdjustment};
 use crate::verdict::guests::GuestResults;
 use crate::verdict::pace::{self, COMMIT_PAUSE, Load, MAX_REGULAR_SKEW};
 use crate::verdict::permanent::{self, Effect, PermanentFaults};
-use crate::verdict::recovery::{Recovery, Watch};
+use crate::verdict::recovery::{LASTING_RELAPSE, Recovery, Watch};
 use crate::verdict::unmet;
 
 /// Checks one cluster's invariants and expectations, and tracks the state that decides when the run ends.
@@ -319,6 +319,13 @@ impl RunChecker {
             return now - quiet >= self.hold;
         }
         self.unmet = self.checker.unmet(now);
+        // L-CONSUME is checked only from the recovery phase on, so the cluster may have seemed recovered before it.
+        if now - quiet >= LASTING_RELAPSE
+            && self.held_since.is_none()
+            && self.unmet.iter().any(|it| it.law == Invariant::Consume)
+        {
+            self.recovery.relapse();
+        }
         self.recovery.look(now, &self.unmet);
         if self.unmet.is_empty() {
             let since = *self.held_since.get_or_insert(now);

@@ -10,8 +10,8 @@ use faultline_types::time::{Instant, Span};
 
 /// Minimum hold time. Just after a fault ends, some invariants cannot yet reflect its effects.
 const MIN_HOLD: Span = Span::from_secs(2);
-/// Length from which a relapse in the final read withdraws the recovery. A preferred election causes a shorter one.
-const LASTING_RELAPSE: Span = Span::from_secs(10);
+/// Length from which a relapse withdraws the recovery. A preferred election causes a shorter one.
+pub(super) const LASTING_RELAPSE: Span = Span::from_secs(10);
 
 /// Tracks faults and unmet liveness conditions.
 #[derive(Clone, Debug)]

@@ -44,7 +44,9 @@ impl Diagnosis<'_> {
             }
             (None, member) => {
                 let member = member.unwrap_or(first);
-                (member, self.assignment(member, id, since))
+                // A group that is cut off from the start has no coordinator yet.
+                let unreachable = || self.lost_leader(self.wait(member, id, since)?);
+                (member, self.assignment(member, id, since).or_else(unreachable))
             }
         };
         // A consumer that keeps retrying a commit for a deleted topic reads none of its other topics either.
