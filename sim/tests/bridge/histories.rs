@@ -114,3 +114,18 @@ fn a_violation_on_real_hosts_and_in_no_seed_disagrees() {
         assert!(line(&text, metric).contains("DISAGREE  no simulated run has this outcome"), "{text}");
     }
 }
+
+#[test]
+fn a_run_whose_only_fault_had_no_effect_says_that_it_tested_nothing() {
+    let (header, entries) = APART.split_once('\n').expect("it has a header");
+    let check = |description: &str| {
+        let mut header: Value = serde_json::from_str(header).expect("it is JSON");
+        let text = header["scenario"].as_str().expect("it is text");
+        let mut scenario = faultline_scenario::Scenario::parse("header", text).expect("it is valid");
+        description.clone_into(&mut scenario.description);
+        header["scenario"] = scenario.to_yaml().into();
+        bridge("check", &format!("{header}\n{entries}"), &[]).1
+    };
+    line(&check("no effect: `cut` matched no packet"), "the run tested nothing");
+    assert!(!check("skipped: kill broker1").contains("tested nothing"));
+}

@@ -102,3 +102,13 @@ fn the_error_for_another_cluster_names_keep_configuration() {
     write(dir.path(), "hosts.yaml", text(&sim_line(dir.path(), "bridge inventory three-zones")));
     assert_refused(&sim_line(dir.path(), "bridge plan stretch-cluster --inventory hosts.yaml"), "--keep-configuration");
 }
+
+#[test]
+fn a_pid_file_that_two_hosts_of_one_machine_name_is_refused() {
+    let Some(server) = Server::new("dup", &["at: 0s, for: 100ms, fault: pause"], SERVER) else { return };
+    let entry = format!("10.77.0.2, processes: {{zk2: {{pid_file: {}/pid}}}}", server.0.path().display());
+    server.0.write("hosts.yaml", &server.read("hosts.yaml").replace("10.77.0.2", &entry));
+    let output = server.bridge("run lab.yaml");
+    assert_exit(&output, 2);
+    assert!(crate::common::errors(&output).contains("b names too"), "{output:?}");
+}

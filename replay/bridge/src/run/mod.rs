@@ -4,12 +4,12 @@
 //! back when its input ends, its connection closes, or it receives no keep-alive for [`LEASE`].
 
 mod active;
-mod addresses;
 mod built_in;
 mod leftovers;
 mod observed;
 mod processes;
 mod session;
+mod targets;
 mod verify;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -25,13 +25,13 @@ use super::inventory::{Inventory, RealHost};
 use super::observe::history::Phase;
 use super::plan::{Holder, Plan, Step};
 use super::script::{self, events};
-use addresses::Matches;
-pub use addresses::check_peers;
 pub use built_in::BuiltIn;
 pub use leftovers::{Cleaned, clean_clusters, is_of_a_run};
 pub use observed::{Subject, is_observed, run_observed, run_with_built_in, run_with_injector};
 pub use session::apart;
 use session::{Answer, HostMessage, HostOutput, Session};
+use targets::Matches;
+pub use targets::{NO_EFFECT, SKIPPED, check_peers};
 
 /// Time without a keep-alive after which a host rolls everything back.
 pub const LEASE: Duration = Duration::from_secs(15);

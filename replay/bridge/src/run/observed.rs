@@ -14,7 +14,7 @@ use faultline_types::time::Span;
 use super::active::ActiveFaults;
 use super::built_in::{self, BuiltIn};
 use super::processes::Processes;
-use super::{Desk, Event, Trouble, apply, check, check_peers, session};
+use super::{Desk, Event, SKIPPED, Trouble, apply, check, check_peers, session};
 use crate::inventory::{Inventory, RealHost};
 use crate::observe::history::{Clock, FORMAT, Header, Phase, RUN, Releases, Saw, Sees};
 use crate::observe::record::{Record, now_us};
@@ -230,6 +230,7 @@ impl<'a> ObservedRun<'a> {
         let kafka = compared.as_ref().map_or_else(|| cluster.kafka.version.clone(), Comparison::release);
         // Every report of this history prints the description.
         let description = done_scenario.description.lines().map(str::to_owned);
+        let description = description.chain(plan.refused.iter().map(|it| format!("{SKIPPED}{}", it.text)));
         done_scenario.description =
             Vec::from_iter(description.chain(compared.iter().flat_map(Comparison::caveats))).join("\n");
         let header = Header {

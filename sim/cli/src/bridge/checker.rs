@@ -13,6 +13,7 @@ use faultline_analysis::timeline::scope;
 use faultline_analysis::verdict::checker::CheckResults;
 use faultline_bridge::observe::checker::{Source, Verdict};
 use faultline_bridge::observe::history::History;
+use faultline_bridge::run::{NO_EFFECT, SKIPPED};
 use faultline_engine::kernel::Observer;
 use faultline_invariants::Outcome as InvariantOutcome;
 use faultline_record::record::{Outcome, RecordedViolation};
@@ -144,10 +145,24 @@ fn check(history: &History, mut watcher: impl FnMut(&Observed)) -> (Verdict, Fin
     let mut report = reporter.finish(&finished);
     report.answer.not_simulated.clear();
     faultline_report::rerun::fixes::suggest(&scenario, &mut report.answer);
+    add_untested_faults(&mut report.answer, &scenario.description, schedule.faults.len());
     if let Some(text) = history.cut_short() {
         fail_as_incomplete(&mut report.answer, text);
     }
     (verdict, finished, report)
+}
+
+/// Lists the faults that were skipped or had no effect. If none of the `applied` ones had any, the run cannot pass.
+fn add_untested_faults(answer: &mut Answer, description: &str, applied: usize) {
+    let lines = |start| description.lines().filter(move |line| line.starts_with(start));
+    marks::revise(answer, |effects| {
+        let effect = |status, text: &str| Effect { id: "untested-faults", status, text: text.to_owned() };
+        effects.extend(lines(SKIPPED).chain(lines(NO_EFFECT)).map(|line| effect(Status::Pass, line)));
+        if lines(NO_EFFECT).count() >= applied.max(1) {
+            let worse = effects.partition_point(|effect| effect.status != Status::Pass);
+            effects.insert(worse, effect(Status::Degraded, "no fault had any effect, so the run tested nothing"));
+        }
+    });
 }
 
 /// Fails the run and removes the statements that assume a complete history.

@@ -11,7 +11,7 @@ use faultline_analysis::timeline::roles::Roles;
 use faultline_bridge::observe::history::{Header, Phase};
 use faultline_bridge::plan::{self, Plan};
 use faultline_bridge::roles::{Choice, RecordedRoles, RoleMatcher, equivalent_schedules, varied_fault};
-use faultline_bridge::run::{self, Desk, Event};
+use faultline_bridge::run::{self, Desk, Event, NO_EFFECT};
 use faultline_run::run::Run;
 use faultline_scenario::{Scenario, Seeds};
 use faultline_types::id::FaultId;
@@ -74,23 +74,30 @@ pub(super) struct Matching<D> {
     inner: D,
     matcher: Option<RoleMatcher>,
     choices: BTreeMap<FaultId, Choice>,
+    /// The remarks on faults that had no effect.
+    ineffective: Vec<String>,
 }
 
 impl<D: Desk> Matching<D> {
     pub(super) fn new(inner: D, matcher: Option<RoleMatcher>) -> Self {
-        Self { inner, matcher, choices: BTreeMap::new() }
+        Self { inner, matcher, choices: BTreeMap::new(), ineffective: Vec::new() }
     }
 
-    /// Writes the chosen targets into the history's header, which was written before they were known.
+    /// Writes the chosen targets and the faults without an effect into the history's header, which predates both.
     pub(super) fn update_history(&self, path: &Path) -> Result<(), Failure> {
         let moved = self.matcher.as_ref().and_then(RoleMatcher::moved_schedule);
-        let Some(schedule) = moved.filter(|_| path.is_file()) else { return Ok(()) };
+        if moved.is_none() && self.ineffective.is_empty() || !path.is_file() {
+            return Ok(());
+        }
         let bad = |error: &dyn Display| Failure::Input(format!("{}: {error}", path.display()));
         let text = input::read(path)?;
         let (first, entries) = text.split_once('\n').unwrap_or((&text, ""));
         let mut header: Header = serde_json::from_str(first).map_err(|error| bad(&error))?;
         let scenario = Scenario::parse("the scenario", &header.scenario).map_err(|errors| input::list(&errors))?;
-        header.scenario = schedule.written_into(&scenario).to_yaml();
+        let mut scenario = moved.map(|schedule| schedule.written_into(&scenario)).unwrap_or(scenario);
+        let lines = scenario.description.lines().chain(self.ineffective.iter().map(String::as_str));
+        scenario.description = Vec::from_iter(lines).join("\n");
+        header.scenario = scenario.to_yaml();
         let first = serde_json::to_string(&header).map_err(|error| bad(&error))?;
         faultline_record::file::write_whole(path, format!("{first}\n{entries}").as_bytes())
             .map_err(|error| Failure::Input(error.to_string()))
@@ -137,6 +144,7 @@ impl<D: Desk> Desk for Matching<D> {
     }
 
     fn remark(&mut self, text: &str) {
+        self.ineffective.extend(text.starts_with(NO_EFFECT).then(|| text.to_owned()));
         self.inner.remark(text);
     }
 }

@@ -1,11 +1,11 @@
-//! Checks that network faults hit their targets. A rule for a wrong address has no effect, and the run would pass.
+//! Checks that faults hit their targets. A rule for a wrong address has no effect, and the run would pass.
 
 use std::collections::BTreeMap;
 
 use faultline_types::id::FaultId;
 
 use super::{Desk, Hosts, Trouble};
-use crate::inventory::{Inventory, RealHost};
+use crate::inventory::{Find, Inventory, RealHost, Service};
 use crate::plan::{HostAction, Plan, Step};
 use crate::script;
 
@@ -13,12 +13,18 @@ use crate::script;
 const WRONG_ADDRESS: &str = "is not an address of this host";
 /// The message of `uncut` in the hosts' script.
 const NO_PACKET: &str = "matched no packet";
+/// The start of the remark on a fault that had no effect, and of its line in the description of a history's scenario.
+pub const NO_EFFECT: &str = "no effect: ";
+/// The start of the line for a fault that the plan omits, in that description.
+pub const SKIPPED: &str = "skipped: ";
 
-/// Checks the addresses of the hosts that have no step, but appear in the rules of others. Changes nothing.
+/// Checks the hosts that a fault involves although they have no step. Changes nothing.
 ///
 /// # Errors
-/// Such a host lacks its address. One that cannot be checked gets a warning, since the run needs no access to it.
+/// Such a host lacks its address, or shares a signalled process. One that cannot be checked gets a warning, since the
+/// run needs no access to it.
 pub fn check_peers(plan: &Plan, inventory: &Inventory, frontend: &mut dyn Desk) -> Result<(), Trouble> {
+    refuse_shared_processes(plan, inventory)?;
     let scripts: String = plan.hosts.iter().map(|host| script::script(&plan.scenario, host)).collect();
     let words = Vec::from_iter(scripts.split(|c: char| !c.is_ascii_hexdigit() && !".:".contains(c)));
     let is_peer = |host: &&RealHost| {
@@ -33,6 +39,33 @@ pub fn check_peers(plan: &Plan, inventory: &Inventory, frontend: &mut dyn Desk) 
         frontend.remark(&format!("warning: cannot verify the address of {problem}"));
     }
     if wrong.is_empty() { Ok(()) } else { Err(Trouble::Missing(wrong)) }
+}
+
+/// Fails if another host on the same machine names the pid file or unit of a process that the plan signals.
+fn refuse_shared_processes(plan: &Plan, inventory: &Inventory) -> Result<(), Trouble> {
+    for (host, step) in plan.hosts.iter().flat_map(|part| part.steps.iter().map(|step| (&part.host, step))) {
+        let mut neighbours = inventory.hosts.iter().filter(|it| it.name != host.name && it.way.ssh == host.way.ssh);
+        if let HostAction::Kill { process } | HostAction::Stop { process, .. } | HostAction::Pause { process } =
+            &step.deed
+            && let Some(own) = host.service(process).and_then(identity)
+            && let Some(other) = neighbours.find(|it| it.processes.iter().any(|(_, it)| identity(it) == Some(own)))
+        {
+            let text = format!(
+                "{}: {process} is found by {own}, which {} names too; check the inventory",
+                host.name, other.name
+            );
+            return Err(Trouble::Missing(vec![text]));
+        }
+    }
+    Ok(())
+}
+
+/// Returns the name that identifies a process on its whole machine, if it has one.
+fn identity(service: &Service) -> Option<&str> {
+    match service {
+        Service::Systemd(name) | Service::Process { find: Find::PidFile(name), .. } => Some(name),
+        Service::Process { .. } | Service::Container => None,
+    }
 }
 
 /// For each fault with packet filters, its description and whether any of them has matched.
@@ -54,7 +87,7 @@ impl Matches {
     pub(super) fn warn(&self, frontend: &mut dyn Desk) {
         for (text, _) in self.0.values().filter(|(_, has_matched)| !has_matched) {
             frontend.remark(&format!(
-                "warning: `{text}` {NO_PACKET}. Unless its hosts were idle or already cut off, the inventory lacks the \
+                "{NO_EFFECT}`{text}` {NO_PACKET}. Unless its hosts were idle or already cut off, the inventory lacks the \
                  addresses or ports that they use"
             ));
         }
