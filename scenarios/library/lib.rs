@@ -75,6 +75,8 @@ pub const DEFECTS: &[(&str, &str)] = library![in "defects/":
     "committed-epoch-survives-topic",
     "stale-broker-list",
     "first-assignment-wins",
+    "self-removal-deadlock",
+    "abort-escapes-fencing",
     "validation-by-end-alone",
     "no-min-isr",
     "unclean-election-default",

@@ -731,4 +731,16 @@ defects! {
     FirstAssignmentWins = "X32", "first-assignment-wins", Kafka {
         ticket: "ConsumerCoordinator.onLeaderElected, no ticket found", invariants: ["L-GROUP-STABLE", "L-CONSUME"], fixed_in: "never",
     }
+    /// No ticket, KRaft mode: the leader of two voters appends its own removal, and stops leading before the other has it.
+    /// As an observer it starts no election, and its longer log makes it refuse the vote that the other needs. Found by
+    /// fuzzing. Faultline's fix: such a leader resigns instead, so that the other voter removes it.
+    SelfRemovalDeadlock = "X33", "self-removal-deadlock", Kafka {
+        ticket: "RemoveVoterHandler, no ticket found", invariants: ["L-ONE-CONTROLLER"], fixed_in: "never", since: "3.9.0",
+    }
+    /// No ticket, transaction version 2: a successor's InitProducerId aborts the old producer's transaction. The old
+    /// producer's own abort then passes as a retry and gets the new epoch, so a busy one is never fenced. Found by
+    /// fuzzing. Faultline's fix: the coordinator remembers that a successor raised the epoch.
+    AbortEscapesFencing = "X34", "abort-escapes-fencing", Kafka {
+        ticket: "TransactionCoordinator.endTransaction, no ticket found", invariants: ["L-PRODUCE"], fixed_in: "never", since: "4.0.0",
+    }
 }

@@ -230,6 +230,8 @@ impl Transactions {
             let is_own_bump = record.state == TxnState::Empty;
             entry.last_epoch =
                 if let (Requester::Init(_, named), true) = (requester, is_own_bump) { named } else { None };
+            entry.is_taken_over =
+                matches!(requester, Requester::Init(_, None)) && !self.defects.has(Defect::AbortEscapesFencing);
         }
         entry.record = Arc::clone(&record);
         host.ctx.observe(TxnEvent::State { record: Arc::clone(&record), cause });

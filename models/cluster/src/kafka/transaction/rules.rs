@@ -22,6 +22,8 @@ pub(super) struct Entry {
     pub(super) record: Arc<TxnRecord>,
     /// The epoch before the producer's own last bump, by which a retry of that request is recognised (KIP-360).
     pub(super) last_epoch: Option<u16>,
+    /// Whether a new producer's InitProducerId caused the last bump. Kafka does not record this.
+    pub(super) is_taken_over: bool,
     /// Whether a write is in progress.
     pub(super) is_pending: bool,
     /// The partitions that still lack their marker, in a Prepare state.
@@ -39,7 +41,7 @@ pub(super) enum Decision {
 
 impl Entry {
     pub(super) fn new(record: Arc<TxnRecord>) -> Self {
-        Self { record, last_epoch: None, is_pending: false, unmarked: Vec::new() }
+        Self { record, last_epoch: None, is_taken_over: false, is_pending: false, unmarked: Vec::new() }
     }
 
     /// Marks the write of the next state as in progress (`TransactionMetadata.prepareTransitionTo`).
@@ -180,7 +182,7 @@ impl Entry {
             }
         };
         if is_retry {
-            return if matches!(record.state, TxnState::Complete(_)) {
+            return if matches!(record.state, TxnState::Complete(_)) && !self.is_taken_over {
                 repeated()
             } else {
                 Err(ErrorCode::ProducerFenced)

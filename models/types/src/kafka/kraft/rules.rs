@@ -63,8 +63,13 @@ pub const OF_KRAFT: [Defect; 20] = [
 ];
 
 /// Continues [`OF_KRAFT`], whose length is part of the released interface.
-const MORE_OF_KRAFT: &[Defect] =
-    &[Defect::MarkersWithoutNegotiation, Defect::FencedLastLeader, Defect::LastLeaderRecordedLate];
+const MORE_OF_KRAFT: &[Defect] = &[
+    Defect::MarkersWithoutNegotiation,
+    Defect::FencedLastLeader,
+    Defect::LastLeaderRecordedLate,
+    Defect::SelfRemovalDeadlock,
+    Defect::AbortEscapesFencing,
+];
 
 /// Returns whether a bug exists only in KRaft mode.
 pub(crate) fn needs_kraft(defect: Defect) -> bool {

@@ -1,6 +1,7 @@
 //! Voter changes (`AddVoterHandler`, `RemoveVoterHandler`). A leader that has committed in its epoch makes one change
 //! at a time, and the new voter set must commit it.
 
+use faultline_types::defect::Defect;
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
@@ -49,6 +50,14 @@ impl Raft {
     pub(super) fn begin_change(&mut self, ctx: &mut Ctx<'_>, what: VoterChange, requester: Requester) {
         if let Some(end) = self.rejection_reason(ctx.now, what) {
             return self.respond_to_voter_change(ctx, what, requester, end);
+        }
+        if what == VoterChange::Remove(self.replica())
+            && self.voters().len() == 2
+            && !self.spec.defects.has(Defect::SelfRemovalDeadlock)
+            && let Role::Leader(leading) = &mut self.role
+        {
+            leading.resigns = true;
+            return self.respond_to_voter_change(ctx, what, requester, VoterChangeEnd::LeaderGone);
         }
         let until = ctx.now + ms(self.spec.config.request_timeout_ms);
         let mut change = Change { what, requester, until, record: None };
