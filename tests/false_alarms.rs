@@ -119,3 +119,19 @@ fn an_unclean_cancellation_may_put_a_fenced_broker_into_the_isr() {
 fn a_read_to_the_last_stable_offset_is_not_one_to_the_end_of_the_log() {
     passing(include_str!("data/false-alarms/hanging-after-loss.yaml"), 125_518, 1_004_146);
 }
+
+#[test]
+fn after_an_allowed_loss_a_consumer_may_miss_the_records_that_take_the_same_offsets() {
+    let finished = passing(include_str!("data/false-alarms/unnoticed-truncation.yaml"), 150_317, 1_202_537);
+    assert!(is_allowed(&finished, "J-LOST-WRITE"));
+    let finished = passing(include_str!("data/false-alarms/halted-beyond-the-end.yaml"), 150_153, 1_201_225);
+    assert!(is_allowed(&finished, "J-UNSEEN"));
+}
+
+#[test]
+fn a_transform_need_not_write_while_an_allowed_loss_blocks_its_input() {
+    let finished = passing(include_str!("data/false-alarms/transform-without-input.yaml"), 151_127, 1_209_021);
+    assert!(is_allowed(&finished, "L-PRODUCE"));
+    let finished = passing(include_str!("data/false-alarms/transform-without-offsets.yaml"), 150_634, 1_205_076);
+    assert!(is_allowed(&finished, "L-PRODUCE"));
+}

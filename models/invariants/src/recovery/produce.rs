@@ -82,6 +82,11 @@ impl Produce {
             || self.acknowledged[partition].max(self.blocked.get(&producer).copied()) > Some(since)
     }
 
+    /// Returns whether a send to the partition awaits its result.
+    pub(crate) fn is_pending(&self, partition: usize) -> bool {
+        self.pending[partition].is_some()
+    }
+
     pub(crate) fn on_blocked(&mut self, producer: ProcessId, at: Instant) {
         self.blocked.insert(producer, at);
     }

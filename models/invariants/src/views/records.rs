@@ -6,6 +6,7 @@ use faultline_types::packed::Row;
 use faultline_types::shared_vec::SharedVec;
 use faultline_types::time::Instant;
 use smallvec::SmallVec;
+use std::ops::Range;
 
 use crate::config::Roster;
 use crate::views::sparse::Sparse;
@@ -204,6 +205,8 @@ pub(crate) struct Records {
     pub(crate) read_to: u64,
     /// After a loss of committed records, the end offset of the furthest poll from the log that replaced them.
     pub(crate) reread_to: Option<u64>,
+    /// The offsets that consumers had passed when their records were lost.
+    passed_before_loss: Vec<Range<u64>>,
     /// End offset of the records acknowledged with `acks=all`.
     acked_to: u64,
     /// The latest end offset reported to a consumer, and when.
@@ -343,6 +346,13 @@ impl Records {
     /// Records that the committed log has lost its records from offset `from` on.
     pub(crate) fn on_loss(&mut self, from: u64) {
         self.reread_to = Some(self.reread_to.unwrap_or(self.read_to).min(from));
+        self.passed_before_loss.extend((from < self.read_to).then_some(from..self.read_to));
+    }
+
+    /// Returns whether a consumer that does not detect truncation misses the record that is now at `offset`.
+    /// G-NO-SILENT-SKIP checks the consumers that do.
+    pub(crate) fn was_passed_before_loss(&self, offset: u64) -> bool {
+        self.passed_before_loss.iter().any(|range| range.contains(&offset))
     }
 
     /// Returns whether consumers have passed `offset` only in a log that was lost, if at all. They may yet go back.

@@ -46,8 +46,16 @@ impl Waivers<'_> {
             self.access(producer, partition)
                 .or_else(|| self.application(producer))
                 .or_else(|| self.held_up(producer, partition))
+                .or_else(|| self.without_input(producer, partition))
         };
         self.commits(partition).or_else(|| self.producers(partition, producer).into_iter().find_map(of_producer))
+    }
+
+    /// Waives a transform whose last send has failed, and that cannot read the input for another.
+    fn without_input(&self, transform: ProcessId, output: usize) -> Option<Permit> {
+        let group = self.checker.groups.group_of(transform).filter(|_| !self.checker.produce.is_pending(output))?;
+        let is_input = |partition: &usize| self.checker.groups.read_to(transform, *partition) > Some(0);
+        self.views.store.live_partitions().filter(is_input).find_map(|input| self.reads(group, input))
     }
 
     /// Returns the given producer, or else those that may write to the partition.

@@ -86,6 +86,8 @@ impl Situation<'_> {
                 _ => Blocker::Hanging,
             },
             Some(TxnState::Prepare(_)) => self.markers(&txn.id, &[partition]),
+            // The partition has lost the marker, and the coordinator's open transaction is a later one.
+            Some(_) if txn.decision.is_some() => Blocker::Hanging,
             Some(_) => match self.diagnosis.absence(txn.producer) {
                 Some(absence) => Blocker::ProducerAbsent(absence.chain()),
                 None => self.unreachable(txn.producer, &txn.id).unwrap_or_else(|| match txn.end {

@@ -53,7 +53,17 @@ impl Evidence<'_> {
             return Some(finding(cause, None, txn.map(subject)));
         }
         let is_liveness = matches!(violation.law, Invariant::Produce | Invariant::TxnResolved);
-        let stopped = self.fatal.iter().rfind(|(error, _)| error.stopped && error.at <= violation.at);
+        // A producer that has stopped explains nothing about the topics of others.
+        let is_involved = |producer| match self.state.deployment.process(producer).map(|it| &it.kind) {
+            Some(ProcessKind::Producer { topics, .. }) => {
+                topics.iter().any(|topic| violation.what.contains(&format!("{topic}-")))
+            }
+            _ => true,
+        };
+        let stopped = self
+            .fatal
+            .iter()
+            .rfind(|(error, _)| error.stopped && error.at <= violation.at && is_involved(error.producer));
         if let Some((error, cause)) =
             stopped.filter(|_| matches!(violation.law, Invariant::Produce | Invariant::Consume))
         {
