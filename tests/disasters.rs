@@ -119,3 +119,9 @@ fn the_last_backup_may_be_older_than_the_run() {
     // The disaster starts at most 270 s into the run, so a longer RPO means that the backup predates the run.
     assert!(oldest.rpo > Span::from_secs(270) && oldest.lost > 270 * 50, "{oldest:?}");
 }
+
+#[test]
+fn the_records_of_an_offline_partition_are_stranded_and_not_lost() {
+    let metrics = after(Strategy::Stretch, Disaster::NarrowThenDestroyed);
+    assert!(metrics.rto.is_none() && metrics.lost == 0 && metrics.stranded > 0, "{metrics:?}");
+}

@@ -15,7 +15,7 @@ pub struct Figures {
     pub write_outage: Span,
     /// Acknowledged records that are lost.
     pub lost: u64,
-    /// Acknowledged records that exist only in the unreachable site.
+    /// Acknowledged records that exist only in the unreachable site, or in a partition that stays offline.
     pub stranded: u64,
     /// Duplicates that consumers read after the disaster.
     pub again: u64,

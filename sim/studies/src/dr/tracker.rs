@@ -56,6 +56,8 @@ struct RecordState {
     /// Whether any consumer received it.
     read: bool,
     readers: Readers,
+    /// Whether a broker outside the affected site appended it, if there is only one cluster.
+    is_replicated: bool,
     /// Bit set of the clusters that the record reached before the site returned. The field `since` holds the clusters
     /// that it reached afterwards.
     before: u8,
@@ -214,6 +216,9 @@ impl RecordTracker {
                 oldest = Some(oldest.map_or(acknowledged, |oldest| oldest.min(acknowledged)));
                 match plan.disaster {
                     Disaster::SiteLost => metrics.stranded += 1,
+                    Disaster::Emptied => metrics.lost += 1,
+                    // Its partition is offline, and an unclean election could bring it back.
+                    _ if state.is_replicated && rto.is_none() => metrics.stranded += 1,
                     _ => metrics.lost += 1,
                 }
             }
@@ -318,6 +323,13 @@ impl Observer for RecordTracker {
                 }
                 _ => {}
             },
+            (Observation::Append { partition, values, .. }, _)
+                if !member.is_hit && self.clusters == bit(cluster) && !partition.topic.is_internal() =>
+            {
+                for value in values.iter() {
+                    self.records.entry(self.record(cluster, partition.topic, *value)).or_default().is_replicated = true;
+                }
+            }
             (Observation::Up, Part::Producer) => {
                 self.started.entry(seen.process).or_insert(seen.at);
             }
