@@ -49,20 +49,25 @@ impl Cluster {
     }
 
     pub(super) fn with(voters: u16, release: &str, config: BrokerConfig) -> Self {
-        Self::made_of(voters, None, release, config, QuorumConfig::default())
+        Self::made_of(voters, None, release, config, QuorumConfig::default(), Defects::NONE)
     }
 
     /// Builds a dynamic quorum in which the first `voters` of the controllers vote.
     pub(super) fn dynamic(controllers: u16, voters: u16, release: &str) -> Self {
+        Self::dynamic_with(controllers, voters, release, Defects::NONE)
+    }
+
+    /// Like `dynamic`, with known bugs.
+    pub(super) fn dynamic_with(controllers: u16, voters: u16, release: &str, defects: Defects) -> Self {
         let initial = Voters::new((0..voters).map(node), Directory::FIRST);
-        Self::made_of(controllers, Some(initial), release, BrokerConfig::default(), QuorumConfig::default())
+        Self::made_of(controllers, Some(initial), release, BrokerConfig::default(), QuorumConfig::default(), defects)
     }
 
     /// Like `dynamic`, with `controller.quorum.auto.join.enable`.
     pub(super) fn joining(controllers: u16, voters: u16, release: &str, auto_join_enable: bool) -> Self {
         let initial = Voters::new((0..voters).map(node), Directory::FIRST);
         let quorum = QuorumConfig { auto_join_enable, ..QuorumConfig::default() };
-        Self::made_of(controllers, Some(initial), release, BrokerConfig::default(), quorum)
+        Self::made_of(controllers, Some(initial), release, BrokerConfig::default(), quorum, Defects::NONE)
     }
 
     fn made_of(
@@ -71,6 +76,7 @@ impl Cluster {
         release: &str,
         config: BrokerConfig,
         quorum: QuorumConfig,
+        defects: Defects,
     ) -> Self {
         let rules = Rules::of(Release::parse(release).expect("a release"));
         let address = |process| Address { process: ProcessId(process), port: CONTROLLER_PORT };
@@ -83,12 +89,12 @@ impl Cluster {
                 initial: initial.clone(),
                 config: Arc::new(quorum.clone()),
                 rules,
-                defects: Defects::NONE,
+                defects,
                 setup_timeouts: (Span::from_secs(10), Span::from_secs(30)),
             },
             config: Arc::new(config.clone()),
             racks: Arc::default(),
-            defects: Defects::NONE,
+            defects,
         };
         let harness = Harness::new((0..voters).map(|process| Controller::new(spec(process))).collect());
         let beating = BTreeMap::new();

@@ -1,5 +1,6 @@
 //! Snapshots of the metadata log, and controllers that need one.
 
+use faultline_types::defect::Defects;
 use faultline_types::id::{BrokerId, ProcessId};
 use faultline_types::observation::Observation;
 use faultline_types::process::Loss;
@@ -17,7 +18,7 @@ const SECOND: Span = Span::from_secs(1);
 /// Builds three controllers that write a snapshot every 10 s and retain older ones for `retention_ms`.
 fn cluster(retention_ms: i64, initial: Option<Voters>) -> Cluster {
     let quorum = QuorumConfig { snapshot_interval_ms: 10_000, retention_ms, ..QuorumConfig::default() };
-    Cluster::made_of(3, initial, "4.1.0", BrokerConfig::default(), quorum)
+    Cluster::made_of(3, initial, "4.1.0", BrokerConfig::default(), quorum, Defects::NONE)
 }
 
 /// Returns the snapshots that a controller fetched, as (previous log end offset, snapshot end offset).
@@ -98,7 +99,7 @@ fn a_log_is_cleaned_only_behind_another_snapshot() {
     let initial = Voters::new((0..3).map(node), Directory::FIRST);
     for (voters, is_cleaned) in [(None, false), (Some(initial), true)] {
         let quorum = QuorumConfig { snapshot_interval_ms: 40_000, retention_ms: 1_000, ..QuorumConfig::default() };
-        let mut cluster = Cluster::made_of(3, voters, "4.1.0", BrokerConfig::default(), quorum);
+        let mut cluster = Cluster::made_of(3, voters, "4.1.0", BrokerConfig::default(), quorum, Defects::NONE);
         cluster.run_for(SECOND * 70);
         assert_eq!(cluster.harness.process(0).raft().log_start() > 50, is_cleaned);
         cluster.run_for(SECOND * 60);

@@ -1,5 +1,6 @@
 //! The voter set: disks that come back empty, and voters that are added and removed.
 
+use faultline_types::defect::Defect;
 use faultline_types::observation::{Observation, QuorumRole};
 use faultline_types::process::Loss;
 use faultline_types::random::{Purpose, Random};
@@ -146,7 +147,7 @@ fn changes_are_refused_as_kafka_refuses_them() {
 /// is shorter.
 #[test]
 fn removing_one_of_two_voters_while_the_other_is_down_leaves_no_electable_leader() {
-    let mut cluster = Cluster::dynamic(2, 2, "4.2.0");
+    let mut cluster = Cluster::dynamic_with(2, 2, "4.2.0", [Defect::SelfRemovalDeadlock].into_iter().collect());
     cluster.run_for(SECOND * 10);
     let leader = cluster.leader();
     cluster.harness.crash(1 - leader, Loss::Memory);
