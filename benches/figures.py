@@ -451,7 +451,7 @@ def audits(session: Session) -> None:
         times = [f"{lines[index][0]:.1f} s" for index in (0, -1)]
         rows.append([f"{brokers}", f"{topics * 100:,}", *times, f"{usage.ru_maxrss / RSS_PER_MIB:,.0f} MiB"])
     head = ["brokers", "partitions", "first findings", "whole audit", "peak memory"]
-    method = "Wall-clock time of one `sim audit --cluster` each, which names and fixes one misplaced partition."
+    method = "Wall-clock time of one `sim audit --cluster DIR` each, which names and fixes one misplaced partition."
     session.publish("docs/findings/performance.md", "audits", table(head, rows), method)
 
 
