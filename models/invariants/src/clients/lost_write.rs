@@ -35,8 +35,9 @@ pub(crate) fn check(
         }
         let permit = views.preconditions.record(partition, Some(offset), ack.acks, value.acked_in, ack.at, committed);
         let permit = permit.or_else(|| views.stale_position(partition, offset).filter(|_| committed));
-        let is_replacement = committed && records.was_passed_before_loss(offset);
-        let permit = permit.or_else(|| views.preconditions.loss(partition).filter(|_| is_replacement));
+        let blind = &views.roster.config.blind_consumers;
+        let is_missed = committed && records.is_missed_after_loss(offset, blind);
+        let permit = permit.or_else(|| views.preconditions.loss(partition).filter(|_| is_missed));
         let permit = permit.or_else(|| transactions.excuse(id, views).filter(|_| committed));
         check_log.record_violation(Invariant::LostWrite, permit, views.at, ack.by, || {
             let name = views.roster.name(partition);

@@ -349,10 +349,11 @@ impl Records {
         self.passed_before_loss.extend((from < self.read_to).then_some(from..self.read_to));
     }
 
-    /// Returns whether a consumer that does not detect truncation misses the record that is now at `offset`.
-    /// G-NO-SILENT-SKIP checks the consumers that do.
-    pub(crate) fn was_passed_before_loss(&self, offset: u64) -> bool {
-        self.passed_before_loss.iter().any(|range| range.contains(&offset))
+    /// Returns whether the partition is read by one of the `blind` consumers, which do not detect truncation, and
+    /// `offset` had been passed before a loss. G-NO-SILENT-SKIP checks the other consumers.
+    pub(crate) fn is_missed_after_loss(&self, offset: u64, blind: &[ProcessId]) -> bool {
+        self.readers.iter().any(|reader| blind.contains(&reader.process))
+            && self.passed_before_loss.iter().any(|range| range.contains(&offset))
     }
 
     /// Returns whether consumers have passed `offset` only in a log that was lost, if at all. They may yet go back.
