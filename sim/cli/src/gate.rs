@@ -14,7 +14,7 @@ use super::changes::length;
 
 /// Limits on the impact of each run.
 #[derive(Clone, Copy, Debug, Default, Args)]
-#[command(next_help_heading = "CI gates (exit status 1 if a run misses one)", args = newer_gates())]
+#[command(next_help_heading = HEADING, args = newer_gates())]
 pub struct GateArgs {
     /// Fail the command if a run has one of these results, separated by commas. A FAIL always does.
     #[arg(long, value_name = "RESULT", value_parser = fail_on(), value_delimiter = ',', action = ArgAction::Append)]
@@ -43,6 +43,8 @@ pub enum FailOn {
 
 const MAX_READ_OUTAGE: &str = "max-read-outage";
 const MAX_DUPLICATES: &str = "max-duplicates";
+const MAX_LAG: &str = "max-lag";
+const HEADING: &str = "CI gates (exit status 1 if a run misses one)";
 const FAIL_ON: &str = "fail_on";
 const DEGRADED: &str = "degraded";
 const SPLIT_BRAIN: &str = "split-brain";
@@ -101,6 +103,14 @@ fn newer_gates() -> [Arg; 3] {
     ]
 }
 
+/// Returns the gate that only sessions have. Simulated consumers always get the time to catch up.
+pub(super) fn max_lag() -> Arg {
+    Arg::new(MAX_LAG).long(MAX_LAG).value_name("N").value_parser(value_parser!(u64)).help_heading(HEADING).help(
+        "Maximum lag of any group at the end: the records beyond its committed offsets, or beyond its fetches if it \
+         never commits",
+    )
+}
+
 /// Reads the gates of a command line. There are none if its subcommand takes none.
 pub(super) fn read(command: &Command, matches: &ArgMatches) -> Result<Gates, clap::Error> {
     if let Some((name, matches)) = matches.subcommand()
@@ -126,6 +136,7 @@ pub(super) fn read(command: &Command, matches: &ArgMatches) -> Result<Gates, cla
         limits: Limits { fail_on_degraded, max_outage, max_lost, min_availability_ppm: min_availability },
         max_read_outage: matches.get_one(MAX_READ_OUTAGE).copied(),
         max_duplicates: matches.get_one(MAX_DUPLICATES).copied(),
+        max_lag: takes(MAX_LAG).then(|| matches.get_one(MAX_LAG).copied()).flatten(),
         fail_on_split_brain: fails_on(SPLIT_BRAIN),
         fail_on_no_recovery: fails_on(NO_RECOVERY),
         allowed_bugs,

@@ -4,11 +4,13 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use faultline_analysis::impact::served::Review;
+pub use faultline_analysis::impact::served::{Finding, FindingKind, GroupLag};
 use faultline_record::record::Record;
 use faultline_report::plan::Plan;
 use faultline_report::report::gates::Gates;
 use faultline_report::report::json::session_verdict;
-use faultline_report::report::outcome::{Report, Reporter};
+use faultline_report::report::outcome::{Report, Reporter, review};
 use faultline_report::rerun::{self, Budget};
 use faultline_run::run::Finished;
 use faultline_run::run::live::Recording;
@@ -23,6 +25,10 @@ pub struct Verdict {
     pub report: Report,
     /// The content of its replay file.
     pub record: Record,
+    /// The findings about the applications, the most severe first. The answer has their effects and causes too.
+    pub findings: Vec<Finding>,
+    /// The lag of each group at the end.
+    pub lags: Vec<GroupLag>,
 }
 
 /// A replay that differs from the live session, which is a bug in Faultline.
@@ -46,14 +52,20 @@ impl Verdict {
         if let Some((live, _)) = recording.checkpoints.iter().zip(&checkpoints).find(|(live, again)| live != again) {
             return Err(Diverged(live.at));
         }
+        let review = review(&reporter);
         let mut report = reporter.finish(&finished);
         limits.apply(&mut finished, &mut report.answer);
+        limits.enforce_lag(&review, &mut report.answer);
         rerun::complete(&plan, &finished, &mut report.answer, Budget::QUICK);
-        Ok(Self { record: plan.record(&finished, checkpoints), finished, report })
+        let Review { findings, lags } = review;
+        Ok(Self { record: plan.record(&finished, checkpoints), finished, report, findings, lags })
     }
 
     /// Returns the verdict as the HTTP API does.
     pub fn json(&self) -> serde_json::Value {
-        session_verdict(&self.finished, &self.report.answer)
+        let mut verdict = session_verdict(&self.finished, &self.report.answer);
+        verdict["findings"] = serde_json::json!(self.findings);
+        verdict["lags"] = serde_json::json!(self.lags);
+        verdict
     }
 }

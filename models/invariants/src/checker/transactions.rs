@@ -20,6 +20,7 @@ impl InvariantChecker {
                 }
             }
             TxnEvent::Logged { partition, batch } => {
+                self.groups.on_logged(*partition, batch);
                 if let Some((_, partition)) = self.replica(process, *partition) {
                     self.transactions.on_logged(partition, batch, self.seen.views(at, process));
                 }

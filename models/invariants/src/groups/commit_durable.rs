@@ -1,10 +1,14 @@
-//! G-COMMIT-DURABLE: an offset fetch returns the group's last acknowledged commit, or a later commit.
+//! G-COMMIT-DURABLE: an offset fetch returns the group's last acknowledged commit, or a later commit. The later
+//! one may be part of a transaction that has a commit marker.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_types::id::{Group, ProcessId, TopicPartition};
+use faultline_types::id::{Group, ProcessId, ProducerId, TopicPartition};
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::group::events::MembershipEvent;
+use faultline_types::kafka::group::messages::CoordinatorRecord;
+use faultline_types::kafka::protocol::RecordBatch;
+use faultline_types::kafka::transaction::{Outcome, TxnPart};
 use faultline_types::observation::Observation;
 use faultline_types::time::Instant;
 
@@ -22,7 +26,14 @@ pub(super) struct CommitDurable {
     positions: BTreeMap<GroupPartition, Committed>,
     /// The groups that have used the consumer protocol.
     consumer_groups: BTreeSet<Group>,
+    /// The offsets that each producer's open transaction has written to an offsets partition.
+    pending: BTreeMap<(TopicPartition, ProducerId), Vec<Written>>,
 }
+
+/// The leader epoch and the offset of a record in an offsets partition.
+type Place = (i32, u64);
+/// An offset that a transaction has written.
+type Written = (GroupPartition, u64, Place);
 
 #[derive(Clone, Debug, Default)]
 struct Committed {
@@ -30,6 +41,8 @@ struct Committed {
     /// Requested commits that may follow the acknowledged commit in the log, oldest first. They never expire: a
     /// coordinator may have written such a commit without responding, however many commits the member has sent since.
     attempts: Vec<Attempt>,
+    /// The offsets that transactions have committed, each with its latest record.
+    transactional: BTreeMap<u64, Place>,
 }
 
 /// A commit that a member requested, once or several times in a row. A member that makes no progress repeats its
@@ -57,6 +70,25 @@ struct Accepted {
 }
 
 impl CommitDurable {
+    /// Handles a transactional batch that the leader of an offsets partition has appended.
+    pub(super) fn on_logged(&mut self, log: TopicPartition, batch: &RecordBatch) {
+        let Some(producer) = batch.producer.map(|mark| mark.id).filter(|_| !self.positions.is_empty()) else { return };
+        for record in batch.content.iter().flat_map(|content| content.iter()) {
+            if let CoordinatorRecord::Offset { group, partition, position } = record {
+                let written = ((group.clone(), *partition), position.offset, (batch.leader_epoch, batch.base_offset));
+                self.pending.entry((log, producer)).or_default().push(written);
+            }
+        }
+        let Some(TxnPart::Marker { outcome, .. }) = batch.transaction.0 else { return };
+        let ended = self.pending.remove(&(log, producer)).filter(|_| outcome == Outcome::Commit);
+        for (key, offset, place) in ended.into_iter().flatten() {
+            if let Some(committed) = self.positions.get_mut(&key) {
+                let latest = committed.transactional.entry(offset).or_insert(place);
+                *latest = place.max(*latest);
+            }
+        }
+    }
+
     pub(super) fn observe(&mut self, what: &Observation, views: Views<'_>, check_log: &mut CheckLog) {
         match what {
             Observation::Commit { group, generation, offsets } => {
@@ -122,8 +154,8 @@ impl Committed {
     fn accept(&mut self, accepted: Accepted, has_member_epochs: bool) {
         // Members commit only in stored generations, and no coordinator goes back to an older generation. A commit from
         // an older generation therefore precedes the accepted commit in the log, if it was written at all. That
-        // does not hold for the epochs of KIP-848, which differ between members.
-        self.attempts.retain(|attempt| attempt.generation >= accepted.generation || has_member_epochs);
+        // does not hold for the epochs of KIP-848, which differ between members, or for a commit without a generation.
+        self.attempts.retain(|attempt| !(0..accepted.generation).contains(&attempt.generation) || has_member_epochs);
         // The same member's earlier commits also precede it. If the member repeated this commit, assume that the first
         // request was the acknowledged one.
         let is_this = |a: &&Attempt| (a.offset, a.generation) == (accepted.offset, accepted.generation);
@@ -149,8 +181,12 @@ impl Committed {
         // memory, and Kafka does not prevent this.
         let Some(accepted) = self.accepted.filter(|accepted| leader_epoch >= accepted.leader_epoch) else { return };
         check_log.record_checks(Invariant::CommitDurable, 1);
-        let is_valid =
-            |offset| offset == accepted.offset || self.attempts.iter().any(|attempt| attempt.offset == offset);
+        let is_later = |(epoch, offset): &Place| *offset > accepted.at_offset || *epoch > accepted.leader_epoch;
+        let is_valid = |offset| {
+            offset == accepted.offset
+                || self.transactional.get(&offset).is_some_and(is_later)
+                || self.attempts.iter().any(|attempt| attempt.offset == offset)
+        };
         // A coordinator deletes a topic's offsets whenever it learns of the topic's deletion.
         let was_deleted = || views.roster.incarnations(of).any(|index| !views.store.is_live(index));
         if served.map_or_else(was_deleted, is_valid) {

@@ -41,6 +41,7 @@ use crate::config::Roster;
 use crate::recovery::conditions::Conditions;
 use crate::views::Views;
 use faultline_types::id::{Group, ProcessId, Topic, TopicPartition};
+use faultline_types::kafka::protocol::RecordBatch;
 use faultline_types::observation::Observation;
 use faultline_types::time::Instant;
 
@@ -148,6 +149,13 @@ impl GroupInvariants {
         self.member_fencing.observe(what, views, check_log);
         self.group_no_loss.observe(what, views, check_log);
         self.group_stable.observe(what, views);
+    }
+
+    /// Handles a transactional batch that a leader has appended.
+    pub(super) fn on_logged(&mut self, partition: TopicPartition, batch: &RecordBatch) {
+        if partition.topic == Topic::CONSUMER_OFFSETS {
+            self.commit_durable.on_logged(partition, batch);
+        }
     }
 
     /// Handles a poll by any consumer from the partition with this index.

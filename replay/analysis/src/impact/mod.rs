@@ -28,6 +28,7 @@ mod obstacle;
 mod operations;
 mod reads;
 mod recorder;
+pub mod served;
 pub mod slow;
 mod stall;
 mod state;

@@ -29,6 +29,7 @@ use super::libraries;
 use super::loss::LossCauses;
 use super::mirrors::Flow;
 use super::reads::Reads;
+use super::served::{Review, Sampling, Served};
 use super::slow::Promptness;
 use super::stall::{self, Episodes, SAMPLE, Samples};
 use super::state::State;
@@ -85,6 +86,8 @@ struct Cluster {
     commit_samples: BTreeMap<ProcessId, Episodes>,
     /// Set if the clients are real.
     applications: Option<Applications>,
+    /// Set if they are those of a session, whose journal shows more than their observations.
+    served: Option<Served>,
     control: Control,
     losses: LossCauses,
     /// The loss that the latest observation revealed.
@@ -122,6 +125,7 @@ impl Recorder {
                 reads: Reads::new(id, &state),
                 commits: CommitStalls::new(id, &state),
                 applications: scenario.has_real_clients().then(Applications::default),
+                served: Served::of(id, &state),
                 control: Control::default(),
                 losses: LossCauses::default(),
                 latest_loss: None,
@@ -193,8 +197,21 @@ impl Recorder {
         }
     }
 
-    pub(crate) fn writes(&self, cluster: ClusterId) -> &Writes {
-        &self.clusters.of(cluster).writes
+    pub(crate) fn writes(&self, cluster: ClusterId) -> Writes {
+        let Cluster { writes, served, .. } = self.clusters.of(cluster);
+        match served {
+            Some(served) => writes.with_stalls(served.write_stalls().into_iter().map(|(stall, _)| stall).collect()),
+            None => writes.clone(),
+        }
+    }
+
+    pub(super) fn review(&self) -> Review {
+        let mut review = Review::default();
+        for Cluster { served, metrics, state, .. } in self.clusters.all() {
+            served.iter().for_each(|served| served.review(metrics.losses(), state, &mut review));
+        }
+        review.findings.sort_by_key(|it| (!it.degrades, it.kind, it.cause.at));
+        review
     }
 
     /// Returns the loss that a cluster's latest observation revealed.
@@ -361,6 +378,13 @@ impl Cluster {
         while self.next_sample < seen.at {
             self.sample(None);
         }
+        if let Some(served) = &mut self.served {
+            served.advance(seen.at, &self.state);
+            if matches!(seen.what, Observation::SendUnknown { value, .. } if served.is_interrupted(value)) {
+                self.latest_loss = None;
+                return;
+            }
+        }
         let loss = self.metrics.record(seen);
         self.latest_loss = loss;
         if matches!(seen.what, Observation::Append { .. } | Observation::HighWatermark { .. }) {
@@ -380,6 +404,7 @@ impl Cluster {
         self.reads.observe(seen, &self.state);
         self.commits.observe(seen, &self.state);
         self.applications.iter_mut().for_each(|applications| applications.observe(seen, &self.state));
+        self.served.iter_mut().for_each(|served| served.observe(seen, &self.state));
         self.control.observe(seen, &self.state);
         self.transactions.observe(seen, &self.state, self.metrics.losses().ledger());
         match seen.what {
@@ -410,10 +435,18 @@ impl Cluster {
         let now = self.next_sample;
         self.next_sample += SAMPLE;
         self.state.now = now;
-        self.writes.advance(now);
         let diagnosis = Diagnosis::with_facts(&self.state, facts);
         let ledger = self.metrics.losses().ledger();
-        for (producer, partition, since) in self.writes.open().filter(|(.., since)| now - *since >= SAMPLE / 2) {
+        if let Some(served) = &mut self.served {
+            served.sample(&Sampling {
+                state: &self.state,
+                diagnosis: &diagnosis,
+                transactions: &self.transactions,
+                ledger,
+            });
+        }
+        let waits = self.writes.open().filter(|(.., since)| self.served.is_none() && now - *since >= SAMPLE / 2);
+        for (producer, partition, since) in waits {
             let samples = self.samples.entry((producer, partition, since)).or_default();
             let reasons = diagnosis.write(producer, partition, since);
             samples.add(self.transactions.refine(producer, reasons, &diagnosis, &self.state, ledger), now);
@@ -447,8 +480,16 @@ impl Cluster {
 
         let state = &self.state;
         let partitions_written = self.writes.partitions();
-        let mut stalls = self.writes.finish(now);
         let key = |stall: &super::WriteStall| (stall.producer, stall.partition, stall.from);
+        if let Some(served) = &self.served {
+            let (stalls, samples): (Vec<_>, Vec<_>) = served.write_stalls().into_iter().unzip();
+            self.samples = stalls.iter().map(key).zip(samples).collect();
+            self.writes = self.writes.with_stalls(stalls);
+            let (read_stalls, read_causes) = served.read_stalls(self.metrics.losses(), state);
+            impact.read_stalls.extend(read_stalls);
+            causes.extend(read_causes);
+        }
+        let mut stalls = self.writes.finish(now);
         let mut by_length: Vec<_> = stalls.iter().collect();
         by_length.sort_by_key(|stall| std::cmp::Reverse(stall.duration()));
         let slow = Some(&self.slow_writes).filter(|it| it.duration() >= SLOW_PERIOD);
@@ -503,7 +544,14 @@ impl Cluster {
         }
         causes.extend(unsettled(state, impact));
         let losses = self.metrics.losses();
-        causes.extend(self.transactions.finish(self.id, now, state, losses, checks, &mut impact.transactions));
+        causes.extend(self.transactions.finish(
+            now,
+            state,
+            self.served.as_ref(),
+            losses,
+            checks,
+            &mut impact.transactions,
+        ));
 
         let all = [self.failed_steps, causes, loss_causes, read_causes, coordination.causes].into_iter().flatten();
         impact.causes.extend(all.map(|cause| Cause { cluster: self.id, ..cause }));

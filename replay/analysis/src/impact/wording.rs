@@ -41,12 +41,14 @@ impl Reason {
             Self::RetryBackoff { .. } => CauseId::Reconnect,
             Self::TaskFailed { .. } => CauseId::SendError,
             Self::Backlog { .. } => CauseId::Overload,
-            Self::Unknown => CauseId::Stuck,
+            Self::Unknown | Self::NoRequest { .. } => CauseId::Stuck,
             Self::NoPosition { .. } => CauseId::OffsetReset,
             Self::ConsumerDown { .. } => CauseId::ClientDown,
-            Self::Rebalance | Self::TasksWithheld(_) | Self::InitialDelay(_) | Self::SilentMember { .. } => {
-                CauseId::Rebalance
-            }
+            Self::Rebalance
+            | Self::TasksWithheld(_)
+            | Self::InitialDelay(_)
+            | Self::SilentMember { .. }
+            | Self::FormerMember { .. } => CauseId::Rebalance,
             Self::SourceUnreachable { .. } | Self::StaleSource { .. } => CauseId::FetchSource,
             Self::StaleFollower { .. } => CauseId::StaleFollower,
             Self::Operation(obstacle) => obstacle.id(),
@@ -239,6 +241,15 @@ impl Reason {
                     _ => format!("session.timeout.ms={} in the consumer", timeout.as_ms()),
                 }
             ),
+            Self::FormerMember { member, timeout } => format!(
+                "A member of {} had stopped its heartbeats without leaving the group, so the rebalance waited for its \
+                 session to expire ({} ms).",
+                name(member),
+                timeout.as_ms()
+            ),
+            Self::NoRequest { client } => {
+                format!("The leader was within reach, but {} sent it no write.", name(client))
+            }
             Self::NoPosition { consumer } => format!(
                 "{} had no valid offset for the partition, and {}.",
                 name(consumer),
@@ -330,6 +341,13 @@ impl Reason {
                 format!("Undo {step} as soon as a second replica is in sync.")
             }
             Self::Harmed { harm: Harm::Saturated(connection), .. } => connection.advice(state)?.to_owned(),
+            Self::FormerMember { .. } => {
+                "Lower the session timeout, or set group.instance.id so that a new member replaces the old one."
+                    .to_owned()
+            }
+            Self::NoRequest { .. } => {
+                "Check the client's connection timeout, reconnect backoff and metadata refresh.".to_owned()
+            }
             Self::ClockSkew { .. } => "Synchronise the clocks.".to_owned(),
             Self::OfflineFollower { .. } => "Stop a broker when its disk fails.".to_owned(),
             Self::StaleLeader { producer, .. } if state.is_application(*producer) => {

@@ -31,7 +31,7 @@ impl RecordedTimeline {
     /// Adds the write stalls at the end of the run.
     pub fn complete(mut self, recorder: &Recorder) -> RunTimeline {
         for (cluster, timeline) in self.0.clusters.all_mut() {
-            timeline.writes.clone_from(recorder.writes(*cluster));
+            timeline.writes = recorder.writes(*cluster);
         }
         self.0
     }

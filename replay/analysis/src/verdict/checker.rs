@@ -449,6 +449,9 @@ fn transactions(scenario: &Scenario) -> Option<TransactionsInfo> {
     let modelled =
         workload.transactional().map(|(it, config)| it.commit_interval.max(ms(config.transaction_timeout_ms)));
     let real = scenario.applications.iter().flat_map(|applications| applications.transaction_timeouts());
+    // A coordinator rejects a longer timeout.
+    let limit = scenario.cluster.kafka.brokers.iter().map(|it| ms(it.config.transaction_max_timeout_ms)).max()?;
+    let real = real.map(|timeout| if timeout > limit { Span::ZERO } else { timeout });
     let scan = ms(config.transaction_abort_timed_out_transaction_cleanup_interval_ms);
     let transforming = workload.consumers.iter().filter(|entry| entry.transform.is_some());
     Some(TransactionsInfo {
@@ -507,7 +510,9 @@ pub(super) fn checker_config(scenario: &Scenario, deployment: &Deployment, start
         partition: TopicPartition { topic: Topic::CONSUMER_OFFSETS, partition },
         replication_factor: offsets_factor,
     });
-    let coordinators = brokers.first().map(|broker| &broker.config).filter(|_| transactions(scenario).is_some());
+    // Real clients may never cause the topic's creation. It is checked from then on, like any topic that they create.
+    let coordinators =
+        brokers.first().map(|broker| &broker.config).filter(|_| workload.transactional().next().is_some());
     let states = coordinators.into_iter().flat_map(|config| {
         (0..config.transaction_state_log_num_partitions as u16).map(|partition| PartitionInfo {
             partition: TopicPartition { topic: Topic::TRANSACTION_STATE, partition },

@@ -20,6 +20,7 @@ const NETWORK: &str = "Addresses";
 #[derive(Debug, Args)]
 #[command(mut_arg("min_availability", |arg| arg.hide(true)))]
 #[command(mut_arg(ALLOW_KNOWN_BUGS, |arg| arg.hide(true)))]
+#[command(arg = crate::gate::max_lag())]
 #[command(mut_arg("cut", |arg| arg.help(CUT)))]
 pub struct ServeArgs {
     /// A built-in scenario or a scenario file, for its cluster, topics and faults. Its simulated clients do not run.

@@ -196,7 +196,7 @@ impl Control for Console<'_> {
 
 /// Prints the verdict and writes the files. `status` is that of the command.
 fn report(args: &ServeArgs, result: &Verdict, status: Option<ExitStatus>, exit: Exit) -> Result<Exit, Failure> {
-    let Verdict { finished, report, record } = result;
+    let Verdict { finished, report, record, .. } = result;
     let is_notable = report.answer.status != Status::Pass && !report.answer.impact.applications.is_empty();
     let path = args.record.clone().or_else(|| is_notable.then(|| recording::default_file_name(record)));
     let saved = path.iter().try_for_each(|path| file::write(path, record));

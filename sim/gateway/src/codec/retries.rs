@@ -4,8 +4,12 @@
 //! An idempotent batch is a retry if its producer id, epoch, sequence and records repeat. Any other record is one if
 //! the same client has an unacknowledged record with the same content for the partition. Records are compared one by
 //! one, because librdkafka regroups them. A record that is sent again in another transaction is a new record.
+//!
+//! KafkaJS retries while its first request is still open, on the same connection, with a new timestamp and perhaps to
+//! another partition. Only the content identifies such a retry, so it is recognised only if the client's records differ.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use faultline_types::application::Socket;
@@ -22,6 +26,8 @@ const DUPLICATE_WINDOW: usize = 5;
 const RETRY_LIFETIME: Span = Span::from_secs(15 * 60);
 /// Time without a response after which a client may have given up on a request.
 const OVERDUE: Span = Span::from_secs(1);
+/// Fewest and most records of a client and topic that are compared to find out whether they differ.
+const SAMPLE_SIZE: RangeInclusive<usize> = 8..=256;
 
 /// A batch with the ids of its records.
 #[derive(Clone, Debug)]
@@ -42,6 +48,29 @@ pub(super) struct Retries {
     failed: BTreeMap<(u16, TopicPartition), (Records, Instant)>,
     /// Unanswered attempts without idempotence.
     open: BTreeMap<(u16, TopicPartition, Socket), Open>,
+    samples: BTreeMap<(u16, Topic), Sample>,
+}
+
+/// The first records of a client and topic that were acknowledged without delay.
+#[derive(Debug, Default)]
+struct Sample {
+    contents: BTreeMap<u64, ValueId>,
+    has_repeat: bool,
+}
+
+impl Sample {
+    fn add(&mut self, attempt: &Attempt) {
+        let room = SAMPLE_SIZE.end() - self.contents.len();
+        if room > 0 && !self.has_repeat {
+            for (hash, value) in hashes(&attempt.batch, false).into_iter().zip(attempt.values.iter()).take(room) {
+                self.has_repeat |= self.contents.entry(hash).or_insert(*value) != value;
+            }
+        }
+    }
+
+    fn is_distinct(&self) -> bool {
+        !self.has_repeat && SAMPLE_SIZE.contains(&self.contents.len())
+    }
 }
 
 /// Record ids by hash.
@@ -53,6 +82,8 @@ struct Records(BTreeMap<u64, VecDeque<ValueId>>);
 struct Open {
     /// The records of the oldest attempts, unless they have been retried. They are hashed only if there may be a retry.
     overdue: Records,
+    /// Whether those hashes leave out the timestamps.
+    is_distinct: bool,
     /// The other attempts, with their times.
     recent: VecDeque<(Instant, Attempt)>,
 }
@@ -67,24 +98,7 @@ impl Retries {
         now: Instant,
     ) -> Attempt {
         let Caller { client, socket, .. } = caller;
-        let mut earlier = vec![None; batch.records];
-        let is_over = |(records, latest): &(Records, Instant)| records.0.is_empty() || now - *latest > RETRY_LIFETIME;
-        match self.failed.get_mut(&(client, partition)) {
-            Some(_) if batch.is_transactional => {}
-            Some(failed) if is_over(failed) => _ = self.failed.remove(&(client, partition)),
-            Some((failed, _)) => failed.claim(&mut earlier, &hashes(&batch, batch.producer.is_some())),
-            None => {}
-        }
-        let connections = self.open.range_mut((client, partition, Socket(0))..);
-        let connections = connections.take_while(|(key, _)| (key.0, key.1) == (client, partition));
-        for (_, open) in connections.filter(|(key, _)| key.2 != socket && batch.producer.is_none()) {
-            while let Some((_, attempt)) = open.recent.pop_front_if(|(since, _)| now - *since >= OVERDUE) {
-                open.overdue.extend(hashes(&attempt.batch, true).into_iter().zip(attempt.values.iter().copied()));
-            }
-            if !open.overdue.0.is_empty() {
-                open.overdue.claim(&mut earlier, &hashes(&batch, true));
-            }
-        }
+        let earlier = self.claim(caller, partition, &batch, now);
         let recent = batch.producer.map(|mark| self.recent.entry((mark.id, partition)).or_default());
         if let Some(known) = recent.iter().flat_map(|it| it.iter()).find(|known| is_same(&known.batch, &batch)) {
             return Attempt { client, socket, partition, batch, values: Arc::clone(&known.values) };
@@ -103,6 +117,47 @@ impl Retries {
         attempt
     }
 
+    fn is_distinct(&self, client: u16, topic: Topic) -> bool {
+        self.samples.get(&(client, topic)).is_some_and(Sample::is_distinct)
+    }
+
+    /// Returns the id of each record that the client has sent before without an acknowledgement.
+    fn claim(
+        &mut self,
+        caller: Caller,
+        partition: TopicPartition,
+        batch: &Batch,
+        now: Instant,
+    ) -> Vec<Option<ValueId>> {
+        let Caller { client, socket, .. } = caller;
+        let mut earlier = vec![None; batch.records];
+        if batch.is_transactional {
+            return earlier;
+        }
+        let is_idempotent = batch.producer.is_some();
+        let [first, last] = match !is_idempotent && self.is_distinct(client, partition.topic) {
+            true => [0, u16::MAX].map(|number| TopicPartition { partition: number, ..partition }),
+            false => [partition; 2],
+        };
+        let partitions = (client, first)..=(client, last);
+        let is_over = |(records, latest): &(Records, Instant)| records.0.is_empty() || now - *latest > RETRY_LIFETIME;
+        self.failed.extract_if(partitions.clone(), |_, failed| is_over(failed)).for_each(drop);
+        for (_, (failed, _)) in self.failed.range_mut(partitions) {
+            failed.claim(&mut earlier, &hashes(batch, is_idempotent));
+        }
+        let connections = self.open.range_mut((client, first, Socket(0))..=(client, last, Socket(u64::MAX)));
+        for (_, open) in connections.filter(|(key, open)| !is_idempotent && (key.2 != socket || open.is_distinct)) {
+            while let Some((_, attempt)) = open.recent.pop_front_if(|(since, _)| now - *since >= OVERDUE) {
+                let hashes = hashes(&attempt.batch, !open.is_distinct);
+                open.overdue.extend(hashes.into_iter().zip(attempt.values.iter().copied()));
+            }
+            if !open.overdue.0.is_empty() {
+                open.overdue.claim(&mut earlier, &hashes(batch, !open.is_distinct));
+            }
+        }
+        earlier
+    }
+
     /// Notes that a producer has finished sending the records of its transaction.
     pub(super) fn on_transaction_end(&mut self, producer: ProducerId) {
         let first = TopicPartition { topic: Topic(0), partition: 0 };
@@ -113,7 +168,11 @@ impl Retries {
     /// Notes that an attempt awaits a response.
     pub(super) fn on_sent(&mut self, attempt: &Attempt, now: Instant) {
         if attempt.batch.producer.is_none() {
-            let open = self.open.entry((attempt.client, attempt.partition, attempt.socket)).or_default();
+            let is_distinct = self.is_distinct(attempt.client, attempt.partition.topic);
+            let open = self
+                .open
+                .entry((attempt.client, attempt.partition, attempt.socket))
+                .or_insert_with(|| Open { is_distinct, ..Open::default() });
             open.recent.push_back((now, attempt.clone()));
         }
     }
@@ -125,8 +184,12 @@ impl Retries {
         if batch.producer.is_none() {
             let key = (*client, *partition, *socket);
             let open = self.open.entry(key).or_default();
-            if open.recent.pop_front_if(|(_, oldest)| Arc::ptr_eq(&oldest.values, values)).is_none() {
-                let records = hashes(batch, true).into_iter().zip(values.iter().copied());
+            if let Some((since, _)) = open.recent.pop_front_if(|(_, oldest)| Arc::ptr_eq(&oldest.values, values)) {
+                if !has_failed && now - since < OVERDUE {
+                    self.samples.entry((*client, partition.topic)).or_default().add(attempt);
+                }
+            } else {
+                let records = hashes(batch, !open.is_distinct).into_iter().zip(values.iter().copied());
                 retried.extend(
                     records.filter(|(hash, value)| open.overdue.take(*hash, Some(*value)).is_none()).map(|it| it.1),
                 );

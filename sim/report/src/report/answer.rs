@@ -4,6 +4,7 @@ use std::fmt;
 use std::ops::ControlFlow;
 
 use faultline_analysis::impact::consumption::Consumption;
+use faultline_analysis::impact::served::Review;
 use faultline_analysis::impact::slow::SlowWrites;
 use faultline_analysis::impact::{Cause, CauseId, Impact, Recorder};
 use faultline_analysis::timeline::topics::TopicNames;
@@ -19,7 +20,7 @@ use super::gates::Gates;
 use super::guest_metrics::{Field, GuestMetrics};
 use super::limits::Limits;
 use super::transactions::TransactionMetrics;
-use super::{causes, effects, violations};
+use super::{applications, causes, effects, violations};
 
 /// Longest write stall that still gives the verdict PASS. An ordinary failover can take the producers' default
 /// `request.timeout.ms` of 30 s, plus a retry.
@@ -167,6 +168,7 @@ impl Answer {
     /// Builds the answer for a finished run of `scenario` that `recorder` has observed.
     pub fn new(scenario: &Scenario, finished: &Finished, recorder: Recorder) -> Self {
         let consumption = Consumption::of(&recorder, finished.outcome.ended);
+        let review = Review::of(&recorder);
         let slow = SlowWrites::longest(&recorder);
         let slow_partition = SlowWrites::longest_of_partition(&recorder);
         let impact = recorder.finish(finished.outcome.ended, &finished.judgement, &finished.clusters);
@@ -176,11 +178,13 @@ impl Answer {
         if effects.iter().all(|effect| effect.id != "slow-writes") {
             effects.extend(slow_partition.and_then(|slow| effects::slow_partition(scenario, slow, &impact, &topics)));
         }
+        applications::add_effects(&review, &mut effects);
         effects.sort_by_key(|effect| std::cmp::Reverse(effect.status));
         let mut all = violations::causes(scenario, finished);
         all.extend(impact.causes.iter().filter(|_| scenario.has_cluster()).map(|cause| with_cluster(cause, scenario)));
         violations::settle(&mut all);
-        let (causes, minor_causes) = causes::select(all, &effects, &impact);
+        let (mut causes, mut minor_causes) = causes::select(all, &effects, &impact);
+        applications::add_causes(&review, &effects, &mut causes, &mut minor_causes);
         let guests = finished.judgement.guests.as_ref();
         let guests = guests.map(|it| GuestMetrics::of(it, scenario.has_cluster(), impact.summary.counts.sent));
         let mut answer = Self {

@@ -2,7 +2,8 @@
 
 use std::cmp::Reverse;
 
-use faultline_analysis::impact::{ClientImpact, Impact, OffsetRange, RequestErrors};
+use faultline_analysis::impact::served::{Finding, FindingKind, GroupLag, Review};
+use faultline_analysis::impact::{Cause, CauseId, ClientImpact, Impact, OffsetRange, RequestErrors, Symptom};
 use faultline_analysis::timeline::{about, grouped, many};
 use faultline_scenario::Scenario;
 use faultline_types::time::Span;
@@ -12,9 +13,9 @@ use super::verdict::rows;
 
 /// Properties that requests and responses do not show.
 pub const NOT_CHECKED: [&str; 3] = [
-    "records that never left a client, for example because they expired while it could not connect",
+    "records that never left a client, unless they leave a gap in a steady rate",
     "whether the application processed the records that it fetched, or processed them twice",
-    "duplicates that the application sent again, or that a client retried because an acknowledgement came too late",
+    "duplicates that were sent again after their acknowledgement, by another client, or to another partition",
 ];
 
 /// Maximum number of clients to print without `--verbose`.
@@ -35,6 +36,55 @@ pub(super) fn coverage(scenario: &Scenario) -> Vec<Effect> {
         add("missed-faults", format!("the session ended after {length}, before {missed} had begun"));
     }
     effects
+}
+
+/// Returns whether a finding outranks stalls and failed sends. Duplicates merely follow from those.
+fn leads(finding: &Finding) -> bool {
+    finding.degrades && finding.kind != FindingKind::Duplicates
+}
+
+/// Adds the findings and the lags to effects that have yet to be sorted by status.
+pub(super) fn add_effects(review: &Review, effects: &mut Vec<Effect>) {
+    let effect = |finding: &Finding| Effect {
+        id: finding.kind.word(),
+        status: if finding.degrades { Status::Degraded } else { Status::Pass },
+        text: finding.text.clone(),
+    };
+    effects.retain(|effect| review.findings.iter().all(|finding| finding.kind.word() != effect.id));
+    let place = effects.iter().position(|effect| effect.id == "lost-records").map_or(0, |loss| loss + 1);
+    effects.splice(place..place, review.findings.iter().filter(|it| leads(it)).map(effect));
+    effects.extend(review.findings.iter().filter(|it| !leads(it)).map(effect));
+    let is_named = |lag: &GroupLag| {
+        review.findings.iter().any(|it| (it.group.as_ref(), it.records) == (Some(&lag.group), Some(lag.records)))
+    };
+    for GroupLag { group, records, idle, .. } in review.lags.iter().filter(|it| it.records > 0 && !is_named(it)) {
+        let text =
+            format!("group {group} ended {} behind, {} after it last advanced", many(*records, "record"), about(*idle));
+        effects.push(Effect { id: "final-lag", status: Status::Pass, text });
+    }
+}
+
+/// Adds the causes of the findings. `effects` has the worst first.
+pub(super) fn add_causes(review: &Review, effects: &[Effect], main: &mut Vec<Cause>, minor: &mut Vec<Cause>) {
+    let mut place = main.iter().take_while(|cause| cause.explains <= Symptom::LostRecords).count();
+    if review.findings.iter().any(|finding| finding.kind == FindingKind::Duplicates) {
+        main.retain(|cause| cause.id != CauseId::NoIdempotence);
+    }
+    for finding in &review.findings {
+        match finding.degrades {
+            true if leads(finding) || effects[0].id == finding.kind.word() => {
+                main.insert(place, finding.cause.clone());
+                place += 1;
+            }
+            true => main.push(finding.cause.clone()),
+            false => minor.push(finding.cause.clone()),
+        }
+    }
+}
+
+/// Returns whether a finding of one of these kinds degrades the verdict.
+pub(super) fn has_finding(effects: &[Effect], kinds: &[FindingKind]) -> bool {
+    effects.iter().any(|effect| effect.status != Status::Pass && kinds.iter().any(|kind| kind.word() == effect.id))
 }
 
 /// Formats one entry per real client. Returns nothing for a run without real clients.

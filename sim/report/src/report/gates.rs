@@ -4,6 +4,7 @@ use std::convert::Infallible;
 use std::ops::ControlFlow;
 
 use faultline_analysis::impact::Recorder;
+use faultline_analysis::impact::served::{FindingKind, Review};
 use faultline_analysis::timeline::{about, many};
 use faultline_engine::kernel::Observer;
 use faultline_engine::kernel::waits::{Inspecting, Tee};
@@ -23,7 +24,7 @@ use super::answer::{Answer, Effect, Metrics, Status};
 use super::limits::{FAIL_ON_DEGRADED, Limits, NO_RECORD, above, has_records, missed};
 use super::marks::Mark;
 use super::scorecard::{MoreMetrics, Scorecard};
-use super::{causes, failure, marks};
+use super::{applications, causes, failure, marks};
 
 /// The gate on a second active controller.
 pub const FAIL_ON_SPLIT_BRAIN: &str = "--fail-on split-brain";
@@ -41,6 +42,9 @@ pub struct Gates {
     pub max_read_outage: Option<Span>,
     /// Maximum number of extra copies of records in the logs.
     pub max_duplicates: Option<u64>,
+    /// Maximum lag of any group at the end of a session, in records. Only [`Self::enforce_lag`] applies it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_lag: Option<u64>,
     /// Whether a run with two active controllers fails.
     pub fail_on_split_brain: bool,
     /// Whether a run with the mark `NO RECOVERY` fails.
@@ -85,6 +89,7 @@ impl Gates {
             min_availability_ppm.map(|it| format!("--min-availability {}", Unit::Share.show(it))),
             self.max_read_outage.map(|it| format!("--max-read-outage {}", show_span(it))),
             self.max_duplicates.map(|it| format!("--max-duplicates {it}")),
+            self.max_lag.map(|it| format!("--max-lag {it}")),
             self.allows_bugs().then(|| format!("--allow-known-bugs{names}")),
         ];
         flags.into_iter().flatten().collect()
@@ -197,7 +202,8 @@ impl Gates {
     /// Fails the run for each gate that it misses, except `--fail-on degraded`.
     pub fn enforce(&self, answer: &mut Answer) {
         let Scorecard { metrics, more } = self.scorecard(answer);
-        let exceeded = self.exceeded(&metrics, &more);
+        let mut exceeded = self.exceeded(&metrics, &more);
+        exceeded.extend(self.endless_outages(answer));
         if let Some((flag, _)) = exceeded.first().filter(|_| answer.status != Status::Fail)
             && let Some(symptom) = failure::symptom_of_gate(flag, answer)
         {
@@ -209,17 +215,46 @@ impl Gates {
         if has_missed_all && exceeded.is_empty() && others.is_any() {
             exceeded.push("the session ended before its first fault, so the limits were not tested".to_owned());
         }
-        marks::revise(answer, |effects| {
-            let failed = effects.partition_point(|effect| effect.status == Status::Fail);
-            let effect = |text| Effect { id: "limit", status: Status::Fail, text };
-            effects.splice(failed..failed, exceeded.into_iter().map(effect));
-        });
+        fail(answer, exceeded);
+    }
+
+    /// Returns the limits on outages that a real client misses because it never resumed.
+    fn endless_outages(&self, answer: &Answer) -> impl Iterator<Item = (&'static str, String)> {
+        use FindingKind::{ClientDown, SilentProducer, StalledConsumer, StoppedConsumer};
+        let limits = [
+            ("--max-outage", self.limits.max_outage, &[ClientDown, SilentProducer][..]),
+            ("--max-read-outage", self.max_read_outage, &[ClientDown, StoppedConsumer, StalledConsumer]),
+        ];
+        limits.into_iter().filter_map(|(flag, limit, kinds)| {
+            let excess = applications::has_finding(&answer.effects, kinds).then(|| "a client never resumed".to_owned());
+            missed(flag, &show_span(limit?), excess, None)
+        })
+    }
+
+    /// Fails a session in which a group ended too far behind, or in which no group read.
+    pub fn enforce_lag(&self, review: &Review, answer: &mut Answer) {
+        let Some(maximum) = self.max_lag else { return };
+        let worst = review.lags.iter().max_by_key(|lag| lag.records);
+        let excess = worst.filter(|lag| lag.records > maximum);
+        let excess =
+            excess.map(|lag| format!("group {} ended with a lag of {}", lag.group, many(lag.records, "record")));
+        let missing = worst.is_none().then_some("no group read a partition");
+        fail(answer, missed("--max-lag", &maximum.to_string(), excess, missing).map(|(_, text)| text));
     }
 
     /// Returns whether a run with this verdict, after [`Self::enforce`], fails the command.
     pub fn rejects(&self, status: Status) -> bool {
         status == Status::Fail || status == Status::Degraded && self.limits.fail_on_degraded
     }
+}
+
+/// Adds an effect for each missed limit, after those of violations.
+fn fail(answer: &mut Answer, texts: impl IntoIterator<Item = String>) {
+    marks::revise(answer, |effects| {
+        let failed = effects.partition_point(|effect| effect.status == Status::Fail);
+        let effect = |text| Effect { id: "limit", status: Status::Fail, text };
+        effects.splice(failed..failed, texts.into_iter().map(effect));
+    });
 }
 
 /// The simulator, with a missed gate as a violation.

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use faultline_analysis::impact::Recorder;
+use faultline_analysis::impact::served::Review;
 use faultline_analysis::timeline::builder::Line;
 use faultline_analysis::timeline::recorded::RecordedTimeline;
 use faultline_engine::kernel::Observer;
@@ -60,6 +61,11 @@ impl Reporter {
         let deployment = self.scenario.deployment();
         Report { timeline: run_timeline.finish_with(ended, &finished.mirrors, &answer.impact, &deployment), answer }
     }
+}
+
+/// Returns the findings about the real applications of a finished session.
+pub fn review(reporter: &Reporter) -> Review {
+    Review::of(&reporter.recorder)
 }
 
 impl Observer for Reporter {

@@ -1,6 +1,6 @@
 //! The impact on each real client of `sim serve`, as far as its requests and responses show it.
 //!
-//! Write stalls and losses are measured as for modelled producers. Reads are not: a real consumer may start late, pause
+//! Losses are measured as for modelled producers. Reads are not: a real consumer may start late, pause
 //! or seek, so [`fetches`] counts a delay only while it asks for a record, and [`commits`] counts a record as skipped
 //! only once its group has committed past it.
 
@@ -140,6 +140,8 @@ impl Applications {
                 *lacks_idempotence |= !idempotent;
                 match sent.last_mut() {
                     Some((_, last)) if last.0 + 1 == value.0 => *last = *value,
+                    // A retry that went to another partition.
+                    Some((_, last)) if *last >= *value => {}
                     _ => sent.push((*value, *value)),
                 }
             }
@@ -199,7 +201,13 @@ impl Applications {
                 client_id: client_id.clone(),
                 site: state.site(id).to_owned(),
                 write_stall: writes.map(|stall| stall.duration()).max().unwrap_or_default(),
-                read_stall: stalls.iter().filter(|it| it.consumer == id).map(|it| it.delay).max().unwrap_or_default(),
+                read_stall: stalls
+                    .iter()
+                    .chain(&impact.read_stalls)
+                    .filter(|it| it.consumer == id)
+                    .map(|it| it.delay)
+                    .max()
+                    .unwrap_or_default(),
                 groups: self.commits.groups_of(id).cloned().collect(),
                 rebalances: tally.generations.len() as u64,
                 committed_unread: skips.iter().filter(|(by, _)| *by == id).map(|(_, skip)| skip.records).sum(),
@@ -255,7 +263,7 @@ impl Applications {
 
 /// Returns the partition, first offset and values of the records that a consumer received, whether its application
 /// sees them or not.
-fn received(what: &Observation) -> Option<(TopicPartition, u64, &[ValueId])> {
+pub(super) fn received(what: &Observation) -> Option<(TopicPartition, u64, &[ValueId])> {
     match what {
         Observation::Poll { partition, base_offset, values, .. } => Some((*partition, *base_offset, values)),
         Observation::Transaction { event } => match &**event {

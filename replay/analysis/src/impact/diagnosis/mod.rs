@@ -9,6 +9,7 @@ mod harm;
 mod mirrors;
 mod quorum;
 mod reads;
+mod real;
 mod reason;
 mod replication;
 mod saturation;

@@ -147,6 +147,15 @@ pub(in crate::impact) enum Reason {
         absence: Option<Absence>,
         timeout: Span,
     },
+    /// The coordinator waits for a member id that a real client no longer uses.
+    FormerMember {
+        member: ProcessId,
+        timeout: Span,
+    },
+    /// A real producer could write, and sends nothing.
+    NoRequest {
+        client: ProcessId,
+    },
     /// The consumer has stopped, because its position is invalid and it has no reset policy.
     NoPosition {
         consumer: ProcessId,
@@ -224,7 +233,7 @@ impl Reason {
         )
     }
 
-    pub(super) const fn lacks_replicas(&self) -> bool {
+    pub(in crate::impact) const fn lacks_replicas(&self) -> bool {
         use Reason::{IsrTooSmall, NoIsrCandidate, NoReplica, TooFewReplicas};
         matches!(self, TooFewReplicas { .. } | IsrTooSmall { .. } | NoReplica { .. } | NoIsrCandidate { .. })
     }

@@ -10,6 +10,7 @@ use faultline_types::time::Instant;
 use super::results::{Ending, FailedTransaction, FatalError, TransactionCounts, call_name};
 use super::{moment, version_number};
 use crate::impact::cause::{Cause, CauseId, Symptom};
+use crate::impact::served::Served;
 use crate::impact::state::State;
 use crate::verdict::ledger::{Ledger, Txn};
 
@@ -27,6 +28,7 @@ pub(super) struct Fatal {
 pub(super) fn results(
     cluster: ClusterId,
     state: &State,
+    served: Option<&Served>,
     ledger: &Ledger,
 ) -> (TransactionCounts, Vec<(FailedTransaction, Cause)>) {
     let mut counts = TransactionCounts::default();
@@ -45,7 +47,7 @@ pub(super) fn results(
             _ => (&mut counts.aborted, true),
         };
         *count += 1;
-        if has_failed {
+        if has_failed && !served.is_some_and(|served| served.is_cut_short(txn, ledger)) {
             let unknown = outcome.is_none() && error.is_some();
             let forced_at = txn.decision.filter(|_| is_forced).map(|decision| decision.at);
             let at = forced_at.into_iter().chain(txn.end.map(|end| end.at)).min().unwrap_or(txn.began);

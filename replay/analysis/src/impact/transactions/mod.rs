@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_scenario::deployment::ProcessKind;
-use faultline_types::id::{ClusterId, ProcessId, TopicPartition};
+use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::kafka::transaction::TxnVersion;
 use faultline_types::kafka::transaction::events::TxnEvent;
@@ -35,6 +35,7 @@ use self::violations::Evidence;
 use self::waits::Waits;
 use super::cause::{Cause, CauseId, Symptom};
 use super::diagnosis::{Chain, Diagnosis, Reason};
+use super::served::Served;
 use super::state::State;
 use crate::verdict::checker::{CheckResults, in_order};
 use crate::verdict::ledger::Ledger;
@@ -106,6 +107,21 @@ impl TransactionRecorder {
         }
     }
 
+    /// Returns whether a transactional producer cannot write because its coordinator cannot serve it.
+    pub(super) fn is_blocked(
+        &self,
+        producer: ProcessId,
+        diagnosis: &Diagnosis<'_>,
+        state: &State,
+        ledger: &Ledger,
+    ) -> bool {
+        let situation = Situation { state, diagnosis, ledger, refusals: &self.refusals, fatal: &self.fatal };
+        ledger.latest(producer).is_some_and(|txn| match situation.of_application(producer, &txn.id) {
+            Blocker::Coordinator(_, chain) | Blocker::Markers(_, Some((_, chain))) => chain.reason.is_blocking(),
+            blocker => matches!(blocker, Blocker::CutOff(_)),
+        })
+    }
+
     /// Returns the stall of the last stable offset that a consumer is waiting for, if its position is at that offset.
     pub(super) fn holds_back(
         &self,
@@ -121,17 +137,25 @@ impl TransactionRecorder {
     /// Adds the results of a run that ends `now` to `impact`, and returns their causes.
     pub(super) fn finish(
         self,
-        cluster: ClusterId,
         now: Instant,
         state: &State,
+        served: Option<&Served>,
         losses: &Losses,
         checks: &CheckResults,
         impact: &mut TransactionImpact,
     ) -> Vec<Cause> {
         let ledger = losses.ledger();
-        let stalls = self.stalls.finish(now, cluster, ledger);
+        let cluster = state.deployment.cluster;
+        let mut stalls = self.stalls.finish(now, cluster, ledger);
+        if let Some(served) = served {
+            // After the session, nobody waits while an open transaction runs into its timeout.
+            stalls.retain_mut(|Stall { measured, .. }| {
+                measured.until = if measured.resumed { measured.until.min(served.end) } else { measured.until };
+                measured.duration() >= measured.usual + super::STALL
+            });
+        }
         let (waits, wait_causes, unsent) = self.waits.finish(now, cluster, state);
-        let (counts, failed) = failures::results(cluster, state, ledger);
+        let (counts, failed) = failures::results(cluster, state, served, ledger);
         let fatal: Vec<_> = self.fatal.into_iter().map(|it| it.describe(cluster, state, ledger)).collect();
         let evidence = Evidence {
             journal: &self.journal,

@@ -57,14 +57,16 @@ impl Writes {
 
     /// Creates a tracker for a run of `scenario`.
     pub(crate) fn for_scenario(scenario: &Scenario) -> Self {
-        let real = RealProducers::of(scenario);
+        let real = scenario.has_real_clients().then(RealProducers::default);
         let lingers = batching::lingers(&scenario.deployment());
         Self { real, lingers, ..Self::new(Instant::ZERO + scenario.phases.warm_up) }
     }
 
-    /// Begins the waits that start without an observation, up to `now`.
-    pub(crate) fn advance(&mut self, now: Instant) {
-        self.real.iter_mut().for_each(|real| real.advance(&mut self.waits, now));
+    /// Returns a tracker for the same partitions, whose stalls were measured elsewhere.
+    pub(super) fn with_stalls(&self, stalls: Vec<WriteStall>) -> Self {
+        let mut waits = self.waits.clone();
+        waits.iter_mut().for_each(|(_, wait)| *wait = Wait::default());
+        Self { waits, stalls, ..Self::new(self.start) }
     }
 
     pub(crate) fn observe(&mut self, seen: &Observed) {

@@ -36,6 +36,8 @@ const ROUTINE: [ErrorCode; 3] =
 pub(super) struct Wire {
     newest: Option<ValueId>,
     unacknowledged: BTreeMap<ValueId, Pending>,
+    /// The partitions to which retried records were sent. KafkaJS partitions a record anew for each attempt.
+    retried: BTreeSet<(ValueId, TopicPartition)>,
     transactions: Transactions,
     /// The isolation level that was reported last.
     isolation: IsolationLevel,
@@ -87,13 +89,20 @@ impl Wire {
                 self.transactions.before_send(ctx, sender.0.as_deref().filter(|_| batch.transaction.0.is_some()));
             }
             for &value in batch.values.iter() {
+                // The wire does not show `max.in.flight.requests.per.connection`.
+                let send = Observation::Send { partition, value, acks, idempotent, max_in_flight: u32::MAX };
                 if Some(value) <= self.newest {
-                    self.unacknowledged.entry(value).and_modify(|pending| pending.open_attempts += 1);
+                    if let Some(pending) = self.unacknowledged.get_mut(&value) {
+                        pending.open_attempts += 1;
+                        self.retried.extend((!idempotent).then_some((value, pending.partition)));
+                    }
+                    if !idempotent && self.retried.insert((value, partition)) {
+                        ctx.observe(send);
+                    }
                     continue;
                 }
                 self.newest = Some(value);
-                // The wire does not show `max.in.flight.requests.per.connection`.
-                ctx.observe(Observation::Send { partition, value, acks, idempotent, max_in_flight: u32::MAX });
+                ctx.observe(send);
                 if acks == Acks::None {
                     ctx.observe(Observation::SendOk { partition, value, offset: None, acks, latency: Span::ZERO });
                 } else {
