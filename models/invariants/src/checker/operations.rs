@@ -61,6 +61,9 @@ impl InvariantChecker {
                     }
                 }
             }
+            Observation::MarkerForced { partition, producer } => {
+                self.transactions.on_forced_marker(*partition, *producer, self.seen.views(at, process));
+            }
             Observation::ConfigsApplied { configs } => {
                 self.seen.settings.on_applied(process, Arc::clone(configs));
                 self.apply_settings(at);

@@ -118,6 +118,9 @@ impl CommitDurable {
             Observation::Membership { group, event } if matches!(**event, MembershipEvent::Committed { .. }) => {
                 self.consumer_groups.insert(group.clone());
             }
+            Observation::OffsetsDeleted { group, partitions } => {
+                self.positions.retain(|(of, partition), _| of != group || !partitions.contains(partition));
+            }
             Observation::GroupDeleted { group } => self.positions.retain(|(of, _), _| of != group),
             Observation::OffsetsServed { partition, leader_epoch, group, offsets } => {
                 for (of, served) in offsets.iter() {

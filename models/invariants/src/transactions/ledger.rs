@@ -8,6 +8,7 @@ use faultline_types::id::{ProducerId, TopicPartition};
 use faultline_types::kafka::group::messages::CoordinatorRecord;
 use faultline_types::kafka::protocol::RecordBatch;
 use faultline_types::kafka::transaction::{Outcome, TransactionalId, TxnRecord, TxnState};
+use faultline_types::time::Instant;
 
 use crate::views::Views;
 use crate::views::ranges::Ranges;
@@ -31,6 +32,8 @@ pub(super) struct Ledger {
     logs: BTreeMap<usize, Log>,
     /// The last committed state that names each producer id.
     states: BTreeMap<ProducerId, Arc<TxnRecord>>,
+    /// The partition and time of an admin client's last marker for an open transaction of each id.
+    pub(super) forced: BTreeMap<TransactionalId, (TopicPartition, Instant)>,
 }
 
 /// Returns the states in a batch of `__transaction_state`.

@@ -73,8 +73,28 @@ impl Findings<'_, '_> {
         if !holds {
             let views = self.views;
             let permit = self.permit(scope);
-            self.check_log.record_violation(invariant, permit, views.at, views.process, || words(views));
+            let forced = self.forced_marker(scope);
+            self.check_log.record_violation(invariant, permit, views.at, views.process, || {
+                let (what, state) = words(views);
+                let Some((partition, at)) = forced else { return (what, state) };
+                let at = views.moment(at);
+                (
+                    format!("{what}; at {at}, an admin client bypassed the coordinator with a marker for {partition}"),
+                    state,
+                )
+            });
         }
+    }
+
+    /// Returns the partition and time of an admin client's marker for the subject's `transactional.id`.
+    fn forced_marker(&self, scope: Scope<'_>) -> Option<(TopicPartition, Instant)> {
+        let id = match scope {
+            Scope::Txn(txn) => &txn.id,
+            Scope::Producer(producer, _) => &self.ledger.state(producer)?.id,
+            Scope::Record(value, _, history) => &history.of(value)?.id,
+            Scope::Input(_) => return None,
+        };
+        self.ledger.forced.get(id).copied()
     }
 
     fn permit(&self, scope: Scope<'_>) -> Option<Permit> {
@@ -170,6 +190,13 @@ impl TxnInvariants {
             }
             TxnEvent::State { record, .. } => self.resolved.on_state(record, views.at),
             _ => {}
+        }
+    }
+
+    /// Records an admin client's marker. It excuses nothing: if the transaction was not hanging, the marker tears it.
+    pub(super) fn on_forced_marker(&mut self, partition: TopicPartition, producer: ProducerId, views: Views<'_>) {
+        if let Some(state) = self.ledger.state(producer).filter(|state| state.partitions.contains(&partition)) {
+            self.ledger.forced.insert(state.id.clone(), (partition, views.at));
         }
     }
 

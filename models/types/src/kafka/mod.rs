@@ -14,6 +14,7 @@ pub mod metrics;
 pub mod profile;
 pub mod protocol;
 pub mod release;
+pub mod tools;
 pub mod transaction;
 pub mod znode;
 

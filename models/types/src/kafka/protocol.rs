@@ -8,6 +8,7 @@ use super::admin::{AdminRequest, AdminResponse};
 use super::config::{Acks, Text};
 use super::group::messages::{CoordinatorRecord, GroupRequest, GroupResponse};
 use super::kraft::messages::{BrokerHeartbeat, BrokerRegistration, HeartbeatAnswer, RaftRequest, RaftResponse};
+use super::tools::{ToolRequest, ToolResponse};
 use super::transaction::messages::{StableRead, TxnRequest, TxnResponse, TxnSender};
 use super::transaction::{IsolationLevel, TxnPart};
 use crate::fingerprint::{IfSet, Unhashed};
@@ -117,6 +118,8 @@ crate::numbered! {
         ApiVersions = 17,
         /// A request of an operator's tool.
         Admin(Arc<AdminRequest>) = 18,
+        /// A request that only real admin clients send.
+        Tool(Arc<ToolRequest>) = 40,
         /// ListOffsets by timestamp.
         OffsetsForTimes(Vec<TimeQuery>) = 19,
         /// A request of the transaction protocol, including FindCoordinator.
@@ -182,6 +185,8 @@ crate::numbered! {
         ApiVersions = 17,
         /// To [`Request::Admin`].
         Admin(Box<AdminResponse>) = 18,
+        /// To [`Request::Tool`].
+        Tool(Box<ToolResponse>) = 40,
         /// To [`Request::OffsetsForTimes`].
         OffsetsForTimes(Vec<(TopicPartition, TimeAnswer)>) = 19,
         /// To [`Request::Transaction`].
@@ -266,6 +271,8 @@ pub enum ErrorCode {
     UnsupportedAssignor,
     /// The application aborted before the batch was sent (`TransactionAbortedException`). No broker returns it.
     TransactionAborted,
+    GroupSubscribedToTopic,
+    InvalidTopicException,
 }
 
 impl ErrorCode {
@@ -726,6 +733,7 @@ impl Frame {
                 Request::AllocateProducerIds { .. } | Request::ControlledShutdown { .. } => 12,
                 Request::Raft(r) => r.wire_size(),
                 Request::Admin(r) => r.wire_size(),
+                Request::Tool(r) => r.wire_size(),
                 Request::BrokerRegistration(_) => 200,
                 Request::BrokerHeartbeat(_) | Request::ApiVersions => 30,
             },
@@ -748,6 +756,7 @@ impl Frame {
                 Response::AlterPartition(r) => 8 + 40 * r.partitions.len() as u32,
                 Response::Raft(r) => r.wire_size(),
                 Response::Admin(r) => r.wire_size(),
+                Response::Tool(r) => r.wire_size(),
                 Response::BrokerRegistration(_) | Response::BrokerHeartbeat(_) => 16,
                 Response::ApiVersions => 450,
             },

@@ -794,6 +794,13 @@ observations! {
             /// The committed offsets; `None` for partitions without one.
             offsets: Arc<[(TopicPartition, Option<u64>)]>,
         } = 75,
+        /// A coordinator deleted committed offsets at a client's request (KIP-496).
+        OffsetsDeleted {
+            /// The group.
+            group: Group,
+            /// The partitions, sorted.
+            partitions: Arc<[TopicPartition]>,
+        } = 230,
         /// A coordinator deleted a group with its offsets.
         GroupDeleted {
             /// The group.
@@ -955,11 +962,18 @@ observations! {
             detail: Arc<str> as prose,
         } = 120,
         /// An admin client began to send a request that changes the cluster. The request can take effect at any later
-        /// time, even after the client has timed out.
+        /// time, even after the client has timed out. For a real client, the node that resolves the request reports it.
         AdminCall {
             /// The request.
             request: Arc<AdminRequest>,
         } = 121,
+        /// An admin client asked a broker for a transaction marker, as `kafka-transactions.sh abort` does.
+        MarkerForced {
+            /// The partition.
+            partition: TopicPartition,
+            /// The producer whose transaction the marker ends.
+            producer: crate::id::ProducerId,
+        } = 231,
         /// A broker applied the dynamic configuration. Each incarnation starts without any.
         ConfigsApplied {
             /// The whole dynamic configuration, as the broker now knows it.

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_scenario::operation::table::StepKind;
 use faultline_types::id::{BrokerId, ProcessId, Topic, TopicPartition, Zxid};
+use faultline_types::kafka::admin::AdminRequest;
 use faultline_types::kafka::assignment::Assignment;
 use faultline_types::kafka::dynamic_config::{DynamicConfigs, Properties, PropertyChanges, Resource};
 use faultline_types::kafka::kraft::metadata_version::MetadataVersion;
@@ -60,7 +61,7 @@ pub enum Stage {
 /// The stored assignments and dynamic configuration of one cluster.
 #[derive(Clone, Debug, Default)]
 pub struct Metadata {
-    /// Whether a step has begun. Earlier changes only set up the cluster.
+    /// Whether a step has begun, or a real admin client has operated the cluster. Earlier changes only set up the cluster.
     is_operated: bool,
     log: CommittedLog,
     /// Every server reports each transaction, and only the first report counts.
@@ -83,6 +84,9 @@ impl Metadata {
         }
         match &seen.what {
             Observation::FaultBegin { name, .. } => self.is_operated |= is_step(name),
+            Observation::AdminCall { request } => {
+                self.is_operated |= !matches!(**request, AdminRequest::CreateTopics(_));
+            }
             Observation::ZkApply { txn, .. } if txn.zxid > self.last_zxid => {
                 self.last_zxid = txn.zxid;
                 self.on_transaction(&txn.body, &mut changes);

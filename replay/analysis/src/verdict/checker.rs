@@ -15,12 +15,14 @@ use faultline_scenario::mirror::Mirror;
 use faultline_scenario::operation::Operation;
 use faultline_scenario::scenario::Demonstration;
 use faultline_scenario::schedule::{Schedule, Timed};
+use faultline_types::application::{Action, ClientInput};
 use faultline_types::defect::Defects;
 use faultline_types::id::{BrokerId, FaultId, Group, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::by_partition::ByPartition;
 use faultline_types::kafka::config::{Acks, ConsumerConfig, ProducerConfig};
 use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::profile::ClientProfile;
+use faultline_types::kafka::protocol::Request;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
@@ -576,12 +578,26 @@ fn operations(scenario: &Scenario) -> OperationsInfo {
     let producers = workload.producers.iter().map(|group| group.config.metadata_max_age_ms);
     let consumers = workload.consumers.iter().map(|group| group.config.metadata_max_age_ms);
     OperationsInfo {
-        batch_bytes: u64::from(workload.record_size) + BATCH_OVERHEAD,
+        batch_bytes: real_record_bytes(scenario).unwrap_or(u64::from(workload.record_size) + BATCH_OVERHEAD),
         metadata_max_age: Span::from_ms(producers.chain(consumers).max().unwrap_or(0).into()),
         caps_min_isr: kafka.has_strict_min_isr(),
         fetches_by_name: kafka.release().is_some_and(|release| !release.has("3.1.0")),
         metadata_version: kafka.quorum.as_ref().map(|_| kafka.kraft_release().rules().formatted_version),
     }
+}
+
+/// Returns the mean size of real clients' records in the partition where it is largest.
+fn real_record_bytes(scenario: &Scenario) -> Option<u64> {
+    let mut totals = std::collections::BTreeMap::new();
+    for (_, action) in &scenario.applications.as_ref()?.journal {
+        let Action::Client(_, ClientInput::Request(_, Request::Produce(produce))) = action else { continue };
+        for (partition, batch) in &produce.batches {
+            let (bytes, records) = totals.entry(*partition).or_insert((0, 0));
+            *bytes += u64::from(batch.size);
+            *records += batch.values.len() as u64;
+        }
+    }
+    totals.into_values().map(|(bytes, records)| u64::div_ceil(bytes, records.max(1))).max()
 }
 
 /// Returns the time by which the deletion of a topic can delay a group's rebalance. The leader retries its last commit

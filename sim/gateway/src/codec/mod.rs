@@ -8,8 +8,11 @@ mod api;
 mod backlogs;
 mod batch;
 mod errors;
+mod features;
 pub mod log;
 mod names;
+mod pattern;
+mod properties;
 pub mod reader;
 mod retries;
 mod shape;
@@ -25,7 +28,7 @@ use faultline_scenario::Scenario;
 use faultline_types::application::{Backlog, Socket};
 use faultline_types::id::{BrokerId, ProcessId, Topic};
 use faultline_types::kafka::config::BrokerConfig;
-use faultline_types::kafka::dynamic_config::{DynamicConfigs, Properties};
+use faultline_types::kafka::dynamic_config::DynamicConfigs;
 use faultline_types::kafka::protocol::{Request, Response};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
@@ -162,8 +165,7 @@ pub struct Codec {
     /// The broker that each process runs.
     processes: BTreeMap<ProcessId, BrokerId>,
     topics: Topics,
-    /// Topic properties that are stored and described, but not simulated.
-    ignored_properties: BTreeMap<Topic, Properties>,
+    admin: api::admin::AdminState,
     /// Partitions that clients have asked for, by topic.
     partitions: BTreeMap<Topic, u32>,
     /// The last topic id that was assigned; 0 until a topic has been deleted.
@@ -193,7 +195,7 @@ impl Codec {
             brokers: brokers.iter().map(|it| (it.id, (Arc::new(it.config.clone()), Arc::default()))).collect(),
             processes: brokers.iter().flat_map(|broker| processes(broker.id)).collect(),
             topics: Topics::new(&scenario.workload),
-            ignored_properties: BTreeMap::new(),
+            admin: api::admin::AdminState::new(scenario),
             partitions: BTreeMap::new(),
             last_topic_id: 0,
             groups: api::groups::Groups::default(),
@@ -250,7 +252,12 @@ impl Codec {
             Some((api, versions)) if versions.contains(&version) && (api.key != ApiKey::Produce || version >= 3) => {
                 *api
             }
-            _ => return Err(BadFrame::Unsupported(key, version)),
+            _ => {
+                if let Ok(api) = ApiKey::try_from(key) {
+                    self.note(format!("version {version} of {api:?}, for which a client's connection was closed"));
+                }
+                return Err(BadFrame::Unsupported(key, version));
+            }
         };
         api.check(&frame, version)?;
         RequestHeader::decode(&mut frame, api.key.request_header_version(version)).map_err(protocol_error)?;
@@ -275,6 +282,7 @@ impl Codec {
     /// Follows the brokers' logs and configuration.
     pub fn observe(&mut self, seen: &Observed) {
         self.store.observe(seen);
+        self.versions.features.observe(&seen.what);
         let broker = self.processes.get(&seen.process).and_then(|id| self.brokers.get_mut(id));
         match (&seen.what, broker) {
             (Observation::ConfigsApplied { configs }, Some((_, dynamic))) => *dynamic = Arc::clone(configs),

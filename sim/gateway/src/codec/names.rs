@@ -63,6 +63,18 @@ impl Topics {
         self.names.get(usize::from(topic.0)).cloned().unwrap_or_else(|| topic.name())
     }
 
+    /// Returns the names of all topics but the internal ones, in the order of their numbers.
+    pub(super) fn all(&self) -> &[String] {
+        &self.names
+    }
+
+    /// Returns the other topics whose metrics would have the same names (`Topic.hasCollision`).
+    pub(super) fn colliding(&self, name: &str) -> Vec<Topic> {
+        let unify = |byte| if byte == b'.' { b'_' } else { byte };
+        let collides = |other: &str| other != name && other.bytes().map(unify).eq(name.bytes().map(unify));
+        self.numbers.iter().filter(|(other, _)| collides(other)).map(|(_, topic)| *topic).collect()
+    }
+
     /// Returns the names that the scenario lacks, in the order of their numbers.
     pub(super) fn added(&self) -> &[String] {
         &self.names[self.initial..]
@@ -84,6 +96,11 @@ pub(super) fn incarnation(uuid: Uuid) -> Option<(Topic, TopicId)> {
 pub(super) fn is_valid(name: &str) -> bool {
     let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
     (1..=249).contains(&name.len()) && name != "." && name != ".." && name.bytes().all(is_legal)
+}
+
+/// Returns as much of a client's text as a message may quote. A string of the protocol has at most 32,767 bytes.
+pub(super) fn shortened(text: &str) -> &str {
+    text.char_indices().nth(250).map_or(text, |(end, _)| &text[..end])
 }
 
 /// Numbers distinct values from 1.

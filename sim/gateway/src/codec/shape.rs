@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 
 use kafka_protocol::messages::ApiKey;
 
-use self::Field::{Array, Bytes, Fixed, In, Text};
+use self::Field::{Array, Bytes, Fixed, In, Optional, Text};
 use super::BadFrame;
 use super::reader::Reader;
 
@@ -24,6 +24,8 @@ enum Field {
     /// An array. In a flexible version, its elements end with tagged fields unless they are plain strings or
     /// integers.
     Array(&'static [Field]),
+    /// A structure that may be null.
+    Optional(&'static [Field]),
     /// A field that only these versions have.
     In(RangeInclusive<i16>, &'static Field),
 }
@@ -40,6 +42,10 @@ const INTS: Field = Array(&[Fixed(4)]);
 const NAMES: Field = Array(&[Text]);
 /// Topic names, each with partition numbers.
 const PARTITIONS: Field = Array(&[Text, INTS]);
+/// Marks an array's element as a structure, although it has only one field.
+const STRUCTURE: Field = Fixed(0);
+/// An ACL, or a filter for ACLs.
+const ACL: &[Field] = &[Fixed(1), Text, Fixed(1), Text, Text, Fixed(2)];
 /// A producer id and its epoch.
 const PRODUCER: Field = Fixed(10);
 
@@ -78,13 +84,13 @@ pub(super) const APIS: &[Api] = &[
     Api { key: ApiKey::ConsumerGroupHeartbeat, versions: 0..=1, fields: &[
         Text, Text, Fixed(4), Text, Text, Fixed(4), NAMES, In(1..=1, &Text), Text, Array(&[Fixed(16), INTS]),
     ] },
-    Api { key: ApiKey::DescribeGroups, versions: 0..=4, fields: &[NAMES, In(3..=4, &Fixed(1))] },
-    Api { key: ApiKey::ListGroups, versions: 0..=4, fields: &[In(4..=4, &NAMES)] },
+    Api { key: ApiKey::DescribeGroups, versions: 0..=6, fields: &[NAMES, In(3..=6, &Fixed(1))] },
+    Api { key: ApiKey::ListGroups, versions: 0..=5, fields: &[In(4..=5, &NAMES), In(5..=5, &NAMES)] },
     Api { key: ApiKey::ApiVersions, versions: 0..=4, fields: &[In(3..=4, &Text), In(3..=4, &Text)] },
-    Api { key: ApiKey::CreateTopics, versions: 2..=4, fields: &[
+    Api { key: ApiKey::CreateTopics, versions: 2..=7, fields: &[
         Array(&[Text, Fixed(6), Array(&[Fixed(4), INTS]), Array(&[Text, Text])]), Fixed(5),
     ] },
-    Api { key: ApiKey::DeleteTopics, versions: 1..=3, fields: &[NAMES, Fixed(4)] },
+    Api { key: ApiKey::DeleteTopics, versions: 1..=6, fields: &[In(1..=5, &NAMES), In(6..=6, &Array(&[Text, Fixed(16)])), Fixed(4)] },
     Api { key: ApiKey::InitProducerId, versions: 0..=5, fields: &[Text, Fixed(4), In(3..=5, &PRODUCER)] },
     Api { key: ApiKey::AddPartitionsToTxn, versions: 0..=3, fields: &[Text, PRODUCER, PARTITIONS] },
     Api { key: ApiKey::AddOffsetsToTxn, versions: 0..=4, fields: &[Text, PRODUCER, Text] },
@@ -94,13 +100,55 @@ pub(super) const APIS: &[Api] = &[
         Array(&[Text, Array(&[Fixed(12), In(2..=5, &Fixed(4)), Text])]),
     ] },
     Api { key: ApiKey::OffsetForLeaderEpoch, versions: 2..=3, fields: &[In(3..=3, &Fixed(4)), Array(&[Text, Array(&[Fixed(12)])])] },
-    Api { key: ApiKey::DescribeConfigs, versions: 1..=3, fields: &[Array(&[Fixed(1), Text, NAMES]), Fixed(1), In(3..=3, &Fixed(1))] },
-    Api { key: ApiKey::CreatePartitions, versions: 0..=1, fields: &[Array(&[Text, Fixed(4), Array(&[INTS])]), Fixed(5)] },
+    Api { key: ApiKey::DescribeConfigs, versions: 1..=4, fields: &[Array(&[Fixed(1), Text, NAMES]), Fixed(1), In(3..=4, &Fixed(1))] },
+    Api { key: ApiKey::CreatePartitions, versions: 0..=3, fields: &[Array(&[Text, Fixed(4), Array(&[INTS])]), Fixed(5)] },
+    Api { key: ApiKey::AlterConfigs, versions: 0..=2, fields: &[
+        Array(&[Fixed(1), Text, Array(&[Text, Text])]), Fixed(1),
+    ] },
+    Api { key: ApiKey::ListConfigResources, versions: 0..=1, fields: &[In(1..=1, &Array(&[Fixed(1)]))] },
+    Api { key: ApiKey::ConsumerGroupDescribe, versions: 0..=1, fields: &[NAMES, Fixed(1)] },
+    Api { key: ApiKey::OffsetDelete, versions: 0..=0, fields: &[Text, PARTITIONS] },
+    Api { key: ApiKey::DescribeTopicPartitions, versions: 0..=0, fields: &[
+        Array(&[Text, STRUCTURE]), Fixed(4), Optional(&[Text, Fixed(4)]),
+    ] },
+    Api { key: ApiKey::ElectLeaders, versions: 0..=2, fields: &[In(1..=2, &Fixed(1)), PARTITIONS, Fixed(4)] },
+    Api { key: ApiKey::AlterPartitionReassignments, versions: 0..=1, fields: &[
+        Fixed(4), In(1..=1, &Fixed(1)), Array(&[Text, Array(&[Fixed(4), INTS])]),
+    ] },
+    Api { key: ApiKey::ListPartitionReassignments, versions: 0..=0, fields: &[Fixed(4), PARTITIONS] },
+    Api { key: ApiKey::DescribeLogDirs, versions: 1..=4, fields: &[PARTITIONS] },
+    Api { key: ApiKey::AlterReplicaLogDirs, versions: 1..=2, fields: &[Array(&[Text, PARTITIONS])] },
+    Api { key: ApiKey::DescribeQuorum, versions: 0..=2, fields: &[Array(&[Text, Array(&[Fixed(4), STRUCTURE])])] },
+    Api { key: ApiKey::UnregisterBroker, versions: 0..=0, fields: &[Fixed(4)] },
+    Api { key: ApiKey::UpdateFeatures, versions: 0..=2, fields: &[
+        Fixed(4), Array(&[Text, Fixed(3)]), In(1..=2, &Fixed(1)),
+    ] },
+    Api { key: ApiKey::DescribeProducers, versions: 0..=0, fields: &[PARTITIONS] },
+    Api { key: ApiKey::ListTransactions, versions: 0..=2, fields: &[
+        NAMES, Array(&[Fixed(8)]), In(1..=2, &Fixed(8)), In(2..=2, &Text),
+    ] },
+    Api { key: ApiKey::DescribeTransactions, versions: 0..=0, fields: &[NAMES] },
+    Api { key: ApiKey::WriteTxnMarkers, versions: 1..=1, fields: &[
+        Array(&[PRODUCER, Fixed(1), PARTITIONS, Fixed(4)]),
+    ] },
+    Api { key: ApiKey::DescribeClientQuotas, versions: 0..=1, fields: &[Array(&[Text, Fixed(1), Text]), Fixed(1)] },
+    Api { key: ApiKey::AlterClientQuotas, versions: 0..=1, fields: &[
+        Array(&[Array(&[Text, Text]), Array(&[Text, Fixed(9)])]), Fixed(1),
+    ] },
+    Api { key: ApiKey::DescribeAcls, versions: 1..=3, fields: ACL },
+    Api { key: ApiKey::CreateAcls, versions: 1..=3, fields: &[Array(ACL)] },
+    Api { key: ApiKey::DeleteAcls, versions: 1..=3, fields: &[Array(ACL)] },
+    Api { key: ApiKey::AlterUserScramCredentials, versions: 0..=0, fields: &[
+        Array(&[Text, Fixed(1)]), Array(&[Text, Fixed(5), Bytes, Bytes]),
+    ] },
+    Api { key: ApiKey::AddRaftVoter, versions: 0..=0, fields: &[Text, Fixed(24), Array(&[Text, Text, Fixed(2)])] },
+    Api { key: ApiKey::RemoveRaftVoter, versions: 0..=0, fields: &[Text, Fixed(20)] },
+    Api { key: ApiKey::ShareGroupHeartbeat, versions: 1..=1, fields: &[Text, Text, Fixed(4), Text, NAMES] },
     Api { key: ApiKey::DeleteGroups, versions: 0..=1, fields: &[NAMES] },
-    Api { key: ApiKey::IncrementalAlterConfigs, versions: 0..=0, fields: &[
+    Api { key: ApiKey::IncrementalAlterConfigs, versions: 0..=1, fields: &[
         Array(&[Fixed(1), Text, Array(&[Text, Fixed(1), Text])]), Fixed(1),
     ] },
-    Api { key: ApiKey::DescribeCluster, versions: 0..=0, fields: &[Fixed(1)] },
+    Api { key: ApiKey::DescribeCluster, versions: 0..=2, fields: &[Fixed(1), In(1..=2, &Fixed(1)), In(2..=2, &Fixed(1))] },
 ];
 
 impl Api {
@@ -149,8 +197,13 @@ impl Walk<'_> {
             Array(element) => (0..self.length()?).try_for_each(|_| {
                 self.count()?;
                 self.fields(element)?;
-                if matches!(element, [Text] | [Fixed(4)]) { Some(()) } else { self.tags() }
+                if matches!(element, [Text | Fixed(1 | 4 | 8)]) { Some(()) } else { self.tags() }
             }),
+            Optional(fields) => match self.reader.take(1)? {
+                [1] => self.fields(fields).and_then(|()| self.tags()),
+                [0xff] => Some(()),
+                _ => None,
+            },
             In(versions, field) if versions.contains(&self.version) => self.field(field),
             In(..) => Some(()),
         }

@@ -3,10 +3,11 @@
 use std::ops::RangeInclusive;
 
 use faultline_scenario::cluster::Kafka;
-use faultline_types::kafka::transaction::TxnVersion;
 use faultline_types::release::Release;
 use kafka_protocol::messages::ApiKey;
 
+use super::features::Features;
+use super::properties::Definitions;
 use super::shape::{APIS, Api};
 
 /// API, version, and the first release for which the gateway offers that version and higher ones. Versions that are not
@@ -35,6 +36,59 @@ const SINCE: &[(ApiKey, i16, &str)] = &[
     (ApiKey::AddPartitionsToTxn, 2, "2.7.0"),
     (ApiKey::AddOffsetsToTxn, 2, "2.7.0"),
     (ApiKey::EndTxn, 2, "2.7.0"),
+    // Admin clients.
+    (ApiKey::CreateTopics, 5, "2.4.0"),
+    (ApiKey::CreateTopics, 6, "2.7.0"),
+    (ApiKey::CreateTopics, 7, "2.8.0"),
+    (ApiKey::DeleteTopics, 4, "2.4.0"),
+    (ApiKey::DeleteTopics, 5, "2.7.0"),
+    (ApiKey::DeleteTopics, 6, "2.8.0"),
+    (ApiKey::CreatePartitions, 2, "2.5.0"),
+    (ApiKey::CreatePartitions, 3, "2.7.0"),
+    (ApiKey::DescribeConfigs, 4, "2.8.0"),
+    (ApiKey::AlterConfigs, 2, "2.8.0"),
+    (ApiKey::IncrementalAlterConfigs, 1, "2.4.0"),
+    (ApiKey::ListConfigResources, 0, "3.7.0"),
+    (ApiKey::ListConfigResources, 1, "4.1.0"),
+    (ApiKey::DescribeCluster, 1, "3.7.0"),
+    (ApiKey::DescribeCluster, 2, "4.0.0"),
+    (ApiKey::DescribeTopicPartitions, 0, "3.8.0"),
+    (ApiKey::ListGroups, 5, "3.8.0"),
+    (ApiKey::DescribeGroups, 5, "2.4.0"),
+    (ApiKey::DescribeGroups, 6, "4.0.0"),
+    (ApiKey::ConsumerGroupDescribe, 0, "4.0.0"),
+    (ApiKey::OffsetDelete, 0, "2.4.0"),
+    (ApiKey::ElectLeaders, 0, "2.2.0"),
+    (ApiKey::ElectLeaders, 1, "2.4.0"),
+    (ApiKey::AlterPartitionReassignments, 0, "2.4.0"),
+    (ApiKey::AlterPartitionReassignments, 1, "4.1.0"),
+    (ApiKey::ListPartitionReassignments, 0, "2.4.0"),
+    (ApiKey::DescribeLogDirs, 2, "2.6.0"),
+    (ApiKey::DescribeLogDirs, 3, "3.2.0"),
+    (ApiKey::DescribeLogDirs, 4, "3.3.0"),
+    (ApiKey::AlterReplicaLogDirs, 2, "2.8.0"),
+    (ApiKey::DescribeQuorum, 2, "3.9.0"),
+    (ApiKey::AddRaftVoter, 0, "3.9.0"),
+    (ApiKey::RemoveRaftVoter, 0, "3.9.0"),
+    (ApiKey::UpdateFeatures, 2, "4.0.0"),
+    (ApiKey::DescribeProducers, 0, "2.8.0"),
+    (ApiKey::WriteTxnMarkers, 1, "2.8.0"),
+    (ApiKey::DescribeTransactions, 0, "3.0.0"),
+    (ApiKey::ListTransactions, 0, "3.0.0"),
+    (ApiKey::ListTransactions, 1, "3.8.0"),
+    (ApiKey::ListTransactions, 2, "4.1.0"),
+    (ApiKey::DescribeAcls, 2, "2.5.0"),
+    (ApiKey::DescribeAcls, 3, "3.3.0"),
+    (ApiKey::CreateAcls, 2, "2.5.0"),
+    (ApiKey::CreateAcls, 3, "3.3.0"),
+    (ApiKey::DeleteAcls, 2, "2.5.0"),
+    (ApiKey::DeleteAcls, 3, "3.3.0"),
+    (ApiKey::DescribeClientQuotas, 0, "2.6.0"),
+    (ApiKey::DescribeClientQuotas, 1, "2.8.0"),
+    (ApiKey::AlterClientQuotas, 0, "2.6.0"),
+    (ApiKey::AlterClientQuotas, 1, "2.8.0"),
+    (ApiKey::AlterUserScramCredentials, 0, "2.7.0"),
+    (ApiKey::ShareGroupHeartbeat, 1, "4.1.0"),
     // KIP-848.
     (ApiKey::ConsumerGroupHeartbeat, 0, "4.0.0"),
     (ApiKey::Metadata, 10, "4.0.0"),
@@ -42,24 +96,25 @@ const SINCE: &[(ApiKey, i16, &str)] = &[
     (ApiKey::OffsetFetch, 8, "4.0.0"),
 ];
 
+/// The APIs that are not offered in ZooKeeper mode.
+const KRAFT_ONLY: [ApiKey; 6] = [
+    ApiKey::DescribeQuorum,
+    ApiKey::DescribeTopicPartitions,
+    ApiKey::UnregisterBroker,
+    ApiKey::UpdateFeatures,
+    ApiKey::AddRaftVoter,
+    ApiKey::RemoveRaftVoter,
+];
+
 /// The newest release with ZooKeeper mode, which the idealised version of that mode follows.
 const LAST_WITH_ZOOKEEPER: &str = "3.9.0";
-
-/// A feature that `kafka-features.sh` shows (KIP-584).
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Feature {
-    pub(super) name: &'static str,
-    /// The highest level that the brokers support.
-    pub(super) supported: i16,
-    /// The level in effect; 0 if it is off.
-    pub(super) finalized: i16,
-}
 
 /// The offer of a cluster as it starts.
 #[derive(Debug)]
 pub(super) struct Versions {
     pub(super) apis: Vec<(&'static Api, RangeInclusive<i16>)>,
-    pub(super) features: Vec<Feature>,
+    pub(super) features: Features,
+    pub(super) properties: Definitions,
 }
 
 impl Versions {
@@ -74,17 +129,14 @@ impl Versions {
             let highest = missing.map(|(_, version, _)| version - 1).min().unwrap_or(*api.versions.end());
             Some((api, *api.versions.start()..=highest)).filter(|(_, versions)| !versions.is_empty())
         };
-        let level = match kafka.transaction_version() {
-            TxnVersion::V2 => 2,
-            TxnVersion::V1 => kafka.brokers.iter().all(|it| it.config.transaction_version != Some(0)).into(),
-        };
-        let features = [
-            Feature { name: "group.version", supported: 1, finalized: 1 },
-            Feature { name: "transaction.version", supported: 2, finalized: level },
-        ];
         Self {
-            apis: APIS.iter().filter_map(offered).collect(),
-            features: if has("4.0.0") { features.into() } else { Vec::new() },
+            apis: APIS
+                .iter()
+                .filter(|api| kafka.quorum.is_some() || !KRAFT_ONLY.contains(&api.key))
+                .filter_map(offered)
+                .collect(),
+            features: Features::of(kafka, has),
+            properties: Definitions::of(has),
         }
     }
 

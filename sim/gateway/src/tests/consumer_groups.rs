@@ -83,13 +83,12 @@ fn an_invalid_heartbeat_gets_an_error_with_the_reason() {
         (join().with_subscribed_topic_names(None), InvalidRequest, "subscription"),
         (join().with_topic_partitions(None), InvalidRequest, "empty list"),
         (join().with_server_assignor(Some("sticky".into())), UnsupportedAssignor, "uniform or range"),
-        (join().with_subscribed_topic_regex(Some("ord.*".into())), InvalidRegularExpression, "topic names"),
+        (join().with_subscribed_topic_regex(Some("ord(".into())), InvalidRegularExpression, "pattern is invalid"),
     ] {
         let response = rig.call(socket, 1, &request);
         assert_eq!(response.error_code, error.code(), "{message}");
         assert!(response.error_message.unwrap().contains(message), "{message}");
     }
-    assert_prints(&rig.verdict(), &["a subscription by pattern"]);
 }
 
 #[test]

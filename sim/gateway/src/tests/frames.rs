@@ -7,15 +7,16 @@ use kafka_protocol::ResponseError;
 use kafka_protocol::messages::*;
 use kafka_protocol::protocol::Request;
 
+use super::admin_requests::admin_sample;
 use super::requests::{self, Compression, GROUP, Producer, TOPIC, batch, batch_with, group, topic};
 use super::{KRAFT, LONDON, MODES, NOW_MS, Rig, decode, frame, text};
 use crate::codec::advertised;
 use crate::session::Outgoing;
 
 /// A request, and a function that decodes its response or panics.
-type Sample = (Bytes, Box<dyn Fn(Bytes)>);
+pub(super) type Sample = (Bytes, Box<dyn Fn(Bytes)>);
 
-fn sample<R: Request>(request: &R, version: i16) -> Sample {
+pub(super) fn sample<R: Request>(request: &R, version: i16) -> Sample {
     (frame(request, version), Box::new(move |response| drop(decode::<R>(response, version))))
 }
 
@@ -26,7 +27,7 @@ fn request(key: ApiKey, version: i16) -> Sample {
         ($($key:ident => $request:expr,)*) => {
             match key {
                 $(ApiKey::$key => sample(&$request, version),)*
-                _ => panic!("{key:?} has no sample"),
+                _ => admin_sample(key, version),
             }
         };
     }
@@ -72,11 +73,14 @@ fn request(key: ApiKey, version: i16) -> Sample {
         DescribeGroups => DescribeGroupsRequest::default().with_groups(vec![group()]),
         DeleteGroups => DeleteGroupsRequest::default().with_groups_names(vec![group()]),
         CreateTopics => requests::create(&[1, 2, 3], &[("retention.ms", "600000")]),
-        DeleteTopics => DeleteTopicsRequest::default().with_topic_names(vec![TopicName("topic-0".into())]),
+        DeleteTopics => match version {
+            ..6 => DeleteTopicsRequest::default().with_topic_names(vec![TopicName("topic-0".into())]),
+            _ => DeleteTopicsRequest::default().with_topics(vec![Default::default()]),
+        },
         CreatePartitions => {
             let wanted = create_partitions_request::CreatePartitionsTopic::default().with_name(topic()).with_count(2);
             let assignment = create_partitions_request::CreatePartitionsAssignment::default().with_broker_ids(vec![BrokerId(1)]);
-            CreatePartitionsRequest::default().with_topics(vec![wanted.with_assignments((version == 0).then_some(vec![assignment]))])
+            CreatePartitionsRequest::default().with_topics(vec![wanted.with_assignments((version % 2 == 0).then_some(vec![assignment]))])
         },
         DescribeConfigs => {
             let wanted = describe_configs_request::DescribeConfigsResource::default().with_resource_type(2).with_resource_name(TOPIC.into());

@@ -1,10 +1,13 @@
 //! Sessions driven by a scripted client, in virtual time and without sockets.
 
+mod admin;
+mod admin_requests;
 mod consumer_groups;
 mod frames;
 mod groups;
 mod records;
 mod requests;
+mod runbooks;
 mod topics;
 mod transactions;
 mod versions;

@@ -19,7 +19,9 @@ fn metadata_creates_a_topic_on_request_and_names_the_ports_of_the_callers_site()
             ResponseError::UnknownTopicOrPartition.code()
         );
         assert_eq!(error(metadata("no spaces")), ResponseError::InvalidTopicException.code());
-        assert_eq!(error(metadata(TOPIC)), ResponseError::LeaderNotAvailable.code());
+        let pending =
+            if mode == KRAFT { ResponseError::UnknownTopicOrPartition } else { ResponseError::LeaderNotAvailable };
+        assert_eq!(error(metadata(TOPIC)), pending.code());
         rig.sleep(2);
         let found = rig.call(socket, 9, &metadata(TOPIC));
         assert_eq!(found.brokers.iter().map(|it| it.port).collect::<Vec<_>>(), [9_011, 9_012, 9_013, 9_014]);

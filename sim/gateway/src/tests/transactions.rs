@@ -19,10 +19,10 @@ use super::requests::{Producer, TRANSACTIONAL_ID, batch, fetch, list_offsets, me
 use super::{KRAFT, LONDON, MODES, NOW_MS, Rig, assert_prints, text};
 
 /// A producer with its connections, which follows one version of the protocol.
-struct Client {
-    producer: Producer,
-    coordinator: Socket,
-    leader: Socket,
+pub(super) struct Client {
+    pub(super) producer: Producer,
+    pub(super) coordinator: Socket,
+    pub(super) leader: Socket,
     is_v2: bool,
     sequence: i32,
 }
@@ -84,14 +84,14 @@ impl Client {
     }
 
     #[track_caller]
-    fn send(&mut self, rig: &mut Rig, values: &[&str]) {
+    pub(super) fn send(&mut self, rig: &mut Rig, values: &[&str]) {
         assert!(self.is_v2 || self.add_partition(rig, 3) == 0);
         assert_eq!(self.produce(rig, if self.is_v2 { 12 } else { 11 }, values).0, 0);
     }
 
     /// Ends the transaction, and waits for its markers.
     #[track_caller]
-    fn end(&mut self, rig: &mut Rig, commits: bool) {
+    pub(super) fn end(&mut self, rig: &mut Rig, commits: bool) {
         let ended = rig.call(self.coordinator, if self.is_v2 { 5 } else { 4 }, &self.producer.end(commits));
         assert_eq!(ended.error_code, 0);
         if self.is_v2 {
@@ -102,7 +102,7 @@ impl Client {
     }
 }
 
-fn start(mode: &str, is_v2: bool) -> (Rig, Client) {
+pub(super) fn start(mode: &str, is_v2: bool) -> (Rig, Client) {
     let mut rig = Rig::new(mode);
     rig.create(LONDON, &[1, 2, 3, 4], &[]);
     let client = rig.producer(TRANSACTIONAL_ID, is_v2);

@@ -16,6 +16,7 @@ mod requests;
 #[cfg(test)]
 mod tests;
 mod to_controller;
+mod tools;
 mod transactions;
 mod waits;
 

@@ -59,6 +59,7 @@ impl Broker {
                 }
                 self.respond(ctx, origin, Response::Metadata(answer));
             }
+            Request::Tool(request) => self.on_tool_request(ctx, origin, request),
             Request::ApiVersions => self.respond(ctx, origin, Response::ApiVersions),
             Request::InitProducerId => self.init_producer_id(ctx, origin),
             Request::Group(request) => match *request {

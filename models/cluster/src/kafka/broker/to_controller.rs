@@ -69,8 +69,13 @@ impl ToController {
 
     /// Queues a request for [`ToController::pump`] to send.
     pub(super) fn ask(&mut self, ctx: &Ctx<'_>, request: Request) {
+        self.ask_since(ctx.now, request);
+    }
+
+    /// Like [`Self::ask`], for a request that has waited since the time `at`.
+    pub(super) fn ask_since(&mut self, at: Instant, request: Request) {
         assert!(self.pending.is_none(), "one request at a time");
-        self.pending = Some(PendingRequest { request, at: ctx.now, sent: None });
+        self.pending = Some(PendingRequest { request, at, sent: None });
     }
 
     pub(super) fn on_lookup_timer(&mut self) {

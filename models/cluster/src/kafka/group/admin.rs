@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use faultline_types::id::Group;
+use faultline_types::kafka::tools::GroupDescription;
 use faultline_types::observation::{GroupState, Observation};
 
 use super::load::Role;
@@ -29,6 +30,18 @@ impl GroupCoordinator {
             },
         };
         Ok(self.groups.iter().filter(|(name, _)| only.is_none_or(|only| only == *name)).map(describe).collect())
+    }
+
+    /// Like [`Self::describe`], with each group in the terms of its own protocol.
+    pub(in crate::kafka) fn describe_by_protocol(
+        &self,
+        only: Option<&Group>,
+    ) -> Result<Vec<GroupDescription>, ErrorCode> {
+        let describe = |it: &DescribedGroup| match &self.groups[&it.metadata.group].consumer {
+            Some(group) => GroupDescription::Consumer(Arc::clone(&group.state)),
+            None => GroupDescription::Classic(it.clone()),
+        };
+        Ok(self.describe(only)?.iter().map(describe).collect())
     }
 
     /// Deletes an empty group with its offsets (`handleDeleteGroups`).

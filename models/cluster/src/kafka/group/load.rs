@@ -173,6 +173,7 @@ fn read(batches: &[Arc<RecordBatch>]) -> (BTreeMap<Group, Found>, PendingOffsets
                     }
                 }
                 CoordinatorRecord::OffsetTombstone { group, partition } => {
+                    pending.remove(group, *partition);
                     if let Some(found) = groups.get_mut(group) {
                         found.offsets.remove(partition);
                     }

@@ -16,6 +16,7 @@ mod expiry;
 mod join;
 mod late_unload;
 mod load;
+mod offset_delete;
 mod offsets;
 mod runtime;
 mod state;

@@ -15,6 +15,7 @@ use faultline_types::defect::Defect;
 use faultline_types::id::{Group, Topic, TopicPartition};
 use faultline_types::kafka::group::consumer::ConsumerHeartbeatResponse;
 use faultline_types::kafka::kraft::rules::Rules;
+use faultline_types::kafka::tools::ToolResponse;
 use faultline_types::time::{Instant, Span};
 
 use super::late_unload::QueuedUnload;
@@ -35,6 +36,7 @@ pub(super) enum Reply {
     Parked,
     Leave,
     Delete,
+    OffsetsDeleted(Vec<(TopicPartition, ErrorCode)>),
     Fetch(Arc<[TopicPartition]>),
 }
 
@@ -248,6 +250,14 @@ impl GroupCoordinator {
             (Reply::Parked, error) => return self.fail_parked(host, origin, &group, error),
             (Reply::Leave, error) => GroupResponse::Leave(error),
             (Reply::Delete, error) => GroupResponse::Delete(error),
+            (Reply::OffsetsDeleted(results), error) => {
+                let response = if error == ErrorCode::None {
+                    ToolResponse::OffsetsDeleted(results)
+                } else {
+                    ToolResponse::Failed(error)
+                };
+                return host.replicas.answers().send(host.ctx, origin, response.into());
+            }
             (Reply::Fetch(partitions), ErrorCode::None) => {
                 let stable = self.check_stable(host, &group, &partitions);
                 GroupResponse::Fetch(stable.and_then(|()| self.fetch(host, &group, &partitions)))

@@ -123,6 +123,11 @@ impl GroupCoordinator {
     pub(super) fn leave(&mut self, host: &mut Host<'_, '_>, name: &Group, member: MemberId) -> Result<(), ErrorCode> {
         self.check(name)?;
         let group = self.groups.get_mut(name).ok_or(ErrorCode::UnknownMemberId)?;
+        // Admin clients remove the members of a KIP-848 group with this request too.
+        if group.consumer.as_ref().is_some_and(|it| it.state.members.contains_key(&member)) {
+            self.remove_consumer(host, name, member, RemovalReason::Left);
+            return Ok(());
+        }
         if group.pending.remove(&member).is_some() {
             self.maybe_complete_join(host, name);
             return Ok(());

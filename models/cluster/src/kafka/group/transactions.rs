@@ -28,6 +28,11 @@ impl PendingOffsets {
         self.is_used = true;
     }
 
+    /// Drops the pending offsets that a tombstone follows.
+    pub(super) fn remove(&mut self, group: &Group, partition: TopicPartition) {
+        self.open.values_mut().for_each(|offsets| offsets.retain(|(of, id, _)| (of, *id) != (group, partition)));
+    }
+
     /// Ends the producer's transaction with the marker at `offset`, and returns the offsets that take effect.
     pub(super) fn end(
         &mut self,

@@ -28,6 +28,7 @@
 mod batches;
 mod coordinator;
 mod deletion;
+mod describe;
 mod epoch_cache;
 mod fetch;
 mod fetcher;

@@ -1,6 +1,7 @@
 //! `ProducerStateManager`: the state of idempotent and transactional producers (KIP-98), derived from the log's content.
 
 use faultline_types::id::ProducerId;
+use faultline_types::kafka::tools::ActiveProducer;
 use faultline_types::kafka::transaction::{ProducerEpoch, TxnPart};
 use faultline_types::sorted_map::SortedMap;
 use faultline_types::time::{Instant, Span};
@@ -59,6 +60,17 @@ impl ProducerStates {
     /// Returns whether the producer has a transaction open in this epoch.
     pub(super) fn is_open(&self, id: ProducerId, epoch: u16) -> bool {
         self.producers.get(id).is_some_and(|entry| entry.open.is_some() && entry.epoch == epoch)
+    }
+
+    /// Iterates over the producers, including expired ones.
+    pub(super) fn describe(&self) -> impl Iterator<Item = ActiveProducer> {
+        self.producers.iter().map(|(id, entry)| ActiveProducer {
+            producer: ProducerEpoch { id, epoch: entry.epoch },
+            last_sequence: entry.batches.last().map(|batch| batch.last_sequence),
+            last_timestamp: entry.last_timestamp,
+            coordinator_epoch: entry.coordinator_epoch,
+            transaction_start: entry.open,
+        })
     }
 
     /// Returns whether the log has a higher epoch of the producer.

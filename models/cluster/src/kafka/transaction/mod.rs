@@ -5,14 +5,16 @@
 //! | `rules` | the coordinator's state machine | `TransactionCoordinator`, `TransactionMetadata` |
 //! | `coordinator` | requests, writes to the log, timeouts | `TransactionCoordinator` |
 //! | `load` | gaining and losing a partition of `__transaction_state` | `TransactionStateManager` |
+//! | `describe` | listing ids for admin clients | `TransactionStateManager` |
 //! | `markers` | sending markers | `TransactionMarkerChannelManager` |
 //! | `verification` | a leader's question to the coordinator | `AddPartitionsToTxnManager` |
 //! | `participant` | appending markers and offsets | `KafkaApis` |
 //! | `outbox` | requests to other brokers | `InterBrokerSendThread` |
 //!
-//! Not modelled: the expiry of idle ids, two-phase commit (KIP-939), and the admin APIs of KIP-664.
+//! Not modelled: the expiry of idle ids, and two-phase commit (KIP-939).
 
 mod coordinator;
+mod describe;
 mod load;
 mod markers;
 mod outbox;

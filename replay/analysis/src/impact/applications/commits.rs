@@ -87,6 +87,9 @@ impl Commits {
                     self.committed.insert(key, Committed { first, offset, by: client, at: seen.at });
                 }
             }
+            Observation::OffsetsDeleted { group, partitions } => {
+                self.committed.retain(|(of, partition), _| of != group || !partitions.contains(partition));
+            }
             Observation::GroupDeleted { group } => self.committed.retain(|(of, _), _| of != group),
             // A topic that is created again starts at offset 0.
             Observation::LogDeleted { partition, .. } if state.operations.metadata.is_deleted(partition.topic) => {

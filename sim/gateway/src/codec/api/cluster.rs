@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_types::id::{BrokerId, Group};
 use faultline_types::kafka::group::messages::{GroupRequest, GroupResponse};
 use faultline_types::kafka::protocol::{self as model, Request, Response};
+use faultline_types::kafka::tools::{ToolRequest, ToolResponse};
 use faultline_types::kafka::transaction::messages::{TxnRequest, TxnResponse};
 use kafka_protocol::ResponseError;
 use kafka_protocol::messages::api_versions_response::{ApiVersion, FinalizedFeatureKey, SupportedFeatureKey};
@@ -19,10 +20,12 @@ use kafka_protocol::messages::{
 use kafka_protocol::protocol::StrBytes;
 use uuid::Uuid;
 
+use super::admin::tool_response;
 use super::transactions::{transaction_request, transactional_id};
 use super::{UNEXPECTED, group_request, text};
 use crate::codec::errors::code;
-use crate::codec::versions::{Feature, Versions};
+use crate::codec::features::Feature;
+use crate::codec::versions::Versions;
 use crate::codec::{Call, Codec, Header, names};
 
 /// A valid `Uuid` in Kafka's text form.
@@ -42,12 +45,16 @@ pub(super) fn api_versions(_: &mut Codec, header: &Header, _: ApiVersionsRequest
     let version = header.version;
     header.call(Vec::new(), move |codec, _| {
         let response = api_keys(&codec.versions);
-        let features = &codec.versions.features;
+        let features = &codec.versions.features.all;
         if version < 3 || features.is_empty() {
             return response;
         }
-        let supported =
-            |it: &Feature| SupportedFeatureKey::default().with_name(it.name.into()).with_max_version(it.supported);
+        let supported = |it: &Feature| {
+            SupportedFeatureKey::default()
+                .with_name(it.name.into())
+                .with_min_version(*it.supported.start())
+                .with_max_version(*it.supported.end())
+        };
         let finalized = |it: &Feature| {
             FinalizedFeatureKey::default()
                 .with_name(it.name.into())
@@ -56,8 +63,10 @@ pub(super) fn api_versions(_: &mut Codec, header: &Header, _: ApiVersionsRequest
         };
         response
             // KAFKA-17011: before version 4, clients reject a range that starts at level 0.
-            .with_supported_features(features.iter().filter(|_| version >= 4).map(supported).collect())
-            .with_finalized_features_epoch(1)
+            .with_supported_features(
+                features.iter().filter(|it| version >= 4 || *it.supported.start() > 0).map(supported).collect(),
+            )
+            .with_finalized_features_epoch(codec.versions.features.epoch)
             .with_finalized_features(features.iter().filter(|it| it.finalized > 0).map(finalized).collect())
     })
 }
@@ -101,6 +110,8 @@ pub(super) fn metadata(codec: &mut Codec, header: &Header, request: MetadataRequ
     let topics = wanted.is_some().then(|| named.iter().filter_map(number).chain(identified).collect());
     let site = header.caller.site;
     let is_all = wanted.is_none();
+    // A KRaft broker only forwards the creation, so it still reports the topic as unknown.
+    let is_created = creates && codec.admin.quorum.is_none();
     header.call(vec![Request::Metadata { topics, allow_auto_topic_creation: creates }], move |codec, mut responses| {
         let Some(Response::Metadata(found)) = responses.pop() else { return MetadataResponse::default() };
         let broker = |id: &BrokerId| {
@@ -128,7 +139,7 @@ pub(super) fn metadata(codec: &mut Codec, header: &Header, request: MetadataRequ
             .with_brokers(found.brokers.iter().map(broker).collect())
             .with_cluster_id(Some(text(CLUSTER_ID)))
             .with_controller_id(found.controller.map_or(-1, |id| id.0).into())
-            .with_topics(topics.into_iter().map(|(name, it)| topic(name, it, creates)).chain(unknown).collect())
+            .with_topics(topics.into_iter().map(|(name, it)| topic(name, it, is_created)).chain(unknown).collect())
     })
 }
 
@@ -159,19 +170,29 @@ fn partition(known: &model::PartitionMetadata, live: &[BrokerId]) -> MetadataRes
         .with_offline_replicas(ids(&mut known.replicas.0.iter().filter(|id| !live.contains(id))))
 }
 
-pub(super) fn describe_cluster(_: &mut Codec, header: &Header, _: DescribeClusterRequest) -> Call {
+pub(super) fn describe_cluster(codec: &mut Codec, header: &Header, request: DescribeClusterRequest) -> Call {
+    /// `EndpointType.BROKER` (KIP-919).
+    const BROKERS: i8 = 1;
+    if request.endpoint_type != BROKERS {
+        let message = Some(text(codec.refuse("connections to controllers (--bootstrap-controller)")));
+        let response = DescribeClusterResponse::default().with_error_code(ResponseError::MismatchedEndpointType.code());
+        return header.call(Vec::new(), |_, _| response.with_error_message(message));
+    }
+    let image = request.include_fenced_brokers.then(|| ToolRequest::DescribeImage.into());
     let site = header.caller.site;
     let request = Request::Metadata { topics: Some(Vec::new()), allow_auto_topic_creation: false };
-    header.call(vec![request], move |codec, mut responses| {
+    header.call(image.into_iter().chain([request]).collect(), move |codec, mut responses| {
         let response = DescribeClusterResponse::default().with_cluster_id(text(CLUSTER_ID));
         let Some(Response::Metadata(found)) = responses.pop() else { return response.with_error_code(UNEXPECTED) };
         let broker = |id: &BrokerId| {
             let (host, port, rack) = codec.address(site, *id);
             DescribeClusterBroker::default().with_broker_id(id.0.into()).with_host(host).with_port(port).with_rack(rack)
         };
-        response
-            .with_controller_id(found.controller.map_or(-1, |id| id.0).into())
-            .with_brokers(found.brokers.iter().map(broker).collect())
+        let mut brokers: Vec<_> = found.brokers.iter().map(broker).collect();
+        if let ToolResponse::Image { fenced, .. } = tool_response(responses.pop()) {
+            brokers.extend(fenced.iter().map(|id| broker(id).with_is_fenced(true)));
+        }
+        response.with_controller_id(found.controller.map_or(-1, |id| id.0).into()).with_brokers(brokers)
     })
 }
 

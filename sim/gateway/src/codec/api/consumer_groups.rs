@@ -12,7 +12,7 @@ use faultline_types::options::OptionValue;
 use kafka_protocol::ResponseError;
 use kafka_protocol::messages::consumer_group_heartbeat_response::{Assignment, TopicPartitions};
 use kafka_protocol::messages::{
-    ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, TopicName, consumer_group_heartbeat_request,
+    ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, consumer_group_heartbeat_request,
 };
 
 use super::groups::{member_name, membership};
@@ -25,7 +25,7 @@ pub(super) fn heartbeat(codec: &mut Codec, header: &Header, mut request: Consume
         request.member_id = member_name(codec.groups.new_member());
     }
     let failed = |error| ConsumerGroupHeartbeatResponse::default().with_error_code(error);
-    let heartbeat = match validate(&request).and_then(|()| convert(codec, &request)) {
+    let heartbeat = match validate(&request).and_then(|()| convert(codec, header, &request)) {
         Ok(heartbeat) => heartbeat,
         Err((error, message)) => {
             return header.call(Vec::new(), move |_, _| failed(error.code()).with_error_message(Some(text(message))));
@@ -33,6 +33,7 @@ pub(super) fn heartbeat(codec: &mut Codec, header: &Header, mut request: Consume
     };
     // An assignment names topics by id, and the models' assignments have none. The coordinator's metadata does.
     let group = heartbeat.group.clone();
+    let ConsumerHeartbeat { member, instance, .. } = heartbeat;
     let subscribed = codec.groups.subscriptions.entry(group.clone()).or_default();
     subscribed.extend(heartbeat.topics.iter().flat_map(|topics| topics.iter()));
     let ids =
@@ -49,6 +50,11 @@ pub(super) fn heartbeat(codec: &mut Codec, header: &Header, mut request: Consume
                 return failed(error);
             }
         };
+        if request.member_epoch == ConsumerHeartbeat::LEAVE {
+            codec.groups.consumers.remove(&group, member);
+        } else if !instance.is_none() {
+            codec.groups.instances.insert((group.clone(), instance), member);
+        }
         codec.groups.types.insert(group, "consumer".into());
         let ids = metadata.partitions.iter().map(|it| (it.partition.topic, it.topic_id)).collect();
         ConsumerGroupHeartbeatResponse::default()
@@ -89,34 +95,27 @@ fn validate(request: &ConsumerGroupHeartbeatRequest) -> Result<(), Refusal> {
     broken.map_or(Ok(()), |(_, rule)| Err((ResponseError::InvalidRequest, rule.to_owned())))
 }
 
-fn convert(codec: &mut Codec, request: &ConsumerGroupHeartbeatRequest) -> Result<ConsumerHeartbeat, Refusal> {
-    if request.subscribed_topic_regex.as_ref().is_some_and(|regex| !regex.is_empty()) {
-        codec.note("a subscription by pattern with group.protocol=consumer got INVALID_REGULAR_EXPRESSION".to_owned());
-        let message = "sim serve does not evaluate patterns; subscribe to topic names";
-        return Err((ResponseError::InvalidRegularExpression, message.to_owned()));
-    }
+fn convert(
+    codec: &mut Codec,
+    header: &Header,
+    request: &ConsumerGroupHeartbeatRequest,
+) -> Result<ConsumerHeartbeat, Refusal> {
     let assignor = request.server_assignor.as_deref().map(ServerAssignor::parse).transpose();
     let assignor =
         assignor.map_err(|valid| (ResponseError::UnsupportedAssignor, format!("the assignor must be {valid}")))?;
     let sender =
         membership(codec, &request.group_id, &request.member_id, request.member_epoch, request.instance_id.as_deref());
-    let joins_idle = || (request.member_epoch == ConsumerHeartbeat::JOIN).then(Arc::default);
+    let topics = codec.update_consumer(&sender.group, sender.member, &header.client_id, request)?;
     Ok(ConsumerHeartbeat {
         group: sender.group,
         member: sender.member,
         member_epoch: sender.generation,
         instance: sender.instance,
         rebalance_timeout: (request.rebalance_timeout_ms != -1).then(|| millis(request.rebalance_timeout_ms)),
-        topics: request.subscribed_topic_names.as_deref().map(|names| subscription(codec, names)).or_else(joins_idle),
+        topics,
         assignor,
         owned: request.topic_partitions.as_deref().map(owned),
     })
-}
-
-/// Returns the subscribed topics. One that does not exist yet gets its number now.
-fn subscription(codec: &mut Codec, names: &[TopicName]) -> Arc<[Topic]> {
-    let topics: BTreeSet<Topic> = names.iter().filter_map(|name| codec.reserve(name, 0).ok()).collect();
-    topics.into_iter().collect()
 }
 
 fn owned(topics: &[consumer_group_heartbeat_request::TopicPartitions]) -> Arc<[TopicPartition]> {

@@ -1,11 +1,11 @@
 //! ListGroups, DescribeGroups and DeleteGroups.
 
-use std::sync::Arc;
-
 use bytes::Bytes;
-use faultline_types::kafka::group::messages::{self as model, GroupRequest, GroupResponse, StoredMember};
+use faultline_types::kafka::group::messages::{self as model, GroupRequest, StoredMember};
 use faultline_types::kafka::protocol::Response;
+use faultline_types::kafka::tools::{GroupDescription, ToolRequest, ToolResponse};
 use faultline_types::observation::GroupState;
+use kafka_protocol::ResponseError;
 use kafka_protocol::messages::delete_groups_response::DeletableGroupResult;
 use kafka_protocol::messages::describe_groups_response::{DescribedGroup, DescribedGroupMember};
 use kafka_protocol::messages::list_groups_response::ListedGroup;
@@ -15,33 +15,55 @@ use kafka_protocol::messages::{
 };
 use kafka_protocol::protocol::StrBytes;
 
+use super::admin::{failure, tool_response};
 use super::groups::{Groups, group, member_name};
-use super::{UNEXPECTED, group_request, group_response, text};
+use super::{group_request, group_response, text};
+use crate::codec::names::shortened;
 use crate::codec::{Call, Codec, Header};
 
-fn described(response: Option<Response>) -> Result<Arc<[model::DescribedGroup]>, i16> {
-    match group_response(response)? {
-        GroupResponse::Describe(Ok(groups)) => Ok(groups),
-        _ => Err(UNEXPECTED),
+/// The address of every member, as Java prints it.
+pub(super) const CLIENT_HOST: &str = "/127.0.0.1";
+
+pub(super) fn described(response: Option<Response>) -> Result<Vec<GroupDescription>, i16> {
+    match tool_response(response) {
+        ToolResponse::Groups(groups) => Ok(groups),
+        other => Err(failure(&other)),
     }
 }
 
+/// Returns the message of GROUP_ID_NOT_FOUND. `found` has the group if it is not of the `wanted` type.
+pub(super) fn not_found(name: &str, found: &[GroupDescription], wanted: &str) -> StrBytes {
+    let name = shortened(name);
+    text(if found.is_empty() {
+        format!("Group {name} not found.")
+    } else {
+        format!("Group {name} is not a {wanted} group.")
+    })
+}
+
 /// `Debug` prints Kafka's names for the states.
-fn state_name(state: GroupState) -> StrBytes {
+pub(super) fn state_name(state: GroupState) -> StrBytes {
     text(format!("{state:?}"))
 }
 
 pub(super) fn list(_: &mut Codec, header: &Header, request: ListGroupsRequest) -> Call {
-    header.call(vec![group_request(GroupRequest::Describe(None))], move |codec, mut responses| {
-        let listed = |it: &model::DescribedGroup| {
+    header.call(vec![ToolRequest::DescribeGroups(None).into()], move |codec, mut responses| {
+        let listed = |it: &GroupDescription| {
+            let (group, state, kind) = match it {
+                GroupDescription::Classic(it) => (&it.metadata.group, it.state, "classic"),
+                GroupDescription::Consumer(it) => (&it.group, it.state(), "consumer"),
+            };
             ListedGroup::default()
-                .with_group_id(text(&*it.metadata.group.0).into())
-                .with_protocol_type(codec.groups.protocol_type(&it.metadata.group))
-                .with_group_state(state_name(it.state))
+                .with_group_id(text(&*group.0).into())
+                .with_protocol_type(codec.groups.protocol_type(group))
+                .with_group_state(state_name(state))
+                .with_group_type(text(kind))
         };
-        let states = &request.states_filter;
+        let passes = |filter: &[StrBytes], value: &str| {
+            filter.is_empty() || filter.iter().any(|it| it.eq_ignore_ascii_case(value))
+        };
         let is_wanted = |it: &ListedGroup| {
-            states.is_empty() || states.iter().any(|state| state.eq_ignore_ascii_case(&it.group_state))
+            passes(&request.states_filter, &it.group_state) && passes(&request.types_filter, &it.group_type)
         };
         match described(responses.pop()) {
             Ok(groups) => {
@@ -53,12 +75,18 @@ pub(super) fn list(_: &mut Codec, header: &Header, request: ListGroupsRequest) -
 }
 
 pub(super) fn describe(_: &mut Codec, header: &Header, request: DescribeGroupsRequest) -> Call {
-    let requests = request.groups.iter().map(|name| group_request(GroupRequest::Describe(Some(group(name)))));
+    let requests = request.groups.iter().map(|name| ToolRequest::DescribeGroups(Some(group(name))).into());
+    // KIP-1043.
+    let reports_unknown = header.version >= 6;
     header.call(requests.collect(), move |codec, responses| {
         let one = |(name, response): (GroupId, Response)| {
             let group = match described(Some(response)).as_deref() {
-                Ok([known, ..]) => description(&codec.groups, known),
-                Ok([]) => DescribedGroup::default().with_group_state(text("Dead")),
+                Ok([GroupDescription::Classic(known), ..]) => description(&codec.groups, known),
+                Ok(others) if reports_unknown => DescribedGroup::default()
+                    .with_group_state(text("Dead"))
+                    .with_error_code(ResponseError::GroupIdNotFound.code())
+                    .with_error_message(Some(not_found(&name, others, "classic"))),
+                Ok(_) => DescribedGroup::default().with_group_state(text("Dead")),
                 Err(error) => DescribedGroup::default().with_error_code(*error),
             };
             group.with_group_id(name)
@@ -76,7 +104,7 @@ fn description(groups: &Groups, model::DescribedGroup { state, metadata }: &mode
             .with_member_id(member_name(member.member))
             .with_group_instance_id(groups.text(member.subscription.instance))
             .with_client_id(client_id)
-            .with_client_host(text("/127.0.0.1"))
+            .with_client_host(text(CLIENT_HOST))
             .with_member_metadata(metadata)
             .with_member_assignment(strategy.map_or_else(Bytes::new, |_| groups.get(member.encoded_assignment)))
     };

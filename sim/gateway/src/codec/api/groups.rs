@@ -24,6 +24,7 @@ use kafka_protocol::messages::{
 use kafka_protocol::protocol::StrBytes;
 
 use super::consumer_groups::note_migration;
+use super::consumer_members::Consumers;
 use super::{UNEXPECTED, group_request, group_response, millis, text};
 use crate::codec::errors::code;
 use crate::codec::names::{Blobs, Topics};
@@ -44,8 +45,9 @@ pub(in crate::codec) struct Groups {
     pub(super) types: BTreeMap<Group, StrBytes>,
     /// The topics to which any member of a KIP-848 group has subscribed.
     pub(super) subscriptions: BTreeMap<Group, BTreeSet<Topic>>,
+    pub(super) consumers: Consumers,
     /// The latest member id of each static member.
-    instances: BTreeMap<(Group, Blob), MemberId>,
+    pub(super) instances: BTreeMap<(Group, Blob), MemberId>,
     joins: u64,
 }
 
@@ -57,7 +59,7 @@ struct Member {
 
 impl Groups {
     pub(in crate::codec) fn bytes(&self) -> u64 {
-        self.protocols.bytes + self.members.bytes + self.bytes.bytes
+        self.protocols.bytes + self.members.bytes + self.bytes.bytes + self.consumers.bytes
     }
 
     /// Stores a copy of `bytes`, which does not keep their whole frame alive.
@@ -133,6 +135,8 @@ pub(super) fn join(codec: &mut Codec, header: &Header, request: JoinGroupRequest
     if let Some(error) = refused {
         return header.call(Vec::new(), move |_, _| failed(error.code(), request.member_id));
     }
+    let first = request.protocols.first().filter(|_| request.protocol_type.as_str() == "consumer");
+    let topics = first.and_then(|it| subscribed(codec, &it.metadata)).unwrap_or_default();
     let groups = &mut codec.groups;
     let group = group(&request.group_id);
     let protocol_type = text(request.protocol_type.as_str());
@@ -163,7 +167,7 @@ pub(super) fn join(codec: &mut Codec, header: &Header, request: JoinGroupRequest
         strategies: metadata.iter().map(|(strategy, _)| *strategy).collect(),
         subscription: Subscription {
             generation: Default::default(),
-            topics: Arc::default(),
+            topics,
             owned: Arc::default(),
             encoded: groups.members.insert(Member { client_id: header.client_id.clone(), metadata }, size),
             instance,
@@ -184,6 +188,17 @@ pub(super) fn join(codec: &mut Codec, header: &Header, request: JoinGroupRequest
         }
         _ => failed(UNEXPECTED, request.member_id),
     })
+}
+
+/// Reads the topics of a `ConsumerProtocolSubscription`. All its versions begin alike.
+fn subscribed(codec: &mut Codec, subscription: &[u8]) -> Option<Arc<[Topic]>> {
+    let mut reader = Reader(subscription);
+    let mut topics = BTreeSet::new();
+    let _version = reader.short()?;
+    for _ in 0..reader.int()? {
+        topics.extend(codec.reserve(std::str::from_utf8(reader.text()?).ok()?, 0));
+    }
+    Some(topics.into_iter().collect())
 }
 
 fn joined(groups: &Groups, joined: &Joined) -> JoinGroupResponse {

@@ -1,9 +1,12 @@
 //! One function per API. Each takes a decoded request and returns its [`Call`].
 
+pub(super) mod admin;
 pub(super) mod cluster;
 mod commits;
 mod configs;
+mod consumer_group_admin;
 mod consumer_groups;
+mod consumer_members;
 mod fetch;
 mod group_admin;
 pub(super) mod groups;
@@ -63,7 +66,33 @@ pub(super) fn dispatch(codec: &mut Codec, key: ApiKey, header: &Header, mut body
         DeleteTopics => topics::delete,
         CreatePartitions => topics::create_partitions,
         DescribeConfigs => configs::describe,
-        IncrementalAlterConfigs => configs::alter,
+        IncrementalAlterConfigs => admin::alter_configs::incremental,
+        AlterConfigs => admin::alter_configs::replace,
+        ListConfigResources => configs::list_resources,
+        ConsumerGroupDescribe => consumer_group_admin::describe,
+        OffsetDelete => admin::offsets::delete,
+        DescribeTopicPartitions => admin::topic_partitions::describe,
+        ElectLeaders => admin::partitions::elect,
+        AlterPartitionReassignments => admin::partitions::reassign,
+        ListPartitionReassignments => admin::partitions::list_reassignments,
+        DescribeLogDirs => admin::log_dirs::describe,
+        AlterReplicaLogDirs => admin::log_dirs::alter,
+        DescribeQuorum => admin::quorum::describe,
+        UnregisterBroker => admin::quorum::unregister,
+        UpdateFeatures => admin::features::update,
+        DescribeProducers => admin::transactions::describe_producers,
+        ListTransactions => admin::transactions::list,
+        DescribeTransactions => admin::transactions::describe,
+        WriteTxnMarkers => admin::transactions::write_markers,
+        DescribeClientQuotas => admin::quotas::describe,
+        AlterClientQuotas => admin::quotas::alter,
+        DescribeAcls => admin::refused::describe_acls,
+        CreateAcls => admin::refused::create_acls,
+        DeleteAcls => admin::refused::delete_acls,
+        AlterUserScramCredentials => admin::refused::alter_credentials,
+        AddRaftVoter => admin::refused::add_voter,
+        RemoveRaftVoter => admin::refused::remove_voter,
+        ShareGroupHeartbeat => admin::refused::share_heartbeat,
     }
 }
 

@@ -1,28 +1,31 @@
 //! CreateTopics, DeleteTopics and CreatePartitions. Each topic becomes one request to the broker.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_scenario::workload::Workload;
 use faultline_types::id::{BrokerId, Topic, TopicId};
 use faultline_types::kafka::admin::{AdminRequest, TopicDefinition};
-use faultline_types::kafka::dynamic_config::{Properties, PropertyChanges, Resource};
-use faultline_types::kafka::protocol::{Request, Response};
+use faultline_types::kafka::dynamic_config::{DynamicConfigs, Resource};
+use faultline_types::kafka::protocol::Request;
+use faultline_types::kafka::tools::Change;
 use kafka_protocol::ResponseError;
 use kafka_protocol::messages::create_partitions_request::CreatePartitionsTopic;
 use kafka_protocol::messages::create_partitions_response::CreatePartitionsTopicResult;
 use kafka_protocol::messages::create_topics_request::CreatableTopic;
-use kafka_protocol::messages::create_topics_response::CreatableTopicResult;
+use kafka_protocol::messages::create_topics_response::{CreatableTopicConfigs, CreatableTopicResult};
+use kafka_protocol::messages::delete_topics_request::DeleteTopicState;
 use kafka_protocol::messages::delete_topics_response::DeletableTopicResult;
 use kafka_protocol::messages::{
     CreatePartitionsRequest, CreatePartitionsResponse, CreateTopicsRequest, CreateTopicsResponse, DeleteTopicsRequest,
-    DeleteTopicsResponse, TopicName,
+    DeleteTopicsResponse,
 };
 use kafka_protocol::protocol::StrBytes;
 
-use super::configs::{existence, exists, split};
+use super::admin::alter_configs::SET;
+use super::admin::change;
 use super::{Refusal, admin_code, text};
-use crate::codec::{Call, Codec, Header, names};
+use crate::codec::{Call, Caller, Codec, Header, names};
 
 /// Maximum number of partitions that clients may create in total.
 const MAX_PARTITIONS: u32 = 50_000;
@@ -88,47 +91,74 @@ pub(super) fn result<T>(plan: Result<T, Refusal>, outcome: impl FnOnce(T) -> i16
 
 pub(super) fn create(codec: &mut Codec, header: &Header, request: CreateTopicsRequest) -> Call {
     let is_dry_run = request.validate_only;
+    let caller = header.caller;
+    let mut seen = BTreeSet::new();
+    let repeated: BTreeSet<_> = request.topics.iter().map(|it| &it.name).filter(|name| !seen.insert(*name)).collect();
     let plan = |wanted: &CreatableTopic| {
-        let (definition, ignored) = definition(codec, header.caller.broker, wanted)?;
-        let topic = definition.topic;
-        Ok((
-            if is_dry_run { existence(topic) } else { admin(AdminRequest::CreateTopics(vec![definition])) },
-            (topic, ignored),
-        ))
+        if repeated.contains(&wanted.name) {
+            return Err((ResponseError::InvalidRequest, "the topic is listed twice".to_owned()));
+        }
+        let definition = definition(codec, caller.broker, wanted, is_dry_run)?;
+        let colliding = codec.topics.colliding(&wanted.name);
+        let request = match is_dry_run || !colliding.is_empty() {
+            true => change(Change::CreateTopic { definition: definition.clone(), colliding }, is_dry_run),
+            false => admin(AdminRequest::CreateTopics(vec![definition.clone()])),
+        };
+        Ok((request, definition))
     };
     let (requests, plans) = requests(request.topics.iter().map(plan).collect());
     header.call(requests, move |codec, responses| {
         let mut responses = responses.into_iter();
-        let mut outcome = |(topic, ignored): (Topic, PropertyChanges), response: Option<Response>| {
-            if is_dry_run {
-                return if exists(response.as_ref()) { ResponseError::TopicAlreadyExists.code() } else { 0 };
-            }
-            let error = admin_code(response);
-            if error == 0 {
-                codec.ignored_properties.remove(&topic);
-                codec.ignore_properties(topic, &ignored);
-            }
-            error
-        };
         let topic = |(wanted, plan): (CreatableTopic, _)| {
-            let (error, message) = result(plan, |rest| outcome(rest, responses.next()));
-            let exists = (error == ResponseError::TopicAlreadyExists.code())
-                .then(|| text(format!("Topic '{}' already exists.", wanted.name.as_str())));
-            CreatableTopicResult::default()
-                .with_name(wanted.name)
-                .with_error_code(error)
-                .with_error_message(message.or(exists))
+            let mut topic = CreatableTopicResult::default();
+            let (error, message) = result(plan, |definition| {
+                let error = admin_code(responses.next());
+                if error == 0 {
+                    topic = created(codec, caller, definition);
+                }
+                error
+            });
+            let name = wanted.name.as_str();
+            let message = message.or_else(|| match ResponseError::try_from_code(error)? {
+                ResponseError::TopicAlreadyExists => Some(text(format!("Topic '{name}' already exists."))),
+                ResponseError::InvalidTopicException => {
+                    Some(text(format!("Topic '{name}' collides with an existing topic.")))
+                }
+                _ => None,
+            });
+            topic.with_name(wanted.name).with_error_code(error).with_error_message(message)
         };
         CreateTopicsResponse::default().with_topics(request.topics.into_iter().zip(plans).map(topic).collect())
     })
 }
 
-/// Validates a new topic. Also returns its properties that are not simulated.
+/// Describes a new topic (KIP-525).
+fn created(codec: &Codec, caller: Caller, definition: TopicDefinition) -> CreatableTopicResult {
+    let resource = Resource::Topic(definition.topic);
+    let (file, applied) = codec.brokers.get(&caller.broker).cloned().unwrap_or_default();
+    let inherited =
+        applied.iter().filter(|(it, _)| !matches!(it, Resource::Topic(_))).map(|(it, all)| (it, all.clone()));
+    let dynamic = DynamicConfigs::from(inherited.chain([(resource, definition.properties)]).collect::<Vec<_>>());
+    let configs = codec.properties(caller, resource, &file, &dynamic).into_iter().map(|entry| {
+        CreatableTopicConfigs::default()
+            .with_name(text(entry.name))
+            .with_value(entry.levels[0].value.as_ref().map(text))
+            .with_config_source(entry.levels[0].source)
+    });
+    CreatableTopicResult::default()
+        .with_topic_id(names::uuid(definition.topic, definition.id))
+        .with_num_partitions(definition.partitions.into())
+        .with_replication_factor(definition.replication_factor.cast_signed())
+        .with_configs(Some(configs.collect()))
+}
+
+/// Validates a new topic.
 fn definition(
     codec: &mut Codec,
     broker: BrokerId,
     wanted: &CreatableTopic,
-) -> Result<(TopicDefinition, PropertyChanges), Refusal> {
+    is_dry_run: bool,
+) -> Result<TopicDefinition, Refusal> {
     let config = codec.config(broker);
     let assignment = assignment(codec, wanted)?;
     let partitions = match (assignment.len(), wanted.num_partitions) {
@@ -149,15 +179,21 @@ fn definition(
             format!("the replication factor must be from 1 to the number of brokers, {}", codec.brokers.len());
         return Err((ResponseError::InvalidReplicationFactor, message));
     }
-    let changes = wanted.configs.iter().map(|it| (it.name.to_string(), it.value.as_ref().map(ToString::to_string)));
-    let (simulated, ignored) = split(Resource::Topic(Topic(0)), changes.collect())?;
-    let properties: Properties = simulated.into_iter().filter_map(|(name, value)| Some((name, value?))).collect();
+    // Only a valid request takes a topic number, and the checks are the same for every topic.
+    let any_topic = Resource::Topic(Topic(0));
+    let values: BTreeMap<_, _> = wanted.configs.iter().map(|it| (it.name.as_str(), it.value.as_deref())).collect();
+    let edits = codec.edits(any_topic, values.iter().map(|(name, value)| (*name, SET, *value)))?;
+    let properties =
+        values.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?.to_owned()))).collect();
     let topic = codec.reserve(&wanted.name, partitions)?;
+    if !is_dry_run {
+        codec.note_unsimulated(any_topic, &edits);
+    }
     codec.last_topic_id += u32::from(codec.last_topic_id > 0);
     let id = TopicId(codec.last_topic_id);
     let partitions = partitions as u16;
     let replication_factor = replicas as u16;
-    Ok((TopicDefinition { topic, id, partitions, replication_factor, assignment, properties }, ignored))
+    Ok(TopicDefinition { topic, id, partitions, replication_factor, assignment, properties })
 }
 
 fn assignment(codec: &Codec, wanted: &CreatableTopic) -> Result<Vec<Arc<[BrokerId]>>, Refusal> {
@@ -176,22 +212,36 @@ fn assignment(codec: &Codec, wanted: &CreatableTopic) -> Result<Vec<Arc<[BrokerI
 
 pub(super) fn delete(codec: &mut Codec, header: &Header, request: DeleteTopicsRequest) -> Call {
     codec.last_topic_id = codec.last_topic_id.max(FIRST_NEW_ID);
-    let plan = |name: &TopicName| codec.existing(name).map(|topic| (admin(AdminRequest::DeleteTopic(topic)), topic));
-    let (requests, plans) = requests(request.topic_names.iter().map(plan).collect());
+    let named = request.topic_names.into_iter().map(|name| DeleteTopicState::default().with_name(Some(name)));
+    let topics: Vec<_> = named.chain(request.topics).collect();
+    let plan = |wanted: &DeleteTopicState| match (&wanted.name, wanted.topic_id.is_nil()) {
+        (Some(name), true) => codec.existing(name).map(|topic| (admin(AdminRequest::DeleteTopic(topic)), topic)),
+        (None, false) => {
+            let known = names::incarnation(wanted.topic_id).filter(|it| usize::from(it.0.0) < codec.topics.all().len());
+            let (topic, id) = known.ok_or((ResponseError::UnknownTopicId, "no topic has this id".to_owned()))?;
+            Ok((change(Change::DeleteTopic { topic, id }, false), topic))
+        }
+        _ => Err((ResponseError::InvalidRequest, "expected either a topic's name or its id".to_owned())),
+    };
+    let (requests, plans) = requests(topics.iter().map(plan).collect());
     header.call(requests, move |codec, responses| {
         let mut responses = responses.into_iter();
-        let mut outcome = |topic| {
-            let error = admin_code(responses.next());
-            if error == 0 {
-                codec.partitions.remove(&topic);
-                codec.ignored_properties.remove(&topic);
-            }
-            error
+        let topic = |(mut wanted, plan): (DeleteTopicState, _)| {
+            let (error, message) = result(plan, |topic| {
+                let error = admin_code(responses.next());
+                if error == 0 {
+                    codec.partitions.remove(&topic);
+                    wanted.name = Some(text(codec.topics.name(topic)).into());
+                }
+                error
+            });
+            DeletableTopicResult::default()
+                .with_name(wanted.name)
+                .with_topic_id(wanted.topic_id)
+                .with_error_code(error)
+                .with_error_message(message)
         };
-        let topic = |(name, plan)| {
-            DeletableTopicResult::default().with_name(Some(name)).with_error_code(result(plan, &mut outcome).0)
-        };
-        DeleteTopicsResponse::default().with_responses(request.topic_names.into_iter().zip(plans).map(topic).collect())
+        DeleteTopicsResponse::default().with_responses(topics.into_iter().zip(plans).map(topic).collect())
     })
 }
 
@@ -199,36 +249,17 @@ pub(super) fn create_partitions(codec: &mut Codec, header: &Header, request: Cre
     let is_dry_run = request.validate_only;
     let plan = |wanted: &CreatePartitionsTopic| {
         codec.existing(&wanted.name)?;
-        if wanted.assignments.as_ref().is_some_and(|listed| !listed.is_empty()) {
-            let message = "sim serve places new partitions itself; leave out the assignment";
-            return Err((ResponseError::InvalidReplicaAssignment, message.to_owned()));
-        }
         let count = wanted.count.max(0) as u32;
         let topic = codec.reserve(&wanted.name, count)?;
-        Ok((
-            if is_dry_run {
-                existence(topic)
-            } else {
-                admin(AdminRequest::CreatePartitions { topic, count: count as u16 })
-            },
-            count,
-        ))
+        let listed = wanted.assignments.iter().flatten();
+        let assignment = listed.map(|it| it.broker_ids.iter().map(|id| BrokerId(id.0)).collect()).collect();
+        Ok((change(Change::CreatePartitions { topic, count: count as u16, assignment }, is_dry_run), ()))
     };
     let (requests, plans) = requests(request.topics.iter().map(plan).collect());
     header.call(requests, move |_, responses| {
         let mut responses = responses.into_iter();
-        let mut outcome = |count: u32| match responses.next() {
-            Some(Response::Metadata(found)) if found.partitions.is_empty() => {
-                ResponseError::UnknownTopicOrPartition.code()
-            }
-            Some(Response::Metadata(found)) if found.partitions.len() >= count as usize => {
-                ResponseError::InvalidPartitions.code()
-            }
-            Some(Response::Metadata(_)) => 0,
-            response => admin_code(response),
-        };
         let topic = |(wanted, plan): (CreatePartitionsTopic, _)| {
-            let (error, message) = result(plan, &mut outcome);
+            let (error, message) = result(plan, |()| admin_code(responses.next()));
             CreatePartitionsTopicResult::default()
                 .with_name(wanted.name)
                 .with_error_code(error)

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use faultline_types::id::{BrokerId, TopicPartition, ValueId};
 use faultline_types::kafka::admin::AdminResponse;
 use faultline_types::kafka::group::consumer::ConsumerHeartbeat;
+use faultline_types::kafka::tools::ToolResponse;
 use faultline_types::kafka::transaction::IsolationLevel;
 use faultline_types::kafka::transaction::events::TxnEvent;
 use faultline_types::observation::{FetchOutcome, Observation};
@@ -272,6 +273,10 @@ fn errors(response: &Response) -> BTreeSet<ErrorCode> {
         Response::InitProducerId(Err(error)) => [*error].into(),
         Response::Group(response) => response.error().into_iter().collect(),
         Response::Transaction(response) => response.error().into_iter().collect(),
+        Response::Tool(response) => match **response {
+            ToolResponse::Failed(error) => [error].into(),
+            _ => BTreeSet::new(),
+        },
         Response::Admin(response) => match &**response {
             AdminResponse::Failed(error) => [*error].into(),
             AdminResponse::Topics(results) => results.iter().map(|(_, error)| *error).collect(),

@@ -120,7 +120,13 @@ impl GroupCoordinator {
 
     /// Removes a member, which frees its partitions (`consumerGroupFenceMember`). The next heartbeat of any member
     /// computes the new target assignment.
-    fn remove_consumer(&mut self, host: &mut Host<'_, '_>, name: &Group, id: MemberId, reason: RemovalReason) {
+    pub(super) fn remove_consumer(
+        &mut self,
+        host: &mut Host<'_, '_>,
+        name: &Group,
+        id: MemberId,
+        reason: RemovalReason,
+    ) {
         let Some(group) = self.groups.get(name).and_then(|group| group.consumer.as_ref()) else { return };
         let mut state = ConsumerGroupState::clone(&group.state);
         if state.members.remove(&id).is_some() {

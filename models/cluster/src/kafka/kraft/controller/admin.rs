@@ -21,17 +21,13 @@ pub(super) type Decision = Result<Vec<Record>, ErrorCode>;
 impl QuorumController {
     /// Handles an admin request. The response is sent once its records are committed.
     pub(super) fn admin(&mut self, io: &mut Io<'_, '_>, origin: Origin, request: &AdminRequest) {
-        let whole = |decision: Decision| match decision {
-            Ok(records) => (records, AdminResponse::Done),
-            Err(error) => (Vec::new(), AdminResponse::Failed(error)),
-        };
         let (records, response) = match request {
             AdminRequest::CreateTopics(topics) => {
                 each(topics.iter().map(|it| (it.topic, self.create(io.ctx.random, it))), AdminResponse::Topics)
             }
             AdminRequest::DeleteTopic(topic) => whole(self.delete_topic(*topic)),
             AdminRequest::CreatePartitions { topic, count } => {
-                whole(self.create_partitions(io.ctx.random, *topic, *count))
+                whole(self.create_partitions(io.ctx.random, *topic, *count, &[]))
             }
             AdminRequest::AlterConfigs { resource, changes } => whole(self.alter_configs(*resource, changes)),
             AdminRequest::ElectLeaders { election, partitions } => {
@@ -61,7 +57,7 @@ impl QuorumController {
     }
 
     /// `changePartitionReassignment`, or `cancelPartitionReassignment` without a target.
-    fn reassign(&self, partition: TopicPartition, target: Option<&[BrokerId]>) -> Decision {
+    pub(super) fn reassign(&self, partition: TopicPartition, target: Option<&[BrokerId]>) -> Decision {
         let image = self.image();
         let before = image.partition(partition).ok_or(ErrorCode::UnknownTopicOrPartition)?;
         let mut terms = self.terms(partition);
@@ -94,7 +90,7 @@ impl QuorumController {
     }
 
     /// `electLeader`. An unclean election does not depend on `unclean.leader.election.enable`.
-    fn elect_leader(&self, partition: TopicPartition, kind: ElectionType) -> Decision {
+    pub(super) fn elect_leader(&self, partition: TopicPartition, kind: ElectionType) -> Decision {
         let image = self.image();
         let before = image.partition(partition).ok_or(ErrorCode::UnknownTopicOrPartition)?;
         let leader = before.state.leader;
@@ -116,15 +112,20 @@ impl QuorumController {
 
     /// `ConfigurationControlManager.incrementalAlterConfigs`.
     fn alter_configs(&self, resource: Resource, changes: &PropertyChanges) -> Decision {
-        let image = self.image();
-        if matches!(resource, Resource::Topic(topic) if !image.has_topic(topic)) {
-            return Err(ErrorCode::UnknownTopicOrPartition);
-        }
         let is_invalid = |(name, value): (&String, &Option<String>)| {
             value.as_ref().is_some_and(|value| resource.check(name, value).is_err())
         };
         if changes.iter().any(is_invalid) {
             return Err(ErrorCode::InvalidConfig);
+        }
+        self.store_configs(resource, changes)
+    }
+
+    /// Returns the records that store changes whose values are valid.
+    pub(super) fn store_configs(&self, resource: Resource, changes: &PropertyChanges) -> Decision {
+        let image = self.image();
+        if matches!(resource, Resource::Topic(topic) if !image.has_topic(topic)) {
+            return Err(ErrorCode::UnknownTopicOrPartition);
         }
         let mut records = vec![Record::Config { resource, changes: changes.clone() }];
         if let Some(min_isr) = changes.get(MIN_ISR).filter(|_| self.rules.eligible_replicas) {
@@ -163,7 +164,7 @@ impl QuorumController {
 
     /// `FeatureControlManager.updateMetadataVersion`: every controller and every registered broker, fenced or not, must
     /// support the level.
-    fn update_metadata_version(&self, level: MetadataVersion) -> Decision {
+    pub(super) fn update_metadata_version(&self, level: MetadataVersion) -> Decision {
         let image = self.image();
         let formatted = self.rules.formatted_version;
         let brokers = image.brokers().map(|(id, _)| image.supported_version(id).unwrap_or(formatted));
@@ -183,8 +184,16 @@ fn without_eligible(partition: TopicPartition, before: &PartitionImage) -> Optio
     })
 }
 
+/// Returns the records and the response of a request that succeeds or fails as a whole.
+pub(super) fn whole(decision: Decision) -> (Vec<Record>, AdminResponse) {
+    match decision {
+        Ok(records) => (records, AdminResponse::Done),
+        Err(error) => (Vec::new(), AdminResponse::Failed(error)),
+    }
+}
+
 /// Combines independent decisions into their records and a response with one error code each.
-fn each<K>(
+pub(super) fn each<K>(
     decisions: impl Iterator<Item = (K, Decision)>,
     response: fn(Vec<(K, ErrorCode)>) -> AdminResponse,
 ) -> (Vec<Record>, AdminResponse) {

@@ -18,6 +18,7 @@ mod change;
 mod heartbeats;
 mod partitions;
 mod placement;
+mod tools;
 mod topics;
 
 use std::collections::VecDeque;
@@ -235,6 +236,10 @@ impl QuorumController {
                 Response::CreateTopics(topics.iter().map(|(topic, ..)| (*topic, ErrorCode::NotController)).collect())
             }
             Request::Admin(_) => Response::Admin(Box::new(AdminResponse::Failed(ErrorCode::NotController))),
+            Request::Tool(request) => {
+                self.on_tool_request(io, origin, request);
+                return None;
+            }
             _ => return Some(request),
         };
         if self.active.is_none() {

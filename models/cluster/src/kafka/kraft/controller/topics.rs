@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::admin::TopicDefinition;
+use faultline_types::kafka::assignment;
 use faultline_types::kafka::dynamic_config::{Properties, Resource};
 use faultline_types::random::Random;
 
@@ -62,17 +63,35 @@ impl QuorumController {
         Ok(records)
     }
 
-    /// Adds partitions with the replication factor of the topic's first partition.
-    pub(super) fn create_partitions(&self, random: &mut Random, topic: Topic, count: u16) -> Decision {
-        let image = self.image();
+    /// Returns the number of replicas that a partition has once its reassignment, if any, is complete.
+    pub(super) fn replication_factor(&self, partition: TopicPartition) -> Option<usize> {
+        let replicas = &self.image().partition(partition)?.replicas;
+        Some(self.image().reassignment(partition).map_or(replicas.len(), |moving| moving.target().len()))
+    }
+
+    /// Adds partitions with the replication factor of the topic's first partition. `manual` has their replicas, or is
+    /// empty.
+    pub(super) fn create_partitions(
+        &self,
+        random: &mut Random,
+        topic: Topic,
+        count: u16,
+        manual: &[Arc<[BrokerId]>],
+    ) -> Decision {
         let first = TopicPartition { topic, partition: 0 };
-        let replicas = &image.partition(first).ok_or(ErrorCode::UnknownTopicOrPartition)?.replicas;
-        let factor = image.reassignment(first).map_or(replicas.len(), |moving| moving.target().len());
-        let existing = image.partitions_of(Some(topic)).len() as u16;
-        if count <= existing {
+        let factor = self.replication_factor(first).ok_or(ErrorCode::UnknownTopicOrPartition)?;
+        let added = self.image().partitions_of(Some(topic)).len() as u16..count;
+        if added.is_empty() {
             return Err(ErrorCode::InvalidPartitions);
         }
-        self.place(random, topic, existing..count, factor as u16)
+        if manual.is_empty() {
+            return self.place(random, topic, added, factor as u16);
+        }
+        if manual.len() != added.len() || manual.iter().any(|it| it.len() != factor || !assignment::is_valid(it)) {
+            return Err(ErrorCode::InvalidReplicaAssignment);
+        }
+        let create = |(partition, replicas)| self.new_partition(TopicPartition { topic, partition }, replicas);
+        added.zip(manual.iter().cloned()).map(create).collect()
     }
 
     /// Deletes a topic with one record, so that its name is free at once.

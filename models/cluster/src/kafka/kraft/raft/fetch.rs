@@ -72,6 +72,7 @@ impl Raft {
             let is_controller = self.spec.controllers.contains_key(&fetch.replica.node);
             if let Role::Leader(leading) = &mut self.role {
                 leading.on_fetch(fetch.replica, ctx.now);
+                leading.fetchers.record(fetch.replica, fetch.offset, self.disk.log().end(), ctx.wall);
                 let high_watermark = if is_controller {
                     leading.on_controller_fetch(fetch.replica, fetch.offset, ctx.now)
                 } else {

@@ -7,6 +7,7 @@ use faultline_types::id::BrokerId;
 use smallvec::SmallVec;
 
 use super::change::{Change, FetchProgress};
+use super::describe::Fetchers;
 use crate::kafka::kraft::records::Record;
 #[cfg(test)]
 use crate::kafka::kraft::voters::Directory;
@@ -27,6 +28,7 @@ pub(super) struct LeaderState {
     ends: BTreeMap<Replica, u64>,
     /// Fetch progress of the other controllers, voters or not.
     progress_by_replica: BTreeMap<Replica, FetchProgress>,
+    pub(super) fetchers: Fetchers,
     /// The pending voter change.
     pub(super) change: Option<Change>,
     /// Offset of the record of a pending kraft.version upgrade.
@@ -61,6 +63,7 @@ impl LeaderState {
             voters,
             ends: BTreeMap::new(),
             progress_by_replica: BTreeMap::new(),
+            fetchers: Fetchers::default(),
             change: None,
             upgrade: None,
             next_begin_epoch_at: now,

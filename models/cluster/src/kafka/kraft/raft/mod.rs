@@ -15,6 +15,7 @@
 //! | `log`, `disk` | persistent state | `KafkaMetadataLog`, `FileQuorumStateStore` |
 
 mod change;
+mod describe;
 mod disk;
 mod election;
 mod fetch;

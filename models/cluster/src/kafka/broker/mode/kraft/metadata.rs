@@ -7,6 +7,7 @@ use std::sync::Arc;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::fingerprint::Unhashed;
 use faultline_types::id::{BrokerId, Topic, TopicId, TopicPartition};
+use faultline_types::kafka::tools::{ReplicaDetails, ToolResponse};
 
 use crate::kafka::broker::mode::Parts;
 use crate::kafka::kraft::image::{Image, PartitionImage};
@@ -125,6 +126,20 @@ impl Metadata {
     /// Returns the next offset to apply and the current image.
     pub(super) fn state(&self) -> (u64, &Image) {
         ((self.offset + 1) as u64, &self.image)
+    }
+
+    /// Returns the fenced brokers, and the replicas that are eligible or in failed directories.
+    pub(super) fn describe(&self) -> ToolResponse {
+        let details = |(id, it): (TopicPartition, &PartitionImage)| {
+            let in_failed_dirs =
+                it.replicas.iter().copied().filter(|broker| self.image.is_offline(*broker, id)).collect();
+            let eligible = Arc::clone(&it.eligible);
+            (id, ReplicaDetails { eligible, last_known_leader: it.last_known_leader, in_failed_dirs })
+        };
+        ToolResponse::Image {
+            fenced: self.image.brokers().filter(|(_, known)| known.fenced).map(|(id, _)| id).collect(),
+            partitions: self.image.partitions().map(details).filter(|it| it.1 != ReplicaDetails::default()).collect(),
+        }
     }
 
     /// Publishes the pending changes to the broker's components.

@@ -12,10 +12,11 @@ use crate::kafka::transaction::transaction_topic_properties;
 use faultline_types::id::{Address, BrokerId, ConnId, DiskToken, Topic, TopicId};
 use faultline_types::kafka::admin::AdminResponse;
 use faultline_types::kafka::admin::{AdminRequest, TopicDefinition};
+use faultline_types::kafka::tools::ToolRequest;
 use faultline_types::observation::Observation;
 use faultline_types::process::{DiskError, Loss};
 use faultline_types::random::Random;
-use faultline_types::time::Span;
+use faultline_types::time::{Instant, Span};
 
 use self::lifecycle::{Lifecycle, Milestone, set_timer};
 use self::log_dirs::{FailedDirs, halt_without_metadata_dir};
@@ -40,6 +41,8 @@ struct Forwarded {
     /// The requesting client; `None` if this broker auto-creates topics.
     origin: Option<Origin>,
     request: Request,
+    /// Time of its arrival. Its wait behind other requests counts towards [`FORWARDING_TIMEOUT`].
+    since: Instant,
 }
 
 impl Forwarded {
@@ -117,13 +120,14 @@ impl KraftMode {
         if self.lifecycle.is_waiting() && !self.heartbeats.is_busy() {
             self.on_heartbeat(ctx, parts, None);
         }
-        if !self.forwarding.is_busy()
-            && let Some(Forwarded { request, .. }) = self.forwarded.front()
-        {
-            self.forwarding.ask(ctx, request.clone());
-        }
-        self.forwarding.pump(ctx, || controller);
-        if !self.forwarded.is_empty() && !self.forwarding.is_busy() {
+        while let Some(Forwarded { request, since, .. }) = self.forwarded.front() {
+            if !self.forwarding.is_busy() {
+                self.forwarding.ask_since(*since, request.clone());
+            }
+            self.forwarding.pump(ctx, || controller);
+            if self.forwarding.is_busy() {
+                break;
+            }
             self.on_forwarded(ctx, parts, None);
         }
     }
@@ -263,10 +267,14 @@ impl Coordination for KraftMode {
 
     /// Forwards an admin request. KRaft controllers never send requests to brokers, so any other closes the connection.
     fn on_request(&mut self, ctx: &mut Ctx<'_>, parts: &mut Parts, origin: Origin, request: Request) {
-        if !matches!(request, Request::Admin(_)) {
-            return parts.replicas.answers().hang_up(ctx, origin.conn);
+        match &request {
+            Request::Tool(request) if **request == ToolRequest::DescribeImage => {
+                return parts.replicas.answers().send(ctx, origin, self.metadata.describe().into());
+            }
+            Request::Admin(_) | Request::Tool(_) => {}
+            _ => return parts.replicas.answers().hang_up(ctx, origin.conn),
         }
-        self.forwarded.push_back(Forwarded { origin: Some(origin), request });
+        self.forwarded.push_back(Forwarded { origin: Some(origin), request, since: ctx.now });
         self.pump(ctx, parts);
     }
 
@@ -335,7 +343,7 @@ impl Coordination for KraftMode {
             }
             _ => Request::CreateTopics { topics: topics.to_vec(), timeout },
         };
-        self.forwarded.push_back(Forwarded { origin, request });
+        self.forwarded.push_back(Forwarded { origin, request, since: ctx.now });
         self.pump(ctx, parts);
     }
 

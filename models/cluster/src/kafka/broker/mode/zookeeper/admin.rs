@@ -8,6 +8,7 @@ use faultline_types::id::{BrokerId, Topic, TopicPartition};
 use faultline_types::kafka::admin::{AdminRequest, AdminResponse, TopicDefinition};
 use faultline_types::kafka::assignment::Assignment;
 use faultline_types::kafka::dynamic_config::{Properties, Resource, apply_changes};
+use faultline_types::kafka::tools::ConfigEdit;
 
 use super::ZooKeeperMode;
 use super::assignment::assign;
@@ -26,7 +27,9 @@ pub(super) type AdminWrites = BTreeMap<ZkBatch, (Origin, Stage)>;
 pub(super) enum Stage {
     /// Reading the znodes that the request changes.
     Reading(Arc<AdminRequest>),
-    /// Writing them. Holds the response in case of success.
+    /// Reading the properties that a real client edits.
+    Editing { edit: ConfigEdit, is_dry_run: bool },
+    /// Writing the znodes. Holds the response in case of success.
     Writing(AdminResponse),
 }
 
@@ -67,7 +70,7 @@ impl ZooKeeperMode {
         }
     }
 
-    fn forward(
+    pub(super) fn forward(
         &mut self,
         ctx: &mut Ctx<'_>,
         parts: &mut Parts,
@@ -78,7 +81,7 @@ impl ZooKeeperMode {
         self.with_controller(ctx, parts, |controller, io| controller.on_admin(io, origin, request, placement));
     }
 
-    fn place_partitions(
+    pub(super) fn place_partitions(
         &self,
         ctx: &mut Ctx<'_>,
         parts: &Parts,
@@ -96,7 +99,7 @@ impl ZooKeeperMode {
         place(ctx, parts, count, factor as u16)
     }
 
-    fn submit_admin(&mut self, ctx: &mut Ctx<'_>, origin: Origin, ops: Vec<Op>, stage: Stage) {
+    pub(super) fn submit_admin(&mut self, ctx: &mut Ctx<'_>, origin: Origin, ops: Vec<Op>, stage: Stage) {
         let batch = self.zk.submit(ctx, ZkUser::Broker, ops);
         self.admin_writes.insert(batch, (origin, stage));
     }
@@ -118,6 +121,9 @@ impl ZooKeeperMode {
                 Stage::Reading(request) => {
                     let (ops, response) = writes(ctx, parts, &request, &replies);
                     self.submit_admin(ctx, origin, ops, Stage::Writing(response));
+                }
+                Stage::Editing { edit, is_dry_run } => {
+                    self.edit_configs(ctx, parts, origin, &edit, is_dry_run, &replies[0]);
                 }
                 Stage::Writing(response) => respond(ctx, parts, origin, response),
             },
@@ -167,7 +173,7 @@ fn writes(ctx: &mut Ctx<'_>, parts: &Parts, request: &AdminRequest, replies: &[Z
     }
 }
 
-fn create_topic(ctx: &mut Ctx<'_>, parts: &Parts, definition: &TopicDefinition) -> Result<Op, ErrorCode> {
+pub(super) fn create_topic(ctx: &mut Ctx<'_>, parts: &Parts, definition: &TopicDefinition) -> Result<Op, ErrorCode> {
     let assignment = match definition.assignment.is_empty() {
         true => place(ctx, parts, definition.partitions, definition.replication_factor)?,
         false => definition.assignment.clone(),
@@ -187,7 +193,7 @@ fn place(ctx: &mut Ctx<'_>, parts: &Parts, partitions: u16, factor: u16) -> Resu
     Ok(placement.into_iter().map(Arc::from).collect())
 }
 
-fn stored_properties(reply: &ZkReply) -> Option<Properties> {
+pub(super) fn stored_properties(reply: &ZkReply) -> Option<Properties> {
     let Ok(OpResult::Data { data, .. }) = &reply.result else { return None };
     Some(znode::decode::<ConfigZnode>(data).map(|znode| znode.config).unwrap_or_default())
 }
@@ -208,6 +214,6 @@ pub(super) fn notification() -> Op {
     Op::Create { path, data: r#"{"version":2}"#.into(), mode: CreateMode::PersistentSequential }
 }
 
-fn respond(ctx: &mut Ctx<'_>, parts: &mut Parts, origin: Origin, response: AdminResponse) {
+pub(super) fn respond(ctx: &mut Ctx<'_>, parts: &mut Parts, origin: Origin, response: AdminResponse) {
     parts.replicas.answers().send(ctx, origin, Response::Admin(Box::new(response)));
 }

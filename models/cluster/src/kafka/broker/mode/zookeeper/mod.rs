@@ -13,6 +13,7 @@ mod isr_writes;
 mod startup;
 #[cfg(test)]
 mod tests;
+mod tools;
 mod topics;
 
 use std::sync::Arc;
@@ -304,6 +305,7 @@ impl Coordination for ZooKeeperMode {
                 });
             }
             Request::Admin(request) => self.on_admin(ctx, parts, origin, request),
+            Request::Tool(request) => self.on_tool_request(ctx, parts, origin, &request),
             // The remaining requests are for KRaft controllers.
             _ => parts.replicas.answers().hang_up(ctx, origin.conn),
         }
