@@ -1,5 +1,7 @@
 //! End-to-end tests of the command line: exit status, output and files.
 
+#[path = "cli/applications.rs"]
+mod applications;
 #[path = "cli/audit.rs"]
 mod audit;
 #[path = "cli/audit_findings.rs"]

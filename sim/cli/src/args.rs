@@ -60,11 +60,13 @@ pub struct Cli {
 // Each needs a group in `help.rs`, and a first paragraph that fits on its line of `sim --help`.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Find which failures a cluster survives, and what to change.
+    /// Find which failures a cluster or an application survives.
     ///
     /// Simulates standard failures, and recommends changes that meet your goal in simulation.
     ///
-    /// Exit status: 0 done, 1 invariant violated (or goal missed, with --check), 2 bad input.
+    /// With `-- COMMAND`, runs your application through those failures in real time, and kills, pauses and restarts it.
+    ///
+    /// Exit status: 0 done, 1 invariant violated or application failed (or goal missed, with --check), 2 bad input.
     Audit(AuditArgs),
     /// Run a scenario once: verdict, client impact, causes and timeline.
     Run(RunArgs),

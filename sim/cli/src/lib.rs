@@ -159,16 +159,19 @@ fn parse() -> (Cli, Gates, audit::MoreArgs, fuzz::SubjectArgs, bridge::MoreArgs)
 
 /// Parses the command line, runs the command, and reports errors on standard error.
 pub fn main() -> ExitCode {
-    let (cli, gates, of_audit, of_fuzz, of_bridge) = parse();
+    let (cli, gates, mut of_audit, of_fuzz, of_bridge) = parse();
     logging::init();
-    let carried_out = std::panic::catch_unwind(|| match cli.command {
+    let carried_out = std::panic::catch_unwind(move || match cli.command {
         None => {
             let mut cluster = ClusterArgs::default();
             cluster.onto.set = cli.set.set;
             run::run(&RunArgs { scenario: None, cluster, flags: cli.run }, &gates)
         }
         Some(Command::Run(args)) => run::run(&args, &gates),
-        Some(Command::Audit(args)) => audit::audit(&args, &of_audit),
+        Some(Command::Audit(mut args)) => {
+            of_audit.find_scenario(&mut args);
+            audit::audit(&args, &of_audit)
+        }
         Some(Command::Serve(args)) => serve::serve(&args, &gates),
         Some(Command::Replay(args)) => replay::replay(&args),
         Some(Command::Report(args)) => report::report(&args, &gates),

@@ -84,3 +84,21 @@ pub(super) fn page(path: Option<&Path>, html: impl FnOnce() -> String) -> Result
 pub(super) fn print_stderr(line: impl Display) {
     let _ = writeln!(io::stderr(), "{line}");
 }
+
+/// Checks that a file can be created, before work that cannot be repeated.
+///
+/// # Errors
+/// `path` is a directory, or its directory does not exist.
+pub(super) fn check_path(path: &Path) -> Result<(), Failure> {
+    if path.is_dir() || path.parent().is_some_and(|parent| !parent.as_os_str().is_empty() && !parent.is_dir()) {
+        return Err(Failure::Input(format!("{}: expected a file in an existing directory", path.display())));
+    }
+    Ok(())
+}
+
+/// Returns `fields` as a line of JSON output.
+pub(super) fn typed(kind: &str, fields: serde_json::Value) -> serde_json::Value {
+    let mut line = serde_json::json!({"type": kind});
+    fields.as_object().into_iter().flatten().for_each(|(name, value)| line[name] = value.clone());
+    line
+}

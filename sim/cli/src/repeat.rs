@@ -39,6 +39,12 @@ pub(super) fn options<T: Args>(all_but: &[&str]) -> Vec<String> {
     words
 }
 
+/// Returns whether the option with this id was given on the command line.
+pub(super) fn is_typed(id: &str) -> bool {
+    let Ok(typed) = Cli::command().try_get_matches_from(std::env::args_os()) else { return false };
+    typed.subcommand().is_some_and(|(_, typed)| typed.value_source(id) == Some(ValueSource::CommandLine))
+}
+
 /// Returns the ids of the options of `T`.
 pub(super) fn ids<T: Args>() -> Vec<String> {
     T::augment_args(Command::new("")).get_arguments().map(|option| option.get_id().to_string()).collect()

@@ -39,10 +39,30 @@ pub(super) fn interruptible() -> Result<Arc<AtomicBool>, Failure> {
     Ok(signals.to_end.clone())
 }
 
+/// Like [`interruptible`], but a closed terminal sets the flag too, unless the process runs under `nohup`.
+///
+/// # Errors
+/// The signal handlers cannot be installed.
+pub(super) fn with_hangup() -> Result<Arc<AtomicBool>, Failure> {
+    let to_end = interruptible()?;
+    // Only Linux shows without unsafe code whether a signal is ignored.
+    #[cfg(target_os = "linux")]
+    if let (Some(signals), Ok(status)) = (SIGNALS.get(), std::fs::read_to_string("/proc/self/status")) {
+        use signal_hook::consts::SIGHUP;
+        let ignored =
+            status.lines().find_map(|line| u64::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
+        if ignored.is_some_and(|mask| mask & 1 << (SIGHUP - 1) == 0) {
+            flag::register_usize(SIGHUP, signals.by.clone(), SIGHUP as usize)?;
+            flag::register(SIGHUP, to_end.clone())?;
+        }
+    }
+    Ok(to_end)
+}
+
 /// Returns the exit status for interrupted work.
 pub(super) fn status() -> u8 {
     let by = SIGNALS.get().map_or(0, |signals| signals.by.load(Ordering::Relaxed));
-    status_after(if by == SIGTERM as usize { SIGTERM } else { SIGINT })
+    status_after(if by == 0 { SIGINT } else { by as i32 })
 }
 
 /// Returns 128 plus the signal number, as shells do.

@@ -7,6 +7,7 @@ pub mod codec;
 mod faults;
 pub mod net;
 pub mod session;
+pub mod tap;
 #[cfg(test)]
 mod tests;
 pub mod timeline;

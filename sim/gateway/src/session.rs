@@ -8,7 +8,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::applications::Served;
 use faultline_scenario::schedule::Timed;
 use faultline_types::application::{Client, ClientInput, ClientOutput, Socket};
-use faultline_types::id::{BrokerId, FaultId, HostId, Topic};
+use faultline_types::id::{BrokerId, FaultId, HostId, Topic, TopicPartition};
 use faultline_types::kafka::protocol::Response;
 use faultline_types::observation::Observed;
 use faultline_types::process::CloseReason;
@@ -17,6 +17,7 @@ use serde_json::{Value, json};
 
 use crate::codec::{BadFrame, Call, Caller, Codec, Endpoints};
 use crate::faults;
+use crate::tap::{Tap, Tapped};
 use crate::timeline::{Line, Timeline, printable};
 
 /// Maximum number of pairs of site and `client.id`. Further clients share one entry per site.
@@ -57,6 +58,7 @@ pub struct Session {
 struct Watchers {
     codec: Codec,
     timeline: Timeline,
+    tap: Tap,
 }
 
 impl Watchers {
@@ -64,6 +66,7 @@ impl Watchers {
         |seen| {
             self.codec.observe(seen);
             self.timeline.observe(seen);
+            self.tap.observe(seen);
         }
     }
 }
@@ -85,7 +88,8 @@ impl Session {
     pub fn new(served: &Served, seed: u64, endpoints: Endpoints, max_stored: u64) -> Self {
         let scenario = &served.scenario;
         let timeline = Timeline::new(scenario.deployment(), Instant::ZERO + scenario.phases.warm_up);
-        let mut watchers = Watchers { codec: Codec::new(scenario, endpoints, max_stored), timeline };
+        let mut watchers =
+            Watchers { codec: Codec::new(scenario, endpoints, max_stored), timeline, tap: Tap::default() };
         let live = LiveRun::new(scenario, seed, served.schedule.clone(), &mut watchers.observer());
         let sites =
             served.sites.iter().map(|(site, host)| (scenario.topology.site_name(*site).to_owned(), *host)).collect();
@@ -168,6 +172,7 @@ impl Session {
             false => self.outgoing.push((socket, Outgoing::Response(Bytes::new()))),
         }
         for request in requests {
+            self.watchers.tap.push(|| Tapped::Request { socket, broker, request: request.clone() });
             self.live.submit(client, ClientInput::Request(socket, request), &mut self.watchers.observer());
         }
         Ok(())
@@ -208,6 +213,7 @@ impl Session {
     /// Forgets a connection, and returns its client.
     fn remove(&mut self, socket: Socket) -> Option<u16> {
         let connection = self.connections.remove(&socket)?;
+        self.watchers.tap.push(|| Tapped::Closed(socket));
         connection.calls.iter().for_each(|(call, _)| self.watchers.codec.abandon(call));
         connection.client
     }
@@ -218,6 +224,7 @@ impl Session {
             match output {
                 ClientOutput::Response(socket, response) => {
                     let Some(Connection { calls, responses, .. }) = self.connections.get_mut(&socket) else { continue };
+                    self.watchers.tap.push(|| Tapped::Response { socket, response: response.clone() });
                     responses.push(response);
                     let Some((call, _)) = calls.pop_front_if(|(_, wanted)| responses.len() == *wanted) else {
                         continue;
@@ -241,9 +248,24 @@ impl Session {
         std::mem::take(&mut self.outgoing)
     }
 
+    /// Removes and returns the traffic since the previous call. Nothing is collected before the first call.
+    pub fn take_tapped(&mut self) -> Vec<Tapped> {
+        self.watchers.tap.take()
+    }
+
+    /// Returns the index of an open connection's site.
+    pub fn site_of(&self, socket: Socket) -> Option<usize> {
+        self.connections.get(&socket).map(|connection| connection.site)
+    }
+
+    /// Iterates over the partitions, each with the process name of its latest leader.
+    pub fn leaders(&self) -> impl Iterator<Item = (TopicPartition, &str)> {
+        self.watchers.timeline.leaders()
+    }
+
     /// Removes and returns the new lines of the timeline.
     pub fn take_lines(&mut self) -> Vec<Line> {
-        let Watchers { codec, timeline } = &mut self.watchers;
+        let Watchers { codec, timeline, .. } = &mut self.watchers;
         let now = self.live.run().now();
         codec.notes()[self.reported_notes..]
             .iter()
@@ -282,7 +304,8 @@ impl Session {
         faults::parse(self.scenario(), topics, json, seed).map(|faults| self.inject(faults))
     }
 
-    fn inject(&mut self, faults: Vec<Timed>) -> Vec<FaultId> {
+    /// Begins faults now, whatever their `at` says.
+    pub fn inject(&mut self, faults: Vec<Timed>) -> Vec<FaultId> {
         let ids = faults.into_iter().map(|fault| self.live.add_fault(fault, &mut self.watchers.observer())).collect();
         self.deliver();
         ids

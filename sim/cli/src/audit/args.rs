@@ -1,33 +1,36 @@
 //! The arguments of `sim audit`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::{Arg, Args, Command};
 use faultline_campaigns::audit::failure::Kind;
 use faultline_types::time::Span;
 
+use super::application::ApplicationArgs;
 use super::capacity::LoadArgs;
 use crate::args::Format;
 use crate::changes::{Changes, seeds_up_to};
 use crate::cluster::ClusterArgs;
-use crate::gate;
 use crate::live::LiveArgs;
+use crate::{gate, repeat};
 
 /// Maximum number of seeds per failure.
 const MAX_SEEDS: u64 = 1_000;
+/// The default cluster for an application.
+const APPLICATION_SCENARIO: &str = "three-zones";
 
 /// Arguments of `sim audit`.
 #[derive(Debug, Args)]
 #[command(args = MoreArgs::all())]
 pub struct AuditArgs {
     /// A built-in scenario, a scenario file or a reassignment plan. The cluster is audited in the state that its steps
-    /// leave; its faults and expectations are not used.
-    #[arg(required_unless_present_any = ["cluster", "server_properties", "bootstrap_server"])]
+    /// leave; its faults and expectations are not used. Default for an application: `three-zones`.
+    #[arg(required_unless_present_any = ["cluster", "server_properties", "bootstrap_server", "command"])]
     pub scenario: Option<String>,
     /// Run each failure with the seeds `A..B` (B excluded). A single number N means `0..N`.
     #[arg(long, default_value = "0..3", value_parser = |text: &str| seeds_up_to(text, MAX_SEEDS))]
     pub seeds: (u64, u64),
-    /// Number of parallel runs; 0 means one per core.
+    /// Number of parallel runs; 0 means one per core. Use 1 for an application that binds a fixed port.
     #[arg(long, default_value_t = 0)]
     pub jobs: usize,
     /// Output format.
@@ -53,13 +56,13 @@ pub struct AuditArgs {
         help_heading = "Goal"
     )]
     pub survive: Vec<Kind>,
-    /// Maximum time until writes resume.
+    /// Maximum time until writes resume. An application that exceeds it is DEGRADED, or fails if you set it.
     #[arg(long, value_name = "SPAN", default_value = "60s", value_parser = gate::span, help_heading = "Goal")]
     pub max_outage: Span,
     /// Maximum number of acknowledged records that may be lost.
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Goal")]
     pub max_lost: u64,
-    /// Exit with status 1 if the cluster misses the goal.
+    /// Exit with status 1 if the cluster misses the goal, or if an application is DEGRADED.
     #[arg(long, help_heading = "Goal")]
     pub check: bool,
     /// Configuration files of the user's own cluster.
@@ -89,10 +92,36 @@ pub(crate) struct MoreArgs {
     pub(super) live: LiveArgs,
     #[command(flatten)]
     pub(super) load: LoadArgs,
+    #[command(flatten)]
+    pub(super) application: ApplicationArgs,
 }
 
 impl MoreArgs {
+    /// Fills in the scenario if only `--` and a command were given. In `sim audit -- FILE`, the word is the scenario.
+    pub(crate) fn find_scenario(&mut self, args: &mut AuditArgs) {
+        let sources = [&args.cluster.cluster, &args.cluster.server_properties, &self.live.bootstrap_server];
+        if args.scenario.is_some() || sources.iter().any(|source| !source.is_empty()) {
+            return;
+        }
+        let has_flags = repeat::ids::<ApplicationArgs>().iter().any(|id| id != "command" && repeat::is_typed(id));
+        let words = &mut self.application.command;
+        let is_alone = words.len() == 1 && !has_flags;
+        let named = words.pop_if(|word| is_alone && !is_program(Path::new(word)));
+        args.scenario = Some(named.map_or(APPLICATION_SCENARIO.to_owned(), |word| word.to_string_lossy().into_owned()));
+    }
+
     fn all() -> Vec<Arg> {
         Self::augment_args(Command::new("")).get_arguments().cloned().collect()
     }
+}
+
+fn is_program(path: &Path) -> bool {
+    #[cfg(unix)]
+    let is_executable =
+        |file: std::fs::Metadata| file.is_file() && std::os::unix::fs::MetadataExt::mode(&file) & 0o111 != 0;
+    #[cfg(not(unix))]
+    let is_executable = |_| path.extension().is_some_and(|it| it == "exe");
+    // Some file systems mark every file as executable.
+    path.metadata().is_ok_and(is_executable)
+        && path.extension().is_none_or(|it| it != "yaml" && it != "yml" && it != "json")
 }

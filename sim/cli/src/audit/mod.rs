@@ -1,5 +1,6 @@
 //! `sim audit`: every partition of a cluster against the standard failures, and verified changes that meet a goal.
 
+mod application;
 mod args;
 mod capacity;
 mod emergency;
@@ -35,12 +36,15 @@ use super::{Exit, Failure, gate, input, output, plan, repeat};
 /// Number of partitions above which a missed goal is printed before anything is simulated.
 const LARGE: u64 = 1_000;
 
-/// Audits a cluster.
+/// Audits a cluster, or an application on it.
 ///
 /// # Errors
 /// The input is bad, or the output cannot be written.
 pub(super) fn audit(args: &AuditArgs, more: &MoreArgs) -> Result<Exit, Failure> {
     let mut chosen = choose(args, more)?;
+    if !more.application.command.is_empty() {
+        return application::audit(&chosen, args, more);
+    }
     let goal = Goal { survive: args.survive.clone(), max_outage: args.max_outage, max_lost: args.max_lost };
     let mut clusters = subjects::analyse(&mut chosen, &goal, args)?;
     if let Some(wanted) = &args.show {

@@ -39,7 +39,7 @@ pub(super) fn html(report: &Report) -> String {
     })
 }
 
-fn entries(rows: Rows) -> Vec<Entry> {
+pub(super) fn entries(rows: Rows) -> Vec<Entry> {
     let rows = rows.into_iter().filter(|(_, lines)| !lines.is_empty());
     rows.map(|(label, lines)| Entry { label, lines, is_code: COMMANDS.contains(&label) }).collect()
 }

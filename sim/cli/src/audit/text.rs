@@ -33,7 +33,7 @@ pub(super) fn closing(report: &Report, is_verbose: bool) -> String {
     out
 }
 
-fn table(grid: &Grid) -> String {
+pub(super) fn table(grid: &Grid) -> String {
     let head = [grid.corner].into_iter().chain(grid.head.iter().map(String::as_str)).collect();
     let body =
         grid.rows.iter().map(|row| [&*row.name].into_iter().chain(row.cells.iter().map(|cell| &*cell.text)).collect());

@@ -2,10 +2,11 @@
 
 use std::ffi::OsString;
 use std::io;
-use std::process::{Child, Command, ExitStatus};
+use std::process::{Command, ExitStatus};
 use std::time::Duration;
 
 use faultline_gateway::net::Addresses;
+use faultline_harness::process::{ProcessTree, Signal};
 
 use crate::Failure;
 use crate::stopwatch::Stopwatch;
@@ -13,10 +14,10 @@ use crate::stopwatch::Stopwatch;
 /// Time that the command gets to exit after SIGTERM, before it is killed.
 const GRACE: Duration = Duration::from_secs(5);
 
-/// A running command. Dropping it kills the command, so that it never outlives `sim`.
+/// A running command. Dropping it kills the command and its descendants.
 #[derive(Debug)]
 pub(super) struct Application {
-    child: Child,
+    tree: ProcessTree,
     terminated: Option<Stopwatch>,
 }
 
@@ -35,14 +36,15 @@ impl Application {
             let suffix = site.site.to_ascii_uppercase().replace(|letter: char| !letter.is_ascii_alphanumeric(), "_");
             command.env(format!("KAFKA_BOOTSTRAP_SERVERS_{suffix}"), &site.bootstrap_servers);
         }
-        let child =
-            command.spawn().map_err(|error| Failure::Input(format!("cannot start {}: {error}", program.display())))?;
-        Ok(Self { child, terminated: None })
+        // A debugger or a console producer must be able to read the terminal.
+        let has_terminal = std::fs::File::open("/dev/tty").is_ok();
+        let tree = ProcessTree::spawn(&mut command, has_terminal).map_err(|error| Failure::Input(error.to_string()))?;
+        Ok(Self { tree, terminated: None })
     }
 
-    /// Returns the exit status once the command has exited.
+    /// Returns the exit status once the command has exited. After SIGTERM, its descendants get time to exit too.
     pub(super) fn status(&mut self) -> io::Result<Option<ExitStatus>> {
-        self.child.try_wait()
+        if self.terminated.is_some() { self.tree.final_status() } else { self.tree.status() }
     }
 
     /// Asks the command to exit, and kills it if it has been asked for longer than [`GRACE`].
@@ -51,26 +53,14 @@ impl Application {
             return Ok(());
         }
         match self.terminated {
-            Some(since) if since.elapsed() >= GRACE => self.child.kill(),
+            Some(since) if since.elapsed() >= GRACE => self.tree.signal(Signal::Kill),
             Some(_) => Ok(()),
             None => {
                 self.terminated = Some(Stopwatch::start());
-                self.send_sigterm()
+                self.tree.signal(Signal::Terminate)
             }
         }
     }
-
-    #[cfg(unix)]
-    fn send_sigterm(&self) -> io::Result<()> {
-        use rustix::process::{Pid, Signal, kill_process};
-        Ok(kill_process(Pid::from_child(&self.child), Signal::TERM)?)
-    }
-
-    #[cfg(not(unix))]
-    fn send_sigterm(&mut self) -> io::Result<()> {
-        self.child.kill()
-    }
-
     /// Waits for the command to exit, and terminates it if it is still running after [`GRACE`].
     pub(super) fn finish(mut self) -> io::Result<ExitStatus> {
         let since = Stopwatch::start();
@@ -83,12 +73,5 @@ impl Application {
             }
             std::thread::sleep(Duration::from_millis(20));
         }
-    }
-}
-
-impl Drop for Application {
-    fn drop(&mut self) {
-        // Killing a command that has exited does nothing, and there is no one left to report an error to.
-        let _ = self.child.kill().and_then(|()| self.child.wait());
     }
 }

@@ -27,6 +27,7 @@ use serde_json::{Value, json};
 use self::application::Application;
 use self::args::ServeArgs;
 use super::args::Format;
+use super::output::typed;
 use super::{Exit, Failure, output, recording, signal};
 
 const DEFAULT_SCENARIO: &str = "kraft-stretch-cluster";
@@ -40,7 +41,7 @@ pub(super) fn serve(args: &ServeArgs, gates: &Gates) -> Result<Exit, Failure> {
     let site = site(args, &served)?;
     let server = Server::bind(&served, options(args, gates)?).map_err(|error| Failure::Input(error.to_string()))?;
     let addresses = server.addresses().clone();
-    let mut console = Console { args, interrupted: signal::interruptible()?, application: None, error: None };
+    let mut console = Console { args, interrupted: signal::with_hangup()?, application: None, error: None };
     args.addresses.iter().try_for_each(|path| write_json(path, &json!(addresses)))?;
     console.announce(&served, &addresses, site);
     if let Some((program, arguments)) = args.command.split_first() {
@@ -104,12 +105,7 @@ fn options(args: &ServeArgs, gates: &Gates) -> Result<Options, Failure> {
             "clients cannot connect to this address; add --advertise with the name under which they reach this machine";
         return Err(Failure::Input(format!("--bind {}: {why}", args.bind)));
     }
-    // A session cannot be repeated, so find a wrong path before it begins.
-    for path in [&args.record, &args.result].into_iter().flatten() {
-        if path.is_dir() || path.parent().is_some_and(|parent| !parent.as_os_str().is_empty() && !parent.is_dir()) {
-            return Err(Failure::Input(format!("{}: expected a file in an existing directory", path.display())));
-        }
-    }
+    // A session cannot be repeated, so find a wrong path before it begins.    [&args.record, &args.result].into_iter().flatten().try_for_each(|path| output::check_path(path))?;
     Ok(Options {
         seed: args.seed,
         bind: args.bind,
@@ -123,13 +119,6 @@ fn options(args: &ServeArgs, gates: &Gates) -> Result<Options, Failure> {
 
 fn write_json(path: &Path, value: &Value) -> Result<(), Failure> {
     write_whole(path, format!("{value:#}\n").as_bytes()).map_err(|error| Failure::Input(error.to_string()))
-}
-
-/// Returns `fields` as a line of JSON output.
-fn typed(kind: &str, fields: Value) -> Value {
-    let mut line = json!({"type": kind});
-    fields.as_object().into_iter().flatten().for_each(|(name, value)| line[name] = value.clone());
-    line
 }
 
 /// Prints the live output, and decides when the session ends.

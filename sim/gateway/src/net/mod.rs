@@ -27,6 +27,7 @@ use tokio::time::Instant;
 
 use crate::codec::Endpoints;
 use crate::session::{Outgoing, Session};
+use crate::tap::Driver;
 use crate::timeline::Line;
 
 /// Interval at which [`Control::should_stop`] is polled.
@@ -83,6 +84,10 @@ pub trait Control {
     fn show(&mut self, line: &Line);
     /// Returns whether the session is to end.
     fn should_stop(&mut self) -> bool;
+    /// Returns the owner's driver, if it has one. Time then runs from the start instead of from the first request.
+    fn driver(&mut self) -> Option<&mut dyn Driver> {
+        None
+    }
 }
 
 enum Event {
@@ -209,6 +214,7 @@ impl Server {
         );
 
         let mut pump = Pump { session, ports, connections: BTreeMap::new(), began: None, ends: None, lag: Span::ZERO };
+        pump.drive(control);
         let mut batch = Vec::new();
         let mut next_poll = Instant::now();
         while pump.ends.is_none_or(|ends| Instant::now() < ends) {
@@ -217,7 +223,13 @@ impl Server {
                 () = tokio::time::sleep_until(pump.next_event().map_or(next_poll, |next| next.min(next_poll))) => {}
             }
             pump.advance();
-            batch.drain(..).for_each(|event| pump.handle(event));
+            for event in batch.drain(..) {
+                match (event, control.driver()) {
+                    (Event::Frame { socket, frame }, Some(driver)) => driver.on_frame(&mut pump.session, socket, frame),
+                    (event, _) => pump.handle(event),
+                }
+            }
+            pump.drive(control);
             pump.flush();
             pump.session.take_lines().iter().for_each(|line| control.show(line));
             if Instant::now() >= next_poll {
@@ -264,6 +276,13 @@ impl Pump {
             self.began = Some(Instant::now());
             let wall = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
             self.session.begin(virtual_time::Instant::from_ns(wall.as_nanos() as u64));
+        }
+    }
+
+    fn drive(&mut self, control: &mut dyn Control) {
+        if let Some(driver) = control.driver() {
+            self.begin();
+            driver.drive(&mut self.session);
         }
     }
 

@@ -60,7 +60,8 @@
   };
 
   faultline.head = ({ title, badge, headline, clean, entries }) => {
-    header(title, { tone: clean ? "pass" : "fail", badge, headline, details: [labelled(entries)] });
+    const bad = badge === "DEGRADED" ? "degraded" : "fail";
+    header(title, { tone: clean ? "pass" : bad, badge, headline, details: [labelled(entries)] });
   };
   faultline.parts = {
     list: ({ title, entries }) => [heading(title), labelled(entries)],

@@ -1,0 +1,93 @@
+//! Renders an application audit as text, JSON, JUnit XML and HTML.
+
+use faultline_harness::outcome::Outcome;
+use faultline_report::page::audit::{self, Entry, Page, Part};
+use faultline_report::report::answer::Status;
+use faultline_report::report::text::next_step;
+use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
+use serde_json::{Value, json};
+
+use super::report::{Report, details, result};
+use crate::audit::page::entries;
+use crate::audit::text::{rows, table};
+use crate::output::typed;
+
+pub(super) fn text(report: &Report, is_verbose: bool) -> String {
+    let mut out = format!("{}  {}\n\n{}", report.status(), report.headline(), table(&report.grid()));
+    let sections = match is_verbose {
+        true => report.outcomes.iter().map(|it| (format!("{}  {}", result(it), it.failure), details(it))).collect(),
+        false => report.problems(),
+    };
+    out.extend(sections.into_iter().map(|(title, lines)| format!("\n{title}\n{}", rows(lines))));
+    out += &format!("\n{}\nWhat next\n", rows(report.scope()));
+    out.extend(report.commands().iter().map(|command| next_step(command.what, &command.text)));
+    out
+}
+
+pub(super) fn json(report: &Report) -> Vec<Value> {
+    let summary = json!({
+        "status": report.status(),
+        "headline": report.headline(),
+        "end_to_end": report.is_end_to_end(),
+        "skipped": Vec::from_iter(report.skipped.iter().map(|(name, why)| json!({"failure": name, "reason": why}))),
+        "not_checked": report.not_checked(),
+    });
+    let runs = report.outcomes.iter().map(|outcome| typed("application_run", json!(outcome)));
+    runs.chain([typed("application_audit", summary)]).collect()
+}
+
+pub(super) fn junit(report: &Report) -> anyhow::Result<String> {
+    let name = format!("sim audit {}", report.settings.cluster.scenario.name);
+    let mut suite = TestSuite::new(name.as_str());
+    for outcome in &report.outcomes {
+        let described = format!("{}\n{}repeat {}\n", result(outcome), rows(details(outcome)), report.repeat(outcome));
+        let mut status = TestCaseStatus::success();
+        if let Some(finding) = outcome.findings.first().filter(|_| report.rejects(outcome.status)) {
+            status = TestCaseStatus::non_success(if outcome.tested {
+                NonSuccessKind::Failure
+            } else {
+                NonSuccessKind::Error
+            });
+            status.set_type(finding.id).set_message(finding.effect.as_str()).set_description(finding.cause.as_str());
+        }
+        let mut case = TestCase::new(outcome.failure.as_str(), status);
+        case.set_classname(name.as_str()).set_system_out(described).set_system_err(log_tails(outcome).join("\n\n"));
+        suite.add_test_case(case);
+    }
+    for (failure, why) in &report.skipped {
+        let mut case = TestCase::new(failure.as_str(), TestCaseStatus::skipped());
+        case.set_classname(name.as_str()).status.set_message(*why);
+        suite.add_test_case(case);
+    }
+    Ok(quick_junit::Report::new("faultline").add_test_suite(suite).to_string()?)
+}
+
+pub(super) fn html(report: &Report) -> String {
+    let section = |outcome: &Outcome| {
+        let mut entries = entries(details(outcome));
+        let tails = Entry { label: "End of log", lines: log_tails(outcome), is_code: true };
+        entries.extend(Some(tails).filter(|it| !it.lines.is_empty()));
+        Part::List { title: format!("{}: {}", outcome.failure, result(outcome)), entries }
+    };
+    let mut outcomes: Vec<&Outcome> = report.outcomes.iter().collect();
+    outcomes.sort_by_key(|outcome| std::cmp::Reverse(outcome.status));
+    let main_problem = report.problems().into_iter().take(1).flat_map(|(_, rows)| rows);
+    audit::html(&Page {
+        title: format!("Audit of {}", report.title()),
+        badge: match report.status() {
+            Status::Pass => "PASS",
+            Status::Degraded => "DEGRADED",
+            Status::Fail => "FAIL",
+        },
+        headline: report.headline(),
+        clean: report.status() == Status::Pass,
+        entries: entries(main_problem.chain(report.scope()).collect()),
+        parts: [Part::Grid(report.grid())].into_iter().chain(outcomes.into_iter().map(section)).collect(),
+        commands: report.commands(),
+    })
+}
+
+fn log_tails(outcome: &Outcome) -> Vec<String> {
+    let logs = outcome.logs.iter().filter(|log| !log.tail.is_empty());
+    logs.map(|log| format!("{}:\n{}", log.path.display(), log.tail.join("\n"))).collect()
+}

@@ -1,0 +1,92 @@
+//! `sim audit -- COMMAND`: a real application against the standard failures.
+
+mod args;
+mod formats;
+mod report;
+mod settings;
+
+use std::io::{self, Write};
+use std::sync::atomic::AtomicBool;
+
+use faultline_analysis::timeline::many;
+use faultline_harness::outcome::Outcome;
+use faultline_harness::plan::Case;
+use faultline_harness::{pool, run};
+use faultline_report::report::answer::Status;
+
+pub(super) use self::args::ApplicationArgs;
+use self::report::Report;
+use super::{AuditArgs, MoreArgs};
+use crate::args::Format;
+use crate::cluster::Chosen;
+use crate::{Exit, Failure, output, repeat, signal};
+
+/// Audits an application on the chosen cluster.
+///
+/// # Errors
+/// The input is bad, the application cannot be started, or the output cannot be written.
+pub(super) fn audit(chosen: &Chosen, args: &AuditArgs, more: &MoreArgs) -> Result<Exit, Failure> {
+    let (settings, cases) = settings::prepare(&chosen.scenario, args, more)?;
+    chosen.remarks.iter().for_each(output::print_stderr);
+    if chosen.scenario.faults.iter().any(|planned| planned.fault.operation().is_some()) {
+        output::print_stderr("The scenario's steps do not run; `serve` puts an application through them.");
+    }
+    let flags = repeat::options::<AuditArgs>(&["failures", "out_dir", "junit", "page", "format"]);
+    let words = ["audit".to_owned()].into_iter().chain(args.scenario.clone()).chain(flags).collect();
+    let mut report = Report { settings, words, outcomes: Vec::new(), skipped: Vec::new(), is_strict: args.check };
+    match execute(&mut report, cases, Some(args.jobs).filter(|jobs| *jobs > 0), &*signal::with_hangup()?) {
+        Err(error) if error.kind() == io::ErrorKind::Interrupted => {
+            output::print_stderr(format_args!("Interrupted. The logs are in {}.", report.settings.directory.display()));
+            return Ok(Exit::Interrupted);
+        }
+        result => result.map_err(|error| Failure::Input(error.to_string()))?,
+    }
+    let mut out = output::report(args.format);
+    match args.format {
+        Format::Text => write!(out, "{}", formats::text(&report, more.verbose))?,
+        Format::Json => formats::json(&report).iter().try_for_each(|line| writeln!(out, "{line}"))?,
+    }
+    out.flush()?;
+    let written = [
+        output::page(args.page.as_deref(), || formats::html(&report)),
+        more.application.junit.iter().try_for_each(|path| super::write(path, &formats::junit(&report)?)),
+    ];
+    let exit = if report.rejects(report.status()) { Exit::Broken } else { Exit::Clean };
+    Ok(exit.with_output_errors(written.into_iter().filter_map(Result::err)))
+}
+
+/// Runs the baseline, and then the cases that apply.
+fn execute(report: &mut Report, mut cases: Vec<Case>, jobs: Option<usize>, stop: &AtomicBool) -> io::Result<()> {
+    let directory = report.settings.directory.display();
+    output::print_stderr(format_args!(
+        "Running the baseline, without faults. Logs and replay files go to {directory}."
+    ));
+    let baseline = run::run(&report.settings, &Case::baseline(), stop)?;
+    report.settings.is_job |= baseline.has_finished;
+    cases.retain(|case| {
+        let why = match baseline.status {
+            Status::Fail => "the baseline failed",
+            _ if case.needs_commits() && !baseline.may_commit => "the application neither reads nor uses transactions",
+            _ => return true,
+        };
+        report.skipped.push((case.name.clone(), why));
+        false
+    });
+    report.outcomes.push(baseline);
+    if !cases.is_empty() {
+        output::print_stderr(format_args!("Running {} in real time.", many(cases.len() as u64, "failure")));
+    }
+    let mut done = 0;
+    let show = |outcome: &Outcome| {
+        done += 1;
+        output::print_stderr(format_args!(
+            "  {done:>2} of {}  {:<10}  {}",
+            cases.len(),
+            report::result(outcome),
+            outcome.failure
+        ));
+    };
+    report.outcomes.extend(pool::run_all(&report.settings, &cases, jobs, stop, show)?);
+    output::print_stderr("");
+    Ok(())
+}

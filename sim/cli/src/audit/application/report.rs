@@ -1,0 +1,210 @@
+//! The content of an application audit's report, which every format renders.
+
+use std::cmp::Reverse;
+
+use faultline_analysis::timeline::{about, grouped, many};
+use faultline_campaigns::audit::failure::slug;
+use faultline_harness::outcome::{Finding, Outcome};
+use faultline_harness::plan::Settings;
+use faultline_report::page::Command;
+use faultline_report::page::sheet::{Cell, Grid, Row, Tone};
+use faultline_report::report::answer::Status;
+use faultline_report::report::command::{command, quoted};
+use faultline_scenario::not_simulated::first_few;
+
+use crate::audit::report::Rows;
+
+pub(super) struct Report {
+    pub(super) settings: Settings,
+    /// The words that repeat the audit, up to the command.
+    pub(super) words: Vec<String>,
+    /// The baseline, and then the failures.
+    pub(super) outcomes: Vec<Outcome>,
+    /// The failures that did not run, each with the reason.
+    pub(super) skipped: Vec<(String, &'static str)>,
+    /// Whether DEGRADED fails the command.
+    pub(super) is_strict: bool,
+}
+
+/// Returns the word for an outcome.
+pub(super) fn result(outcome: &Outcome) -> String {
+    if outcome.tested { outcome.status.to_string() } else { "NOT TESTED".to_owned() }
+}
+
+/// Returns the lines that explain a finding.
+pub(super) fn explanation(finding: &Finding) -> Rows {
+    let fix = finding.fix.clone().filter(|_| finding.status != Status::Pass);
+    vec![("Cause", vec![finding.cause.clone()]), ("Fix", Vec::from_iter(fix))]
+}
+
+/// Returns the paths of an outcome's files.
+pub(super) fn files(outcome: &Outcome) -> Rows {
+    let logs = outcome.logs.iter().map(|log| log.path.display().to_string());
+    vec![("Log", logs.collect()), ("Replay", vec![outcome.replay.display().to_string()])]
+}
+
+/// Returns everything about an outcome but its logs' content.
+pub(super) fn details(outcome: &Outcome) -> Rows {
+    let of_finding = |it: &Finding| [vec![("Effect", vec![it.effect.clone()])], explanation(it)].concat();
+    let events = outcome.events.iter().map(|event| format!("{}: {}", about(event.after), event.text));
+    let rest = [("Timeline", events.collect()), ("Note", outcome.notes.clone())];
+    outcome.findings.iter().flat_map(of_finding).chain(rest).chain(files(outcome)).collect()
+}
+
+impl Report {
+    pub(super) fn status(&self) -> Status {
+        self.worst().status
+    }
+
+    pub(super) fn rejects(&self, status: Status) -> bool {
+        status >= if self.is_strict { Status::Degraded } else { Status::Fail }
+    }
+
+    fn worst(&self) -> &Outcome {
+        let harm = |it: &&Outcome| (it.status, it.tested, it.lost, it.unprocessed, it.resume);
+        self.outcomes.iter().rev().max_by_key(harm).unwrap_or(&self.outcomes[0])
+    }
+
+    fn application(&self) -> Vec<String> {
+        let words = [&self.settings.program].into_iter().chain(&self.settings.arguments);
+        words.map(|word| word.to_string_lossy().into_owned()).collect()
+    }
+
+    pub(super) fn title(&self) -> String {
+        format!("{} on {}", quoted(self.application()), self.settings.cluster.scenario.name)
+    }
+
+    pub(super) fn is_end_to_end(&self) -> bool {
+        self.settings.has_output() || self.settings.verify.is_some()
+    }
+
+    pub(super) fn headline(&self) -> String {
+        let worst = self.worst();
+        let failures = &self.outcomes[1..];
+        let total = many(failures.len() as u64, "failure");
+        let alike = failures.iter().filter(|it| (it.status, it.tested) == (worst.status, worst.tested)).count();
+        let Some(Finding { effect, .. }) = worst.findings.first().filter(|_| worst.status != Status::Pass) else {
+            let what =
+                if failures.is_empty() { "works without faults".to_owned() } else { format!("survives {total}") };
+            return match self.outcomes.iter().map(|it| it.duplicated).max().unwrap_or(0) {
+                _ if !self.is_end_to_end() => {
+                    format!("the application {what} as far as its requests show; its results were not checked")
+                }
+                0 => format!("the application {what}"),
+                most => format!("the application {what}, with up to {}", many(most, "duplicate")),
+            };
+        };
+        match (alike, worst.status) {
+            (0, _) if !worst.tested => "the application could not be tested".to_owned(),
+            (0, _) => format!("without any fault: {effect}"),
+            _ if !worst.tested => format!("{alike} of {total} could not be tested"),
+            (_, Status::Fail) => {
+                format!("the application does not survive {alike} of {total}; {}: {effect}", worst.failure)
+            }
+            _ => format!("the application is degraded in {alike} of {total}; {}: {effect}", worst.failure),
+        }
+    }
+
+    /// Returns one section per cause of a FAIL or DEGRADED, with the failure in which it did most harm.
+    pub(super) fn problems(&self) -> Vec<(String, Rows)> {
+        let mut all: Vec<_> =
+            self.outcomes.iter().flat_map(|it| it.findings.iter().map(move |finding| (it, finding))).collect();
+        all.retain(|(_, finding)| finding.status != Status::Pass);
+        all.sort_by_key(|(it, finding)| Reverse((finding.status, it.tested, it.lost, it.unprocessed, it.resume)));
+        let mut sections = Vec::new();
+        while let Some(&(outcome, finding)) = all.first() {
+            let alike = all.extract_if(.., |(_, it)| (it.id, it.status) == (finding.id, finding.status));
+            let others: Vec<&str> = alike.skip(1).map(|(it, _)| it.failure.as_str()).collect();
+            let also = vec![("Also in", Vec::from_iter((!others.is_empty()).then(|| others.join(", "))))];
+            let title = format!("{}  {}: {}", finding.status, outcome.failure, finding.effect);
+            sections.push((title, [explanation(finding), also, files(outcome)].concat()));
+        }
+        sections
+    }
+
+    pub(super) fn grid(&self) -> Grid {
+        let cell = |text: String| Cell { text, ..Cell::default() };
+        let row = |outcome: &Outcome| {
+            let tone = match outcome.status {
+                Status::Pass => Tone::Good,
+                Status::Degraded => Tone::Slight,
+                Status::Fail => Tone::Bad,
+            };
+            let counts = [outcome.records, outcome.lost, outcome.duplicated, outcome.unprocessed].map(grouped);
+            let figures = counts.into_iter().chain([outcome.resume.map_or("no".to_owned(), about)]);
+            let mut cells = vec![Cell { tone, ..cell(result(outcome)) }];
+            cells.extend(figures.map(|figure| cell(if outcome.tested { figure } else { "-".to_owned() })));
+            let main = outcome.findings.iter().filter(|finding| finding.status == outcome.status);
+            let mut causes: Vec<&str> = main.map(|finding| finding.id).collect();
+            causes.dedup();
+            cells.push(cell(causes.join(", ")));
+            Row { name: outcome.failure.clone(), about: String::new(), cells }
+        };
+        let head = ["result", "records", "lost", "duplicated", "unprocessed", "resumed", "cause"].map(str::to_owned);
+        Grid {
+            title: "Failures".to_owned(),
+            corner: "failure",
+            head: head.into(),
+            rows: self.outcomes.iter().map(row).collect(),
+        }
+    }
+
+    /// Returns what the audit cannot tell.
+    pub(super) fn not_checked(&self) -> Vec<String> {
+        let results = match &self.settings.verify {
+            Some(_) => None,
+            None if self.settings.has_output() => Some("the content and the order of the results; add --verify"),
+            None => Some(
+                "whether fetched records were processed, and records that never left the application; add an output or --verify",
+            ),
+        };
+        let takeover = (self.settings.instances.len() == 1).then_some("takeover by another instance; add --instances");
+        let skipped = self.skipped.first().map(|(_, why)| {
+            format!("{}, because {why}", first_few(&Vec::from_iter(self.skipped.iter().map(|(name, _)| name))))
+        });
+        skipped.into_iter().chain(results.into_iter().chain(takeover).map(str::to_owned)).collect()
+    }
+
+    /// Returns what ran and what was checked.
+    pub(super) fn scope(&self) -> Rows {
+        let Settings { cluster, instances, input, verify, failure_length, directory, .. } = &self.settings;
+        let scenario = &cluster.scenario;
+        let sites = scenario.topology.site_ids().filter(|site| instances.contains(site));
+        let sites = Vec::from_iter(sites.map(|site| scenario.topology.site_name(site))).join(", ");
+        let count = many(instances.len() as u64, "instance");
+        let mut setup = vec![format!("{count} in {sites}; temporary failures last {}", about(*failure_length))];
+        if let Some(input) = input {
+            let topics = input.output_topics.iter().map(|topic| scenario.workload.topic_name(*topic));
+            let outputs: Vec<String> =
+                topics.chain(input.output_file.iter().map(|it| it.display().to_string())).collect();
+            let expected =
+                if outputs.is_empty() { String::new() } else { format!(", expected in {}", outputs.join(" or ")) };
+            setup.push(format!(
+                "{}/s to {}{expected}",
+                many(input.rate.into(), "record"),
+                scenario.workload.topic_name(input.topic)
+            ));
+        }
+        setup.extend(verify.iter().map(|script| format!("checked with {script}")));
+        let mut notes: Vec<String> = self.outcomes.iter().flat_map(|outcome| outcome.notes.clone()).collect();
+        notes.extend(scenario.not_simulated().iter().map(ToString::to_string));
+        notes.sort();
+        notes.dedup();
+        let files = format!("{} has each failure's logs and replay file", directory.display());
+        vec![("Setup", setup), ("Files", vec![files]), ("Not checked", self.not_checked()), ("Not simulated", notes)]
+    }
+
+    /// Returns the command that runs one failure again.
+    pub(super) fn repeat(&self, outcome: &Outcome) -> String {
+        let selection = ["--failures".to_owned(), slug(&outcome.failure), "--".to_owned()];
+        command(self.words.iter().cloned().chain(selection).chain(self.application()))
+    }
+
+    pub(super) fn commands(&self) -> Vec<Command> {
+        let worst = self.worst();
+        vec![
+            Command { what: "see the cluster", text: command(["report", &worst.replay.display().to_string()]) },
+            Command { what: "run it again", text: self.repeat(worst) },
+        ]
+    }
+}

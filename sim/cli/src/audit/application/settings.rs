@@ -1,0 +1,196 @@
+//! Checks the flags of an application audit, and turns them into its settings. An audit takes minutes, so everything is
+//! checked before it begins.
+
+use std::io::ErrorKind;
+use std::net::Ipv4Addr;
+use std::ops::RangeInclusive;
+use std::path::{Component, Path, PathBuf};
+
+use faultline_campaigns::audit::failure::{self, without_faults};
+use faultline_gateway::net::Options;
+use faultline_harness::plan::{self, Case, Goal, Input, Settings};
+use faultline_scenario::Scenario;
+use faultline_scenario::nearest::{self, after_hint};
+use faultline_scenario::units::show_span;
+use faultline_scenario::workload::TopicSpec;
+use faultline_types::time::Span;
+
+use super::ApplicationArgs;
+use crate::audit::capacity::LoadArgs;
+use crate::audit::{AuditArgs, MoreArgs};
+use crate::changes::Changes;
+use crate::{Failure, gate, output, repeat};
+
+const DEFAULT_RATE: u32 = 10;
+/// Every run keeps all its records in memory.
+const MAX_RATE: u32 = 1_000;
+const MAX_STORED: u64 = 1_000_000_000;
+const HOUR: Span = Span::from_secs(3_600);
+/// The ids of the flags that only the audit of a cluster has.
+const OF_CLUSTER: [&str; 7] = ["out", "show", "survive", "plan_dir", "goal_only", "emergency", "topics"];
+
+/// Returns the settings and the cases after the baseline, and creates the directory.
+pub(super) fn prepare(cluster: &Scenario, args: &AuditArgs, more: &MoreArgs) -> Result<(Settings, Vec<Case>), Failure> {
+    let own = &more.application;
+    check_flags(args, own)?;
+    if !cluster.others.is_empty() || !cluster.cluster.has_kafka() {
+        let why = "an application audit needs exactly one Kafka cluster; `serve` takes several";
+        return Err(Failure::Input(format!("{}: {why}", cluster.name)));
+    }
+    let mut cluster = without_faults(cluster);
+    crate::plan::change(
+        &mut cluster,
+        &Changes { known_breaches: args.changes.known_breaches.clone(), ..Changes::default() },
+    )?;
+    let seed = args.seeds.0;
+    let mut served = cluster.for_applications(seed).map_err(Failure::Input)?;
+    let input =
+        own.input_topic.as_ref().map(|name| input(&mut served.scenario, name, &args.changes, own)).transpose()?;
+    let mut sites = plan::broker_sites(&cluster);
+    if !own.site.is_empty() {
+        let named: Vec<_> =
+            served.sites.iter().map(|(site, _)| (cluster.topology.site_name(*site).to_owned(), *site)).collect();
+        sites = own.site.iter().map(|name| find("--site", name, &named).copied()).collect::<Result<_, _>>()?;
+    }
+    let failure_length = match &args.changes.duration {
+        Some(text) => gate::span(text).map_err(|why| Failure::Input(format!("--duration {text}: {why}")))?,
+        None => failure::length(within("--max-outage", args.max_outage, Span::ZERO..=HOUR / 2)?),
+    };
+    let mut settings = Settings {
+        cluster: served,
+        options: Options {
+            seed,
+            bind: Ipv4Addr::LOCALHOST.into(),
+            advertise: Ipv4Addr::LOCALHOST.to_string(),
+            first_port: None,
+            api_port: 0,
+            max_stored: MAX_STORED,
+            limits: Default::default(),
+        },
+        program: own.command[0].clone(),
+        arguments: own.command[1..].to_vec(),
+        environment: Vec::new(),
+        instances: sites.into_iter().cycle().take(own.instances.into()).collect(),
+        is_job: own.wait_for_exit,
+        input,
+        verify: own.verify.clone(),
+        failure_length: within("--duration", failure_length, Span::from_secs(1)..=HOUR)?,
+        timeout: within("--timeout", own.timeout, Span::from_secs(10)..=HOUR)?,
+        goal: Goal {
+            max_outage: args.max_outage,
+            enforces_outage: repeat::is_typed("max_outage"),
+            max_lost: args.max_lost,
+            max_duplicates: own.max_duplicates,
+        },
+        directory: PathBuf::new(),
+    };
+    let mut cases = plan::cases(&cluster, &settings);
+    let names: Vec<_> = [Case::baseline()].iter().chain(&cases).map(|case| (case.slug(), ())).collect();
+    own.failures.iter().try_for_each(|name| find("--failures", name, &names).copied())?;
+    cases.retain(|case| own.failures.is_empty() || own.failures.contains(&case.slug()));
+    let is_inside = |path: &&PathBuf| own.out_dir.is_some() && path.parent() == own.out_dir.as_deref();
+    [&args.page, &own.junit]
+        .into_iter()
+        .flatten()
+        .filter(|it| !is_inside(it))
+        .try_for_each(|it| output::check_path(it))?;
+    settings.directory = directory(own.out_dir.as_deref())?;
+    Ok((settings, cases))
+}
+
+fn check_flags(args: &AuditArgs, own: &ApplicationArgs) -> Result<(), Failure> {
+    let of_cluster = OF_CLUSTER.map(str::to_owned).into_iter().chain(repeat::ids::<LoadArgs>());
+    let why = if let Some(id) = of_cluster.into_iter().find(|id| repeat::is_typed(id)) {
+        let hint = "with a command, --failures selects failures and --output-topic names the output";
+        format!("--{} applies only to the audit of a cluster; {hint}", id.replace('_', "-"))
+    } else if repeat::is_typed("seeds") && args.seeds.1 - args.seeds.0 > 1 {
+        "--seeds: an application meets each failure once; give one seed, such as 7..8".to_owned()
+    } else if own.input_topic.is_none() && (args.changes.rate.is_some() || args.changes.partitions.is_some()) {
+        "--rate and --partitions describe the input; add --input-topic".to_owned()
+    } else if own.input_topic.iter().any(|input| own.output_topic.contains(input)) {
+        "--output-topic: expected another topic than --input-topic".to_owned()
+    } else if own.output_file.iter().flat_map(|path| path.components()).any(|it| !matches!(it, Component::Normal(_))) {
+        "--output-file: expected a name within FAULTLINE_RUN_DIR, such as processed.txt".to_owned()
+    } else if own.verify.as_ref().is_some_and(|script| script.trim().is_empty()) {
+        "--verify: expected a shell command".to_owned()
+    } else if args.changes.rate.is_some_and(|rate| !(1..=MAX_RATE).contains(&rate)) {
+        format!("--rate: expected 1 to {MAX_RATE} records per second")
+    } else {
+        return Ok(());
+    };
+    Err(Failure::Input(why))
+}
+
+fn within(flag: &str, span: Span, valid: RangeInclusive<Span>) -> Result<Span, Failure> {
+    let error =
+        || Failure::Input(format!("{flag}: expected {} to {}", show_span(*valid.start()), show_span(*valid.end())));
+    valid.contains(&span).then_some(span).ok_or_else(error)
+}
+
+fn find<'a, T>(flag: &str, wanted: &str, all: &'a [(String, T)]) -> Result<&'a T, Failure> {
+    all.iter().find(|(name, _)| name == wanted).map(|(_, found)| found).ok_or_else(|| {
+        let names: Vec<&str> = all.iter().map(|(name, _)| name.as_str()).collect();
+        let hint = after_hint(&nearest::hint(wanted, names.iter().copied()), "expected one of");
+        Failure::Input(format!("{flag} {wanted}: unknown name{hint} {}", names.join(", ")))
+    })
+}
+
+/// Adds the input and output topics that the scenario lacks. By default each broker leads one of their partitions, and
+/// each instance can get one.
+fn input(scenario: &mut Scenario, name: &String, changes: &Changes, own: &ApplicationArgs) -> Result<Input, Failure> {
+    let workload = &scenario.workload;
+    let brokers = scenario.cluster.kafka.initial_brokers().count() as u16;
+    let spec = |name: String, partitions| TopicSpec {
+        name,
+        partitions,
+        replication_factor: workload.replication_factor,
+        assignment: Vec::new(),
+        properties: Default::default(),
+    };
+    // Unnamed topics exist only for the simulated clients.
+    let mut topics = workload.named_topics.clone();
+    for name in [name].into_iter().chain(&own.output_topic) {
+        if topics.iter().all(|topic| topic.name != *name) {
+            topics.push(spec(name.clone(), changes.partitions.unwrap_or(brokers.max(own.instances.into()))));
+        } else if changes.partitions.is_some() && workload.named_topics.iter().any(|topic| topic.name == *name) {
+            return Err(Failure::Input(format!(
+                "--partitions: the scenario defines the topic {name}; change it there"
+            )));
+        }
+    }
+    scenario.workload.set_topics(topics);
+    crate::plan::read_back(scenario, "the input and output topics are invalid")?;
+    let workload = &scenario.workload;
+    Ok(Input {
+        topic: workload
+            .topic_named(name)
+            .ok_or_else(|| Failure::Input(format!("--input-topic {name}: invalid name")))?,
+        rate: changes.rate.unwrap_or(DEFAULT_RATE),
+        value: own.input_value.clone(),
+        output_topics: workload
+            .all_topics()
+            .filter(|it| own.output_topic.contains(&workload.topic_name(*it)))
+            .collect(),
+        output_file: own.output_file.clone(),
+    })
+}
+
+/// Creates the directory. It never holds the files of another audit, which an application would take for its state.
+fn directory(wanted: Option<&Path>) -> Result<PathBuf, Failure> {
+    let error =
+        |path: &Path, why: &dyn std::fmt::Display| Failure::Input(format!("--out-dir {}: {why}", path.display()));
+    if let Some(path) = wanted {
+        let mut entries =
+            std::fs::create_dir_all(path).and_then(|()| path.read_dir()).map_err(|why| error(path, &why))?;
+        return entries.next().map_or(Ok(path.to_owned()), |_| Err(error(path, &"expected a new or empty directory")));
+    }
+    let mut number = 1;
+    loop {
+        let path = PathBuf::from(format!("audit-{number}"));
+        match std::fs::create_dir(&path) {
+            Ok(()) => return Ok(path),
+            Err(why) if why.kind() == ErrorKind::AlreadyExists => number += 1,
+            Err(why) => return Err(error(&path, &why)),
+        }
+    }
+}

@@ -1,0 +1,191 @@
+//! Explains the records that were not processed.
+
+use faultline_analysis::impact::Symptom;
+use faultline_analysis::timeline::{about, many};
+use faultline_report::report::answer::Status;
+use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::protocol::ErrorCode;
+use faultline_types::time::Span;
+
+use super::{Diagnosis, Explanation, start};
+use crate::ids::id;
+use crate::ledger::Write;
+use crate::ledger::logs::State;
+use crate::plan::Failure;
+use crate::progress::Trace;
+use crate::supervisor::End;
+
+/// Time after a fetch within which a process that ends may still have been working on the record. It covers a failure
+/// in which the process could not write.
+const IN_PROGRESS: Span = Span::from_secs(120);
+const COMMIT_LAST: &str = "Commit an offset only after its record's result is stored or acknowledged. Automatic commits do not wait for that.";
+
+impl Diagnosis<'_> {
+    pub(super) fn missing_records(&mut self) {
+        let run = self.run;
+        let cutoff = run.cutoff.unwrap_or_default();
+        self.outcome.records = match &run.feed {
+            Some(_) => self.progress.0.iter().filter(|it| it.number.is_some() && it.created <= cutoff).count() as u64,
+            None => self.own_clients().map(|client| client.acknowledged).sum(),
+        };
+        if start::has_no_ids(run) {
+            self.outcome.tested = false;
+            let why =
+                Explanation::new("no-ids", "No result has an input record's id in its key or value, as decimal text.");
+            return self.add(Status::Fail, "not tested", why.with_fix("Replace --output-topic with --verify."));
+        }
+        let mut groups: Vec<(Explanation, u64, &Trace)> = Vec::new();
+        for trace in self.progress.missing(cutoff, run.settings.has_output()) {
+            let Some(why) = self.loss(trace, cutoff) else {
+                self.outcome.unprocessed += 1;
+                continue;
+            };
+            self.outcome.lost += 1;
+            match groups.iter_mut().find(|(known, ..)| known.id == why.id) {
+                Some((_, count, _)) => *count += 1,
+                None => groups.push((why, 1, trace)),
+            }
+        }
+        // The cluster may also have lost input, or records that no comparison covers.
+        let in_cluster = self.lost_in_cluster();
+        self.outcome.lost += in_cluster;
+        let status = self.status_of_loss();
+        groups.sort_by_key(|(_, count, _)| std::cmp::Reverse(*count));
+        for (why, count, first) in groups {
+            let example = first.number.map(|number| format!(", such as {}", id(number))).unwrap_or_default();
+            self.add(status, format!("{} lost{example}", many(count, "record")), why);
+        }
+        if in_cluster > 0 {
+            self.add(status, format!("{} lost", many(in_cluster, "acknowledged record")), self.cluster_loss());
+        }
+        self.unprocessed_records(cutoff);
+    }
+
+    pub(super) fn status_of_loss(&self) -> Status {
+        if self.outcome.lost > self.run.settings.goal.max_lost { Status::Fail } else { Status::Degraded }
+    }
+
+    fn cluster_loss(&self) -> Explanation {
+        let unknown =
+            || Explanation::new("lost-in-cluster", "A leader acknowledged them, but its successor does not have them.");
+        self.cause_of(&[Symptom::LostRecords], Span::ZERO).unwrap_or_else(unknown)
+    }
+
+    /// Explains why a record will never be processed; `None` if it still may be.
+    fn loss(&self, trace: &Trace, cutoff: Span) -> Option<Explanation> {
+        let ledger = &self.run.ledger;
+        let Trace { partition, offset, .. } = *trace;
+        let is_committed = ledger.committed(partition) > Some(offset);
+        let Some(delivery) = ledger.deliveries_of(partition, offset).last() else {
+            let is_passed = ledger.deliveries.get(&partition)?.last()?.offsets.start > offset;
+            return (is_passed || is_committed).then(|| self.skip(trace));
+        };
+        let is_overtaken =
+            || self.progress.0.iter().any(|it| it.partition == partition && it.offset > offset && it.done.is_some());
+        let is_passed = is_committed || ledger.committed.is_empty() && is_overtaken();
+        if !is_passed || trace.results.iter().any(|(.., state)| *state == State::Unstable) {
+            return None;
+        }
+        if !trace.results.is_empty() {
+            let cause = "Their results are only in aborted transactions, but the group's offsets moved past them.";
+            let fix = "Send the offsets within the transaction, and rewind the consumer to the committed offsets after an abort.";
+            return Some(Explanation::new("aborted-results", cause).with_fix(fix));
+        }
+        let number = trace.number?;
+        if let Some(write) = ledger.writes.values().rev().find(|write| write.numbers.contains(&number)) {
+            return Some(self.failed_write(write));
+        }
+        // It may be waiting in an intermediate topic.
+        if self.progress.0.iter().any(|it| it.number.is_none() && it.done.is_none() && it.created <= cutoff) {
+            return None;
+        }
+        let ended = self.early_end(delivery.incarnation, delivery.at);
+        Some(ended.unwrap_or_else(|| self.dropped(delivery.incarnation, cutoff)))
+    }
+
+    fn skip(&self, trace: &Trace) -> Explanation {
+        let starts = self.run.ledger.processes.values().filter_map(|process| process.starts.get(&trace.partition));
+        match starts.filter(|start| start.offset > trace.offset).min_by_key(|start| start.at) {
+            Some(start) if start.committed.is_none() => {
+                let cause = "The consumer had no committed offset and began to read after them, as auto.offset.reset=latest does.";
+                let is_first = matches!(self.run.case.failure, Failure::Backlog);
+                let fix = if is_first { "" } else { ", and commit offsets" };
+                Explanation::new("offset-reset", cause).with_fix(format!("Set auto.offset.reset=earliest{fix}."))
+            }
+            Some(start) if start.committed <= Some(trace.offset) => {
+                let cause = "A new process began to read after them, instead of at the committed offset.";
+                Explanation::new("offsets-ignored", cause)
+                    .with_fix("Keep the same group.id, and do not seek to the end.")
+            }
+            _ => self.cause_of(&[Symptom::SkippedRecords], Span::ZERO).unwrap_or_else(|| {
+                Explanation::new("skipped", "The consumer's position moved past them, and no process fetched them.")
+            }),
+        }
+    }
+
+    fn failed_write(&self, write: &Write) -> Explanation {
+        let outcome = match write.result {
+            _ if write.acks == Acks::None => {
+                let cause = "acks=0: their results were sent but are in no log, and the producer could not notice.";
+                return Explanation::new("acks-0", cause).with_fix("Set acks=all.");
+            }
+            Some(ErrorCode::None) => return self.cluster_loss(),
+            Some(error) => format!("failed with {}", error.name()),
+            None => "got no response".to_owned(),
+        };
+        let cause =
+            format!("The last attempt to write their results {outcome}, but the application moved past their offsets.");
+        Explanation::new("unacknowledged-results", cause).with_fix(format!("Retry failed sends. {COMMIT_LAST}"))
+    }
+
+    /// Explains a loss by the end of the process that fetched the record at the time `fetched`.
+    pub(super) fn early_end(&self, incarnation: usize, fetched: Span) -> Option<Explanation> {
+        let process = &self.run.supervisor.incarnations[incarnation];
+        let is_early = |(at, _): &&(Span, End)| Some(*at) <= self.run.cutoff && *at <= fetched + IN_PROGRESS;
+        let (_, end) = process.ended.as_ref().filter(is_early)?;
+        let (id, how, fix) = match end {
+            End::Terminated => (
+                "no-flush",
+                "exited on SIGTERM",
+                "On shutdown, finish the fetched records and flush the producer before the consumer commits or closes.",
+            ),
+            End::Killed | End::IgnoredSigterm => ("commit-before-processing", "was killed", COMMIT_LAST),
+            End::Exited(..) | End::Finished => ("commit-before-processing", "exited", COMMIT_LAST),
+        };
+        let cause = format!(
+            "Instance {} committed their offsets before their results were stored, and then {how}.",
+            process.instance
+        );
+        Some(Explanation::new(id, cause).with_fix(fix))
+    }
+
+    fn dropped(&self, incarnation: usize, cutoff: Span) -> Explanation {
+        let run = self.run;
+        let instance = run.supervisor.incarnations[incarnation].instance;
+        let last_write = run.ledger.processes.get(&incarnation).and_then(|process| process.last_write);
+        let opening = format!("Instance {instance} fetched them and moved past their offsets");
+        match last_write {
+            _ if matches!(run.case.failure, Failure::None) => {
+                Explanation::new("dropped", format!("{opening} without writing a result, on a healthy cluster."))
+                    .with_fix(
+                        "If it routes records, repeat --output-topic. If it filters or aggregates them, use --verify.",
+                    )
+            }
+            Some(at) if at < cutoff => {
+                let after = about(at.saturating_sub(self.window.began));
+                Explanation::new(
+                    "producer-stopped",
+                    format!("{opening}, but its producer fell silent {after} after the failure began."),
+                )
+                .with_fix(format!("Keep sending after an error, or replace the producer. {COMMIT_LAST}"))
+            }
+            Some(_) => {
+                let cause = "but their results never reached a broker. They expired in the producer, or the application dropped them";
+                Explanation::new("never-sent", format!("{opening}, {cause}.")).with_fix(format!(
+                    "Check the result of each send, and let delivery.timeout.ms outlast a failure. {COMMIT_LAST}"
+                ))
+            }
+            None => Explanation::new("dropped", format!("{opening} without storing a result.")).with_fix(COMMIT_LAST),
+        }
+    }
+}

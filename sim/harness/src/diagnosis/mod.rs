@@ -1,0 +1,152 @@
+//! Turns the evidence of a run into findings. A cause states what the traffic showed, and names alternatives where it
+//! cannot distinguish them.
+
+mod check;
+mod duplicates;
+mod losses;
+mod resume;
+mod session;
+pub(crate) mod stalls;
+pub(crate) mod start;
+
+use std::cmp::Reverse;
+use std::io;
+use std::path::PathBuf;
+
+use faultline_analysis::timeline::{about, many};
+use faultline_report::report::answer::{Answer, Status};
+
+use crate::injector::Window;
+use crate::outcome::{Finding, Log, Outcome};
+use crate::plan::Failure;
+use crate::progress::Progress;
+use crate::run::Run;
+use crate::supervisor::{End, GRACE, log_path};
+use crate::text_file::last_lines;
+
+/// Number of a log's last lines that a report quotes.
+const QUOTED_LINES: usize = 12;
+
+/// A cause without its effect.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Explanation {
+    id: &'static str,
+    cause: String,
+    fix: Option<String>,
+}
+
+impl Explanation {
+    fn new(id: &'static str, cause: impl Into<String>) -> Self {
+        Self { id, cause: cause.into(), fix: None }
+    }
+
+    fn with_fix(self, fix: impl Into<String>) -> Self {
+        Self { fix: Some(fix.into()), ..self }
+    }
+}
+
+/// The evidence of a run, and the outcome so far.
+struct Diagnosis<'a> {
+    run: &'a Run<'a>,
+    answer: &'a Answer,
+    progress: &'a Progress,
+    window: Window,
+    outcome: Outcome,
+}
+
+/// Returns the outcome of a finished run, whose session got `answer`.
+pub(crate) fn outcome(run: &Run, answer: &Answer, notes: Vec<String>, replay: PathBuf) -> io::Result<Outcome> {
+    let log = |instance| {
+        let path = log_path(&run.directory, instance);
+        Ok(Log { tail: last_lines(&path, QUOTED_LINES)?, path })
+    };
+    let instances = run.settings.instances.len();
+    let finished = run.supervisor.incarnations.iter().filter(|it| matches!(it.ended, Some((_, End::Finished))));
+    let outcome = Outcome {
+        failure: run.case.name.clone(),
+        status: Status::Pass,
+        tested: run.is_complete() && run.injector.as_ref().is_some_and(|injector| injector.has_struck()),
+        records: 0,
+        lost: 0,
+        duplicated: 0,
+        unprocessed: 0,
+        resume: None,
+        exits: 0,
+        findings: Vec::new(),
+        events: run.supervisor.events.clone(),
+        notes,
+        logs: (0..instances).map(log).collect::<io::Result<_>>()?,
+        replay,
+        has_finished: finished.count() == instances,
+        may_commit: run.ledger.processes.values().any(|it| it.last_delivery.is_some() || it.uses_transactions),
+    };
+    let window = run.injector.as_ref().map(|injector| injector.window).unwrap_or_default();
+    let mut diagnosis = Diagnosis { run, answer, progress: &run.progress(), window, outcome };
+    diagnosis.violations();
+    if diagnosis.outcome.tested {
+        diagnosis.missing_records();
+        diagnosis.duplicates();
+        diagnosis.exits();
+        diagnosis.clients();
+        diagnosis.check();
+        diagnosis.resume();
+    } else {
+        diagnosis.untested();
+    }
+    let mut outcome = diagnosis.outcome;
+    outcome.findings.sort_by_key(|finding| Reverse(finding.status));
+    outcome.status = outcome.findings.first().map_or(Status::Pass, |finding| finding.status);
+    Ok(outcome)
+}
+
+impl Diagnosis<'_> {
+    fn add(&mut self, status: Status, effect: impl Into<String>, Explanation { id, cause, fix }: Explanation) {
+        self.outcome.findings.push(Finding { id, status, effect: effect.into(), cause, fix });
+    }
+
+    fn has_failed(&self) -> bool {
+        self.outcome.findings.iter().any(|finding| finding.status == Status::Fail)
+    }
+
+    fn exits(&mut self) {
+        let Run { supervisor, settings, case, .. } = self.run;
+        let ends = || supervisor.incarnations.iter().filter_map(|it| Some((it.instance, it.ended.as_ref()?)));
+        let exits: Vec<_> =
+            ends().filter(|(_, (at, end))| matches!(end, End::Exited(..)) && *at >= self.window.began).collect();
+        self.outcome.exits = exits.len() as u64;
+        if let Some((instance, (at, End::Exited(status, lines)))) = exits.first() {
+            let when = match case.failure {
+                Failure::None => "without any failure".to_owned(),
+                _ => format!("{} after the failure began", about(*at - self.window.began)),
+            };
+            let fix = match status.success() && settings.input.is_none() {
+                true => "If the application ends by itself, add --wait-for-exit.",
+                false => "Retry Kafka's transient errors instead of exiting, unless you rely on restarts.",
+            };
+            let why =
+                Explanation::new("exit", format!("Instance {instance} exited ({status}) {when}.{}", last_words(lines)));
+            // Exiting is one way to recover, if a check shows that it loses nothing.
+            let is_checked = settings.has_output() || settings.verify.is_some();
+            let status =
+                if is_checked && !matches!(case.failure, Failure::None) { Status::Degraded } else { Status::Fail };
+            self.add(status, format!("the application exited {}", times(self.outcome.exits)), why.with_fix(fix));
+        }
+        if let Some((instance, _)) =
+            ends().find(|(_, (at, end))| *end == End::IgnoredSigterm && *at <= self.window.ended)
+        {
+            let cause =
+                format!("Instance {instance} was still running {} after SIGTERM, and was killed.", about(GRACE));
+            let why = Explanation::new("slow-shutdown", cause).with_fix("Close the clients and exit on SIGTERM.");
+            self.add(Status::Degraded, "the application did not shut down", why);
+        }
+    }
+}
+
+/// Returns a sentence that quotes a log's last line, with a leading space.
+fn last_words(lines: &[String]) -> String {
+    lines.last().map(|line| format!(" Its log ended with: {}", line.trim())).unwrap_or_default()
+}
+
+fn times(count: u64) -> String {
+    if count == 1 { "once".to_owned() } else { many(count, "time") }
+}

@@ -1,0 +1,94 @@
+//! Measures and explains the time to resume.
+
+use faultline_analysis::impact::Symptom;
+use faultline_analysis::timeline::about;
+use faultline_report::report::answer::Status;
+use faultline_types::observation::RemovalReason;
+use faultline_types::time::Span;
+
+use super::{Diagnosis, Explanation};
+use crate::injector::Window;
+use crate::plan::Failure;
+
+/// The symptoms in a session's verdict that delay an application.
+pub(super) const STALLS: [Symptom; 3] = [Symptom::WriteOutage, Symptom::LsoStall, Symptom::ConsumerDelay];
+/// Shorter stalls get no cause, unless they miss the goal.
+const NOTABLE: Span = Span::from_secs(5);
+
+impl Diagnosis<'_> {
+    pub(super) fn resume(&mut self) {
+        let run = self.run;
+        let is_stuck = !self.outcome.has_finished && (run.cutoff.is_none() || run.has_stopped_writing());
+        if self.outcome.unprocessed > 0 || is_stuck || !self.outcome.tested {
+            return;
+        }
+        let Window { began, ended, is_unavoidable } = self.window;
+        let stall = self.longest_stall(began);
+        self.outcome.resume = Some(stall);
+        let goal = run.settings.goal;
+        let avoidable = if is_unavoidable { stall.saturating_sub(ended - began) } else { stall };
+        let status = match avoidable > goal.max_outage {
+            true if goal.enforces_outage => Status::Fail,
+            true => Status::Degraded,
+            false if stall < NOTABLE || matches!(run.case.failure, Failure::None | Failure::Backlog) => return,
+            false => Status::Pass,
+        };
+        let mut effect = format!("processing stalled for {}", about(stall));
+        if status != Status::Pass {
+            let from = if is_unavoidable { " after the failure" } else { "" };
+            effect += &format!(" (limit: {}{from})", about(goal.max_outage));
+        }
+        let why = match is_unavoidable && status == Status::Pass && stall * 2 > ended - began {
+            true => self.unavoidable(),
+            false => self.stall_cause(stall),
+        };
+        self.add(status, effect, why);
+    }
+
+    fn longest_stall(&self, since: Span) -> Span {
+        let of_records = self.progress.longest_stall(since);
+        if self.run.settings.has_output() {
+            return of_records;
+        }
+        let of_writes = self.own_clients().map(|client| client.write_stall).max().unwrap_or_default();
+        // An application that is down sends nothing that could stall.
+        let mut times: Vec<Span> = self.run.ledger.acknowledgements.values().flatten().copied().collect();
+        times.sort_unstable();
+        let gaps = times.windows(2).map(|pair| pair[1].saturating_sub(pair[0].max(since)));
+        of_records.max(of_writes).max(gaps.max().filter(|_| self.run.feed.is_none()).unwrap_or_default())
+    }
+
+    fn unavoidable(&self) -> Explanation {
+        let length = about(self.window.ended - self.window.began);
+        let (id, state) = match (&self.run.case.failure, self.run.case.failed_site()) {
+            (Failure::Instance(_), _) => ("paused", "was paused".to_owned()),
+            (_, Some(site)) => ("cut-off", format!("was cut off in {}", self.run.settings.site_name(site))),
+            (_, None) => ("cut-off", "could not reach a broker that kept its partitions".to_owned()),
+        };
+        Explanation::new(id, format!("An instance {state} for {length}, which does not count against the limit."))
+    }
+
+    fn stall_cause(&self, stall: Span) -> Explanation {
+        let ledger = &self.run.ledger;
+        let began = self.window.began;
+        let has_lost_instance = matches!(self.run.case.failure, Failure::Instance(_))
+            || self.run.case.failed_site().is_some_and(|site| self.run.settings.instances.contains(&site));
+        // An eviction explains the stall only if the stall ended soon after it.
+        let is_near_end = |at: Span| at >= began + stall.scaled(3, 4) && at <= began + stall + NOTABLE * 2;
+        if let Some((_, group, reason)) = ledger.evictions.iter().find(|(at, ..)| has_lost_instance && is_near_end(*at))
+        {
+            let setting = match ledger.processes.values().find_map(|process| process.session_timeout) {
+                _ if *reason != RemovalReason::SessionTimeout => "max.poll.interval.ms".to_owned(),
+                Some(timeout) => format!("session.timeout.ms, {}", about(timeout)),
+                None => "group.consumer.session.timeout.ms".to_owned(),
+            };
+            let cause =
+                format!("Group {} waited for a member that had not left it ({setting}).", group.0.escape_debug());
+            let fix = "Close the consumer on SIGTERM. For crashes, lower the timeout or set group.instance.id.";
+            return Explanation::new("session-timeout", cause).with_fix(fix);
+        }
+        let unknown =
+            || Explanation::new("unknown", "The traffic does not show what the application waited for; read its log.");
+        self.cause_of(&STALLS, stall / 3).unwrap_or_else(unknown)
+    }
+}

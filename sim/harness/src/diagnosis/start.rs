@@ -1,0 +1,92 @@
+//! Explains a run that tested nothing.
+
+use faultline_analysis::timeline::about;
+use faultline_report::report::answer::Status;
+
+use super::{Diagnosis, Explanation, last_words};
+use crate::plan::Failure;
+use crate::run::Run;
+use crate::supervisor::End;
+
+/// Returns whether the application writes results in which no input record can be recognised.
+pub(crate) fn has_no_ids(run: &Run) -> bool {
+    let ledger = &run.ledger;
+    run.settings.has_output() && ledger.lines.is_empty() && ledger.writes.values().all(|write| write.numbers.is_empty())
+}
+
+/// Explains why the traffic has not become steady.
+pub(crate) fn explain(run: &Run) -> Explanation {
+    let (cause, fix) = obstacle(run);
+    let fix = match run.case.failure {
+        Failure::None => fix,
+        _ => {
+            "The baseline did start. If runs share a port, a directory or a database, use --jobs 1 or FAULTLINE_RUN_DIR."
+        }
+    };
+    Explanation::new("no-steady-traffic", cause).with_fix(fix)
+}
+
+fn obstacle(run: &Run) -> (String, &'static str) {
+    let Run { settings, supervisor, ledger, .. } = run;
+    let timeout = about(settings.timeout);
+    for incarnation in supervisor.incarnations.iter().rev() {
+        if let Some((at, End::Exited(status, lines))) = &incarnation.ended {
+            let lived = about(*at - incarnation.started);
+            let cause = format!("Instance {} exited ({status}) {lived} after its start.", incarnation.instance);
+            let fix = match ledger.deliveries.is_empty() {
+                true => {
+                    "Read its log. The command must stay in the foreground, and its instances must not share a port."
+                }
+                false => "Read its log. If it cannot parse the input, set --input-value.",
+            };
+            return (cause + &last_words(lines), fix);
+        }
+    }
+    if let Some((_, silent)) = supervisor.running().find(|(index, _)| !ledger.processes.contains_key(index)) {
+        let cause = format!("Instance {} sent no request within {timeout}.", silent.instance);
+        return (cause, "Take bootstrap.servers from the variable KAFKA_BOOTSTRAP_SERVERS.");
+    }
+    if let Some((group, _)) = ledger.groups.iter().find(|(_, stable_since)| stable_since.is_none()) {
+        let cause = format!("Group {} was still rebalancing after {timeout}.", group.0.escape_debug());
+        return (cause, "Read the application's log, or raise --timeout.");
+    }
+    let Some(input) = &settings.input else {
+        return (
+            format!("The application did not write steadily within {timeout}."),
+            "If it waits for input, add --input-topic.",
+        );
+    };
+    let topic = settings.cluster.scenario.workload.topic_name(input.topic);
+    if let Some((_, Some(error))) = run.feed.as_ref().map(|feed| feed.unaccepted(settings.timeout)) {
+        return (
+            format!("The brokers rejected the input for {topic} with {}.", error.name()),
+            "Check the topic's settings.",
+        );
+    }
+    if ledger.deliveries.keys().all(|partition| partition.topic != input.topic) {
+        return (format!("The application fetched no record of {topic} within {timeout}."), "Check --input-topic.");
+    }
+    if has_no_ids(run) {
+        let cause = format!("The application fetched records of {topic}, but no result arrived within {timeout}.");
+        return (cause, "Check the output's name, and that the application accepts --input-value.");
+    }
+    (format!("The application kept starting or rebalancing for {timeout}."), "Read its log, or raise --timeout.")
+}
+
+impl Diagnosis<'_> {
+    pub(super) fn untested(&mut self) {
+        let run = self.run;
+        let why = match &run.stuck {
+            Some(why) => self.refusal().unwrap_or_else(|| why.clone()),
+            None if !run.is_complete() => Explanation::new("ended-early", "POST /stop or a limit ended the session."),
+            None if self.outcome.has_finished => {
+                let missed =
+                    if run.injector.is_some() { "it had met the whole failure" } else { "its traffic was steady" };
+                Explanation::new("ended-early", format!("The application finished before {missed}."))
+                    .with_fix("Let it run for longer, or choose other --failures.")
+            }
+            None => explain(run),
+        };
+        self.add(Status::Fail, "not tested", why);
+    }
+}

@@ -1,0 +1,211 @@
+//! Writes the numbered input records.
+//!
+//! The feed is an idempotent producer with `acks=all` inside `sim`. It learns of a new leader at once, and writes from
+//! any site that reaches it, so input stalls only while the cluster cannot accept it.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::io;
+
+use bytes::{Bytes, BytesMut};
+use faultline_gateway::session::Session;
+use faultline_run::run::live::Reachability;
+use faultline_scenario::Scenario;
+use faultline_types::application::Socket;
+use faultline_types::id::{BrokerId, ProducerId, TopicPartition};
+use faultline_types::kafka::protocol::{ErrorCode, Response};
+use faultline_types::time::Span;
+use kafka_protocol::messages::produce_request::{PartitionProduceData, TopicProduceData};
+use kafka_protocol::messages::{InitProducerIdRequest, ProduceRequest, RequestHeader};
+use kafka_protocol::protocol::{Encodable, Request, StrBytes};
+use kafka_protocol::records::{Compression, Record, RecordBatchEncoder, RecordEncodeOptions, TimestampType};
+
+use crate::ids::id;
+use crate::plan::Input;
+use crate::supervisor::Endpoint;
+
+/// The feed's `client.id`.
+pub(crate) const CLIENT_ID: &str = "faultline-feed";
+/// The feed's sockets are numbered from here, and real ones from 0.
+const FIRST_SOCKET: u64 = 1 << 48;
+/// Size of a batch's values, after which no record is added. It is the Java producer's `batch.size`.
+const BATCH_BYTES: usize = 16_384;
+const RETRY_BACKOFF: Span = Span::from_ms(250);
+const REQUEST_TIMEOUT_MS: i32 = 30_000;
+
+#[derive(Debug)]
+pub(crate) struct Feed<'a> {
+    input: &'a Input,
+    topic: String,
+    /// The brokers by their process names.
+    brokers: BTreeMap<String, BrokerId>,
+    /// The endpoints to write from, the preferred first.
+    endpoints: Vec<Endpoint>,
+    /// The wall clock at the start of the run, in milliseconds since 1970.
+    origin_ms: u64,
+    writers: Vec<Writer>,
+    last_socket: u64,
+    next: Span,
+    /// The creation time of each record, by its number.
+    pub(crate) created: Vec<Span>,
+}
+
+/// The producer of one partition. It has at most one request in flight.
+#[derive(Debug, Default)]
+struct Writer {
+    /// The numbers of the unacknowledged records.
+    queue: VecDeque<usize>,
+    /// Number of them that are in the current batch, which a retry must repeat exactly.
+    batch: usize,
+    producer: Option<ProducerId>,
+    sequence: i32,
+    route: Option<(Endpoint, BrokerId)>,
+    socket: Option<Socket>,
+    is_waiting: bool,
+    not_before: Span,
+    error: Option<ErrorCode>,
+}
+
+impl<'a> Feed<'a> {
+    pub(crate) fn new(input: &'a Input, scenario: &Scenario, endpoints: Vec<Endpoint>, origin_ms: u64) -> Self {
+        let deployment = scenario.deployment();
+        let named = |id| Some((deployment.name(deployment.broker(id)?).to_owned(), id));
+        Self {
+            input,
+            topic: scenario.workload.topic_name(input.topic),
+            brokers: scenario.cluster.kafka.brokers.iter().filter_map(|broker| named(broker.id)).collect(),
+            endpoints,
+            origin_ms,
+            writers: (0..scenario.workload.partitions_of(input.topic)).map(|_| Writer::default()).collect(),
+            last_socket: FIRST_SOCKET,
+            next: Span::ZERO,
+            created: Vec::new(),
+        }
+    }
+
+    /// Creates the records that are due, at `factor` times the usual rate.
+    pub(crate) fn create(&mut self, now: Span, factor: u64) {
+        while self.next <= now {
+            let number = self.created.len();
+            let partition = number % self.writers.len();
+            self.writers[partition].queue.push_back(number);
+            self.created.push(now);
+            self.next += Span::from_secs(1) / (u64::from(self.input.rate) * factor);
+        }
+    }
+
+    /// Returns the number of records from before `cutoff` that are still unacknowledged, and the last error for them.
+    pub(crate) fn unaccepted(&self, cutoff: Span) -> (u64, Option<ErrorCode>) {
+        let queued = self.writers.iter().flat_map(|writer| &writer.queue);
+        let count = queued.filter(|number| self.created[**number] <= cutoff).count();
+        (count as u64, self.writers.iter().find_map(|writer| writer.error))
+    }
+
+    /// Connects to the leaders, and returns the frames to send now.
+    pub(crate) fn frames(&mut self, session: &mut Session, now: Span) -> io::Result<Vec<(Socket, Bytes)>> {
+        let has_work = |partition: &TopicPartition| {
+            let writer =
+                self.writers.get(usize::from(partition.partition)).filter(|_| partition.topic == self.input.topic);
+            writer.is_some_and(|writer| !writer.queue.is_empty() && writer.not_before <= now)
+        };
+        let leaders = session.leaders().filter(|(partition, _)| has_work(partition));
+        let due: Vec<_> =
+            leaders.filter_map(|(id, name)| Some((usize::from(id.partition), *self.brokers.get(name)?))).collect();
+        let mut frames = Vec::new();
+        for (partition, leader) in due {
+            if let Some(socket) = self.connect(session, partition, leader)
+                && !std::mem::replace(&mut self.writers[partition].is_waiting, true)
+            {
+                frames.push((socket, self.request(partition)?));
+            }
+        }
+        Ok(frames)
+    }
+
+    fn connect(&mut self, session: &mut Session, partition: usize, leader: BrokerId) -> Option<Socket> {
+        let writer = &mut self.writers[partition];
+        // The gateway recognises a retry by its client, so a retry keeps its endpoint if it can.
+        let previous = writer.route.filter(|_| writer.batch > 0).map(|(endpoint, _)| endpoint);
+        let mut candidates = previous.into_iter().chain(self.endpoints.iter().copied());
+        let route =
+            candidates.find(|it| session.reachability(*it, leader) == Reachability::Open).map(|it| (it, leader));
+        if let Some(socket) = writer.socket.take_if(|it| route != writer.route || session.site_of(*it).is_none()) {
+            session.close(socket);
+            writer.is_waiting = false;
+        }
+        if let (None, Some((endpoint, _))) = (writer.socket, route) {
+            self.last_socket += 1;
+            (writer.socket, writer.route) = (Some(Socket(self.last_socket)), route);
+            session.open(Socket(self.last_socket), endpoint, leader);
+        }
+        writer.socket
+    }
+
+    fn request(&mut self, partition: usize) -> io::Result<Bytes> {
+        let writer = &mut self.writers[partition];
+        let Some(producer) = writer.producer else {
+            return frame(&InitProducerIdRequest::default().with_transactional_id(None), 1);
+        };
+        if writer.batch == 0 {
+            writer.batch = writer.queue.len().min(BATCH_BYTES.div_ceil(self.input.value.len() + 32));
+        }
+        let record = |(index, number): (i32, &usize)| Record {
+            transactional: false,
+            control: false,
+            delete_horizon: false,
+            partition_leader_epoch: -1,
+            producer_id: producer.0.cast_signed(),
+            producer_epoch: 0,
+            timestamp_type: TimestampType::Creation,
+            offset: index.into(),
+            sequence: writer.sequence + index,
+            timestamp: (self.origin_ms + self.created[*number].as_ms()).cast_signed(),
+            key: Some(id(*number).to_string().into()),
+            value: Some(self.input.value.replace("{id}", &id(*number).to_string()).into()),
+            headers: Default::default(),
+        };
+        let records: Vec<Record> = (0..).zip(writer.queue.iter().take(writer.batch)).map(record).collect();
+        let mut batch = BytesMut::new();
+        let options = RecordEncodeOptions { version: 2, compression: Compression::None };
+        RecordBatchEncoder::encode(&mut batch, &records, &options).map_err(io::Error::other)?;
+        let data = PartitionProduceData::default().with_index(partition as i32).with_records(Some(batch.freeze()));
+        let name = StrBytes::from_string(self.topic.clone());
+        let topic = TopicProduceData::default().with_name(name.into()).with_partition_data(vec![data]);
+        frame(
+            &ProduceRequest::default().with_acks(-1).with_timeout_ms(REQUEST_TIMEOUT_MS).with_topic_data(vec![topic]),
+            7,
+        )
+    }
+
+    /// Handles a response, if it is for the feed.
+    pub(crate) fn on_response(&mut self, socket: Socket, response: &Response, now: Span) {
+        let Some(writer) = self.writers.iter_mut().find(|writer| writer.socket == Some(socket)) else { return };
+        writer.is_waiting = false;
+        writer.error = None;
+        match response {
+            Response::InitProducerId(Ok((producer, _))) => (writer.producer, writer.sequence) = (Some(*producer), 0),
+            Response::Produce(results) if results.iter().all(|result| result.error == ErrorCode::None) => {
+                writer.sequence += writer.batch as i32;
+                writer.queue.drain(..std::mem::take(&mut writer.batch));
+            }
+            _ => {
+                writer.not_before = now + RETRY_BACKOFF;
+                if let Response::Produce(results) = response {
+                    writer.error = results.first().map(|result| result.error);
+                }
+                // The log has lost the producer's earlier batches.
+                if matches!(writer.error, Some(ErrorCode::OutOfOrderSequenceNumber | ErrorCode::UnknownProducerId)) {
+                    writer.producer = None;
+                }
+            }
+        }
+    }
+}
+
+/// Encodes a request without its length prefix.
+fn frame<R: Request>(request: &R, version: i16) -> io::Result<Bytes> {
+    let header = RequestHeader::default().with_request_api_key(R::KEY).with_request_api_version(version);
+    let mut frame = BytesMut::new();
+    let encoded = header.with_client_id(Some(CLIENT_ID.into())).encode(&mut frame, R::header_version(version));
+    encoded.and_then(|()| request.encode(&mut frame, version)).map_err(io::Error::other)?;
+    Ok(frame.freeze())
+}

@@ -1,0 +1,231 @@
+//! Carries out a case's failure.
+//!
+//! The gap between a commit and the write that it should have waited for is usually a few milliseconds. To hit it, the
+//! injector delays an instance's requests, as a slow network would, and drops them if the instance ends meanwhile.
+
+use std::collections::VecDeque;
+use std::io;
+
+use bytes::Bytes;
+use faultline_analysis::timeline::about;
+use faultline_campaigns::audit::failure::Kind;
+use faultline_gateway::codec::reader::Reader;
+use faultline_gateway::session::Session;
+use faultline_run::run::live::Reachability;
+use faultline_scenario::schedule::Timed;
+use faultline_types::application::Socket;
+use faultline_types::time::Span;
+use kafka_protocol::messages::ApiKey;
+
+use crate::ledger::Ledger;
+use crate::plan::{Case, Failure, InstanceFailure, Settings};
+use crate::process::Signal;
+use crate::supervisor::{Endpoint, Supervisor};
+
+/// Longest delay of writes before a kill. It exceeds the default `auto.commit.interval.ms` of 5 s.
+const WRITE_DELAY: Span = Span::from_secs(6);
+/// Delay of writes after SIGTERM. An application that flushes waits for longer than this.
+const SHUTDOWN_DELAY: Span = Span::from_secs(2);
+/// Longest wait for a commit. It exceeds the longest common interval, Connect's `offset.flush.interval.ms` of 60 s.
+const COMMIT_WAIT: Span = Span::from_secs(65);
+/// Factor by which the input rate rises before a kill after a commit, so that the kill finds work in progress.
+const BURST: u64 = 5;
+/// Length of a baseline with input.
+const BASELINE: Span = Span::from_secs(2);
+
+/// The time that a failure took.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Window {
+    pub(crate) began: Span,
+    pub(crate) ended: Span,
+    /// Whether no application could have made progress before the end.
+    pub(crate) is_unavoidable: bool,
+}
+
+#[derive(Debug)]
+pub(crate) struct Injector<'a> {
+    settings: &'a Settings,
+    case: &'a Case,
+    pub(crate) window: Window,
+    faults: VecDeque<Timed>,
+    /// The incarnation that fails.
+    victim: usize,
+    /// The victim's requests that are being delayed.
+    delayed_apis: &'static [ApiKey],
+    delayed: Vec<(Socket, Bytes)>,
+    /// The time at which the first was delayed, or at which the wait for it ended.
+    delayed_since: Option<Span>,
+    has_signalled: bool,
+    pub(crate) is_over: bool,
+}
+
+impl<'a> Injector<'a> {
+    pub(crate) fn new(
+        settings: &'a Settings,
+        case: &'a Case,
+        supervisor: &Supervisor,
+        ledger: &Ledger,
+        now: Span,
+    ) -> Self {
+        // An instance without partitions would survive anything.
+        let activity = |index: &usize| ledger.processes.get(index).map(|it| (it.last_delivery, it.last_write));
+        let victim = supervisor.running().map(|(index, _)| index).max_by_key(activity).unwrap_or(0);
+        let has_written = activity(&victim).is_some_and(|(_, last_write)| last_write.is_some());
+        let delayed_apis: &[ApiKey] = match case.failure {
+            Failure::Instance(InstanceFailure::KilledBeforeCommit) => &[ApiKey::OffsetCommit, ApiKey::EndTxn],
+            Failure::Instance(InstanceFailure::KilledAfterCommit | InstanceFailure::Restarted) if has_written => {
+                &[ApiKey::Produce]
+            }
+            _ => &[],
+        };
+        let (faults, length) = match &case.failure {
+            Failure::Cluster { kind: Kind::RollingRestart, faults, .. } => {
+                (faults.clone(), faults.iter().map(Timed::end).max().unwrap_or_default())
+            }
+            Failure::Cluster { faults, .. } => (faults.clone(), settings.failure_length),
+            Failure::None | Failure::Backlog if settings.input.is_some() => (Vec::new(), BASELINE),
+            // A baseline without input lasts as long as a failure, to show whether the application ends by itself.
+            _ => (Vec::new(), settings.failure_length),
+        };
+        Self {
+            settings,
+            case,
+            window: Window { began: now, ended: now + length, is_unavoidable: false },
+            faults: faults.into(),
+            victim,
+            delayed_apis,
+            delayed: Vec::new(),
+            delayed_since: None,
+            has_signalled: false,
+            is_over: false,
+        }
+    }
+
+    /// Returns whether the application has met all of the failure's faults.
+    pub(crate) fn has_struck(&self) -> bool {
+        self.faults.is_empty() && (self.has_signalled || !matches!(self.case.failure, Failure::Instance(_)))
+    }
+
+    /// Returns the factor for the input rate.
+    pub(crate) fn load(&self, now: Span) -> u64 {
+        let is_armed =
+            matches!(self.case.failure, Failure::Instance(InstanceFailure::KilledAfterCommit)) && !self.is_over;
+        if is_armed && now < self.window.began + WRITE_DELAY { BURST } else { 1 }
+    }
+
+    /// Returns a frame unless it is to be delayed. A connection's later frames wait behind a delayed one.
+    pub(crate) fn admit(&mut self, incarnation: usize, socket: Socket, frame: Bytes, now: Span) -> Option<Bytes> {
+        let key = Reader(&frame).short();
+        let is_chosen = incarnation == self.victim && self.delayed_apis.iter().any(|api| Some(*api as i16) == key);
+        if !is_chosen && self.delayed.iter().all(|(blocked, _)| *blocked != socket) {
+            return Some(frame);
+        }
+        self.delayed_since.get_or_insert(now);
+        self.delayed.push((socket, frame));
+        None
+    }
+
+    /// Takes the steps that are due, and returns the frames whose delay has ended. `refuges` has the endpoint on which
+    /// each instance restarts after the loss of its site.
+    pub(crate) fn advance(
+        &mut self,
+        session: &mut Session,
+        supervisor: &mut Supervisor,
+        ledger: &Ledger,
+        refuges: &[Endpoint],
+    ) -> io::Result<Vec<(Socket, Bytes)>> {
+        let now = session.elapsed();
+        match self.case.failure {
+            _ if self.is_over => {}
+            Failure::Instance(failure) => return self.fail_instance(failure, supervisor, ledger, now),
+            _ => {
+                while let Some(fault) = self.faults.pop_front_if(|fault| self.window.began + fault.at <= now) {
+                    session.inject(vec![fault]);
+                    if self.faults.is_empty() {
+                        self.follow_site(session, supervisor, refuges)?;
+                    }
+                }
+                self.is_over = now >= self.window.ended;
+            }
+        }
+        Ok(Vec::new())
+    }
+
+    /// Applies a site's failure to its instances.
+    fn follow_site(&mut self, session: &Session, supervisor: &mut Supervisor, refuges: &[Endpoint]) -> io::Result<()> {
+        let Settings { instances, input, cluster, .. } = self.settings;
+        let Failure::Cluster { kind, site, .. } = self.case.failure else { return Ok(()) };
+        let inside: Vec<usize> = (0..instances.len()).filter(|index| Some(instances[*index]) == site).collect();
+        match kind {
+            Kind::SiteLost => {
+                for index in inside {
+                    supervisor.relocate(index, refuges.get(index).copied(), session.elapsed())?;
+                }
+            }
+            // The other instances can take over input, but not the traffic that an instance makes itself.
+            Kind::SiteIsolated | Kind::OneWayCut => {
+                self.window.is_unavoidable = inside.len() >= if input.is_some() { instances.len() } else { 1 };
+            }
+            // Kafka elects no other leader for a client that cannot reach one.
+            Kind::LinkCut => {
+                let brokers = || cluster.scenario.cluster.kafka.initial_brokers();
+                let is_cut_off = |from| brokers().any(|it| session.reachability(from, it.id) == Reachability::Silent);
+                self.window.is_unavoidable = supervisor.running().any(|(_, it)| is_cut_off(it.endpoint));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn fail_instance(
+        &mut self,
+        failure: InstanceFailure,
+        supervisor: &mut Supervisor,
+        ledger: &Ledger,
+        now: Span,
+    ) -> io::Result<Vec<(Socket, Bytes)>> {
+        let instance = supervisor.incarnations[self.victim].instance;
+        if supervisor.incarnations[self.victim].ended.is_some() {
+            (self.is_over, self.window.ended) = (true, now);
+            return Ok(Vec::new());
+        }
+        let waited = now - self.window.began;
+        let first_write_wait = if self.delayed_apis.is_empty() { Span::from_secs(1) } else { WRITE_DELAY };
+        if waited >= first_write_wait {
+            self.delayed_since.get_or_insert(now);
+        }
+        let last_commit = ledger.processes.get(&self.victim).and_then(|process| process.last_commit);
+        let signal = match failure {
+            InstanceFailure::Paused if now >= self.window.ended => {
+                self.is_over = true;
+                Some(Signal::Resume)
+            }
+            _ if self.has_signalled => None,
+            InstanceFailure::Paused => {
+                self.window.is_unavoidable = self.settings.instances.len() == 1 || self.settings.input.is_none();
+                Some(Signal::Pause)
+            }
+            InstanceFailure::Killed => Some(Signal::Kill),
+            InstanceFailure::Restarted => self.delayed_since.map(|_| Signal::Terminate),
+            InstanceFailure::KilledBeforeCommit if !self.delayed.is_empty() => Some(Signal::Kill),
+            InstanceFailure::KilledAfterCommit if self.delayed_since.is_some() && last_commit >= self.delayed_since => {
+                Some(Signal::Kill)
+            }
+            _ if waited >= COMMIT_WAIT.min(self.settings.timeout) => {
+                supervisor.note(now, format!("instance {instance} has not committed for {}", about(waited)));
+                Some(Signal::Kill)
+            }
+            _ => None,
+        };
+        if let Some(signal) = signal {
+            self.has_signalled = true;
+            return supervisor.signal(instance, signal, now).map(|()| Vec::new());
+        }
+        let delay = if failure == InstanceFailure::Restarted { SHUTDOWN_DELAY } else { WRITE_DELAY };
+        if self.delayed_apis == [ApiKey::Produce] && self.delayed_since.is_some_and(|since| now >= since + delay) {
+            self.delayed_apis = &[];
+            return Ok(std::mem::take(&mut self.delayed));
+        }
+        Ok(Vec::new())
+    }
+}

@@ -1,0 +1,20 @@
+//! Runs a real application through the standard failures, each on its own simulated cluster.
+//!
+//! [`plan`] lists the cases and [`pool`] runs them side by side. Within a [`run`], a supervisor controls the
+//! application's processes, a feed writes numbered records, and a ledger follows the traffic. The diagnosis then turns
+//! the ledger and the session's verdict into an [`outcome`].
+
+mod diagnosis;
+mod feed;
+mod ids;
+mod injector;
+mod ledger;
+pub mod outcome;
+pub mod plan;
+pub mod pool;
+pub mod process;
+mod progress;
+pub mod run;
+mod supervisor;
+mod text_file;
+mod verify;

@@ -1,0 +1,81 @@
+//! The result of one case.
+
+use std::path::PathBuf;
+
+use faultline_report::report::answer::Status;
+use faultline_types::time::Span;
+use serde::Serialize;
+
+/// One row of the report.
+#[derive(Clone, Debug, Serialize)]
+pub struct Outcome {
+    /// The case's name.
+    pub failure: String,
+    /// The worst status of its findings.
+    pub status: Status,
+    /// Whether the application reached steady traffic and met the failure. If not, the status is FAIL.
+    pub tested: bool,
+    /// Input records that were checked; without input, the records that the application wrote.
+    pub records: u64,
+    /// Records that will never be processed.
+    pub lost: u64,
+    /// Extra results for the same input; without an output, extra copies in the logs.
+    pub duplicated: u64,
+    /// Records that were still waiting at the end.
+    pub unprocessed: u64,
+    /// The longest time without progress; `None` if the application did not resume.
+    #[serde(rename = "resume_ns")]
+    pub resume: Option<Span>,
+    /// Number of times that an instance exited by itself.
+    pub exits: u64,
+    /// The findings, the worst first.
+    pub findings: Vec<Finding>,
+    /// The events that the audit caused or saw, in order.
+    pub events: Vec<Event>,
+    /// Limits that the session reached, and features that are not simulated.
+    pub notes: Vec<String>,
+    /// The instances' logs.
+    pub logs: Vec<Log>,
+    /// The session's replay file.
+    pub replay: PathBuf,
+    /// Whether every instance ended by itself with status 0.
+    #[serde(skip)]
+    pub has_finished: bool,
+    /// Whether the application read records or used transactions.
+    #[serde(skip)]
+    pub may_commit: bool,
+}
+
+/// An effect on the application, with its cause.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Finding {
+    /// The stable name of the cause, such as `commit-before-processing`.
+    pub id: &'static str,
+    /// The status that it would give the case by itself.
+    pub status: Status,
+    /// The effect, as a clause without a final full stop.
+    pub effect: String,
+    /// The evidence for its cause.
+    pub cause: String,
+    /// Advice, which has not been tested.
+    pub fix: Option<String>,
+}
+
+/// A step of a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Event {
+    /// Time since the run began, as in the timeline of its replay file.
+    #[serde(rename = "after_ns")]
+    pub after: Span,
+    /// A clause without a final full stop.
+    pub text: String,
+}
+
+/// The standard output and standard error of an instance, across its restarts.
+#[derive(Clone, Debug, Serialize)]
+pub struct Log {
+    /// The file.
+    pub path: PathBuf,
+    /// Its last lines.
+    pub tail: Vec<String>,
+}

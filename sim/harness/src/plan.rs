@@ -1,0 +1,193 @@
+//! The settings of an audit, and its cases.
+
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+use faultline_campaigns::audit::failure::{self, Kind};
+use faultline_gateway::net::Options;
+use faultline_scenario::Scenario;
+use faultline_scenario::applications::Served;
+use faultline_scenario::schedule::{Schedule, Timed};
+use faultline_scenario::topology::SiteId;
+use faultline_scenario::wan::CUT_AT;
+use faultline_types::id::Topic;
+use faultline_types::time::Span;
+
+/// Everything that the runs of an audit share.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    /// The healthy cluster, with the input and output topics.
+    pub cluster: Served,
+    /// The gateway's settings.
+    pub options: Options,
+    /// The application's program.
+    pub program: OsString,
+    /// Its arguments.
+    pub arguments: Vec<OsString>,
+    /// Further variables for the application and the check.
+    pub environment: Vec<(String, OsString)>,
+    /// The site of each instance. There is at least one.
+    pub instances: Vec<SiteId>,
+    /// Whether the application ends by itself.
+    pub is_job: bool,
+    /// The records to feed; `None` if the application makes its own traffic.
+    pub input: Option<Input>,
+    /// A shell command that checks the result.
+    pub verify: Option<String>,
+    /// Length of a temporary failure.
+    pub failure_length: Span,
+    /// Time that the application gets to start, and to catch up after a failure.
+    pub timeout: Span,
+    /// The limits on the harm.
+    pub goal: Goal,
+    /// An existing directory, in which each run creates its own.
+    pub directory: PathBuf,
+}
+
+impl Settings {
+    /// Returns whether input records are looked for in an output.
+    pub fn has_output(&self) -> bool {
+        self.input.as_ref().is_some_and(|input| !input.output_topics.is_empty() || input.output_file.is_some())
+    }
+
+    pub(crate) fn site_name(&self, site: SiteId) -> &str {
+        self.cluster.scenario.topology.site_name(site)
+    }
+}
+
+/// Numbered input records, and the places where they must arrive.
+#[derive(Clone, Debug)]
+pub struct Input {
+    /// The topic to write.
+    pub topic: Topic,
+    /// Records per second; at least 1.
+    pub rate: u32,
+    /// A record's value, in which `{id}` is replaced.
+    pub value: String,
+    /// Topics, any of which may get a record's result.
+    pub output_topics: Vec<Topic>,
+    /// A file in the run's directory, with a line per result.
+    pub output_file: Option<PathBuf>,
+}
+
+/// Limits on the harm of one failure.
+#[derive(Clone, Copy, Debug)]
+pub struct Goal {
+    /// Longest time to resume.
+    pub max_outage: Span,
+    /// Whether a longer time is a FAIL, instead of DEGRADED.
+    pub enforces_outage: bool,
+    /// Most records that may be lost.
+    pub max_lost: u64,
+    /// Most duplicates. `None` allows those that at-least-once delivery implies.
+    pub max_duplicates: Option<u64>,
+}
+
+/// One row of an audit.
+#[derive(Clone, Debug)]
+pub struct Case {
+    /// Its name, such as `zone-a lost`.
+    pub name: String,
+    /// Its failure.
+    pub failure: Failure,
+}
+
+/// The event that a run puts the application through.
+#[derive(Clone, Debug)]
+pub enum Failure {
+    /// Nothing: the baseline.
+    None,
+    /// A standard failure of the cluster.
+    Cluster {
+        /// Its kind.
+        kind: Kind,
+        /// Its faults, with times from the start of the failure.
+        faults: Vec<Timed>,
+        /// The site that is lost or isolated.
+        site: Option<SiteId>,
+    },
+    /// A failure of one instance.
+    Instance(InstanceFailure),
+    /// The application's first start, with input already waiting.
+    Backlog,
+}
+
+/// A failure of one instance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum InstanceFailure {
+    /// SIGKILL, and a restart.
+    Killed,
+    /// SIGKILL while a commit is on its way to the broker, which never gets it.
+    KilledBeforeCommit,
+    /// SIGKILL once a broker has accepted a commit, while writes are delayed.
+    KilledAfterCommit,
+    /// SIGTERM while writes are delayed, and a restart.
+    Restarted,
+    /// SIGSTOP, and later SIGCONT.
+    Paused,
+}
+
+impl Case {
+    /// Returns the case without a failure.
+    pub fn baseline() -> Self {
+        Self { name: "baseline".to_owned(), failure: Failure::None }
+    }
+
+    /// Returns its name as one word that is safe in a path.
+    pub fn slug(&self) -> String {
+        failure::slug(&self.name)
+    }
+
+    /// Returns whether it applies only to applications that commit offsets or transactions.
+    pub fn needs_commits(&self) -> bool {
+        use InstanceFailure::{KilledAfterCommit, KilledBeforeCommit};
+        matches!(self.failure, Failure::Instance(KilledBeforeCommit | KilledAfterCommit))
+    }
+
+    /// Returns the site that loses power.
+    pub(crate) fn lost_site(&self) -> Option<SiteId> {
+        if let Failure::Cluster { kind: Kind::SiteLost, site, .. } = self.failure { site } else { None }
+    }
+
+    /// Returns the site that loses power or is isolated.
+    pub(crate) fn failed_site(&self) -> Option<SiteId> {
+        if let Failure::Cluster { site, .. } = self.failure { site } else { None }
+    }
+}
+
+/// Returns the standard failures of `cluster`, followed by those of the application's instances.
+pub fn cases(cluster: &Scenario, settings: &Settings) -> Vec<Case> {
+    let of_cluster = |standard: failure::Failure| {
+        let mut faults = Schedule::new(standard.scenario.faults.clone()).faults;
+        for fault in &mut faults {
+            fault.at = fault.at - CUT_AT;
+            if !fault.is_permanent() && standard.kind != Kind::RollingRestart {
+                fault.duration = settings.failure_length;
+            }
+        }
+        let failure = Failure::Cluster { kind: standard.kind, faults, site: standard.failed_site() };
+        Case { name: standard.name, failure }
+    };
+    let mut cases: Vec<Case> = failure::standard(cluster, Span::ZERO).into_iter().map(of_cluster).collect();
+    for (name, failure) in [
+        ("instance killed", InstanceFailure::Killed),
+        ("killed before commit", InstanceFailure::KilledBeforeCommit),
+        ("killed after commit", InstanceFailure::KilledAfterCommit),
+        ("instance restarted", InstanceFailure::Restarted),
+        ("instance paused", InstanceFailure::Paused),
+    ] {
+        cases.push(Case { name: name.to_owned(), failure: Failure::Instance(failure) });
+    }
+    if settings.input.is_some() {
+        cases.push(Case { name: "backlog at start".to_owned(), failure: Failure::Backlog });
+    }
+    cases
+}
+
+/// Returns the sites that have brokers, which is where applications run unless the user says otherwise.
+pub fn broker_sites(cluster: &Scenario) -> Vec<SiteId> {
+    let has_broker = |site: &SiteId| {
+        cluster.cluster.kafka.initial_brokers().any(|it| cluster.topology.hosts[usize::from(it.host.0)].site == *site)
+    };
+    cluster.topology.site_ids().filter(has_broker).collect()
+}

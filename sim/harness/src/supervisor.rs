@@ -1,0 +1,225 @@
+//! Starts the application's instances, and restarts them as an orchestrator would.
+
+use std::fs::File;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitStatus, Stdio};
+
+use faultline_gateway::net::Addresses;
+use faultline_types::time::Span;
+
+use crate::outcome::Event;
+use crate::plan::Settings;
+use crate::process::{ProcessTree, Signal};
+use crate::text_file::{at, last_lines};
+
+/// Time between SIGTERM and SIGKILL: the default grace period of Kubernetes.
+pub(crate) const GRACE: Span = Span::from_secs(30);
+/// Delay of a restart. It grows with each exit that the instance caused, up to [`MAX_BACKOFF`].
+const BACKOFF: Span = Span::from_secs(1);
+const MAX_BACKOFF: Span = Span::from_secs(10);
+
+/// The index of a set of ports in [`Addresses::sites`]. Each instance has its own, which identifies its connections
+/// whatever their `client.id`.
+pub(crate) type Endpoint = usize;
+
+/// One process of an instance, from its start to its end.
+#[derive(Clone, Debug)]
+pub(crate) struct Incarnation {
+    pub(crate) instance: usize,
+    pub(crate) endpoint: Endpoint,
+    pub(crate) started: Span,
+    pub(crate) ended: Option<(Span, End)>,
+}
+
+/// The way in which a process ended.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum End {
+    Killed,
+    /// It exited after SIGTERM.
+    Terminated,
+    /// It was killed [`GRACE`] after SIGTERM.
+    IgnoredSigterm,
+    /// A job exited with status 0.
+    Finished,
+    /// It exited by itself, and these were the last lines of its log.
+    Exited(ExitStatus, Vec<String>),
+}
+
+#[derive(Debug)]
+struct Instance {
+    endpoint: Endpoint,
+    state: State,
+    exits: u64,
+}
+
+#[derive(Debug)]
+enum State {
+    StartsAt(Span),
+    Running { tree: ProcessTree, incarnation: usize, terminated: Option<Span> },
+    Stopped,
+}
+
+#[derive(Debug)]
+pub(crate) struct Supervisor<'a> {
+    settings: &'a Settings,
+    addresses: Addresses,
+    directory: PathBuf,
+    instances: Vec<Instance>,
+    /// Whether an exit with status 0 is the normal end.
+    may_finish: bool,
+    is_stopping: bool,
+    pub(crate) incarnations: Vec<Incarnation>,
+    pub(crate) events: Vec<Event>,
+}
+
+/// Returns the path of an instance's log.
+pub(crate) fn log_path(directory: &Path, instance: usize) -> PathBuf {
+    directory.join(format!("instance-{instance}.log"))
+}
+
+impl<'a> Supervisor<'a> {
+    /// Creates a supervisor that starts an instance on each of `endpoints` at the time `start`.
+    pub(crate) fn new(
+        settings: &'a Settings,
+        addresses: Addresses,
+        directory: PathBuf,
+        endpoints: impl Iterator<Item = Endpoint>,
+        start: Span,
+        may_finish: bool,
+    ) -> Self {
+        let instances =
+            endpoints.map(|endpoint| Instance { endpoint, state: State::StartsAt(start), exits: 0 }).collect();
+        let (incarnations, events) = Default::default();
+        Self { settings, addresses, directory, instances, may_finish, is_stopping: false, incarnations, events }
+    }
+
+    pub(crate) fn note(&mut self, after: Span, text: impl Into<String>) {
+        self.events.push(Event { after, text: text.into() });
+    }
+
+    /// Returns the latest incarnation that has used an endpoint.
+    pub(crate) fn incarnation_on(&self, endpoint: Endpoint) -> Option<usize> {
+        self.incarnations.iter().rposition(|it| it.endpoint == endpoint)
+    }
+
+    /// Iterates over the running incarnations, with their indexes.
+    pub(crate) fn running(&self) -> impl Iterator<Item = (usize, &Incarnation)> {
+        self.incarnations.iter().enumerate().filter(|(_, it)| it.ended.is_none())
+    }
+
+    pub(crate) fn has_stopped(&self) -> bool {
+        self.instances.iter().all(|instance| matches!(instance.state, State::Stopped))
+    }
+
+    /// Returns the most exits that one instance has caused.
+    pub(crate) fn most_exits(&self) -> u64 {
+        self.instances.iter().map(|instance| instance.exits).max().unwrap_or(0)
+    }
+
+    /// Starts the instances that are due, and notices those that have exited.
+    pub(crate) fn poll(&mut self, now: Span) -> io::Result<()> {
+        for index in 0..self.instances.len() {
+            let end = match &mut self.instances[index].state {
+                State::StartsAt(due) if *due <= now => self.start(index, now).map(|()| None)?,
+                State::StartsAt(_) | State::Stopped => None,
+                State::Running { tree, terminated: Some(since), .. } => match tree.final_status()? {
+                    Some(_) => Some(End::Terminated),
+                    None => (now >= *since + GRACE).then_some(End::IgnoredSigterm),
+                },
+                State::Running { tree, .. } => match tree.status()? {
+                    Some(status) if status.success() && self.may_finish => Some(End::Finished),
+                    Some(status) => Some(End::Exited(status, last_lines(&log_path(&self.directory, index), 1)?)),
+                    None => None,
+                },
+            };
+            if let Some(end) = end {
+                self.end(index, end, now);
+            }
+        }
+        Ok(())
+    }
+
+    fn start(&mut self, instance: usize, now: Span) -> io::Result<()> {
+        let endpoint = self.instances[instance].endpoint;
+        let mut command = Command::new(&self.settings.program);
+        command.args(&self.settings.arguments).env("FAULTLINE_INSTANCE", instance.to_string());
+        let tree = self.spawn(&mut command, endpoint, &log_path(&self.directory, instance))?;
+        self.instances[instance].state =
+            State::Running { tree, incarnation: self.incarnations.len(), terminated: None };
+        self.incarnations.push(Incarnation { instance, endpoint, started: now, ended: None });
+        self.note(now, format!("instance {instance} starts in {}", self.addresses.sites[endpoint].site));
+        Ok(())
+    }
+
+    /// Starts a command with the run's environment, and appends its output to `log`.
+    pub(crate) fn spawn(&self, command: &mut Command, endpoint: Endpoint, log: &Path) -> io::Result<ProcessTree> {
+        let log = File::options().create(true).append(true).open(log).map_err(at(log))?;
+        let own = &self.addresses.sites[endpoint];
+        command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
+        command.envs(self.settings.environment.iter().cloned());
+        command.env("KAFKA_BOOTSTRAP_SERVERS", &own.bootstrap_servers).env("FAULTLINE_SITE", &own.site);
+        command
+            .env("FAULTLINE_API", &self.addresses.api)
+            .env("FAULTLINE_RUN_DIR", std::path::absolute(&self.directory)?);
+        ProcessTree::spawn(command, false)
+    }
+
+    /// Ends an instance's incarnation, and kills what is left of it.
+    fn end(&mut self, index: usize, end: End, now: Span) {
+        let instance = &mut self.instances[index];
+        let State::Running { incarnation, .. } = instance.state else { return };
+        instance.exits += u64::from(matches!(end, End::Exited(..)));
+        instance.state = match self.is_stopping || end == End::Finished {
+            true => State::Stopped,
+            false => State::StartsAt(now + (BACKOFF * instance.exits).clamp(BACKOFF, MAX_BACKOFF)),
+        };
+        let what = match &end {
+            End::Killed => "is killed".to_owned(),
+            End::Terminated => "has stopped".to_owned(),
+            End::IgnoredSigterm => "is killed at the end of its grace period".to_owned(),
+            End::Finished => "has finished".to_owned(),
+            End::Exited(status, _) => format!("exits ({status})"),
+        };
+        self.note(now, format!("instance {index} {what}"));
+        self.incarnations[incarnation].ended = Some((now, end));
+    }
+
+    /// Signals an instance, if it is running.
+    pub(crate) fn signal(&mut self, index: usize, signal: Signal, now: Span) -> io::Result<()> {
+        let State::Running { tree, terminated, .. } = &mut self.instances[index].state else { return Ok(()) };
+        tree.signal(signal)?;
+        match signal {
+            Signal::Kill => self.end(index, End::Killed, now),
+            Signal::Terminate => {
+                terminated.get_or_insert(now);
+                self.note(now, format!("instance {index} gets SIGTERM"));
+            }
+            Signal::Pause => self.note(now, format!("instance {index} is paused")),
+            Signal::Resume => self.note(now, format!("instance {index} continues")),
+        }
+        Ok(())
+    }
+
+    /// Kills an instance, and restarts it on another endpoint; without one, it stays down.
+    pub(crate) fn relocate(&mut self, index: usize, to: Option<Endpoint>, now: Span) -> io::Result<()> {
+        self.signal(index, Signal::Kill, now)?;
+        match to {
+            Some(endpoint) => self.instances[index].endpoint = endpoint,
+            None => self.instances[index].state = State::Stopped,
+        }
+        Ok(())
+    }
+
+    /// Sends SIGTERM to all instances, and restarts none.
+    pub(crate) fn stop(&mut self, now: Span) -> io::Result<()> {
+        self.is_stopping = true;
+        for index in 0..self.instances.len() {
+            match self.instances[index].state {
+                State::Running { .. } => self.signal(index, Signal::Terminate, now)?,
+                _ => self.instances[index].state = State::Stopped,
+            }
+        }
+        Ok(())
+    }
+}

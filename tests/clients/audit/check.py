@@ -1,0 +1,92 @@
+"""Audits the variants of service.py side by side, and compares each cause with the mistake: check.py SIM [VARIANT...].
+
+It works in the current directory.
+"""
+
+import json
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import NamedTuple
+from xml.etree import ElementTree
+
+TO_TOPIC = ("--output-topic", "invoices")
+ALL_IN_FILE = """cd "$FAULTLINE_RUN_DIR" && grep -oE '[0-9]{10}' invoices.txt | sort -u | cmp - input.txt"""
+KILLS = "killed-before-commit,killed-after-commit,instance-restarted"
+
+
+class Case(NamedTuple):
+    variant: str
+    failures: str
+    status: str
+    causes: str
+    """Ids of which the findings must include one. Timing decides between them."""
+    flags: tuple[str, ...] = TO_TOPIC
+
+
+CASES = [
+    Case("at-least-once", f"{KILLS},zone-a-lost,instance-paused", "pass", "redelivery", (*TO_TOPIC, "--instances=2")),
+    Case("exactly-once", KILLS, "pass", "", (*TO_TOPIC, "--max-duplicates=0")),
+    Case("at-least-once-to-file", "killed-after-commit", "pass", "", ("--verify", ALL_IN_FILE)),
+    Case("commit-first-to-file", "killed-after-commit", "fail", "verify", ("--verify", ALL_IN_FILE)),
+    Case(
+        "commit-first-to-file",
+        "killed-after-commit",
+        "fail",
+        "commit-before-processing",
+        ("--output-file=invoices.txt",),
+    ),
+    Case("commit-first", "killed-after-commit", "fail", "commit-before-processing"),
+    Case("auto-commit", "killed-after-commit", "fail", "commit-before-processing"),
+    Case("no-flush", "instance-restarted", "fail", "no-flush"),
+    Case("offsets-outside", "killed-after-commit", "fail", "offsets-outside-transaction"),
+    Case("latest", "backlog-at-start", "fail", "offset-reset"),
+    Case("never-commits", "instance-restarted", "fail", "never-commits"),
+    Case("random-group", "instance-restarted", "fail", "offsets-ignored"),
+    Case("one-bootstrap", "zone-a-lost", "fail", "bootstrap"),
+    Case("acks-1", "zone-a-isolated", "fail", "acks-1"),
+    Case("expire", "broker-killed", "fail", "never-sent unacknowledged-results"),
+    Case("producer-dies", "broker-killed", "fail", "producer-stopped"),
+    Case("resend", "broker-killed", "degraded", "resend"),
+    Case("crash", "broker-killed", "degraded", "exit"),
+    Case("consumer-pauses", "broker-killed", "fail", "consumer-paused"),
+    Case("consumer-closes", "broker-killed", "fail", "consumer-closed"),
+    Case("consumer-hangs", "broker-killed", "fail", "consumer-hangs"),
+]
+
+
+def audit(sim: str, case: Case) -> bool:
+    directory = Path(f"{CASES.index(case)}-{case.variant}")
+    # A correct service is never waited for this long, so it gets the default.
+    timeout = "25s" if case.status == "fail" else "2m"
+    command = [sim, "audit", "three-zones", "--input-topic=orders", *case.flags, f"--failures={case.failures}"]
+    command += ["--duration=15s", f"--timeout={timeout}", "--format=json", f"--out-dir={directory}"]
+    command += [f"--junit={directory}/junit.xml", f"--page={directory}/page.html"]
+    command += ["--", sys.executable, str(Path(__file__).with_name("service.py")), case.variant]
+    result = subprocess.run(command, capture_output=True, text=True, timeout=400, check=False)
+    if not result.stdout:
+        print(f"FAILED  {case.variant}: {result.stderr}")
+        return False
+    (directory / "result.jsonl").write_text(result.stdout)
+    baseline, *runs, summary = map(json.loads, result.stdout.splitlines())
+    causes = {it["id"] for run in runs for it in run["findings"] if it["status"] == case.status}
+    junit_failures = ElementTree.parse(directory / "junit.xml").findall(".//failure")
+    is_right = (
+        (baseline["status"], summary["status"]) == ("pass", case.status)
+        and result.returncode == len(junit_failures) == int(case.status == "fail")
+        and (not case.causes or not causes.isdisjoint(case.causes.split()))
+    )
+    print(f"{'ok' if is_right else 'FAILED':<8}{directory}: {summary['headline']} {sorted(causes)}")
+    return is_right
+
+
+def main() -> int:
+    sim, *variants = sys.argv[1:]
+    cases = [case for case in CASES if not variants or case.variant in variants]
+    with ThreadPoolExecutor(len(cases)) as pool:
+        return int(not all(list(pool.map(lambda case: audit(sim, case), cases))))
+
+
+if __name__ == "__main__":
+    sys.exit(main())
