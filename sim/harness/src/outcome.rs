@@ -34,6 +34,9 @@ pub struct Outcome {
     pub events: Vec<Event>,
     /// Limits that the session reached, and features that are not simulated.
     pub notes: Vec<String>,
+    /// The longest time for which an overloaded machine paused the run, if that may have affected the application.
+    #[serde(rename = "overload_ns")]
+    pub overload: Option<Span>,
     /// The instances' logs.
     pub logs: Vec<Log>,
     /// The session's replay file.

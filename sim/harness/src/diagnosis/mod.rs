@@ -14,7 +14,9 @@ use std::io;
 use std::path::PathBuf;
 
 use faultline_analysis::timeline::{about, many};
+use faultline_gateway::verdict::{self, Verdict};
 use faultline_report::report::answer::{Answer, Status};
+use faultline_types::time::Span;
 
 use crate::injector::Window;
 use crate::outcome::{Finding, Log, Outcome};
@@ -26,6 +28,8 @@ use crate::text_file::last_lines;
 
 /// Number of a log's last lines that a report quotes.
 const QUOTED_LINES: usize = 12;
+/// A pause of the simulation that can make a client's shortest common timeouts expire.
+const OVERLOAD: Span = Span::from_secs(2);
 
 /// A cause without its effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,13 +53,16 @@ impl Explanation {
 struct Diagnosis<'a> {
     run: &'a Run<'a>,
     answer: &'a Answer,
+    findings: &'a [verdict::Finding],
     progress: &'a Progress,
     window: Window,
+    /// Whether no client is known to have stopped.
+    has_resumed: bool,
     outcome: Outcome,
 }
 
-/// Returns the outcome of a finished run, whose session got `answer`.
-pub(crate) fn outcome(run: &Run, answer: &Answer, notes: Vec<String>, replay: PathBuf) -> io::Result<Outcome> {
+/// Returns the outcome of a finished run, whose session got `verdict`.
+pub(crate) fn outcome(run: &Run, verdict: &Verdict, notes: Vec<String>, replay: PathBuf) -> io::Result<Outcome> {
     let log = |instance| {
         let path = log_path(&run.directory, instance);
         Ok(Log { tail: last_lines(&path, QUOTED_LINES)?, path })
@@ -75,13 +82,22 @@ pub(crate) fn outcome(run: &Run, answer: &Answer, notes: Vec<String>, replay: Pa
         findings: Vec::new(),
         events: run.supervisor.events.clone(),
         notes,
+        overload: Some(run.longest_gap).filter(|gap| *gap >= OVERLOAD),
         logs: (0..instances).map(log).collect::<io::Result<_>>()?,
         replay,
         has_finished: finished.count() == instances,
         may_commit: run.ledger.processes.values().any(|it| it.last_delivery.is_some() || it.uses_transactions),
     };
     let window = run.injector.as_ref().map(|injector| injector.window).unwrap_or_default();
-    let mut diagnosis = Diagnosis { run, answer, progress: &run.progress(), window, outcome };
+    let mut diagnosis = Diagnosis {
+        run,
+        answer: &verdict.report.answer,
+        findings: &verdict.findings,
+        has_resumed: true,
+        progress: &run.progress(),
+        window,
+        outcome,
+    };
     diagnosis.violations();
     if diagnosis.outcome.tested {
         diagnosis.missing_records();

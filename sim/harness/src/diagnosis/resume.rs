@@ -19,7 +19,7 @@ impl Diagnosis<'_> {
     pub(super) fn resume(&mut self) {
         let run = self.run;
         let is_stuck = !self.outcome.has_finished && (run.cutoff.is_none() || run.has_stopped_writing());
-        if self.outcome.unprocessed > 0 || is_stuck || !self.outcome.tested {
+        if self.outcome.unprocessed > 0 || is_stuck || !self.has_resumed || !self.outcome.tested {
             return;
         }
         let Window { began, ended, is_unavoidable } = self.window;
@@ -39,10 +39,14 @@ impl Diagnosis<'_> {
             effect += &format!(" (limit: {}{from})", about(goal.max_outage));
         }
         let why = match is_unavoidable && status == Status::Pass && stall * 2 > ended - began {
-            true => self.unavoidable(),
+            true => Some(self.unavoidable()),
             false => self.stall_cause(stall),
         };
-        self.add(status, effect, why);
+        let unknown =
+            Explanation::new("unknown", "The traffic does not show what the application waited for; read its log.");
+        if let Some(why) = why.or((status != Status::Pass).then_some(unknown)) {
+            self.add(status, effect, why);
+        }
     }
 
     fn longest_stall(&self, since: Span) -> Span {
@@ -68,14 +72,18 @@ impl Diagnosis<'_> {
         Explanation::new(id, format!("An instance {state} for {length}, which does not count against the limit."))
     }
 
-    fn stall_cause(&self, stall: Span) -> Explanation {
+    fn stall_cause(&self, stall: Span) -> Option<Explanation> {
         let ledger = &self.run.ledger;
         let began = self.window.began;
         let has_lost_instance = matches!(self.run.case.failure, Failure::Instance(_))
             || self.run.case.failed_site().is_some_and(|site| self.run.settings.instances.contains(&site));
-        // An eviction explains the stall only if the stall ended soon after it.
+        // The failed instance's eviction explains the stall only if the stall ended soon after it.
         let is_near_end = |at: Span| at >= began + stall.scaled(3, 4) && at <= began + stall + NOTABLE * 2;
-        if let Some((_, group, reason)) = ledger.evictions.iter().find(|(at, ..)| has_lost_instance && is_near_end(*at))
+        if let Some((_, group, reason)) = ledger
+            .evictions
+            .iter()
+            .find(|(at, ..)| *at >= began)
+            .filter(|(at, ..)| has_lost_instance && is_near_end(*at))
         {
             let setting = match ledger.processes.values().find_map(|process| process.session_timeout) {
                 _ if *reason != RemovalReason::SessionTimeout => "max.poll.interval.ms".to_owned(),
@@ -85,10 +93,8 @@ impl Diagnosis<'_> {
             let cause =
                 format!("Group {} waited for a member that had not left it ({setting}).", group.0.escape_debug());
             let fix = "Close the consumer on SIGTERM. For crashes, lower the timeout or set group.instance.id.";
-            return Explanation::new("session-timeout", cause).with_fix(fix);
+            return Some(Explanation::new("session-timeout", cause).with_fix(fix));
         }
-        let unknown =
-            || Explanation::new("unknown", "The traffic does not show what the application waited for; read its log.");
-        self.cause_of(&STALLS, stall / 3).unwrap_or_else(unknown)
+        self.cause_of(&STALLS, stall / 3)
     }
 }

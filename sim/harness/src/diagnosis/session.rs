@@ -1,8 +1,10 @@
 //! Takes over what the session's own verdict has found.
 
-use faultline_analysis::impact::{Cause, ClientImpact, Symptom};
+use faultline_analysis::impact::{Cause, CauseId, ClientImpact, Symptom};
+use faultline_analysis::timeline::many;
+use faultline_gateway::verdict::{Finding, FindingKind};
 use faultline_report::report::answer::Status;
-use faultline_types::time::Span;
+use faultline_types::time::{Instant, Span};
 
 use super::{Diagnosis, Explanation};
 use crate::feed;
@@ -21,7 +23,8 @@ impl Diagnosis<'_> {
 
     /// Returns the cause of one of `symptoms` that applied longest, if it did for `at_least`.
     pub(super) fn cause_of(&self, symptoms: &[Symptom], at_least: Span) -> Option<Explanation> {
-        let all = self.answer.causes.iter().chain(&self.answer.minor_causes).rev();
+        let all =
+            self.answer.causes.iter().chain(&self.answer.minor_causes).rev().filter(|cause| cause.id != CauseId::Stuck);
         let fitting = all.filter(|cause| symptoms.contains(&cause.explains) && cause.duration >= at_least);
         fitting.max_by_key(|cause| cause.duration).map(Explanation::from)
     }
@@ -42,9 +45,55 @@ impl Diagnosis<'_> {
             self.add(Status::Fail, self.answer.headline(), why);
         }
     }
+    /// Adds the findings about single clients. With input, following its records gives more exact ones.
+    pub(super) fn clients(&mut self) {
+        if self.run.feed.is_some() {
+            return;
+        }
+        let has_restarted = self.run.supervisor.incarnations.len() > self.run.settings.instances.len();
+        for finding in self.findings.iter().filter(|finding| finding.degrades) {
+            let records = finding.records.unwrap_or(0);
+            let status = match finding.kind {
+                FindingKind::ExpiredRecords | FindingKind::SkippedStart => {
+                    self.outcome.lost += records;
+                    self.status_of_loss()
+                }
+                FindingKind::NoCommits => Status::Fail,
+                FindingKind::SingleBootstrap => Status::Degraded,
+                // A restart may replace a client with one that the session cannot relate to it.
+                _ if self.run.stuck.is_some() || has_restarted && !self.is_of_last_start(finding) => continue,
+                FindingKind::SilentProducer | FindingKind::StoppedConsumer => {
+                    self.outcome.unprocessed += records;
+                    self.has_resumed = false;
+                    Status::Fail
+                }
+                FindingKind::StalledConsumer if self.outcome.has_finished => {
+                    self.outcome.unprocessed += records;
+                    Status::Degraded
+                }
+                _ => continue,
+            };
+            self.add(
+                status,
+                &finding.text,
+                Explanation { id: finding.kind.word(), ..Explanation::from(&finding.cause) },
+            );
+        }
+        let has_waited = self.run.stuck.is_none() && !self.has_failed() && !has_restarted;
+        let unacknowledged: u64 = self.own_clients().map(|client| client.unacknowledged).sum();
+        if let Some(why) =
+            self.cause_of(&[Symptom::FailedSends], Span::ZERO).filter(|_| has_waited && unacknowledged > 0)
+            && self.answer.impact.failed_sends() > 0
+        {
+            self.add(Status::Degraded, format!("{} failed", many(self.answer.impact.failed_sends(), "send")), why);
+        }
+    }
 
-    pub(super) fn clients(&mut self) {}
-
+    /// Returns whether a finding began after the last start of an instance.
+    fn is_of_last_start(&self, finding: &Finding) -> bool {
+        let origin = Instant::ZERO + self.run.settings.cluster.scenario.phases.warm_up;
+        self.run.supervisor.incarnations.last().is_some_and(|last| finding.cause.at > origin + last.started)
+    }
     pub(super) fn refusal(&self) -> Option<Explanation> {
         None
     }

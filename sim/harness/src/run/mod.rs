@@ -14,6 +14,7 @@ use faultline_gateway::session::Session;
 use faultline_gateway::tap::{Driver, Tapped};
 use faultline_gateway::timeline::Line;
 use faultline_gateway::verdict::Verdict;
+use faultline_report::report::answer::Status;
 use faultline_run::run::live::Recording;
 use faultline_scenario::applications::Served;
 use faultline_scenario::topology::SiteId;
@@ -44,7 +45,7 @@ const BACKLOG: Span = Span::from_secs(3);
 /// Held during a replay. Many at once would take the processor from the runs that are still in real time.
 static REPLAY: Mutex<()> = Mutex::new(());
 
-/// Runs one case in real time.
+/// Runs one case in real time, and once more if an overloaded machine may have spoiled it.
 ///
 /// # Errors
 /// The application cannot be started, a port or file cannot be opened, or `stop` was set
@@ -52,6 +53,24 @@ static REPLAY: Mutex<()> = Mutex::new(());
 pub fn run(settings: &Settings, case: &Case, stop: &AtomicBool) -> io::Result<Outcome> {
     raise_file_limit();
     let directory = settings.directory.join(case.slug());
+    let first = attempt(settings, case, directory.clone(), stop)?;
+    // A loss is a bug at any speed, but a stall or an exit may be the machine's fault.
+    if first.overload.is_none() || first.status == Status::Pass || first.lost > 0 {
+        return Ok(first);
+    }
+    let kept = settings.directory.join(case.slug() + "-overloaded");
+    std::fs::rename(&directory, &kept).map_err(at(&kept))?;
+    let mut second = attempt(settings, case, directory, stop)?;
+    second.notes.push(format!(
+        "{} was repeated after a {} on an overloaded machine; see {}",
+        case.name,
+        first.status,
+        kept.display()
+    ));
+    Ok(second)
+}
+
+fn attempt(settings: &Settings, case: &Case, directory: PathBuf, stop: &AtomicBool) -> io::Result<Outcome> {
     std::fs::create_dir(&directory).map_err(at(&directory))?;
     let (served, endpoints) = Endpoints::assign(settings, case);
     let server = Server::bind(&served, settings.options.clone())?;
@@ -61,13 +80,13 @@ pub fn run(settings: &Settings, case: &Case, stop: &AtomicBool) -> io::Result<Ou
     if stop.load(Ordering::Relaxed) {
         return Err(io::ErrorKind::Interrupted.into());
     }
-    let notes = whole.scenario.applications.iter().flat_map(|it| it.notes.clone()).collect();
+    let notes = std::mem::take(&mut run.notes);
     let _turn = REPLAY.lock();
     let recording = run.recording.take().unwrap_or(whole);
     let verdict = Verdict::of(recording, settings.options.seed, &settings.options.limits).map_err(io::Error::other)?;
     let replay = run.directory.join("session.flt");
     faultline_record::file::write(&replay, &verdict.record).map_err(io::Error::other)?;
-    diagnosis::outcome(&run, &verdict.report.answer, notes, replay)
+    diagnosis::outcome(&run, &verdict, notes, replay)
 }
 
 /// The endpoints after those of the instances, which have the instances' numbers.
@@ -112,6 +131,10 @@ pub(crate) struct Run<'a> {
     /// The state of an application that did not start or catch up, from before it was stopped.
     pub(crate) stuck: Option<Explanation>,
     pub(crate) checked: Option<Checked>,
+    /// The longest time by which a tick was late.
+    pub(crate) longest_gap: Span,
+    /// The notes of the live timeline.
+    notes: Vec<String>,
     endpoints: Endpoints,
     phase: Phase,
     /// The input and output topics, by name.
@@ -160,6 +183,8 @@ impl<'a> Run<'a> {
             cutoff: None,
             stuck: None,
             checked: None,
+            longest_gap: Span::ZERO,
+            notes: Vec::new(),
             endpoints,
             phase: Phase::Starting { working_since: None },
             topics: topics.map(|topic| (scenario.workload.topic_name(topic), topic)).collect(),
@@ -244,6 +269,7 @@ impl<'a> Run<'a> {
             frames = injector.advance(session, &mut self.supervisor, &self.ledger, &self.endpoints.refuges)?;
         }
         if now >= self.next_tick {
+            self.longest_gap = self.longest_gap.max(now - self.next_tick);
             self.next_tick = now + TICK;
             self.supervisor.poll(now)?;
             if let Some(feed) = self.feed.as_mut().filter(|_| self.recording.is_none()) {
@@ -279,7 +305,9 @@ impl Driver for Run<'_> {
 }
 
 impl Control for Run<'_> {
-    fn show(&mut self, _: &Line) {}
+    fn show(&mut self, line: &Line) {
+        self.notes.extend((line.topic == "note").then(|| line.text.clone()));
+    }
 
     fn should_stop(&mut self) -> bool {
         self.is_complete() || self.error.is_some() || self.stop.load(Ordering::Relaxed)

@@ -187,11 +187,20 @@ impl Report {
         }
         setup.extend(verify.iter().map(|script| format!("checked with {script}")));
         let mut notes: Vec<String> = self.outcomes.iter().flat_map(|outcome| outcome.notes.clone()).collect();
-        notes.extend(scenario.not_simulated().iter().map(ToString::to_string));
+        notes.extend(scenario.not_simulated().iter().map(|it| format!("not simulated: {it}")));
         notes.sort();
         notes.dedup();
+        let overloaded = Vec::from_iter(self.outcomes.iter().filter(|it| it.overload.is_some()).map(|it| &it.failure));
+        if let Some(longest) = self.outcomes.iter().filter_map(|outcome| outcome.overload).max() {
+            let pauses = format!(
+                "the machine was overloaded, and paused {} for up to {}",
+                first_few(&overloaded),
+                about(longest)
+            );
+            notes.push(format!("{pauses}; lower --jobs if a result looks wrong"));
+        }
         let files = format!("{} has each failure's logs and replay file", directory.display());
-        vec![("Setup", setup), ("Files", vec![files]), ("Not checked", self.not_checked()), ("Not simulated", notes)]
+        vec![("Setup", setup), ("Files", vec![files]), ("Not checked", self.not_checked()), ("Note", notes)]
     }
 
     /// Returns the command that runs one failure again.
