@@ -143,6 +143,7 @@ fn main() {
         api_port: 0,
         max_stored: u64::MAX,
         limits,
+        security: Default::default(),
     };
     let server = Server::bind(&scenario.for_applications(0).unwrap(), options).unwrap();
     let brokers = server.addresses().sites[0].brokers.clone();

@@ -69,7 +69,7 @@ pub enum Action {
 /// All real connections from one site with one `client.id`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Client {
-    /// `client.id`, without control characters.
+    /// `client.id`, without control characters. With several clusters, it has the form `CLUSTER/CLIENT_ID`.
     pub client_id: String,
     /// The virtual host that it runs on.
     pub host: HostId,
@@ -80,7 +80,8 @@ pub struct Client {
 pub struct Applications {
     /// The clients, in order of appearance. They are the last processes of the deployment.
     pub clients: Vec<Client>,
-    /// Topic names that clients used and the scenario lacks. They are numbered after the scenario's topics.
+    /// Topic names that clients used and the scenario lacks. They are numbered after the scenario's topics. With
+    /// several clusters, they have the form `CLUSTER/TOPIC`, and each cluster numbers its own.
     pub topics: Vec<String>,
     /// Limits that the session reached, and unsupported features that clients asked for.
     pub notes: Vec<String>,
@@ -88,7 +89,8 @@ pub struct Applications {
     pub missed_faults: u32,
     /// The times at which records waited inside clients. They affect the verdict, but not the run.
     pub backlogs: Vec<Backlog>,
-    /// The actions, in strictly increasing time.
+    /// The actions, in time order. A long session compresses its Produce, Fetch and OffsetCommit requests into
+    /// [`Request::Annotation`] entries, which belong to no client.
     pub journal: Vec<(Instant, Action)>,
 }
 

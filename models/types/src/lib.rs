@@ -10,6 +10,7 @@ pub mod defect;
 pub mod fingerprint;
 pub mod guest;
 pub mod id;
+pub mod journal;
 pub mod kafka;
 pub mod observation;
 pub mod options;

@@ -10,6 +10,7 @@ use faultline_types::kafka::transaction::TransactionalId;
 use faultline_types::kafka::transaction::workload::{Transactions, Transform};
 use faultline_types::ports::{CONTROLLER_PORT, KAFKA_PORT, ZK_CLIENT_PORT};
 
+use crate::applications::unqualified;
 use crate::cluster::{Broker, Controller};
 use crate::fault::ProcessSelector;
 use crate::groups::config_of_member;
@@ -164,7 +165,9 @@ impl Deployment {
         }
         for client in scenario.applications.iter().flat_map(|applications| &applications.clients) {
             let name = format!("{}@{}", client.client_id, scenario.topology.site_name_of(client.host));
-            deployment.add(name, client.host, ProcessKind::Application);
+            let id = ProcessId(deployment.processes.len() as u16);
+            let (cluster, _) = unqualified(scenario, &client.client_id);
+            deployment.processes.push(Process { id, name, cluster, host: client.host, kind: ProcessKind::Application });
         }
         deployment
     }

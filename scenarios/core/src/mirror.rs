@@ -8,6 +8,7 @@ use faultline_types::kafka::kraft::rules::KraftRelease;
 use faultline_types::time::Span;
 use serde::{Deserialize, Serialize};
 
+use crate::applications::named_groups;
 use crate::scenario::Scenario;
 
 /// A MirrorMaker 2 flow, which replicates topics from one cluster to another.
@@ -103,6 +104,9 @@ impl Scenario {
 
     /// Returns the source consumer groups whose offsets a flow translates.
     pub fn groups_of_mirror(&self, mirror: &Mirror) -> Vec<Group> {
+        if self.applications.is_some() {
+            return named_groups(mirror);
+        }
         let groups = self.seen_from(mirror.from).workload.groups();
         groups.into_iter().filter(|group| mirror.config.connect.translates(&group.0)).collect()
     }
@@ -150,7 +154,8 @@ impl Scenario {
                 .filter_map(move |topic| Some((policy.copy_of(topic, from)?, workload.partitions_of(topic), factor)))
                 .filter(|(copy, ..)| !self.has_topic(*copy));
             // The checkpoints topic has one partition per consumer group.
-            let groups = u16::try_from(workload.groups().len()).unwrap_or(u16::MAX).max(1);
+            let groups = workload.groups().len().max(self.groups_of_mirror(mirror).len());
+            let groups = u16::try_from(groups).unwrap_or(u16::MAX).max(1);
             let own = [(MirrorTopic::Offsets, 1), (MirrorTopic::Checkpoints, groups)];
             let own = own.map(|(purpose, partitions)| {
                 (Topic::of_mirror(purpose, from), partitions, INTERNAL_TOPIC_FACTOR.min(brokers))

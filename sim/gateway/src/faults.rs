@@ -7,6 +7,7 @@ use faultline_scenario::schedule::{Planned, Schedule, Timed};
 use faultline_scenario::units::{parse_span, show_span};
 use faultline_scenario::workload::TopicSpec;
 use faultline_scenario::{nearest, wan};
+use faultline_types::id::ClusterId;
 use faultline_types::time::Span;
 use serde_json::{Value, json};
 
@@ -29,11 +30,11 @@ pub(crate) fn cut(scenario: &Scenario, site: Option<&str>, duration: Option<&str
     Ok(Schedule::new(vec![Planned::new(Span::ZERO, duration, fault)]).faults)
 }
 
-/// Parses one entry of a scenario's `schedule.faults`, written in JSON. `topics` lists every topic with its number of
-/// partitions, in the order of their numbers. `seed` makes any random choice.
+/// Parses one entry of a scenario's `schedule.faults`, written in JSON. `topics` lists a cluster's topics with their
+/// partition counts, in the order of their numbers. `seed` makes any random choice.
 pub(crate) fn parse(
     scenario: &Scenario,
-    topics: Vec<(String, u16)>,
+    topics: impl Fn(ClusterId) -> Vec<(String, u16)>,
     body: &[u8],
     seed: u64,
 ) -> Result<Vec<Timed>, String> {
@@ -45,15 +46,17 @@ pub(crate) fn parse(
     }
     let mut base = Scenario { faults: Vec::new(), applications: None, ..scenario.clone() };
     base.phases = Default::default();
-    let workload = &scenario.workload;
-    let spec = |(name, partitions): (String, u16)| TopicSpec {
-        name,
-        partitions: partitions.max(1),
-        replication_factor: workload.replication_factor,
-        assignment: Vec::new(),
-        properties: Default::default(),
-    };
-    base.workload.set_topics(topics.into_iter().map(spec).collect());
+    let base = base.in_each_cluster(|one| {
+        let replication_factor = one.workload.replication_factor;
+        let spec = |(name, partitions): (String, u16)| TopicSpec {
+            name,
+            partitions: partitions.max(1),
+            replication_factor,
+            assignment: Vec::new(),
+            properties: Default::default(),
+        };
+        one.workload.set_topics(topics(one.cluster_id).into_iter().map(spec).collect());
+    });
     let base = base.to_yaml();
     let parse = |fault: &serde_json::Map<String, Value>| {
         let text = json!({"base": "served", "phases": {"faults": show_span(LONGEST)}, "schedule": {"faults": [fault]}});

@@ -1,29 +1,34 @@
 //! A live run with its real connections, without I/O. The caller supplies frames and the time.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 
 use bytes::Bytes;
-use faultline_run::run::live::{LiveRun, Reachability, Recording};
+use faultline_run::run::live::{self, LiveRun, Reachability, Recording};
 use faultline_scenario::Scenario;
-use faultline_scenario::applications::Served;
+use faultline_scenario::applications::{Served, qualified, topic_names};
 use faultline_scenario::schedule::Timed;
 use faultline_types::application::{Client, ClientInput, ClientOutput, Socket};
-use faultline_types::id::{BrokerId, FaultId, HostId, Topic};
+use faultline_types::id::{BrokerId, ClusterId, FaultId, HostId};
+use faultline_types::journal::Annotation;
 use faultline_types::kafka::protocol::Response;
-use faultline_types::observation::Observed;
 use faultline_types::process::CloseReason;
 use faultline_types::time::{Instant, Span};
 use serde_json::{Value, json};
 
+use crate::clusters::{Cluster, Clusters};
+use crate::codec::authenticator::Authenticator;
 use crate::codec::{BadFrame, Call, Caller, Codec, Endpoints};
 use crate::faults;
-use crate::timeline::{Line, Timeline, printable};
+use crate::rejections::Rejections;
+use crate::security::Security;
+use crate::timeline::{Line, printable};
 
 /// Maximum number of pairs of site and `client.id`. Further clients share one entry per site.
 const MAX_CLIENTS: usize = 1_000;
 /// Maximum number of characters of a `client.id` that are kept.
 const MAX_CLIENT_ID: usize = 100;
-/// Maximum length of the journal, at which a session ends. An entry takes about 200 bytes.
+/// Maximum length of the journal, at which a session ends.
 const MAX_JOURNAL: usize = 5_000_000;
 
 /// An event for a real connection.
@@ -41,37 +46,31 @@ pub enum Outgoing {
 #[derive(Debug)]
 pub struct Session {
     live: LiveRun,
-    watchers: Watchers,
+    watchers: Clusters,
     seed: u64,
-    /// The name of each site with clients, and their host.
-    sites: Vec<(String, HostId)>,
+    sites: Vec<Site>,
     clients: BTreeMap<(usize, String), u16>,
     connections: BTreeMap<Socket, Connection>,
     outgoing: Vec<(Socket, Outgoing)>,
     /// The wall clock at the end of the warm-up; `None` until the session has begun.
     origin: Option<Instant>,
-    reported_notes: usize,
+    rejections: Rejections,
 }
 
+/// A site with clients, as one cluster sees it.
 #[derive(Debug)]
-struct Watchers {
-    codec: Codec,
-    timeline: Timeline,
-}
-
-impl Watchers {
-    fn observer(&mut self) -> impl FnMut(&Observed) {
-        |seen| {
-            self.codec.observe(seen);
-            self.timeline.observe(seen);
-        }
-    }
+struct Site {
+    name: String,
+    /// The host of its clients.
+    host: HostId,
+    cluster: ClusterId,
 }
 
 #[derive(Debug)]
 struct Connection {
     site: usize,
     broker: BrokerId,
+    authenticator: Authenticator,
     /// Its client, which the first request names. The virtual connection exists only from then on.
     client: Option<u16>,
     /// Unanswered calls, each with its number of requests.
@@ -81,16 +80,22 @@ struct Connection {
 }
 
 impl Session {
-    /// Starts the cluster and runs its warm-up. `endpoints` has one entry for each of [`Served::sites`].
+    /// Starts the clusters and runs their warm-up. `endpoints` has one entry for each of [`Served::sites`], and as many
+    /// again for each further cluster. A site's index is its position there, so it also selects the cluster.
     pub fn new(served: &Served, seed: u64, endpoints: Endpoints, max_stored: u64) -> Self {
         let scenario = &served.scenario;
-        let timeline = Timeline::new(scenario.deployment(), Instant::ZERO + scenario.phases.warm_up);
-        let mut watchers = Watchers { codec: Codec::new(scenario, endpoints, max_stored), timeline };
+        let mut watchers = Clusters::new(scenario, &endpoints, max_stored);
         let live = LiveRun::new(scenario, seed, served.schedule.clone(), &mut watchers.observer());
-        let sites =
-            served.sites.iter().map(|(site, host)| (scenario.topology.site_name(*site).to_owned(), *host)).collect();
-        let (clients, connections, outgoing) = Default::default();
-        Self { live, watchers, seed, sites, clients, connections, outgoing, origin: None, reported_notes: 0 }
+        let name = |site| scenario.topology.site_name(site).to_owned();
+        let sites = |cluster| served.sites.iter().map(move |&(site, host)| Site { name: name(site), host, cluster });
+        let sites = scenario.cluster_ids().flat_map(sites).collect();
+        let (clients, connections, outgoing, rejections) = Default::default();
+        Self { live, watchers, seed, sites, clients, connections, outgoing, origin: None, rejections }
+    }
+
+    /// Replaces the cluster ids, which are otherwise the same in every session.
+    pub fn set_cluster_ids(&mut self, ids: impl IntoIterator<Item = String>) {
+        self.watchers.all.iter_mut().zip(ids).for_each(|(cluster, id)| cluster.codec.cluster_id = id);
     }
 
     /// Begins the schedule, unless it has begun. `wall` is the real time in nanoseconds since 1970.
@@ -110,7 +115,8 @@ impl Session {
     /// Runs all events until `elapsed` after the session began.
     pub fn advance_to(&mut self, elapsed: Span) {
         self.live.advance_to(self.live.run().start() + elapsed, &mut self.watchers.observer());
-        self.watchers.codec.set_time(self.live.run().now(), self.origin.unwrap_or_default() + self.elapsed());
+        let wall = self.origin.unwrap_or_default() + self.elapsed();
+        self.watchers.all.iter_mut().for_each(|it| it.codec.set_time(self.live.run().now(), wall));
         self.deliver();
     }
 
@@ -121,7 +127,7 @@ impl Session {
 
     /// Returns whether the journal has reached its limit, and adds a note if so. The session must then end.
     pub fn is_full(&mut self) -> bool {
-        let is_full = self.live.applications().journal.len() >= MAX_JOURNAL;
+        let is_full = live::action_count(&self.live) >= MAX_JOURNAL;
         if is_full {
             self.note(format!("the session was ended at its limit of {MAX_JOURNAL} requests"));
         }
@@ -130,18 +136,24 @@ impl Session {
 
     /// Adds a note to the timeline and the verdict.
     pub fn note(&mut self, text: String) {
-        self.watchers.codec.note(text);
+        self.watchers.all[0].codec.note(text);
     }
 
     /// Returns what a connection attempt from the site with this index would meet now.
     pub fn reachability(&self, site: usize, broker: BrokerId) -> Reachability {
-        self.live.reachability(self.sites[site].1, broker)
+        live::reachability(&self.live, self.sites[site].host, self.sites[site].cluster, broker)
     }
 
-    /// Registers a connection from the site with this index.
+    /// Registers a connection from the site with this index. It needs no authentication.
     pub fn open(&mut self, socket: Socket, site: usize, broker: BrokerId) {
-        self.connections
-            .insert(socket, Connection { site, broker, client: None, calls: VecDeque::new(), responses: Vec::new() });
+        self.open_secured(socket, site, broker, Security::default());
+    }
+
+    /// Like [`Self::open`], for a client that must authenticate if `security` has SASL.
+    pub fn open_secured(&mut self, socket: Socket, site: usize, broker: BrokerId, security: Security) {
+        let authenticator = Authenticator::new(security);
+        let (calls, responses) = Default::default();
+        self.connections.insert(socket, Connection { site, broker, authenticator, client: None, calls, responses });
     }
 
     /// Handles a frame without its length prefix. A bad frame closes its connection.
@@ -161,7 +173,10 @@ impl Session {
         }
         let Some(connection) = self.connections.get_mut(&socket) else { return Ok(()) };
         let Connection { site, broker, client: Some(client), .. } = *connection else { return Ok(()) };
-        let mut call = self.watchers.codec.decode(Caller { client, site, socket, broker }, frame)?;
+        let cluster = self.sites[site].cluster;
+        let codec = &mut self.watchers.of(cluster).codec;
+        let mut call = connection.authenticator.decode(codec, Caller { client, site, socket, broker }, frame)?;
+        self.watchers.share_mirrored(cluster);
         let requests = std::mem::take(&mut call.requests);
         match call.is_answered() {
             true => connection.calls.push_back((call, requests.len())),
@@ -181,18 +196,41 @@ impl Session {
             self.note(format!("clients after the first {MAX_CLIENTS} are reported together, as `others`"));
             name = "others".to_owned();
         }
-        let (site_name, host) = &self.sites[site];
+        let Site { name: site_name, host, cluster } = &self.sites[site];
         *self.clients.entry((site, name)).or_insert_with_key(|(_, name)| {
-            self.watchers.timeline.add(self.live.run().now(), "client", &format!("{name} connects from {site_name}"));
-            self.live.add_client(Client { client_id: name.clone(), host: *host }, &mut self.watchers.observer())
+            self.watchers.add_client(*cluster);
+            let cluster = self.watchers.of(*cluster);
+            let client_id = qualified(&cluster.name, name);
+            cluster.timeline.add(self.live.run().now(), "client", &format!("{client_id} connects from {site_name}"));
+            self.live.add_client(Client { client_id, host: *host }, &mut self.watchers.observer())
         })
     }
 
-    /// Closes a connection that sent something invalid.
+    /// Closes a connection because of its protocol or its credentials, which degrades the verdict.
     pub fn reject(&mut self, socket: Socket, why: &str) {
+        if let Some(&Connection { site, client, .. }) = self.connections.get(&socket) {
+            self.count_rejection(site, client, why);
+        }
+        self.disconnect(socket, why);
+    }
+
+    pub(crate) fn count_rejection(&mut self, site: usize, client: Option<u16>, why: &str) {
+        let site = &self.sites[site].name;
+        let name = match client {
+            Some(client) => format!("{}@{site}", self.live.applications().clients[usize::from(client)].client_id),
+            None => format!("a client in {site}"),
+        };
+        self.rejections.add(&name, why);
+    }
+
+    /// Closes a connection, and shows the reason in the timeline.
+    pub fn disconnect(&mut self, socket: Socket, why: &str) {
         if let Some(Connection { site, broker, .. }) = self.connections.get(&socket) {
-            let text = format!("closed a connection from {} to broker {broker}: {why}", self.sites[*site].0);
-            self.watchers.timeline.add(self.live.run().now(), "client", &text);
+            let Site { name, cluster, .. } = &self.sites[*site];
+            let cluster = self.watchers.of(*cluster);
+            let broker = qualified(&cluster.name, &format!("broker {broker}"));
+            let text = format!("closed a connection from {name} to {broker}: {why}");
+            cluster.timeline.add(self.live.run().now(), "client", &text);
             self.outgoing.push((socket, Outgoing::Close));
         }
         self.close(socket);
@@ -208,7 +246,8 @@ impl Session {
     /// Forgets a connection, and returns its client.
     fn remove(&mut self, socket: Socket) -> Option<u16> {
         let connection = self.connections.remove(&socket)?;
-        connection.calls.iter().for_each(|(call, _)| self.watchers.codec.abandon(call));
+        let codec = &mut self.watchers.of(self.sites[connection.site].cluster).codec;
+        connection.calls.iter().for_each(|(call, _)| codec.abandon(call));
         connection.client
     }
 
@@ -216,23 +255,29 @@ impl Session {
     fn deliver(&mut self) {
         for output in self.live.take_output() {
             match output {
-                ClientOutput::Response(socket, response) => {
-                    let Some(Connection { calls, responses, .. }) = self.connections.get_mut(&socket) else { continue };
-                    responses.push(response);
-                    let Some((call, _)) = calls.pop_front_if(|(_, wanted)| responses.len() == *wanted) else {
-                        continue;
-                    };
-                    match self.watchers.codec.respond(call, std::mem::take(responses)) {
-                        Ok(frame) => self.outgoing.push((socket, Outgoing::Response(frame))),
-                        Err(error) => self.reject(socket, &format!("its response cannot be encoded: {error}")),
-                    }
-                }
+                ClientOutput::Response(socket, response) => self.on_response(socket, response),
                 ClientOutput::Closed(socket, reason) => {
                     self.remove(socket);
                     self.outgoing
                         .push((socket, if reason == CloseReason::Eof { Outgoing::Close } else { Outgoing::Reset }));
                 }
             }
+        }
+    }
+
+    fn on_response(&mut self, socket: Socket, response: Response) {
+        let Some(Connection { site, authenticator, calls, responses, .. }) = self.connections.get_mut(&socket) else {
+            return;
+        };
+        responses.push(response);
+        let Some((call, _)) = calls.pop_front_if(|(_, wanted)| responses.len() == *wanted) else { return };
+        let failure = authenticator.failure().filter(|_| calls.is_empty()).map(str::to_owned);
+        match self.watchers.of(self.sites[*site].cluster).codec.respond(call, std::mem::take(responses)) {
+            Ok(frame) => self.outgoing.push((socket, Outgoing::Response(frame))),
+            Err(error) => self.reject(socket, &format!("its response cannot be encoded: {error}")),
+        }
+        if let Some(why) = failure {
+            self.reject(socket, &why);
         }
     }
 
@@ -243,13 +288,7 @@ impl Session {
 
     /// Removes and returns the new lines of the timeline.
     pub fn take_lines(&mut self) -> Vec<Line> {
-        let Watchers { codec, timeline } = &mut self.watchers;
-        let now = self.live.run().now();
-        codec.notes()[self.reported_notes..]
-            .iter()
-            .for_each(|note| timeline.add(now, "note", &format!("not simulated: {note}")));
-        self.reported_notes = codec.notes().len();
-        timeline.take(now)
+        self.watchers.take_lines(self.live.run().now())
     }
 
     fn scenario(&self) -> &Scenario {
@@ -269,15 +308,9 @@ impl Session {
     /// # Errors
     /// The fault is invalid.
     pub fn fault(&mut self, json: &[u8]) -> Result<Vec<FaultId>, String> {
-        let count = usize::from(self.scenario().workload.topics) + self.watchers.codec.added_topics().len();
-        let mut topics: Vec<_> =
-            (0..count as u16).map(|topic| (self.watchers.codec.topic_name(Topic(topic)), 0)).collect();
-        for (id, _) in self.watchers.timeline.leaders() {
-            topics
-                .get_mut(usize::from(id.topic.0))
-                .into_iter()
-                .for_each(|(_, partitions)| *partitions = id.partition + 1);
-        }
+        let topics = |id: ClusterId| {
+            self.watchers.all[usize::from(id.0)].topics(topic_names(&self.scenario().seen_from(id)).len())
+        };
         let seed = self.seed.wrapping_add(self.live.schedule().faults.len() as u64);
         faults::parse(self.scenario(), topics, json, seed).map(|faults| self.inject(faults))
     }
@@ -297,21 +330,28 @@ impl Session {
     pub fn status(&self) -> Value {
         let fault = |it: &Timed| json!({"fault": it.id, "text": it.text(self.scenario()), "since_ns": it.at});
         let mut leaders = json!({});
-        for (id, leader) in self.watchers.timeline.leaders().filter(|(id, _)| !id.topic.is_internal()) {
-            leaders[format!("{}-{}", self.watchers.codec.topic_name(id.topic), id.partition)] = json!(leader);
+        for Cluster { name, codec, timeline, .. } in &self.watchers.all {
+            for (id, leader) in timeline.leaders().filter(|(id, _)| !id.topic.is_internal()) {
+                leaders[qualified(name, &format!("{}-{}", codec.topic_name(id.topic), id.partition))] = json!(leader);
+            }
         }
         json!({
             "elapsed_ns": self.elapsed(),
             "faults": self.live.active_faults().map(fault).collect::<Vec<_>>(),
             "connections": self.connections.len(),
-            "stored_bytes": self.watchers.codec.stored_bytes(),
+            "stored_bytes": self.watchers.all.iter().map(|it| it.codec.stored_bytes()).sum::<u64>(),
             "leaders": leaders,
         })
     }
 
     /// Returns the session as if it ended now.
     pub fn recording(&self) -> Recording {
-        let codec = &self.watchers.codec;
-        self.live.recording(codec.added_topics().to_vec(), codec.notes().to_vec(), codec.backlogs())
+        let backlogs = self.watchers.all.iter().flat_map(|it| it.codec.backlogs()).collect();
+        let mut recording = self.live.recording(self.watchers.added_topics(), self.watchers.notes(), backlogs);
+        if let Some(applications) = recording.scenario.applications.as_mut().map(Arc::make_mut) {
+            let rejections = self.rejections.all().iter().cloned().map(Annotation::Rejection);
+            applications.journal.splice(..0, rejections.map(|it| (Instant::ZERO, it.into_action())));
+        }
+        recording
     }
 }

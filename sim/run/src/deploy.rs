@@ -74,7 +74,9 @@ pub(crate) fn simulation(scenario: &Scenario, deployment: &Deployment, seed: u64
     let (parts, wholes): (Vec<ProcessId>, Vec<ProcessId>) = deployment.combined().unzip();
     let (real, modelled): (Vec<_>, Vec<_>) =
         deployment.processes.iter().partition(|it| it.kind == ProcessKind::Application);
-    let relays = real.into_iter().map(|process| relay(deployment, process.id, process.host, false));
+    let relays = real
+        .into_iter()
+        .map(|process| relay(&views[usize::from(process.cluster.0)].deployment, process.id, process.host, false));
     let processes = modelled.into_iter().map(|process| ProcessSpec {
         stream: Some(named(&process.name)),
         process: node(process),

@@ -10,6 +10,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::deployment::Deployment;
 use faultline_types::application::{Action, Applications};
 use faultline_types::id::{HostId, ProcessId};
+use faultline_types::journal::Cursor;
 use faultline_types::time::Instant;
 
 const WAKE: Timer = Timer::Kafka(kafka::Timer::Client(ClientTimer::Application));
@@ -18,8 +19,7 @@ const WAKE: Timer = Timer::Kafka(kafka::Timer::Client(ClientTimer::Application))
 #[derive(Clone, Debug)]
 pub(crate) struct Feeder {
     recorded: Arc<Applications>,
-    /// Index of the next action in the journal.
-    position: usize,
+    cursor: Cursor,
     /// The next action of a live session.
     live: Option<(Instant, Action)>,
     /// Process id of the first client.
@@ -32,7 +32,8 @@ impl Feeder {
     pub(crate) fn new(scenario: &Scenario, deployment: &Deployment) -> Option<Self> {
         let recorded = scenario.applications.clone()?;
         let first = (deployment.processes.len() - recorded.clients.len()) as u16;
-        Some(Self { recorded, position: 0, live: None, first, hosts: scenario.topology.host_ids().collect() })
+        let cursor = Cursor::new(&recorded.journal);
+        Some(Self { recorded, cursor, live: None, first, hosts: scenario.topology.host_ids().collect() })
     }
 
     /// Sets the next action. The previous one must have been executed.
@@ -47,16 +48,14 @@ impl Feeder {
 
     /// Returns the time of the next action.
     pub(crate) fn next(&self) -> Option<Instant> {
-        self.live.as_ref().or(self.recorded.journal.get(self.position)).map(|(at, _)| *at)
+        self.live.as_ref().map(|(at, _)| *at).or_else(|| self.cursor.next_at(&self.recorded.journal))
     }
 
     /// Executes the actions that are due.
     pub(crate) fn act(&mut self, sim: &mut Simulation<Node>) {
-        while self.next().is_some_and(|at| at <= sim.now()) {
-            let (_, action) = self.live.take().unwrap_or_else(|| {
-                self.position += 1;
-                self.recorded.journal[self.position - 1].clone()
-            });
+        while self.next().is_some_and(|at| at <= sim.now())
+            && let Some((_, action)) = self.live.take().or_else(|| self.cursor.take(&self.recorded.journal))
+        {
             match action {
                 Action::SetClocks(by_ns) => self.hosts.iter().for_each(|host| sim.jump_clock(*host, by_ns)),
                 Action::Start(client) => sim.start(self.process(client)),

@@ -136,7 +136,7 @@ fn a_bad_frame_closes_only_its_own_connection() {
         (b"\x16\x03\x01\x02", "looks like TLS"),
         (b"\x06\0\0\0half", "in the middle of a frame"),
         (b"\0\0\0\x0e\0\x03\0\x01\0\0\0\x07\0\0\x7f\xff\xff\xff", "Metadata request (version 1) is truncated"),
-        (b"\0\0\0\x0a\0\x11\0\x01\0\0\0\x07\0\0", "API key 17 version 1 is not supported"),
+        (b"\0\0\0\x0a\0\x7f\0\x01\0\0\0\x07\0\0", "API key 127 version 1 is not supported"),
     ];
     for (bytes, why) in table {
         let mut stream = connect(server.broker("1"));
@@ -148,13 +148,53 @@ fn a_bad_frame_closes_only_its_own_connection() {
         assert_answers(&bystander);
     }
     let (status, lines) = server.stop();
-    assert_eq!(status, Some(0));
+    let verdict = lines.last().unwrap();
+    assert_eq!((status, &verdict["status"]), (Some(0), &"degraded".into()));
+    // A client that is killed may stop anywhere.
+    assert!(!verdict.to_string().contains("middle of a frame"), "{verdict}");
     for (_, why) in table {
         assert!(
             lines.iter().any(|line| line["text"].as_str().is_some_and(|text| text.contains(why))),
             "{why}: {lines:?}"
         );
     }
+}
+
+#[test]
+fn a_secured_cluster_rejects_plaintext_and_keeps_its_passwords_in_the_client_files() {
+    let dir = test_dir();
+    std::fs::write(dir.path().join("users"), "# Accounts\norders=h\"orse\u{e9}-battery\n").unwrap();
+    let flags = ["--mtls", "--sasl", "plain", "--sasl-users", "users", "--credentials", "keys"];
+    let server = Server::start(dir.path(), &flags);
+    let properties = std::fs::read_to_string(dir.path().join("keys/client.properties")).unwrap();
+    assert_contains(
+        &properties,
+        &["security.protocol=SASL_SSL", r#"password="h\\"orse\u00e9-battery";"#, "keystore.p12"],
+    );
+    let mut stream = connect(server.broker("1"));
+    stream.write_all(API_VERSIONS).unwrap();
+    assert_eq!(stream.read(&mut [0]).unwrap(), 0);
+    let addresses = server.addresses.to_string();
+    let (_, lines) = server.stop();
+    assert_contains(lines.last().unwrap()["headline"].as_str().unwrap(), &["set security.protocol=SASL_SSL"]);
+    assert!(!format!("{addresses} {lines:?}").contains("battery"));
+    assert_contains(&errors(&sim(dir.path(), &["serve", "--tls", "--credentials", "."])), &["holds other files"]);
+}
+
+#[test]
+fn every_cluster_of_every_process_has_its_own_id_and_ports() {
+    let dir = test_dir();
+    let servers = [(); 2].map(|()| Server::start(dir.path(), &["two-clusters"]));
+    let clusters = servers.iter().flat_map(|server| server.addresses["clusters"].as_array().unwrap());
+    let ids: std::collections::BTreeSet<_> = clusters.map(|it| it["cluster_id"].as_str().unwrap()).collect();
+    assert_eq!(ids.len(), 4);
+    let [server, _] = servers;
+    server.ok("POST /faults", r#"{"fault": "kill", "process": "east.broker1"}"#);
+    let east = |id: &str| server.addresses["clusters"][1]["sites"][0]["brokers"][id].as_str().unwrap().parse().unwrap();
+    assert_answers(&connect(server.broker("1")));
+    assert_answers(&connect(east("2")));
+    assert_eq!(TcpStream::connect(east("1")).unwrap_err().kind(), ErrorKind::ConnectionRefused);
+    assert_eq!(server.ok("GET /verdict", "")["clients"][1]["client_id"], "east/<b>");
 }
 
 #[test]
@@ -200,7 +240,7 @@ fn bad_arguments_are_refused_before_anything_is_served() {
         (&["--bind", "0.0.0.0"], "add --advertise"),
         (&["--port", &port], "cannot listen on 127.0.0.1:"),
         (&["--record", "missing/session.flt"], "expected a file in an existing directory"),
-        (&["dr-active-passive"], "several clusters"),
+        (&["--sasl", "plain", "--sasl-users", "missing"], "--sasl-users missing: "),
         (&["--", "./no-such-program"], "cannot start ./no-such-program"),
     ];
     for (flags, expected) in table {

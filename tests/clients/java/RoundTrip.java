@@ -1,10 +1,12 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.FileInputStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
@@ -22,6 +24,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /** Round trip with the Java client. `../README.md` describes the steps and the output. */
 public final class RoundTrip {
   private static final String NAME = "java";
+  private static final Properties SECURITY = new Properties();
 
   private record Position(int partition, long offset) {}
 
@@ -41,6 +44,12 @@ public final class RoundTrip {
   }
 
   public static void main(String[] args) throws Exception {
+    String properties = System.getenv("KAFKA_CLIENT_PROPERTIES");
+    if (properties != null) {
+      try (var file = new FileInputStream(properties)) {
+        SECURITY.load(file);
+      }
+    }
     new RoundTrip(List.of(args)).run();
   }
 
@@ -117,6 +126,7 @@ public final class RoundTrip {
 
   private static Map<String, Object> config(String role, Map<String, String> settings) {
     var config = new HashMap<String, Object>(settings);
+    SECURITY.forEach((name, value) -> config.put((String) name, value));
     config.put("bootstrap.servers", System.getenv("KAFKA_BOOTSTRAP_SERVERS"));
     config.put("client.id", NAME + "-" + role);
     return config;

@@ -1,5 +1,6 @@
 // Round trip with KafkaJS. `../README.md` describes the steps and the output.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import kafkajs from "kafkajs";
 import snappy from "kafkajs-snappy";
@@ -26,9 +27,17 @@ const record = (number) => ({
   headers: { codec: codecs[Math.floor(number / perCodec)] },
 });
 
+const { env } = process;
+const pem = (kind) => readFileSync(env[`KAFKA_SSL_${kind}_LOCATION`]);
+const security = env.KAFKA_SECURITY_PROTOCOL === "SASL_SSL" && {
+  ssl: { ca: pem("CA"), cert: pem("CERTIFICATE"), key: pem("KEY") },
+  sasl: { mechanism: env.KAFKA_SASL_MECHANISM, username: env.KAFKA_SASL_USERNAME, password: env.KAFKA_SASL_PASSWORD },
+};
+
 const client = (role) =>
   new Kafka({
-    brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(","),
+    ...security,
+    brokers: env.KAFKA_BOOTSTRAP_SERVERS.split(","),
     clientId: `${topic}-${role}`,
     logLevel: logLevel.WARN,
     logCreator: () => (entry) => console.error(role, JSON.stringify(entry.log)),

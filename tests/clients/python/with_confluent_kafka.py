@@ -2,6 +2,7 @@
 
 import os
 import sys
+from pathlib import Path
 from typing import Any
 
 from confluent_kafka import Consumer, KafkaError, Message, Producer, TopicPartition
@@ -15,7 +16,9 @@ GROUP = {"group.id": NAME, "group.protocol": "consumer" if "--consumer-protocol"
 
 
 def config(role: str) -> dict[str, Any]:
-    return {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "client.id": f"{NAME}-{role}"}
+    properties = Path(os.environ.get("KAFKA_LIBRDKAFKA_PROPERTIES", os.devnull)).read_text()
+    security = dict(line.split("=", 1) for line in properties.splitlines())
+    return security | {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "client.id": f"{NAME}-{role}"}
 
 
 def position(message: Message) -> Position:

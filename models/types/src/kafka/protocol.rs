@@ -127,6 +127,8 @@ crate::numbered! {
         /// WriteTxnMarkers in version 2, whether or not the receiver supports it (KAFKA-20322).
         #[serde(skip)]
         UnnegotiatedMarkers(Box<TxnRequest>) = 21,
+        /// An entry in the journal of real clients that is not sent.
+        Annotation(Arc<crate::journal::Annotation>) = 63,
     }
 }
 
@@ -723,6 +725,7 @@ impl Frame {
                 Request::OffsetsForTimes(q) => 8 + 24 * q.len() as u32,
                 Request::Metadata { topics, .. } => 8 + 24 * topics.as_ref().map_or(0, Vec::len) as u32,
                 Request::InitProducerId => 12,
+                Request::Annotation(_) => 0,
                 Request::Group(r) => r.wire_size(),
                 Request::Transaction(r) | Request::UnnegotiatedMarkers(r) => r.wire_size(),
                 Request::CreateTopics { topics, .. } => 12 + 32 * topics.len() as u32,

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use faultline_invariants::{Invariant, InvariantReport, Outcome};
 use faultline_scenario::Scenario;
+use faultline_scenario::applications::topic_names;
 use faultline_types::id::{ClusterId, Topic, TopicPartition};
 use faultline_types::time::Instant;
 
@@ -51,12 +52,7 @@ impl TopicNames {
         }
         let clusters: Vec<Scenario> = scenario.cluster_ids().map(|id| scenario.seen_from(id)).collect();
         let named = |one: &Scenario| match &one.applications {
-            Some(real) => one
-                .workload
-                .all_topics()
-                .map(|it| one.workload.topic_name(it))
-                .chain(real.topics.iter().cloned())
-                .collect(),
+            Some(_) => topic_names(one),
             None => one.workload.named_topics.iter().map(|topic| topic.name.clone()).collect(),
         };
         let mut topics: Vec<Vec<String>> = clusters.iter().map(named).collect();

@@ -589,7 +589,7 @@ fn operations(scenario: &Scenario) -> OperationsInfo {
 /// Returns the mean size of real clients' records in the partition where it is largest.
 fn real_record_bytes(scenario: &Scenario) -> Option<u64> {
     let mut totals = std::collections::BTreeMap::new();
-    for (_, action) in &scenario.applications.as_ref()?.journal {
+    for (_, action) in faultline_types::journal::actions(scenario.applications.as_ref()?) {
         let Action::Client(_, ClientInput::Request(_, Request::Produce(produce))) = action else { continue };
         for (partition, batch) in &produce.batches {
             let (bytes, records) = totals.entry(*partition).or_insert((0, 0));

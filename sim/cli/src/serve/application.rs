@@ -5,8 +5,6 @@ use std::io;
 use std::process::{Child, Command, ExitStatus};
 use std::time::Duration;
 
-use faultline_gateway::net::Addresses;
-
 use crate::Failure;
 use crate::stopwatch::Stopwatch;
 
@@ -21,20 +19,14 @@ pub(super) struct Application {
 }
 
 impl Application {
-    /// Starts `program` as a client in the site with this index.
+    /// Starts `program` with additional environment variables.
     pub(super) fn start(
         program: &OsString,
         arguments: &[OsString],
-        addresses: &Addresses,
-        site: usize,
+        variables: &[(String, String)],
     ) -> Result<Self, Failure> {
         let mut command = Command::new(program);
-        command.args(arguments).env("FAULTLINE_API", &addresses.api);
-        command.env("KAFKA_BOOTSTRAP_SERVERS", &addresses.sites[site].bootstrap_servers);
-        for site in &addresses.sites {
-            let suffix = site.site.to_ascii_uppercase().replace(|letter: char| !letter.is_ascii_alphanumeric(), "_");
-            command.env(format!("KAFKA_BOOTSTRAP_SERVERS_{suffix}"), &site.bootstrap_servers);
-        }
+        command.args(arguments).envs(variables.iter().cloned());
         let child =
             command.spawn().map_err(|error| Failure::Input(format!("cannot start {}: {error}", program.display())))?;
         Ok(Self { child, terminated: None })

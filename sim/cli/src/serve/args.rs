@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use clap::Args;
 use faultline_scenario::units::parse_size;
 
+use super::security::SecurityArgs;
 use crate::args::Format;
 use crate::cluster::ClusterArgs;
 use crate::cut::CutArgs;
@@ -27,7 +28,8 @@ pub struct ServeArgs {
     /// Default: `kraft-stretch-cluster`.
     pub scenario: Option<String>,
     /// A command to run against the cluster. It gets KAFKA_BOOTSTRAP_SERVERS, `KAFKA_BOOTSTRAP_SERVERS_<SITE>` and
-    /// FAULTLINE_API. The session ends when it exits. Without a command, the session lasts until Ctrl-C or POST /stop.
+    /// FAULTLINE_API, and with several clusters `KAFKA_<CLUSTER>_BOOTSTRAP_SERVERS`. The session ends when it exits.
+    /// Without a command, the session lasts until Ctrl-C or POST /stop.
     #[arg(last = true, value_name = "COMMAND")]
     pub command: Vec<OsString>,
     /// The site in which the command runs. Default: the first.
@@ -60,18 +62,20 @@ pub struct ServeArgs {
     /// Write the addresses as JSON once the cluster is ready.
     #[arg(long, value_name = "FILE", help_heading = NETWORK)]
     pub addresses: Option<PathBuf>,
-    /// The first Kafka port. Each pair of site and broker takes the next one. Default: free ports.
+    /// The first Kafka port. The others follow by cluster, site and broker. Default: free ports.
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..), help_heading = NETWORK)]
     pub port: Option<u16>,
     /// The port of the HTTP API, which is always on 127.0.0.1. Default: a free port.
     #[arg(long, value_name = "PORT", help_heading = NETWORK)]
     pub api_port: Option<u16>,
-    /// The address of the Kafka ports. They have no authentication, so anyone who can reach it can use the cluster.
+    /// The address of the Kafka ports. Without `--sasl` or `--mtls`, anyone who can reach it can use the cluster.
     #[arg(long, value_name = "ADDRESS", default_value_t = Ipv4Addr::LOCALHOST.into(), help_heading = NETWORK)]
     pub bind: IpAddr,
     /// The host name that brokers advertise, such as `host.docker.internal`. Default: the address of `--bind`.
     #[arg(long, value_name = "HOST", help_heading = NETWORK)]
     pub advertise: Option<String>,
+    #[command(flatten)]
+    pub(crate) security: SecurityArgs,
     /// Configuration files of the user's own cluster.
     #[command(flatten)]
     pub cluster: ClusterArgs,

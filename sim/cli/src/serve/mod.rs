@@ -2,6 +2,7 @@
 
 mod application;
 pub(crate) mod args;
+pub(crate) mod security;
 
 use std::io::Write;
 use std::path::Path;
@@ -26,6 +27,7 @@ use serde_json::{Value, json};
 
 use self::application::Application;
 use self::args::ServeArgs;
+use self::security::Credentials;
 use super::args::Format;
 use super::{Exit, Failure, output, recording, signal};
 
@@ -38,13 +40,15 @@ const DEFAULT_SCENARIO: &str = "kraft-stretch-cluster";
 pub(super) fn serve(args: &ServeArgs, gates: &Gates) -> Result<Exit, Failure> {
     let served = choose(args)?;
     let site = site(args, &served)?;
-    let server = Server::bind(&served, options(args, gates)?).map_err(|error| Failure::Input(error.to_string()))?;
+    let (options, credentials) = options(args, gates)?;
+    let server = Server::bind(&served, options).map_err(|error| Failure::Input(error.to_string()))?;
     let addresses = server.addresses().clone();
     let mut console = Console { args, interrupted: signal::interruptible()?, application: None, error: None };
-    args.addresses.iter().try_for_each(|path| write_json(path, &json!(addresses)))?;
-    console.announce(&served, &addresses, site);
+    args.addresses.iter().try_for_each(|path| write_json(path, &addresses_json(&addresses, &credentials)))?;
+    console.announce(&served, &addresses, &credentials, site);
     if let Some((program, arguments)) = args.command.split_first() {
-        console.application = Some(Application::start(program, arguments, &addresses, site)?);
+        let variables = [addresses.variables(site), credentials.variables].concat();
+        console.application = Some(Application::start(program, arguments, &variables)?);
     }
     let recording = server.run(&mut console)?;
     console.error.map_or(Ok(()), Err)?;
@@ -90,7 +94,7 @@ fn site(args: &ServeArgs, served: &Served) -> Result<usize, Failure> {
     })
 }
 
-fn options(args: &ServeArgs, gates: &Gates) -> Result<Options, Failure> {
+fn options(args: &ServeArgs, gates: &Gates) -> Result<(Options, Credentials), Failure> {
     if args.gate.min_availability.is_some() {
         let why = "the wire does not show how long a record waited inside a real client; use --max-outage";
         return Err(Failure::Input(format!("--min-availability: {why}")));
@@ -110,15 +114,25 @@ fn options(args: &ServeArgs, gates: &Gates) -> Result<Options, Failure> {
             return Err(Failure::Input(format!("{}: expected a file in an existing directory", path.display())));
         }
     }
-    Ok(Options {
+    let advertise = args.advertise.clone().unwrap_or_else(|| args.bind.to_string());
+    let credentials = args.security.prepare(&advertise)?;
+    let options = Options {
         seed: args.seed,
         bind: args.bind,
-        advertise: args.advertise.clone().unwrap_or_else(|| args.bind.to_string()),
+        advertise,
         first_port: args.port,
         api_port: args.api_port.unwrap_or(0),
         max_stored: args.max_stored,
         limits: *gates,
-    })
+        security: credentials.server.clone(),
+    };
+    Ok((options, credentials))
+}
+
+fn addresses_json(addresses: &Addresses, credentials: &Credentials) -> Value {
+    let mut json = json!(addresses);
+    json["credentials"] = json!(credentials.directory.as_deref().map(Path::to_string_lossy));
+    json
 }
 
 fn write_json(path: &Path, value: &Value) -> Result<(), Failure> {
@@ -152,15 +166,22 @@ impl Console<'_> {
         }
     }
 
-    fn announce(&self, served: &Served, addresses: &Addresses, site: usize) {
+    fn announce(&self, served: &Served, addresses: &Addresses, credentials: &Credentials, site: usize) {
         if self.args.format == Format::Json {
-            return self.print(typed("addresses", json!(addresses)));
+            return self.print(typed("addresses", addresses_json(addresses, credentials)));
         }
         let Served { scenario, schedule, .. } = served;
-        self.print(format_args!("cluster    {}: {}", scenario.name, text::members(&scenario.cluster)));
-        for (index, one) in addresses.sites.iter().enumerate() {
-            let own = if index == site && !self.args.command.is_empty() { " (the command's site)" } else { "" };
-            self.print(format_args!("{:<10} bootstrap.servers={}{own}", one.site, one.bootstrap_servers));
+        for (id, cluster) in scenario.cluster_ids().zip(&addresses.clusters) {
+            let name = if scenario.others.is_empty() { &scenario.name } else { &cluster.cluster };
+            self.print(format_args!("cluster    {name}: {}", text::members(&scenario.seen_from(id).cluster)));
+            for (index, one) in cluster.sites.iter().enumerate() {
+                let own = if index == site && !self.args.command.is_empty() { " (the command's site)" } else { "" };
+                self.print(format_args!("{:<10} bootstrap.servers={}{own}", one.site, one.bootstrap_servers));
+            }
+        }
+        if let Some(directory) = &credentials.directory {
+            let protocol = addresses.security_protocol;
+            self.print(format_args!("security   {protocol}; client configuration in {}", directory.display()));
         }
         self.print(format_args!("API        {} (POST /cut, POST /heal, GET /verdict)", addresses.api));
         schedule

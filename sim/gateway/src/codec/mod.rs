@@ -5,11 +5,14 @@
 //! delayed by the virtual network and stays in order.
 
 mod api;
+#[cfg(feature = "server")]
+pub(crate) mod authenticator;
 mod backlogs;
 mod batch;
 mod errors;
 mod features;
 pub mod log;
+pub mod mirrored;
 mod names;
 mod pattern;
 mod properties;
@@ -37,6 +40,7 @@ use kafka_protocol::protocol::{Decodable, Encodable, HeaderVersion};
 
 use self::backlogs::Backlogs;
 pub use self::errors::modelled_error;
+use self::mirrored::Mirrored;
 use self::names::Topics;
 use self::reader::Reader;
 use self::retries::{Attempt, Retries};
@@ -72,7 +76,7 @@ pub enum BadFrame {
 pub struct Endpoints {
     /// The advertised host.
     pub host: String,
-    /// For each site with clients, the port of each broker.
+    /// The port of each broker, for each site with clients. The sites repeat for each further cluster.
     pub ports: Vec<BTreeMap<BrokerId, u16>>,
 }
 
@@ -156,6 +160,8 @@ fn protocol_error(error: impl fmt::Display) -> BadFrame {
 /// The state that the models leave to the gateway: names, payloads and addresses.
 #[derive(Debug)]
 pub struct Codec {
+    /// The id in Metadata responses.
+    pub(crate) cluster_id: String,
     versions: Versions,
     endpoints: Endpoints,
     /// Addresses that are the same from every site. They take precedence over `endpoints`.
@@ -172,6 +178,7 @@ pub struct Codec {
     last_topic_id: u32,
     groups: api::groups::Groups,
     store: Store,
+    mirrored: Mirrored,
     retries: Retries,
     backlogs: Backlogs,
     max_stored: u64,
@@ -189,18 +196,21 @@ impl Codec {
         let processes =
             |id| [deployment.broker(id), deployment.replacement(id)].into_iter().flatten().map(move |it| (it, id));
         Self {
+            // A valid `Uuid` in Kafka's text form, and the same in every run, as guests need it.
+            cluster_id: format!("FaultlineSimulated{}AAA", char::from(b'A' + scenario.cluster_id.0 % 26)),
             versions: Versions::of(&scenario.cluster.kafka),
             endpoints,
             addresses: BTreeMap::new(),
             brokers: brokers.iter().map(|it| (it.id, (Arc::new(it.config.clone()), Arc::default()))).collect(),
             processes: brokers.iter().flat_map(|broker| processes(broker.id)).collect(),
-            topics: Topics::new(&scenario.workload),
+            topics: Topics::new(scenario),
             admin: api::admin::AdminState::new(scenario),
             partitions: BTreeMap::new(),
             last_topic_id: 0,
             groups: api::groups::Groups::default(),
             store: Store::default(),
-            retries: Retries::default(),
+            mirrored: Mirrored::new(scenario),
+            retries: Retries::in_cluster(scenario.cluster_id),
             backlogs: Backlogs::new(Instant::ZERO + scenario.phases.warm_up),
             max_stored,
             notes: Vec::new(),
@@ -293,7 +303,7 @@ impl Codec {
 
     /// Returns the bytes of records, group metadata and commit metadata that are stored.
     pub fn stored_bytes(&self) -> u64 {
-        self.store.bytes() + self.groups.bytes()
+        self.store.bytes() + self.mirrored.bytes + self.groups.bytes()
     }
 
     /// Returns whether `bytes` more may be stored, and adds a note if not.

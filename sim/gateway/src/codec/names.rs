@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use faultline_scenario::workload::Workload;
+use faultline_scenario::Scenario;
+use faultline_scenario::applications::topic_names;
 use faultline_types::application::Blob;
 use faultline_types::id::{Topic, TopicId, TopicPartition};
 use kafka_protocol::ResponseError;
@@ -18,17 +19,31 @@ const UUID_PREFIX: u64 = u64::from_be_bytes(*b"faultlin");
 #[derive(Debug)]
 pub(super) struct Topics {
     names: Vec<String>,
+    /// The topics that the scenario's mirrors write, named by `DefaultReplicationPolicy`.
+    remote: BTreeMap<Topic, String>,
     numbers: BTreeMap<String, Topic>,
     /// Number of the scenario's topics.
     initial: usize,
 }
 
 impl Topics {
-    pub(super) fn new(workload: &Workload) -> Self {
-        let names: Vec<String> = workload.all_topics().map(|topic| workload.topic_name(topic)).collect();
+    pub(super) fn new(scenario: &Scenario) -> Self {
+        let names = topic_names(scenario);
+        let mut remote = BTreeMap::new();
+        for mirror in scenario.mirrors.iter().filter(|it| it.to == scenario.cluster_id && !it.keeps_names()) {
+            let source = scenario.seen_from(mirror.from);
+            let name = |copy: Topic| format!("{}.{}", source.cluster_name, source.workload.topic_name(copy.original()));
+            remote.extend(scenario.mirrored(mirror).1.iter().map(|copy| (copy.topic, name(copy.topic))));
+        }
         let internal = INTERNAL.map(|topic| (topic.name(), topic));
-        let numbers = names.iter().cloned().zip(workload.all_topics()).chain(internal).collect();
-        Self { initial: names.len(), names, numbers }
+        let copies = remote.iter().map(|(topic, name)| (name.clone(), *topic));
+        let numbers = names.iter().cloned().zip((0..).map(Topic)).chain(internal).chain(copies).collect();
+        Self { initial: names.len(), names, remote, numbers }
+    }
+
+    /// Returns whether clients can see a topic. Those that the scenario's mirrors keep for themselves have no payloads.
+    pub(super) fn is_visible(&self, topic: Topic) -> bool {
+        topic.0 < Topic::MOST || topic.is_internal() || self.remote.contains_key(&topic)
     }
 
     pub(super) fn get(&self, name: &str) -> Option<Topic> {
@@ -60,7 +75,7 @@ impl Topics {
     }
 
     pub(super) fn name(&self, topic: Topic) -> String {
-        self.names.get(usize::from(topic.0)).cloned().unwrap_or_else(|| topic.name())
+        self.names.get(usize::from(topic.0)).or(self.remote.get(&topic)).cloned().unwrap_or_else(|| topic.name())
     }
 
     /// Returns the names of all topics but the internal ones, in the order of their numbers.

@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use faultline_types::application::Socket;
 use faultline_types::fingerprint::Fingerprint;
-use faultline_types::id::{ProducerId, Topic, TopicPartition, ValueId};
+use faultline_types::id::{ClusterId, ProducerId, Topic, TopicPartition, ValueId};
 use faultline_types::time::{Instant, Span};
 
 use super::Caller;
@@ -89,6 +89,11 @@ struct Open {
 }
 
 impl Retries {
+    /// Numbers records so that [`ValueId::home`] is `cluster`, because mirrors carry the ids to other clusters.
+    pub(super) fn in_cluster(cluster: ClusterId) -> Self {
+        Self { last: u64::from(cluster.0) << (ValueId::PRODUCER_SHIFT + ValueId::BITS_OF_CLUSTER), ..Self::default() }
+    }
+
     /// Returns the batch with the ids of its records.
     pub(super) fn identify(
         &mut self,

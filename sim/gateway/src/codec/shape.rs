@@ -78,6 +78,8 @@ pub(super) const APIS: &[Api] = &[
     Api { key: ApiKey::JoinGroup, versions: 0..=5, fields: &[
         Text, Fixed(4), In(1..=5, &Fixed(4)), Text, In(5..=5, &Text), Text, Array(&[Text, Bytes]),
     ] },
+    Api { key: ApiKey::SaslHandshake, versions: 0..=1, fields: &[Text] },
+    Api { key: ApiKey::SaslAuthenticate, versions: 0..=2, fields: &[Bytes] },
     Api { key: ApiKey::Heartbeat, versions: 0..=3, fields: &[Text, Fixed(4), Text, In(3..=3, &Text)] },
     Api { key: ApiKey::LeaveGroup, versions: 0..=3, fields: &[Text, In(0..=2, &Text), In(3..=3, &Array(&[Text, Text]))] },
     Api { key: ApiKey::SyncGroup, versions: 0..=3, fields: &[Text, Fixed(4), Text, In(3..=3, &Text), Array(&[Text, Bytes])] },

@@ -7,12 +7,14 @@ use bytes::Bytes;
 use faultline_types::application::Socket;
 use faultline_types::id::BrokerId;
 use socket2::SockRef;
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
+use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::sync::{Semaphore, SemaphorePermit, mpsc};
 use tokio::time::timeout;
 
 use super::Event;
+use super::handshake::{self, wrong_protocol};
+use crate::security::Security;
 use crate::session::Outgoing;
 
 /// The default of `socket.request.max.bytes`.
@@ -33,22 +35,27 @@ pub(super) async fn run(
     socket: Socket,
     site: usize,
     broker: BrokerId,
+    security: Security,
     events: mpsc::Sender<Event>,
 ) {
     let (out, outgoing) = mpsc::unbounded_channel();
-    if stream.set_nodelay(true).is_err() || events.send(Event::Opened { socket, site, broker, out }).await.is_err() {
+    let opened = Event::Opened { socket, site, broker, security: security.clone(), out };
+    if stream.set_nodelay(true).is_err() || events.send(opened).await.is_err() {
         return;
     }
-    let in_flight = Semaphore::new(MAX_IN_FLIGHT as usize);
-    let (unanswered, answered) = mpsc::unbounded_channel();
-    let (reader, writer) = stream.split();
-    let ended = tokio::select! {
-        read = read_frames(BufReader::new(reader), socket, &in_flight, unanswered, &events) => read.map(|()| Outgoing::Close),
-        written = write_frames(writer, outgoing, answered) => written,
+    let served = async {
+        handshake::check_protocol(&stream, &security).await?;
+        let Some(tls) = &security.tls else { return exchange(&mut stream, socket, outgoing, &events).await };
+        events.send(Event::TlsBegan { site }).await.map_err(|_| io::ErrorKind::BrokenPipe)?;
+        let mut stream = handshake::accept(&mut stream, tls).await?;
+        if !stream.fill_buf().await?.is_empty() {
+            events.send(Event::TlsUsed).await.map_err(|_| io::ErrorKind::BrokenPipe)?;
+        }
+        exchange(stream, socket, outgoing, &events).await
     };
-    let invalid = match ended {
+    let invalid = match served.await {
         Ok(Outgoing::Reset) => SockRef::from(&stream).set_linger(Some(Duration::ZERO)).err().and(None),
-        Err(error) if error.kind() == io::ErrorKind::InvalidData => Some(error.to_string()),
+        Err(error) if error.kind() == io::ErrorKind::InvalidData => Some(error),
         ended => {
             tracing::debug!(socket = socket.0, ?ended, "connection ended");
             None
@@ -57,6 +64,22 @@ pub(super) async fn run(
     drop(stream);
     // The session may have ended, and then needs no event.
     let _ = events.send(Event::Closed { socket, invalid }).await;
+}
+
+/// Passes requests and responses on, and returns the way in which the connection is to be closed.
+async fn exchange(
+    stream: impl AsyncRead + AsyncWrite,
+    socket: Socket,
+    outgoing: mpsc::UnboundedReceiver<Outgoing>,
+    events: &mpsc::Sender<Event>,
+) -> io::Result<Outgoing> {
+    let in_flight = Semaphore::new(MAX_IN_FLIGHT as usize);
+    let (unanswered, answered) = mpsc::unbounded_channel();
+    let (reader, writer) = tokio::io::split(stream);
+    tokio::select! {
+        read = read_frames(BufReader::new(reader), socket, &in_flight, unanswered, events) => read.map(|()| Outgoing::Close),
+        written = write_frames(writer, outgoing, answered) => written,
+    }
 }
 
 async fn read_frames<'a>(
@@ -85,12 +108,14 @@ pub(crate) async fn read_frame(reader: &mut (impl AsyncRead + Unpin)) -> io::Res
     fill(reader, &mut prefix, 4).await?;
     let length = i32::from_be_bytes([prefix[0], prefix[1], prefix[2], prefix[3]]);
     let Some(length) = usize::try_from(length).ok().filter(|length| *length <= MAX_FRAME) else {
-        let hint = if prefix.starts_with(&[0x16, 0x03]) {
-            "; this looks like TLS, so set security.protocol=PLAINTEXT"
+        let hint = if prefix.iter().all(|byte| byte.is_ascii_uppercase() || *byte == b' ') {
+            "this looks like HTTP, whose address is in FAULTLINE_API"
         } else {
-            ""
+            "this port speaks only Kafka's protocol"
         };
-        return Err(invalid(format!("a frame of {length} bytes is outside the limit of 0 to {MAX_FRAME}{hint}")));
+        return Err(wrong_protocol(format!(
+            "a frame of {length} bytes is outside the limit of 0 to {MAX_FRAME}; {hint}"
+        )));
     };
     let mut frame = Vec::new();
     fill(reader, &mut frame, length).await?;
@@ -126,8 +151,10 @@ async fn write_frames(
     loop {
         match outgoing.recv().await.unwrap_or(Outgoing::Close) {
             Outgoing::Response(frame) => writer.write_all(&frame).await?,
-            end => return Ok(end),
+            Outgoing::Close => return writer.shutdown().await.map(|()| Outgoing::Close),
+            Outgoing::Reset => return Ok(Outgoing::Reset),
         }
+        writer.flush().await?;
         drop(permits.recv().await);
     }
 }

@@ -2,13 +2,15 @@
 //! thread, except for replays that the API asks for.
 #![expect(clippy::disallowed_types, reason = "real clients live in real time")]
 
+mod addresses;
 mod api;
 pub(crate) mod connection;
+mod handshake;
 mod listener;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
+use std::net::{IpAddr, Ipv4Addr, TcpListener};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime};
@@ -21,11 +23,14 @@ use faultline_scenario::applications::Served;
 use faultline_types::application::Socket;
 use faultline_types::id::BrokerId;
 use faultline_types::time::{self as virtual_time, Span};
-use serde::Serialize;
 use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 
+use self::addresses::Ports;
+pub use self::addresses::{Addresses, ClusterAddresses, SiteAddresses};
+use self::handshake::WrongProtocol;
 use crate::codec::Endpoints;
+use crate::security::Security;
 use crate::session::{Outgoing, Session};
 use crate::timeline::Line;
 
@@ -47,7 +52,7 @@ pub struct Options {
     pub bind: IpAddr,
     /// The host that metadata responses name.
     pub advertise: String,
-    /// The first Kafka port, which the others follow by site and broker. `None` lets the system choose them.
+    /// The first Kafka port, which the others follow by cluster, site and broker. `None` lets the system choose them.
     pub first_port: Option<u16>,
     /// The API's port; 0 lets the system choose.
     pub api_port: u16,
@@ -55,26 +60,8 @@ pub struct Options {
     pub max_stored: u64,
     /// The limits that the API's verdict applies.
     pub limits: Gates,
-}
-
-/// The addresses of a server.
-#[derive(Clone, Debug, Serialize)]
-pub struct Addresses {
-    /// The API's URL.
-    pub api: String,
-    /// The addresses for each site.
-    pub sites: Vec<SiteAddresses>,
-}
-
-/// The addresses through which clients in one site reach the cluster.
-#[derive(Clone, Debug, Serialize)]
-pub struct SiteAddresses {
-    /// The site's name.
-    pub site: String,
-    /// The value for `bootstrap.servers`.
-    pub bootstrap_servers: String,
-    /// Each broker's address.
-    pub brokers: BTreeMap<BrokerId, String>,
+    /// TLS and SASL on the Kafka ports.
+    pub security: Security,
 }
 
 /// The owner of a running server.
@@ -90,8 +77,14 @@ enum Event {
         socket: Socket,
         site: usize,
         broker: BrokerId,
+        security: Security,
         out: mpsc::UnboundedSender<Outgoing>,
     },
+    TlsBegan {
+        site: usize,
+    },
+    /// A client has sent data through TLS, so it trusts the certificate.
+    TlsUsed,
     Frame {
         socket: Socket,
         frame: Bytes,
@@ -99,7 +92,7 @@ enum Event {
     /// `invalid` says what was wrong with the connection's input, if anything.
     Closed {
         socket: Socket,
-        invalid: Option<String>,
+        invalid: Option<io::Error>,
     },
     ListenerFailed(io::Error),
     Api {
@@ -125,46 +118,18 @@ impl Server {
     /// # Errors
     /// A port cannot be opened. The error names its address.
     pub fn bind(served: &Served, options: Options) -> io::Result<Self> {
-        let listen = |ip, port| {
-            let address = SocketAddr::new(ip, port);
-            listener::listen(address)
-                .map_err(|error| io::Error::new(error.kind(), format!("cannot listen on {address}: {error}")))
+        let api = addresses::listen(Ipv4Addr::LOCALHOST.into(), options.api_port)?;
+        let Ports { listeners, numbers, clusters } = Ports::open(served, &options)?;
+        let endpoints = Endpoints { host: options.advertise.clone(), ports: numbers };
+        let mut session = Session::new(served, options.seed, endpoints, options.max_stored);
+        session.set_cluster_ids(clusters.iter().map(|it| it.cluster_id.clone()));
+        let addresses = Addresses {
+            api: format!("http://{}", api.local_addr()?),
+            sites: clusters[0].sites.clone(),
+            clusters,
+            security_protocol: options.security.protocol(),
         };
-        let api = listen(Ipv4Addr::LOCALHOST.into(), options.api_port)?;
-        let mut listeners = Vec::new();
-        let mut ports = Vec::new();
-        let mut sites = Vec::new();
-        for (index, (site, _)) in served.sites.iter().enumerate() {
-            let mut own = BTreeMap::new();
-            for broker in &served.scenario.cluster.kafka.brokers {
-                let port =
-                    options.first_port.map_or(Ok(0), |first| u16::try_from(usize::from(first) + listeners.len()));
-                let listener =
-                    listen(options.bind, port.map_err(|_| io::Error::other("the ports would exceed 65535"))?)?;
-                own.insert(broker.id, listener.local_addr()?.port());
-                listeners.push((index, broker.id, listener));
-            }
-            let host = if options.advertise.contains(':') {
-                format!("[{}]", options.advertise)
-            } else {
-                options.advertise.clone()
-            };
-            let brokers: BTreeMap<_, _> = own.iter().map(|(id, port)| (*id, format!("{host}:{port}"))).collect();
-            let initial: Vec<&str> =
-                served.scenario.cluster.kafka.initial_brokers().map(|it| brokers[&it.id].as_str()).collect();
-            let site = served.scenario.topology.site_name(*site).to_owned();
-            sites.push(SiteAddresses { site, bootstrap_servers: initial.join(","), brokers });
-            ports.push(own);
-        }
-        let endpoints = Endpoints { host: options.advertise.clone(), ports };
-        let addresses = Addresses { api: format!("http://{}", api.local_addr()?), sites };
-        Ok(Self {
-            session: Session::new(served, options.seed, endpoints, options.max_stored),
-            listeners,
-            api,
-            addresses,
-            options,
-        })
+        Ok(Self { session, listeners, api, addresses, options })
     }
 
     /// Returns the addresses.
@@ -185,18 +150,19 @@ impl Server {
     }
 
     async fn serve(self, control: &mut dyn Control) -> io::Result<Recording> {
-        let Self { session, listeners, api, addresses, options: Options { seed, limits, .. } } = self;
+        let Self { session, listeners, api, addresses, options: Options { seed, limits, security, .. } } = self;
         let (events, mut received) = mpsc::channel(QUEUE);
         let last_socket = Arc::new(AtomicU64::new(0));
         let mut ports = Vec::new();
         for (site, broker, listener) in listeners {
             let (state, follower) = watch::channel(session.reachability(site, broker));
             let events = events.clone();
+            let security = security.clone();
             let last_socket = Arc::clone(&last_socket);
             tokio::spawn(listener::run(listener, follower, move |accepted| match accepted {
                 Ok(stream) => {
                     let socket = Socket(last_socket.fetch_add(1, Ordering::Relaxed));
-                    tokio::spawn(connection::run(stream, socket, site, broker, events.clone()));
+                    tokio::spawn(connection::run(stream, socket, site, broker, security.clone(), events.clone()));
                 }
                 // If the queue is full, the listener's next attempt reports the error.
                 Err(error) => drop(events.try_send(Event::ListenerFailed(error))),
@@ -208,7 +174,15 @@ impl Server {
             Arc::new(api::Api { events, addresses, seed, limits }).run(tokio::net::TcpListener::from_std(api)?),
         );
 
-        let mut pump = Pump { session, ports, connections: BTreeMap::new(), began: None, ends: None, lag: Span::ZERO };
+        let mut pump = Pump {
+            session,
+            ports,
+            connections: BTreeMap::new(),
+            began: None,
+            ends: None,
+            lag: Span::ZERO,
+            unused_tls: Some(BTreeSet::new()),
+        };
         let mut batch = Vec::new();
         let mut next_poll = Instant::now();
         while pump.ends.is_none_or(|ends| Instant::now() < ends) {
@@ -228,6 +202,12 @@ impl Server {
             }
             tokio::task::yield_now().await;
         }
+        // Node sends no alert for a certificate that it distrusts, so it looks like any client that disconnects.
+        for site in pump.unused_tls.take().into_iter().flatten() {
+            let why =
+                format!("it began TLS, but sent no request; if it distrusts the certificate, {}", handshake::TRUST);
+            pump.session.count_rejection(site, None, &why);
+        }
         if pump.lag >= NOTABLE_LAG {
             pump.session.note(format!("the simulation fell up to {} behind real time, which clients saw as a pause; use a release build or less load", about(pump.lag)));
         }
@@ -244,6 +224,8 @@ struct Pump {
     ends: Option<Instant>,
     /// The longest time by which an event ran late.
     lag: Span,
+    /// The sites from which TLS handshakes came; `None` after the first request or rejection.
+    unused_tls: Option<BTreeSet<usize>>,
 }
 
 impl Pump {
@@ -269,10 +251,12 @@ impl Pump {
 
     fn handle(&mut self, event: Event) {
         match event {
-            Event::Opened { socket, site, broker, out } => {
+            Event::Opened { socket, site, broker, security, out } => {
                 self.connections.insert(socket, out);
-                self.session.open(socket, site, broker);
+                self.session.open_secured(socket, site, broker, security);
             }
+            Event::TlsUsed => self.unused_tls = None,
+            Event::TlsBegan { site } => self.unused_tls.iter_mut().for_each(|sites| _ = sites.insert(site)),
             Event::Frame { socket, frame } => {
                 self.begin();
                 self.session.on_frame(socket, frame);
@@ -280,7 +264,11 @@ impl Pump {
             Event::Closed { socket, invalid } => {
                 self.connections.remove(&socket);
                 match invalid {
-                    Some(why) => self.session.reject(socket, &why),
+                    Some(error) if error.get_ref().is_some_and(|it| it.is::<WrongProtocol>()) => {
+                        self.unused_tls = None;
+                        self.session.reject(socket, &error.to_string());
+                    }
+                    Some(error) => self.session.disconnect(socket, &error.to_string()),
                     None => self.session.close(socket),
                 }
             }

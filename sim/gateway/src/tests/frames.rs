@@ -33,6 +33,8 @@ fn request(key: ApiKey, version: i16) -> Sample {
     }
     samples! {
         ApiVersions => ApiVersionsRequest::default(),
+        SaslHandshake => SaslHandshakeRequest::default().with_mechanism("PLAIN".into()),
+        SaslAuthenticate => SaslAuthenticateRequest::default().with_auth_bytes("token".into()),
         Metadata => requests::metadata(TOPIC),
         DescribeCluster => DescribeClusterRequest::default(),
         FindCoordinator => FindCoordinatorRequest::default().with_key(GROUP.into()).with_key_type((version == 1).into()),

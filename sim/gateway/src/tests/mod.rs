@@ -2,12 +2,15 @@
 
 mod admin;
 mod admin_requests;
+mod clusters;
 mod consumer_groups;
 mod frames;
 mod groups;
+mod journal;
 mod records;
 mod requests;
 mod runbooks;
+mod sasl;
 mod topics;
 mod transactions;
 mod versions;

@@ -66,6 +66,7 @@ pub(super) fn of(
         return list.all;
     }
     list.data_loss();
+    list.all.extend(super::rejections::effects(scenario));
     list.all.extend(steps::problems(impact));
     if finished.judgement.recovery.is_none() {
         list.recovery(finished);

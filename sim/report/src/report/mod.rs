@@ -25,6 +25,7 @@ pub mod outcome;
 pub mod parts;
 pub mod plain;
 mod readers;
+mod rejections;
 pub mod scorecard;
 pub mod split_brain;
 pub mod steps;

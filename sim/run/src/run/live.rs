@@ -11,9 +11,12 @@ use faultline_cluster::node::Node;
 use faultline_engine::kernel::Observer;
 use faultline_record::record::Checkpoint;
 use faultline_scenario::Scenario;
+use faultline_scenario::applications::unqualified;
+use faultline_scenario::deployment::ProcessKind;
 use faultline_scenario::schedule::{Schedule, Timed};
 use faultline_types::application::{Action, Applications, Backlog, Client, ClientInput, ClientOutput};
-use faultline_types::id::{BrokerId, FaultId, HostId, ProcessId};
+use faultline_types::id::{BrokerId, ClusterId, FaultId, HostId, ProcessId};
+use faultline_types::journal;
 use faultline_types::ports::KAFKA_PORT;
 use faultline_types::time::{Instant, Span};
 
@@ -26,6 +29,11 @@ pub const OPEN_ENDED: Span = Span::from_secs(10 * 365 * 86_400);
 
 /// Each input gets an instant of its own, so that its time alone determines its place among all events.
 const TICK: Span = Span::from_ns(1);
+
+/// Number of actions at the start of a journal that are not compressed, because they take only a few megabytes.
+const PLAIN_ACTIONS: usize = 4_096;
+/// Number of later actions that are compressed together.
+const BLOCK_ACTIONS: usize = 256;
 
 /// The result of an attempt to connect to a broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,6 +52,8 @@ pub struct LiveRun {
     run: Run,
     schedule: Schedule,
     applications: Applications,
+    /// Number of actions so far.
+    actions: usize,
     checkpoints: Vec<Checkpoint>,
 }
 
@@ -64,7 +74,8 @@ impl LiveRun {
         let mut scenario = Scenario { applications: Some(Arc::default()), ..scenario.clone() };
         scenario.phases.faults = OPEN_ENDED;
         let run = Run::new(scenario, seed, &schedule).without_invariants();
-        let mut live = Self { run, schedule, applications: Applications::default(), checkpoints: Vec::new() };
+        let mut live =
+            Self { run, schedule, applications: Applications::default(), actions: 0, checkpoints: Vec::new() };
         live.advance_to(live.run.start(), watcher);
         live
     }
@@ -107,7 +118,9 @@ impl LiveRun {
     pub fn add_client(&mut self, client: Client, watcher: &mut dyn Observer) -> u16 {
         let index = self.applications.clients.len() as u16;
         let id = self.process(index);
-        self.run.sim.add_process(deploy::relay(&self.run.deployment, id, client.host, true), self.run.start_up_seed);
+        let (cluster, _) = unqualified(&self.run.scenario, &client.client_id);
+        let deployment = self.run.deployment.seen_from(cluster);
+        self.run.sim.add_process(deploy::relay(&deployment, id, client.host, true), self.run.start_up_seed);
         self.applications.clients.push(client);
         self.execute(Action::Start(index), watcher);
         index
@@ -121,6 +134,11 @@ impl LiveRun {
     fn execute(&mut self, action: Action, watcher: &mut dyn Observer) {
         let at = self.run.now() + TICK;
         self.applications.journal.push((at, action.clone()));
+        self.actions += 1;
+        if self.actions > PLAIN_ACTIONS && self.actions.is_multiple_of(BLOCK_ACTIONS) {
+            let from = self.applications.journal.len() - BLOCK_ACTIONS;
+            journal::compress(&mut self.applications.journal, from);
+        }
         self.feeder().push(at, action);
         self.advance_to(at, watcher);
     }
@@ -147,16 +165,7 @@ impl LiveRun {
 
     /// Returns what a connection attempt from a host to a broker would meet now.
     pub fn reachability(&self, from: HostId, broker: BrokerId) -> Reachability {
-        let sim = &self.run.sim;
-        let Some(process) = self.run.deployment.broker(broker).map(|it| sim.routed(it)) else {
-            return Reachability::Refused;
-        };
-        let to = sim.host_of(process);
-        match sim.is_host_up(from) && sim.is_host_up(to) && sim.is_open(from, to) && sim.is_open(to, from) {
-            true if sim.is_listening(process, KAFKA_PORT) => Reachability::Open,
-            true => Reachability::Refused,
-            false => Reachability::Silent,
-        }
+        reachability(self, from, self.run.deployment.cluster, broker)
     }
 
     /// Begins a fault now. Its `at` and `id` are replaced. Returns its id.
@@ -211,6 +220,25 @@ impl LiveRun {
         (scenario.phases.faults, scenario.applications) = (elapsed + TICK, Some(Arc::new(applications)));
         Recording { scenario, schedule, checkpoints: self.checkpoints.clone() }
     }
+}
+
+/// Like [`LiveRun::reachability`], for a broker of any cluster.
+pub fn reachability(live: &LiveRun, from: HostId, cluster: ClusterId, broker: BrokerId) -> Reachability {
+    let Run { sim, deployment, .. } = &live.run;
+    let found =
+        deployment.processes.iter().find(|it| it.cluster == cluster && it.kind == ProcessKind::Broker { broker });
+    let Some(process) = found.map(|it| sim.routed(it.id)) else { return Reachability::Refused };
+    let to = sim.host_of(process);
+    match sim.is_host_up(from) && sim.is_host_up(to) && sim.is_open(from, to) && sim.is_open(to, from) {
+        true if sim.is_listening(process, KAFKA_PORT) => Reachability::Open,
+        true => Reachability::Refused,
+        false => Reachability::Silent,
+    }
+}
+
+/// Returns the number of actions in the journal, including the compressed ones.
+pub fn action_count(live: &LiveRun) -> usize {
+    live.actions
 }
 
 /// Returns whether a fault is active at `elapsed` after the warm-up. An operator's step is never interrupted.

@@ -26,6 +26,7 @@ var codecs = map[string]kgo.CompressionCodec{
 
 func config(role string, options ...kgo.Opt) []kgo.Opt {
 	logger := kgo.WithLogger(kgo.BasicLogger(os.Stderr, kgo.LogLevelWarn, nil))
+	options = append(options, security()...)
 	return append(options, kgo.SeedBrokers(ledger.Brokers()...), kgo.ClientID(name+"-"+role), logger)
 }
 

@@ -30,6 +30,7 @@ impl Broker {
             }
             // `SocketServer` closes a connection whose request it cannot parse.
             Request::UnnegotiatedMarkers(_) if !self.transactions.knows_markers_v2 => self.disconnect(ctx, origin.conn),
+            Request::Annotation(_) => self.disconnect(ctx, origin.conn),
             Request::Transaction(request) | Request::UnnegotiatedMarkers(request) => {
                 self.on_transaction_request(ctx, origin, *request);
             }

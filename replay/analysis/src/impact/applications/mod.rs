@@ -24,7 +24,7 @@ use self::fetches::Fetches;
 use super::cause::{Cause, CauseId, Symptom};
 use super::diagnosis::Diagnosis;
 use super::state::State;
-use super::{Impact, ReadStall, Reader, reads};
+use super::{Impact, ReadStall, Reader, Skip, reads};
 use crate::verdict::losses::Losses;
 
 /// Errors that a healthy cluster returns while a group or a producer starts. They count only from the first fault on.
@@ -180,7 +180,7 @@ impl Applications {
         let served = state.scenario.applications.iter().flat_map(|it| &it.clients).map(|it| &it.client_id);
         let client_ids = state.scenario.guests.processes.iter().map(|guest| &guest.name).chain(served);
         let processes = state.deployment.processes.iter().filter(|it| state.is_application(it.id));
-        for (client_id, process) in client_ids.zip(processes) {
+        for (client_id, process) in client_ids.zip(processes).filter(|(_, it)| it.cluster == state.deployment.cluster) {
             // Most guests never connect to a broker.
             if matches!(process.kind, ProcessKind::Guest(_)) && !self.clients.contains_key(&process.id) {
                 continue;
@@ -215,8 +215,13 @@ impl Applications {
                 ..tally.impact
             });
         }
-        impact.read_stalls.extend(stalls.into_iter().map(|it| ReadStall { reader: self.reader(it.consumer), ..it }));
-        impact.skips.extend(skips.into_iter().map(|(_, skip)| skip));
+        let cluster = state.deployment.cluster;
+        impact.read_stalls.extend(stalls.into_iter().map(|it| ReadStall {
+            cluster,
+            reader: self.reader(it.consumer),
+            ..it
+        }));
+        impact.skips.extend(skips.into_iter().map(|(_, skip)| Skip { cluster, ..skip }));
         causes
     }
 

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::application::{Action, Applications, ClientInput, Socket};
 use faultline_types::id::ProcessId;
+use faultline_types::journal::Cursor;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
@@ -39,14 +40,15 @@ pub(super) struct Journal {
     pub(super) session: Arc<Applications>,
     /// The process of each client; `None` for those of other clusters.
     processes: Vec<Option<ProcessId>>,
-    next: usize,
+    cursor: Cursor,
 }
 
 impl Journal {
     pub(super) fn of(state: &State) -> Option<Self> {
         let clients = state.deployment.processes.iter().filter(|it| it.kind == ProcessKind::Application);
         let processes = clients.map(|it| (it.cluster == state.deployment.cluster).then_some(it.id)).collect();
-        Some(Self { session: state.scenario.applications.clone()?, processes, next: 0 })
+        let session = state.scenario.applications.clone()?;
+        Some(Self { cursor: Cursor::new(&session.journal), session, processes })
     }
 
     pub(super) fn process(&self, client: u16) -> Option<ProcessId> {
@@ -59,14 +61,14 @@ impl Journal {
     }
 
     /// Returns the next input up to `now`.
-    pub(super) fn pop(&mut self, now: Instant) -> Option<(Instant, ProcessId, &ClientInput)> {
+    pub(super) fn pop(&mut self, now: Instant) -> Option<(Instant, ProcessId, ClientInput)> {
         loop {
-            let (at, action) = self.session.journal.get(self.next).filter(|(at, _)| *at <= now)?;
-            self.next += 1;
+            self.cursor.next_at(&self.session.journal).filter(|at| *at <= now)?;
+            let (at, action) = self.cursor.take(&self.session.journal)?;
             if let Action::Client(client, input) = action
-                && let Some(client) = self.process(*client)
+                && let Some(client) = self.process(client)
             {
-                return Some((*at, client, input));
+                return Some((at, client, input));
             }
         }
     }

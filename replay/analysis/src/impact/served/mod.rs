@@ -85,8 +85,8 @@ impl Served {
     /// Handles the clients' inputs up to `now`.
     pub(super) fn advance(&mut self, now: Instant, state: &State) {
         while let Some((at, client, input)) = self.journal.pop(now) {
-            self.connections.on_input(at, client, input, state);
-            if let ClientInput::Request(_, request) = input {
+            self.connections.on_input(at, client, &input, state);
+            if let ClientInput::Request(_, request) = &input {
                 self.writes.on_request(at, client, request);
                 self.readers.on_request(at, client, request);
             }

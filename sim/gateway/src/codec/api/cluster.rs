@@ -28,9 +28,6 @@ use crate::codec::features::Feature;
 use crate::codec::versions::Versions;
 use crate::codec::{Call, Codec, Header, names};
 
-/// A valid `Uuid` in Kafka's text form.
-const CLUSTER_ID: &str = "FaultlineSimulatedAAAA";
-
 fn api_keys(versions: &Versions) -> ApiVersionsResponse {
     let apis = versions.apis.iter().map(|(api, versions)| {
         ApiVersion::default()
@@ -121,7 +118,7 @@ pub(super) fn metadata(codec: &mut Codec, header: &Header, request: MetadataRequ
         let mut topics: BTreeMap<String, MetadataResponseTopic> =
             named.into_iter().map(|name| (name, MetadataResponseTopic::default())).collect();
         let mut unknown = ids.clone();
-        for known in &found.partitions {
+        for known in found.partitions.iter().filter(|it| codec.topics.is_visible(it.partition.topic)) {
             let name = codec.topics.name(known.partition.topic);
             let id = names::uuid(known.partition.topic, known.topic_id);
             if is_all || ids.contains(&id) || topics.contains_key(&name) {
@@ -137,7 +134,7 @@ pub(super) fn metadata(codec: &mut Codec, header: &Header, request: MetadataRequ
         });
         MetadataResponse::default()
             .with_brokers(found.brokers.iter().map(broker).collect())
-            .with_cluster_id(Some(text(CLUSTER_ID)))
+            .with_cluster_id(Some(text(&codec.cluster_id)))
             .with_controller_id(found.controller.map_or(-1, |id| id.0).into())
             .with_topics(topics.into_iter().map(|(name, it)| topic(name, it, is_created)).chain(unknown).collect())
     })
@@ -182,7 +179,7 @@ pub(super) fn describe_cluster(codec: &mut Codec, header: &Header, request: Desc
     let site = header.caller.site;
     let request = Request::Metadata { topics: Some(Vec::new()), allow_auto_topic_creation: false };
     header.call(image.into_iter().chain([request]).collect(), move |codec, mut responses| {
-        let response = DescribeClusterResponse::default().with_cluster_id(text(CLUSTER_ID));
+        let response = DescribeClusterResponse::default().with_cluster_id(text(&codec.cluster_id));
         let Some(Response::Metadata(found)) = responses.pop() else { return response.with_error_code(UNEXPECTED) };
         let broker = |id: &BrokerId| {
             let (host, port, rack) = codec.address(site, *id);

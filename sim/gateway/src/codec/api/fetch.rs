@@ -87,6 +87,9 @@ fn records(codec: &Codec, fetched: &FetchedPartition) -> PartitionData {
             write_marker(stored, outcome, coordinator_epoch, &mut records);
             continue;
         }
+        if codec.mirrored.write(stored, &mut records).is_some() {
+            continue;
+        }
         // If retention has freed a batch meanwhile, the client's next fetch gets OFFSET_OUT_OF_RANGE.
         let Some(batch) = codec.store.get(fetched.partition, stored) else { break };
         batch.write(stored, &mut records);

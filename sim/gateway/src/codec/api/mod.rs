@@ -12,6 +12,7 @@ mod group_admin;
 pub(super) mod groups;
 mod offsets;
 mod produce;
+mod sasl;
 mod topics;
 mod transactions;
 
@@ -40,6 +41,8 @@ pub(super) fn dispatch(codec: &mut Codec, key: ApiKey, header: &Header, mut body
     }
     apis! {
         ApiVersions => cluster::api_versions,
+        SaslHandshake => sasl::handshake,
+        SaslAuthenticate => sasl::authenticate,
         Metadata => cluster::metadata,
         DescribeCluster => cluster::describe_cluster,
         FindCoordinator => cluster::find_coordinator,

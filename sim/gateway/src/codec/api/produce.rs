@@ -62,6 +62,7 @@ impl Admitted {
         codec.backlogs.add(header.caller.client, partition, batch.age(codec.wall), codec.now);
         let attempt = codec.retries.identify(header.caller, partition, batch, codec.now);
         codec.store.insert(partition, &attempt.values, &attempt.batch, codec.now);
+        codec.export(&attempt);
         self.attempts.push(attempt);
         Ok(partition)
     }

@@ -32,7 +32,7 @@ pub(in crate::codec::api) fn describe(
         let ToolResponse::Image { partitions: details, .. } = tool_response(responses.pop()) else { return response };
         let Some(Response::Metadata(found)) = responses.pop() else { return response };
         let mut details: BTreeMap<_, _> = details.into_iter().collect();
-        for known in &found.partitions {
+        for known in found.partitions.iter().filter(|it| codec.topics.is_visible(it.partition.topic)) {
             topics.entry(codec.topics.name(known.partition.topic)).or_default().push(known.clone());
         }
         let (first_topic, first_index) =

@@ -1,0 +1,24 @@
+//! The real clients that `sim serve` turned away, and that the session therefore did not test.
+
+use faultline_analysis::timeline::many;
+use faultline_scenario::Scenario;
+use faultline_types::journal::{Rejection, rejections};
+
+use super::answer::{Effect, Status};
+
+/// Returns one effect for each reason, in the order of their first occurrence.
+pub(super) fn effects(scenario: &Scenario) -> Vec<Effect> {
+    let mut rest: Vec<&Rejection> = scenario.applications.iter().flat_map(|it| rejections(it)).collect();
+    let mut effects = Vec::new();
+    while let Some(Rejection { client, reason, .. }) = rest.first().copied() {
+        let alike: Vec<_> = rest.extract_if(.., |it| it.reason == *reason).collect();
+        let connections = many(alike.iter().map(|it| it.connections).fold(0, u64::saturating_add), "connection");
+        let others = match alike.len() as u64 - 1 {
+            0 => String::new(),
+            others => format!(" and {}", many(others, "other client")),
+        };
+        let text = format!("{connections} of {client}{others} rejected: {reason}");
+        effects.push(Effect { id: "rejected-connections", status: Status::Degraded, text });
+    }
+    effects
+}
