@@ -25,7 +25,7 @@ pub struct Settings {
     /// Its arguments.
     pub arguments: Vec<OsString>,
     /// Further variables for the application and the check.
-    pub environment: Vec<(String, OsString)>,
+    pub environment: Vec<(String, String)>,
     /// The site of each instance. There is at least one.
     pub instances: Vec<SiteId>,
     /// Whether the application ends by itself.

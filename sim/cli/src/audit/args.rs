@@ -12,6 +12,7 @@ use crate::args::Format;
 use crate::changes::{Changes, seeds_up_to};
 use crate::cluster::ClusterArgs;
 use crate::live::LiveArgs;
+use crate::serve::security::SecurityArgs;
 use crate::{gate, repeat};
 
 /// Maximum number of seeds per failure.
@@ -111,7 +112,10 @@ impl MoreArgs {
     }
 
     fn all() -> Vec<Arg> {
-        Self::augment_args(Command::new("")).get_arguments().cloned().collect()
+        let of_application = repeat::ids::<SecurityArgs>();
+        let complete =
+            |arg: Arg| if of_application.iter().any(|id| arg.get_id() == id) { arg.requires("command") } else { arg };
+        Self::augment_args(Command::new("")).get_arguments().cloned().map(complete).collect()
     }
 }
 

@@ -47,6 +47,9 @@ impl Diagnosis<'_> {
     }
     /// Adds the findings about single clients. With input, following its records gives more exact ones.
     pub(super) fn clients(&mut self) {
+        if let Some(why) = self.refusal() {
+            self.add(Status::Degraded, "a client could not connect", why);
+        }
         if self.run.feed.is_some() {
             return;
         }
@@ -94,7 +97,9 @@ impl Diagnosis<'_> {
         let origin = Instant::ZERO + self.run.settings.cluster.scenario.phases.warm_up;
         self.run.supervisor.incarnations.last().is_some_and(|last| finding.cause.at > origin + last.started)
     }
+    /// Explains connections that were closed because of their protocol or credentials.
     pub(super) fn refusal(&self) -> Option<Explanation> {
-        None
+        let effect = self.answer.effects.iter().find(|effect| effect.id == "rejected-connections")?;
+        Some(Explanation::new(effect.id, format!("{}.", effect.text)))
     }
 }

@@ -7,6 +7,7 @@ use clap::{Args, value_parser};
 use faultline_types::time::Span;
 
 use crate::gate;
+use crate::serve::security::SecurityArgs;
 
 const HEADING: &str = "Application (with `-- COMMAND`)";
 
@@ -61,4 +62,6 @@ pub(crate) struct ApplicationArgs {
     /// Also write a JUnit XML report, with one test per failure.
     #[arg(long, value_name = "FILE", requires = "command", help_heading = HEADING)]
     pub(super) junit: Option<PathBuf>,
+    #[command(flatten)]
+    pub(super) security: SecurityArgs,
 }

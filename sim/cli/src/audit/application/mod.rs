@@ -6,6 +6,7 @@ mod report;
 mod settings;
 
 use std::io::{self, Write};
+use std::net::Ipv4Addr;
 use std::sync::atomic::AtomicBool;
 
 use faultline_analysis::timeline::many;
@@ -26,7 +27,8 @@ use crate::{Exit, Failure, output, repeat, signal};
 /// # Errors
 /// The input is bad, the application cannot be started, or the output cannot be written.
 pub(super) fn audit(chosen: &Chosen, args: &AuditArgs, more: &MoreArgs) -> Result<Exit, Failure> {
-    let (settings, cases) = settings::prepare(&chosen.scenario, args, more)?;
+    let credentials = more.application.security.prepare(&Ipv4Addr::LOCALHOST.to_string())?;
+    let (settings, cases) = settings::prepare(&chosen.scenario, args, more, &credentials)?;
     chosen.remarks.iter().for_each(output::print_stderr);
     if chosen.scenario.faults.iter().any(|planned| planned.fault.operation().is_some()) {
         output::print_stderr("The scenario's steps do not run; `serve` puts an application through them.");

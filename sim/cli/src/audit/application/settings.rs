@@ -19,6 +19,7 @@ use super::ApplicationArgs;
 use crate::audit::capacity::LoadArgs;
 use crate::audit::{AuditArgs, MoreArgs};
 use crate::changes::Changes;
+use crate::serve::security::Credentials;
 use crate::{Failure, gate, output, repeat};
 
 const DEFAULT_RATE: u32 = 10;
@@ -30,7 +31,12 @@ const HOUR: Span = Span::from_secs(3_600);
 const OF_CLUSTER: [&str; 7] = ["out", "show", "survive", "plan_dir", "goal_only", "emergency", "topics"];
 
 /// Returns the settings and the cases after the baseline, and creates the directory.
-pub(super) fn prepare(cluster: &Scenario, args: &AuditArgs, more: &MoreArgs) -> Result<(Settings, Vec<Case>), Failure> {
+pub(super) fn prepare(
+    cluster: &Scenario,
+    args: &AuditArgs,
+    more: &MoreArgs,
+    credentials: &Credentials,
+) -> Result<(Settings, Vec<Case>), Failure> {
     let own = &more.application;
     check_flags(args, own)?;
     if !cluster.others.is_empty() || !cluster.cluster.has_kafka() {
@@ -66,10 +72,11 @@ pub(super) fn prepare(cluster: &Scenario, args: &AuditArgs, more: &MoreArgs) -> 
             api_port: 0,
             max_stored: MAX_STORED,
             limits: Default::default(),
+            security: credentials.server.clone(),
         },
         program: own.command[0].clone(),
         arguments: own.command[1..].to_vec(),
-        environment: Vec::new(),
+        environment: credentials.variables.clone(),
         instances: sites.into_iter().cycle().take(own.instances.into()).collect(),
         is_job: own.wait_for_exit,
         input,
