@@ -3,7 +3,7 @@
 //! The gap between a commit and the write that it should have waited for is usually a few milliseconds. To hit it, the
 //! injector delays an instance's requests, as a slow network would, and drops them if the instance ends meanwhile.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::io;
 
 use bytes::Bytes;
@@ -12,8 +12,11 @@ use faultline_campaigns::audit::failure::Kind;
 use faultline_gateway::codec::reader::Reader;
 use faultline_gateway::session::Session;
 use faultline_run::run::live::Reachability;
-use faultline_scenario::schedule::Timed;
+use faultline_scenario::Scenario;
+use faultline_scenario::fault::{Fault, HostSelector, Mode, Place};
+use faultline_scenario::schedule::{Planned, Schedule, Timed};
 use faultline_types::application::Socket;
+use faultline_types::id::BrokerId;
 use faultline_types::time::Span;
 use kafka_protocol::messages::ApiKey;
 
@@ -55,7 +58,8 @@ pub(crate) struct Injector<'a> {
     delayed: Vec<(Socket, Bytes)>,
     /// The time at which the first was delayed, or at which the wait for it ended.
     delayed_since: Option<Span>,
-    has_signalled: bool,
+    /// Whether the failure has begun.
+    pub(crate) has_struck: bool,
     pub(crate) is_over: bool,
 }
 
@@ -76,13 +80,18 @@ impl<'a> Injector<'a> {
             Failure::Instance(InstanceFailure::KilledAfterCommit | InstanceFailure::Restarted) if has_written => {
                 &[ApiKey::Produce]
             }
+            Failure::WritesStalled => &[ApiKey::Produce],
             _ => &[],
         };
         let (faults, length) = match &case.failure {
             Failure::Cluster { kind: Kind::RollingRestart, faults, .. } => {
                 (faults.clone(), faults.iter().map(Timed::end).max().unwrap_or_default())
             }
-            Failure::Cluster { faults, .. } => (faults.clone(), settings.failure_length),
+            Failure::Cluster { faults, .. } => {
+                let mut faults = faults.clone();
+                faults.iter_mut().filter(|it| !it.is_permanent()).for_each(|it| it.duration = settings.failure_length);
+                (faults, settings.failure_length)
+            }
             Failure::None | Failure::Backlog if settings.input.is_some() => (Vec::new(), BASELINE),
             // A baseline without input lasts as long as a failure, to show whether the application ends by itself.
             _ => (Vec::new(), settings.failure_length),
@@ -96,14 +105,9 @@ impl<'a> Injector<'a> {
             delayed_apis,
             delayed: Vec::new(),
             delayed_since: None,
-            has_signalled: false,
+            has_struck: matches!(case.failure, Failure::None | Failure::Backlog),
             is_over: false,
         }
-    }
-
-    /// Returns whether the application has met all of the failure's faults.
-    pub(crate) fn has_struck(&self) -> bool {
-        self.faults.is_empty() && (self.has_signalled || !matches!(self.case.failure, Failure::Instance(_)))
     }
 
     /// Returns the factor for the input rate.
@@ -116,7 +120,8 @@ impl<'a> Injector<'a> {
     /// Returns a frame unless it is to be delayed. A connection's later frames wait behind a delayed one.
     pub(crate) fn admit(&mut self, incarnation: usize, socket: Socket, frame: Bytes, now: Span) -> Option<Bytes> {
         let key = Reader(&frame).short();
-        let is_chosen = incarnation == self.victim && self.delayed_apis.iter().any(|api| Some(*api as i16) == key);
+        let is_victim = incarnation == self.victim || matches!(self.case.failure, Failure::WritesStalled);
+        let is_chosen = is_victim && self.delayed_apis.iter().any(|api| Some(*api as i16) == key);
         if !is_chosen && self.delayed.iter().all(|(blocked, _)| *blocked != socket) {
             return Some(frame);
         }
@@ -135,9 +140,15 @@ impl<'a> Injector<'a> {
         refuges: &[Endpoint],
     ) -> io::Result<Vec<(Socket, Bytes)>> {
         let now = session.elapsed();
-        match self.case.failure {
+        let case = self.case;
+        match case.failure {
             _ if self.is_over => {}
             Failure::Instance(failure) => return self.fail_instance(failure, supervisor, ledger, now),
+            _ if !self.has_struck && !self.strike(supervisor, ledger, now) => {}
+            Failure::WritesStalled if now >= self.window.ended => {
+                (self.is_over, self.delayed_apis) = (true, &[]);
+                return Ok(std::mem::take(&mut self.delayed));
+            }
             _ => {
                 while let Some(fault) = self.faults.pop_front_if(|fault| self.window.began + fault.at <= now) {
                     session.inject(vec![fault]);
@@ -149,6 +160,25 @@ impl<'a> Injector<'a> {
             }
         }
         Ok(Vec::new())
+    }
+
+    /// Begins an external failure if a write is in flight or none is to be expected, and returns whether it has.
+    fn strike(&mut self, supervisor: &mut Supervisor, ledger: &Ledger, now: Span) -> bool {
+        let Window { began, ended, .. } = self.window;
+        let is_stalled = matches!(self.case.failure, Failure::WritesStalled);
+        if !is_stalled && now < began + WRITE_DELAY && ledger.last_write.is_some_and(|(at, _)| at <= began) {
+            return false;
+        }
+        self.window = Window { began: now, ended: now + (ended - began), is_unavoidable: is_stalled };
+        if let (Failure::LeaderIsolated, Some((_, leader))) = (&self.case.failure, ledger.last_write) {
+            let fault = isolation(&self.settings.cluster.scenario, leader);
+            self.faults = Schedule::new(Vec::from_iter(fault.map(|it| Planned::new(Span::ZERO, ended - began, it))))
+                .faults
+                .into();
+        }
+        supervisor.note(now, self.case.name.as_str());
+        self.has_struck = true;
+        true
     }
 
     /// Applies a site's failure to its instances.
@@ -200,7 +230,7 @@ impl<'a> Injector<'a> {
                 self.is_over = true;
                 Some(Signal::Resume)
             }
-            _ if self.has_signalled => None,
+            _ if self.has_struck => None,
             InstanceFailure::Paused => {
                 self.window.is_unavoidable = self.settings.instances.len() == 1 || self.settings.input.is_none();
                 Some(Signal::Pause)
@@ -218,7 +248,7 @@ impl<'a> Injector<'a> {
             _ => None,
         };
         if let Some(signal) = signal {
-            self.has_signalled = true;
+            self.has_struck = true;
             return supervisor.signal(instance, signal, now).map(|()| Vec::new());
         }
         let delay = if failure == InstanceFailure::Restarted { SHUTDOWN_DELAY } else { WRITE_DELAY };
@@ -228,4 +258,18 @@ impl<'a> Injector<'a> {
         }
         Ok(Vec::new())
     }
+}
+
+/// Returns the network partition between a broker's host and those of the other servers, if there are any.
+fn isolation(cluster: &Scenario, broker: BrokerId) -> Option<Fault> {
+    let own = cluster.cluster.kafka.broker(broker)?.host;
+    let deployment = cluster.deployment();
+    let others: BTreeSet<_> =
+        deployment.own().filter(|it| it.is_server() && it.host != own).map(|it| it.host).collect();
+    others.first()?;
+    let place = |host| Place::Host(HostSelector::Host(host));
+    Some(Fault::Partition {
+        groups: vec![vec![place(own)], others.into_iter().map(place).collect()],
+        mode: Mode::Silent,
+    })
 }

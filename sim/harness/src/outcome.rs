@@ -47,6 +47,9 @@ pub struct Outcome {
     /// Whether the application read records or used transactions.
     #[serde(skip)]
     pub may_commit: bool,
+    /// Whether it wrote records.
+    #[serde(skip)]
+    pub has_written: bool,
 }
 
 /// An effect on the application, with its cause.

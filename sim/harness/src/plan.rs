@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use faultline_campaigns::audit::failure::{self, Kind};
 use faultline_gateway::net::Options;
+use faultline_report::report::answer::Status;
 use faultline_scenario::Scenario;
 use faultline_scenario::applications::Served;
 use faultline_scenario::schedule::{Schedule, Timed};
@@ -12,6 +13,8 @@ use faultline_scenario::topology::SiteId;
 use faultline_scenario::wan::CUT_AT;
 use faultline_types::id::Topic;
 use faultline_types::time::Span;
+
+use crate::outcome::Outcome;
 
 /// Everything that the runs of an audit share.
 #[derive(Clone, Debug)]
@@ -101,11 +104,16 @@ pub enum Failure {
     Cluster {
         /// Its kind.
         kind: Kind,
-        /// Its faults, with times from the start of the failure.
+        /// Its faults, with times from the start of the failure. A run replaces their durations.
         faults: Vec<Timed>,
         /// The site that is lost or isolated.
         site: Option<SiteId>,
     },
+    /// The broker that is getting a write is cut off from the other servers, but not from clients.
+    LeaderIsolated,
+    /// The application's writes get no response, while input and commits continue. A failure of the cluster usually
+    /// stops the input too, so that the application has nothing to write.
+    WritesStalled,
     /// A failure of one instance.
     Instance(InstanceFailure),
     /// The application's first start, with input already waiting.
@@ -138,10 +146,24 @@ impl Case {
         failure::slug(&self.name)
     }
 
-    /// Returns whether it applies only to applications that commit offsets or transactions.
-    pub fn needs_commits(&self) -> bool {
+    /// Returns why it does not apply to an application with this baseline.
+    pub fn exemption(&self, baseline: &Outcome) -> Option<&'static str> {
         use InstanceFailure::{KilledAfterCommit, KilledBeforeCommit};
-        matches!(self.failure, Failure::Instance(KilledBeforeCommit | KilledAfterCommit))
+        match self.failure {
+            _ if baseline.status == Status::Fail => Some("the baseline failed"),
+            Failure::Instance(KilledBeforeCommit | KilledAfterCommit) if !baseline.may_commit => {
+                Some("the application neither reads nor uses transactions")
+            }
+            Failure::LeaderIsolated | Failure::WritesStalled if !baseline.has_written => {
+                Some("the application writes no records")
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns whether its failure is outside the application.
+    pub(crate) fn is_external(&self) -> bool {
+        matches!(self.failure, Failure::Cluster { .. } | Failure::LeaderIsolated | Failure::WritesStalled)
     }
 
     /// Returns the site that loses power.
@@ -161,14 +183,15 @@ pub fn cases(cluster: &Scenario, settings: &Settings) -> Vec<Case> {
         let mut faults = Schedule::new(standard.scenario.faults.clone()).faults;
         for fault in &mut faults {
             fault.at = fault.at - CUT_AT;
-            if !fault.is_permanent() && standard.kind != Kind::RollingRestart {
-                fault.duration = settings.failure_length;
-            }
         }
         let failure = Failure::Cluster { kind: standard.kind, faults, site: standard.failed_site() };
         Case { name: standard.name, failure }
     };
     let mut cases: Vec<Case> = failure::standard(cluster, Span::ZERO).into_iter().map(of_cluster).collect();
+    cases.push(Case { name: "leader isolated".to_owned(), failure: Failure::LeaderIsolated });
+    if settings.input.is_some() {
+        cases.push(Case { name: "writes stalled".to_owned(), failure: Failure::WritesStalled });
+    }
     for (name, failure) in [
         ("instance killed", InstanceFailure::Killed),
         ("killed before commit", InstanceFailure::KilledBeforeCommit),

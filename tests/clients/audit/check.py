@@ -20,8 +20,7 @@ class Case(NamedTuple):
     variant: str
     failures: str
     status: str
-    causes: str
-    """Ids of which the findings must include one. Timing decides between them."""
+    cause: str
     flags: tuple[str, ...] = TO_TOPIC
 
 
@@ -45,14 +44,14 @@ CASES = [
     Case("never-commits", "instance-restarted", "fail", "never-commits"),
     Case("random-group", "instance-restarted", "fail", "offsets-ignored"),
     Case("one-bootstrap", "zone-a-lost", "fail", "bootstrap"),
-    Case("acks-1", "zone-a-isolated", "fail", "acks-1"),
-    Case("expire", "broker-killed", "fail", "never-sent unacknowledged-results"),
-    Case("producer-dies", "broker-killed", "fail", "producer-stopped"),
-    Case("resend", "broker-killed", "degraded", "resend"),
-    Case("crash", "broker-killed", "degraded", "exit"),
-    Case("consumer-pauses", "broker-killed", "fail", "consumer-paused"),
-    Case("consumer-closes", "broker-killed", "fail", "consumer-closed"),
-    Case("consumer-hangs", "broker-killed", "fail", "consumer-hangs"),
+    Case("acks-1", "leader-isolated", "fail", "acks-1"),
+    Case("expire", "writes-stalled", "fail", "never-sent"),
+    Case("producer-dies", "writes-stalled", "fail", "producer-stopped"),
+    Case("resend", "broker-killed,zone-b-lost,zone-c-lost", "degraded", "resend"),
+    Case("crash", "writes-stalled", "degraded", "exit"),
+    Case("consumer-pauses", "writes-stalled", "fail", "consumer-paused"),
+    Case("consumer-closes", "writes-stalled", "fail", "consumer-closed"),
+    Case("consumer-hangs", "writes-stalled", "fail", "consumer-hangs"),
 ]
 
 
@@ -75,7 +74,7 @@ def audit(sim: str, case: Case) -> bool:
     is_right = (
         (baseline["status"], summary["status"]) == ("pass", case.status)
         and result.returncode == len(junit_failures) == int(case.status == "fail")
-        and (not case.causes or not causes.isdisjoint(case.causes.split()))
+        and (not case.cause or case.cause in causes)
     )
     print(f"{'ok' if is_right else 'FAILED':<8}{directory}: {summary['headline']} {sorted(causes)}")
     return is_right

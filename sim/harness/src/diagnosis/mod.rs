@@ -72,7 +72,7 @@ pub(crate) fn outcome(run: &Run, verdict: &Verdict, notes: Vec<String>, replay: 
     let outcome = Outcome {
         failure: run.case.name.clone(),
         status: Status::Pass,
-        tested: run.is_complete() && run.injector.as_ref().is_some_and(|injector| injector.has_struck()),
+        tested: run.is_complete() && run.injector.as_ref().is_some_and(|injector| injector.has_struck),
         records: 0,
         lost: 0,
         duplicated: 0,
@@ -86,6 +86,7 @@ pub(crate) fn outcome(run: &Run, verdict: &Verdict, notes: Vec<String>, replay: 
         logs: (0..instances).map(log).collect::<io::Result<_>>()?,
         replay,
         has_finished: finished.count() == instances,
+        has_written: run.ledger.last_write.is_some(),
         may_commit: run.ledger.processes.values().any(|it| it.last_delivery.is_some() || it.uses_transactions),
     };
     let window = run.injector.as_ref().map(|injector| injector.window).unwrap_or_default();
@@ -104,6 +105,7 @@ pub(crate) fn outcome(run: &Run, verdict: &Verdict, notes: Vec<String>, replay: 
         diagnosis.duplicates();
         diagnosis.exits();
         diagnosis.clients();
+        diagnosis.job();
         diagnosis.check();
         diagnosis.resume();
     } else {
@@ -122,6 +124,33 @@ impl Diagnosis<'_> {
 
     fn has_failed(&self) -> bool {
         self.outcome.findings.iter().any(|finding| finding.status == Status::Fail)
+    }
+
+    /// Checks an application that ended by itself, for which the audit could not wait.
+    fn job(&mut self) {
+        let Run { supervisor, ledger, case, .. } = self.run;
+        let Some(last) = supervisor.incarnations.last().filter(|_| self.outcome.has_finished) else { return };
+        if case.is_external()
+            && case.lost_site().is_none()
+            && last.ended.as_ref().is_some_and(|(at, _)| *at < self.window.ended)
+        {
+            self.outcome.notes.push(format!("{}: the application finished before the failure ended", case.name));
+        }
+        let has_written = |index: usize| ledger.processes.get(&index).is_some_and(|it| it.last_write.is_some());
+        if has_written(last.instance) && !has_written(supervisor.incarnations.len() - 1) {
+            let cause =
+                format!("After its restart, instance {} ran to its end without sending a record.", last.instance);
+            let why = match case.lost_site() {
+                Some(_) => Explanation::new(
+                    "silent-producer",
+                    cause + " A producer that knows only brokers of the lost site cannot connect.",
+                )
+                .with_fix("List brokers of every site in bootstrap.servers."),
+                None => Explanation::new("silent-producer", cause),
+            };
+            self.has_resumed = false;
+            self.add(Status::Fail, "the application did not resume writing", why);
+        }
     }
 
     fn exits(&mut self) {

@@ -66,6 +66,7 @@ impl Diagnosis<'_> {
         let length = about(self.window.ended - self.window.began);
         let (id, state) = match (&self.run.case.failure, self.run.case.failed_site()) {
             (Failure::Instance(_), _) => ("paused", "was paused".to_owned()),
+            (Failure::WritesStalled, _) => ("writes-stalled", "got no response to its writes".to_owned()),
             (_, Some(site)) => ("cut-off", format!("was cut off in {}", self.run.settings.site_name(site))),
             (_, None) => ("cut-off", "could not reach a broker that kept its partitions".to_owned()),
         };
@@ -78,14 +79,16 @@ impl Diagnosis<'_> {
         let has_lost_instance = matches!(self.run.case.failure, Failure::Instance(_))
             || self.run.case.failed_site().is_some_and(|site| self.run.settings.instances.contains(&site));
         // The failed instance's eviction explains the stall only if the stall ended soon after it.
+        let timeout = ledger.processes.values().find_map(|process| process.session_timeout);
+        let is_long = |reason| reason != RemovalReason::SessionTimeout || timeout.is_none_or(|it| it * 2 >= stall);
         let is_near_end = |at: Span| at >= began + stall.scaled(3, 4) && at <= began + stall + NOTABLE * 2;
         if let Some((_, group, reason)) = ledger
             .evictions
             .iter()
             .find(|(at, ..)| *at >= began)
-            .filter(|(at, ..)| has_lost_instance && is_near_end(*at))
+            .filter(|(at, _, reason)| has_lost_instance && is_long(*reason) && is_near_end(*at))
         {
-            let setting = match ledger.processes.values().find_map(|process| process.session_timeout) {
+            let setting = match timeout {
                 _ if *reason != RemovalReason::SessionTimeout => "max.poll.interval.ms".to_owned(),
                 Some(timeout) => format!("session.timeout.ms, {}", about(timeout)),
                 None => "group.consumer.session.timeout.ms".to_owned(),

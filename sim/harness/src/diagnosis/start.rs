@@ -80,8 +80,7 @@ impl Diagnosis<'_> {
             Some(why) => self.refusal().unwrap_or_else(|| why.clone()),
             None if !run.is_complete() => Explanation::new("ended-early", "POST /stop or a limit ended the session."),
             None if self.outcome.has_finished => {
-                let missed =
-                    if run.injector.is_some() { "it had met the whole failure" } else { "its traffic was steady" };
+                let missed = if run.injector.is_some() { "the failure began" } else { "its traffic was steady" };
                 Explanation::new("ended-early", format!("The application finished before {missed}."))
                     .with_fix("Let it run for longer, or choose other --failures.")
             }

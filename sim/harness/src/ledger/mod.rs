@@ -30,6 +30,8 @@ pub(crate) struct Ledger {
     pub(crate) writes: BTreeMap<ValueId, Write>,
     /// The times at which a topic acknowledged the application's writes.
     pub(crate) acknowledgements: BTreeMap<Topic, Vec<Span>>,
+    /// The time and the broker of the application's last Produce request.
+    pub(crate) last_write: Option<(Span, BrokerId)>,
     pub(crate) deliveries: BTreeMap<TopicPartition, Vec<Delivery>>,
     pub(crate) committed: BTreeMap<TopicPartition, BTreeMap<Group, u64>>,
     /// The time since which each group has been stable; `None` during a rebalance.
@@ -161,6 +163,7 @@ impl Ledger {
         match request {
             Request::Produce(produce) => {
                 process.last_write = Some(now);
+                self.last_write = Some((now, broker));
                 if produce.acks == Acks::None {
                     return produce.batches.iter().for_each(|(partition, _)| self.on_acknowledged(*partition, now));
                 }

@@ -97,9 +97,7 @@ impl Run<'_> {
         let has_timed_out = now >= self.settings.timeout;
         if is_steady && (has_timed_out || working_since.is_some_and(|since| !self.awaits_first_commit(now - since))) {
             self.supervisor.note(now, "the traffic is steady");
-            if matches!(self.case.failure, Failure::Cluster { .. }) {
-                self.supervisor.note(now, self.case.name.as_str());
-            }
+
             self.injector = Some(Injector::new(self.settings, self.case, &self.supervisor, &self.ledger, now));
             return Ok(Phase::Failing);
         }
@@ -137,7 +135,7 @@ impl Run<'_> {
     }
 
     fn end_failure(&mut self, now: Span) -> Phase {
-        if matches!(self.case.failure, Failure::Cluster { .. }) && self.case.lost_site().is_none() {
+        if self.case.is_external() && self.case.lost_site().is_none() {
             self.supervisor.note(now, "the failure ends");
         }
         let cutoff = match self.case.failure {

@@ -13,7 +13,6 @@ use faultline_analysis::timeline::many;
 use faultline_harness::outcome::Outcome;
 use faultline_harness::plan::Case;
 use faultline_harness::{pool, run};
-use faultline_report::report::answer::Status;
 
 pub(super) use self::args::ApplicationArgs;
 use self::report::Report;
@@ -65,15 +64,12 @@ fn execute(report: &mut Report, mut cases: Vec<Case>, jobs: Option<usize>, stop:
     ));
     let baseline = run::run(&report.settings, &Case::baseline(), stop)?;
     report.settings.is_job |= baseline.has_finished;
-    cases.retain(|case| {
-        let why = match baseline.status {
-            Status::Fail => "the baseline failed",
-            _ if case.needs_commits() && !baseline.may_commit => "the application neither reads nor uses transactions",
-            _ => return true,
-        };
-        report.skipped.push((case.name.clone(), why));
-        false
-    });
+    if let Some(end) = baseline.events.last().filter(|_| baseline.has_finished && !repeat::is_typed("duration")) {
+        // A job must outlive the failure to show that it recovers.
+        report.settings.failure_length = report.settings.failure_length.min(end.after / 4);
+    }
+    report.skipped = cases.iter().filter_map(|case| Some((case.name.clone(), case.exemption(&baseline)?))).collect();
+    cases.retain(|case| case.exemption(&baseline).is_none());
     report.outcomes.push(baseline);
     if !cases.is_empty() {
         output::print_stderr(format_args!("Running {} in real time.", many(cases.len() as u64, "failure")));
