@@ -2,6 +2,7 @@
 
 mod clients;
 mod clusters;
+mod compaction;
 mod defects;
 mod determinism;
 mod determinism_check;

@@ -50,6 +50,7 @@ pub const SCENARIOS: &[(&str, &str)] = library![in "":
     "follower-fetching",
     "exactly-once-pipeline",
     "group-protocols",
+    "compacted-topics",
 ];
 
 /// Name and YAML text of each scenario that reproduces a known bug.
@@ -174,6 +175,13 @@ pub const DEFECTS: &[(&str, &str)] = library![in "defects/":
     "markers-without-negotiation",
     "fenced-last-leader",
     "stale-offsets-after-abort",
+    "clean-above-hw",
+    "compaction-outruns-replica",
+    "marker-removed-early",
+    "marker-compacted-by-key",
+    "offsets-expire-on-load",
+    "offsets-expire-during-rebalance",
+    "offsets-expire-while-active",
 ];
 
 /// The stretch cluster as an operator's own files: path and text of each `server.properties`.

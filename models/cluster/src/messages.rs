@@ -52,6 +52,8 @@ faultline_types::numbered! {
         Kafka(kafka::Timer) = 3,
         /// A guest's timer.
         Guest(GuestTimer) = 4,
+        /// A DeleteRecords request may have timed out.
+        DeleteRecords = 10,
     }
 }
 

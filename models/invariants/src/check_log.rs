@@ -195,6 +195,9 @@ invariants! {
     MemberEpochOrder, "G-EPOCH-ORDER", Groups, groups::committed_state, "member epochs never pass the target epoch or the group epoch, and no epoch decreases";
     RevokeCommitted, "G-REVOKE-COMMITTED", Groups, groups::revoke_committed, "an eager member reads nothing during its last commit before a rebalance";
     ClientAlive, "L-CLIENT-ALIVE", Recovery, groups::client_alive, "no consumer fails with a fatal error";
+    CompactEqual, "R-COMPACT-EQUAL", Replicas, replicas::compact_equal, "compaction never changes a key's latest value or a transaction's outcome on a replica that has caught up";
+    RecordsDeleted, "O-RECORDS-DELETED", Operations, operations::records_deleted, "DeleteRecords succeeds only after every live replica has dropped the records";
+    OffsetRetained, "G-OFFSET-RETAINED", Groups, groups::offset_retained, "a committed offset never expires early, or while its group subscribes to its topic";
 }
 
 impl Invariant {

@@ -19,6 +19,7 @@ pub mod packed_log;
 pub mod ports;
 pub mod process;
 pub mod random;
+pub mod ranges;
 pub mod release;
 pub mod shared_log;
 pub mod shared_vec;

@@ -15,6 +15,7 @@ pub mod build;
 pub mod census;
 pub mod chaos;
 pub mod choice;
+pub mod cleanup;
 pub mod clients;
 pub mod cluster;
 mod coordinators;

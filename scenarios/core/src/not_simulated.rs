@@ -13,9 +13,9 @@ use crate::scenario::Scenario;
 /// A setting of the real system that a run ignores, although it could change the result.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct NotSimulated {
-    /// Name of the property, such as `cleanup.policy`.
+    /// Name of the property, such as `remote.storage.enable`.
     pub setting: String,
-    /// Feature that the property switches on, such as `log compaction`.
+    /// Feature that the property switches on, such as `tiered storage`.
     pub feature: String,
 }
 
@@ -65,8 +65,6 @@ const FEATURES: &[(&str, When, &str)] = &[
     ("offset-syncs.topic.location", Is("target"), "offset syncs in the target cluster"),
     // Brokers and topics.
     ("zookeeper.metadata.migration.enable", TRUE, "ZooKeeper to KRaft migration"),
-    ("cleanup.policy", Contains("compact"), "log compaction"),
-    ("log.cleanup.policy", Contains("compact"), "log compaction"),
     ("remote.log.storage.system.enable", TRUE, "tiered storage"),
     ("remote.storage.enable", TRUE, "tiered storage"),
     ("confluent.tier.enable", TRUE, "tiered storage"),
@@ -85,8 +83,6 @@ const FEATURES: &[(&str, When, &str)] = &[
     ("log.message.format.version", StartsWith(&["0.8", "0.9", "0.10"]), "message formats before 0.11"),
     ("message.format.version", StartsWith(&["0.8", "0.9", "0.10"]), "message formats before 0.11"),
     ("offsets.commit.required.acks", IsNot("-1"), "offset commits without acks=all"),
-    // Only a short retention can expire offsets during an outage.
-    ("offsets.retention.minutes", Below(60), "expiry of committed offsets"),
     ("unclean.recovery.manager.enabled", TRUE, "unclean recovery"),
     ("confluent.log.placement.constraints", Set, "replica placement and observers"),
     ("confluent.placement.constraints", Set, "replica placement and observers"),
@@ -158,7 +154,7 @@ impl NotSimulated {
 
 impl Scenario {
     /// Returns the settings that runs of this scenario ignore although they could change the result: those that it
-    /// lists, and those of its topics, as in `cleanup.policy of orders`.
+    /// lists, and those of its topics, as in `remote.storage.enable of orders`.
     pub fn not_simulated(&self) -> Vec<NotSimulated> {
         let workloads = [&self.workload].into_iter().chain(self.others.iter().map(|other| &other.workload));
         let mut users: BTreeMap<NotSimulated, Vec<&str>> = BTreeMap::new();
@@ -206,11 +202,9 @@ mod tests {
             ("application.id", "payments", "null", "Kafka Streams"),
             ("processing.guarantee", "EXACTLY_ONCE_V2 ", "at_least_once", "exactly-once in Kafka Streams"),
             ("consumer.share.acknowledgement.mode", "explicit", "", "share groups"),
-            ("log.cleanup.policy", "compact,delete", "delete", "log compaction"),
             ("zookeeper.metadata.migration.enable", "true", "false", "ZooKeeper to KRaft migration"),
             ("quota.producer.default", "1048576", "9223372036854775807", "quotas"),
             ("log.message.format.version", "0.10.2", "2.8", "message formats before 0.11"),
-            ("offsets.retention.minutes", "1", "10080", "expiry of committed offsets"),
             ("partitioner.class", "com.example.ByTenant", "org.apache.kafka.Default", "custom partitioner"),
             ("weight.12", "0", "1", "hierarchical ZooKeeper quorums"),
         ] {

@@ -10,7 +10,7 @@ fn imported(files: &Files<'_>) -> Result<(Vec<String>, Vec<String>), String> {
 }
 
 const MIGRATING: &str = "broker.id=1\nzookeeper.connect=z1\nzookeeper.metadata.migration.enable=true\n\
-                         log.cleanup.policy=delete\nremote.log.storage.system.enable=true\n";
+                         log.cleaner.threads=2\nremote.log.storage.system.enable=true\n";
 
 #[test]
 fn unsimulated_server_settings_are_listed_apart_from_harmless_ones() {
@@ -26,7 +26,7 @@ fn unsimulated_server_settings_are_listed_apart_from_harmless_ones() {
     assert_eq!(remarks[1], format!("not simulated: b:3: {}", expected[1]));
     assert_eq!(
         remarks.iter().rfind(|line| is_detail(line)).unwrap(),
-        "Ignored (not simulated): maxClientCnxns, log.cleanup.policy"
+        "Ignored (not simulated): maxClientCnxns, log.cleaner.threads"
     );
 }
 

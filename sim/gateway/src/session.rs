@@ -11,6 +11,7 @@ use faultline_scenario::schedule::Timed;
 use faultline_types::application::{Client, ClientInput, ClientOutput, Socket};
 use faultline_types::id::{BrokerId, ClusterId, FaultId, HostId, TopicPartition};
 use faultline_types::journal::Annotation;
+use faultline_types::kafka::cleanup::messages::{split_details, without_keys};
 use faultline_types::kafka::protocol::Response;
 use faultline_types::process::CloseReason;
 use faultline_types::time::{Instant, Span};
@@ -184,7 +185,7 @@ impl Session {
             false => self.outgoing.push((socket, Outgoing::Response(Bytes::new()))),
         }
         for request in requests {
-            self.watchers.tap.push(|| Tapped::Request { socket, broker, request: request.clone() });
+            self.watchers.tap.push(|| Tapped::Request { socket, broker, request: without_keys(&request) });
             self.live.submit(client, ClientInput::Request(socket, request), &mut self.watchers.observer());
         }
         Ok(())
@@ -272,7 +273,7 @@ impl Session {
         let Some(Connection { site, authenticator, calls, responses, .. }) = self.connections.get_mut(&socket) else {
             return;
         };
-        self.watchers.tap.push(|| Tapped::Response { socket, response: response.clone() });
+        self.watchers.tap.push(|| Tapped::Response { socket, response: split_details(response.clone()).0 });
         responses.push(response);
         let Some((call, _)) = calls.pop_front_if(|(_, wanted)| responses.len() == *wanted) else { return };
         let failure = authenticator.failure().filter(|_| calls.is_empty()).map(str::to_owned);

@@ -16,7 +16,7 @@ pub trait Driver {
     fn drive(&mut self, session: &mut Session);
 }
 
-/// An event of a session.
+/// An event of a session. Produce and Fetch come in their plain forms, without keys and the gaps of compaction.
 #[derive(Debug)]
 #[expect(missing_docs, reason = "each variant's comment names its fields")]
 pub enum Tapped {

@@ -23,6 +23,7 @@ use faultline_engine::net::netem::{Loss, Netem, Ppm};
 use faultline_engine::net::tcp::TcpConfig;
 use faultline_engine::net::topology::{LinkProfile, Site, SiteGraph};
 use faultline_scenario::Scenario;
+use faultline_scenario::cleanup::has_compaction;
 use faultline_scenario::cluster::{Kafka, Quorum};
 use faultline_scenario::deployment::{Deployment, Process, ProcessKind};
 use faultline_scenario::mirror::Mirror;
@@ -195,8 +196,10 @@ pub(crate) fn node(scenario: &Scenario, deployment: &Deployment, brokers: &Addre
             let partitions: Arc<[_]> = workload.partitions_in(topics).collect();
             let round = interval * partitions.len() as u64;
             let lag = round.scaled(u64::from(*ordinal), u64::from(*of));
+            // Only a compacted topic looks at keys.
+            let record_keys = (*keyless && has_compaction(scenario)).then_some(0).or(config.record_keys);
             let producer = Producer::new(ProducerSpec {
-                config: Arc::new(config.clone()),
+                config: Arc::new(ProducerConfig { record_keys, ..config.clone() }),
                 bootstrap: brokers.clone(),
                 partitions,
                 creates_topics: workload.auto_create_topics,

@@ -13,7 +13,7 @@ fn topics_without_a_cluster_get_that_of_a_scenario() {
     let scenario = try_import(&files, &["listing", "--on", "three-zones", "--max-partitions", "3"]).unwrap().scenario();
     assert!(scenario.is_kraft());
     assert_eq!(scenario.workload.partition_count(), 3);
-    assert_eq!(scenario.not_simulated()[0].to_string(), "log compaction (cleanup.policy of user.profiles)");
+    assert_eq!(scenario.not_simulated(), []);
     let error = try_import(&files, &["listing", "--brokers", "5"]).err().unwrap();
     assert!(error.contains("--brokers needs your cluster's files"), "{error}");
 }

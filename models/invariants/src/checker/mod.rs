@@ -29,6 +29,7 @@ use crate::metadata::isr_changes::IsrChanges;
 use crate::metadata::one_per_epoch::OnePerEpoch;
 use crate::metadata::reload::Reload;
 use crate::metadata::transitions::Transitions;
+use crate::operations::records_deleted::RecordsDeleted;
 use crate::quorum::QuorumInvariants;
 use crate::recovery::all_registered::AllRegistered;
 use crate::recovery::deadline::Deadline;
@@ -39,6 +40,7 @@ use crate::recovery::one_controller::OneController;
 use crate::recovery::produce::Produce;
 use crate::recovery::write_resolved;
 use crate::recovery::zk_quorum::ZkQuorum;
+use crate::replicas::compact_equal::CompactEqual;
 use crate::replicas::hw_in_log::HwInLog;
 use crate::replicas::isr_members::IsrMembers;
 use crate::replicas::one_leader_per_epoch::OneLeaderPerEpoch;
@@ -80,6 +82,8 @@ pub struct InvariantChecker {
     hw_in_log: HwInLog,
     unclean_exclusion: UncleanExclusion,
     sequences: Sequences,
+    compact_equal: CompactEqual,
+    records_deleted: RecordsDeleted,
     broker_epoch: BrokerEpoch,
     converges: Converges,
     one_leader_per_epoch: OneLeaderPerEpoch,
@@ -106,6 +110,7 @@ pub struct InvariantChecker {
     events: Vec<StoreEvent>,
 }
 
+mod cleanup;
 mod dispatch;
 mod incarnations;
 pub(crate) mod liveness;
@@ -145,6 +150,8 @@ impl InvariantChecker {
             hw_in_log: HwInLog::default(),
             unclean_exclusion: UncleanExclusion::new(brokers, partitions),
             sequences: Sequences::new(partitions),
+            compact_equal: CompactEqual::default(),
+            records_deleted: RecordsDeleted::default(),
             broker_epoch: BrokerEpoch::new(brokers),
             converges: Converges::new(brokers, partitions),
             one_leader_per_epoch: OneLeaderPerEpoch::new(partitions),
@@ -185,6 +192,9 @@ impl InvariantChecker {
             Family::Controller => self.on_controller(observed),
             Family::Replica => self.on_replicas(observed),
             Family::Group => {
+                if let Observation::OffsetsExpired { expired } = &observed.what {
+                    self.transactions.on_offsets_expired(&expired.group);
+                }
                 if let Observation::CommitAccepted { group, offsets, base_offset, .. } = &observed.what {
                     self.transactions.on_plain_commit(group, offsets, *base_offset);
                 }

@@ -2,6 +2,7 @@
 
 use faultline_types::id::TopicPartition;
 use faultline_types::observation::{Observation, Observed, ReplicaRole, TruncateReason};
+use faultline_types::ranges::Ranges;
 use faultline_types::time::Instant;
 
 use crate::checker::InvariantChecker;
@@ -32,6 +33,13 @@ impl InvariantChecker {
             Observation::HighWatermark { partition, value, leader_epoch, role } => {
                 if let Some((broker, partition)) = self.replica(process, *partition) {
                     self.on_high_watermark(at, broker, partition, *value, *leader_epoch, *role);
+                    self.compact_equal.check(
+                        partition,
+                        broker,
+                        &self.transactions,
+                        self.seen.views(at, process),
+                        &mut self.check_log,
+                    );
                 }
             }
             Observation::Acknowledge { partition, base_offset, records, .. } => {
@@ -40,6 +48,7 @@ impl InvariantChecker {
                     self.on_acknowledge(broker, partition, *base_offset, *records);
                 }
             }
+            Observation::Cleanup { event } => self.on_cleanup(event, at, process),
             Observation::Truncate { partition, .. }
             | Observation::LogLoaded { partition, .. }
             | Observation::LogStart { partition, .. }
@@ -154,6 +163,7 @@ impl InvariantChecker {
         let to = self.seen.logs.rebase(broker, partition, leader_epoch);
         let permit = self.seen.preconditions.on_loss(partition, to);
         self.records[partition].on_loss(to);
+        self.compact_equal.on_loss(partition);
         let views = self.seen.views(at, self.seen.roster.brokers[broker].1);
         self.sequences.on_rebase(partition, broker, to, views);
         if let Some(permit) = permit {
@@ -191,7 +201,10 @@ impl InvariantChecker {
                 let views = self.seen.views(at, process);
                 self.hw_in_log.on_report(partition, broker, *high_watermark, views, &mut self.check_log);
             }
-            Observation::LogStart { log_start, .. } => self.seen.logs.log_start(partition, *log_start),
+            Observation::LogStart { log_start, .. } => {
+                self.seen.logs.log_start(partition, *log_start);
+                self.records_deleted.on_log_start(partition, broker, *log_start);
+            }
             Observation::LeaderBegin { leader_epoch, leo, .. } => {
                 self.on_leader_begin(broker, partition, *leader_epoch, *leo, at);
             }
@@ -247,6 +260,7 @@ impl InvariantChecker {
             TruncateReason::Full => {
                 self.hw_in_log.on_truncate(partition, broker, to, to, high_watermark, views);
                 self.seen.logs.restart(broker, partition, to);
+                self.records_deleted.on_log_start(partition, broker, to);
             }
             _ => {
                 self.hw_in_log.on_truncate(partition, broker, 0, to, high_watermark, views);
@@ -257,6 +271,10 @@ impl InvariantChecker {
         candidate_complete::check(partition, broker, views, &mut self.check_log);
         true_hw_monotonic::on_log_end(partition, broker, to, role, views, &mut self.check_log);
         isr_logs::check_member(partition, broker, views, &mut self.check_log);
+        if !views.logs.replica(broker, partition).compacted.is_empty() {
+            self.compact_equal.on_change(partition, broker, &Ranges::default());
+            self.compact_equal.check(partition, broker, &self.transactions, views, &mut self.check_log);
+        }
     }
 
     fn on_leader_begin(&mut self, broker: usize, partition: usize, epoch: i32, leo: u64, at: Instant) {

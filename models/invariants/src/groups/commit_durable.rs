@@ -122,6 +122,11 @@ impl CommitDurable {
                 self.positions.retain(|(of, partition), _| of != group || !partitions.contains(partition));
             }
             Observation::GroupDeleted { group } => self.positions.retain(|(of, _), _| of != group),
+            Observation::OffsetsExpired { expired } => {
+                for (partition, _) in &expired.offsets {
+                    self.positions.entry((expired.group.clone(), *partition)).or_default().accepted = None;
+                }
+            }
             Observation::OffsetsServed { partition, leader_epoch, group, offsets } => {
                 for (of, served) in offsets.iter() {
                     if let Some(committed) = self.positions.get(&(group.clone(), *of)) {

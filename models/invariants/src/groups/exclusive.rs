@@ -39,6 +39,8 @@ impl Exclusive {
             Observation::Assigned { group, generation, member, partitions } => {
                 self.assign(group, *generation, *member, partitions, views, check_log);
             }
+            // Its generations start again.
+            Observation::GroupDeleted { group } => _ = self.groups.remove(group),
             Observation::Membership { event, .. } => {
                 if let MembershipEvent::StaticJoin { member, replaced: Some(old), .. } = **event {
                     self.first_ids.insert(member, self.first_id(old));

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 
 use faultline_types::id::Group;
 use faultline_types::observation::Observation;
+use faultline_types::ranges::Ranges;
 
 use crate::check_log::{CheckLog, Invariant};
 use crate::views::Views;
-use crate::views::ranges::Ranges;
 
 pub(crate) const SOURCE: &str = "own; process, then commit";
 

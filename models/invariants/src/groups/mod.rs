@@ -13,6 +13,7 @@ pub(super) mod group_stable;
 pub(super) mod handover;
 pub(super) mod member_fencing;
 pub(super) mod no_silent_skip;
+pub(super) mod offset_retained;
 pub(super) mod overlap_bound;
 pub(super) mod revoke_committed;
 pub(super) mod static_members;
@@ -143,6 +144,7 @@ impl GroupInvariants {
         self.static_members.observe(what, views, check_log);
         self.revoke_committed.observe(what, views, check_log);
         client_alive::observe(what, views, check_log);
+        offset_retained::observe(what, views, check_log);
         self.overlap_bound.observe(what, views, check_log);
         self.no_silent_skip.observe(what, views);
         self.coordinator_unique.observe(what, views, check_log);

@@ -50,6 +50,8 @@ impl Sticky {
                 }
             }
             // The member's claims are void, which changes the assignor's input.
+            // Its generations start again.
+            Observation::GroupDeleted { group } => _ = self.groups.remove(group),
             Observation::Revoked { lost: true, .. } => self.on_change(),
             Observation::Revoked { group, generation, partitions, lost: false } => {
                 let revoked = partitions.iter().map(|it| ((group.clone(), *it), (views.process, *generation)));

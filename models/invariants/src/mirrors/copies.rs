@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_types::id::{ProcessId, ValueId};
+use faultline_types::ranges::Ranges;
 use faultline_types::time::Instant;
-
-use crate::views::ranges::Ranges;
 
 /// Mirroring state of one source partition, by offset.
 #[derive(Clone, Debug, Default)]
@@ -38,6 +37,8 @@ pub(super) struct MirroredPartition {
     log_start: u64,
     /// The offsets that the remote partition has lost, including the end offsets before the losses.
     truncated: Ranges,
+    /// The source offsets that compaction had removed when a worker reached them.
+    gaps: Ranges,
 }
 
 /// Consecutive records at consecutive offsets.
@@ -51,7 +52,7 @@ struct Run {
 impl MirroredPartition {
     /// Records an acknowledgement to a producer at the source.
     pub(super) fn acknowledged(&mut self, offset: u64, value: ValueId, at: Instant) {
-        if !self.has(offset) && offset >= self.unseen {
+        if !self.has(offset) && offset >= self.unseen && !self.is_gap(offset) {
             self.forget(offset);
             self.missing.insert(offset, (value, at));
             self.waiting.insert((at, offset));
@@ -87,6 +88,17 @@ impl MirroredPartition {
         }
     }
 
+    /// Records that a worker found no records to mirror at the offsets `from..to`.
+    pub(super) fn passed_gap(&mut self, from: u64, to: u64) {
+        self.gaps.add(from, to);
+        (from..to).for_each(|offset| self.forget(offset));
+    }
+
+    /// Returns whether a worker found no record at `offset`. Another replica may still have one.
+    pub(super) fn is_gap(&self, offset: u64) -> bool {
+        self.gaps.contains(offset)
+    }
+
     /// Stops waiting for the record at `offset`.
     fn forget(&mut self, offset: u64) {
         if let Some((_, since)) = self.missing.remove(&offset) {
@@ -112,6 +124,7 @@ impl MirroredPartition {
         self.epoch = epoch;
         self.high_watermark = self.high_watermark.min(end);
         self.uncommitted.split_off(&end);
+        self.gaps.truncate(end);
         if let Some(newest) = self.newest().filter(|newest| *newest >= end) {
             self.unseen = newest + 1;
         }

@@ -17,6 +17,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition, ValueId};
 use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::transaction::events::TxnEvent;
 use faultline_types::observation::{Observation, Observed, ReplicaRole};
 use faultline_types::time::{Instant, Span};
 
@@ -299,6 +300,13 @@ impl MirrorChecker {
                 for (offset, value) in (*base_offset..).zip(values.iter()) {
                     self.copies[at].read(offset, *value);
                     in_flight.entry(*value).or_default().push_back(Some(offset));
+                }
+            }
+            Observation::Transaction { event } => {
+                if let TxnEvent::Skipped { partition, base_offset, values, .. } = &**event
+                    && let Some(at) = number(&self.info.partitions, *partition)
+                {
+                    self.copies[at].passed_gap(*base_offset, base_offset + values.len() as u64);
                 }
             }
             Observation::MirrorCheckpoint { group, partition, upstream, downstream } => {

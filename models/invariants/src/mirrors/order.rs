@@ -16,7 +16,9 @@ pub(super) fn on_copy(
     check_log: &mut CheckLog,
 ) {
     check_log.record_checks(Invariant::MirrorOrder, 1);
-    if let Some(newest) = copies.newest().filter(|newest| *newest > offset && !copies.has(offset)) {
+    if let Some(newest) =
+        copies.newest().filter(|newest| *newest > offset && !copies.has(offset) && !copies.is_gap(offset))
+    {
         check_log.record_violation(Invariant::MirrorOrder, None, seen.at, seen.process, || {
             let what = format!("offset {offset} of {name} reached the target after offset {newest}");
             (what, format!("the worker continues from offset {}", copies.resume_offset(seen.process)))

@@ -7,4 +7,5 @@ pub(super) mod level_supported;
 pub(super) mod moves;
 pub(super) mod no_stray;
 pub(super) mod read_replica;
+pub(super) mod records_deleted;
 pub(super) mod throttle;

@@ -4,6 +4,7 @@ pub(super) mod ack_rule;
 pub(super) mod append_only;
 pub(super) mod candidate_complete;
 pub(super) mod committed_read_only;
+pub(super) mod compact_equal;
 pub(super) mod consistent_read;
 pub(super) mod epoch_cache;
 pub(super) mod hw_in_log;

@@ -1,5 +1,6 @@
 //! Tests that every invariant fails on a violating history and passes on a similar legal one.
 
+mod cleanup;
 mod clients;
 mod group_protocols;
 mod groups;
@@ -378,9 +379,17 @@ const CASES: &[Case] = &[
 
 #[test]
 fn each_safety_invariant_fails_only_on_its_own_violation() {
-    let all_cases =
-        [CASES, replicas::CASES, clients::CASES, metadata::CASES, zookeeper::CASES, quorum::CASES, operations::CASES]
-            .concat();
+    let all_cases = [
+        CASES,
+        replicas::CASES,
+        clients::CASES,
+        metadata::CASES,
+        zookeeper::CASES,
+        quorum::CASES,
+        operations::CASES,
+        cleanup::CASES,
+    ]
+    .concat();
     let error_messages: Vec<String> = all_cases
         .iter()
         .flat_map(|(invariant, bad, good)| {

@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_types::id::{Group, ProducerId, TopicPartition, ValueId};
 use faultline_types::kafka::transaction::Outcome;
+use faultline_types::ranges::Ranges;
 
 use super::ledger::Ledger;
 use super::losses::NEXT;
 use super::{Findings, Scope};
 use crate::check_log::{Invariant, Permit};
 use crate::views::Views;
-use crate::views::ranges::Ranges;
 
 pub(crate) const SOURCE: &str = "KIP-98, KIP-447";
 

@@ -35,11 +35,16 @@ pub(super) fn on_skipped(
     history: &History,
     findings: &mut Findings<'_, '_>,
 ) {
-    let is_hidden = value.is_marker() || findings.ledger.is_aborted(partition, offset);
+    let is_hidden = value.is_marker()
+        || findings.ledger.is_aborted(partition, offset)
+        || findings.views.logs.committed(partition).is_compacted(value);
     findings.check(Invariant::PollSkip, Scope::Record(value, (partition, offset), history), is_hidden, |views| {
         let who = views.who();
         let name = views.roster.name(partition);
-        (format!("{who} skipped offset {offset} of {name}, which is not aborted"), views.partition_state(partition))
+        (
+            format!("{who} skipped offset {offset} of {name}, which is neither aborted nor compacted"),
+            views.partition_state(partition),
+        )
     });
 }
 

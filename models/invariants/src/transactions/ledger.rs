@@ -8,10 +8,10 @@ use faultline_types::id::{ProducerId, TopicPartition};
 use faultline_types::kafka::group::messages::CoordinatorRecord;
 use faultline_types::kafka::protocol::RecordBatch;
 use faultline_types::kafka::transaction::{Outcome, TransactionalId, TxnRecord, TxnState};
+use faultline_types::ranges::Ranges;
 use faultline_types::time::Instant;
 
 use crate::views::Views;
-use crate::views::ranges::Ranges;
 
 /// The transactional content of one partition.
 #[derive(Clone, Debug, Default)]
@@ -22,6 +22,8 @@ struct Log {
     open: BTreeMap<ProducerId, Vec<Arc<RecordBatch>>>,
     /// The offsets of aborted records.
     aborted: Ranges,
+    /// The offset of each marker that ended a transaction, with that of the transaction's first record.
+    markers: Vec<(u64, u64)>,
     /// The highest end offset of each producer's batches, markers and states.
     ends: BTreeMap<ProducerId, u64>,
 }
@@ -101,6 +103,7 @@ impl Ledger {
     pub(super) fn truncate(&mut self, partition: usize, end: u64) {
         let Some(log) = self.logs.get_mut(&partition) else { return };
         log.aborted.truncate(end);
+        log.markers.retain(|(marker, _)| *marker < end);
         log.open.values_mut().for_each(|batches| batches.retain(|batch| batch.base_offset < end));
     }
 
@@ -141,6 +144,17 @@ impl Ledger {
     /// Iterates over the partitions in which a producer has a transaction open, each with its first batch.
     pub(super) fn open_of(&self, producer: ProducerId) -> impl Iterator<Item = (usize, &Arc<RecordBatch>)> {
         self.logs.iter().filter_map(move |(partition, log)| Some((*partition, log.open.get(&producer)?.first()?)))
+    }
+
+    /// Records that the marker at offset `marker` ended the transaction that began at offset `first`.
+    pub(super) fn on_ended(&mut self, partition: usize, first: u64, marker: u64) {
+        self.logs.entry(partition).or_default().markers.push((marker, first));
+    }
+
+    /// Returns the first offset of the transaction that the marker at offset `marker` ended.
+    pub(super) fn start_of(&self, partition: usize, marker: u64) -> Option<u64> {
+        let markers = &self.logs.get(&partition)?.markers;
+        Some(markers[markers.binary_search_by_key(&marker, |it| it.0).ok()?].1)
     }
 
     pub(super) fn is_aborted(&self, partition: usize, offset: u64) -> bool {

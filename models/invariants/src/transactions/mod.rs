@@ -4,6 +4,7 @@
 //! way that the configuration allows ([`losses`]).
 
 pub(super) mod atomicity;
+mod cleanup;
 pub(super) mod decision_stable;
 pub(super) mod exactly_once;
 pub(super) mod fence;
@@ -305,6 +306,9 @@ impl TxnInvariants {
         check_log: &mut CheckLog,
     ) {
         let batches = self.ledger.close(place.0, producer, outcome);
+        if let Some(first) = batches.first().filter(|first| first.content.is_none()) {
+            self.ledger.on_ended(place.0, first.base_offset, place.1);
+        }
         let findings = findings!(self, views, check_log);
         for batch in &batches {
             let txn = batch.values.first().and_then(|value| self.history.index_of(*value));

@@ -5,8 +5,11 @@ use faultline_types::fingerprint::Fingerprint;
 use faultline_types::id::ValueId;
 use faultline_types::packed::Row;
 use faultline_types::packed_log::{ChunkPool, PackedLog};
+use faultline_types::ranges::Ranges;
 use faultline_types::shared_vec::SharedVec;
 use smallvec::SmallVec;
+
+use super::sparse::Sparse;
 
 /// The parts of a record that comparisons need.
 #[derive(Clone, Copy, Debug)]
@@ -43,6 +46,8 @@ pub(crate) struct Replica {
     epochs: SmallVec<[(i32, u64); 2]>,
     /// The high watermark that the replica's current incarnation has learned.
     pub(crate) high_watermark: u64,
+    /// The offsets whose records compaction has removed. `entries` still lists them.
+    pub(crate) compacted: Ranges,
 }
 
 impl Replica {
@@ -87,7 +92,8 @@ impl Replica {
     }
 
     fn append(&mut self, base_offset: u64, leader_epoch: i32, values: &[ValueId], committed: &mut Committed) {
-        if base_offset > self.leo() {
+        // An empty log that starts inside a batch moves its start back to that of the batch.
+        if base_offset > self.leo() || base_offset < self.start && self.entries.is_empty() {
             self.restart(base_offset, committed);
         }
         self.truncate(base_offset);
@@ -116,6 +122,7 @@ impl Replica {
         }
         self.entries.truncate((to - self.start) as usize);
         self.opaque &= self.leo() > 0;
+        self.compacted.truncate(to);
         if self.epochs.last().is_some_and(|(_, start)| *start >= to) {
             self.epochs.retain(|(_, start)| *start < to);
         }
@@ -137,6 +144,8 @@ pub(crate) struct Committed {
     log_start: u64,
     /// The highest `TrueHW` before an allowed loss.
     rebased_from: u64,
+    /// By record id, 1 if some replica's cleaner has removed the record.
+    compacted: Option<Box<Sparse<u64>>>,
 }
 
 impl Committed {
@@ -163,6 +172,11 @@ impl Committed {
         }
     }
 
+    /// Returns the highest log start offset of any replica.
+    pub(crate) fn log_start(&self) -> u64 {
+        self.log_start
+    }
+
     /// Returns whether retention may have deleted the record at `offset`.
     pub(crate) fn is_below_start(&self, offset: u64) -> bool {
         offset < self.log_start
@@ -171,9 +185,15 @@ impl Committed {
     /// Returns whether `value` was committed at `offset` (at any offset, if `None`) and may since have been deleted.
     pub(crate) fn is_deleted(&self, value: ValueId, offset: Option<u64>) -> bool {
         match offset {
-            Some(offset) => offset < self.log_start && self.value(offset) == Some(value),
+            Some(offset) => (offset < self.log_start || self.is_compacted(value)) && self.value(offset) == Some(value),
+            None if self.is_compacted(value) => true,
             None => self.entries.iter().take(self.log_start as usize).any(|entry| entry.value == value),
         }
+    }
+
+    /// Returns whether some replica's cleaner has removed a record. R-COMPACT-EQUAL checks that it was right to.
+    pub(crate) fn is_compacted(&self, value: ValueId) -> bool {
+        self.compacted.as_ref().is_some_and(|compacted| compacted.get(value.0) == 1)
     }
 
     /// The committed record at `offset`.
@@ -266,6 +286,16 @@ impl LogView {
 
     pub(crate) fn high_watermark(&mut self, broker: usize, partition: usize, value: u64) {
         self.replica_mut(broker, partition).high_watermark = value;
+    }
+
+    /// Records that compaction has removed these offsets from a replica.
+    pub(crate) fn compact(&mut self, broker: usize, partition: usize, removed: &Ranges) {
+        let replica = &mut self.replicas[partition * self.brokers + broker];
+        replica.compacted.add_all(removed);
+        let compacted = self.committed[partition].compacted.get_or_insert_default();
+        for value in removed.iter().filter_map(|offset| replica.value(offset)).filter(|value| !value.is_marker()) {
+            *compacted.entry(value.0) = 1;
+        }
     }
 
     /// Records a replica's new log start offset.

@@ -8,7 +8,6 @@ pub(super) mod logs;
 pub(super) mod pages;
 pub(super) mod preconditions;
 pub(super) mod processes;
-pub(super) mod ranges;
 pub(super) mod records;
 pub(super) mod settings;
 pub(super) mod sparse;

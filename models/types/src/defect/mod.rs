@@ -262,6 +262,7 @@ fn a_release_has_the_defects_of_its_time() {
             "committed-epoch-survives-topic",
             "stale-broker-list",
             "first-assignment-wins",
+            "compaction-outruns-replica",
         ]
     );
     for (defect, with, without) in [

@@ -743,4 +743,38 @@ defects! {
     AbortEscapesFencing = "X34", "abort-escapes-fencing", Kafka {
         ticket: "TransactionCoordinator.endTransaction, no ticket found", invariants: ["L-PRODUCE"], fixed_in: "never", since: "4.0.0",
     }
+    /// KAFKA-13194: the cleaner also uses records above the high watermark. If they are truncated later, the replica has
+    /// lost the committed values that they overwrote.
+    CleanAboveHw = "O11", "clean-above-hw", Kafka {
+        ticket: "KAFKA-13194", invariants: ["R-COMPACT-EQUAL"], fixed_in: "3.1.0",
+    }
+    /// No ticket: a replica that is away for longer than `delete.retention.ms` misses the tombstones and transaction
+    /// markers that its leader has removed. It keeps deleted keys, or gives a transaction the wrong outcome.
+    /// Faultline's fix: followers still receive them.
+    CompactionOutrunsReplica = "O14", "compaction-outruns-replica", Kafka {
+        ticket: "LogCleaner and replication, no ticket found", invariants: ["R-COMPACT-EQUAL"], fixed_in: "never",
+    }
+    /// KAFKA-8351: the cleaner forgets open transactions between groups of segments, and removes a marker whose records
+    /// remain.
+    MarkerRemovedEarly = "O15", "marker-removed-early", Kafka {
+        ticket: "KAFKA-8351", invariants: ["R-COMPACT-EQUAL"], fixed_in: "2.2.2, 2.3.0", since: "0.11.0.0",
+    }
+    /// KAFKA-14055: a record overwrites the transaction markers that have the same key, which is the 32-bit integer 0
+    /// or 1. Producers with `record.keys` use such keys.
+    MarkerCompactedByKey = "T21", "marker-compacted-by-key", Kafka {
+        ticket: "KAFKA-14055", invariants: ["R-COMPACT-EQUAL"], fixed_in: "3.0.2, 3.1.2, 3.2.1, 3.3.0", since: "0.11.0.0",
+    }
+    /// KAFKA-8069, with `inter.broker.protocol.version` below 2.1: a coordinator reads "no expiry time" as a time in the
+    /// past, and its next scan removes the offsets that it has loaded.
+    OffsetsExpireOnLoad = "G02", "offsets-expire-on-load", Kafka {
+        ticket: "KAFKA-8069", invariants: ["G-OFFSET-RETAINED"], fixed_in: "2.2.0", since: "2.1.0",
+    }
+    /// KAFKA-13636: while members join an empty group, its topics count as unsubscribed, so old offsets expire.
+    OffsetsExpireDuringRebalance = "G03", "offsets-expire-during-rebalance", Kafka {
+        ticket: "KAFKA-13636", invariants: ["G-OFFSET-RETAINED"], fixed_in: "2.8.2, 3.0.1, 3.1.1, 3.2.0", since: "2.4.0",
+    }
+    /// KAFKA-4682: an offset expires `offsets.retention.minutes` after its commit, even while its group is active.
+    OffsetsExpireWhileActive = "G22", "offsets-expire-while-active", Kafka {
+        ticket: "KAFKA-4682, KIP-211", invariants: ["G-OFFSET-RETAINED"], fixed_in: "2.1.0",
+    }
 }

@@ -7,6 +7,7 @@ use serde_bytes::ByteBuf;
 
 use super::Entry;
 use crate::application::{Action, ClientInput, Socket};
+use crate::kafka::cleanup::messages::KeyedProduce;
 use crate::kafka::group::messages::{GroupRequest, OffsetCommit};
 use crate::kafka::protocol::{FetchRequest, ProduceRequest, Request};
 use crate::time::Instant;
@@ -28,6 +29,7 @@ type Row = (Instant, u16, Socket, Frequent);
 #[serde(rename_all = "snake_case")]
 enum Frequent {
     Produce(ProduceRequest),
+    KeyedProduce(Box<KeyedProduce>),
     Fetch(Box<FetchRequest>),
     Commit(OffsetCommit),
 }
@@ -36,6 +38,7 @@ fn row((at, action): &Entry) -> Option<Row> {
     let Action::Client(client, ClientInput::Request(socket, request)) = action else { return None };
     let request = match request {
         Request::Produce(produce) => Frequent::Produce(produce.clone()),
+        Request::KeyedProduce(keyed) => Frequent::KeyedProduce(keyed.clone()),
         Request::Fetch(fetch) => Frequent::Fetch(fetch.clone()),
         Request::Group(request) => match &**request {
             GroupRequest::Commit(commit) => Frequent::Commit(commit.clone()),
@@ -49,6 +52,7 @@ fn row((at, action): &Entry) -> Option<Row> {
 fn entry((at, client, socket, request): Row) -> Entry {
     let request = match request {
         Frequent::Produce(produce) => Request::Produce(produce),
+        Frequent::KeyedProduce(keyed) => Request::KeyedProduce(keyed),
         Frequent::Fetch(fetch) => Request::Fetch(fetch),
         Frequent::Commit(commit) => Request::Group(Box::new(GroupRequest::Commit(commit))),
     };

@@ -1,6 +1,7 @@
 //! The modelled broker (`server.properties`), producer and consumer configuration properties.
 
 use super::bootstrap::BootstrapList;
+use super::cleanup::config::{CleanupPolicy, Ratio};
 use super::group::config::{GroupProtocol, ServerAssignor};
 use super::inter_broker_protocol::ProtocolVersion;
 use super::profile::ClientProfile;
@@ -104,6 +105,20 @@ options! {
         log_retention_bytes: i64 = -1, "log.retention.bytes" in -1..=9_223_372_036_854_775_807i64;
         /// Interval between retention checks.
         log_retention_check_interval_ms: u32 = 300_000, "log.retention.check.interval.ms" in 1..=2_147_483_647;
+        /// Whether old records are deleted, compacted or both.
+        log_cleanup_policy: CleanupPolicy = CleanupPolicy::DELETE, "log.cleanup.policy";
+        /// Whether the cleaner runs.
+        log_cleaner_enable: bool = true, "log.cleaner.enable";
+        /// Time for which the cleaner sleeps when no log needs cleaning.
+        log_cleaner_backoff_ms: u64 = 15_000, "log.cleaner.backoff.ms" in 0..=9_223_372_036_854_775_807u64;
+        /// Share of a log that must be dirty before it is cleaned.
+        log_cleaner_min_cleanable_ratio: Ratio = Ratio::HALF, "log.cleaner.min.cleanable.ratio";
+        /// Time for which tombstones and obsolete transaction markers remain after they were first cleaned.
+        log_cleaner_delete_retention_ms: u64 = 86_400_000, "log.cleaner.delete.retention.ms" in 0..=9_223_372_036_854_775_807u64;
+        /// Age below which a record is not cleaned.
+        log_cleaner_min_compaction_lag_ms: u64 = 0, "log.cleaner.min.compaction.lag.ms" in 0..=9_223_372_036_854_775_807u64;
+        /// Age of a dirty record at which its log is cleaned whatever the dirty ratio (KIP-354).
+        log_cleaner_max_compaction_lag_ms: u64 = 9_223_372_036_854_775_807, "log.cleaner.max.compaction.lag.ms" in 1..=9_223_372_036_854_775_807u64;
         /// Maximum size of a batch.
         message_max_bytes: u32 = 1_048_588, "message.max.bytes" in 0..=2_147_483_647;
         /// Clock that stamps records. With `LogAppendTime` the broker checks no timestamps.
@@ -137,6 +152,10 @@ options! {
         offsets_topic_num_partitions: u32 = 50, "offsets.topic.num.partitions" in 1..=10_000;
         /// Replication factor of `__consumer_offsets`.
         offsets_topic_replication_factor: u32 = 3, "offsets.topic.replication.factor" in 1..=32_767;
+        /// Time for which the offsets of an empty group, or of a topic without subscribers, are kept (KIP-211).
+        offsets_retention_minutes: u32 = 10_080, "offsets.retention.minutes" in 1..=2_147_483_647;
+        /// Interval between the coordinator's scans for expired offsets.
+        offsets_retention_check_interval_ms: u64 = 600_000, "offsets.retention.check.interval.ms" in 1..=9_223_372_036_854_775_807u64;
         /// Maximum time that an offset commit waits for replication.
         offsets_commit_timeout_ms: u32 = 5_000, "offsets.commit.timeout.ms" in 1..=3_600_000;
         /// Time that an empty group waits for more members before its first rebalance.
@@ -230,6 +249,11 @@ options! {
         produce_timeout_ms: Option<u32> = None, "produce.timeout.ms";
         /// Maximum number of unacknowledged records; unset is no limit. It is not a Java property.
         buffer_records: Option<u32> = None, "buffer.records";
+        /// Number of distinct keys that the application writes to each partition. If unset, no key repeats; with 0, keys
+        /// are null. It is not a Kafka property.
+        record_keys: Option<u32> = None, "record.keys";
+        /// Share of the records that are tombstones, if `record.keys` is set. It is not a Kafka property.
+        record_tombstone_ratio: Ratio = Ratio::ZERO, "record.tombstone.ratio";
     }
 }
 

@@ -17,7 +17,7 @@ pub const UNCLEAN_ELECTION: &str = "unclean.leader.election.enable";
 
 /// The modelled topic properties, each with the broker property that it overrides (`TopicConfigSynonyms`). These broker
 /// properties can also be changed without a restart.
-const LOG_PROPERTIES: [(&str, &str); 11] = [
+const LOG_PROPERTIES: [(&str, &str); 16] = [
     (MIN_ISR, MIN_ISR),
     (UNCLEAN_ELECTION, UNCLEAN_ELECTION),
     ("retention.ms", "log.retention.ms"),
@@ -29,6 +29,11 @@ const LOG_PROPERTIES: [(&str, &str); 11] = [
     ("message.timestamp.type", "log.message.timestamp.type"),
     ("message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms"),
     ("message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms"),
+    ("cleanup.policy", "log.cleanup.policy"),
+    ("delete.retention.ms", "log.cleaner.delete.retention.ms"),
+    ("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio"),
+    ("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms"),
+    ("max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"),
 ];
 
 /// The side of replication that a throttle limits (KIP-73).

@@ -4,6 +4,7 @@ pub mod admin;
 pub mod assignment;
 pub mod bootstrap;
 pub mod by_partition;
+pub mod cleanup;
 pub mod config;
 pub mod connect;
 pub mod dynamic_config;

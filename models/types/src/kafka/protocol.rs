@@ -5,6 +5,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::admin::{AdminRequest, AdminResponse};
+use super::cleanup::messages::{
+    DeleteRecords, KeyedFetch, KeyedProduce, LowWatermark, TimestampCandidates, TimestampSearch,
+};
 use super::config::{Acks, Text};
 use super::group::messages::{CoordinatorRecord, GroupRequest, GroupResponse};
 use super::kraft::messages::{BrokerHeartbeat, BrokerRegistration, HeartbeatAnswer, RaftRequest, RaftResponse};
@@ -52,7 +55,7 @@ crate::numbered! {
     /// of real clients, so a field that is added to those needs a default.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     pub enum Request {
-        /// Append records.
+        /// Append records. Those with keys come as [`Request::KeyedProduce`].
         Produce(ProduceRequest) = 0,
         /// Read records, as a replica or as a consumer.
         Fetch(Box<FetchRequest>) = 1,
@@ -129,6 +132,12 @@ crate::numbered! {
         UnnegotiatedMarkers(Box<TxnRequest>) = 21,
         /// An entry in the journal of real clients that is not sent.
         Annotation(Arc<crate::journal::Annotation>) = 63,
+        /// [`Request::Produce`] with the keys of its records.
+        KeyedProduce(Box<KeyedProduce>) = 30,
+        /// Raise log start offsets (KIP-107).
+        DeleteRecords(Box<DeleteRecords>) = 31,
+        /// Like [`Request::OffsetsForTimes`], for logs whose batches may have lost records.
+        SearchTimestamps(Vec<TimestampSearch>) = 32,
     }
 }
 
@@ -193,6 +202,12 @@ crate::numbered! {
         OffsetsForTimes(Vec<(TopicPartition, TimeAnswer)>) = 19,
         /// To [`Request::Transaction`].
         Transaction(TxnResponse) = 20,
+        /// To [`Request::Fetch`], if the records have gaps, or keys that a follower needs.
+        KeyedFetch(Box<KeyedFetch>) = 30,
+        /// To [`Request::DeleteRecords`], in the order of the request.
+        DeleteRecords(Vec<LowWatermark>) = 31,
+        /// To [`Request::SearchTimestamps`], in the order of the request.
+        SearchTimestamps(Vec<(TopicPartition, Result<TimestampCandidates, ErrorCode>)>) = 32,
     }
 }
 
@@ -275,6 +290,8 @@ pub enum ErrorCode {
     TransactionAborted,
     GroupSubscribedToTopic,
     InvalidTopicException,
+    InvalidRecord,
+    PolicyViolation,
 }
 
 impl ErrorCode {
@@ -716,9 +733,13 @@ impl Frame {
     /// Returns the approximate size on the wire: headers plus the fields of the real encoding.
     pub fn wire_size(&self) -> u32 {
         let batches = |batches: &[Arc<RecordBatch>]| batches.iter().map(|b| b.size).sum::<u32>();
+        let produce = |r: &ProduceRequest| 12 + r.batches.iter().map(|(_, b)| 16 + b.size).sum::<u32>();
         let body = match &self.body {
             Body::Request(request) => match request {
-                Request::Produce(r) => 12 + r.batches.iter().map(|(_, b)| 16 + b.size).sum::<u32>(),
+                Request::Produce(r) => produce(r),
+                Request::KeyedProduce(r) => produce(&r.request),
+                Request::DeleteRecords(r) => 8 + 24 * r.offsets.len() as u32,
+                Request::SearchTimestamps(q) => 8 + 24 * q.len() as u32,
                 Request::Fetch(r) => 40 + 36 * r.partitions.len() as u32 + 8 * r.forgotten.len() as u32,
                 Request::OffsetsForLeaderEpoch(q) => 8 + 16 * q.len() as u32,
                 Request::ListOffsets(q) => 8 + 24 * q.len() as u32,
@@ -743,6 +764,9 @@ impl Frame {
             Body::Response(response) => match response {
                 Response::Produce(r) => 8 + 34 * r.len() as u32,
                 Response::Fetch(r) => 16 + r.partitions.iter().map(|p| 40 + batches(&p.records)).sum::<u32>(),
+                Response::KeyedFetch(r) => r.wire_size(),
+                Response::DeleteRecords(r) => 8 + 24 * r.len() as u32,
+                Response::SearchTimestamps(r) => 8 + 24 * r.len() as u32,
                 Response::OffsetsForLeaderEpoch(r) => 8 + 20 * r.len() as u32,
                 Response::ListOffsets(r) => 8 + 24 * r.len() as u32,
                 Response::OffsetsForTimes(r) => 8 + 24 * r.len() as u32,

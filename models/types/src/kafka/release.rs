@@ -32,6 +32,8 @@ const NO_SETUP_TIMEOUT: &str = "3600000";
 const BROKER: &[ChangedDefault] = &[
     // Before KAFKA-5642, ZooKeeper requests were synchronous.
     ("1.1.0", "zookeeper.max.in.flight.requests", "1"),
+    // KIP-186.
+    ("2.0.0", "offsets.retention.minutes", "1440"),
     ("2.3.0", "group.max.session.timeout.ms", "300000"),
     // KIP-537.
     ("2.5.0", "zookeeper.session.timeout.ms", "6000"),

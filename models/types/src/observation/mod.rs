@@ -537,6 +537,11 @@ observations! {
             /// Its first offset now.
             log_start: u64,
         } = 46,
+        /// An event of compaction or DeleteRecords.
+        Cleanup {
+            /// The event.
+            event: Box<crate::kafka::cleanup::events::CleanupEvent>,
+        } = 210,
         /// A replica's high watermark changed.
         HighWatermark {
             /// The partition.
@@ -729,6 +734,11 @@ observations! {
             /// The committed offsets; `None` for partitions without one.
             offsets: Arc<[(TopicPartition, Option<u64>)]>,
         } = 63,
+        /// A coordinator removed committed offsets because of their age (KIP-211).
+        OffsetsExpired {
+            /// The offsets and their group.
+            expired: Box<crate::kafka::cleanup::events::ExpiredOffsets>,
+        } = 211,
         /// A consumer subscribed to these topics as a member of a group.
         Subscribe {
             /// The group.

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::ops::Range;
 
 use faultline_types::id::{TopicPartition, ValueId};
+use faultline_types::ranges::Ranges;
 use faultline_types::time::Instant;
 
 use crate::verdict::losses::Losses;
@@ -20,6 +21,10 @@ pub(super) struct Log {
     highest_end: u64,
     /// Highest log start offset of any replica.
     pub(super) start: u64,
+    /// The offset below which DeleteRecords has deleted the records on purpose.
+    pub(super) deleted_below: u64,
+    /// The offsets that compaction has removed from some replica.
+    pub(super) compacted: Ranges,
     /// The offset after the record that was acknowledged last. It moves back if the log loses records.
     pub(super) end: u64,
     pub(super) is_transactional: bool,
@@ -70,9 +75,11 @@ impl Log {
         // Building the final log is expensive, and most readers have caught up.
         due.peek()?;
         let log = losses.final_log(partition);
-        let mut kept = due.filter(|(offset, value, _)| log.binary_search(&(*offset, *value)).is_ok());
-        let (.., since) = kept.next()?;
-        Some((1 + kept.count() as u64, since))
+        let mut kept = due.filter(|(offset, value, _)| log.binary_search(&(*offset, *value)).is_ok()).peekable();
+        // A record that was removed meanwhile is not missed, but shows for how long the reader has been behind.
+        let (.., since) = *kept.peek()?;
+        let records = kept.filter(|(offset, ..)| !losses.is_removed(partition, *offset)).count() as u64;
+        (records > 0).then_some((records, since))
     }
 }
 

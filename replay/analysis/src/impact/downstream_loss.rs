@@ -59,6 +59,7 @@ fn of_mirror(mirror: &Mirror, faults: &BTreeSet<FaultId>, clusters: &[(&State, &
         let own: BTreeMap<_, _> = source.acknowledged_in(partition).map(|record| (record.value, record)).collect();
         let mut passed: Vec<_> = log(source, partition).filter_map(|value| own.get(&value)).collect();
         let is_missing = |record: &&Acknowledged| !copied.contains(&record.value);
+        passed.retain(|it| !(is_missing(it) && it.offset.is_some_and(|offset| source.is_removed(partition, offset))));
         let mut seen = BTreeSet::new();
         passed.retain(|record| seen.insert(record.value));
         passed.truncate(passed.iter().rposition(|record| !is_missing(record)).unwrap_or(0));

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_scenario::deployment::ProcessKind;
 use faultline_types::id::{ClusterId, ProcessId, Topic, TopicPartition, ValueId};
 use faultline_types::kafka::by_partition::ByPartition;
+use faultline_types::kafka::cleanup::events::CleanupEvent;
 use faultline_types::kafka::config::Acks;
 use faultline_types::kafka::transaction::events::TxnEvent;
 use faultline_types::observation::{Observation, Observed};
@@ -192,6 +193,15 @@ impl Reads {
                 let start = &mut self.logs.get_or_default(*partition).start;
                 *start = (*start).max(*log_start);
             }
+            Observation::Cleanup { event } => match &**event {
+                CleanupEvent::RecordsDeleted { partition, below } => {
+                    self.logs.get_or_default(*partition).deleted_below = *below;
+                }
+                CleanupEvent::Compacted { partition, removed, .. } => {
+                    self.logs.get_or_default(*partition).compacted.add_all(removed);
+                }
+                CleanupEvent::Keys { .. } | CleanupEvent::DeletionConfirmed { .. } => {}
+            },
             Observation::LeaderBegin { partition, leo, .. } => {
                 for reader in 0..self.readers.len() {
                     if let Some(cursor) = self.cursors.get_mut((reader, *partition)).filter(|it| it.position > *leo) {
@@ -321,11 +331,12 @@ impl Reads {
         match event {
             TxnEvent::ReadsCommitted => _ = self.isolated.insert(seen.process, usual_lag(state)),
             TxnEvent::Logged { partition, .. } => self.logs.get_or_default(*partition).is_transactional = true,
-            // Markers and aborted records are passed, but are neither late nor missed.
+            // Markers and aborted records are passed, but are neither late nor missed. Compacted records can be late.
             TxnEvent::Skipped { partition, base_offset, values, .. }
                 if !state.operations.metadata.is_deleted(partition.topic) =>
             {
                 self.advance(seen, *partition, *base_offset, &[], state);
+                self.pass_gap(seen, *partition, base_offset + values.len() as u64);
                 let cursor = self.consumers.get(&seen.process).and_then(|it| self.cursors.get_mut((*it, *partition)));
                 if let Some((cursor, pool)) = cursor.zip(self.delivered.get_mut(*partition)) {
                     values.iter().for_each(|value| cursor.delivered.push_pooled(*value, pool));
@@ -334,6 +345,18 @@ impl Reads {
                 }
             }
             _ => {}
+        }
+    }
+
+    /// Adds the delay of a consumer that moves to `end`, if the cleaner removed records there before it could read them.
+    fn pass_gap(&mut self, seen: &Observed, partition: TopicPartition, end: u64) {
+        if let Some((&index, log)) = self.consumers.get(&seen.process).zip(self.logs.get(partition))
+            && let Some(cursor) = self.cursors.get_mut((index, partition))
+            && let Some((.., since)) =
+                log.compacted.within(cursor.unread, end).find_map(|(from, to)| log.range(from..to).next())
+        {
+            cursor.add_delay(self.cluster, &self.readers[index], partition, since, seen.at);
+            cursor.advanced = seen.at;
         }
     }
 
@@ -365,7 +388,7 @@ impl Reads {
         if offset > from {
             // A member resumes from the committed offset, which may be below the last record read.
             let invalid = if let Observation::PositionReset { from, .. } = seen.what { from } else { from };
-            let cause = match log.start > invalid {
+            let cause = match log.start > invalid.max(log.deleted_below) {
                 true => CauseId::Retention,
                 false if from == 0 && self.deleted.contains_key(&partition.topic) => CauseId::TopicRecreated,
                 false => CauseId::OffsetReset,
@@ -454,7 +477,7 @@ impl Reads {
         let mut skips = Vec::new();
         for ((index, partition), cursor) in self.cursors.iter_mut() {
             let reader = &self.readers[index];
-            let log = losses.final_log(partition);
+            let log = losses.readable_log(partition);
             let is_due = |value: ValueId| !losses.ledger().is_void(value);
             if let Some((_, since)) =
                 self.logs.get(partition).and_then(|it| it.unread(partition, cursor.unread, losses))
@@ -546,6 +569,12 @@ impl Cursor {
     }
 }
 
+/// Returns whether the reader's committed offset had expired before a skip.
+fn has_expired(skip: &Skip, state: &State) -> bool {
+    let Reader::Group(group) = &skip.reader else { return false };
+    state.expired_offsets.get(&(group.clone(), skip.partition)).is_some_and(|at| *at <= skip.at)
+}
+
 /// Explains a skip. `deleted_by` is the step that deleted an earlier incarnation of the topic.
 pub(super) fn skip_cause(skip: &Skip, deleted_by: Option<&StepName>, state: &State) -> Cause {
     let reader = skip.reader.name(&state.deployment);
@@ -566,6 +595,16 @@ pub(super) fn skip_cause(skip: &Skip, deleted_by: Option<&StepName>, state: &Sta
                 retention(skip.partition.topic, state)
             ),
             None,
+        ),
+        (CauseId::OffsetReset, _) if has_expired(skip, state) => (
+            format!(
+                "The committed offset of {reader} for {} expired (offsets.retention.minutes), so auto.offset.reset=latest \
+                 moved it past unread records.",
+                state.topics.partition(skip.partition)
+            ),
+            Some(
+                "Raise offsets.retention.minutes above the group's longest downtime, or set auto.offset.reset=earliest.",
+            ),
         ),
         (CauseId::OffsetReset, _) => (
             format!(

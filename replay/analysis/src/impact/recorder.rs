@@ -583,6 +583,10 @@ impl Cluster {
                     CauseId::SendError,
                     format!("{name} failed sends with {}, because their transaction had failed.", error_name(error)),
                 ),
+                (ErrorCode::InvalidRecord, _) => cause(
+                    CauseId::SendError,
+                    format!("{name} sent records without a key to a compacted topic (INVALID_RECORD)."),
+                ),
                 (ErrorCode::InvalidTimestamp, _) => {
                     Reason::ClockSkew { producer }.cause(Symptom::FailedSends, at, &self.state)
                 }

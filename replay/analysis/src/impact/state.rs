@@ -42,6 +42,8 @@ pub(super) struct State {
     /// End of the warm-up.
     pub(super) start: Instant,
     pub(super) absent: BTreeMap<ProcessId, Absence>,
+    /// The first time that each committed offset expired.
+    pub(super) expired_offsets: BTreeMap<(Group, TopicPartition), Instant>,
     /// Running brokers with a failed log directory, and the fault that made it fail.
     pub(super) failed_dirs: BTreeMap<ProcessId, Option<FaultId>>,
     pub(super) faults: Faults,
@@ -175,6 +177,7 @@ impl State {
             now: Instant::ZERO,
             start,
             absent: BTreeMap::new(),
+            expired_offsets: BTreeMap::new(),
             failed_dirs: BTreeMap::new(),
             faults: Faults::default(),
             last_fault: None,
@@ -267,6 +270,11 @@ impl State {
                 }
             }
             Observation::Send { acks, .. } if self.is_application(process) => _ = self.real_acks.insert(process, *acks),
+            Observation::OffsetsExpired { expired } => {
+                for (partition, _) in &expired.offsets {
+                    self.expired_offsets.entry((expired.group.clone(), *partition)).or_insert(seen.at);
+                }
+            }
             Observation::LogDirOffline { .. } => {
                 self.failed_dirs.insert(process, self.acting_fault(faults::DISK_ERRORS, process));
             }

@@ -476,6 +476,7 @@ fn has_own_line(what: &Observation) -> bool {
             | Observation::LogRecoveryBegin { .. }
             | Observation::LogRecoveryEnd { .. }
             | Observation::LogDirOffline { .. }
+            | Observation::OffsetsExpired { .. }
             | Observation::MirrorTasks { .. }
             | Observation::MirrorTaskFailed { .. }
     )

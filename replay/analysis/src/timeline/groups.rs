@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use faultline_types::id::{Group, ProcessId, Topic, TopicPartition};
+use faultline_types::kafka::cleanup::events::CleanupEvent;
 use faultline_types::kafka::group::events::MembershipEvent;
 use faultline_types::kafka::transaction::events::TxnEvent;
 use faultline_types::observation::{GroupState, Observation, Observed, TruncateReason};
@@ -28,6 +29,8 @@ pub struct GroupTimeline {
     ends: BTreeMap<TopicPartition, u64>,
     looks: VecDeque<BTreeMap<TopicPartition, u64>>,
     looked_at: Instant,
+    /// The offset below which DeleteRecords has deleted each partition's records.
+    deleted_below: BTreeMap<TopicPartition, u64>,
 }
 
 /// State of one group.
@@ -57,6 +60,7 @@ impl GroupTimeline {
             names,
             entries: Vec::new(),
             members: BTreeMap::new(),
+            deleted_below: BTreeMap::new(),
             groups: BTreeMap::new(),
             ends: BTreeMap::new(),
             looks: VecDeque::new(),
@@ -94,6 +98,11 @@ impl GroupTimeline {
             }
             Observation::FirstPosition { partition, offset: to } | Observation::PositionReset { partition, to, .. } => {
                 self.resets(who, *partition, *to);
+            }
+            Observation::Cleanup { event } => {
+                if let CleanupEvent::RecordsDeleted { partition, below } = **event {
+                    self.deleted_below.insert(partition, below);
+                }
             }
             Observation::Down { .. } => self.lose_coordinator(at, who, None),
             Observation::CoordinatorUnloaded { partition, .. } => self.lose_coordinator(at, who, Some(*partition)),
@@ -143,6 +152,7 @@ impl GroupTimeline {
     fn resets(&mut self, who: ProcessId, partition: TopicPartition, to: u64) {
         if let Some(reading) = self.members.get(&who).and_then(|group| self.groups.get_mut(group))
             && let Some(lag) = &mut reading.lag
+            && self.deleted_below.get(&partition).is_none_or(|below| *below < to)
         {
             lag.skipped |= reading.positions.get(&partition).is_some_and(|position| *position < to);
         }

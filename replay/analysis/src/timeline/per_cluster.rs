@@ -43,7 +43,7 @@ impl<T> PerCluster<T> {
         let (cluster, is_mirror) = self.of.get(usize::from(seen.process.0)).copied().unwrap_or_default();
         // A MirrorMaker worker has clients in two clusters. Observations of those clients concern only the mirror,
         // except for the offsets that the worker commits for groups at the target.
-        let is_of_two = matches!(seen.what.family(), Family::Client | Family::Group);
+        let is_of_two = matches!(seen.what.family(), Family::Client | Family::Group | Family::Transaction);
         if is_mirror && is_of_two && !matches!(seen.what, Observation::Commit { .. }) {
             return;
         }

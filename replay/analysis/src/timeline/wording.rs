@@ -437,6 +437,10 @@ fn group(who: &str, what: &Observation) -> Option<(&'static str, String)> {
             };
             format!("{group} loses {member} at {who}: {why}")
         }
+        Observation::OffsetsExpired { expired } => {
+            let offsets = many(expired.offsets.len() as u64, "committed offset");
+            format!("{who} expires {offsets} of group {}", expired.group)
+        }
         _ => return None,
     };
     Some(("group", text))

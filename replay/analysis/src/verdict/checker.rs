@@ -19,10 +19,10 @@ use faultline_types::application::{Action, ClientInput};
 use faultline_types::defect::Defects;
 use faultline_types::id::{BrokerId, FaultId, Group, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::by_partition::ByPartition;
+use faultline_types::kafka::cleanup::messages::as_produce;
 use faultline_types::kafka::config::{Acks, ConsumerConfig, ProducerConfig};
 use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::profile::ClientProfile;
-use faultline_types::kafka::protocol::Request;
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
 
@@ -590,7 +590,8 @@ fn operations(scenario: &Scenario) -> OperationsInfo {
 fn real_record_bytes(scenario: &Scenario) -> Option<u64> {
     let mut totals = std::collections::BTreeMap::new();
     for (_, action) in faultline_types::journal::actions(scenario.applications.as_ref()?) {
-        let Action::Client(_, ClientInput::Request(_, Request::Produce(produce))) = action else { continue };
+        let Action::Client(_, ClientInput::Request(_, request)) = action else { continue };
+        let Some(produce) = as_produce(&request) else { continue };
         for (partition, batch) in &produce.batches {
             let (bytes, records) = totals.entry(*partition).or_insert((0, 0));
             *bytes += u64::from(batch.size);

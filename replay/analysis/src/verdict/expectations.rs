@@ -430,6 +430,7 @@ fn is_per_record(what: &Observation) -> bool {
         Observation::Append { .. }
             | Observation::HighWatermark { .. }
             | Observation::Acknowledge { .. }
+            | Observation::Cleanup { .. }
             | Observation::Poll { .. }
     )
 }

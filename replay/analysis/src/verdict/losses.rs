@@ -13,10 +13,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_types::id::{ProcessId, TopicPartition, ValueId};
 use faultline_types::kafka::by_partition::ByPartition;
+use faultline_types::kafka::cleanup::events::CleanupEvent;
 use faultline_types::kafka::config::Acks;
 use faultline_types::observation::{Observation, Observed, TruncateReason};
 use faultline_types::packed::Row;
 use faultline_types::packed_log::{ChunkPool, PackedLog};
+use faultline_types::ranges::Ranges;
 use faultline_types::sorted_map::SortedMap;
 use faultline_types::time::Instant;
 use serde::Serialize;
@@ -103,6 +105,8 @@ struct Partition {
     has_shrunk: bool,
     /// The highest log start offset.
     log_start: u64,
+    /// The offsets that compaction or DeleteRecords has removed from some replica.
+    removed: Ranges,
 }
 
 /// A loss of acknowledged records.
@@ -186,7 +190,8 @@ impl Losses {
                 let logs = &mut self.partitions.get_or_default(*partition).logs;
                 logs.get_or_insert_with(seen.process, PackedLog::default).truncate(*end as usize);
             }
-            Observation::LeaderBegin { partition, leader_epoch, .. } => {
+            Observation::LeaderBegin { partition, leader_epoch, leo } => {
+                self.partitions.get_or_default(*partition).removed.truncate(*leo);
                 let records =
                     self.partitions.get_or_default(*partition).on_leader(*leader_epoch, seen.process, &self.ledger);
                 return (records > 0).then_some(Loss {
@@ -203,6 +208,14 @@ impl Losses {
             Observation::LogStart { partition, log_start } => {
                 let known = self.partitions.get_or_default(*partition);
                 known.log_start = known.log_start.max(*log_start);
+            }
+            Observation::Cleanup { event } if !self.deletions.is_stale(event.partition(), seen.process) => {
+                let known = self.partitions.get_or_default(event.partition());
+                match &**event {
+                    CleanupEvent::Compacted { removed, .. } => known.removed.add_all(removed),
+                    CleanupEvent::RecordsDeleted { below, .. } => known.removed.add(0, *below),
+                    CleanupEvent::Keys { .. } | CleanupEvent::DeletionConfirmed { .. } => {}
+                }
             }
             Observation::LeaderEnd { partition, .. } => {
                 self.partitions.get_or_default(*partition).acting.retain(|leader| *leader != seen.process);
@@ -315,6 +328,19 @@ impl Losses {
     /// Returns whether a leader of the partition began with fewer records than had been committed.
     pub(crate) fn has_shrunk(&self, partition: TopicPartition) -> bool {
         self.partitions.get(partition).is_some_and(|known| known.has_shrunk)
+    }
+
+    /// Returns whether compaction or DeleteRecords has removed the record at `offset`, so that no reader has to get it.
+    /// [`Self::final_log`] still lists such a record.
+    pub(crate) fn is_removed(&self, partition: TopicPartition, offset: u64) -> bool {
+        self.partitions.get(partition).is_some_and(|known| known.removed.contains(offset))
+    }
+
+    /// Returns the records of [`Self::final_log`] that readers have to get.
+    pub(crate) fn readable_log(&self, partition: TopicPartition) -> Vec<(u64, ValueId)> {
+        let mut log = self.final_log(partition);
+        log.retain(|(offset, _)| !self.is_removed(partition, *offset));
+        log
     }
 
     pub(crate) fn log_start(&self, partition: TopicPartition) -> u64 {

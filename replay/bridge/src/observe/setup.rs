@@ -153,6 +153,10 @@ pub fn unsupported(scenario: &Scenario) -> Vec<String> {
         let shares_names = |it: &faultline_scenario::mirror::Mirror| it.to == cluster.cluster_id && it.keeps_names();
         let problems = [
             (!cluster.cluster.has_kafka(), "needs Kafka brokers"),
+            (
+                workload.producers.iter().any(|entry| entry.config.record_keys.is_some()),
+                "gives each record its own key; remove `record.keys`",
+            ),
             (workload.has_transactions(), "does not use transactions; remove `transactions` and `transform`"),
             (!workload.sessions.is_empty(), "is no ZooKeeper client; remove `sessions`"),
             (workload.stands_by, "does not fail applications over; remove the clients with `begins`"),

@@ -71,6 +71,9 @@ pub fn missing(scenario: &Scenario, deployment: &Deployment) -> Vec<String> {
     if workload.producers.iter().any(|entry| entry.keyless) {
         missing.push("observers choose each record's partition; remove `keys: false`".to_owned());
     }
+    if workload.producers.iter().any(|entry| entry.config.record_keys.is_some()) {
+        missing.push("observers give each record its own key; remove `record.keys`".to_owned());
+    }
     if !faultline_scenario::bootstrap::restricted(deployment).is_empty() {
         missing.push("observers bootstrap from the inventory's brokers; remove `bootstrap.brokers`".to_owned());
     }

@@ -9,6 +9,7 @@ use faultline_types::kafka::kraft::rules::KraftRelease;
 use faultline_types::random::{Purpose, Random};
 use faultline_types::time::Span;
 
+use crate::cleanup;
 use crate::fault::{Fault, HostSelector, Place, ProcessSelector, Route};
 use crate::operation::{Condition, Operation, Partitions, Roll, Step};
 use crate::scenario::Scenario;
@@ -43,10 +44,11 @@ enum Procedure {
     Replace,
     AddPartitions,
     Recreate,
+    DeleteRecords,
 }
 
 /// Relative frequencies.
-const PROCEDURES: [(Procedure, u64); 12] = [
+const PROCEDURES: [(Procedure, u64); 13] = [
     (Procedure::Reassign, 22),
     (Procedure::Evacuate, 7),
     (Procedure::Configure, 12),
@@ -59,6 +61,7 @@ const PROCEDURES: [(Procedure, u64); 12] = [
     (Procedure::Replace, 6),
     (Procedure::AddPartitions, 5),
     (Procedure::Recreate, 7),
+    (Procedure::DeleteRecords, 20),
 ];
 
 /// Generates `count` operations for the current cluster, around `faults`.
@@ -114,6 +117,7 @@ impl Draft<'_> {
             Procedure::Configure | Procedure::Elect | Procedure::Roll | Procedure::Upgrade => true,
             Procedure::Reassign | Procedure::Emergency => self.brokers().len() > 1,
             Procedure::Evacuate => has_room,
+            Procedure::DeleteRecords => !cleanup::purgeable_topics(workload).is_empty(),
             Procedure::AddBroker => kafka.brokers.iter().any(|broker| broker.stands_by) && !used.contains(&procedure),
             Procedure::Decommission => has_room && !self.dedicated().is_empty() && !used.contains(&procedure),
             Procedure::Replace => !self.dedicated().is_empty(),
@@ -130,6 +134,11 @@ impl Draft<'_> {
             Procedure::Reassign => self.reassign(topic, &self.brokers()),
             Procedure::Evacuate => self.evacuate(topic),
             Procedure::Configure => self.configure(topic),
+            Procedure::DeleteRecords => {
+                let topic = Some(*self.random.pick(&cleanup::purgeable_topics(&scenario.workload)));
+                let offset = self.random.chance(1, 2).then(|| self.random.within(1, 200));
+                self.step(Operation::DeleteRecords { partitions: Partitions { topic, numbers: Vec::new() }, offset });
+            }
             Procedure::Elect => {
                 let election = *self.random.pick(&[ElectionType::Preferred, ElectionType::Unclean]);
                 self.step(Operation::ElectLeaders { election, partitions: Partitions::default() });

@@ -134,6 +134,13 @@ pub enum Operation {
         /// Whether other reassignments may be in progress (`--additional`).
         additional: bool,
     },
+    /// Deletes the records below an offset (`kafka-delete-records`).
+    DeleteRecords {
+        /// The partitions.
+        partitions: Partitions,
+        /// The new log start offset; `None` means the high watermark.
+        offset: Option<u64>,
+    },
 }
 
 /// A rolling restart or upgrade.
@@ -236,6 +243,7 @@ impl Operation {
             Self::RemoveBroker { .. } => "remove-broker",
             Self::ReplaceBroker { .. } => "replace-broker",
             Self::AddPartitions { .. } => "add-partitions",
+            Self::DeleteRecords { .. } => "delete-records",
             Self::DeleteTopic { .. } => "delete-topic",
             Self::CreateTopic { .. } => "create-topic",
             Self::Roll(Roll { version: None, .. }) => "rolling-restart",

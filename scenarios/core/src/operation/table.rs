@@ -129,6 +129,12 @@ impl StepKind {
             read: |step| step.add_partitions(),
         },
         Self {
+            word: "delete-records",
+            params: &[TOPIC, PARTITIONS, param("offset", Value::Whole)],
+            does: "Deletes the records below `offset`, by default below the high watermark (`kafka-delete-records`)",
+            read: |step| step.delete_records(),
+        },
+        Self {
             word: "delete-topic",
             params: &[TOPIC],
             does: "Deletes the topic",

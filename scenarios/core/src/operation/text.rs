@@ -52,6 +52,10 @@ impl Operation {
             Self::AddPartitions { topic, count } => {
                 format!("grow {} to {count} partitions", workload.topic_name(*topic))
             }
+            Self::DeleteRecords { partitions, offset } => {
+                let below = offset.map(|offset| format!(" below offset {offset}")).unwrap_or_default();
+                format!("delete the records of {}{below}", partitions.text(workload))
+            }
             Self::DeleteTopic { topic } => format!("delete {}", workload.topic_name(*topic)),
             Self::CreateTopic { topic } => format!("create {}", workload.topic_name(*topic)),
             Self::Roll(roll) => roll.text(),

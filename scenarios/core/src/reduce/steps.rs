@@ -79,7 +79,9 @@ impl Operation {
             | Self::AddPartitions { topic, .. }
             | Self::DeleteTopic { topic }
             | Self::CreateTopic { topic } => has_topic(*topic),
-            Self::ElectLeaders { partitions, .. } | Self::CancelReassignment { partitions } => {
+            Self::ElectLeaders { partitions, .. }
+            | Self::CancelReassignment { partitions }
+            | Self::DeleteRecords { partitions, .. } => {
                 let Some(topic) = partitions.topic else { return true };
                 partitions.numbers.retain(|number| has_partition(topic, *number));
                 has_topic(topic)

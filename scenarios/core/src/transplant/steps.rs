@@ -49,7 +49,9 @@ pub(super) fn relocate(
             moves.retain(|(partition, _)| exists(partition.topic, partition.partition));
             !moves.is_empty()
         }
-        Operation::ElectLeaders { partitions, .. } | Operation::CancelReassignment { partitions } => {
+        Operation::ElectLeaders { partitions, .. }
+        | Operation::CancelReassignment { partitions }
+        | Operation::DeleteRecords { partitions, .. } => {
             let topic = partitions.topic;
             let means_all = partitions.numbers.is_empty();
             partitions.numbers.retain(|number| topic.is_none_or(|topic| exists(topic, *number)));
@@ -68,9 +70,9 @@ pub(crate) fn topics_mut(operation: &mut Operation) -> Vec<&mut Topic> {
         | Operation::AddPartitions { topic, .. }
         | Operation::DeleteTopic { topic }
         | Operation::CreateTopic { topic } => vec![topic],
-        Operation::ElectLeaders { partitions, .. } | Operation::CancelReassignment { partitions } => {
-            partitions.topic.iter_mut().collect()
-        }
+        Operation::ElectLeaders { partitions, .. }
+        | Operation::CancelReassignment { partitions }
+        | Operation::DeleteRecords { partitions, .. } => partitions.topic.iter_mut().collect(),
         Operation::Reassign { moves, .. } | Operation::ExecutePlan { moves, .. } => {
             moves.iter_mut().map(|(partition, _)| &mut partition.topic).collect()
         }

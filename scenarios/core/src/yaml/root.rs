@@ -111,8 +111,9 @@ fn read_demonstration(item: &Item<'_>) -> Option<Demonstration> {
 }
 
 fn read_not_simulated(item: &Item<'_>) -> Vec<NotSimulated> {
-    let entries = item.entries("settings and their features, such as `cleanup.policy: log compaction`").into_iter();
-    let read = |feature: &Item<'_>| feature.text("the name of a feature, such as `log compaction`").map(str::to_owned);
+    let entries =
+        item.entries("settings and their features, such as `remote.storage.enable: tiered storage`").into_iter();
+    let read = |feature: &Item<'_>| feature.text("the name of a feature, such as `tiered storage`").map(str::to_owned);
     entries.filter_map(|(key, feature)| Some(NotSimulated::new(&key.name, read(&feature)?))).collect()
 }
 

@@ -89,14 +89,14 @@ fn a_wrong_topic_is_one_error_that_lists_the_valid_values() {
 }
 
 #[test]
-fn compacted_and_tiered_topics_are_listed_as_not_simulated() {
+fn tiered_topics_are_listed_as_not_simulated_and_compacted_ones_are_not() {
     let text = "workload: {partitions: 1, replication_factor: 1, topics: [\
                 {name: plain, options: {cleanup.policy: delete, compression.type: lz4, remote.storage.enable: false}}, \
                 {name: b, options: {cleanup.policy: compact}}, \
                 {name: a, options: {cleanup.policy: 'compact,delete', remote.storage.enable: true}}]}";
     let scenario = upon(text).unwrap();
     let listed: Vec<String> = scenario.not_simulated().iter().map(ToString::to_string).collect();
-    assert_eq!(listed, ["log compaction (cleanup.policy of a, b)", "tiered storage (remote.storage.enable of a)"]);
+    assert_eq!(listed, ["tiered storage (remote.storage.enable of a)"]);
     assert_eq!(scenario.with_setting("topics", "1").unwrap().not_simulated(), []);
 }
 
@@ -123,7 +123,7 @@ fn settings_reach_named_topics() {
         ("topics", "1", "remove the topic `app.logs`, which `delete app.logs` needs"),
         ("topic.order.retention.ms", "1", "did you mean `orders`?"),
         ("topic.orders.retention.ms", "soon", "expected"),
-        ("topic.app.logs.cleanup.policy", "compact", "not simulated (log compaction)"),
+        ("topic.app.logs.remote.storage.enable", "true", "not simulated (tiered storage)"),
     ] {
         let error = runbook.with_setting(key, value).unwrap_err();
         assert!(error.contains(expected), "{error}");

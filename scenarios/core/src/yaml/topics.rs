@@ -18,25 +18,20 @@ const MAX_NAME: usize = 249;
 /// Kafka's other topic properties (`TopicConfig`). A topic may have them, and runs ignore them; [`NotSimulated`] knows
 /// the values that could change a result.
 pub const UNSIMULATED_PROPERTIES: &[&str] = &[
-    "cleanup.policy",
     "compression.gzip.level",
     "compression.lz4.level",
     "compression.type",
     "compression.zstd.level",
     "confluent.placement.constraints",
     "confluent.tier.enable",
-    "delete.retention.ms",
     "file.delete.delay.ms",
     "flush.ms",
     "index.interval.bytes",
     "local.retention.bytes",
     "local.retention.ms",
-    "max.compaction.lag.ms",
     "message.downconversion.enable",
     "message.format.version",
     "message.timestamp.difference.max.ms",
-    "min.cleanable.dirty.ratio",
-    "min.compaction.lag.ms",
     "preallocate",
     "remote.log.copy.disable",
     "remote.log.delete.on.disable",
@@ -160,16 +155,12 @@ fn read_properties(item: &Item<'_>, resource: Resource, ignored: &[&str]) -> Pro
             _ => value.list().iter().map(|part| part.text("a single value")).collect(),
         };
         let Some(text) = parts.map(|parts| parts.join(",").trim().to_owned()) else { continue };
-        let is_policy = |text: &str| text.split(',').all(|word| matches!(word.trim(), "delete" | "compact"));
         match resource.check(&key.name, &text) {
             Err(OptionError::Invalid { expected, .. }) => {
                 value.error(format!("`{text}` is not valid; expected {expected}"));
             }
             Err(OptionError::NotModelled(name)) if !ignored.contains(&name.as_str()) => {
                 item.report.error(key.at, &join(&item.path, &name), not_dynamic(&name, resource, ignored));
-            }
-            _ if key.name == "cleanup.policy" && !is_policy(&text) => {
-                value.error(format!("`{text}` is not valid; expected `delete`, `compact` or both"));
             }
             _ => drop(properties.insert(key.name.clone(), text)),
         }

@@ -13,14 +13,13 @@ const STEPS: &[(&[&str], &str)] = &[
     (&["decommission", "scale"], "`step: add-broker` or `step: decommission-broker`"),
     (&["add-partition", "create-partition"], "`step: add-partitions`"),
     (&["alter-config", "change-config", "throttle-repl"], "`step: set-config`"),
+    (&["compact"], "`step: set-config` with `cleanup.policy: compact`"),
     (&["elect", "preferred", "unclean-elect"], "`step: elect-leaders`"),
 ];
 
 /// Prefixes of names of faults or steps that users may try, each with the unsimulated feature that it would need.
 const FAULTS: &[(&[&str], &str)] = &[
     (&["migrat"], "migration from ZooKeeper to KRaft"),
-    (&["delete-records"], "deleting records"),
-    (&["compact"], "log compaction"),
     (&["abort-transaction", "fence-producer"], "an operator's intervention in a transaction"),
 ];
 

@@ -11,7 +11,8 @@ use super::{Setting, consumers, producers, streams, transactions};
 /// Suffixes of properties that identify a client or its data format and do not change its behaviour.
 const IDENTITY: &[&str] = &["bootstrap.servers", "client.id", "serializer"];
 /// Options of the model that no real client has under that name.
-const MODEL_ONLY: &[&str] = &["client", PRODUCE_TIMEOUT, "buffer.records", "bootstrap.brokers"];
+const MODEL_ONLY: &[&str] =
+    &["client", PRODUCE_TIMEOUT, "buffer.records", "bootstrap.brokers", "record.keys", "record.tombstone.ratio"];
 const PRODUCE_TIMEOUT: &str = "produce.timeout.ms";
 /// Properties whose value may be a placeholder: any name or id will do, and racks follow from the sites.
 const PLACEHOLDER_ALLOWED: &[&str] = &[consumers::GROUP, consumers::RACK, consumers::INSTANCE, transactions::ID];

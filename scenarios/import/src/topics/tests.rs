@@ -77,7 +77,7 @@ fn values_may_contain_commas_and_nothing_is_dropped_silently() {
     let values = ["cleanup.policy", "leader.replication.throttled.replicas", "retention.ms"];
     assert_eq!(values.map(|name| topic.properties[name].as_str()), ["compact,delete", "0:1,1:2", "-1"]);
     let features: Vec<String> = scenario.not_simulated().into_iter().map(|it| it.feature).collect();
-    assert_eq!(features, ["log compaction", "replica placement and observers"]);
+    assert_eq!(features, ["replica placement and observers"]);
     let config = &scenario.cluster.kafka.brokers[0].config;
     assert_eq!((config.offsets_topic_num_partitions, config.offsets_topic_replication_factor), (7, 2));
     for expected in ["uses: __consumer_offsets", "marked for deletion: old", "(not simulated): compression.type"] {

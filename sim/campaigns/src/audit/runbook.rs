@@ -99,6 +99,7 @@ impl Runbook<'_> {
                 *kafka = rolled;
             }
             Operation::CreateTopic { .. }
+            | Operation::DeleteRecords { .. }
             | Operation::ElectLeaders { .. }
             | Operation::FinalizeUpgrade { .. }
             | Operation::Wait { .. } => {}

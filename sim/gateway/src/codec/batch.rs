@@ -1,10 +1,10 @@
 //! Record batches of format 2, as clients send them.
 //!
-//! A batch is stored and served as opaque bytes. Its records are decompressed only to look up a timestamp, or to
-//! recognise a retry. `kafka-protocol`'s record decoder is not used, because it trusts the record count.
+//! A batch is stored and served as opaque bytes. [`records`](super::records) validates and rewrites its content.
+//! `kafka-protocol`'s record decoder is not used, because it trusts the record count.
 
 use std::borrow::Cow;
-use std::io::Read;
+use std::io::{Read, Write};
 
 use bytes::{BufMut, Bytes, BytesMut};
 use faultline_types::id::ProducerId;
@@ -17,24 +17,23 @@ use super::reader::Reader;
 
 /// Positions of fields in a batch's header (`DefaultRecordBatch`).
 pub(super) const LEADER_EPOCH_AT: usize = 12;
-const CRC_AT: usize = 17;
+pub(super) const CRC_AT: usize = 17;
 pub(super) const ATTRIBUTES_AT: usize = 21;
 const MAX_TIMESTAMP_AT: usize = 35;
-const RECORDS_AT: usize = 61;
+pub(super) const RECORDS_AT: usize = 61;
 
 pub(super) const CODEC_MASK: i16 = 0x07;
 const LOG_APPEND_TIME: u8 = 0x08;
-const TRANSACTIONAL: i16 = 0x10;
+pub(super) const TRANSACTIONAL: i16 = 0x10;
 pub(super) const CONTROL: i16 = 0x20;
 
-/// Maximum size of a batch's records after decompression. A larger batch is stored and served, but a timestamp lookup
-/// finds only its first offset, and its retries are not recognised.
-const MAX_DECOMPRESSED: u64 = 64 << 20;
+/// Maximum size of a batch's records after decompression.
+pub(super) const MAX_DECOMPRESSED: u64 = 64 << 20;
 
 /// A batch whose header and checksum are valid.
 #[derive(Clone, Debug)]
 pub(super) struct Batch {
-    bytes: Bytes,
+    pub(super) bytes: Bytes,
     pub(super) crc: i32,
     pub(super) records: usize,
     pub(super) producer: Option<ProducerMark>,
@@ -42,7 +41,7 @@ pub(super) struct Batch {
     pub(super) is_transactional: bool,
     /// The latest timestamp of its records.
     pub(super) timestamp: Instant,
-    codec: i16,
+    pub(super) codec: i16,
     first_timestamp: i64,
 }
 
@@ -189,9 +188,33 @@ pub(super) fn decompress(codec: i16, bytes: &[u8]) -> Option<Cow<'_, [u8]>> {
     (length as u64 <= MAX_DECOMPRESSED).then_some(Cow::Owned(plain))
 }
 
+const XERIAL_MAGIC: &[u8] = b"\x82SNAPPY\x00";
+
+/// Compresses records with a codec's default level.
+pub(super) fn compress(codec: i16, plain: &[u8]) -> Option<Vec<u8>> {
+    match codec {
+        0 => Some(plain.to_vec()),
+        1 => {
+            let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
+            encoder.write_all(plain).ok()?;
+            encoder.finish().ok()
+        }
+        2 => {
+            let block = snap::raw::Encoder::new().compress_vec(plain).ok()?;
+            let version = 1_i32.to_be_bytes();
+            Some([XERIAL_MAGIC, &version, &version, &(block.len() as u32).to_be_bytes(), &block].concat())
+        }
+        3 => {
+            let mut encoder = lz4_flex::frame::FrameEncoder::new(Vec::new());
+            encoder.write_all(plain).ok()?;
+            encoder.finish().ok()
+        }
+        _ => Some(ruzstd::encoding::compress_to_vec(plain, ruzstd::encoding::CompressionLevel::Fastest)),
+    }
+}
+
 /// Decodes Snappy: one raw block from librdkafka and franz-go, or xerial's framing from Java and sarama.
 fn snappy(bytes: &[u8]) -> Option<Vec<u8>> {
-    const XERIAL_MAGIC: &[u8] = b"\x82SNAPPY\x00";
     let mut plain = Vec::new();
     let mut add = |block: &[u8]| {
         let fits = plain.len() as u64 + snap::raw::decompress_len(block).ok()? as u64 <= MAX_DECOMPRESSED;

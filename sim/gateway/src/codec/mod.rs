@@ -11,12 +11,14 @@ mod backlogs;
 mod batch;
 mod errors;
 mod features;
+mod fetch_sessions;
 pub mod log;
 pub mod mirrored;
 mod names;
 mod pattern;
 mod properties;
 pub mod reader;
+mod records;
 mod retries;
 mod shape;
 mod store;
@@ -40,6 +42,7 @@ use kafka_protocol::protocol::{Decodable, Encodable, HeaderVersion};
 
 use self::backlogs::Backlogs;
 pub use self::errors::modelled_error;
+use self::fetch_sessions::FetchSessions;
 use self::mirrored::Mirrored;
 use self::names::Topics;
 use self::reader::Reader;
@@ -179,6 +182,7 @@ pub struct Codec {
     groups: api::groups::Groups,
     store: Store,
     mirrored: Mirrored,
+    fetch_sessions: FetchSessions,
     retries: Retries,
     backlogs: Backlogs,
     max_stored: u64,
@@ -211,6 +215,7 @@ impl Codec {
             store: Store::default(),
             mirrored: Mirrored::new(scenario),
             retries: Retries::in_cluster(scenario.cluster_id),
+            fetch_sessions: FetchSessions::default(),
             backlogs: Backlogs::new(Instant::ZERO + scenario.phases.warm_up),
             max_stored,
             notes: Vec::new(),
@@ -293,6 +298,9 @@ impl Codec {
     pub fn observe(&mut self, seen: &Observed) {
         self.store.observe(seen);
         self.versions.features.observe(&seen.what);
+        if let (Observation::Down { .. }, Some(broker)) = (&seen.what, self.processes.get(&seen.process)) {
+            self.fetch_sessions.forget(*broker);
+        }
         let broker = self.processes.get(&seen.process).and_then(|id| self.brokers.get_mut(id));
         match (&seen.what, broker) {
             (Observation::ConfigsApplied { configs }, Some((_, dynamic))) => *dynamic = Arc::clone(configs),

@@ -60,9 +60,10 @@ pub(super) const APIS: &[Api] = &[
         Array(&[Text, Array(&[Fixed(16), In(5..=11, &Fixed(8)), In(9..=11, &Fixed(4))])]),
         In(7..=11, &PARTITIONS), In(11..=11, &Text),
     ] },
-    Api { key: ApiKey::ListOffsets, versions: 1..=5, fields: &[
-        Fixed(4), In(2..=5, &Fixed(1)), Array(&[Text, Array(&[Fixed(12), In(4..=5, &Fixed(4))])]),
+    Api { key: ApiKey::ListOffsets, versions: 1..=9, fields: &[
+        Fixed(4), In(2..=9, &Fixed(1)), Array(&[Text, Array(&[Fixed(12), In(4..=9, &Fixed(4))])]),
     ] },
+    Api { key: ApiKey::DeleteRecords, versions: 0..=2, fields: &[Array(&[Text, Array(&[Fixed(12)])]), Fixed(4)] },
     Api { key: ApiKey::Metadata, versions: 0..=12, fields: &[
         Array(&[In(10..=12, &Fixed(16)), Text]), In(4..=12, &Fixed(1)), In(8..=10, &Fixed(1)), In(8..=12, &Fixed(1)),
     ] },

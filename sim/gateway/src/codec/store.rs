@@ -1,11 +1,13 @@
-//! The bytes of the batches that the simulated logs refer to. A batch is freed once retention or a deletion has removed
-//! it from every replica.
+//! The bytes of the batches that the simulated logs refer to. A batch is freed once retention, compaction or a deletion
+//! has removed it from every replica.
 
 use std::collections::BTreeMap;
 
 use faultline_types::id::{ProcessId, TopicPartition, ValueId};
+use faultline_types::kafka::cleanup::events::CleanupEvent;
 use faultline_types::kafka::protocol::RecordBatch;
 use faultline_types::observation::{Observation, Observed, ReplicaRole, TruncateReason};
+use faultline_types::ranges::Ranges;
 use faultline_types::time::{Instant, Span};
 
 use super::batch::Batch;
@@ -33,6 +35,9 @@ struct Partition {
     batches: BTreeMap<Key, Entry>,
     /// The log start offset of each replica that holds records.
     replicas: BTreeMap<ProcessId, u64>,
+    /// The offsets that compaction has removed from each replica, and those whose batches were therefore freed.
+    compacted: BTreeMap<ProcessId, Ranges>,
+    freed: Ranges,
 }
 
 #[derive(Debug, Default)]
@@ -41,6 +46,8 @@ struct Entry {
     encodings: Vec<Batch>,
     /// The highest end offset at which a leader appended it.
     end: Option<u64>,
+    /// Whether compaction must not free it: it is at several offsets, or a follower may yet need a tombstone in it.
+    is_pinned: bool,
     /// Requests with this batch that may still reach a broker, and the time of the last one.
     in_flight: u32,
     sent: Instant,
@@ -86,13 +93,22 @@ impl Store {
         candidates.max_by_key(|batch| batch.timestamp == stored.timestamp)
     }
 
+    /// Returns whether compaction has freed a batch that was in flight to a consumer or to a new replica.
+    pub(super) fn was_compacted(&self, partition: TopicPartition, stored: &RecordBatch) -> bool {
+        self.partitions.get(&partition).is_some_and(|it| it.freed.contains(stored.base_offset))
+            && !stored.is_marker()
+            && self.get(partition, stored).is_none()
+    }
+
     /// Follows the replicas' logs.
     pub(super) fn observe(&mut self, seen: &Observed) {
         match &seen.what {
             Observation::Append { partition, base_offset, values, role, .. } => {
                 let Some(known) = self.partitions.get_mut(partition) else { return };
                 known.replicas.entry(seen.process).or_default();
+                known.compacted.entry(seen.process).or_default().truncate(*base_offset);
                 if let Some(entry) = known.batches.get_mut(&key(values)).filter(|_| *role == ReplicaRole::Leader) {
+                    entry.is_pinned |= entry.end.is_some();
                     entry.end = entry.end.max(Some(base_offset + values.len() as u64));
                 }
             }
@@ -100,14 +116,42 @@ impl Store {
             | Observation::Truncate { partition, to: start, reason: TruncateReason::Full, .. } => {
                 self.release(*partition, seen, Some(*start));
             }
+            Observation::Cleanup { event } => self.on_cleanup(seen.process, event),
             Observation::LogDeleted { partition, .. } => self.release(*partition, seen, None),
+            _ => {}
+        }
+    }
+
+    fn on_cleanup(&mut self, replica: ProcessId, event: &CleanupEvent) {
+        let Some(Partition { batches, replicas, compacted, freed }) = self.partitions.get_mut(&event.partition())
+        else {
+            return;
+        };
+        match event {
+            CleanupEvent::Keys { values, keys, .. } if keys.iter().any(|key| key.is_tombstone()) => {
+                batches.entry(key(values)).and_modify(|entry| entry.is_pinned = true);
+            }
+            CleanupEvent::Compacted { removed, .. } => {
+                compacted.entry(replica).or_default().add_all(removed);
+                batches.retain(|(.., records), entry| {
+                    let Some(end) = entry.end.filter(|_| !entry.is_pinned && entry.in_flight == 0) else { return true };
+                    let base = end - *records as u64;
+                    let is_gone =
+                        replicas.keys().all(|it| compacted.get(it).is_some_and(|gaps| gaps.next_gap(base) >= end));
+                    if is_gone {
+                        self.bytes -= entry.size();
+                        freed.add(base, end);
+                    }
+                    !is_gone
+                });
+            }
             _ => {}
         }
     }
 
     /// Frees what no replica holds any more, now that one of them starts at `start` or has been deleted.
     fn release(&mut self, partition: TopicPartition, seen: &Observed, start: Option<u64>) {
-        let Some(Partition { batches, replicas }) = self.partitions.get_mut(&partition) else { return };
+        let Some(Partition { batches, replicas, .. }) = self.partitions.get_mut(&partition) else { return };
         match start {
             Some(start) => replicas.insert(seen.process, start),
             None => replicas.remove(&seen.process),

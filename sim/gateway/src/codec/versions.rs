@@ -14,6 +14,12 @@ use super::shape::{APIS, Api};
 /// listed are offered for every release. Those that only KIP-848 needs start with 4.0, although Kafka had them earlier.
 const SINCE: &[(ApiKey, i16, &str)] = &[
     (ApiKey::Produce, 9, "2.8.0"),
+    (ApiKey::DeleteRecords, 2, "2.6.0"),
+    (ApiKey::ListOffsets, 6, "2.8.0"),
+    // KIP-734: the largest timestamp. KIP-405 and KIP-1005: the bounds of tiered storage.
+    (ApiKey::ListOffsets, 7, "3.0.0"),
+    (ApiKey::ListOffsets, 8, "3.5.0"),
+    (ApiKey::ListOffsets, 9, "3.9.0"),
     // KIP-951: leader hints.
     (ApiKey::Produce, 10, "3.7.0"),
     // KIP-890: TRANSACTION_ABORTABLE.

@@ -56,6 +56,7 @@ fn request(key: ApiKey, version: i16) -> Sample {
             requests::fetch(0).with_isolation_level((version % 2) as i8).with_forgotten_topics_data(if version >= 7 { vec![forgotten] } else { Vec::new() })
         },
         ListOffsets => requests::list_offsets(if version % 2 == 0 { -1 } else { NOW_MS }).with_isolation_level((version > 3).into()),
+        DeleteRecords => requests::delete_records(0),
         OffsetForLeaderEpoch => {
             let wanted = offset_for_leader_epoch_request::OffsetForLeaderTopic::default().with_topic(topic());
             OffsetForLeaderEpochRequest::default().with_topics(vec![wanted.with_partitions(vec![Default::default()])])

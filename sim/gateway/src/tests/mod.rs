@@ -2,6 +2,7 @@
 
 mod admin;
 mod admin_requests;
+mod cleanup;
 mod clusters;
 mod consumer_groups;
 mod frames;

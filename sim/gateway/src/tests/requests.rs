@@ -89,8 +89,19 @@ pub(super) fn batch_with(
         plain.extend([2 * (length + 6), 0, 2 * index, 2 * index, 1, 2 * length]);
         plain.extend(value.bytes().chain([0]));
     }
-    let (codec, records) = compression.apply(&plain);
-    let last = values.len() as i32 - 1;
+    batch_of(&plain, values.len(), compression, first_ms, producer)
+}
+
+/// Wraps `count` encoded records in a batch.
+pub(super) fn batch_of(
+    plain: &[u8],
+    count: usize,
+    compression: Compression,
+    first_ms: i64,
+    producer: Option<(i64, i32)>,
+) -> Bytes {
+    let (codec, records) = compression.apply(plain);
+    let last = count as i32 - 1;
     let (id, epoch, sequence) = producer.map_or((-1, -1, -1), |(id, sequence)| (id, 0, sequence));
     let mut body = BytesMut::new();
     body.put_i16(codec);
@@ -191,6 +202,12 @@ pub(super) fn list_offsets(timestamp: i64) -> ListOffsetsRequest {
     let partition = ListOffsetsPartition::default().with_timestamp(timestamp);
     ListOffsetsRequest::default()
         .with_topics(vec![ListOffsetsTopic::default().with_name(topic()).with_partitions(vec![partition])])
+}
+
+pub(super) fn delete_records(offset: i64) -> DeleteRecordsRequest {
+    let partition = delete_records_request::DeleteRecordsPartition::default().with_offset(offset);
+    let wanted = delete_records_request::DeleteRecordsTopic::default().with_name(topic());
+    DeleteRecordsRequest::default().with_timeout_ms(3_000).with_topics(vec![wanted.with_partitions(vec![partition])])
 }
 
 pub(super) fn metadata(name: &'static str) -> MetadataRequest {

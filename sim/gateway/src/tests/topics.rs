@@ -73,7 +73,7 @@ fn an_invalid_topic_is_refused() {
 fn a_topic_shows_its_own_and_its_inherited_properties() {
     for mode in MODES {
         let mut rig = Rig::new(mode);
-        rig.create(LONDON, &[1, 2, 3], &[("cleanup.policy", "compact")]);
+        rig.create(LONDON, &[1, 2, 3], &[("cleanup.policy", "compact"), ("preallocate", "true")]);
         let change = AlterableConfig::default().with_name("min.insync.replicas".into()).with_value(Some("1".into()));
         let resource = AlterConfigsResource::default().with_resource_type(2).with_resource_name(TOPIC.into());
         let request =
@@ -95,6 +95,6 @@ fn a_topic_shows_its_own_and_its_inherited_properties() {
             ["cleanup.policy", "min.insync.replicas", "retention.ms"].map(find),
             [Some(("compact", 1)), Some(("1", 1)), Some(("604800000", 5))]
         );
-        assert_prints(&rig.verdict(), &["the topic property cleanup.policy"]);
+        assert_prints(&rig.verdict(), &["the topic property preallocate"]);
     }
 }

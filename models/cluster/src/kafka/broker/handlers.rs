@@ -47,6 +47,8 @@ impl Broker {
     fn needs(&self, request: &Request, id: TopicPartition) -> bool {
         match request {
             Request::Produce(produce) => produce.batches.iter().any(|(partition, _)| *partition == id),
+            Request::KeyedProduce(keyed) => keyed.request.batches.iter().any(|(partition, _)| *partition == id),
+            Request::DeleteRecords(request) => request.offsets.iter().any(|(partition, _)| *partition == id),
             Request::Fetch(fetch) => self.parts.replicas.fetches(fetch, id),
             Request::OffsetsForLeaderEpoch(queries) => queries.iter().any(|query| query.partition == id),
             Request::ListOffsets(queries) => queries.iter().any(|query| query.partition == id),

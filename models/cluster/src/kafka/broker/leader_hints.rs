@@ -7,7 +7,7 @@ use faultline_types::id::TopicPartition;
 use faultline_types::process::Effect;
 
 use super::parts::Parts;
-use crate::kafka::protocol::{Body, CurrentLeader, ErrorCode, Frame, Response};
+use crate::kafka::protocol::{Body, CurrentLeader, ErrorCode, FetchResponse, Frame, Response};
 use crate::messages::{Ctx, Message};
 
 impl Parts {
@@ -24,14 +24,17 @@ impl Parts {
                         result.current_leader = self.current_leader(result.partition);
                     }
                 }
-                Response::Fetch(response) => {
-                    for fetched in &mut response.partitions {
-                        if matches!(fetched.error, ErrorCode::NotLeaderOrFollower | ErrorCode::FencedLeaderEpoch) {
-                            fetched.current_leader = self.current_leader(fetched.partition);
-                        }
-                    }
-                }
+                Response::Fetch(response) => self.add_fetch_hints(response),
+                Response::KeyedFetch(keyed) => self.add_fetch_hints(&mut keyed.response),
                 _ => {}
+            }
+        }
+    }
+
+    fn add_fetch_hints(&self, response: &mut FetchResponse) {
+        for fetched in &mut response.partitions {
+            if matches!(fetched.error, ErrorCode::NotLeaderOrFollower | ErrorCode::FencedLeaderEpoch) {
+                fetched.current_leader = self.current_leader(fetched.partition);
             }
         }
     }

@@ -304,6 +304,8 @@ impl Broker {
                     mode.on_timer(ctx, parts, Timer::Kafka(timer));
                 }
             },
+            // `run_cleanup` follows every input.
+            Timer::DeleteRecords => {}
             timer => mode.on_timer(ctx, parts, timer),
         }
     }
@@ -367,6 +369,16 @@ impl Broker {
         if parts.phase == Phase::Recovering && parts.replicas.is_loaded() && mode.has_configs() {
             parts.phase = Phase::Registering;
             mode.register(ctx, parts);
+        }
+    }
+
+    /// Completes DeleteRecords requests, and runs the cleaner and the expiry of offsets if they are due.
+    fn run_cleanup(&mut self, ctx: &mut Ctx<'_>) {
+        let Self { groups, parts, .. } = self;
+        if parts.phase.is_running() {
+            parts.replicas.complete_deletions(ctx, &parts.cache);
+            parts.replicas.run_cleaner(ctx);
+            groups.expire_offsets(&mut Host { ctx, replicas: &mut parts.replicas, cache: &parts.cache });
         }
     }
 
@@ -449,6 +461,7 @@ impl Process for Broker {
             self.transactions.follow_session(|| self.mode.session());
             self.mode.resume(ctx, &mut self.parts);
             self.propagate_isr_changes(ctx);
+            self.run_cleanup(ctx);
             self.run_coordinator(ctx);
             if self.transactions.has_work(&self.parts.replicas) && !self.parts.phase.is_stopping() {
                 self.with_transactions(ctx, Transactions::advance);

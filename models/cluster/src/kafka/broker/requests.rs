@@ -2,6 +2,7 @@
 
 use faultline_types::id::{ConnId, Group, Topic};
 use faultline_types::kafka::admin::AdminRequest;
+use faultline_types::kafka::cleanup::Key;
 use faultline_types::observation::Observation;
 use faultline_types::time::Span;
 
@@ -9,7 +10,9 @@ use super::Broker;
 use crate::kafka::config::Acks;
 use crate::kafka::group::Host;
 use crate::kafka::group::messages::{GroupRequest, GroupResponse};
-use crate::kafka::protocol::{ErrorCode, OffsetAnswer, OffsetQuery, OffsetSpec, Origin, Request, Response};
+use crate::kafka::protocol::{
+    ErrorCode, OffsetAnswer, OffsetQuery, OffsetSpec, Origin, ProduceRequest, Request, Response,
+};
 use crate::messages::Ctx;
 
 impl Broker {
@@ -25,19 +28,20 @@ impl Broker {
     /// Handles one request. If it needs no response, returns the next request of its connection.
     fn handle(&mut self, ctx: &mut Ctx<'_>, origin: Origin, request: Request) -> Option<(Origin, Request)> {
         match request {
-            Request::Produce(produce) if produce.sender.0.is_some() => {
-                self.with_transactions(ctx, |transactions, host| transactions.produce(host, origin, produce));
-            }
+            Request::Produce(produce) => return self.produce(ctx, origin, produce, Vec::new()),
+            Request::KeyedProduce(keyed) => return self.produce(ctx, origin, keyed.request, keyed.keys),
             // `SocketServer` closes a connection whose request it cannot parse.
             Request::UnnegotiatedMarkers(_) if !self.transactions.knows_markers_v2 => self.disconnect(ctx, origin.conn),
             Request::Annotation(_) => self.disconnect(ctx, origin.conn),
             Request::Transaction(request) | Request::UnnegotiatedMarkers(request) => {
                 self.on_transaction_request(ctx, origin, *request);
             }
-            Request::Produce(produce) => {
-                let silent = produce.acks == Acks::None;
-                self.parts.replicas.produce(ctx, &self.parts.cache, origin, produce);
-                return if silent { self.parts.connections.answered(origin) } else { None };
+            Request::DeleteRecords(request) => {
+                self.parts.replicas.delete_records(ctx, &self.parts.cache, origin, &request);
+            }
+            Request::SearchTimestamps(queries) => {
+                let response = self.parts.replicas.search_timestamps(&queries);
+                self.respond(ctx, origin, response);
             }
             Request::Fetch(fetch) => self.parts.replicas.fetch(ctx, &self.parts.cache, origin, &fetch),
             Request::OffsetsForLeaderEpoch(queries) => {
@@ -89,6 +93,22 @@ impl Broker {
             | Request::BrokerHeartbeat(_) => self.mode.on_request(ctx, &mut self.parts, origin, request),
         }
         None
+    }
+
+    /// Handles Produce. With `acks=0`, returns the next request of its connection.
+    fn produce(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        origin: Origin,
+        request: ProduceRequest,
+        keys: Vec<Key>,
+    ) -> Option<(Origin, Request)> {
+        if request.sender.0.is_some() {
+            self.with_transactions(ctx, |transactions, host| transactions.produce(host, origin, request, keys));
+            return None;
+        }
+        self.parts.replicas.produce_except(ctx, &self.parts.cache, origin, &request, &keys, &[]);
+        if request.acks == Acks::None { self.parts.connections.answered(origin) } else { None }
     }
 
     /// Closes a client's connection.

@@ -11,9 +11,10 @@ use faultline_types::process::{Loss, Process};
 use faultline_types::random::Random;
 use faultline_types::time::Span;
 
-use super::admin_call::AdminCall;
+use super::admin_call::{AdminCall, Task};
 use super::alarm::Alarm;
 use super::backoff::Backoff;
+use super::delete_records::Deletion;
 use super::metadata::Metadata;
 use super::network::{Network, NetworkEvent, Node};
 use super::zookeeper_shell::ZooKeeperShell;
@@ -85,7 +86,7 @@ pub struct AdminClient {
     is_operated: bool,
     call: Option<AdminCall>,
     /// The operator's request, until its call starts.
-    submitted: Option<Arc<AdminRequest>>,
+    submitted: Option<Task>,
     /// The result of the operator's last request.
     result: Option<AdminResponse>,
 }
@@ -117,7 +118,7 @@ impl AdminClient {
 
     /// Submits an operator's request. [`ClientTimer::Operator`] starts it, in place of any call in progress.
     pub fn submit(&mut self, request: AdminRequest) {
-        (self.submitted, self.result) = (Some(Arc::new(request)), None);
+        (self.submitted, self.result) = (Some(Task::Request(Arc::new(request))), None);
     }
 
     /// Returns whether a submitted request has not been started yet.
@@ -131,16 +132,16 @@ impl AdminClient {
         self.result.as_ref()
     }
 
-    fn start_call(&mut self, ctx: &mut Ctx<'_>, request: Arc<AdminRequest>) {
+    fn start_call(&mut self, ctx: &mut Ctx<'_>, task: Task) {
         if let Some(mut abandoned) = self.call.take() {
             abandoned.close(ctx);
         }
-        self.call = Some(AdminCall::start(ctx, &self.spec.bootstrap, request));
+        self.call = Some(AdminCall::start(ctx, &self.spec.bootstrap, task));
     }
 
     fn create_defined(&mut self, ctx: &mut Ctx<'_>) {
         if !self.definitions.is_empty() {
-            self.start_call(ctx, Arc::new(AdminRequest::CreateTopics(self.definitions.clone())));
+            self.start_call(ctx, Task::Request(Arc::new(AdminRequest::CreateTopics(self.definitions.clone()))));
         }
     }
 
@@ -244,6 +245,11 @@ impl AdminClient {
         self.network.request_update();
         self.retry.at(ctx, ctx.now + RETRY_BACKOFF);
     }
+}
+
+/// Like [`AdminClient::submit`], for the deletion of the records below `offset`, or without one below the high watermark.
+pub fn submit_deletion(admin: &mut AdminClient, partitions: &[TopicPartition], offset: Option<u64>) {
+    (admin.submitted, admin.result) = (Some(Task::DeleteRecords(Deletion::new(partitions, offset))), None);
 }
 
 fn is_created(results: &[(Topic, ErrorCode)], topic: Topic) -> bool {

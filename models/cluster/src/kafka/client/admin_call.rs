@@ -10,6 +10,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::admin::{RETRY_BACKOFF, network};
 use super::alarm::Alarm;
+use super::delete_records::Deletion;
 use super::network::{Network, NetworkEvent, Node};
 use super::{ClientId, ClientTimer, Wake};
 use crate::kafka::protocol::{ErrorCode, Request, Response};
@@ -22,10 +23,18 @@ pub const API_TIMEOUT: Span = Span::from_secs(60);
 /// The client id of calls within the admin process.
 const CLIENT: ClientId = ClientId(1);
 
+/// The purpose of a call.
+#[derive(Clone, Debug, Hash)]
+pub(super) enum Task {
+    /// A request that one broker answers.
+    Request(Arc<AdminRequest>),
+    DeleteRecords(Deletion),
+}
+
 /// A call in progress.
 #[derive(Clone, Debug, Hash)]
 pub(super) struct AdminCall {
-    request: Arc<AdminRequest>,
+    task: Task,
     network: Network,
     alarm: Alarm,
     deadline: Instant,
@@ -37,12 +46,14 @@ pub(super) struct AdminCall {
 
 impl AdminCall {
     /// Starts a call.
-    pub(super) fn start(ctx: &mut Ctx<'_>, bootstrap: &Addresses, request: Arc<AdminRequest>) -> Self {
-        if !request.is_read_only() {
-            ctx.observe(Observation::AdminCall { request: Arc::clone(&request) });
+    pub(super) fn start(ctx: &mut Ctx<'_>, bootstrap: &Addresses, task: Task) -> Self {
+        if let Task::Request(request) = &task
+            && !request.is_read_only()
+        {
+            ctx.observe(Observation::AdminCall { request: Arc::clone(request) });
         }
         let mut call = Self {
-            request,
+            task,
             network: network(CLIENT, bootstrap),
             alarm: Alarm::new(CLIENT, Wake::Retry),
             deadline: ctx.now + API_TIMEOUT,
@@ -94,6 +105,9 @@ impl AdminCall {
     }
 
     fn on_event(&mut self, ctx: &Ctx<'_>, event: NetworkEvent) -> Option<AdminResponse> {
+        if let Task::DeleteRecords(deletion) = &mut self.task {
+            return deletion.on_event(event);
+        }
         match event {
             NetworkEvent::Answer { from, correlation, response: Response::Admin(response) }
                 if self.sent == Some((from, correlation)) =>
@@ -116,27 +130,33 @@ impl AdminCall {
         if self.sent.is_some() || ctx.now < self.not_before || self.network.metadata.nodes().is_empty() {
             return;
         }
+        let request = match &mut self.task {
+            Task::Request(request) => Arc::clone(request),
+            Task::DeleteRecords(deletion) => return deletion.send(ctx, &mut self.network),
+        };
         // `NodeProvider`: a broker's own properties go to that broker.
-        let broker = match *self.request {
+        let broker = match *request {
             AdminRequest::AlterConfigs { resource: Resource::Broker(broker), .. } => {
                 Some(broker).filter(|broker| self.network.metadata.nodes().contains(broker))
             }
             AdminRequest::AlterConfigs { .. } | AdminRequest::Describe => {
                 if let Some(node) = self.network.least_loaded_ready(ctx) {
-                    self.send_to(ctx, node);
+                    self.send_to(ctx, node, request);
                 }
                 return;
             }
             _ => self.network.metadata.controller(),
         };
         match broker {
-            Some(broker) if self.network.ready_for_admin(ctx, broker) => self.send_to(ctx, Node::Broker(broker)),
+            Some(broker) if self.network.ready_for_admin(ctx, broker) => {
+                self.send_to(ctx, Node::Broker(broker), request);
+            }
             Some(_) => {}
             None => self.network.request_update(),
         }
     }
 
-    fn send_to(&mut self, ctx: &mut Ctx<'_>, node: Node) {
-        self.sent = Some((node, self.network.send(ctx, node, Request::Admin(Arc::clone(&self.request)))));
+    fn send_to(&mut self, ctx: &mut Ctx<'_>, node: Node, request: Arc<AdminRequest>) {
+        self.sent = Some((node, self.network.send(ctx, node, Request::Admin(request))));
     }
 }

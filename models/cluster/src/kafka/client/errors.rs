@@ -45,6 +45,7 @@ pub(super) const fn is_definite_rejection(error: ErrorCode) -> bool {
         ErrorCode::NotEnoughReplicas
             | ErrorCode::MessageTooLarge
             | ErrorCode::InvalidTimestamp
+            | ErrorCode::InvalidRecord
             | ErrorCode::InvalidRequest
             | ErrorCode::OutOfOrderSequenceNumber
             | ErrorCode::InvalidProducerEpoch

@@ -19,6 +19,7 @@ mod admin_call;
 pub(super) mod alarm;
 pub(super) mod backoff;
 mod consumer;
+mod delete_records;
 mod errors;
 pub(super) mod metadata;
 pub(super) mod network;
@@ -31,7 +32,7 @@ mod tests;
 mod visibility;
 mod zookeeper_shell;
 
-pub use admin::{AdminClient, AdminSpec};
+pub use admin::{AdminClient, AdminSpec, submit_deletion};
 pub use admin_call::API_TIMEOUT;
 pub use consumer::{Consumer, ConsumerSpec, Fetched, KafkaConsumer, Subscribed, TransformSpec};
 pub use producer::{KafkaProducer, Partitioner, Producer, ProducerSpec, SendResult, TxnClientSpec};

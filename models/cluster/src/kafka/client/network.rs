@@ -296,6 +296,7 @@ impl Network {
     /// the broker wait (`connTimeouter`), and so does librdkafka for a fetch.
     pub(in crate::kafka) fn response_timeout(&self, request: &Request) -> Span {
         match (self.profile, request) {
+            (ClientProfile::FranzGo, Request::KeyedProduce(keyed)) => self.request_timeout + keyed.request.timeout,
             (ClientProfile::FranzGo, Request::Produce(produce)) => self.request_timeout + produce.timeout,
             (ClientProfile::FranzGo | ClientProfile::Librdkafka, Request::Fetch(fetch)) => {
                 self.request_timeout + fetch.max_wait

@@ -156,6 +156,7 @@ impl GroupCoordinator {
         group.strategy = group.elect_strategy();
         if group.members.is_empty() {
             group.transition_to(Phase::Empty);
+            group.empty_since = Some(host.ctx.wall);
             observe_state(host.ctx, &self.config, name, group);
             let record = CoordinatorRecord::Generation(Arc::new(group.stored(name.clone(), &BTreeMap::new())));
             let partition = self.partition_of(name);

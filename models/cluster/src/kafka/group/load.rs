@@ -9,6 +9,7 @@ use faultline_types::id::{Group, Topic, TopicPartition};
 use faultline_types::kafka::group::consumer::ConsumerGroupState;
 use faultline_types::kafka::transaction::TxnPart;
 use faultline_types::observation::{GroupState, Observation};
+use faultline_types::time::Instant;
 
 use super::consumer::ConsumerGroup;
 use super::messages::{CoordinatorRecord, GroupResponse, JoinRefused, StoredGroup};
@@ -44,6 +45,7 @@ struct Found {
     /// The state of a KIP-848 group and the offset of its record. At most one of this and `group` is set.
     consumer: Option<(Arc<ConsumerGroupState>, u64)>,
     offsets: BTreeMap<TopicPartition, Stored>,
+    empty_since: Option<Instant>,
 }
 
 impl GroupCoordinator {
@@ -144,7 +146,7 @@ impl GroupCoordinator {
                 self.await_loaded(host, partition, Pending::ConsumerGroup(Arc::clone(&state)), offset);
                 ConsumerGroup::restored(state, &self.config, host.ctx.now)
             });
-            let group = GroupMetadata { offsets: found.offsets, consumer, ..restored };
+            let group = GroupMetadata { offsets: found.offsets, empty_since: found.empty_since, consumer, ..restored };
             if group.state() != GroupState::Empty {
                 observe_state(host.ctx, &self.config, &name, &group);
             }
@@ -166,7 +168,12 @@ fn read(batches: &[Arc<RecordBatch>]) -> (BTreeMap<Group, Found>, PendingOffsets
         for record in batch.content.iter().flat_map(|content| content.iter()) {
             match record {
                 CoordinatorRecord::Offset { group, partition, position } => {
-                    let stored = Stored { position: *position, at: batch.base_offset };
+                    let stored = Stored {
+                        position: *position,
+                        at: batch.base_offset,
+                        committed: batch.timestamp,
+                        is_loaded: true,
+                    };
                     match batch.producer {
                         Some(mark) => pending.add(mark.id, group.clone(), *partition, stored),
                         None => _ = groups.entry(group.clone()).or_default().offsets.insert(*partition, stored),
@@ -183,6 +190,7 @@ fn read(batches: &[Arc<RecordBatch>]) -> (BTreeMap<Group, Found>, PendingOffsets
                 CoordinatorRecord::Generation(stored) => {
                     let found = groups.entry(stored.group.clone()).or_default();
                     (found.group, found.consumer) = (Some(Arc::clone(stored)), None);
+                    found.empty_since = stored.members.is_empty().then_some(batch.timestamp);
                 }
                 CoordinatorRecord::ConsumerGroup(state) => {
                     let found = groups.entry(state.group.clone()).or_default();

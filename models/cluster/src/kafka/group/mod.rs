@@ -7,7 +7,7 @@
 //! commits and fetches. Since 4.0 writes follow the rules of `runtime`, and a group may use the protocol in
 //! `consumer` instead of the classic one.
 //!
-//! Not modelled: offset expiry, `group.max.size`.
+//! Not modelled: `group.max.size`.
 
 mod admin;
 pub(in crate::kafka) mod assignor;
@@ -18,6 +18,7 @@ mod late_unload;
 mod load;
 mod offset_delete;
 mod offsets;
+mod retention;
 mod runtime;
 mod state;
 mod static_members;
@@ -139,6 +140,8 @@ pub struct GroupCoordinator {
     deleted_topics: BTreeSet<(Topic, TopicId)>,
     /// The time for which the timer is set.
     armed: Option<Instant>,
+    /// The time at which the coordinator started or last scanned for expired offsets.
+    last_scan: Option<Instant>,
 }
 
 impl GroupCoordinator {
@@ -156,6 +159,7 @@ impl GroupCoordinator {
             pending_offsets: BTreeMap::new(),
             deleted_topics: BTreeSet::new(),
             armed: None,
+            last_scan: None,
         }
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use faultline_types::id::{Group, Topic, TopicPartition};
+use faultline_types::id::{Group, TopicPartition};
 use faultline_types::observation::Observation;
 
 use super::messages::CoordinatorRecord;
@@ -28,9 +28,7 @@ impl GroupCoordinator {
         if !has_consumers && !group.members.is_empty() {
             return Err(ErrorCode::NonEmptyGroup);
         }
-        let classic = group.members.values().map(|member| &member.subscription.topics);
-        let modern = group.consumer.iter().flat_map(|it| it.state.members.values()).map(|member| &member.topics);
-        let subscribed: BTreeSet<Topic> = classic.chain(modern).flat_map(|topics| topics.iter().copied()).collect();
+        let subscribed = group.subscribed_topics();
         let result = |&id: &TopicPartition| match (host.cache.contains(id), subscribed.contains(&id.topic)) {
             (false, _) => (id, ErrorCode::UnknownTopicOrPartition),
             (true, true) => (id, ErrorCode::GroupSubscribedToTopic),

@@ -122,7 +122,10 @@ impl GroupCoordinator {
             for (partition, position) in commit.offsets.iter() {
                 // `CommitRecordMetadataAndOffset.olderThan`: the log decides which commit is the newer one.
                 if group.offsets.get(partition).is_none_or(|stored| stored.at < at) {
-                    group.offsets.insert(*partition, Stored { position: *position, at });
+                    group.offsets.insert(
+                        *partition,
+                        Stored { position: *position, at, committed: host.ctx.wall, is_loaded: false },
+                    );
                 }
             }
             host.ctx.observe(Observation::CommitAccepted {

@@ -80,6 +80,10 @@ impl Member {
 pub(super) struct Stored {
     pub(super) position: Position,
     pub(super) at: u64,
+    /// The wall-clock time of the commit.
+    pub(super) committed: Instant,
+    /// Whether it was read from the log.
+    pub(super) is_loaded: bool,
 }
 
 /// A group.
@@ -99,6 +103,8 @@ pub(super) struct GroupMetadata {
     /// A member arrived during the initial delay.
     pub(super) new_member_added: bool,
     pub(super) offsets: BTreeMap<TopicPartition, Stored>,
+    /// The wall-clock time at which a classic group last became empty (`currentStateTimestamp`).
+    pub(super) empty_since: Option<Instant>,
     /// Set if the group uses the consumer protocol. As a classic group, it is then empty.
     pub(super) consumer: Option<ConsumerGroup>,
 }
@@ -116,6 +122,7 @@ impl Default for GroupMetadata {
             sync_until: None,
             new_member_added: false,
             offsets: BTreeMap::new(),
+            empty_since: None,
             consumer: None,
         }
     }

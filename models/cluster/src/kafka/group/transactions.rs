@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use faultline_types::defect::Defect;
 use faultline_types::id::{Group, ProducerId, TopicPartition};
 use faultline_types::kafka::transaction::Outcome;
+use faultline_types::time::Instant;
 
 use super::load::Role;
 use super::messages::OffsetCommit;
@@ -23,6 +24,11 @@ pub(super) struct PendingOffsets {
 }
 
 impl PendingOffsets {
+    /// Iterates over the partitions for which a group has a pending offset.
+    pub(super) fn partitions_of(&self, group: &Group) -> impl Iterator<Item = TopicPartition> {
+        self.open.values().flatten().filter(move |(of, ..)| of == group).map(|(_, partition, _)| *partition)
+    }
+
     pub(super) fn add(&mut self, producer: ProducerId, group: Group, partition: TopicPartition, stored: Stored) {
         self.open.entry(producer).or_default().push((group, partition, stored));
         self.is_used = true;
@@ -80,12 +86,23 @@ impl GroupCoordinator {
         })
     }
 
-    /// Records the offsets that a producer has appended at `offset`.
-    pub(in crate::kafka) fn add_pending_offsets(&mut self, producer: ProducerId, commit: &OffsetCommit, offset: u64) {
+    /// Records the offsets that a producer has appended at `offset`, at the wall-clock time `committed`.
+    pub(in crate::kafka) fn add_pending_offsets(
+        &mut self,
+        producer: ProducerId,
+        commit: &OffsetCommit,
+        offset: u64,
+        committed: Instant,
+    ) {
         let group = &commit.membership.group;
         let pending = self.pending_offsets.entry(self.partition_of(group).partition).or_default();
         for (partition, position) in commit.offsets.iter().copied() {
-            pending.add(producer, group.clone(), partition, Stored { position, at: offset });
+            pending.add(
+                producer,
+                group.clone(),
+                partition,
+                Stored { position, at: offset, committed, is_loaded: false },
+            );
         }
     }
 

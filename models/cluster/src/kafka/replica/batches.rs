@@ -214,16 +214,14 @@ impl Batches {
         index.max(self.first)
     }
 
-    /// Removes the batches from `index` onwards, and returns their size in bytes.
-    pub(super) fn truncate(&mut self, index: usize) -> u64 {
-        let bytes = (index..self.end()).map(|index| u64::from(self.header(index).size)).sum();
+    /// Removes the batches from `index` onwards.
+    pub(super) fn truncate(&mut self, index: usize) {
         if let Some(chunk) = self.sealed.get(index / CHUNK) {
             self.open = chunk.batches(0).take(index % CHUNK).collect();
             Shared::make_mut(&mut self.sealed).truncate(index / CHUNK);
             self.sealed_len = index - index % CHUNK;
         }
         self.open.truncate(index - self.sealed_len);
-        bytes
     }
 
     /// Deletes the batches below `offset`, in whole groups only. Older batches in the group that contains `offset`
@@ -321,8 +319,8 @@ mod tests {
             assert!(read.iter().eq(all[index..].iter().take(100)));
             match random.below(20) {
                 0 => {
-                    let bytes: u64 = all.drain(index..).map(|batch| u64::from(batch.size)).sum();
-                    assert_eq!(batches.truncate(batches.index_of(offset)), bytes);
+                    all.truncate(index);
+                    batches.truncate(batches.index_of(offset));
                 }
                 1 => {
                     batches.delete_below(offset);

@@ -3,6 +3,7 @@
 use faultline_types::defect::Defect;
 use faultline_types::fingerprint::IfSet;
 use faultline_types::id::{BrokerId, TopicId, TopicPartition};
+use faultline_types::kafka::cleanup::messages::{FetchDetails, KeyedFetch, fetched_bytes};
 use faultline_types::observation::Observation;
 use faultline_types::time::{Instant, Span};
 
@@ -17,6 +18,7 @@ use crate::messages::Ctx;
 #[derive(Debug, Default)]
 struct Collected {
     partitions: Vec<FetchedPartition>,
+    details: FetchDetails,
     bytes: u64,
     /// Whether to respond immediately, because of an error, a diverging epoch or a preferred read replica.
     urgent: bool,
@@ -32,7 +34,10 @@ impl Collected {
             self.partitions = Vec::with_capacity(1);
         }
         self.urgent |= read.error.is_some() || read.diverging.is_some() || read.preferred.is_some();
-        self.bytes += read.records.iter().map(|batch| u64::from(batch.size)).sum::<u64>();
+        self.bytes += fetched_bytes(&read.records, read.detail.as_deref());
+        if let Some(detail) = read.detail {
+            self.details.insert(id, *detail);
+        }
         self.partitions.push(FetchedPartition {
             partition: id,
             error: read.error.unwrap_or(ErrorCode::None),
@@ -210,9 +215,11 @@ impl ReplicaManager {
         }
         let left = max_bytes.saturating_sub(collected.bytes);
         let isolation = self.shared.sessions.get(id).map(|session| session.isolation).unwrap_or_default();
-        let mut read = partition.read(&known.fetch, replica, isolation, left, collected.bytes == 0);
+        let mut read =
+            partition.read(&known.fetch, replica, isolation, left, collected.bytes == 0, self.shared.defects);
         if replica.is_some_and(|follower| partition.throttles(&self.shared, follower, now)) {
             read.records.clear();
+            read.detail = None;
         }
         if !read.records.is_empty() {
             collected.stopped_after = Some(tp);
@@ -233,7 +240,7 @@ impl ReplicaManager {
             if session.replica.is_some() && self.shared.quotas.leader.limit.is_some() {
                 let is_listed = |id| self.partitions.get(id).is_some_and(|partition| partition.throttled.as_leader);
                 let listed = collected.partitions.iter().filter(|fetched| is_listed(fetched.partition));
-                let bytes = listed.flat_map(|fetched| &fetched.records).map(|batch| u64::from(batch.size)).sum();
+                let bytes = listed.map(|it| fetched_bytes(&it.records, collected.details.get(&it.partition))).sum();
                 self.shared.quotas.leader.record(ctx.now, bytes);
             }
             session.cursor = collected.stopped_after.filter(|_| collected.bytes >= session.max_bytes);
@@ -244,7 +251,11 @@ impl ReplicaManager {
             }
         }
         let response = FetchResponse { error: ErrorCode::None, session: id, partitions: collected.partitions };
-        self.shared.answers.send(ctx, origin, Response::Fetch(response));
+        let response = match collected.details.is_empty() {
+            true => Response::Fetch(response),
+            false => Response::KeyedFetch(Box::new(KeyedFetch { response, details: collected.details })),
+        };
+        self.shared.answers.send(ctx, origin, response);
     }
 
     /// Completes the woken delayed fetches that now have enough data (`DelayedFetch.tryComplete`). Called at the end of

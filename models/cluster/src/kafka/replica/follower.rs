@@ -4,9 +4,12 @@ use std::sync::Arc;
 
 use faultline_types::defect::Defect;
 use faultline_types::id::BrokerId;
+use faultline_types::kafka::cleanup::events::CleanupEvent;
+use faultline_types::kafka::cleanup::messages::FetchDetail;
 use faultline_types::observation::{Observation, TruncateReason};
 
 use super::isr::IsrState;
+use super::log::BatchDetail;
 use super::partition::{Partition, Shared, Wake};
 use crate::kafka::protocol::{EpochEnd, ErrorCode, PartitionLeadership, RecordBatch, UNDEFINED_EPOCH};
 use crate::messages::Ctx;
@@ -61,19 +64,40 @@ impl Partition {
         ctx: &mut Ctx<'_>,
         shared: &mut Shared,
         records: Vec<Arc<RecordBatch>>,
+        detail: Option<&FetchDetail>,
         leader_high_watermark: u64,
         leader_log_start: u64,
     ) -> Result<bool, AppendFailure> {
         if !records.is_empty() {
             self.extend_indexes(ctx, shared).map_err(|_| AppendFailure::Disk)?;
         }
-        let mut flush = false;
+        // After DeleteRecords, a log may have been restarted inside its leader's first batch
+        // (`Partition.appendRecordsToFollowerOrFutureReplica`).
+        if let Some(first) = records.first()
+            && first.base_offset < self.log.log_start()
+            && self.log.log_start() == self.log.log_end()
+        {
+            ctx.free(self.log.restart_at(first.base_offset));
+        }
+        let mut keys = detail.map_or(&[][..], |detail| &detail.keys);
+        let cleaned = detail.map(|detail| &detail.cleaned);
+        let mut flush = Ok(false);
         for batch in records {
             if batch.base_offset != self.log.log_end() {
                 return Err(AppendFailure::Misplaced);
             }
-            flush |= self.append(ctx, shared, batch).map_err(|_| AppendFailure::Disk)?;
+            let detail = BatchDetail { keys: keys.split_off(..batch.values.len()).unwrap_or_default(), cleaned };
+            flush = self.append(ctx, shared, batch, detail);
+            if flush.is_err() {
+                break;
+            }
         }
+        if let Some(cleaned) = cleaned.filter(|cleaned| !cleaned.removed.is_empty()) {
+            let mut removed = cleaned.removed.clone();
+            removed.truncate(self.log.log_end());
+            ctx.observe(CleanupEvent::Compacted { partition: self.id, removed, is_copied: true });
+        }
+        let flush = flush.map_err(|_| AppendFailure::Disk)?;
         self.take_high_watermark(ctx, shared, leader_high_watermark);
         let before = self.log.log_start();
         if self.log.advance_log_start(leader_log_start) {

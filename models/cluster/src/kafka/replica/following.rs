@@ -3,6 +3,7 @@
 
 use faultline_types::defect::Defect;
 use faultline_types::id::TopicPartition;
+use faultline_types::kafka::cleanup::messages::{FetchDetail, FetchDetails, fetched_bytes, split_details};
 use faultline_types::observation::TruncateReason;
 use faultline_types::time::Span;
 
@@ -99,8 +100,9 @@ impl ReplicaManager {
 
     fn on_response(&mut self, ctx: &mut Ctx<'_>, key: FetcherId, response: Response) {
         let Some(in_flight) = self.fetchers.get_mut(key).and_then(|fetcher| fetcher.in_flight.take()) else { return };
+        let (response, details) = split_details(response);
         match (in_flight, response) {
-            (InFlight::Fetch, Response::Fetch(response)) => self.on_fetched(ctx, key, response),
+            (InFlight::Fetch, Response::Fetch(response)) => self.on_fetched(ctx, key, response, &details),
             (InFlight::Offsets(lookup), Response::ListOffsets(answers)) => {
                 self.on_offsets(ctx, key, lookup, answers.first());
             }
@@ -113,7 +115,7 @@ impl ReplicaManager {
         self.pump(ctx, key);
     }
 
-    fn on_fetched(&mut self, ctx: &mut Ctx<'_>, key: FetcherId, response: FetchResponse) {
+    fn on_fetched(&mut self, ctx: &mut Ctx<'_>, key: FetcherId, response: FetchResponse, details: &FetchDetails) {
         let Some(fetcher) = self.fetchers.get_mut(key) else { return };
         let failed = response.error != ErrorCode::None;
         fetcher.on_session_response(response.session, failed);
@@ -122,8 +124,9 @@ impl ReplicaManager {
         }
         for fetched in response.partitions {
             let Some(fetcher) = self.fetchers.get(key) else { return };
+            let detail = details.get(&fetched.partition);
             match fetcher.state_as_requested(fetched.partition) {
-                Some(state) => self.on_fetched_partition(ctx, key, state, fetched),
+                Some(state) => self.on_fetched_partition(ctx, key, state, fetched, detail),
                 // A stale response is ignored. With KAFKA-13207 (R10), the response still truncates the log, even if
                 // this replica has become leader.
                 None if self.shared.defects.has(Defect::TruncateAfterRoleChange)
@@ -149,6 +152,7 @@ impl ReplicaManager {
         key: FetcherId,
         state: FetchState,
         fetched: FetchedPartition,
+        detail: Option<&FetchDetail>,
     ) {
         let id = fetched.partition;
         match fetched.error {
@@ -163,7 +167,7 @@ impl ReplicaManager {
                 }
                 self.restart_at_log_end(key, id, state);
             }
-            ErrorCode::None => self.on_records(ctx, key, state, fetched),
+            ErrorCode::None => self.on_records(ctx, key, state, fetched, detail),
             ErrorCode::OffsetOutOfRange => {
                 if let Some(fetcher) = self.fetchers.get_mut(key) {
                     fetcher.look_up(id, OffsetSpec::Latest);
@@ -179,18 +183,27 @@ impl ReplicaManager {
         }
     }
 
-    fn on_records(&mut self, ctx: &mut Ctx<'_>, key: FetcherId, state: FetchState, fetched: FetchedPartition) {
+    fn on_records(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        key: FetcherId,
+        state: FetchState,
+        fetched: FetchedPartition,
+        detail: Option<&FetchDetail>,
+    ) {
         let id = fetched.partition;
         let Some(partition) = self.partitions.get_mut(id) else { return };
         let last_epoch = fetched.records.last().map(|batch| batch.leader_epoch);
         let leader_high_watermark = fetched.high_watermark;
         if partition.throttled.as_follower {
-            self.shared.quotas.follower.record(ctx.now, fetched.records.iter().map(|it| u64::from(it.size)).sum());
+            self.shared.quotas.follower.record(ctx.now, fetched_bytes(&fetched.records, detail));
         }
+        let log_start = partition.log.log_start();
         let appended = partition.append_as_follower(
             ctx,
             &mut self.shared,
             fetched.records,
+            detail,
             fetched.high_watermark,
             fetched.log_start_offset,
         );
@@ -208,6 +221,10 @@ impl ReplicaManager {
             let waiter = FlushWaiter::Fetcher(key.0, key.1);
             self.shared.storage.flush_log(ctx, partition, partition.log.log_end(), waiter);
             fetcher.flushes += 1;
+        }
+        // DeleteRecords waits until the follower reports its new log start offset.
+        if partition.log.log_start() != log_start {
+            fetcher.touch(id);
         }
         if last_epoch.is_none() && state.answered {
             return;

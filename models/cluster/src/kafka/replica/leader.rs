@@ -4,12 +4,15 @@ use std::sync::Arc;
 
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, Topic};
+use faultline_types::kafka::cleanup::Key;
+use faultline_types::kafka::cleanup::events::CleanupEvent;
 use faultline_types::kafka::transaction::events::TxnEvent;
 use faultline_types::observation::{Observation, ReplicaRole};
 use faultline_types::process::DiskError;
 use faultline_types::time::{Instant, Span};
 
 use super::isr::IsrState;
+use super::log::BatchDetail;
 use super::partition::{Partition, ProduceWaiter, Shared, Wake};
 use super::producer_state::SequenceCheck;
 use super::remote::RemoteReplica;
@@ -95,6 +98,7 @@ impl Partition {
         cache: &MetadataCache,
         shared: &mut Shared,
         batch: &RecordBatch,
+        keys: &[Key],
         acks: Acks,
     ) -> Result<Appended, ErrorCode> {
         if !self.is_leader() {
@@ -109,6 +113,10 @@ impl Partition {
         }
         if batch.values.is_empty() {
             return Err(ErrorCode::InvalidRequest);
+        }
+        // `LogValidator.validateKey`.
+        if config.log_cleanup_policy.compacts && keys.contains(&Key::NULL) {
+            return Err(ErrorCode::InvalidRecord);
         }
         let timestamp = timestamp_in_log(config, batch.timestamp, ctx.wall)?;
         let mut expiration = Span::from_ms(config.producer_id_expiration_ms.into());
@@ -133,7 +141,8 @@ impl Partition {
         }
         let base_offset = self.log.log_end();
         let batch = RecordBatch { base_offset, leader_epoch: self.leader_epoch, timestamp, ..batch.clone() };
-        let flush = self.extend_indexes(ctx, shared).and_then(|()| self.append(ctx, shared, Arc::new(batch)));
+        let detail = BatchDetail { keys, cleaned: None };
+        let flush = self.extend_indexes(ctx, shared).and_then(|()| self.append(ctx, shared, Arc::new(batch), detail));
         let flush = flush.map_err(|_| ErrorCode::KafkaStorageError)?;
         self.maybe_increment_high_watermark(ctx, cache, shared);
         self.assert_consistent(shared);
@@ -158,8 +167,10 @@ impl Partition {
         ctx: &mut Ctx<'_>,
         shared: &mut Shared,
         batch: Arc<RecordBatch>,
+        detail: BatchDetail<'_>,
     ) -> Result<bool, DiskError> {
-        if let Err(error) = ctx.write_to(self.dir, batch.size.into()) {
+        let size = detail.cleaned.map_or(batch.size, |it| it.size(batch.base_offset, batch.next_offset(), batch.size));
+        if let Err(error) = ctx.write_to(self.dir, size.into()) {
             if error == DiskError::Full {
                 // The write is partial, so recovery finds a torn batch at the end.
                 self.log.torn += ctx.fill();
@@ -186,6 +197,11 @@ impl Partition {
                 ctx.observe(TxnEvent::Logged { partition: self.id, batch: Arc::clone(&batch) });
             }
         }
+        if role == ReplicaRole::Leader && !detail.keys.is_empty() {
+            let values = Arc::clone(&batch.values);
+            ctx.observe(CleanupEvent::Keys { partition: self.id, values, keys: detail.keys.to_vec() });
+        }
+        self.log.prepare_append(&batch, detail);
         if let Some(rolled_at) = self.log.append(batch, SegmentLimits::of(self.config(shared))) {
             shared.storage.flush_log(ctx, self, rolled_at, FlushWaiter::None);
         }

@@ -5,7 +5,8 @@
 //! | `log`, `segments` | one partition's records | `UnifiedLog`, `LogSegments` |
 //! | `epoch_cache`, `producer_state` | state derived from the log | `LeaderEpochFileCache`, `ProducerStateManager` |
 //! | `txn_index`, `transactions` | the last stable offset, markers, guards | `TransactionIndex`, `VerificationGuard` |
-//! | `retention` | deletion of old segments | `LogManager.cleanupLogs` |
+//! | `retention` | deletion of old segments, compaction | `LogManager.cleanupLogs`, `LogCleaner` |
+//! | `delete_records` | DeleteRecords | `DelayedDeleteRecords` |
 //! | `storage` | fsyncs, checkpoints, crashes | `LogManager`, `CheckpointFile` |
 //! | `log_dirs` | placement, recovery, failure, clean shutdown | `LogManager`, `LogDirFailureChannel` |
 //! | `partition`, `leader`, `follower` | one replica and its role | `Partition` |
@@ -23,10 +24,11 @@
 //! | `fetcher`, `following` | fetching from leaders | `AbstractFetcherThread`, `ReplicaFetcherThread` |
 //! | `truncation` | truncation before fetching, before 2.7 | `AbstractFetcherThread.maybeTruncate` |
 //!
-//! Not modelled: moving logs between directories, compaction, DeleteRecords, client quotas.
+//! Not modelled: moving logs between directories, log start checkpoints, client quotas.
 
 mod batches;
 mod coordinator;
+mod delete_records;
 mod deletion;
 mod describe;
 mod epoch_cache;
@@ -69,6 +71,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub use self::coordinator::CoordinatorEvent;
+use self::delete_records::DelayedDeletion;
 use self::fetchers::Fetchers;
 use self::isr::IsrChanges;
 use self::log_config::LogConfigs;
@@ -94,7 +97,8 @@ use super::{Addresses, Racks};
 use crate::messages::Ctx;
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, ConnId, TopicPartition};
-use faultline_types::time::Span;
+use faultline_types::kafka::cleanup::messages::TimestampSearch;
+use faultline_types::time::{Instant, Span};
 
 faultline_types::numbered! {
     /// The replica manager's timers.
@@ -144,6 +148,9 @@ pub struct ReplicaManager {
     /// Whether all logs are flushed and the process is about to exit.
     closed: bool,
     checkpointing: bool,
+    deletions: Vec<DelayedDeletion>,
+    /// The time at which the cleaner started or last looked for dirty logs.
+    last_cleaning: Option<Instant>,
 }
 
 impl ReplicaManager {
@@ -190,6 +197,8 @@ impl ReplicaManager {
             loaded: false,
             closed: false,
             checkpointing: false,
+            deletions: Vec::new(),
+            last_cleaning: None,
         }
     }
 
@@ -272,6 +281,14 @@ impl ReplicaManager {
         Response::OffsetsForTimes(queries.iter().map(|query| (query.partition, find(query))).collect())
     }
 
+    /// Like [`Self::offsets_for_times`], but also finds the largest timestamp, and leaves out removed records.
+    pub(in crate::kafka) fn search_timestamps(&self, queries: &[TimestampSearch]) -> Response {
+        let find = |query: &TimestampSearch| {
+            Ok(self.led(query.partition, query.current_leader_epoch)?.log.search(query.since))
+        };
+        Response::SearchTimestamps(queries.iter().map(|query| (query.partition, find(query))).collect())
+    }
+
     /// Returns the error for a missing replica (`getPartitionOrError`): a storage error if its directory has failed, or
     /// else the error passed as `otherwise`.
     fn missing(&self, id: TopicPartition, otherwise: ErrorCode) -> ErrorCode {
@@ -287,6 +304,7 @@ impl ReplicaManager {
     /// Drops the delayed requests and the fetch session of a closed client or follower connection.
     pub fn on_client_closed(&mut self, _ctx: &mut Ctx<'_>, conn: ConnId) {
         self.shared.produces.drop_conn(conn);
+        self.deletions.retain(|delayed| delayed.origin.conn != conn);
         if let Some(session) = self.shared.sessions.of_conn(conn) {
             self.close_session(session);
         }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use faultline_types::defect::{Defect, Defects};
 use faultline_types::id::{BrokerId, TopicId, TopicPartition};
+use faultline_types::kafka::cleanup::messages::FetchDetail;
 use faultline_types::kafka::transaction::IsolationLevel;
 use faultline_types::kafka::transaction::messages::StableRead;
 use faultline_types::observation::{Observation, ReplicaRole};
@@ -12,7 +13,7 @@ use faultline_types::time::Span;
 use smallvec::SmallVec;
 
 use super::isr::{IsrChanges, IsrState};
-use super::log::Log;
+use super::log::{Audience, Log};
 use super::log_config::LogConfigs;
 use super::metrics::ReplicaMetrics;
 use super::purgatory::ProducePurgatory;
@@ -116,6 +117,7 @@ pub(super) struct Read {
     pub(super) preferred: Option<BrokerId>,
     pub(super) records: Vec<Arc<RecordBatch>>,
     pub(super) stable: Option<Box<StableRead>>,
+    pub(super) detail: Option<Box<FetchDetail>>,
 }
 
 impl Read {
@@ -240,6 +242,7 @@ impl Partition {
         isolation: IsolationLevel,
         max_bytes: u64,
         min_one: bool,
+        defects: Defects,
     ) -> Read {
         let checked = match replica {
             Some(_) => self.check_leader(fetch.current_leader_epoch),
@@ -274,17 +277,21 @@ impl Partition {
         }
         let last_stable = (isolation == IsolationLevel::ReadCommitted).then(|| self.log.last_stable_offset());
         let end = if replica.is_some() { self.log.log_end() } else { last_stable.unwrap_or(high_watermark) };
-        let records = if diverging.is_some() || offset >= end {
-            Vec::new()
+        let audience = match replica {
+            None => Audience::Consumer,
+            Some(_) if defects.has(Defect::CompactionOutrunsReplica) => Audience::Follower,
+            Some(_) => Audience::FollowerWithDeletions,
+        };
+        let (records, detail) = if diverging.is_some() || offset >= end {
+            (Vec::new(), None)
         } else {
-            self.log.read(offset, end, max_bytes.min(fetch.max_bytes.into()), min_one)
+            self.log.fetch(offset, end, max_bytes.min(fetch.max_bytes.into()), min_one, audience)
         };
         let stable = last_stable.map(|last_stable_offset| {
-            let aborted =
-                records.last().map(|last| self.log.producers().transactions().aborted(offset, last.next_offset()));
+            let aborted = records.last().map(|last| self.log.aborted(offset, last.next_offset()));
             Box::new(StableRead { last_stable_offset, aborted: aborted.unwrap_or_default() })
         });
-        Read { error: None, high_watermark, log_start, diverging, preferred: None, records, stable }
+        Read { error: None, high_watermark, log_start, diverging, preferred: None, records, stable, detail }
     }
 
     /// Returns whether fetcher and leader have nothing to exchange until the partition changes.

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use faultline_types::defect::Defect;
 use faultline_types::id::TopicPartition;
+use faultline_types::kafka::cleanup::Key;
 use faultline_types::time::Instant;
 
 use super::ReplicaManager;
@@ -16,32 +17,35 @@ use crate::kafka::metadata_cache::MetadataCache;
 use crate::kafka::protocol::{ErrorCode, Origin, ProduceRequest, ProduceResult, RecordBatch};
 use crate::messages::Ctx;
 
-/// The parameters of an append that apply to all of its batches.
+/// The parameters of an append.
 #[derive(Clone, Copy)]
-struct AppendParams {
+struct AppendParams<'a> {
     requester: Requester,
     acks: Acks,
     deadline: Instant,
+    /// The keys of the records to append, batch after batch, or none.
+    keys: &'a [Key],
 }
 
 impl ReplicaManager {
     /// Handles a produce request. Responds immediately for `acks=1`, and once the high watermark reaches the records
     /// for `acks=all`. With `acks=0` there is no response, and an error closes the connection.
     pub fn produce(&mut self, ctx: &mut Ctx<'_>, cache: &MetadataCache, origin: Origin, request: ProduceRequest) {
-        self.produce_except(ctx, cache, origin, &request, &[]);
+        self.produce_except(ctx, cache, origin, &request, &[], &[]);
     }
 
-    /// Like [`Self::produce`], but the partitions in `refusals` get their error instead of their batch.
+    /// Like [`Self::produce`], for records with `keys`. The partitions in `refusals` get their error instead.
     pub(in crate::kafka) fn produce_except(
         &mut self,
         ctx: &mut Ctx<'_>,
         cache: &MetadataCache,
         origin: Origin,
         request: &ProduceRequest,
+        keys: &[Key],
         refusals: &[(TopicPartition, ErrorCode)],
     ) {
         let deadline = ctx.now + request.timeout;
-        let params = AppendParams { requester: Requester::Client(origin), acks: request.acks, deadline };
+        let params = AppendParams { requester: Requester::Client(origin), acks: request.acks, deadline, keys };
         self.append_all(ctx, cache, params, &request.batches, refusals);
     }
 
@@ -55,21 +59,22 @@ impl ReplicaManager {
         deadline: Instant,
         batches: &[(TopicPartition, Arc<RecordBatch>)],
     ) {
-        self.append_all(ctx, cache, AppendParams { requester, acks, deadline }, batches, &[]);
+        self.append_all(ctx, cache, AppendParams { requester, acks, deadline, keys: &[] }, batches, &[]);
     }
 
     fn append_all(
         &mut self,
         ctx: &mut Ctx<'_>,
         cache: &MetadataCache,
-        params: AppendParams,
+        params: AppendParams<'_>,
         batches: &[(TopicPartition, Arc<RecordBatch>)],
         refusals: &[(TopicPartition, ErrorCode)],
     ) {
-        let AppendParams { requester, acks, deadline } = params;
+        let AppendParams { requester, acks, deadline, mut keys } = params;
         let mut slots = Vec::with_capacity(batches.len());
         let mut flushes = Vec::new();
         for (id, batch) in batches {
+            let params = AppendParams { keys: keys.split_off(..batch.values.len()).unwrap_or_default(), ..params };
             // `KafkaApis.handleProduceRequest` checks the metadata cache before the replica.
             let (slot, flush) = if matches!(requester, Requester::Client(_)) && !cache.contains(*id) {
                 (refused(*id, batch, ErrorCode::UnknownTopicOrPartition), None)
@@ -109,7 +114,7 @@ impl ReplicaManager {
         cache: &MetadataCache,
         id: TopicPartition,
         batch: &RecordBatch,
-        AppendParams { requester, acks, .. }: AppendParams,
+        AppendParams { requester, acks, keys, .. }: AppendParams<'_>,
         slot: u32,
     ) -> (ProduceSlot, Option<TopicPartition>) {
         let records = batch.values.len() as u32;
@@ -130,7 +135,7 @@ impl ReplicaManager {
             return (refused(id, batch, ErrorCode::OutOfOrderSequenceNumber), None);
         }
         let admitted_as = if matches!(requester, Requester::CoordinatorRuntime(_)) { Acks::Leader } else { acks };
-        let appended = match partition.append_as_leader(ctx, cache, shared, batch, admitted_as) {
+        let appended = match partition.append_as_leader(ctx, cache, shared, batch, keys, admitted_as) {
             Ok(appended) => appended,
             Err(error) => {
                 if let Some((conn, mark)) = attempt.filter(|_| error == ErrorCode::OutOfOrderSequenceNumber) {

@@ -83,6 +83,17 @@ impl ProducerStates {
         self.producers.get(id).is_some_and(|entry| entry.batches.is_empty())
     }
 
+    /// Returns whether an unexpired producer's state rests on this batch: its last data batch or, without one, a marker of
+    /// its epoch (`UnifiedLog.lastRecordsOfActiveProducers`).
+    pub(super) fn rests_on(&self, batch: Header, wall: Instant, expiration: Span) -> bool {
+        let Some((mark, entry)) = batch.producer.and_then(|mark| Some((mark, self.producers.get(mark.id)?))) else {
+            return false;
+        };
+        let is_last =
+            entry.batches.last().map_or(mark.epoch == entry.epoch, |last| last.base_offset == batch.base_offset);
+        is_last && (entry.open.is_some() || wall.since(entry.last_timestamp) < expiration)
+    }
+
     /// Validates a produced batch: duplicates first, then epoch and sequence (`analyzeAndValidateProducerState`). A
     /// producer idle for `expiration` is unknown, unless it has an open transaction. Markers and a coordinator's records
     /// have no sequence.

@@ -1,4 +1,4 @@
-//! The segments of a log (`LogSegments`): rolling and retention.
+//! The segments of a log (`LogSegments`): rolling, retention, and the range that the cleaner may clean.
 
 use faultline_types::time::{Instant, Span};
 use smallvec::SmallVec;
@@ -34,7 +34,10 @@ impl SegmentLimits {
     /// Reads the limits from the configuration.
     pub(super) fn of(config: &BrokerConfig) -> Self {
         let hours = u64::from(config.log_roll_hours) * MS_PER_HOUR;
-        Self { bytes: config.log_segment_bytes.into(), age_ms: config.log_roll_ms.unwrap_or(hours) }
+        // `LogConfig.maxSegmentMs`.
+        let max_lag =
+            if config.log_cleanup_policy.compacts { config.log_cleaner_max_compaction_lag_ms } else { u64::MAX };
+        Self { bytes: config.log_segment_bytes.into(), age_ms: config.log_roll_ms.unwrap_or(hours).min(max_lag) }
     }
 }
 
@@ -51,6 +54,9 @@ impl Retention {
     /// Reads the limits from the configuration; a negative value means unlimited
     /// (`KafkaConfig.getLogRetentionTimeMillis`).
     pub(super) fn of(config: &BrokerConfig) -> Self {
+        if !config.log_cleanup_policy.deletes {
+            return Self { age: None, bytes: None };
+        }
         let minutes = config.log_retention_minutes.map(|minutes| minutes.saturating_mul(MS_PER_MINUTE));
         let hours = config.log_retention_hours.saturating_mul(MS_PER_HOUR as i64);
         let ms = config.log_retention_ms.or(minutes).unwrap_or(hours);
@@ -66,10 +72,10 @@ impl Retention {
 pub(super) struct Segments(SmallVec<[Segment; 1]>);
 
 impl Segments {
-    /// Accounts for a batch that begins at the LEO. Returns true if it rolled a segment, so that the earlier ones must
-    /// be flushed.
-    pub(super) fn append(&mut self, batch: &RecordBatch, limits: SegmentLimits) -> bool {
-        let rolled = self.0.last().is_none_or(|active| active.is_full(batch, limits));
+    /// Accounts for a batch that begins at the LEO and takes `size` bytes. Returns true if it rolled a segment, so that
+    /// the earlier ones must be flushed.
+    pub(super) fn append(&mut self, batch: &RecordBatch, size: u32, limits: SegmentLimits) -> bool {
+        let rolled = self.0.last().is_none_or(|active| size > 0 && active.is_full(batch, size, limits));
         if rolled {
             self.0.push(Segment {
                 base_offset: batch.base_offset,
@@ -79,7 +85,7 @@ impl Segments {
             });
         }
         if let Some(active) = self.0.last_mut() {
-            active.bytes += u64::from(batch.size);
+            active.bytes += u64::from(size);
             active.largest_timestamp = active.largest_timestamp.max(batch.timestamp);
         }
         rolled && self.0.len() > 1
@@ -101,11 +107,69 @@ impl Segments {
         self.0[after.saturating_sub(1)..].iter().map(|segment| segment.bytes).sum()
     }
 
-    /// Removes `bytes` from the end.
-    pub(super) fn cut(&mut self, bytes: u64) {
+    /// Returns the base offset of the active segment, or 0 if there is none.
+    pub(super) fn active_base(&self) -> u64 {
+        self.0.last().map_or(0, |active| active.base_offset)
+    }
+
+    /// Returns the end of the range to clean, if the log needs cleaning (`LogCleanerManager.grabFilthiestCompactedLog`,
+    /// `cleanableOffsets`). The range consists of whole inactive segments from `first_dirty` to at most `stable`.
+    pub(super) fn cleanable_end(
+        &self,
+        first_dirty: u64,
+        stable: u64,
+        config: &BrokerConfig,
+        wall: Instant,
+    ) -> Option<u64> {
+        let age_ms = |timestamp| wall.since(timestamp).as_ms();
+        let mut clean = 0;
+        let mut dirty = 0;
+        let mut is_overdue = false;
+        let mut end = None;
+        for (segment, next) in self.0.iter().zip(self.0.iter().skip(1)) {
+            if next.base_offset <= first_dirty {
+                clean += segment.bytes;
+                continue;
+            }
+            if next.base_offset > stable || age_ms(segment.largest_timestamp) < config.log_cleaner_min_compaction_lag_ms
+            {
+                break;
+            }
+            dirty += segment.bytes;
+            is_overdue |= age_ms(segment.first_timestamp) > config.log_cleaner_max_compaction_lag_ms;
+            end = Some(next.base_offset);
+        }
+        end.filter(|_| is_overdue || dirty > config.log_cleaner_min_cleanable_ratio.of(clean + dirty))
+    }
+
+    /// Merges neighbouring segments below `end` into segments of at most `max_bytes` (`Cleaner.groupSegmentsBySize`).
+    pub(super) fn merge_below(&mut self, end: u64, max_bytes: u64) {
+        self.0.dedup_by(|next, group| {
+            let fits = next.base_offset < end && group.bytes + next.bytes <= max_bytes;
+            if fits {
+                group.bytes += next.bytes;
+                group.largest_timestamp = group.largest_timestamp.max(next.largest_timestamp);
+            }
+            fits
+        });
+    }
+
+    /// Returns the index of the segment that contains `offset`.
+    pub(super) fn index_of(&self, offset: u64) -> usize {
+        self.0.partition_point(|segment| segment.base_offset <= offset).saturating_sub(1)
+    }
+
+    /// Accounts for `bytes` that the cleaner has removed from the batch at `offset`.
+    pub(super) fn shrink(&mut self, offset: u64, bytes: u64) {
+        let index = self.index_of(offset);
+        self.0[index].bytes -= bytes;
+    }
+
+    /// Removes `bytes` from the end, so that the log ends at `log_end`.
+    pub(super) fn cut(&mut self, bytes: u64, log_end: u64) {
         let mut left = bytes;
         while let Some(last) = self.0.last_mut() {
-            if last.bytes > left {
+            if last.base_offset < log_end {
                 last.bytes -= left;
                 return;
             }
@@ -150,8 +214,8 @@ impl Segments {
 
 impl Segment {
     /// `LogSegment.shouldRoll`. A segment's age is measured with record timestamps, not with the broker's clock.
-    fn is_full(&self, batch: &RecordBatch, limits: SegmentLimits) -> bool {
-        self.bytes + u64::from(batch.size) > limits.bytes
+    fn is_full(&self, batch: &RecordBatch, size: u32, limits: SegmentLimits) -> bool {
+        self.bytes + u64::from(size) > limits.bytes
             || batch.timestamp.since(self.first_timestamp).as_ms() > limits.age_ms
     }
 }

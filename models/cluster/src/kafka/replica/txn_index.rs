@@ -44,15 +44,21 @@ impl TxnIndex {
 
     /// Returns the last stable offset. A transaction counts as open until its marker is below the high watermark.
     pub(super) fn last_stable_offset(&self, high_watermark: u64) -> u64 {
-        let unreplicated = self.closed.iter().rev().take_while(|closed| closed.marker_offset >= high_watermark);
-        unreplicated.map(|closed| closed.first_offset).chain(self.open.first().copied()).fold(high_watermark, u64::min)
+        self.first_unstable_offset(high_watermark).map_or(high_watermark, |first| first.min(high_watermark))
     }
 
-    /// Returns the producer and first offset of each aborted transaction that overlaps `from..to`.
-    pub(super) fn aborted(&self, from: u64, to: u64) -> Vec<(ProducerId, u64)> {
+    /// Returns the first offset of the oldest transaction that is open, or whose marker is not yet committed.
+    pub(super) fn first_unstable_offset(&self, high_watermark: u64) -> Option<u64> {
+        let unreplicated = self.closed.iter().rev().take_while(|closed| closed.marker_offset >= high_watermark);
+        unreplicated.map(|closed| closed.first_offset).chain(self.open.first().copied()).min()
+    }
+
+    /// Returns the producer and first offset of each aborted transaction that overlaps `from..to`. `has_marker`
+    /// tells whether the log still has the marker at an offset; the cleaner drops the entries of the others.
+    pub(super) fn aborted(&self, from: u64, to: u64, has_marker: impl Fn(u64) -> bool) -> Vec<(ProducerId, u64)> {
         let mut found = Vec::new();
         for closed in &self.closed[self.closed.partition_point(|closed| closed.marker_offset < from)..] {
-            if closed.outcome == Outcome::Abort && closed.first_offset < to {
+            if closed.outcome == Outcome::Abort && closed.first_offset < to && has_marker(closed.marker_offset) {
                 found.push((closed.producer, closed.first_offset));
             }
             if closed.stable_after >= to {
@@ -75,8 +81,8 @@ fn a_long_transaction_holds_the_last_stable_offset_and_is_listed_for_its_whole_r
     index.close(short, 7, 8, Outcome::Commit);
     index.close(long, 2, 9, Outcome::Abort);
     assert_eq!([9, 10].map(|hw| index.last_stable_offset(hw)), [2, 10], "the marker must be replicated");
-    assert_eq!(index.aborted(0, 2), []);
-    assert_eq!(index.aborted(0, 3), [(long, 2)]);
-    assert_eq!(index.aborted(5, 8), [(short, 4), (long, 2)]);
-    assert_eq!(index.aborted(7, 10), [(long, 2)]);
+    assert_eq!(index.aborted(0, 2, |_| true), []);
+    assert_eq!(index.aborted(0, 3, |_| true), [(long, 2)]);
+    assert_eq!(index.aborted(5, 8, |_| true), [(short, 4), (long, 2)]);
+    assert_eq!(index.aborted(7, 10, |_| true), [(long, 2)]);
 }

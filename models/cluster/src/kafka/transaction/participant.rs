@@ -74,7 +74,7 @@ impl Transactions {
         let partition = host.groups.partition_of(group);
         let timeout = ms(self.config.offsets_commit_timeout_ms);
         if let Some(offset) = self.append(host, partition, content, timeout, Append::Offsets(OffsetsAppend(origin))) {
-            host.groups.add_pending_offsets(producer.id, commit, offset);
+            host.groups.add_pending_offsets(producer.id, commit, offset, host.ctx.wall);
         }
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use faultline_types::defect::Defect;
 use faultline_types::id::TopicPartition;
+use faultline_types::kafka::cleanup::Key;
 use faultline_types::kafka::transaction::TxnVersion;
 use faultline_types::kafka::transaction::messages::{TxnRequest, TxnResponse, TxnSender};
 use faultline_types::time::{Instant, Span};
@@ -21,7 +22,7 @@ const CONCURRENT_PATIENCE: Span = Span::from_ms(100);
 
 #[derive(Clone, Debug, Hash)]
 enum Held {
-    Produce(ProduceRequest),
+    Produce(ProduceRequest, Vec<Key>),
     Offsets(OffsetCommit),
 }
 
@@ -52,14 +53,23 @@ pub(super) fn request(requests: &[VerificationRequest]) -> Request {
 
 impl Transactions {
     /// Handles the Produce request of a transactional producer.
-    pub(in crate::kafka) fn produce(&mut self, host: &mut Host<'_, '_>, origin: Origin, request: ProduceRequest) {
+    pub(in crate::kafka) fn produce(
+        &mut self,
+        host: &mut Host<'_, '_>,
+        origin: Origin,
+        request: ProduceRequest,
+        keys: Vec<Key>,
+    ) {
         let sender = request.sender.0.as_deref().expect("the request is transactional").clone();
         let is_checked = self.verifies(&sender, Defect::HangingTransaction);
         let marks =
             request.batches.iter().filter(|_| is_checked).filter_map(|(id, batch)| Some((*id, batch.producer?)));
         let guard = |(id, mark)| Some((id, host.replicas.begin_verification(id, mark, sender.version)?));
         let guards = marks.filter_map(guard).collect();
-        self.begin(host, Verification { origin, sender, request: Held::Produce(request), guards, began: host.ctx.now });
+        self.begin(
+            host,
+            Verification { origin, sender, request: Held::Produce(request, keys), guards, began: host.ctx.now },
+        );
         self.flush(host);
     }
 
@@ -144,9 +154,9 @@ impl Transactions {
         };
         let mut refused: Vec<_> = guards.into_iter().filter_map(refusal).collect();
         match (request, refused.first()) {
-            (Held::Produce(request), _) => {
+            (Held::Produce(request, keys), _) => {
                 refused.iter_mut().for_each(|(_, error)| *error = translate(*error));
-                host.replicas.produce_except(host.ctx, host.cache, origin, &request, &refused);
+                host.replicas.produce_except(host.ctx, host.cache, origin, &request, &keys, &refused);
             }
             (Held::Offsets(commit), None) => self.append_offsets(host, origin, sender.producer, &commit),
             (Held::Offsets(_), Some((_, error))) => {

@@ -18,6 +18,7 @@ const MODE_INDEPENDENT_DEFECTS: &[Defect] = &[
     Defect::CommittedEpochSurvivesTopic,
     Defect::StaleBrokerList,
     Defect::FirstAssignmentWins,
+    Defect::CompactionOutrunsReplica,
     Defect::MisroutedConnection,
     Defect::ValidationByEndAlone,
     Defect::ForgottenFetchedEpoch,

@@ -63,7 +63,8 @@ crate::numbered! {
         Stopped(ErrorCode) = 5,
         /// A consumer started with `isolation.level=read_committed`.
         ReadsCommitted = 6,
-        /// A consumer's position passed a marker or aborted records, which its application does not see.
+        /// A consumer's position passed records that its application does not see: a marker, aborted records, or a gap
+        /// that compaction has left.
         Skipped {
             /// The partition.
             partition: TopicPartition,

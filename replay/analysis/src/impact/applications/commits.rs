@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition, ValueId};
+use faultline_types::kafka::cleanup::events::CleanupEvent;
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::{FetchOutcome, Observation, Observed};
 use faultline_types::time::Instant;
@@ -18,8 +19,9 @@ pub(super) struct Commits {
     groups: BTreeMap<ProcessId, BTreeSet<Group>>,
     reads: BTreeMap<(TopicPartition, ProcessId), Read>,
     committed: BTreeMap<(Group, TopicPartition), Committed>,
-    /// Highest log start offset of any replica.
+    /// Highest log start offset that retention has given any replica, and the one that DeleteRecords last asked for.
     log_starts: BTreeMap<TopicPartition, u64>,
+    deleted_below: BTreeMap<TopicPartition, u64>,
 }
 
 /// One client's reads of one partition.
@@ -70,7 +72,12 @@ impl Commits {
                     read.reset = Some(if is_deleted { CauseId::Retention } else { CauseId::OffsetReset });
                 }
             }
-            Observation::LogStart { partition, log_start } => {
+            Observation::Cleanup { event } => {
+                if let CleanupEvent::RecordsDeleted { partition, below } = **event {
+                    self.deleted_below.insert(partition, below);
+                }
+            }
+            Observation::LogStart { partition, log_start } if self.deleted_below.get(partition) < Some(log_start) => {
                 let start = self.log_starts.entry(*partition).or_default();
                 *start = (*start).max(*log_start);
             }
@@ -96,6 +103,7 @@ impl Commits {
                 self.reads.retain(|(of, _), _| of != partition);
                 self.committed.retain(|(_, of), _| of != partition);
                 self.log_starts.remove(partition);
+                self.deleted_below.remove(partition);
             }
             _ => {}
         }
@@ -120,7 +128,7 @@ impl Commits {
                 let range = fetched.get(fetched.partition_point(|(_, last)| last < value));
                 (committed.first..committed.offset).contains(offset) && range.is_none_or(|(first, _)| first > value)
             };
-            let mut unread = losses.final_log(*partition).into_iter().filter(is_unread);
+            let mut unread = losses.readable_log(*partition).into_iter().filter(is_unread);
             let (offset, _) = unread.next()?;
             // If the group fetched another record at that offset, the log was truncated since.
             let cause =

@@ -285,7 +285,8 @@ impl Tally {
         if let Some(error) = self.first_failure {
             let cause = |id, text| Cause::new(id, Symptom::FailedSends, now, text);
             causes.push(match error {
-                ErrorCode::MessageTooLarge | ErrorCode::InvalidTimestamp => {
+                ErrorCode::InvalidRecord => cause(CauseId::SendError, format!("{name} sent records without a key to a compacted topic (INVALID_RECORD).")),
+ErrorCode::MessageTooLarge | ErrorCode::InvalidTimestamp => {
                     cause(CauseId::SendError, format!("The leader rejected records of {name} with {}.", error.name()))
                 }
                 _ if super::transactions::is_of_transaction(error) => cause(

@@ -174,7 +174,7 @@ impl Flow {
         let from = std::mem::replace(&mut mirrored.copied, offset + 1);
         reads.keep_for_mirror(self.index, partition, offset + 1);
         let log = reads.log(partition)?;
-        self.overtaken += log.range(from..log.start.clamp(from, offset)).count() as u64;
+        self.overtaken += log.range(from.max(log.deleted_below)..log.start.clamp(from, offset)).count() as u64;
         log.range(from..offset + 1).find(|(at, it, _)| *at < log.start || *it == value).map(|(.., since)| since)
     }
 

@@ -28,7 +28,11 @@ const TOGETHER: Span = Span::from_secs(2);
 const RESTORE_CONSUMER: &str = "restore-consumer";
 
 /// The records of a partition that consumers are entitled to: their offsets, and when they were acknowledged.
-struct Log(Vec<(u64, Instant)>);
+struct Log {
+    remaining: Vec<(u64, Instant)>,
+    /// Those that compaction or DeleteRecords has removed.
+    removed: Vec<(u64, Instant)>,
+}
 
 impl Log {
     fn of(partition: TopicPartition, losses: &Losses) -> Self {
@@ -36,11 +40,20 @@ impl Log {
         times.sort_unstable();
         let time = |value| Some(times[times.binary_search_by_key(&value, |(it, _)| *it).ok()?].1);
         let records = losses.final_log(partition).into_iter().filter(|(_, value)| !losses.ledger().is_void(*value));
-        Self(records.filter_map(|(offset, value)| Some((offset, time(value)?))).collect())
+        let records = records.filter_map(|(offset, value)| Some((offset, time(value)?)));
+        let (removed, remaining) = records.partition(|(offset, _)| losses.is_removed(partition, *offset));
+        Self { remaining, removed }
+    }
+
+    /// Returns the time since which a reader at `offset` has been behind, if any record remains for it.
+    fn waiting_since(&self, offset: u64) -> Option<Instant> {
+        let (_, first) = *self.within(offset..u64::MAX).first()?;
+        let removed = self.removed.get(self.removed.partition_point(|(it, _)| *it < offset));
+        Some(removed.map_or(first, |(_, at)| first.min(*at)))
     }
 
     fn within(&self, offsets: Range<u64>) -> &[(u64, Instant)] {
-        let below = &self.0[..self.0.partition_point(|(offset, _)| *offset < offsets.end)];
+        let below = &self.remaining[..self.remaining.partition_point(|(offset, _)| *offset < offsets.end)];
         &below[below.partition_point(|(offset, _)| *offset < offsets.start)..]
     }
 }
@@ -124,13 +137,14 @@ impl Subject<'_> {
             let (all, fetched) = (log.within(start..u64::MAX), log.within(start..next));
             // A consumer that commits after a fixed number of records leaves fewer than that uncommitted.
             let is_due = |_: &Instant| fetched.len() as u64 > position.smallest_commit.unwrap_or(0);
-            let uncommitted = position.uncommitted.filter(is_due).map(|since| since.max(fetched[0].1));
-            let unfetched = all.get(fetched.len()).map(|(_, at)| position.asked.max(*at).max(advanced));
+            let uncommitted =
+                position.uncommitted.filter(is_due).map(|since| since.max(log.waiting_since(start).unwrap_or(since)));
+            let unfetched = log.waiting_since(next.max(start)).map(|at| position.asked.max(at).max(advanced));
             Lag {
                 position,
                 records: all.len() as u64,
                 fetched: fetched.len() as u64,
-                oldest: all.first().map(|(_, at)| *at),
+                oldest: log.waiting_since(start),
                 advanced: advanced.max(self.progress.began.unwrap_or_default()),
                 idle: uncommitted.into_iter().chain(unfetched).min(),
             }

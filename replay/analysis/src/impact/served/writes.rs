@@ -107,6 +107,7 @@ impl Writes {
                     }
                 }
             }
+            Request::KeyedProduce(keyed) => self.on_request(at, client, &Request::Produce(keyed.request.clone())),
             Request::InitProducerId => _ = self.initialisations.insert((client, at)),
             Request::Transaction(request) if matches!(**request, TxnRequest::InitProducerId { current: None, .. }) => {
                 self.initialisations.insert((client, at));

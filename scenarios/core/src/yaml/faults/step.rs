@@ -181,6 +181,15 @@ impl StepFields<'_, '_> {
         Some(Operation::AddPartitions { topic, count })
     }
 
+    pub(crate) fn delete_records(&mut self) -> Option<Operation> {
+        let offset = self.fields.optional("offset").and_then(|item| item.integer(0..=i64::MAX.unsigned_abs()));
+        let partitions = self.partitions()?;
+        if partitions.topic.is_none_or(Topic::is_internal) {
+            return fail(&self.fields.required("topic")?, "this step needs a topic of the workload");
+        }
+        Some(Operation::DeleteRecords { partitions, offset })
+    }
+
     pub(crate) fn roll(&mut self, version: Option<String>) -> Roll {
         let kafka = &self.scenario.cluster.kafka;
         let controllers = kafka.quorum.iter().flat_map(|quorum| &quorum.controllers).map(|controller| controller.id);

@@ -62,6 +62,9 @@ pub(crate) fn step(step: &Step, workload: &Workload) -> Written {
             }
         }
         Operation::CancelReassignment { partitions: set } => partitions(set),
+        Operation::DeleteRecords { partitions: set, offset } => {
+            [partitions(set), vec![offset.map(|offset| ("offset", offset.to_string()))]].concat()
+        }
         Operation::VerifyReassignment { timeout: limit } => vec![timeout(limit)],
         Operation::AddBroker { broker: id, timeout: limit } => vec![Some(broker(id)), timeout(limit)],
         Operation::DecommissionBroker { broker: id, throttle: rate, timeout: limit } => {

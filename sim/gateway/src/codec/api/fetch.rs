@@ -1,10 +1,12 @@
-//! Fetch. The gateway grants no fetch session, as a broker with a full session cache does, so every fetch is complete.
+//! Fetch.
 
 use std::collections::BTreeMap;
 
 use bytes::BytesMut;
 use faultline_types::fingerprint::IfSet;
 use faultline_types::id::{ProducerId, TopicId, TopicPartition};
+use faultline_types::kafka::cleanup::Cleaned;
+use faultline_types::kafka::cleanup::messages::split_details;
 use faultline_types::kafka::config::Text;
 use faultline_types::kafka::protocol::{self as model, ErrorCode, FetchSession, FetchedPartition, Request, Response};
 use faultline_types::kafka::transaction::TxnPart;
@@ -16,16 +18,20 @@ use kafka_protocol::messages::{FetchRequest, FetchResponse};
 use super::{UNEXPECTED, epoch, isolation, millis};
 use crate::codec::batch::write_marker;
 use crate::codec::errors::code;
+use crate::codec::records::write_empty;
 use crate::codec::{Call, Codec, Header};
 
 /// The default of the broker's `fetch.max.bytes`.
 const MAX_BYTES: i32 = 55 << 20;
 
-pub(super) fn fetch(codec: &mut Codec, header: &Header, request: FetchRequest) -> Call {
-    if request.session_epoch > 0 {
-        let error = ResponseError::FetchSessionIdNotFound.code();
-        return header.call(Vec::new(), move |_, _| FetchResponse::default().with_error_code(error));
-    }
+pub(super) fn fetch(codec: &mut Codec, header: &Header, mut request: FetchRequest) -> Call {
+    let broker = header.caller.broker;
+    let session = match codec.fetch_sessions.expand(broker, &mut request, codec.now) {
+        Ok(session) => session,
+        Err(error) => {
+            return header.call(Vec::new(), move |_, _| FetchResponse::default().with_error_code(error.code()));
+        }
+    };
     let isolation = isolation(request.isolation_level);
     let mut partitions = BTreeMap::new();
     let mut topics = Vec::new();
@@ -59,13 +65,19 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, request: FetchRequest) -
         isolation: IfSet(isolation.unwrap_or_default()),
     };
     header.call(vec![Request::Fetch(Box::new(fetch))], move |codec, mut responses| {
-        let fetched =
-            if let Some(Response::Fetch(response)) = responses.pop() { response.partitions } else { Vec::new() };
+        let (fetched, details) = match responses.pop().map(split_details) {
+            Some((Response::Fetch(response), details)) => (response.partitions, details),
+            _ => Default::default(),
+        };
         let fetched: BTreeMap<_, _> = fetched.into_iter().map(|it| (it.partition, it)).collect();
         let partition = |(index, admitted): (i32, Result<TopicPartition, ResponseError>)| {
             let failed = |error| PartitionData::default().with_error_code(error).with_high_watermark(-1);
             let data = match admitted.map(|partition| fetched.get(&partition)) {
-                Ok(Some(fetched)) if fetched.error == ErrorCode::None => records(codec, fetched),
+                Ok(Some(fetched)) if fetched.error == ErrorCode::None => records(
+                    codec,
+                    fetched,
+                    details.get(&fetched.partition).map_or(&Cleaned::default(), |it| &it.cleaned),
+                ),
                 Ok(fetched) => failed(fetched.map_or(UNEXPECTED, |it| code(it.error))),
                 Err(error) => failed(error.code()),
             };
@@ -76,13 +88,24 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, request: FetchRequest) -
                 .with_topic(name)
                 .with_partitions(partitions.into_iter().map(partition).collect())
         };
-        FetchResponse::default().with_responses(topics.into_iter().map(topic).collect())
+        let mut response =
+            FetchResponse::default().with_responses(topics.into_iter().map(topic).collect()).with_session_id(session);
+        codec.fetch_sessions.trim(broker, &mut response);
+        response
     })
 }
 
-fn records(codec: &Codec, fetched: &FetchedPartition) -> PartitionData {
+fn records(codec: &Codec, fetched: &FetchedPartition, cleaned: &Cleaned) -> PartitionData {
     let mut records = BytesMut::with_capacity(fetched.records.iter().map(|batch| batch.size as usize).sum());
     for stored in &fetched.records {
+        let removed = cleaned.removed.count(stored.base_offset, stored.next_offset());
+        if removed == stored.values.len() as u64 || codec.store.was_compacted(fetched.partition, stored) {
+            // A gap at the end would leave the client's position behind the one that its relay has reported.
+            if !cleaned.is_gone(stored.base_offset, stored.next_offset()) || fetched.records.last() == Some(stored) {
+                write_empty(stored, &mut records);
+            }
+            continue;
+        }
         if let Some(TxnPart::Marker { outcome, coordinator_epoch }) = stored.transaction.0 {
             write_marker(stored, outcome, coordinator_epoch, &mut records);
             continue;
@@ -92,7 +115,13 @@ fn records(codec: &Codec, fetched: &FetchedPartition) -> PartitionData {
         }
         // If retention has freed a batch meanwhile, the client's next fetch gets OFFSET_OUT_OF_RANGE.
         let Some(batch) = codec.store.get(fetched.partition, stored) else { break };
-        batch.write(stored, &mut records);
+        if removed == 0 {
+            batch.write(stored, &mut records);
+        } else {
+            batch
+                .write_remaining(stored, |offset| !cleaned.removed.contains(offset), &mut records)
+                .expect("the records were validated when they were produced");
+        }
     }
     let aborted = |&(producer, first_offset): &(ProducerId, u64)| {
         AbortedTransaction::default()

@@ -7,6 +7,7 @@ mod configs;
 mod consumer_group_admin;
 mod consumer_groups;
 mod consumer_members;
+mod delete_records;
 mod fetch;
 mod group_admin;
 pub(super) mod groups;
@@ -53,6 +54,7 @@ pub(super) fn dispatch(codec: &mut Codec, key: ApiKey, header: &Header, mut body
         EndTxn => transactions::end,
         Produce => produce::produce,
         Fetch => fetch::fetch,
+        DeleteRecords => delete_records::delete,
         ListOffsets => offsets::list_offsets,
         OffsetForLeaderEpoch => offsets::offset_for_leader_epoch,
         JoinGroup => groups::join,

@@ -1,9 +1,10 @@
 //! ListOffsets and OffsetForLeaderEpoch.
 
+use std::cmp::Reverse;
+
 use faultline_types::id::TopicPartition;
-use faultline_types::kafka::protocol::{
-    EpochQuery, ErrorCode, OffsetQuery, OffsetSpec, RecordBatch, Request, Response, TimeQuery,
-};
+use faultline_types::kafka::cleanup::messages::{TimestampCandidates, TimestampSearch};
+use faultline_types::kafka::protocol::{EpochQuery, ErrorCode, OffsetQuery, OffsetSpec, Request, Response};
 use faultline_types::kafka::transaction::IsolationLevel;
 use kafka_protocol::ResponseError;
 use kafka_protocol::messages::list_offsets_request::ListOffsetsPartition;
@@ -20,6 +21,10 @@ use crate::codec::{Call, Codec, Header};
 
 const LATEST: i64 = -1;
 const EARLIEST: i64 = -2;
+const MAX_TIMESTAMP: i64 = -3;
+/// Without tiered storage, the whole log is local.
+const EARLIEST_LOCAL: i64 = -4;
+const LATEST_TIERED: i64 = -5;
 
 /// Offset, timestamp and leader epoch.
 type Found = (i64, i64, i32);
@@ -40,8 +45,14 @@ pub(super) fn list_offsets(codec: &mut Codec, header: &Header, request: ListOffs
                 LATEST if is_stable => ends.push(end(OffsetSpec::LastStable)),
                 LATEST => ends.push(end(OffsetSpec::Latest)),
                 EARLIEST => ends.push(end(OffsetSpec::Earliest)),
-                ms @ 0.. => {
-                    times.push(TimeQuery { partition, current_leader_epoch, timestamp: instant(ms) });
+                EARLIEST_LOCAL if header.version >= 8 => ends.push(end(OffsetSpec::Earliest)),
+                LATEST_TIERED if header.version >= 9 => ends.push(end(OffsetSpec::Earliest)),
+                ms if ms >= 0 || ms == MAX_TIMESTAMP && header.version >= 7 => {
+                    times.push(TimestampSearch {
+                        partition,
+                        current_leader_epoch,
+                        since: (ms >= 0).then(|| instant(ms)),
+                    });
                     ends.extend(is_stable.then(|| end(OffsetSpec::LastStable)));
                 }
                 _ => return Err(ResponseError::UnsupportedVersion),
@@ -52,7 +63,7 @@ pub(super) fn list_offsets(codec: &mut Codec, header: &Header, request: ListOffs
         topics.push((topic.name, admitted));
     }
     let ends = (!ends.is_empty()).then_some(Request::ListOffsets(ends));
-    let times = (!times.is_empty()).then_some(Request::OffsetsForTimes(times));
+    let times = (!times.is_empty()).then_some(Request::SearchTimestamps(times));
     let has_epochs = header.version >= 4;
     header.call(ends.into_iter().chain(times).collect(), move |codec, responses| {
         let mut ends = Vec::new().into_iter();
@@ -60,25 +71,26 @@ pub(super) fn list_offsets(codec: &mut Codec, header: &Header, request: ListOffs
         for response in responses {
             match response {
                 Response::ListOffsets(answers) => ends = answers.into_iter(),
-                Response::OffsetsForTimes(answers) => times = answers.into_iter(),
+                Response::SearchTimestamps(answers) => times = answers.into_iter(),
                 _ => {}
             }
         }
         // A broker answers the queries in their order.
         let mut answer = |admitted: Result<i64, ResponseError>| match admitted.map_err(|error| error.code())? {
-            ..0 => match ends.next().ok_or(UNEXPECTED)? {
-                end if end.error == ErrorCode::None => Ok((end.offset.cast_signed(), -1, end.leader_epoch)),
-                end => Err(code(end.error)),
+            bound @ (LATEST | EARLIEST | EARLIEST_LOCAL | LATEST_TIERED) => match ends.next().ok_or(UNEXPECTED)? {
+                end if end.error != ErrorCode::None => Err(code(end.error)),
+                _ if bound == LATEST_TIERED => Ok(NOT_FOUND),
+                end => Ok((end.offset.cast_signed(), -1, end.leader_epoch)),
             },
             ms => {
-                let (partition, batch) = times.next().ok_or(UNEXPECTED)?;
+                let (partition, candidates) = times.next().ok_or(UNEXPECTED)?;
                 // A `read_committed` consumer finds only records below the last stable offset.
                 let limit = match is_stable.then(|| ends.next().ok_or(UNEXPECTED)).transpose()? {
                     Some(end) if end.error != ErrorCode::None => return Err(code(end.error)),
                     end => end.map_or(u64::MAX, |end| end.offset),
                 };
-                let batch = batch.map_err(code)?.filter(|batch| batch.base_offset < limit);
-                Ok(batch.map_or(NOT_FOUND, |batch| first_since(codec, partition, &batch, ms)))
+                let found = search(codec, partition, &candidates.map_err(code)?, ms);
+                Ok(found.filter(|(offset, ..)| offset.cast_unsigned() < limit).unwrap_or(NOT_FOUND))
             }
         };
         let mut partition = |(index, admitted)| {
@@ -100,14 +112,21 @@ pub(super) fn list_offsets(codec: &mut Codec, header: &Header, request: ListOffs
     })
 }
 
-/// Returns the first record of a batch whose timestamp is not before `ms`.
-fn first_since(codec: &Codec, partition: TopicPartition, stored: &RecordBatch, ms: i64) -> Found {
-    // With LogAppendTime, all records have the batch's timestamp.
-    let own = codec.store.get(partition, stored).filter(|batch| batch.timestamp == stored.timestamp);
-    let timestamps = own.and_then(|batch| batch.map_records(|record| record.timestamp)).unwrap_or_default();
-    let first = (0..).zip(timestamps).find(|(_, timestamp)| *timestamp >= ms);
-    let (index, timestamp) = first.unwrap_or((0, stored.timestamp.as_ms().cast_signed()));
-    (stored.base_offset.cast_signed() + index, timestamp, stored.leader_epoch)
+/// Returns the first record whose timestamp is not before `ms`, or for [`MAX_TIMESTAMP`] is the largest.
+fn search(codec: &Codec, partition: TopicPartition, candidates: &TimestampCandidates, ms: i64) -> Option<Found> {
+    let records = candidates.batches.iter().flat_map(|stored| {
+        // With LogAppendTime, all records have the batch's timestamp.
+        let own = codec.store.get(partition, stored).filter(|batch| batch.timestamp == stored.timestamp);
+        let timestamps = own.and_then(|batch| batch.map_records(|record| record.timestamp)).unwrap_or_default();
+        candidates.hidden.gaps(stored.base_offset, stored.next_offset()).map(move |offset| {
+            let timestamp = timestamps.get((offset - stored.base_offset) as usize).copied();
+            (offset.cast_signed(), timestamp.unwrap_or(stored.timestamp.as_ms().cast_signed()), stored.leader_epoch)
+        })
+    });
+    match ms {
+        MAX_TIMESTAMP => records.min_by_key(|(_, timestamp, _)| Reverse(*timestamp)),
+        _ => records.into_iter().find(|(_, timestamp, _)| *timestamp >= ms),
+    }
 }
 
 pub(super) fn offset_for_leader_epoch(

@@ -4,9 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultline_types::fingerprint::IfSet;
-use faultline_types::id::{BrokerId, TopicPartition};
+use faultline_types::id::{BrokerId, Topic, TopicPartition};
+use faultline_types::kafka::cleanup::Key;
+use faultline_types::kafka::cleanup::messages::produce_request;
 use faultline_types::kafka::config::Acks;
-use faultline_types::kafka::protocol::{self as model, ErrorCode, RecordBatch, Request, Response};
+use faultline_types::kafka::dynamic_config::Resource;
+use faultline_types::kafka::protocol::{self as model, ErrorCode, RecordBatch, Response};
 use faultline_types::kafka::transaction::messages::TxnSender;
 use faultline_types::kafka::transaction::{ProducerEpoch, TxnPart};
 use faultline_types::time::Span;
@@ -19,12 +22,15 @@ use kafka_protocol::messages::{ProduceRequest, ProduceResponse, TransactionalId}
 
 use super::transactions::PRODUCE;
 use super::{UNEXPECTED, millis};
-use crate::codec::batch::Batch;
+use crate::codec::batch::{Batch, MAX_DECOMPRESSED};
+use crate::codec::records::{self, CODECS};
 use crate::codec::retries::Attempt;
 use crate::codec::{Call, Codec, Header};
 
 /// Maximum number of records in one request. A compressed batch can claim any count, and each record takes memory.
 const MAX_RECORDS: usize = 500_000;
+/// Bytes of decompressed records after which the remaining batches of a request are rejected.
+const MAX_PLAIN_BYTES: u64 = 4 * MAX_DECOMPRESSED;
 
 /// The batches of one request that go to the broker.
 #[derive(Default)]
@@ -35,6 +41,11 @@ struct Admitted {
     attempts: Vec<Attempt>,
     partitions: BTreeSet<TopicPartition>,
     records: usize,
+    /// The keys of those records.
+    keys: Vec<Key>,
+    /// Whether a record has a key, or its topic may require one.
+    needs_keys: bool,
+    plain_bytes: u64,
 }
 
 impl Admitted {
@@ -51,6 +62,7 @@ impl Admitted {
             codec.note(format!("a Produce request with more than {MAX_RECORDS} records got MESSAGE_TOO_LARGE"));
             return Err(ResponseError::MessageTooLarge);
         }
+        let (batch, keys) = self.validate(codec, header.caller.broker, partition.topic, batch)?;
         if !codec.has_room(batch.size()) {
             return Err(ResponseError::UnknownServerError);
         }
@@ -59,12 +71,50 @@ impl Admitted {
             return Err(ResponseError::InvalidRequest);
         }
         self.records += batch.records;
+        self.needs_keys |=
+            keys.iter().any(|key| *key != Key::NULL) || codec.may_compact(header.caller.broker, partition.topic);
+        self.keys.extend(keys);
         codec.backlogs.add(header.caller.client, partition, batch.age(codec.wall), codec.now);
         let attempt = codec.retries.identify(header.caller, partition, batch, codec.now);
         codec.store.insert(partition, &attempt.values, &attempt.batch, codec.now);
         codec.export(&attempt);
         self.attempts.push(attempt);
         Ok(partition)
+    }
+
+    /// Reads a batch's records, and applies the topic's `compression.type` (`LogValidator`). Also returns the keys.
+    fn validate(
+        &mut self,
+        codec: &mut Codec,
+        broker: BrokerId,
+        topic: Topic,
+        batch: Batch,
+    ) -> Result<(Batch, Vec<Key>), ResponseError> {
+        if self.plain_bytes >= MAX_PLAIN_BYTES {
+            codec.note(format!(
+                "a Produce request of more than {} MiB when decompressed got MESSAGE_TOO_LARGE",
+                MAX_PLAIN_BYTES >> 20
+            ));
+            return Err(ResponseError::MessageTooLarge);
+        }
+        let Some(plain) = batch.plain() else {
+            self.plain_bytes += MAX_DECOMPRESSED;
+            codec.note(format!(
+                "a compressed batch that is corrupt or holds more than {} MiB got INVALID_RECORD",
+                MAX_DECOMPRESSED >> 20
+            ));
+            return Err(ResponseError::InvalidRecord);
+        };
+        self.plain_bytes += plain.len() as u64;
+        let keys = records::keys(&plain, batch.records).ok_or(ResponseError::InvalidRecord)?;
+        let name = codec.dynamic_property(broker, topic, "compression.type", "compression.type");
+        match (0..).zip(CODECS).find(|(number, known)| Some(*known) == name && *number != batch.codec) {
+            None => Ok((batch, keys)),
+            Some((number, _)) => {
+                let bytes = batch.recompressed(number, &plain).ok_or(ResponseError::UnknownServerError)?;
+                Ok((Batch::parse(bytes, codec.wall)?, keys))
+            }
+        }
     }
 
     /// Checks that a transactional batch has a transactional id, and the same producer as the others.
@@ -78,6 +128,23 @@ impl Admitted {
             Some(_) => return Err(ResponseError::InvalidProducerIdMapping),
         }
         Ok(())
+    }
+}
+
+impl Codec {
+    /// Returns the value that a broker has for a topic's property, or else for its dynamic `synonym`.
+    fn dynamic_property(&self, broker: BrokerId, topic: Topic, name: &str, synonym: &str) -> Option<&str> {
+        let (_, dynamic) = self.brokers.get(&broker)?;
+        let levels =
+            [(Resource::Topic(topic), name), (Resource::Broker(broker), synonym), (Resource::Cluster, synonym)];
+        levels.into_iter().find_map(|(level, name)| dynamic.get(level, name)).map(str::trim)
+    }
+
+    /// Returns whether a broker may compact a topic. A codec for guests does not see the configuration.
+    fn may_compact(&self, broker: BrokerId, topic: Topic) -> bool {
+        let by_default = || self.brokers.get(&broker).is_some_and(|(file, _)| file.log_cleanup_policy.compacts);
+        let policy = self.dynamic_property(broker, topic, "cleanup.policy", "log.cleanup.policy");
+        !self.addresses.is_empty() || policy.map_or_else(by_default, |policy| policy.contains("compact"))
     }
 }
 
@@ -96,13 +163,14 @@ pub(super) fn produce(codec: &mut Codec, header: &Header, request: ProduceReques
         let partitions: Vec<_> = topic.partition_data.into_iter().map(admit).collect();
         topics.push((topic.name, partitions));
     }
-    let Admitted { attempts, sender, .. } = admitted;
+    let Admitted { attempts, sender, keys, needs_keys, .. } = admitted;
+    let keys = if needs_keys { keys } else { Vec::new() };
     let batches: Vec<_> =
         attempts.iter().map(|attempt| (attempt.partition, Arc::new(model_batch(codec, attempt)))).collect();
     let timeout = millis(request.timeout_ms);
     let requests = acks
         .filter(|_| !batches.is_empty())
-        .map(|acks| Request::Produce(model::ProduceRequest { acks, timeout, batches, sender: IfSet(sender) }));
+        .map(|acks| produce_request(model::ProduceRequest { acks, timeout, batches, sender: IfSet(sender) }, keys));
     if acks == Some(Acks::None) {
         return Call { requests: requests.into_iter().collect(), respond: None, attempts };
     }

@@ -11,14 +11,14 @@ pub(crate) mod runbook;
 use std::collections::VecDeque;
 
 use faultline_cluster::kafka;
-use faultline_cluster::kafka::client::{API_TIMEOUT, ClientTimer};
+use faultline_cluster::kafka::client::{API_TIMEOUT, AdminClient, ClientTimer, submit_deletion};
 use faultline_cluster::messages::Timer;
 use faultline_cluster::node::Node;
 use faultline_engine::kernel::Simulation;
 use faultline_scenario::fault::Fault;
 use faultline_scenario::operation::Condition;
 use faultline_scenario::units::say_span;
-use faultline_types::id::{BrokerId, ProcessId};
+use faultline_types::id::{BrokerId, ProcessId, TopicPartition};
 use faultline_types::kafka::admin::{AdminRequest, AdminResponse};
 use faultline_types::kafka::protocol::ErrorCode;
 use faultline_types::observation::{Observation, StepOutcome};
@@ -41,6 +41,8 @@ const HUNG_TOOL: Span = Span::from_secs(5);
 enum Action {
     /// Sends a request and continues according to its response.
     Call(AdminRequest, Then),
+    /// Deletes the records below an offset, or without one below the high watermark.
+    DeleteRecords(Vec<TopicPartition>, Option<u64>),
     /// Polls until a condition is true and, if given, a broker is live.
     Await { until: Condition, live: Option<BrokerId>, timeout: Span },
     /// Waits until a node's processes are ready.
@@ -169,8 +171,14 @@ impl Injector {
             let mut next = Vec::new();
             match action {
                 Action::Call(request, then) => {
-                    let Some(response) = call(request, progress, cluster, sim) else { return Ok(Some(RESULT_POLL)) };
+                    let submit = |admin: &mut AdminClient| admin.submit(request.clone());
+                    let Some(response) = call(submit, progress, cluster, sim) else { return Ok(Some(RESULT_POLL)) };
                     next = then.resume(response, &cluster.scenario, &mut operator.memory, &mut running.detail)?;
+                }
+                Action::DeleteRecords(partitions, offset) => {
+                    let submit = |admin: &mut AdminClient| submit_deletion(admin, partitions, *offset);
+                    let Some(response) = call(submit, progress, cluster, sim) else { return Ok(Some(RESULT_POLL)) };
+                    Then::Check.resume(response, &cluster.scenario, &mut operator.memory, &mut running.detail)?;
                 }
                 &Action::Await { until, live, timeout } => {
                     let request = if until == Condition::NoReassignments && live.is_none() {
@@ -178,7 +186,7 @@ impl Injector {
                     } else {
                         AdminRequest::Describe
                     };
-                    let response = call(&request, progress, cluster, sim);
+                    let response = call(|admin| admin.submit(request), progress, cluster, sim);
                     let unmet = response.as_ref().map(|it| plan::unmet(until, live, it, &cluster.scenario.workload));
                     match unmet {
                         Some(None) => {}
@@ -215,7 +223,7 @@ impl Injector {
 
 /// Submits a request to the admin client, or looks for its result.
 fn call(
-    request: &AdminRequest,
+    submit: impl FnOnce(&mut AdminClient),
     progress: &mut Progress,
     cluster: &Member,
     sim: &mut Simulation<Node>,
@@ -224,7 +232,7 @@ fn call(
     let process = cluster.deployment.admin().expect("a cluster with brokers has an admin client");
     let Node::Admin(admin) = sim.process_mut(process) else { unreachable!("the deployment lists the admin client") };
     let Some(asked) = progress.asked else {
-        admin.submit(request.clone());
+        submit(admin);
         sim.signal(process, Timer::Kafka(kafka::Timer::Client(ClientTimer::Operator)));
         progress.asked = Some(now);
         return None;

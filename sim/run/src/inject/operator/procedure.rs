@@ -49,6 +49,8 @@ pub(super) enum Then {
     Drain(BrokerId, Option<u64>),
     /// Cancels the listed reassignments.
     Cancel(Partitions),
+    /// Deletes records from the described partitions.
+    DeleteRecords(Partitions, Option<u64>),
     /// Removes the throttles.
     Unthrottle,
 }
@@ -98,6 +100,7 @@ pub(super) fn expand(
             vec![Action::Node(broker, NodeAction::Replace { keep_old }), Action::AwaitProcess { node: broker, timeout }]
         }
         Operation::AddPartitions { topic, count } => call(AdminRequest::CreatePartitions { topic, count }),
+        Operation::DeleteRecords { partitions, offset } => vec![describe(Then::DeleteRecords(partitions, offset))],
         Operation::DeleteTopic { topic } => call(AdminRequest::DeleteTopic(topic)),
         Operation::CreateTopic { topic } => {
             memory.created += 1;
@@ -210,6 +213,13 @@ impl Then {
                 let partitions = partitions.iter().map(|it| it.partition).filter(|id| set.contains(*id)).collect();
                 let request = AdminRequest::ElectLeaders { election: *election, partitions };
                 vec![Action::Call(request, Self::Count(Change::Elected))]
+            }
+            (Self::DeleteRecords(set, offset), AdminResponse::Description { partitions, .. }) => {
+                let known: Vec<_> = partitions.iter().map(|it| it.partition).filter(|id| set.contains(*id)).collect();
+                if known.len() < set.numbers.len().max(1) {
+                    return Err(Abort(StepOutcome::Failed, ErrorCode::UnknownTopicOrPartition.name()));
+                }
+                vec![Action::DeleteRecords(known, *offset)]
             }
             (Self::Throttle(moves, rate), AdminResponse::Description { partitions, .. }) => {
                 throttled(moves.clone(), Some(*rate), &partitions)

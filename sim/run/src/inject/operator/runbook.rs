@@ -68,6 +68,9 @@ impl Runbook {
                         admin.sleep(CONDITION_POLL).await;
                     }
                 }
+                Action::DeleteRecords(..) => {
+                    return Err(Abort(StepOutcome::Failed, "the bridge does not delete records".to_owned()));
+                }
                 Action::AwaitProcess { .. } | Action::Node(..) => {
                     return Err(Abort(StepOutcome::Failed, "an admin client cannot stop or start a broker".to_owned()));
                 }

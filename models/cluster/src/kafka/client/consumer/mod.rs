@@ -49,6 +49,7 @@ use crate::kafka::protocol::{ErrorCode, FetchedPartition, OffsetSpec, Response};
 use crate::messages::{Ctx, In, Timer};
 use faultline_types::defect::Defect;
 use faultline_types::id::{BrokerId, Group, Topic, TopicPartition, ValueId};
+use faultline_types::kafka::cleanup::messages::{FetchDetails, split_details};
 use faultline_types::kafka::group::config::Rebalancing;
 use faultline_types::kafka::profile::ClientProfile;
 use faultline_types::kafka::transaction::IsolationLevel;
@@ -364,12 +365,13 @@ impl KafkaConsumer {
 
     fn on_answer(&mut self, ctx: &mut Ctx<'_>, from: BrokerId, correlation: u32, response: Response) {
         let Some(broker) = self.brokers.get_mut(from) else { return };
+        let (response, details) = split_details(response);
         match response {
             Response::Fetch(response) => {
                 let Some(accepted) = broker.on_fetched(correlation, &response) else { return };
                 if accepted {
                     for fetched in response.partitions {
-                        self.on_fetched(ctx, from, fetched);
+                        self.on_fetched(ctx, from, fetched, &details);
                     }
                 }
             }
@@ -506,7 +508,7 @@ impl KafkaConsumer {
     }
 
     /// Handles one partition of a fetch response.
-    fn on_fetched(&mut self, ctx: &mut Ctx<'_>, from: BrokerId, fetched: FetchedPartition) {
+    fn on_fetched(&mut self, ctx: &mut Ctx<'_>, from: BrokerId, fetched: FetchedPartition, details: &FetchDetails) {
         let Some(index) = self.network.metadata.index(fetched.partition) else { return };
         let partition = &mut self.partitions[index as usize];
         let Some(broker) = self.brokers.get_mut(from).filter(|broker| broker.is_current(index)) else { return };
@@ -516,7 +518,7 @@ impl KafkaConsumer {
             }
             ErrorCode::None => {
                 let before = partition.offset;
-                partition.take(ctx, from, &fetched, self.buffer.as_mut());
+                partition.take(ctx, from, &fetched, details.get(&fetched.partition), self.buffer.as_mut());
                 if partition.offset != before {
                     broker.moved(index);
                     if let Some(member) =

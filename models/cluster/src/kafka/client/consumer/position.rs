@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use faultline_types::id::BrokerId;
+use faultline_types::kafka::cleanup::messages::FetchDetail;
 
 use super::{
     ErrorCode, Fetched, FetchedPartition, Instant, IsolationLevel, Observation, OffsetSpec, TxnEvent, ValueId,
@@ -182,6 +183,7 @@ impl PartitionState {
         ctx: &mut Ctx<'_>,
         replica: BrokerId,
         fetched: &FetchedPartition,
+        detail: Option<&FetchDetail>,
         mut buffer: Option<&mut Vec<Fetched>>,
     ) {
         assert_eq!(fetched.error, ErrorCode::None);
@@ -197,30 +199,26 @@ impl PartitionState {
         };
         let mut filter = Filter::new(fetched);
         for batch in fetched.records.iter().filter(|batch| !batch.values.is_empty()) {
-            let is_visible = filter.is_visible(batch);
             // A batch may begin before the position, and offsets may be missing between batches.
-            let skip = position.saturating_sub(batch.base_offset);
-            if skip >= batch.values.len() as u64 {
-                continue;
-            }
-            if batch.base_offset > position || !is_visible {
-                if let Some(values) = std::mem::take(&mut run).values() {
-                    report(ctx, base_offset, values);
+            for part in filter.split(batch, position, detail) {
+                if part.base_offset > position || !part.is_visible {
+                    if let Some(values) = std::mem::take(&mut run).values() {
+                        report(ctx, base_offset, values);
+                    }
+                    base_offset = part.base_offset;
                 }
-                base_offset = batch.base_offset;
+                if self.history.last().is_none_or(|(epoch, _)| *epoch != batch.leader_epoch) {
+                    self.history.push((batch.leader_epoch, part.base_offset));
+                }
+                position = part.base_offset + part.values.len() as u64;
+                if part.is_visible {
+                    run.append(part.values);
+                } else {
+                    ctx.observe(TxnEvent::Skipped { partition, base_offset, values: part.values, replica });
+                    base_offset = position;
+                }
+                self.offset_epoch = Some(batch.leader_epoch);
             }
-            if self.history.last().is_none_or(|(epoch, _)| *epoch != batch.leader_epoch) {
-                self.history.push((batch.leader_epoch, batch.base_offset + skip));
-            }
-            if is_visible {
-                run.append(&batch.values, skip as usize);
-            } else {
-                let values = batch.values[skip as usize..].into();
-                ctx.observe(TxnEvent::Skipped { partition, base_offset: base_offset + skip, values, replica });
-                base_offset = batch.next_offset();
-            }
-            position = batch.next_offset();
-            self.offset_epoch = Some(batch.leader_epoch);
         }
         if let Some(values) = run.values() {
             report(ctx, base_offset, values);
@@ -244,13 +242,11 @@ enum Run {
 }
 
 impl Run {
-    /// Appends the records of `batch`, except the first `skip`.
-    fn append(&mut self, batch: &Arc<[ValueId]>, skip: usize) {
+    fn append(&mut self, batch: Arc<[ValueId]>) {
         match self {
-            Self::Empty if skip == 0 => *self = Self::Batch(Arc::clone(batch)),
-            Self::Empty => *self = Self::Joined(batch[skip..].to_vec()),
-            Self::Batch(first) => *self = Self::Joined([&first[..], &batch[skip..]].concat()),
-            Self::Joined(values) => values.extend_from_slice(&batch[skip..]),
+            Self::Empty => *self = Self::Batch(batch),
+            Self::Batch(first) => *self = Self::Joined([&first[..], &batch].concat()),
+            Self::Joined(values) => values.extend_from_slice(&batch),
         }
     }
 

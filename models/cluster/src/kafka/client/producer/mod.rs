@@ -9,6 +9,7 @@ mod accumulator;
 mod application;
 mod batch;
 mod driver;
+mod keys;
 mod library;
 mod partitioner;
 mod sender;

@@ -12,6 +12,7 @@ use faultline_types::time::{Instant, Span};
 
 use super::accumulator::Place;
 use super::batch::ProducerBatch;
+use super::keys::with_keys;
 use super::transactions::InitProducerId;
 use super::{KafkaProducer, MAX_REQUEST_SIZE};
 use crate::kafka::client::backoff::Backoff;
@@ -150,7 +151,8 @@ impl KafkaProducer {
         let acks = self.spec.config.acks;
         let timeout_ms = self.spec.config.produce_timeout_ms.unwrap_or(self.spec.config.request_timeout_ms);
         let timeout = Span::from_ms(timeout_ms.into());
-        let request = Request::Produce(ProduceRequest { acks, timeout, batches, sender: self.produce_sender() });
+        let request =
+            with_keys(ProduceRequest { acks, timeout, batches, sender: self.produce_sender() }, &self.spec.config);
         let to = Node::Broker(broker);
         if acks == Acks::None {
             self.network.send_without_answer(ctx, to, request);

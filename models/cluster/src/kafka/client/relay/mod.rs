@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use faultline_types::application::{ClientInput, ClientOutput, Socket};
 use faultline_types::id::{BrokerId, ConnId, TopicPartition};
+use faultline_types::kafka::cleanup::messages::without_keys;
 use faultline_types::process::CloseReason;
 use faultline_types::time::Instant;
 use faultline_types::waits;
@@ -119,9 +120,10 @@ impl Relay {
             ClientInput::Request(socket, request) => {
                 let Some(conn) = self.sockets.get(&socket).copied() else { return };
                 let Some(connection) = self.connections.get_mut(&conn) else { return };
-                self.wire.on_request(ctx, &request);
-                if !matches!(&request, Request::Produce(produce) if produce.acks == Acks::None) {
-                    connection.unanswered.push_back((ctx.now, request.clone()));
+                let plain = without_keys(&request);
+                self.wire.on_request(ctx, &plain);
+                if !matches!(&plain, Request::Produce(produce) if produce.acks == Acks::None) {
+                    connection.unanswered.push_back((ctx.now, plain));
                 }
                 connection.last_correlation = connection.last_correlation.wrapping_add(1);
                 let frame = Frame::request(connection.last_correlation, request);

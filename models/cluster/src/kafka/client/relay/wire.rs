@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use faultline_types::id::{BrokerId, TopicPartition, ValueId};
 use faultline_types::kafka::admin::AdminResponse;
+use faultline_types::kafka::cleanup::messages::FetchDetails;
 use faultline_types::kafka::group::consumer::ConsumerHeartbeat;
 use faultline_types::kafka::tools::ToolResponse;
 use faultline_types::kafka::transaction::IsolationLevel;
@@ -16,7 +17,7 @@ use faultline_types::observation::{FetchOutcome, Observation};
 use faultline_types::time::{Instant, Span};
 
 use super::transactions::Transactions;
-use crate::kafka::client::visibility::Filter;
+use crate::kafka::client::visibility::{Filter, Part};
 use crate::kafka::config::Acks;
 use crate::kafka::group::messages::{GroupRequest, GroupResponse, OffsetCommit};
 use crate::kafka::protocol::{
@@ -126,7 +127,11 @@ impl Wire {
             }
             (Request::Fetch(fetch), Response::Fetch(response)) => {
                 self.report_isolation(ctx, fetch.isolation.0);
-                on_fetched(ctx, broker, fetch, response);
+                on_fetched(ctx, broker, fetch, response, &FetchDetails::new());
+            }
+            (Request::Fetch(fetch), Response::KeyedFetch(keyed)) => {
+                self.report_isolation(ctx, fetch.isolation.0);
+                on_fetched(ctx, broker, fetch, &keyed.response, &keyed.details);
             }
             (Request::Transaction(request), Response::Transaction(response)) => {
                 self.transactions.on_response(ctx, request, response);
@@ -204,7 +209,13 @@ impl Wire {
     }
 }
 
-fn on_fetched(ctx: &mut Ctx<'_>, replica: BrokerId, request: &FetchRequest, response: &FetchResponse) {
+fn on_fetched(
+    ctx: &mut Ctx<'_>,
+    replica: BrokerId,
+    request: &FetchRequest,
+    response: &FetchResponse,
+    details: &FetchDetails,
+) {
     let positions: BTreeMap<_, _> = request.partitions.iter().map(|it| (it.partition, it.fetch_offset)).collect();
     let mut outcomes = Vec::new();
     for fetched in &response.partitions {
@@ -215,14 +226,10 @@ fn on_fetched(ctx: &mut Ctx<'_>, replica: BrokerId, request: &FetchRequest, resp
             if error == ErrorCode::None { FetchOutcome::Answered } else { FetchOutcome::Failed(error) },
         ));
         let mut filter = Filter::new(fetched);
-        for batch in &fetched.records {
-            // A fetch returns whole batches, and the client drops the records before its position.
-            let base_offset = batch.base_offset.max(position);
-            let values = match (base_offset - batch.base_offset) as usize {
-                0 => Arc::clone(&batch.values),
-                dropped => batch.values[dropped..].into(),
-            };
-            ctx.observe(match filter.is_visible(batch) {
+        // A fetch returns whole batches, and the client drops the records before its position.
+        let parts = fetched.records.iter().flat_map(|batch| filter.split(batch, position, details.get(&partition)));
+        for Part { base_offset, values, is_visible } in parts {
+            ctx.observe(match is_visible {
                 true => Observation::Poll { partition, base_offset, values, replica },
                 false => TxnEvent::Skipped { partition, base_offset, values, replica }.into(),
             });
@@ -267,6 +274,11 @@ fn errors(response: &Response) -> BTreeSet<ErrorCode> {
     let mut errors: BTreeSet<ErrorCode> = match response {
         Response::Produce(results) => results.iter().map(|it| it.error).collect(),
         Response::Fetch(fetched) => fetched.partitions.iter().map(|it| it.error).collect(),
+        Response::KeyedFetch(keyed) => keyed.response.partitions.iter().map(|it| it.error).collect(),
+        Response::DeleteRecords(results) => results.iter().filter_map(|(_, it)| it.err()).collect(),
+        Response::SearchTimestamps(answers) => {
+            answers.iter().filter_map(|(_, it)| it.as_ref().err().copied()).collect()
+        }
         Response::OffsetsForLeaderEpoch(answers) => answers.iter().map(|it| it.error).collect(),
         Response::ListOffsets(answers) => answers.iter().map(|it| it.error).collect(),
         Response::OffsetsForTimes(answers) => answers.iter().filter_map(|(_, it)| it.as_ref().err().copied()).collect(),
@@ -294,7 +306,8 @@ fn api(request: &Request) -> &'static str {
         Request::Produce(_) => "Produce",
         Request::Fetch(_) => "Fetch",
         Request::OffsetsForLeaderEpoch(_) => "OffsetForLeaderEpoch",
-        Request::ListOffsets(_) | Request::OffsetsForTimes(_) => "ListOffsets",
+        Request::ListOffsets(_) | Request::SearchTimestamps(_) | Request::OffsetsForTimes(_) => "ListOffsets",
+        Request::DeleteRecords(_) => "DeleteRecords",
         Request::Metadata { .. } => "Metadata",
         Request::InitProducerId => "InitProducerId",
         Request::ApiVersions => "ApiVersions",

@@ -100,6 +100,8 @@ impl Codec {
         for (name, edit) in edits.iter().filter(|(name, _)| !simulated.contains(&name.as_str())) {
             let default = self.versions.properties.get(resource, name).and_then(|it| it.default);
             match edit {
+                // The gateway applies it to produced batches.
+                _ if name == "compression.type" => {}
                 PropertyEdit::Delete => {}
                 PropertyEdit::Set(value) if Some(value.as_str()) == default => {}
                 _ => self.note(format!("the {owner} property {}, which a client set", shortened(name))),

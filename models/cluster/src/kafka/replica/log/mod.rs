@@ -1,12 +1,17 @@
 //! `UnifiedLog`: the batches of one partition, with its high watermark, leader epochs, producer state and flushed
 //! offset.
 
+mod clean;
+mod compacted;
+
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use faultline_types::time::Instant;
 use triomphe::Arc as Shared;
 
+use self::compacted::Compaction;
+pub(super) use self::compacted::{Audience, BatchDetail};
 use super::batches::{Batches, Header};
 use super::epoch_cache::EpochCache;
 use super::producer_state::ProducerStates;
@@ -32,9 +37,12 @@ struct Content {
     segments: Segments,
     epochs: EpochCache,
     producers: ProducerStates,
+    /// Set once the log has a key or has been cleaned.
+    compaction: Option<Box<Compaction>>,
 }
 
-/// One log. Batches are contiguous: each begins where the one before it ends.
+/// One log. Batches are contiguous: each begins where the one before it ends. Those that compaction has removed keep
+/// their place, and have no size.
 #[derive(Clone, Debug)]
 pub(super) struct Log {
     log_start: u64,
@@ -127,7 +135,8 @@ impl Log {
     pub(super) fn append(&mut self, batch: Arc<RecordBatch>, limits: SegmentLimits) -> Option<u64> {
         assert_eq!(batch.base_offset, self.log_end, "a log has no holes");
         let content = Shared::make_mut(&mut self.content);
-        let rolled = content.segments.append(&batch, limits).then_some(self.log_end);
+        let size = content.size(Header::of(&batch));
+        let rolled = content.segments.append(&batch, size, limits).then_some(self.log_end);
         content.epochs.assign(batch.leader_epoch, batch.base_offset);
         content.producers.update(Header::of(&batch));
         self.log_end = batch.next_offset();
@@ -150,12 +159,21 @@ impl Log {
             return Some(self.restart_at(to));
         }
         let keep = self.index_of(to);
+        // DeleteRecords can leave the log start offset inside a batch.
+        if self.content.batches.header(keep).base_offset < self.log_start {
+            return Some(self.restart_at(self.log_start));
+        }
         let content = Shared::make_mut(&mut self.content);
-        self.log_end = content.batches.header(keep).base_offset.max(self.log_start);
-        let bytes = content.batches.truncate(keep);
+        self.log_end = content.batches.header(keep).base_offset;
+        let bytes =
+            (keep..content.batches.end()).map(|index| u64::from(content.size(content.batches.header(index)))).sum();
+        content.batches.truncate(keep);
         content.producers = content.batches.producers();
         content.epochs.truncate_from_end(self.log_end);
-        content.segments.cut(bytes);
+        content.segments.cut(bytes, self.log_end);
+        if let Some(compaction) = &mut content.compaction {
+            compaction.truncate(self.log_end, content.segments.active_base());
+        }
         self.synced = self.synced.min(self.log_end);
         self.high_watermark = self.high_watermark.min(self.log_end);
         self.generation += 1;
@@ -312,6 +330,7 @@ impl Hash for Log {
         self.content.segments.hash(state);
         self.content.epochs.hash(state);
         self.content.producers.hash(state);
+        self.content.compaction.hash(state);
         self.torn.hash(state);
         self.files.hash(state);
         self.lost.hash(state);
