@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use faultline_scenario::node_options::readers;
 use faultline_types::id::{ClusterId, FaultId, ProcessId, Topic, TopicPartition};
 use faultline_types::kafka::config::Acks;
+use faultline_types::kafka::dynamic_config::Resource;
 use faultline_types::kafka::dynamic_config::{MIN_ISR, UNCLEAN_ELECTION};
 use faultline_types::observation::{DownCause, Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -436,7 +437,9 @@ fn level(property: &str, topic: Topic, state: &State) -> String {
         return format!("set by {step}");
     }
     let name = state.topics.topic(topic);
-    match state.scenario.workload.spec(topic).is_some_and(|spec| spec.properties.contains_key(property)) {
+    // A real client's topic is not in the scenario.
+    let is_stored = state.operations.metadata.configs().get(Resource::Topic(topic), property).is_some();
+    match is_stored || state.scenario.workload.spec(topic).is_some_and(|spec| spec.properties.contains_key(property)) {
         true => format!("an override of topic {name}"),
         false => format!("topic {name} inherits it from the {}", readers(&state.scenario.cluster.kafka, property)),
     }

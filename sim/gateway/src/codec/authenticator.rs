@@ -9,6 +9,7 @@ use kafka_protocol::messages::{
 };
 use kafka_protocol::protocol::{Decodable, StrBytes};
 
+use super::api::admin::credentials::Listener;
 use super::reader::Reader;
 use super::{BadFrame, Call, Caller, Codec, Header, protocol_error};
 use crate::security::Security;
@@ -72,6 +73,7 @@ impl Authenticator {
             }
             (state @ State::Complete, _) | (state @ State::Handshake, Some(ApiKey::ApiVersions)) => {
                 self.state = state;
+                codec.admin.listener.get_or_insert_with(|| self.listener());
                 codec.decode(caller, frame)
             }
             (State::Handshake | State::Authenticate(_), _) => Err(BadFrame::Protocol(format!(
@@ -79,6 +81,15 @@ impl Authenticator {
                 self.security.protocol(),
                 self.mechanisms().join(" or ")
             ))),
+        }
+    }
+
+    fn listener(&self) -> Listener {
+        Listener {
+            protocol: self.security.protocol(),
+            mechanisms: self.mechanisms().to_vec(),
+            users: self.security.sasl.iter().flat_map(|sasl| sasl.users()).collect(),
+            iterations: crate::security::sasl::ITERATIONS.get(),
         }
     }
 

@@ -58,10 +58,16 @@ impl Topics {
             .ok_or(ResponseError::UnknownTopicOrPartition)
     }
 
-    /// Like [`Self::partition`], for reading or writing records. The models keep internal topics in another form.
+    /// Like [`Self::partition`], for writing records. The models keep internal topics in another form.
     pub(super) fn data_partition(&self, name: &str, index: i32) -> Result<TopicPartition, ResponseError> {
         self.partition(name, index)
             .and_then(|it| if it.topic.is_internal() { Err(ResponseError::InvalidTopicException) } else { Ok(it) })
+    }
+
+    /// Like [`Self::partition`], for fetching records. The gateway cannot encode those of `__transaction_state`.
+    pub(super) fn readable_partition(&self, name: &str, index: i32) -> Result<TopicPartition, ResponseError> {
+        let id = self.partition(name, index)?;
+        if id.topic == Topic::TRANSACTION_STATE { Err(ResponseError::InvalidTopicException) } else { Ok(id) }
     }
 
     /// Returns the number of a valid name, assigning one if needed; `None` if there are too many.
@@ -78,9 +84,14 @@ impl Topics {
         self.names.get(usize::from(topic.0)).or(self.remote.get(&topic)).cloned().unwrap_or_else(|| topic.name())
     }
 
-    /// Returns the names of all topics but the internal ones, in the order of their numbers.
-    pub(super) fn all(&self) -> &[String] {
-        &self.names
+    /// Iterates over the topics that clients can read, with their names.
+    pub(super) fn readable(&self) -> impl Iterator<Item = (Topic, &str)> {
+        self.numbers.iter().map(|(name, topic)| (*topic, name.as_str())).filter(|it| it.0 != Topic::TRANSACTION_STATE)
+    }
+
+    /// Returns the number of names, which never falls.
+    pub(super) fn count(&self) -> usize {
+        self.numbers.len()
     }
 
     /// Returns the other topics whose metrics would have the same names (`Topic.hasCollision`).

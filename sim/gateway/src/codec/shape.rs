@@ -141,6 +141,7 @@ pub(super) const APIS: &[Api] = &[
     Api { key: ApiKey::DescribeAcls, versions: 1..=3, fields: ACL },
     Api { key: ApiKey::CreateAcls, versions: 1..=3, fields: &[Array(ACL)] },
     Api { key: ApiKey::DeleteAcls, versions: 1..=3, fields: &[Array(ACL)] },
+    Api { key: ApiKey::DescribeUserScramCredentials, versions: 0..=0, fields: &[Array(&[Text, STRUCTURE])] },
     Api { key: ApiKey::AlterUserScramCredentials, versions: 0..=0, fields: &[
         Array(&[Text, Fixed(1)]), Array(&[Text, Fixed(5), Bytes, Bytes]),
     ] },

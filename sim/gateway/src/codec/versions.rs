@@ -93,6 +93,7 @@ const SINCE: &[(ApiKey, i16, &str)] = &[
     (ApiKey::DescribeClientQuotas, 1, "2.8.0"),
     (ApiKey::AlterClientQuotas, 0, "2.6.0"),
     (ApiKey::AlterClientQuotas, 1, "2.8.0"),
+    (ApiKey::DescribeUserScramCredentials, 0, "2.7.0"),
     (ApiKey::AlterUserScramCredentials, 0, "2.7.0"),
     (ApiKey::ShareGroupHeartbeat, 1, "4.1.0"),
     // KIP-848.

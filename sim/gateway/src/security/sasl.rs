@@ -18,7 +18,7 @@ const PLAIN: &str = "PLAIN";
 /// The values of `sasl.mechanism` that the gateway implements.
 pub const MECHANISMS: [&str; 3] = [PLAIN, "SCRAM-SHA-256", "SCRAM-SHA-512"];
 /// Kafka's minimum, and its default (`ScramMechanism`).
-const ITERATIONS: NonZeroU32 = NonZeroU32::new(4_096).unwrap();
+pub(crate) const ITERATIONS: NonZeroU32 = NonZeroU32::new(4_096).unwrap();
 
 /// The enabled mechanisms and the users. It keeps no password, only keys that are derived from them.
 pub struct Sasl {
@@ -59,6 +59,11 @@ impl Sasl {
     /// Returns `sasl.enabled.mechanisms`.
     pub fn mechanisms(&self) -> &[String] {
         &self.mechanisms
+    }
+
+    /// Iterates over the names of the users.
+    pub(crate) fn users(&self) -> impl Iterator<Item = String> {
+        self.plain.keys().map(|name| String::from_utf8_lossy(name).into_owned())
     }
 
     /// Begins an exchange; `None` if the mechanism is not enabled.

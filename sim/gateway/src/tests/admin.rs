@@ -1,13 +1,17 @@
 //! Admin requests on a healthy cluster.
 
+use faultline_types::application::Socket;
 use kafka_protocol::ResponseError::*;
 use kafka_protocol::messages::*;
+use kafka_protocol::records::RecordBatchDecoder;
 
 use super::admin_requests::{
     OF_TOPIC, Resource, delete_offset, edit, feature, quotas, replace_configs, set_quota, topic_partitions,
 };
-use super::requests::{TOPIC, commit, consumer_join, create, group, join, metadata, offset_fetch, topic};
+use super::requests::{TOPIC, commit, consumer_join, create, fetch, group, join, metadata, offset_fetch, topic};
 use super::{KRAFT, LONDON, MODES, Rig, assert_prints};
+use crate::security::Security;
+use crate::security::sasl::Sasl;
 
 impl Rig {
     /// Returns the value and the source of a property, according to broker 1.
@@ -183,4 +187,40 @@ fn the_verdict_names_what_clients_needed_and_did_not_get() {
     let socket = rig.connect(LONDON, 1);
     rig.send(socket, 2, &CreateDelegationTokenRequest::default());
     assert_prints(&rig.verdict(), &["quotas", "KIP-932", "transaction.version", "CreateDelegationToken"]);
+}
+
+#[test]
+fn a_commit_and_its_tombstone_are_read_from_the_offsets_topic() {
+    let mut rig = Rig::with(
+        KRAFT,
+        "cluster: {kafka: {options: {offsets.topic.num.partitions: 1}}}\nschedule: {faults: []}",
+        u64::MAX,
+    );
+    rig.create(LONDON, &[1, 2], &[]);
+    let (_, socket) = rig.coordinator(1);
+    rig.call(socket, 7, &commit(7, "note"));
+    rig.call(socket, 0, &delete_offset());
+    let mut request = fetch(0);
+    request.topics[0].topic = TopicName("__consumer_offsets".into());
+    let mut bytes = rig.call(socket, 11, &request).responses.remove(0).partitions.remove(0).records.unwrap();
+    let records: Vec<_> =
+        RecordBatchDecoder::decode_all(&mut bytes).unwrap().into_iter().flat_map(|it| it.records).collect();
+    assert_eq!(records[0].key.as_deref().unwrap(), b"\0\x01\0\x07billing\0\x06orders\0\0\0\0");
+    assert!(records[0].value.as_ref().unwrap().starts_with(b"\0\x03\0\0\0\0\0\0\0\x07\xff\xff\xff\xff\0\x04note"));
+    assert_eq!((&records[1].key, &records[1].value), (&records[0].key, &None));
+    assert_prints(&rig.verdict(), &["PASS"]);
+}
+
+#[test]
+fn scram_users_are_described_with_their_enabled_mechanisms() {
+    let mut rig = Rig::new(KRAFT);
+    let sasl = Sasl::new(&["PLAIN".into(), "SCRAM-SHA-256".into()], &[("alice".into(), "secret".into())]).unwrap();
+    let socket = Socket(0);
+    let security = Security { sasl: Some(sasl.into()), ..Security::default() };
+    rig.session.open_secured(socket, LONDON, faultline_types::id::BrokerId(1), security);
+    rig.call(socket, 1, &SaslHandshakeRequest::default().with_mechanism("PLAIN".into()));
+    rig.call(socket, 1, &SaslAuthenticateRequest::default().with_auth_bytes("\0alice\0secret".into()));
+    let found = rig.call(socket, 0, &DescribeUserScramCredentialsRequest::default()).results.remove(0);
+    let mechanisms: Vec<_> = found.credential_infos.iter().map(|it| it.mechanism).collect();
+    assert_eq!((found.user.as_str(), mechanisms), ("alice", vec![1]));
 }

@@ -158,6 +158,9 @@ pub(super) fn admin_sample(key: ApiKey, version: i16) -> Sample {
         ApiKey::AlterUserScramCredentials => {
             sample(&AlterUserScramCredentialsRequest::default().with_deletions(one()).with_upsertions(one()), version)
         }
+        ApiKey::DescribeUserScramCredentials => {
+            sample(&DescribeUserScramCredentialsRequest::default().with_users(Some(one())), version)
+        }
         ApiKey::AddRaftVoter => sample(&AddRaftVoterRequest::default().with_listeners(one()), version),
         ApiKey::RemoveRaftVoter => sample(&RemoveRaftVoterRequest::default(), version),
         ApiKey::ShareGroupHeartbeat => {

@@ -196,6 +196,10 @@ fn damaged_frames_affect_only_their_own_connection() {
         let mut rig = Rig::new(mode);
         let mut random = Random::new(seed, Purpose::Process, 0);
         let bystander = rig.create(LONDON, &[1, 2, 3], &[]);
+        // Fence the samples' producer. A leader would drop its damaged batches as duplicates, which is a real loss.
+        for _ in 0..2 {
+            rig.producer(Producer::FIRST.name, false);
+        }
         // This mode's release lacks some versions.
         let offered = rig.call(bystander, 3, &ApiVersionsRequest::default()).api_keys;
         let is_offered = |frame: &&Bytes| {

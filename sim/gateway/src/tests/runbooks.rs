@@ -52,7 +52,7 @@ fn an_unclean_election_loses_records_that_the_verdict_blames_on_the_operator() {
         assert_eq!(rig.election(&elect(true).with_topic_partitions(None)), [0]);
         let leader = rig.connect(LONDON, 2);
         assert_eq!(rig.write(leader, -1, batch(&["c"])), (0, 0));
-        assert_prints(&rig.verdict(), &["DEGRADED", "2 acknowledged records lost", "operator"]);
+        assert_prints(&rig.verdict(), &["DEGRADED", "2 acknowledged records lost", "operator", "override"]);
     }
 }
 
@@ -92,7 +92,9 @@ fn the_majority_describes_the_quorum_and_the_minority_times_out() {
     rig.create(LONDON, &[1, 2], &[]);
     rig.session.cut(None, None).unwrap();
     rig.sleep(30);
-    let described = rig.administer(2, &quorum()).topics.remove(0).partitions.remove(0);
+    // Broker 1 would first wait 30 s for the controller to which it last forwarded a request.
+    let socket = rig.connect(LONDON, 2);
+    let described = rig.call(socket, 2, &quorum()).topics.remove(0).partitions.remove(0);
     let lagging = described.current_voters.iter().filter(|it| it.log_end_offset + 10 < described.high_watermark);
     assert_eq!(lagging.map(|it| it.replica_id.0).collect::<Vec<_>>(), [103]);
     assert!(described.observers.iter().any(|it| it.replica_id.0 == 1));
@@ -106,6 +108,11 @@ fn the_majority_describes_the_quorum_and_the_minority_times_out() {
     rig.sleep(60);
     assert_eq!(rig.response::<DescribeQuorumRequest>(first, 2).error_code, RequestTimedOut.code());
     assert_eq!(rig.response::<AlterPartitionReassignmentsRequest>(second, 0).error_code, RequestTimedOut.code());
+
+    // The former leader sends broker 1 on to its successor.
+    rig.session.heal();
+    rig.sleep(60);
+    assert_eq!(rig.administer(2, &quorum()).topics[0].partitions[0].leader_id, described.leader_id);
 }
 
 #[test]

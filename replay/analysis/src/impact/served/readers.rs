@@ -181,6 +181,9 @@ impl Readers {
                     progress.failure = Some((now, Arc::clone(api), *error));
                 }
             }
+            Observation::OffsetsDeleted { group, partitions } => {
+                self.group(group).positions.retain(|partition, _| !partitions.contains(partition));
+            }
             Observation::GroupDeleted { group } => _ = self.all.remove(&Reader::Group(group.clone())),
             // A topic that is created again starts at offset 0.
             Observation::LogDeleted { partition, .. } if state.operations.metadata.is_deleted(partition.topic) => {

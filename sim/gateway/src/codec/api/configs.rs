@@ -54,8 +54,11 @@ impl Codec {
     ) -> Vec<Entry> {
         let broker = caller.broker;
         let (host, port, _) = self.address(caller.site, broker);
-        let listener = format!("PLAINTEXT://{host}:{port}");
+        let security = self.admin.listener.as_ref();
+        let protocol = security.map_or("PLAINTEXT", |it| it.protocol);
+        let listener = format!("{protocol}://{host}:{port}");
         let mut others = vec![("listeners", listener.clone()), ("advertised.listeners", listener)];
+        others.extend(security.map(|it| ("sasl.enabled.mechanisms", it.mechanisms.join(","))));
         if let Some(quorum) = &self.admin.quorum {
             let is_combined = quorum.controllers.iter().any(|it| it.id == broker);
             others.push(("process.roles", if is_combined { "broker,controller" } else { "broker" }.to_owned()));
@@ -126,7 +129,10 @@ pub(super) fn list_resources(_: &mut Codec, header: &Header, request: ListConfig
             if kinds.iter().any(|kind| ![TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP].contains(kind)) {
                 return response.with_error_code(ResponseError::UnsupportedVersion.code());
             }
-            let topics = found.partitions.iter().filter(|it| it.partition.partition == 0);
+            let topics = found
+                .partitions
+                .iter()
+                .filter(|it| it.partition.partition == 0 && codec.topics.is_visible(it.partition.topic));
             let topics = topics.map(|it| (TOPIC, codec.topics.name(it.partition.topic)));
             let brokers =
                 found.brokers.iter().flat_map(|id| [BROKER, BROKER_LOGGER].map(|kind| (kind, id.to_string())));

@@ -78,19 +78,19 @@ impl Codec {
         details.rack = request.rack_id.as_deref().map(str::to_owned).or(details.rack);
         if let Some(names) = &request.subscribed_topic_names {
             // A topic that does not exist yet gets its number now.
-            details.named = names.iter().filter_map(|name| self.reserve(name, 0).ok()).collect();
+            details.named =
+                names.iter().filter_map(|name| self.topics.get(name).or_else(|| self.reserve(name, 0).ok())).collect();
         }
         let is_new_pattern = request.subscribed_topic_regex.is_some();
         if let Some(pattern) = &request.subscribed_topic_regex {
             (details.pattern, details.matched, details.compared) = (pattern.to_string(), Vec::new(), 0);
         }
-        let names = self.topics.all();
-        if !details.pattern.is_empty() && (is_new_pattern || details.compared < names.len()) {
+        let names = self.topics.count();
+        if !details.pattern.is_empty() && (is_new_pattern || details.compared < names) {
             let invalid = |error| (ResponseError::InvalidRegularExpression, format!("the pattern is invalid: {error}"));
             let pattern = pattern::compile(&details.pattern).map_err(invalid)?;
-            let added = (0..).map(Topic).zip(names).skip(details.compared);
-            details.matched.extend(added.filter(|(_, name)| pattern.is_match(name)).map(|(topic, _)| topic));
-            details.compared = names.len();
+            details.matched = self.topics.readable().filter(|it| pattern.is_match(it.1)).map(|it| it.0).collect();
+            details.compared = names;
         }
         if details.bytes() > stored && !self.has_room(details.bytes() - stored) {
             return Err((ResponseError::UnknownServerError, "sim serve has reached --max-stored".to_owned()));

@@ -15,7 +15,7 @@ use kafka_protocol::messages::fetch_request::FetchPartition;
 use kafka_protocol::messages::fetch_response::{AbortedTransaction, FetchableTopicResponse, PartitionData};
 use kafka_protocol::messages::{FetchRequest, FetchResponse};
 
-use super::{UNEXPECTED, epoch, isolation, millis};
+use super::{UNEXPECTED, epoch, isolation, millis, offsets_topic};
 use crate::codec::batch::write_marker;
 use crate::codec::errors::code;
 use crate::codec::records::write_empty;
@@ -37,7 +37,7 @@ pub(super) fn fetch(codec: &mut Codec, header: &Header, mut request: FetchReques
     let mut topics = Vec::new();
     for topic in request.topics {
         let mut admit = |wanted: &FetchPartition| {
-            let partition = isolation.and(codec.topics.data_partition(&topic.topic, wanted.partition))?;
+            let partition = isolation.and(codec.topics.readable_partition(&topic.topic, wanted.partition))?;
             let fetch = model::FetchPartition {
                 partition,
                 current_leader_epoch: epoch(wanted.current_leader_epoch),
@@ -108,6 +108,10 @@ fn records(codec: &Codec, fetched: &FetchedPartition, cleaned: &Cleaned) -> Part
         }
         if let Some(TxnPart::Marker { outcome, coordinator_epoch }) = stored.transaction.0 {
             write_marker(stored, outcome, coordinator_epoch, &mut records);
+            continue;
+        }
+        if fetched.partition.topic.is_internal() {
+            offsets_topic::write(codec, stored, |offset| !cleaned.removed.contains(offset), &mut records);
             continue;
         }
         if codec.mirrored.write(stored, &mut records).is_some() {

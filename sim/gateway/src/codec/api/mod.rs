@@ -12,6 +12,7 @@ mod fetch;
 mod group_admin;
 pub(super) mod groups;
 mod offsets;
+mod offsets_topic;
 mod produce;
 mod sasl;
 mod topics;
@@ -94,6 +95,7 @@ pub(super) fn dispatch(codec: &mut Codec, key: ApiKey, header: &Header, mut body
         DescribeAcls => admin::refused::describe_acls,
         CreateAcls => admin::refused::create_acls,
         DeleteAcls => admin::refused::delete_acls,
+        DescribeUserScramCredentials => admin::credentials::describe,
         AlterUserScramCredentials => admin::refused::alter_credentials,
         AddRaftVoter => admin::refused::add_voter,
         RemoveRaftVoter => admin::refused::remove_voter,

@@ -217,7 +217,8 @@ pub(super) fn delete(codec: &mut Codec, header: &Header, request: DeleteTopicsRe
     let plan = |wanted: &DeleteTopicState| match (&wanted.name, wanted.topic_id.is_nil()) {
         (Some(name), true) => codec.existing(name).map(|topic| (admin(AdminRequest::DeleteTopic(topic)), topic)),
         (None, false) => {
-            let known = names::incarnation(wanted.topic_id).filter(|it| usize::from(it.0.0) < codec.topics.all().len());
+            let known =
+                names::incarnation(wanted.topic_id).filter(|it| !it.0.is_internal() && codec.topics.is_visible(it.0));
             let (topic, id) = known.ok_or((ResponseError::UnknownTopicId, "no topic has this id".to_owned()))?;
             Ok((change(Change::DeleteTopic { topic, id }, false), topic))
         }

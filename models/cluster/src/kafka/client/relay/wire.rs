@@ -61,7 +61,7 @@ impl Wire {
             Request::Produce(produce) => self.on_produce(ctx, produce),
             Request::Transaction(request) => self.transactions.on_request(ctx, request),
             Request::Fetch(fetch) => {
-                let positions = fetch.partitions.iter().map(|it| (it.partition, it.fetch_offset)).collect();
+                let positions = positions(fetch).collect();
                 ctx.observe(Observation::FetchBegin { positions });
             }
             Request::Group(request) => match &**request {
@@ -179,7 +179,7 @@ impl Wire {
         if let Request::Fetch(fetch) = request {
             let outcome =
                 if is_overdue { FetchOutcome::Failed(ErrorCode::NetworkException) } else { FetchOutcome::Cancelled };
-            let outcomes = fetch.partitions.iter().map(|it| (it.partition, outcome)).collect();
+            let outcomes = positions(fetch).map(|(partition, _)| (partition, outcome)).collect();
             ctx.observe(Observation::FetchEnd { replica, outcomes });
         }
         if is_overdue {
@@ -216,7 +216,7 @@ fn on_fetched(
     response: &FetchResponse,
     details: &FetchDetails,
 ) {
-    let positions: BTreeMap<_, _> = request.partitions.iter().map(|it| (it.partition, it.fetch_offset)).collect();
+    let positions: BTreeMap<_, _> = positions(request).collect();
     let mut outcomes = Vec::new();
     for fetched in &response.partitions {
         let (partition, Some(&position)) = (fetched.partition, positions.get(&fetched.partition)) else { continue };
@@ -263,6 +263,11 @@ fn on_group(ctx: &mut Ctx<'_>, request: &GroupRequest, response: &GroupResponse)
         }
         _ => {}
     }
+}
+
+/// Returns the fetch offsets, without those of internal topics, whose records no client has sent.
+fn positions(fetch: &FetchRequest) -> impl Iterator<Item = (TopicPartition, u64)> {
+    fetch.partitions.iter().filter(|it| !it.partition.topic.is_internal()).map(|it| (it.partition, it.fetch_offset))
 }
 
 fn offsets(commit: &OffsetCommit) -> Arc<[(TopicPartition, u64)]> {

@@ -16,6 +16,7 @@ use crate::messages::Ctx;
 impl QuorumController {
     /// Handles a forwarded request. Like any other write, a dry run waits until all earlier records are committed.
     pub(super) fn on_tool_request(&mut self, io: &mut Io<'_, '_>, origin: Origin, request: &ToolRequest) {
+        let refusal = || Response::Admin(Box::new(AdminResponse::Failed(ErrorCode::NotController)));
         match request {
             ToolRequest::Change { change, is_dry_run } if self.is_active() => {
                 let (mut records, response) = self.decide_change(io.ctx, change, *is_dry_run);
@@ -25,12 +26,13 @@ impl QuorumController {
                 self.write(io, records, Some((origin, Response::Admin(Box::new(response)))));
                 self.schedule_unclean_election(io.ctx);
             }
-            // The Raft layer answers this, even before the controller is active.
+            // The Raft layer answers this, even before the controller is active. Any other node makes the broker look
+            // for the leader again (`RequestChannel.shouldReturnNotController`).
             ToolRequest::DescribeQuorum => {
-                let quorum = io.raft.describe(io.ctx.wall).map(ToolResponse::Quorum);
-                answer(io.ctx, origin, quorum.unwrap_or(ToolResponse::Failed(ErrorCode::NotLeaderOrFollower)).into());
+                let response = io.raft.describe(io.ctx.wall).map_or_else(refusal, |it| ToolResponse::Quorum(it).into());
+                answer(io.ctx, origin, response);
             }
-            _ => answer(io.ctx, origin, Response::Admin(Box::new(AdminResponse::Failed(ErrorCode::NotController)))),
+            _ => answer(io.ctx, origin, refusal()),
         }
     }
 

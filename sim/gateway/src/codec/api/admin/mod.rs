@@ -1,6 +1,7 @@
 //! The APIs that operators' tools use.
 
 pub(super) mod alter_configs;
+pub(in crate::codec) mod credentials;
 pub(super) mod features;
 pub(super) mod log_dirs;
 pub(super) mod offsets;
@@ -21,6 +22,7 @@ use faultline_types::kafka::protocol::{ErrorCode, Request, Response};
 use faultline_types::kafka::tools::{Change, ToolRequest, ToolResponse};
 use kafka_protocol::messages::{self as wire, TopicName};
 
+use self::credentials::Listener;
 use self::quotas::Quotas;
 use super::topics::admin;
 use super::{UNEXPECTED, text};
@@ -34,6 +36,8 @@ pub(in crate::codec) struct AdminState {
     pub(super) quorum: Option<Quorum>,
     controller_hosts: BTreeMap<BrokerId, String>,
     quotas: Quotas,
+    /// `None` before the first request, and for guests.
+    pub(in crate::codec) listener: Option<Listener>,
 }
 
 impl AdminState {
@@ -41,7 +45,7 @@ impl AdminState {
         let quorum = scenario.cluster.kafka.quorum.clone();
         let controllers = quorum.iter().flat_map(|quorum| &quorum.controllers);
         let hosts = controllers.map(|it| (it.id, scenario.topology.hosts[usize::from(it.host.0)].name.clone()));
-        Self { controller_hosts: hosts.collect(), quorum, quotas: Quotas::default() }
+        Self { controller_hosts: hosts.collect(), quorum, quotas: Quotas::default(), listener: None }
     }
 
     /// Returns a request without effect that succeeds only if a change could be stored now. In ZooKeeper mode, where

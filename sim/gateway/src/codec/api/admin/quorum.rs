@@ -32,16 +32,14 @@ pub(in crate::codec::api) fn describe(_: &mut Codec, header: &Header, request: D
     let has_directories = header.version >= 2;
     header.call(vec![ToolRequest::DescribeQuorum.into()], move |codec, mut responses| {
         let mut response = DescribeQuorumResponse::default().with_error_message(None);
-        let failed = |error| PartitionData::default().with_error_code(code(error));
         let partition = match tool_response(responses.pop()) {
-            _ if !is_metadata_log => failed(ErrorCode::UnknownTopicOrPartition),
+            _ if !is_metadata_log => PartitionData::default().with_error_code(code(ErrorCode::UnknownTopicOrPartition)),
             ToolResponse::Quorum(quorum) => {
                 response
                     .nodes
                     .extend(quorum.voters.iter().filter(|_| has_directories).map(|it| node(codec, it.0.node)));
                 described(quorum, has_directories)
             }
-            ToolResponse::Failed(error @ ErrorCode::NotLeaderOrFollower) => failed(error),
             other => return response.with_error_code(failure(&other)),
         };
         let topic = TopicData::default().with_topic_name(text(METADATA_TOPIC).into());
