@@ -20,28 +20,30 @@ pub(super) struct Deletions {
 }
 
 impl Deletions {
-    /// Handles an observation. Returns the topic whose deletion it reveals, if any.
-    pub(super) fn observe(&mut self, seen: &Observed) -> Option<Topic> {
-        let (position, topic) = match &seen.what {
+    /// Handles an observation. Returns the topics whose deletion it reveals; one metadata batch can have several.
+    pub(super) fn observe(&mut self, seen: &Observed) -> Vec<Topic> {
+        let (position, topics): (_, Vec<_>) = match &seen.what {
             Observation::LogCreated { partition, topic_id } => {
                 if !topic_id.is_first() || self.affects(partition.topic) {
                     self.logs.insert((*partition, seen.process), *topic_id);
                 }
-                return None;
+                return Vec::new();
             }
-            Observation::ZkApply { txn, .. } => (txn.zxid.0, marked(&txn.body)?),
+            Observation::ZkApply { txn, .. } => (txn.zxid.0, marked(&txn.body).into_iter().collect()),
             Observation::MetadataCommitted { base_offset, records, .. } => {
-                (*base_offset, records.iter().find_map(removed)?)
+                (*base_offset, records.iter().filter_map(removed).collect())
             }
-            _ => return None,
+            _ => return Vec::new(),
         };
-        if position <= self.last {
-            return None;
+        if topics.is_empty() || position <= self.last {
+            return Vec::new();
         }
         self.last = position;
-        let ids = self.logs.iter().filter(|((partition, _), _)| partition.topic == topic).map(|(_, id)| *id);
-        self.deleted.entry(topic).or_default().extend(ids.chain([TopicId::FIRST]));
-        Some(topic)
+        for &topic in &topics {
+            let ids = self.logs.iter().filter(|((partition, _), _)| partition.topic == topic).map(|(_, id)| *id);
+            self.deleted.entry(topic).or_default().extend(ids.chain([TopicId::FIRST]));
+        }
+        topics
     }
 
     /// Returns whether a topic has ever been deleted.

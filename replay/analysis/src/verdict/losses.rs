@@ -153,7 +153,7 @@ impl Losses {
     pub fn observe(&mut self, seen: &Observed) -> Option<Loss> {
         self.ledger.observe(seen);
         self.fates.observe(seen);
-        if let Some(topic) = self.deletions.observe(seen) {
+        for topic in self.deletions.observe(seen) {
             self.fates.on_deleted(topic);
             let deleted: Vec<_> = self.partitions.keys().filter(|partition| partition.topic == topic).collect();
             deleted.into_iter().for_each(|partition| _ = self.partitions.remove(partition));

@@ -1,6 +1,7 @@
 //! Admin requests on a healthy cluster.
 
 use faultline_types::application::Socket;
+use faultline_types::time::Span;
 use kafka_protocol::ResponseError::*;
 use kafka_protocol::messages::*;
 use kafka_protocol::records::RecordBatchDecoder;
@@ -8,7 +9,7 @@ use kafka_protocol::records::RecordBatchDecoder;
 use super::admin_requests::{
     OF_TOPIC, Resource, delete_offset, edit, feature, quotas, replace_configs, set_quota, topic_partitions,
 };
-use super::requests::{TOPIC, commit, consumer_join, create, fetch, group, join, metadata, offset_fetch, topic};
+use super::requests::{TOPIC, batch, commit, consumer_join, create, fetch, group, join, metadata, offset_fetch, topic};
 use super::{KRAFT, LONDON, MODES, Rig, assert_prints};
 use crate::security::Security;
 use crate::security::sasl::Sasl;
@@ -223,4 +224,21 @@ fn scram_users_are_described_with_their_enabled_mechanisms() {
     let found = rig.call(socket, 0, &DescribeUserScramCredentialsRequest::default()).results.remove(0);
     let mechanisms: Vec<_> = found.credential_infos.iter().map(|it| it.mechanism).collect();
     assert_eq!((found.user.as_str(), mechanisms), ("alice", vec![1]));
+}
+
+#[test]
+fn topics_that_are_deleted_in_one_metadata_batch_lose_no_records() {
+    let mut rig = Rig::new(KRAFT);
+    let leader = rig.create(LONDON, &[1, 2], &[]);
+    rig.write(leader, -1, batch(&["a"]));
+    let other = rig.connect(LONDON, 2);
+    // With both brokers connected to the controller, the deletions arrive within its linger time.
+    rig.call(other, 7, &named("scratch"));
+    rig.sleep(1);
+    for (socket, name) in [(other, "scratch"), (leader, TOPIC)] {
+        rig.send(socket, 3, &DeleteTopicsRequest::default().with_topic_names(vec![TopicName(name.into())]));
+        rig.wait(Span::from_ms(8));
+    }
+    rig.sleep(1);
+    assert_prints(&rig.verdict(), &["PASS"]);
 }
