@@ -178,6 +178,17 @@ fn damage(frame: &[u8], random: &mut Random) -> Vec<u8> {
     frame
 }
 
+/// Gives a transactional sample's batch another producer id. If different records shared an id and a sequence, the
+/// leader would drop some as duplicates, which is a real loss.
+fn with_producer_id(sample: &[u8], id: i64) -> Vec<u8> {
+    let batch = Producer::FIRST.batch(0x10, 0, &["a", "b"]);
+    let mut frame = sample.to_vec();
+    if let Some(start) = sample.windows(batch.len()).position(|bytes| batch == bytes) {
+        frame[start..][43..51].copy_from_slice(&id.to_be_bytes());
+    }
+    frame
+}
+
 /// Gives the batch in a damaged copy of `sample` a valid checksum again, so that its damage gets past that check.
 fn repair_checksum(frame: &mut [u8], sample: &[u8]) {
     // The leader epoch and the magic byte come before the checksum. A flexible version ends with three empty tag lists.
@@ -196,10 +207,6 @@ fn damaged_frames_affect_only_their_own_connection() {
         let mut rig = Rig::new(mode);
         let mut random = Random::new(seed, Purpose::Process, 0);
         let bystander = rig.create(LONDON, &[1, 2, 3], &[]);
-        // Fence the samples' producer. A leader would drop its damaged batches as duplicates, which is a real loss.
-        for _ in 0..2 {
-            rig.producer(Producer::FIRST.name, false);
-        }
         // This mode's release lacks some versions.
         let offered = rig.call(bystander, 3, &ApiVersionsRequest::default()).api_keys;
         let is_offered = |frame: &&Bytes| {
@@ -209,8 +216,9 @@ fn damaged_frames_affect_only_their_own_connection() {
         };
         let samples: Vec<&Bytes> = samples.iter().filter(is_offered).collect();
         let mut closed = 0;
-        for _ in 0..6_000 {
-            let sample = random.pick(&samples);
+        for number in 0..6_000 {
+            let picked = random.pick(&samples);
+            let sample = &with_producer_id(picked, 1_000_000 + number);
             let mut frame = damage(sample, &mut random);
             if frame.starts_with(&[0, 0]) {
                 repair_checksum(&mut frame, sample);

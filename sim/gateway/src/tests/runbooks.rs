@@ -10,7 +10,7 @@ use super::admin_requests::{
 };
 use super::requests::batch;
 use super::transactions::start;
-use super::{FRANKFURT, KRAFT, LONDON, MODES, Rig, assert_prints, text};
+use super::{FRANKFURT, KRAFT, LONDON, MODES, Rig, assert_prints};
 
 impl Rig {
     /// Kills a broker, which restarts at the next heal, and waits for the failover.
@@ -75,8 +75,8 @@ fn a_throttled_reassignment_is_listed_until_its_throttle_is_removed() {
         let moving = rig.administer(0, &list_reassignments()).topics.remove(0).partitions.remove(0);
         assert_eq!((moving.adding_replicas, moving.removing_replicas), (vec![BrokerId(3)], vec![BrokerId(2)]));
         assert!(rig.replica_size(target) < rig.replica_size(leader));
-        let early = rig.verdict();
-        assert!(early.finished.judgement.is_clean(), "{}", text(&early));
+        // Each quota window lets one fetch through, so the move would complete in the recovery phase.
+        assert_prints(&rig.verdict(), &["PASS"]);
 
         rig.call(target, 1, &rate(1));
         rig.sleep(5);
@@ -92,9 +92,11 @@ fn the_majority_describes_the_quorum_and_the_minority_times_out() {
     rig.create(LONDON, &[1, 2], &[]);
     rig.session.cut(None, None).unwrap();
     rig.sleep(30);
-    // Broker 1 would first wait 30 s for the controller to which it last forwarded a request.
+    // A broker first waits 30 s for the controller to which it last forwarded a request.
     let socket = rig.connect(LONDON, 2);
-    let described = rig.call(socket, 2, &quorum()).topics.remove(0).partitions.remove(0);
+    rig.send(socket, 2, &quorum());
+    rig.sleep(30);
+    let described = rig.response::<DescribeQuorumRequest>(socket, 2).topics.remove(0).partitions.remove(0);
     let lagging = described.current_voters.iter().filter(|it| it.log_end_offset + 10 < described.high_watermark);
     assert_eq!(lagging.map(|it| it.replica_id.0).collect::<Vec<_>>(), [103]);
     assert!(described.observers.iter().any(|it| it.replica_id.0 == 1));

@@ -29,7 +29,7 @@ pub(super) struct Client {
 
 impl Rig {
     /// Starts a producer for a topic that broker 1 leads.
-    pub(super) fn producer(&mut self, name: &'static str, is_v2: bool) -> Client {
+    fn producer(&mut self, name: &'static str, is_v2: bool) -> Client {
         let find = FindCoordinatorRequest::default().with_key(name.into()).with_key_type(1);
         let coordinator = self.find_coordinator(1, &find).1;
         let leader = self.connect(LONDON, 1);
