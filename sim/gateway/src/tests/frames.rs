@@ -21,7 +21,7 @@ pub(super) fn sample<R: Request>(request: &R, version: i16) -> Sample {
 }
 
 /// Returns a request in which no array is empty, so that it exercises the whole layout.
-fn request(key: ApiKey, version: i16) -> Sample {
+pub(super) fn request(key: ApiKey, version: i16) -> Sample {
     let member = "member-1".into();
     macro_rules! samples {
         ($($key:ident => $request:expr,)*) => {

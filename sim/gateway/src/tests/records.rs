@@ -104,7 +104,7 @@ fn a_regrouped_retry_is_a_duplicate_and_not_a_failed_send() {
     // The same content after an acknowledgement is a new record.
     rig.write(second, -1, batch(&["a"]));
     let verdict = rig.verdict();
-    assert_prints(&verdict, &["5 records acknowledged, at least 2 duplicates written", "is not idempotent"]);
+    assert_prints(&verdict, &["5 records acknowledged, at least 2 duplicates written", "Set enable.idempotence=true"]);
     assert_eq!(verdict.report.answer.impact.failed_sends(), 0);
 }
 

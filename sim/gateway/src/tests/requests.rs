@@ -27,6 +27,8 @@ use super::{LONDON, NOW_MS, Rig};
 pub(super) const TOPIC: &str = "orders";
 pub(super) const GROUP: &str = "billing";
 pub(super) const TRANSACTIONAL_ID: &str = "payments";
+/// A `ConsumerProtocolAssignment` with partition 0 of the topic.
+pub(super) const WHOLE_TOPIC: &str = "\0\0\0\0\0\x01\0\x06orders\0\0\0\x01\0\0\0\0";
 
 pub(super) fn topic() -> TopicName {
     TopicName(TOPIC.into())

@@ -338,3 +338,26 @@ fn malformed_requests_get_errors_and_leave_the_producer_usable() {
     client.end(&mut rig, true);
     assert_eq!(contents(&rig.read_committed(leader, 0)), ["a", "COMMIT"]);
 }
+
+#[test]
+fn an_offset_that_a_transaction_committed_may_follow_a_plain_commit() {
+    let (mut rig, mut client) = start(KRAFT, true);
+    let (_, group) = rig.coordinator(1);
+    rig.call(group, 7, &super::requests::commit(1, ""));
+    rig.call(group, 5, &client.producer.commit_offset(2));
+    client.end(&mut rig, true);
+    assert_eq!(rig.call(group, 7, &offset_fetch(7)).topics[0].partitions[0].committed_offset, 2);
+    rig.finds(&[]);
+}
+
+#[test]
+fn the_open_transaction_of_a_worker_that_exits_has_failed_only_if_no_successor_continues() {
+    let (mut rig, mut client) = start(KRAFT, true);
+    client.send(&mut rig, &["a"]);
+    rig.exit();
+    assert_prints(&rig.verdict(), &["DEGRADED", "aborted against the application's intent"]);
+    let mut successor = rig.producer(TRANSACTIONAL_ID, true);
+    successor.send(&mut rig, &["a"]);
+    successor.end(&mut rig, true);
+    rig.finds(&[]);
+}
