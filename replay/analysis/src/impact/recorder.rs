@@ -388,6 +388,7 @@ impl Cluster {
         let loss = self.metrics.record(seen);
         self.latest_loss = loss;
         if matches!(seen.what, Observation::Append { .. } | Observation::HighWatermark { .. }) {
+self.served.iter_mut().for_each(|served| served.observe(seen, &self.state));
             self.losses.on_log(seen);
             self.reads.on_log(seen, &self.state);
             return;
@@ -459,8 +460,12 @@ impl Cluster {
             |consumer, partition, position| self.transactions.holds_back(consumer, partition, position, ledger);
         self.reads.sample(&diagnosis, holds_back, now);
         self.applications.iter_mut().for_each(|applications| applications.sample(&diagnosis, now));
-        for (_, consumer, log, since) in self.commits.open(now - STALL) {
-            self.commit_samples.entry(consumer).or_default().add(diagnosis.commit(consumer, log, since), now);
+        for (group, consumer, log, since) in self.commits.open(now - STALL) {
+            let mut chains = diagnosis.commit(consumer, log, since);
+            if let Some(served) = self.served.as_ref().filter(|_| !chains.iter().any(|it| it.reason.is_blocking())) {
+                chains = served.rebalance(consumer, group, log, &diagnosis, now).map_or(chains, |chain| vec![chain]);
+            }
+            self.commit_samples.entry(consumer).or_default().add(chains, now);
         }
         self.followers.sample(&diagnosis, now);
         self.control.sample(&diagnosis, now);

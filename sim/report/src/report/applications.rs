@@ -10,6 +10,7 @@ use faultline_types::time::Span;
 
 use super::answer::{Effect, Status};
 use super::verdict::rows;
+use crate::rerun::fixes::label_advice;
 
 /// Properties that requests and responses do not show.
 pub const NOT_CHECKED: [&str; 3] = [
@@ -71,13 +72,15 @@ pub(super) fn add_causes(review: &Review, effects: &[Effect], main: &mut Vec<Cau
         main.retain(|cause| cause.id != CauseId::NoIdempotence);
     }
     for finding in &review.findings {
+        let mut cause = finding.cause.clone();
+        label_advice(&mut cause);
         match finding.degrades {
             true if leads(finding) || effects[0].id == finding.kind.word() => {
-                main.insert(place, finding.cause.clone());
+                main.insert(place, cause);
                 place += 1;
             }
-            true => main.push(finding.cause.clone()),
-            false => minor.push(finding.cause.clone()),
+            true => main.push(cause),
+            false => minor.push(cause),
         }
     }
 }

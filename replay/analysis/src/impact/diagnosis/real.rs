@@ -47,6 +47,7 @@ impl Diagnosis<'_> {
                 }
             }
         };
-        Some(chain.behind(Hop::Coordinator(log)).of(Subject::Reads(reader, id)))
+        let subject = if id == log { Subject::Writes(reader, id) } else { Subject::Reads(reader, id) };
+Some(chain.behind(Hop::Coordinator(log)).of(subject))
     }
 }

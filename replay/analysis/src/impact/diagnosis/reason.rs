@@ -233,7 +233,7 @@ impl Reason {
         )
     }
 
-    pub(in crate::impact) const fn lacks_replicas(&self) -> bool {
+    pub(super) const fn lacks_replicas(&self) -> bool {
         use Reason::{IsrTooSmall, NoIsrCandidate, NoReplica, TooFewReplicas};
         matches!(self, TooFewReplicas { .. } | IsrTooSmall { .. } | NoReplica { .. } | NoIsrCandidate { .. })
     }

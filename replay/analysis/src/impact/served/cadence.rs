@@ -36,8 +36,9 @@ impl Cadence {
         }
     }
 
-    pub(super) fn merged<'a>(all: impl Iterator<Item = &'a Self>) -> Self {
-        let mut sends: Vec<_> = all.flat_map(|it| &it.0).copied().collect();
+    /// Merges the sends of several partitions within a period.
+    pub(super) fn merged<'a>(all: impl Iterator<Item = &'a Self>, from: Instant, until: Instant) -> Self {
+        let mut sends: Vec<_> = all.flat_map(|it| it.between(from, until)).copied().collect();
         sends.sort_unstable();
         Self(sends)
     }
@@ -68,6 +69,12 @@ impl Cadence {
         let (first, last) = (sends.first()?.0, sends.last()?.0);
         let is_steady = sends.len() >= MIN_SENDS && last - first >= MIN_SPAN;
         is_steady.then(|| Rate { records: self.count(first, last), period: last - first })
+    }
+
+    /// Returns whether the silence at `at` is no longer than the producer's pauses before it make likely.
+    pub(super) fn is_active(&self, at: Instant) -> bool {
+        let pause = self.pauses(at - WINDOW, at).map(|(from, until)| until - from).max().unwrap_or_default();
+        self.last_until(at).is_some_and(|last| at - last <= pause * 2 + crate::impact::STALL)
     }
 
     /// Iterates over the starts and ends of the pauses within a period.

@@ -10,7 +10,7 @@ use faultline_types::time::{Instant, Span};
 use super::connections::AFTER_REFUSAL;
 use super::obstacles::MISSED_HEARTBEAT;
 use super::position::Position;
-use super::readers::Progress;
+use super::readers::{Progress, Readers, available_since};
 use super::review::{Finding, FindingKind, GroupLag, Review};
 use super::{Served, moment};
 use crate::impact::state::State;
@@ -22,12 +22,16 @@ use crate::verdict::losses::Losses;
 const PATIENCE: Span = Span::from_secs(15);
 /// The same for a consumer that is blocked: the longest read outage that passes.
 const BLOCKED_PATIENCE: Span = Span::from_secs(55);
+/// The longest common commit interval of a member: the default `commit.interval.ms` of Kafka Streams.
+const STREAMS_INTERVAL: Span = Span::from_secs(30);
+/// The same for a framework that assigns its own partitions and commits with its checkpoints, as Flink does.
+const CHECKPOINT_INTERVAL: Span = Span::from_secs(60);
 /// A producer and a group that begin within this time have been started together.
 const TOGETHER: Span = Span::from_secs(2);
 /// Part of the `client.id` with which Kafka Streams reads a changelog, and only until its task is active.
 const RESTORE_CONSUMER: &str = "restore-consumer";
 
-/// The records of a partition that consumers are entitled to: their offsets, and when they were acknowledged.
+/// The records of a partition that consumers are entitled to: their offsets, and when they became readable.
 struct Log {
     remaining: Vec<(u64, Instant)>,
     /// Those that compaction or DeleteRecords has removed.
@@ -35,12 +39,10 @@ struct Log {
 }
 
 impl Log {
-    fn of(partition: TopicPartition, losses: &Losses) -> Self {
-        let mut times: Vec<_> = losses.acknowledged_in(partition).map(|it| (it.value, it.at)).collect();
-        times.sort_unstable();
-        let time = |value| Some(times[times.binary_search_by_key(&value, |(it, _)| *it).ok()?].1);
+    fn of(partition: TopicPartition, readers: &Readers, losses: &Losses) -> Self {
+        let time = |offset| available_since(readers.high_watermarks.get(&partition)?, offset);
         let records = losses.final_log(partition).into_iter().filter(|(_, value)| !losses.ledger().is_void(*value));
-        let records = records.filter_map(|(offset, value)| Some((offset, time(value)?)));
+        let records = records.filter_map(|(offset, _)| Some((offset, time(offset)?)));
         let (removed, remaining) = records.partition(|(offset, _)| losses.is_removed(partition, *offset));
         Self { remaining, removed }
     }
@@ -61,7 +63,7 @@ impl Log {
 impl Served {
     pub(super) fn review_consumers(&self, losses: &Losses, state: &State, review: &mut Review) {
         let read: BTreeSet<_> = self.readers.all.values().flat_map(|it| it.positions.keys().copied()).collect();
-        let logs = read.into_iter().map(|partition| (partition, Log::of(partition, losses))).collect();
+        let logs = read.into_iter().map(|partition| (partition, Log::of(partition, &self.readers, losses))).collect();
         let stalls: Vec<WriteStall> = self.write_stalls().into_iter().map(|(stall, _)| stall).collect();
         for (reader, progress) in &self.readers.all {
             let subject = Subject { served: self, state, logs: &logs, write_stalls: &stalls, reader, progress };
@@ -86,7 +88,7 @@ struct Lag<'a> {
     records: u64,
     /// The number of those that it has fetched.
     fetched: u64,
-    /// The time at which the oldest of them was acknowledged.
+    /// The time at which the oldest of them became readable.
     oldest: Option<Instant>,
     /// The time of its last progress.
     advanced: Instant,
@@ -125,7 +127,14 @@ impl Subject<'_> {
 
     fn lags(&self) -> Vec<Lag<'_>> {
         let positions = &self.progress.positions;
-        let commits = positions.values().any(|it| !it.commit_delays.is_empty());
+        let has_only_failed = self.progress.has_tried_to_commit && positions.values().all(|it| it.committed.is_none());
+        let commits = has_only_failed || positions.values().any(|it| !it.commit_delays.is_empty());
+        // One or two commits, which a rebalance may have forced, do not show the interval.
+        let interval = match positions.values().any(|it| it.commit_delays.len() > 2) {
+            true => Span::ZERO,
+            false if self.progress.members.is_empty() => CHECKPOINT_INTERVAL,
+            false => STREAMS_INTERVAL,
+        };
         let followed = positions.iter().filter(|(partition, position)| self.follows(**partition, position));
         let lags = followed.map(|(partition, position)| {
             let log = &self.logs[partition];
@@ -136,7 +145,7 @@ impl Subject<'_> {
             };
             let (all, fetched) = (log.within(start..u64::MAX), log.within(start..next));
             // A consumer that commits after a fixed number of records leaves fewer than that uncommitted.
-            let is_due = |_: &Instant| fetched.len() as u64 > position.smallest_commit.unwrap_or(0);
+            let is_due = |since: &Instant| fetched.len() as u64 > position.smallest_commit.unwrap_or(0) && self.served.end - *since > interval + TOGETHER;
             let uncommitted =
                 position.uncommitted.filter(is_due).map(|since| since.max(log.waiting_since(start).unwrap_or(since)));
             let unfetched = log.waiting_since(next.max(start)).map(|at| position.asked.max(at).max(advanced));
@@ -262,7 +271,10 @@ impl Subject<'_> {
             ),
             None => format!("Writes from the site of {} stalled at the same time.", self.name()),
         };
-        let fix = "Let the session run for longer, to see whether the consumer recovers.";
+        let fix = match failure {
+            Some((_, _, Some(ErrorCode::UnknownMemberId | ErrorCode::IllegalGeneration))) => "Process each batch within max.poll.interval.ms, so that the member stays in its group.",
+            _ => "Let the session run for longer, to see whether the consumer recovers.",
+        };
         let mut finding = Finding::new(FindingKind::StalledConsumer, since, text, evidence, fix);
         if let Some((_, chain)) = obstacles.latest.as_ref().filter(|_| obstacles.resumes_by > self.served.end) {
             finding.cause = chain.cause(finding.cause.explains, since, self.state);

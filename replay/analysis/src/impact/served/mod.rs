@@ -18,7 +18,7 @@ mod writes;
 use std::collections::BTreeMap;
 
 use faultline_types::application::ClientInput;
-use faultline_types::id::{ClusterId, ProcessId};
+use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition};
 use faultline_types::kafka::transaction::events::{StateCause, TxnEvent};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
@@ -27,11 +27,11 @@ use self::connections::{Connections, Journal, barrier};
 use self::readers::Readers;
 pub use self::review::{Finding, FindingKind, GroupLag, Review};
 use self::writes::Writes;
-use super::diagnosis::Diagnosis;
+use super::diagnosis::{Chain, Diagnosis};
 use super::stall::{self, SAMPLE};
 use super::state::State;
 use super::transactions::{TransactionRecorder, is_of_transaction};
-use super::{Cause, ReadStall, Symptom};
+use super::{Cause, ReadStall, Reader, Symptom};
 use crate::verdict::ledger::{Ledger, Txn};
 use crate::verdict::losses::Losses;
 
@@ -134,6 +134,12 @@ impl Served {
                 |client| Some((client, state.started_brokers().find(|it| barrier(client, *it, state).is_some())?));
             self.unreachable = self.writes.flows.keys().filter_map(|(client, _)| away(*client)).collect();
         }
+    }
+
+    /// Explains a member that cannot commit to `log` because its group is rebalancing.
+    pub(super) fn rebalance(&self, client: ProcessId, group: &Group, log: TopicPartition, diagnosis: &Diagnosis<'_>, now: Instant) -> Option<Chain> {
+        let progress = self.readers.all.get(&Reader::Group(group.clone()))?;
+        diagnosis.real_rebalance(client, group, log, |member| progress.silent(member, now))
     }
 
     /// Returns whether a transaction ended without a commit only because its instance was replaced, or because the

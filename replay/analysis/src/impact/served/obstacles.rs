@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use faultline_types::id::{ClusterId, Group, ProcessId, TopicPartition};
+use faultline_types::id::{ClusterId, Group, MemberId, ProcessId, TopicPartition};
 use faultline_types::time::{Instant, Span};
 
 use super::connections::{AFTER_REFUSAL, barrier};
-use super::readers::{Progress, Readers};
+use super::readers::{Progress, Readers, available_since};
 use super::{SAMPLE, Sampling};
 use crate::impact::diagnosis::Chain;
 use crate::impact::stall::Samples;
@@ -45,22 +45,23 @@ impl Readers {
             for (&partition, position) in &progress.positions {
                 let is_own = |client: &ProcessId| group.is_some() || !self.owners.contains_key(&(*client, partition));
                 let Some(client) = position.client.filter(is_own) else { continue };
-                let is_waiting = self.ends.get(&partition).is_some_and(|end| *end > position.fetched)
-                    && position.first_received.is_some()
-                    && now - position.last_received >= SAMPLE;
+                let available = self.high_watermarks.get(&partition).and_then(|it| available_since(it, position.fetched));
+                let waiting = position.first_received.and(available).map(|at| at.max(position.last_received));
                 let outage = outage(client, group, partition, sampling);
                 if outage.is_some() {
                     let ongoing = obstacles.outages.pop_if(|(_, until)| now - *until <= SAMPLE);
                     obstacles.outages.push((ongoing.map_or(now, |(from, _)| from), now));
                 }
                 // A group whose members have all gone waits for nothing.
-                let is_present = now - progress.active <= MISSED_HEARTBEAT
+                let is_present = now - progress.active <= MISSED_HEARTBEAT && progress.clients.iter().any(|it| sampling.state.is_running(*it))
                     || group.is_some_and(|group| sampling.state.rebalancing.contains(group));
                 let rebalance = group.filter(|_| is_present).and_then(|it| progress.rebalance(it, partition, sampling));
                 let Some((chain, grace)) = rebalance.map(|chain| (chain, AFTER_REFUSAL)).or(outage) else { continue };
                 obstacles.resumes_by = obstacles.resumes_by.max(now + grace);
-                if is_waiting && is_present && group.is_some() && progress.reads(partition.topic) {
-                    let new = || Wait { client, from: now, until: now, samples: Samples::default() };
+                if let Some(since) = waiting.filter(|since| now - *since >= SAMPLE) && is_present && group.is_some() && progress.reads(partition.topic) {
+                    // A member is known to be silent only after it has missed a heartbeat.
+let from = since.max(now - MISSED_HEARTBEAT - SAMPLE);
+let new = || Wait { client, from, until: now, samples: Samples::default() };
                     let wait = obstacles.waits.entry((partition, position.fetched)).or_insert_with(new);
                     // A consumer that did not read when it could was not waiting.
                     if now - wait.until > AFTER_REFUSAL {
@@ -109,11 +110,15 @@ fn outage(
 }
 
 impl Progress {
+    /// Returns the client of a member that has missed a heartbeat.
+    pub(super) fn silent(&self, member: MemberId, now: Instant) -> Option<ProcessId> {
+        self.members.get(&member).filter(|it| now - it.heard > MISSED_HEARTBEAT).map(|it| it.client)
+    }
+
     /// Explains a partition that waits for a rebalance, or for the session of a silent member to expire.
     fn rebalance(&self, group: &Group, partition: TopicPartition, sampling: &Sampling<'_>) -> Option<Chain> {
         let now = sampling.state.now;
-        let silent = |id| self.members.get(&id).filter(|it| now - it.heard > MISSED_HEARTBEAT).map(|it| it.client);
         let position = self.positions.get(&partition).filter(|it| now - it.asked >= STALL)?;
-        sampling.diagnosis.real_rebalance(position.client?, group, partition, silent)
+        sampling.diagnosis.real_rebalance(position.client?, group, partition, |member| self.silent(member, now))
     }
 }

@@ -28,7 +28,7 @@ impl Served {
         let mut findings = Vec::new();
         let writers: BTreeSet<_> = self.writes.flows.keys().map(|(client, it)| (*client, it.topic)).collect();
         for (client, topic) in writers.into_iter().filter(|(_, it)| !state.operations.metadata.is_deleted(*it)) {
-            let sends = Cadence::merged(self.writes.of(client, topic).map(|flow| &flow.sends));
+            let sends = Cadence::merged(self.writes.of(client, topic).map(|flow| &flow.sends), Instant::ZERO, self.end);
             let writer = Writer { served: self, state, client, topic, sends };
             let own = [writer.lost_host().or_else(|| writer.silence()), writer.expiry(), writer.bootstrap()];
             findings.extend(own.into_iter().flatten().map(|it| it.about([client], state)));
@@ -131,7 +131,7 @@ impl Writer<'_> {
         let last = self.sends.last_until(Instant::MAX)?;
         let pause = self.sends.pauses(last - WINDOW, last).map(|(from, until)| until - from).max()?;
         let was_writing = self.sends.rate(last).is_some()
-            && down <= last + pause * 2 + STALL
+            && self.sends.is_active(down)
             && self.served.connections.gone_since(self.client) == Some(down);
         let is_missed = self.served.end - down > pause * 2 + DRAIN && self.others_after(down).next().is_none();
         (was_writing && is_missed).then(|| Finding::of_lost_host(self.client, down, self.stopped(last), self.state))
@@ -147,7 +147,7 @@ impl Writer<'_> {
             let is_steady =
                 flow.interrupted_rate(gap).is_some() || gap.pending.and(self.sends.rate(gap.from)).is_some();
             let slack = if is_task { WINDOW } else { DRAIN };
-            is_steady && gap.spells.last().is_some_and(|spell| last <= spell.until + slack)
+            is_steady && gap.spells.first().is_some_and(|spell| self.sends.is_active(spell.from)) && gap.spells.last().is_some_and(|spell| last <= spell.until + slack)
         };
         let (_, gap) = self.gaps().filter(is_final).max_by_key(|(_, gap)| (has_failed(gap), gap.resumed.is_none()))?;
         let spells = || self.gaps().filter(is_final).flat_map(|(_, gap)| &gap.spells);
@@ -163,13 +163,12 @@ impl Writer<'_> {
         let name = self.name();
         let then = match exit {
             Some(exit) => format!("It closed its connections at {}, and no producer took over", moment(exit, state)),
-            None => "It sent nothing more".to_owned(),
+            None => format!("It sent nothing more, although it could have written from {}", moment(free, state)),
         };
         let mut evidence = format!(
-            "{name} wrote steadily until its writes were blocked at {}{}. {then}, although it could have written from {}.",
+            "{name} wrote steadily until its writes were blocked at {}{}. {then}.",
             moment(gap.spells.first()?.from, state),
             if has_failed(gap) { ", and gave up on its last records" } else { "" },
-            moment(free, state)
         );
         let mut fix = "Keep sending after a failed send, and replace the producer after a fatal error.".to_owned();
         if let Some(broker) = served.unreachable.get(&client) {
@@ -194,6 +193,7 @@ impl Writer<'_> {
         })
     }
 
+    /// Finds records that are missing from a steady stream.
     fn expiry(&self) -> Option<Finding> {
         let holes: Vec<_> = self.gaps().filter_map(|(flow, gap)| Some((self.hole(flow, gap)?, gap))).collect();
         let records = holes.iter().map(|(hole, _)| hole.records).sum();
@@ -220,7 +220,7 @@ impl Writer<'_> {
         let (length, queued) = (queue.from - last, resumed - queue.from);
         let records = rate.over(length);
         let is_hole = records >= MIN_EXPIRED && length > flow.usual_pause(gap) * 2 + STALL;
-        let is_queue = flow.sends.count(queue.from, queue.until + Span::from_ms(1)) >= (rate.over(queued) / 2).max(2);
+        let is_queue = flow.sends.count(queue.from, queue.until + Span::from_ms(1)) >= (rate.over(queued) / 2).max(3);
         // The records may have gone to other partitions, or have been sent later.
         let (all, end) = (self.sends.rate(gap.from)?, self.sends.last_until(Instant::MAX)?);
         let is_missing = [DRAIN, AFTER_SILENCE].into_iter().all(|later| {

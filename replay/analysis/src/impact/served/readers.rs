@@ -9,14 +9,17 @@ use faultline_types::kafka::protocol::{ErrorCode, OffsetSpec, RecordBatch, Reque
 use faultline_types::kafka::transaction::events::TxnEvent;
 use faultline_types::kafka::transaction::messages::TxnRequest;
 use faultline_types::kafka::transaction::{Outcome, TxnPart};
-use faultline_types::observation::{Observation, Observed};
-use faultline_types::time::Instant;
+use faultline_types::observation::{Observation, Observed, ReplicaRole};
+use faultline_types::time::{Instant, Span};
 
 use super::obstacles::Obstacles;
 use super::position::Position;
 use crate::impact::Reader;
 use crate::impact::applications::received;
 use crate::impact::state::State;
+
+/// High watermarks within this time are stored as one.
+const RESOLUTION: Span = Span::from_ms(200);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Readers {
@@ -28,8 +31,8 @@ pub(super) struct Readers {
     lookups: BTreeMap<(ProcessId, TopicPartition), OffsetSpec>,
     /// The offsets of open transactions, by their partition of `__consumer_offsets`.
     pending: BTreeMap<(TopicPartition, ProducerId), Vec<Arc<RecordBatch>>>,
-    /// The offset after each partition's last acknowledged record.
-    pub(super) ends: BTreeMap<TopicPartition, u64>,
+    /// The high watermarks of each partition in ascending order, each with the time at which it was reached.
+    pub(super) high_watermarks: BTreeMap<TopicPartition, Vec<(u64, Instant)>>,
     /// The times of the assignments in groups that had already received records.
     rebalances: Vec<Instant>,
 }
@@ -152,7 +155,13 @@ impl Readers {
             self.update(client, partition, now, |it| it.on_records(offset, values.len() as u64, is_visible, now));
         }
         match &seen.what {
-            Observation::SendOk { partition, offset: Some(offset), .. } => _ = self.ends.insert(*partition, offset + 1),
+            Observation::HighWatermark { partition, value, role: ReplicaRole::Leader, .. } if !partition.topic.is_internal() => {
+                let known = self.high_watermarks.entry(*partition).or_default();
+                match known.last_mut() {
+                    Some((last, at)) if *last >= *value || now - *at < RESOLUTION => *last = (*last).max(*value),
+                    _ => known.push((*value, now)),
+                }
+            }
             Observation::FetchBegin { positions } => {
                 for &(partition, offset) in positions.iter() {
                     let is_shared = self.owners.get(&(client, partition)).is_some_and(|groups| groups.len() > 1);
@@ -187,7 +196,7 @@ impl Readers {
             Observation::GroupDeleted { group } => _ = self.all.remove(&Reader::Group(group.clone())),
             // A topic that is created again starts at offset 0.
             Observation::LogDeleted { partition, .. } if state.operations.metadata.is_deleted(partition.topic) => {
-                self.ends.remove(partition);
+                self.high_watermarks.remove(partition);
                 self.all.values_mut().for_each(|progress| _ = progress.positions.remove(partition));
             }
             _ => {}
@@ -245,4 +254,9 @@ impl Readers {
 
 fn leads(seen: &Observed, partition: TopicPartition, state: &State) -> bool {
     state.partitions.get(&partition).is_some_and(|it| it.leader == Some(seen.process))
+}
+
+/// Returns the time at which a partition's high watermark passed an offset.
+pub(super) fn available_since(high_watermarks: &[(u64, Instant)], offset: u64) -> Option<Instant> {
+    high_watermarks.get(high_watermarks.partition_point(|(end, _)| *end <= offset)).map(|(_, at)| *at)
 }

@@ -135,7 +135,7 @@ pub struct GroupLag {
     pub cluster: ClusterId,
     /// The group.
     pub group: Group,
-    /// Acknowledged records beyond its committed offsets, or beyond its fetches if it never committed. Markers and
+    /// Records beyond its committed offsets, or beyond its fetches if it never committed. Markers and
     /// aborted records do not count.
     pub records: u64,
     /// Time since it last advanced in any partition.

@@ -8,7 +8,7 @@ use faultline_types::application::Backlog;
 use faultline_types::id::ProcessId;
 use faultline_types::time::{Instant, Span};
 
-use super::cadence::{Rate, WINDOW};
+use super::cadence::{Cadence, Rate, WINDOW};
 use super::connections::{AFTER_REFUSAL, Visit};
 use super::writes::{Condition, Flow, Gap, Key, RETRYING, Spell};
 use super::{SAMPLE, Served};
@@ -73,7 +73,10 @@ impl Served {
 
     /// Returns the periods within a gap in which the producer waited.
     fn waits(&self, (client, partition): Key, flow: &Flow, gap: &Gap) -> Vec<(Instant, Instant)> {
-        let rate = flow.interrupted_rate(gap);
+        // The producer's other partitions show more precisely whether it had stopped before it was blocked.
+        let blocked = gap.spells.first().map_or(gap.from, |spell| spell.from);
+        let sends = || self.writes.of(client, partition.topic).map(|it| &it.sends);
+        let rate = flow.interrupted_rate(gap).filter(|_| Cadence::merged(sends(), blocked - WINDOW, blocked).is_active(blocked));
         let resumes_by = gap.spells.iter().map(Spell::resumes_by).max().unwrap_or_default();
         // The output of a processor also pauses while its input does, and then catches up.
         let is_source = !self.readers.is_consumer(client);

@@ -12,7 +12,7 @@ use faultline_types::time::{Instant, Span};
 use super::cadence::Cadence;
 use super::connections::{AFTER_REFUSAL, AFTER_SILENCE, Journal, barrier};
 use super::{SAMPLE, Sampling};
-use crate::impact::STALL;
+use crate::impact::{CauseId, STALL};
 use crate::impact::diagnosis::Chain;
 
 /// Longest pause between two attempts of a producer that still retries: twice `retry.backoff.max.ms`.
@@ -42,8 +42,8 @@ pub(super) struct Flow {
     /// The newest record that was sent, and the newest that was acknowledged.
     sent: ValueId,
     acknowledged: ValueId,
-    /// The last two attempts, the latest first.
-    attempts: [Instant; 2],
+    /// The last time that a record was sent again.
+    retried: Instant,
 }
 
 /// The time between two acknowledgements.
@@ -101,9 +101,8 @@ impl Writes {
             Request::Produce(produce) => {
                 for (partition, batch) in &produce.batches {
                     let flow = self.flows.entry((client, *partition)).or_default();
-                    flow.attempts = [at, flow.attempts[0]];
                     for value in batch.values.iter() {
-                        self.unacknowledged.entry(*value).and_modify(|(_, attempt)| *attempt = at);
+                        if let Some((_, attempt)) = self.unacknowledged.get_mut(value) { (*attempt, flow.retried) = (at, at); }
                     }
                 }
             }
@@ -189,8 +188,7 @@ impl Flow {
             Some(absence) => vec![absence.chain()],
             None => transactions.refine(client, diagnosis.write(client, partition, since), diagnosis, state, ledger),
         };
-        let [latest, previous] = self.attempts;
-        let is_retrying = previous >= since && now - latest <= (latest - previous).min(RETRYING / 2) * 2;
+        let is_retrying = self.retried >= since && now - self.retried <= RETRYING / 2;
         if self.open.pending.is_some() && (is_retrying || diagnosis.is_writing(client, partition)) {
             return (now - since >= SAMPLE / 2).then(|| (Condition::Trying, chains()));
         }
@@ -202,9 +200,15 @@ impl Flow {
             .or_else(|| transactions.is_blocked(client, diagnosis, state, ledger).then_some(AFTER_SILENCE))
             // After a rejection, a client may wait for longer than a retry usually takes.
             .or_else(|| {
-                let rejects = self.open.pending.is_some() && chains().iter().any(|it| it.reason.lacks_replicas());
+                let rejects = self.open.pending.is_some() && chains().iter().any(|it| is_unreplicated(it.id()));
                 rejects.then_some(AFTER_REFUSAL)
             })?;
         Some((Condition::Blocked(grace), chains()))
     }
+}
+
+/// Returns whether a cause keeps a leader within the client's reach from committing records.
+const fn is_unreplicated(cause: CauseId) -> bool {
+    use CauseId::{ControllerUnreachable, Failover, IsrShrink, MinIsr, MinoritySide, NoQuorum};
+    matches!(cause, MinIsr | IsrShrink | ControllerUnreachable | MinoritySide | NoQuorum | Failover)
 }
