@@ -39,16 +39,17 @@ impl InvariantChecker {
     pub(super) fn on_client(&mut self, observed: &Observed) {
         let (at, process) = (observed.at, observed.process);
         match &observed.what {
-            Observation::Send { partition, value, idempotent, max_in_flight, .. } => {
-                let partition = self.seen.roster.partition(*partition);
+            Observation::Send { partition: name, value, idempotent, max_in_flight, .. } => {
+                let partition = self.seen.roster.partition(*name);
                 self.service.on_send(partition, at);
                 self.transactions.on_send(process, *value);
+                let sender = (process, observed.incarnation);
+                let sent = Sent { at, sender, idempotent: *idempotent, one_in_flight: *max_in_flight == 1 };
                 if let Some(partition) = partition {
                     self.produce.on_send(process, partition, at);
-                    let sender = (process, observed.incarnation);
-                    let one_in_flight = *max_in_flight == 1;
-                    let sent = Sent { at, sender, idempotent: *idempotent, one_in_flight };
                     self.records[partition].on_send(*value, sent);
+                } else if self.seen.roster.config.has_real_clients {
+                    self.early_sends.entry(*name).or_default().push((*value, sent));
                 }
             }
             Observation::SendOk { partition, value, offset, acks, .. } => {

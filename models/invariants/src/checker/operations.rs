@@ -164,6 +164,9 @@ impl InvariantChecker {
     pub(super) fn add_partition(&mut self, at: Instant) {
         let partition = self.records.len();
         self.records.push(Records::default());
+        for (value, sent) in self.early_sends.remove(&self.seen.roster.name(partition)).unwrap_or_default() {
+            self.records[partition].on_send(value, sent);
+        }
         self.seen.add_partition();
         self.offset_regress.add_partition();
         self.service.add_partition();

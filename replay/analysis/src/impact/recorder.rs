@@ -388,7 +388,7 @@ impl Cluster {
         let loss = self.metrics.record(seen);
         self.latest_loss = loss;
         if matches!(seen.what, Observation::Append { .. } | Observation::HighWatermark { .. }) {
-self.served.iter_mut().for_each(|served| served.observe(seen, &self.state));
+            self.served.iter_mut().for_each(|served| served.observe(seen, &self.state));
             self.losses.on_log(seen);
             self.reads.on_log(seen, &self.state);
             return;

@@ -6,7 +6,7 @@ use faultline_types::application::Socket;
 use faultline_types::time::Span;
 use kafka_protocol::messages::*;
 
-use super::requests::{Compression, Producer, batch_with, produce, topic};
+use super::requests::{Compression, Producer, batch_with, create, produce, topic};
 use super::{FRANKFURT, KRAFT, LONDON, NOW_MS, Rig, assert_prints, text};
 use crate::verdict::{FindingKind, Verdict};
 
@@ -180,4 +180,17 @@ fn a_rejected_init_producer_id_neither_fails_nor_delays_the_verdict() {
     assert_ne!(rig.call(socket, 4, &request.with_transaction_timeout_ms(1_000_000)).error_code, 0);
     let finished = rig.finds(&[]).finished;
     assert!(finished.outcome.ended - finished.start < Span::from_secs(60));
+}
+
+#[test]
+fn a_record_that_was_first_sent_before_its_topic_existed_is_no_phantom() {
+    let mut rig = Rig::new(KRAFT);
+    let record = batch_with(&["early"], Compression::None, NOW_MS, None);
+    let socket = rig.connect(LONDON, 1);
+    assert_ne!(rig.administer(4, &create(&[9], &[])).topics[0].error_code, 0);
+    assert_ne!(rig.write(socket, -1, record.clone()).0, 0);
+    rig.create(LONDON, &[1, 2], &[]);
+    rig.write(socket, -1, record);
+    rig.read(socket, 0);
+    assert_prints(&rig.finds(&[]), &["1 Produce (UNKNOWN_TOPIC_OR_PARTITION)"]);
 }

@@ -98,3 +98,14 @@ fn a_topic_shows_its_own_and_its_inherited_properties() {
         assert_prints(&rig.verdict(), &["the topic property preallocate"]);
     }
 }
+
+#[test]
+fn a_topic_that_metadata_creates_again_has_none_of_its_former_properties() {
+    let mut rig = Rig::new(super::MODES[1]);
+    let socket = rig.create(LONDON, &[1, 2], &[("retention.ms", "900000")]);
+    rig.administer(3, &DeleteTopicsRequest::default().with_topic_names(vec![super::requests::topic()]));
+    rig.call(socket, 9, &super::requests::metadata(super::requests::TOPIC));
+    rig.sleep(2);
+    assert!(rig.session.status()["leaders"]["orders-0"].is_string());
+    rig.finds(&[]);
+}

@@ -361,3 +361,13 @@ fn the_open_transaction_of_a_worker_that_exits_has_failed_only_if_no_successor_c
     successor.end(&mut rig, true);
     rig.finds(&[]);
 }
+
+#[test]
+fn an_open_transaction_does_not_bring_back_the_offset_of_a_deleted_topic() {
+    let (mut rig, mut client) = start(KRAFT, true);
+    let (_, group) = rig.coordinator(1);
+    rig.call(group, 5, &client.producer.commit_offset(2));
+    rig.administer(3, &DeleteTopicsRequest::default().with_topic_names(vec![super::requests::topic()]));
+    client.end(&mut rig, true);
+    assert_eq!(rig.call(group, 7, &offset_fetch(7)).topics[0].partitions[0].committed_offset, -1);
+}

@@ -64,6 +64,8 @@ impl GroupCoordinator {
                 *offsets = offsets.iter().copied().filter(|(id, _)| keeps(&membership.group, *id)).collect();
             }
         }
+        // Nor must a transaction that is still open (`OffsetMetadataManager.onPartitionsDeleted`).
+        self.pending_offsets.values_mut().for_each(|pending| pending.retain(&mut keeps));
         for (group, partitions) in removed {
             if self.check(&group).is_ok() {
                 let tombstone = |partition| CoordinatorRecord::OffsetTombstone { group: group.clone(), partition };

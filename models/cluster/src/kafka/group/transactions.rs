@@ -53,6 +53,11 @@ impl PendingOffsets {
         }
         if outcome == Outcome::Commit { ended } else { Vec::new() }
     }
+
+    /// Keeps only the offsets for which `keeps` holds.
+    pub(super) fn retain(&mut self, mut keeps: impl FnMut(&Group, TopicPartition) -> bool) {
+        self.open.values_mut().for_each(|offsets| offsets.retain(|(group, partition, _)| keeps(group, *partition)));
+    }
 }
 
 /// Applies a committed offset unless a later record of the log has replaced it.

@@ -48,6 +48,6 @@ impl Diagnosis<'_> {
             }
         };
         let subject = if id == log { Subject::Writes(reader, id) } else { Subject::Reads(reader, id) };
-Some(chain.behind(Hop::Coordinator(log)).of(subject))
+        Some(chain.behind(Hop::Coordinator(log)).of(subject))
     }
 }

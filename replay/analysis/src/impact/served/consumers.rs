@@ -272,7 +272,9 @@ impl Subject<'_> {
             None => format!("Writes from the site of {} stalled at the same time.", self.name()),
         };
         let fix = match failure {
-            Some((_, _, Some(ErrorCode::UnknownMemberId | ErrorCode::IllegalGeneration))) => "Process each batch within max.poll.interval.ms, so that the member stays in its group.",
+            Some((_, _, Some(ErrorCode::UnknownMemberId | ErrorCode::IllegalGeneration))) => {
+                "Process each batch within max.poll.interval.ms, so that the member stays in its group."
+            }
             _ => "Let the session run for longer, to see whether the consumer recovers.",
         };
         let mut finding = Finding::new(FindingKind::StalledConsumer, since, text, evidence, fix);

@@ -137,7 +137,14 @@ impl Served {
     }
 
     /// Explains a member that cannot commit to `log` because its group is rebalancing.
-    pub(super) fn rebalance(&self, client: ProcessId, group: &Group, log: TopicPartition, diagnosis: &Diagnosis<'_>, now: Instant) -> Option<Chain> {
+    pub(super) fn rebalance(
+        &self,
+        client: ProcessId,
+        group: &Group,
+        log: TopicPartition,
+        diagnosis: &Diagnosis<'_>,
+        now: Instant,
+    ) -> Option<Chain> {
         let progress = self.readers.all.get(&Reader::Group(group.clone()))?;
         diagnosis.real_rebalance(client, group, log, |member| progress.silent(member, now))
     }

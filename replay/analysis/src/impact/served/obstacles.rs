@@ -45,7 +45,8 @@ impl Readers {
             for (&partition, position) in &progress.positions {
                 let is_own = |client: &ProcessId| group.is_some() || !self.owners.contains_key(&(*client, partition));
                 let Some(client) = position.client.filter(is_own) else { continue };
-                let available = self.high_watermarks.get(&partition).and_then(|it| available_since(it, position.fetched));
+                let available =
+                    self.high_watermarks.get(&partition).and_then(|it| available_since(it, position.fetched));
                 let waiting = position.first_received.and(available).map(|at| at.max(position.last_received));
                 let outage = outage(client, group, partition, sampling);
                 if outage.is_some() {
@@ -53,15 +54,20 @@ impl Readers {
                     obstacles.outages.push((ongoing.map_or(now, |(from, _)| from), now));
                 }
                 // A group whose members have all gone waits for nothing.
-                let is_present = now - progress.active <= MISSED_HEARTBEAT && progress.clients.iter().any(|it| sampling.state.is_running(*it))
+                let is_present = now - progress.active <= MISSED_HEARTBEAT
+                    && progress.clients.iter().any(|it| sampling.state.is_running(*it))
                     || group.is_some_and(|group| sampling.state.rebalancing.contains(group));
                 let rebalance = group.filter(|_| is_present).and_then(|it| progress.rebalance(it, partition, sampling));
                 let Some((chain, grace)) = rebalance.map(|chain| (chain, AFTER_REFUSAL)).or(outage) else { continue };
                 obstacles.resumes_by = obstacles.resumes_by.max(now + grace);
-                if let Some(since) = waiting.filter(|since| now - *since >= SAMPLE) && is_present && group.is_some() && progress.reads(partition.topic) {
+                if let Some(since) = waiting.filter(|since| now - *since >= SAMPLE)
+                    && is_present
+                    && group.is_some()
+                    && progress.reads(partition.topic)
+                {
                     // A member is known to be silent only after it has missed a heartbeat.
-let from = since.max(now - MISSED_HEARTBEAT - SAMPLE);
-let new = || Wait { client, from, until: now, samples: Samples::default() };
+                    let from = since.max(now - MISSED_HEARTBEAT - SAMPLE);
+                    let new = || Wait { client, from, until: now, samples: Samples::default() };
                     let wait = obstacles.waits.entry((partition, position.fetched)).or_insert_with(new);
                     // A consumer that did not read when it could was not waiting.
                     if now - wait.until > AFTER_REFUSAL {

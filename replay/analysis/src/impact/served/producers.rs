@@ -147,7 +147,9 @@ impl Writer<'_> {
             let is_steady =
                 flow.interrupted_rate(gap).is_some() || gap.pending.and(self.sends.rate(gap.from)).is_some();
             let slack = if is_task { WINDOW } else { DRAIN };
-            is_steady && gap.spells.first().is_some_and(|spell| self.sends.is_active(spell.from)) && gap.spells.last().is_some_and(|spell| last <= spell.until + slack)
+            is_steady
+                && gap.spells.first().is_some_and(|spell| self.sends.is_active(spell.from))
+                && gap.spells.last().is_some_and(|spell| last <= spell.until + slack)
         };
         let (_, gap) = self.gaps().filter(is_final).max_by_key(|(_, gap)| (has_failed(gap), gap.resumed.is_none()))?;
         let spells = || self.gaps().filter(is_final).flat_map(|(_, gap)| &gap.spells);

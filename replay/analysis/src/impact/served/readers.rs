@@ -155,7 +155,9 @@ impl Readers {
             self.update(client, partition, now, |it| it.on_records(offset, values.len() as u64, is_visible, now));
         }
         match &seen.what {
-            Observation::HighWatermark { partition, value, role: ReplicaRole::Leader, .. } if !partition.topic.is_internal() => {
+            Observation::HighWatermark { partition, value, role: ReplicaRole::Leader, .. }
+                if !partition.topic.is_internal() =>
+            {
                 let known = self.high_watermarks.entry(*partition).or_default();
                 match known.last_mut() {
                     Some((last, at)) if *last >= *value || now - *at < RESOLUTION => *last = (*last).max(*value),

@@ -76,7 +76,9 @@ impl Served {
         // The producer's other partitions show more precisely whether it had stopped before it was blocked.
         let blocked = gap.spells.first().map_or(gap.from, |spell| spell.from);
         let sends = || self.writes.of(client, partition.topic).map(|it| &it.sends);
-        let rate = flow.interrupted_rate(gap).filter(|_| Cadence::merged(sends(), blocked - WINDOW, blocked).is_active(blocked));
+        let rate = flow
+            .interrupted_rate(gap)
+            .filter(|_| Cadence::merged(sends(), blocked - WINDOW, blocked).is_active(blocked));
         let resumes_by = gap.spells.iter().map(Spell::resumes_by).max().unwrap_or_default();
         // The output of a processor also pauses while its input does, and then catches up.
         let is_source = !self.readers.is_consumer(client);

@@ -12,8 +12,8 @@ use faultline_types::time::{Instant, Span};
 use super::cadence::Cadence;
 use super::connections::{AFTER_REFUSAL, AFTER_SILENCE, Journal, barrier};
 use super::{SAMPLE, Sampling};
-use crate::impact::{CauseId, STALL};
 use crate::impact::diagnosis::Chain;
+use crate::impact::{CauseId, STALL};
 
 /// Longest pause between two attempts of a producer that still retries: twice `retry.backoff.max.ms`.
 pub(super) const RETRYING: Span = Span::from_secs(2);
@@ -102,7 +102,9 @@ impl Writes {
                 for (partition, batch) in &produce.batches {
                     let flow = self.flows.entry((client, *partition)).or_default();
                     for value in batch.values.iter() {
-                        if let Some((_, attempt)) = self.unacknowledged.get_mut(value) { (*attempt, flow.retried) = (at, at); }
+                        if let Some((_, attempt)) = self.unacknowledged.get_mut(value) {
+                            (*attempt, flow.retried) = (at, at);
+                        }
                     }
                 }
             }

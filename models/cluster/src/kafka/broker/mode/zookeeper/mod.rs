@@ -122,8 +122,9 @@ impl ZooKeeperMode {
             parts.on_isr_answer(ctx, vec![item], answer);
             return ModeEvent::Unlocked;
         }
+        let configs = Arc::clone(parts.replicas.dynamic_configs());
         let io = &mut Io { ctx, zk: &mut self.zk, answers: parts.replicas.answers() };
-        self.topics.on_answer(io, &parts.cache, answer);
+        self.topics.on_answer(io, &parts.cache, &configs, answer);
         ModeEvent::Handled
     }
 

@@ -63,7 +63,7 @@ impl Process for Creator {
         }
         while let Some(notice) = zk.next_notice() {
             if let ZkNotice::Answer(ZkUser::Broker, answer) = notice {
-                topics.on_answer(&mut Io { ctx, zk, answers: &mut answers }, cache, answer);
+                topics.on_answer(&mut Io { ctx, zk, answers: &mut answers }, cache, &Default::default(), answer);
             }
         }
         for effect in &ctx.effects[start..] {

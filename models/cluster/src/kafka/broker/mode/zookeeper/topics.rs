@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_types::id::{BrokerId, TimerId, Topic, TopicId, TopicPartition};
 use faultline_types::kafka::assignment::Assignment;
-use faultline_types::kafka::dynamic_config::{Properties, Resource};
+use faultline_types::kafka::dynamic_config::{DynamicConfigs, Properties, Resource};
 use faultline_types::time::Span;
 
 use super::admin::{notification, write_config};
@@ -113,7 +113,13 @@ impl TopicCreations {
     }
 
     /// Handles a ZooKeeper response.
-    pub(super) fn on_answer(&mut self, io: &mut Io<'_, '_>, cache: &MetadataCache, answered: ZkAnswer) {
+    pub(super) fn on_answer(
+        &mut self,
+        io: &mut Io<'_, '_>,
+        cache: &MetadataCache,
+        configs: &DynamicConfigs,
+        answered: ZkAnswer,
+    ) {
         let (batch, replies) = match answered {
             ZkAnswer::Replies(batch, replies) => (batch, Some(replies)),
             ZkAnswer::SessionExpired(batch) => (batch, None),
@@ -133,7 +139,7 @@ impl TopicCreations {
             }
             (Some(replies), Stage::Racks(_, alive)) => {
                 let brokers = racks(alive, &replies);
-                creation.write(io, &brokers, !cache.deleted_topics().is_empty());
+                creation.write(io, &brokers, configs, !cache.deleted_topics().is_empty());
                 if matches!(creation.stage, Stage::Writing(_)) {
                     self.creations.insert(number, creation);
                 } else {
@@ -198,7 +204,13 @@ impl Creation {
 
     /// Assigns replicas and creates the topic znodes. The writes are not fenced by the controller epoch, so they
     /// succeed even on a deposed controller. `needs_id` is set if a topic may have had an earlier incarnation.
-    fn write(&mut self, io: &mut Io<'_, '_>, brokers: &[(BrokerId, Option<String>)], needs_id: bool) {
+    fn write(
+        &mut self,
+        io: &mut Io<'_, '_>,
+        brokers: &[(BrokerId, Option<String>)],
+        configs: &DynamicConfigs,
+        needs_id: bool,
+    ) {
         let mut ops = Vec::new();
         for new_topic in self.new_topics.iter_mut().filter(|new_topic| new_topic.error == ErrorCode::None) {
             let Some(assignment) = assign(brokers, new_topic.partitions, new_topic.factor, io.ctx.random) else {
@@ -215,6 +227,12 @@ impl Creation {
                     ..0,
                     [write_config(Resource::Topic(Topic::TRANSACTION_STATE), false, properties), notification()],
                 );
+            }
+            // Kafka reads a topic's properties when it creates the log (`Partition.createLog`). The model's brokers keep
+            // those of a deleted topic until the next notification.
+            let is_new = |resource| self.new_topics.iter().any(|it| Resource::Topic(it.topic) == resource);
+            if needs_id && configs.iter().any(|(resource, _)| is_new(resource)) {
+                ops.insert(0, notification());
             }
             self.stage = Stage::Writing(io.zk.submit(io.ctx, ZkUser::Broker, ops));
         }
