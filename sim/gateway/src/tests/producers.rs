@@ -11,7 +11,7 @@ use super::{FRANKFURT, KRAFT, LONDON, NOW_MS, Rig, assert_prints, text};
 use crate::verdict::{FindingKind, Verdict};
 
 impl Rig {
-    fn now_ms(&self) -> i64 {
+    pub(super) fn now_ms(&self) -> i64 {
         NOW_MS + self.session.elapsed().as_ms() as i64
     }
 

@@ -175,7 +175,12 @@ impl Producer {
 
     /// Encodes a batch with these `attributes`.
     pub(super) fn batch(self, attributes: u8, sequence: i32, values: &[&str]) -> Bytes {
-        let mut batch = batch_with(values, Compression::None, NOW_MS - 1_000, Some((self.id, sequence))).to_vec();
+        self.sign(attributes, &batch_with(values, Compression::None, NOW_MS - 1_000, Some((self.id, sequence))))
+    }
+
+    /// Gives a batch these `attributes` and the producer's epoch.
+    pub(super) fn sign(self, attributes: u8, batch: &[u8]) -> Bytes {
+        let mut batch = batch.to_vec();
         batch[22] = attributes;
         batch[51..53].copy_from_slice(&self.epoch.to_be_bytes());
         let crc = crc32c::crc32c(&batch[21..]);

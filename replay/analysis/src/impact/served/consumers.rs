@@ -145,7 +145,10 @@ impl Subject<'_> {
             };
             let (all, fetched) = (log.within(start..u64::MAX), log.within(start..next));
             // A consumer that commits after a fixed number of records leaves fewer than that uncommitted.
-            let is_due = |since: &Instant| fetched.len() as u64 > position.smallest_commit.unwrap_or(0) && self.served.end - *since > interval + TOGETHER;
+            let is_due = |since: &Instant| {
+                fetched.len() as u64 > position.smallest_commit.unwrap_or(0)
+                    && self.served.end - *since > interval + TOGETHER
+            };
             let uncommitted =
                 position.uncommitted.filter(is_due).map(|since| since.max(log.waiting_since(start).unwrap_or(since)));
             let unfetched = log.waiting_since(next.max(start)).map(|at| position.asked.max(at).max(advanced));

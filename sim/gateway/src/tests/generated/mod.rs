@@ -120,7 +120,10 @@ impl World {
 
     fn create(&mut self) -> Call {
         let properties = [("retention.ms", "1"), ("min.insync.replicas", "1"), ("max.message.bytes", "80")];
-        let properties: Vec<_> = properties.into_iter().filter(|_| self.random.chance(1, 6)).collect();
+        let mut properties: Vec<_> = properties.into_iter().filter(|_| self.random.chance(1, 6)).collect();
+        if self.random.chance(1, 3) {
+            properties.extend([("cleanup.policy", "compact"), ("segment.ms", "100"), ("delete.retention.ms", "100")]);
+        }
         let mut request = requests::create(&[], &properties).with_timeout_ms(self.timeout(5_000));
         let wanted = &mut request.topics[0];
         wanted.assignments.clear();
@@ -129,6 +132,12 @@ impl World {
     }
 
     fn delete(&mut self) -> Call {
+        if self.random.chance(1, 2) {
+            let (partition, leader) = self.partition();
+            let mut request = requests::delete_records(self.offset()).with_timeout_ms(self.timeout(3_000));
+            request.topics[0].partitions[0].partition_index = partition;
+            return call(leader, 1, &request, |_, _| {});
+        }
         let request = DeleteTopicsRequest::default().with_topic_names(vec![topic()]);
         call(self.controller, 3, &request.with_timeout_ms(self.timeout(5_000)), |_, _| {})
     }
@@ -179,7 +188,7 @@ impl World {
 fn check(seed: u64) {
     let mut world = World::new(seed);
     // Each seed leaves out some kinds of request, so that the others reach deeper states (swarm testing).
-    let mut weights = [60, 20, 25, 25, 25, 8, 4, 1, 15].map(|weight| weight * world.random.below(3));
+    let mut weights = [60, 20, 25, 25, 25, 8, 4, 2, 20].map(|weight| weight * world.random.below(3));
     weights[5] += 4;
     weights[6] += 4;
     let new = |_| Client { writer: Writer::new(&mut world), coordinators: [1; 2], ..Client::default() };

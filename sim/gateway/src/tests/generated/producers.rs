@@ -1,11 +1,12 @@
 //! Plain, idempotent and transactional producers. They keep to the rules for sequence numbers and epochs.
 
+use bytes::Bytes;
 use kafka_protocol::ResponseError;
 use kafka_protocol::messages::*;
 
 use super::{Call, Client, PARTITIONS, World, call};
 use crate::tests::NOW_MS;
-use crate::tests::requests::{Compression, Producer, batch_with, produce};
+use crate::tests::requests::{Compression, Producer, batch_of, produce};
 
 #[derive(Default)]
 pub(super) struct Writer {
@@ -67,14 +68,21 @@ impl World {
         }
     }
 
-    fn values(&mut self) -> &'static [&'static str] {
-        &["a", "b", "a"][self.random.below(3) as usize..]
+    /// Encodes records with a few keys, some of them tombstones, so that compaction has work.
+    fn batch(&mut self, count: u8, timestamp: i64, producer: Option<(i64, i32)>) -> Bytes {
+        let record = |index: u8| {
+            let (key, value_length) = (*self.random.pick(b"abc"), *self.random.pick(&[0, 0, 0, 1]));
+            [14, 0, 2 * index, 2 * index, 2, key, value_length, 0]
+        };
+        let plain: Vec<u8> = (0..count).flat_map(record).collect();
+        let compression = if producer.is_some() { Compression::None } else { *self.random.pick(&Compression::ALL) };
+        batch_of(&plain, count.into(), compression, timestamp, producer)
     }
 
     fn write_plainly(&mut self) -> Call {
         let (partition, leader) = self.partition();
         let timestamp = *self.random.pick(&[-1, 0, NOW_MS, NOW_MS, i64::MAX - 5]);
-        let batch = batch_with(self.values(), *self.random.pick(&Compression::ALL), timestamp, None);
+        let batch = self.batch(2, timestamp, None);
         let mut request = produce(*self.random.pick(&[-1, 1]), batch).with_timeout_ms(self.timeout(3_000));
         request.topic_data[0].partition_data[0].index = partition;
         call(leader, 8, &request, |_, _| {})
@@ -101,16 +109,17 @@ impl World {
                 client.writer.added[index] = client.writer.succeeded(error);
             });
         }
-        let values = self.values();
+        let count = self.random.within(1, 3) as u8;
+        let batch = self.batch(count, self.rig.now_ms(), Some((producer.id, writer.sequences[index])));
         let mut request = match producer.name {
-            "" => produce(-1, producer.batch(0, writer.sequences[index], values)),
-            _ => producer.produce(writer.sequences[index], values),
+            "" => produce(-1, producer.sign(0, &batch)),
+            name => produce(-1, producer.sign(0x10, &batch)).with_transactional_id(Some(TransactionalId(name.into()))),
         };
         request.topic_data[0].partition_data[0].index = partition;
         request.timeout_ms = self.timeout(3_000);
         call(leader, if writer.is_v2 { 12 } else { 8 }, &request, move |Client { writer, .. }, response| {
             if writer.succeeded(response.responses[0].partition_responses[0].error_code) {
-                writer.sequences[index] += values.len() as i32;
+                writer.sequences[index] += i32::from(count);
                 writer.added[index] = true;
             }
         })
