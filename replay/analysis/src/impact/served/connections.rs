@@ -138,7 +138,7 @@ impl Connections {
 
     pub(super) fn sample(&mut self, state: &State) {
         for (id, client) in &mut self.0 {
-            let has_power = state.deployment.on_host(state.host(*id)).all(|it| state.is_running(it.id));
+            let has_power = state.absent.keys().all(|other| state.host(*other) != state.host(*id));
             let (away, near): (Vec<_>, Vec<_>) =
                 state.started_brokers().partition(|broker| barrier(*id, *broker, state).is_some());
             for broker in away.into_iter().filter(|_| has_power && !near.is_empty()) {

@@ -27,8 +27,8 @@ pub(super) struct Readers {
     pub(super) all: BTreeMap<Reader, Progress>,
     /// The groups for which a client reads a partition now. A Fetch request does not name its group.
     pub(super) owners: BTreeMap<(ProcessId, TopicPartition), BTreeSet<Group>>,
-    /// The offset lookups that no fetch has followed yet.
-    lookups: BTreeMap<(ProcessId, TopicPartition), OffsetSpec>,
+    /// The offset lookups that no fetch has followed yet, each with the lowest offset that it can have returned.
+    lookups: BTreeMap<(ProcessId, TopicPartition), (OffsetSpec, u64)>,
     /// The offsets of open transactions, by their partition of `__consumer_offsets`.
     pending: BTreeMap<(TopicPartition, ProducerId), Vec<Arc<RecordBatch>>>,
     /// The high watermarks of each partition in ascending order, each with the time at which it was reached.
@@ -90,7 +90,11 @@ impl Readers {
     pub(super) fn on_request(&mut self, at: Instant, client: ProcessId, request: &Request) {
         match request {
             Request::ListOffsets(queries) => {
-                self.lookups.extend(queries.iter().map(|it| ((client, it.partition), it.at)));
+                for query in queries {
+                    let end = self.high_watermarks.get(&query.partition).and_then(|known| known.last());
+                    let lowest = end.filter(|_| query.at == OffsetSpec::Latest).map_or(0, |(end, _)| *end);
+                    self.lookups.insert((client, query.partition), (query.at, lowest));
+                }
             }
             Request::Group(request) => self.on_group_request(at, client, request),
             Request::Transaction(request) => {
@@ -167,7 +171,9 @@ impl Readers {
             Observation::FetchBegin { positions } => {
                 for &(partition, offset) in positions.iter() {
                     let is_shared = self.owners.get(&(client, partition)).is_some_and(|groups| groups.len() > 1);
-                    let lookup = self.lookups.remove(&(client, partition)).filter(|_| !is_shared);
+                    let lookup = self.lookups.remove(&(client, partition));
+                    // An application may ask for the end only to measure its lag.
+                    let lookup = lookup.filter(|(_, lowest)| !is_shared && offset >= *lowest).map(|(spec, _)| spec);
                     self.update(client, partition, now, |it| it.on_fetch(client, offset, lookup, now));
                 }
             }
