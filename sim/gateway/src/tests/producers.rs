@@ -187,10 +187,11 @@ fn a_record_that_was_first_sent_before_its_topic_existed_is_no_phantom() {
     let mut rig = Rig::new(KRAFT);
     let record = batch_with(&["early"], Compression::None, NOW_MS, None);
     let socket = rig.connect(LONDON, 1);
-    assert_ne!(rig.administer(4, &create(&[9], &[])).topics[0].error_code, 0);
+    let admin = rig.connect(FRANKFURT, 1);
+    rig.send(admin, 4, &create(&[1, 2], &[]));
     assert_ne!(rig.write(socket, -1, record.clone()).0, 0);
-    rig.create(LONDON, &[1, 2], &[]);
+    rig.sleep(2);
     rig.write(socket, -1, record);
     rig.read(socket, 0);
-    assert_prints(&rig.finds(&[]), &["1 Produce (UNKNOWN_TOPIC_OR_PARTITION)"]);
+    assert_prints(&rig.finds(&[]), &["1 record fetched", "failed requests: 1 Produce"]);
 }
