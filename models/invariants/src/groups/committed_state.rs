@@ -42,7 +42,16 @@ impl CommittedState {
                 let before = self.groups.get(group);
                 let place = (*leader_epoch, *offset);
                 if before.is_none_or(|before| before.place < place) {
-                    check_epochs(before.map(|before| &*before.state), state, views, check_log);
+                    // A real client's JoinGroup or DeleteGroups drops an empty group, whose successor starts at epoch 1.
+                    let is_new = |old: &ConsumerGroupState| {
+                        views.roster.config.has_real_clients && old.members.is_empty() && state.epoch == 1
+                    };
+                    check_epochs(
+                        before.map(|before| &*before.state).filter(|old| !is_new(old)),
+                        state,
+                        views,
+                        check_log,
+                    );
                     self.groups.insert(
                         group.clone(),
                         Committed { coordinator: views.process, place, state: Arc::clone(state) },

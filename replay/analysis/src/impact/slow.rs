@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use faultline_scenario::deployment::Deployment;
+use faultline_scenario::deployment::{Deployment, ProcessKind};
 use faultline_types::id::{ProcessId, TopicPartition};
 use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::{Instant, Span};
@@ -48,11 +48,16 @@ impl SlowWrites {
     }
 }
 
+/// A real producer that sends nothing for this long, beyond its wait for the last record, is idle and not slow.
+const IDLE: Span = Span::from_secs(5);
+
 /// Counts each producer's records by the second in which they were sent.
 #[derive(Clone, Debug)]
 pub(super) struct Promptness {
     start: Instant,
     lingers: BTreeMap<ProcessId, Span>,
+    /// The latency of each real client's last acknowledgement.
+    real_latencies: BTreeMap<ProcessId, Span>,
     /// The seconds with a send, in order. Each record counts twice: for its producer as a whole, and for its partition.
     by_producer: BTreeMap<ProcessId, Vec<Second>>,
     by_partition: ByClient<ProcessId, Vec<Second>>,
@@ -64,7 +69,7 @@ struct Second {
     number: u32,
     sent: u32,
     prompt: u32,
-    /// Whether the producer exited or was paused before the next second with a send.
+    /// Whether the producer exited, was paused or was idle before the next second with a send.
     is_interrupted: bool,
 }
 
@@ -73,6 +78,12 @@ impl Promptness {
         Self {
             start,
             lingers: batching::lingers(deployment),
+            real_latencies: deployment
+                .processes
+                .iter()
+                .filter(|it| it.kind == ProcessKind::Application)
+                .map(|it| (it.id, Span::ZERO))
+                .collect(),
             by_producer: BTreeMap::new(),
             by_partition: ByClient::default(),
         }
@@ -86,7 +97,12 @@ impl Promptness {
         let number = |at: Instant| (at.as_ms() / 1_000) as u32;
         match seen.what {
             Observation::Send { partition, .. } if seen.at >= self.start => {
+                let idle_before =
+                    self.real_latencies.get(&seen.process).map(|latency| number(seen.at - *latency - IDLE));
                 for seconds in self.series(seen.process, partition) {
+                    if let Some(last) = seconds.last_mut().filter(|last| Some(last.number) < idle_before) {
+                        last.is_interrupted = true;
+                    }
                     match seconds.last_mut() {
                         Some(last) if last.number >= number(seen.at) => last.sent += 1,
                         _ => seconds.push(Second { number: number(seen.at), sent: 1, ..Second::default() }),
@@ -95,6 +111,7 @@ impl Promptness {
             }
             Observation::SendOk { partition, latency, .. } if seen.at >= self.start + latency => {
                 let limit = STALL + self.lingers.get(&seen.process).copied().unwrap_or_default();
+                self.real_latencies.entry(seen.process).and_modify(|last| *last = latency);
                 let sent = number(seen.at - latency);
                 for seconds in self.series(seen.process, partition) {
                     if let Some(second) = seconds.iter_mut().rfind(|second| second.number <= sent) {

@@ -107,3 +107,16 @@ fn a_group_refuses_members_of_the_other_protocol_and_the_verdict_reports_it() {
         assert_prints(&rig.verdict(), &["group billing has members of both protocols"]);
     }
 }
+
+#[test]
+fn an_empty_group_starts_over_after_a_classic_member_has_asked_for_an_id() {
+    let mut rig = Rig::new(KRAFT);
+    rig.create(LONDON, &[1, 2], &[]);
+    let (_, socket) = rig.coordinator(1);
+    rig.beat(socket, &consumer_join("first"));
+    rig.call(socket, 1, &heartbeat("first", -1, &Vec::new()));
+    rig.call(socket, 5, &join(&"".into(), "").with_session_timeout_ms(6_000));
+    rig.sleep(7);
+    assert_eq!(rig.beat(socket, &consumer_join("second")).0, 1);
+    rig.finds(&[]);
+}

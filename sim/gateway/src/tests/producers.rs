@@ -195,3 +195,15 @@ fn a_record_that_was_first_sent_before_its_topic_existed_is_no_phantom() {
     rig.read(socket, 0);
     assert_prints(&rig.finds(&[]), &["1 record fetched", "failed requests: 1 Produce"]);
 }
+
+#[test]
+fn the_idle_time_between_two_slow_writes_is_not_slow() {
+    let mut rig = Rig::new(KRAFT);
+    let socket = rig.create(LONDON, &[1, 2, 3, 4], &[]);
+    for idle in [40, 5] {
+        rig.session.fault(br#"{"fault": "pause", "process": "broker4", "for": "2s"}"#).unwrap();
+        rig.stream(socket, 1, None);
+        rig.sleep(idle);
+    }
+    rig.finds(&[]);
+}
