@@ -459,7 +459,9 @@ impl Cluster {
         let holds_back =
             |consumer, partition, position| self.transactions.holds_back(consumer, partition, position, ledger);
         self.reads.sample(&diagnosis, holds_back, now);
-        self.applications.iter_mut().for_each(|applications| applications.sample(&diagnosis, now));
+        self.applications
+            .iter_mut()
+            .for_each(|applications| applications.sample(&diagnosis, self.served.as_ref(), now));
         for (group, consumer, log, since) in self.commits.open(now - STALL) {
             let mut chains = diagnosis.commit(consumer, log, since);
             if let Some(served) = self.served.as_ref().filter(|_| !chains.iter().any(|it| it.reason.is_blocking())) {

@@ -12,6 +12,7 @@ use super::commits::Commits;
 use super::received;
 use crate::impact::cause::{Cause, Symptom};
 use crate::impact::diagnosis::Diagnosis;
+use crate::impact::served::Served;
 use crate::impact::stall::{self, Samples};
 use crate::impact::state::State;
 use crate::impact::{ReadStall, Reader, STALL};
@@ -166,12 +167,19 @@ impl Fetches {
         }
     }
 
-    pub(super) fn sample(&mut self, diagnosis: &Diagnosis, now: Instant) {
+    pub(super) fn sample(&mut self, diagnosis: &Diagnosis, served: Option<&Served>, commits: &Commits, now: Instant) {
         for (key @ (partition, consumer), wait) in &mut self.waits {
             let acknowledged = self.acknowledged.get(*partition, wait.offset);
             if acknowledged.is_some_and(|(_, at)| now - at.max(wait.since) >= stall::SAMPLE / 2) {
-                wait.samples
-                    .add([diagnosis.read(*consumer, self.sources.get(key).copied(), *partition, wait.since)], now);
+                // A member sends no fetch while its group rebalances, so its last one says nothing about the wait.
+                let rebalance = |group| {
+                    served
+                        .filter(|_| now - wait.until >= STALL)?
+                        .rebalance(*consumer, group, *partition, diagnosis, now)
+                };
+                let fetch = || diagnosis.read(*consumer, self.sources.get(key).copied(), *partition, wait.since);
+                let chain = commits.groups_of(*consumer).find_map(rebalance).unwrap_or_else(fetch);
+                wait.samples.add([chain], now);
             }
         }
     }

@@ -23,6 +23,7 @@ use self::commits::Commits;
 use self::fetches::Fetches;
 use super::cause::{Cause, CauseId, Symptom};
 use super::diagnosis::Diagnosis;
+use super::served::Served;
 use super::state::State;
 use super::{Impact, ReadStall, Reader, Skip, reads};
 use crate::verdict::losses::Losses;
@@ -164,8 +165,8 @@ impl Applications {
     }
 
     /// Diagnoses the fetches that are waiting.
-    pub(super) fn sample(&mut self, diagnosis: &Diagnosis, now: Instant) {
-        self.fetches.sample(diagnosis, now);
+    pub(super) fn sample(&mut self, diagnosis: &Diagnosis, served: Option<&Served>, now: Instant) {
+        self.fetches.sample(diagnosis, served, &self.commits, now);
     }
 
     /// Adds the clients, read stalls and skips to `impact`, which must have the write stalls. Returns their causes.

@@ -35,6 +35,10 @@ impl Diagnosis<'_> {
     ) -> Option<Chain> {
         let log = self.state.offsets_partition(group);
         let coordinator = self.state.partitions.get(&log)?.leader?;
+        // A member that is cut off from its coordinator waits for the network.
+        if self.state.is_running(reader) && self.outage(reader, coordinator).is_some() {
+            return None;
+        }
         let chain = match self.facts?.coordinator(coordinator, group, id)? {
             Coordinator::Loading => return None,
             Coordinator::InitialDelay(delay) => Reason::InitialDelay(delay).into(),

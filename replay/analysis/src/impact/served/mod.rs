@@ -136,17 +136,17 @@ impl Served {
         }
     }
 
-    /// Explains a member that cannot commit to `log` because its group is rebalancing.
+    /// Explains a member that cannot read or commit to a partition because its group is rebalancing.
     pub(super) fn rebalance(
         &self,
         client: ProcessId,
         group: &Group,
-        log: TopicPartition,
+        partition: TopicPartition,
         diagnosis: &Diagnosis<'_>,
         now: Instant,
     ) -> Option<Chain> {
         let progress = self.readers.all.get(&Reader::Group(group.clone()))?;
-        diagnosis.real_rebalance(client, group, log, |member| progress.silent(member, now))
+        diagnosis.real_rebalance(client, group, partition, |member| progress.silent(member, now))
     }
 
     /// Returns whether a transaction ended without a commit only because its instance was replaced, or because the
