@@ -76,9 +76,9 @@ fn a_producer_that_was_idle_or_had_finished_has_no_outage() {
     for has_finished in [false, true] {
         let (mut rig, _) = steady();
         if has_finished {
-            rig.exit()
+            rig.exit();
         } else {
-            rig.sleep(5)
+            rig.sleep(5);
         }
         rig.kill("broker1");
         rig.sleep(30);
