@@ -126,6 +126,12 @@ mod transactions;
 mod waivers;
 mod zookeeper;
 
+/// Declares the topics that modelled mirrors write. Real clients make the checker adopt every other topic, but these hold
+/// records that no local producer sent, and have the mirror's own checker.
+pub fn exclude_mirrored(checker: &mut InvariantChecker, topics: Vec<faultline_types::id::Topic>) {
+    checker.seen.store.set_mirrored(topics);
+}
+
 impl InvariantChecker {
     /// Creates a checker for a deployment that has not started yet.
     pub fn new(config: CheckerConfig) -> Self {

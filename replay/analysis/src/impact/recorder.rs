@@ -181,6 +181,9 @@ impl Recorder {
 
     fn observe_across_clusters(&mut self, seen: &Observed) {
         let clusters = self.clusters.all_mut();
+        for Cluster { served, state, .. } in clusters.iter_mut() {
+            served.iter_mut().for_each(|served| served.failovers.observe(seen, state));
+        }
         for flow in &mut self.mirrors {
             let source = &mut clusters[usize::from(flow.source.0)];
             if flow.observe(seen, &mut source.reads, &source.state) {

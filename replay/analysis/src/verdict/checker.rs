@@ -3,7 +3,7 @@
 use faultline_invariants::{
     CheckerConfig, Coverage, GroupInfo, Impairment, Invariant, InvariantChecker, InvariantReport, OperationsInfo,
     Outcome, PartitionInfo, ProcessInfo, ProcessKind as Kind, ServiceLevels, StoreSummary, TransactionsInfo, Unmet,
-    Violation, Visibility, impair, limit_sends, restrict_bootstrap, unwaived,
+    Violation, Visibility, exclude_mirrored, impair, limit_sends, restrict_bootstrap, unwaived,
 };
 use faultline_scenario::Scenario;
 use faultline_scenario::cluster::Broker;
@@ -169,6 +169,7 @@ impl RunChecker {
         }
         let mut checker = InvariantChecker::new(config);
         limit_sends(&mut checker, pace::send_limit(scenario));
+        exclude_mirrored(&mut checker, mirrored_topics(scenario));
         restrict_bootstrap(&mut checker, faultline_scenario::bootstrap::restricted(deployment));
         Self {
             checker,
@@ -442,6 +443,13 @@ pub fn acks(scenario: &Scenario) -> Acks {
 /// Returns the producers' `acks` as written in a properties file.
 pub fn acks_word(scenario: &Scenario) -> String {
     faultline_types::options::OptionValue::show(&acks(scenario))
+}
+
+/// Returns the topics that mirrors write in the current cluster, including their internal ones.
+fn mirrored_topics(scenario: &Scenario) -> Vec<Topic> {
+    let into = scenario.mirrors.iter().filter(|mirror| mirror.to == scenario.cluster_id);
+    let copies = into.flat_map(|mirror| scenario.mirrored(mirror).1).map(|copy| copy.topic);
+    copies.chain(scenario.topics_of_mirrors().into_iter().map(|(topic, ..)| topic)).collect()
 }
 
 fn transactions(scenario: &Scenario) -> Option<TransactionsInfo> {

@@ -116,6 +116,29 @@ fn a_modelled_mirror_carries_real_records_and_offsets() {
 }
 
 #[test]
+fn a_failover_ends_a_write_stall_but_a_second_write_to_the_other_cluster_does_not() {
+    for (writes_both, seconds) in [(false, 4..7), (true, 40..50)] {
+        let mut rig = Rig::of_two("mirrors: []");
+        let (_, active) = rig.connect_to_leader(ACTIVE + 1, "orders");
+        let (_, standby) = rig.connect_to_leader(STANDBY, "orders");
+        let write = |rig: &mut Rig, sockets: &[Socket], records| {
+            for _ in 0..records {
+                sockets.iter().for_each(|socket| rig.write_to(*socket, "orders", -1, batch(&["a"])));
+                rig.wait(Span::from_ms(200));
+            }
+        };
+        write(&mut rig, &[active, standby][..=usize::from(writes_both)], 50);
+        rig.session.cut(None, Some("45s")).unwrap();
+        rig.sleep(5);
+        write(&mut rig, &[standby], 450);
+        let verdict = rig.verdict();
+        let stall = verdict.report.answer.impact.applications[0].write_stall.as_ms() / 1_000;
+        let text = text(&verdict);
+        assert!(seconds.contains(&stall) && text.contains("stopped writing") == writes_both, "{text}");
+    }
+}
+
+#[test]
 fn a_fault_keeps_its_target_although_the_simulated_clients_are_removed() {
     let text = "base: dr-active-passive\nschedule: {faults: [{at: 1s, for: 5s, fault: kill, process: mirror-active-standby-1}, \
                 {at: 2s, fault: fail-over, cluster: standby, within: 1s..2s}]}";

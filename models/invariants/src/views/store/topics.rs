@@ -49,6 +49,8 @@ pub(super) struct Topics {
     names: Arc<BTreeMap<Topic, Name>>,
     /// The topics that the current transaction or batch creates.
     creating: Vec<Topic>,
+    /// The topics that modelled mirrors write.
+    mirrored: Vec<Topic>,
     stages: Vec<Stage>,
     placements: SharedVec<Placement>,
 }
@@ -58,7 +60,7 @@ impl Topics {
         let partitions = roster.config.partitions.len();
         let stages = vec![Stage::Live; partitions];
         let placements = SharedVec::new(partitions);
-        Self { names: Arc::default(), creating: Vec::new(), stages, placements }
+        Self { names: Arc::default(), creating: Vec::new(), mirrored: Vec::new(), stages, placements }
     }
 
     /// Marks the end of a transaction or batch.
@@ -177,6 +179,10 @@ impl StoreView {
         out.push(StoreEvent::Reassigned { partition, before, isrs: [Arc::clone(&isr), isr] });
     }
 
+    pub(crate) fn set_mirrored(&mut self, topics: Vec<Topic>) {
+        self.topics.mirrored = topics;
+    }
+
     /// Gives an index to a partition that was added to a checked topic, or whose topic was created again.
     fn add_partition(
         &mut self,
@@ -185,7 +191,7 @@ impl StoreView {
         roster: &mut Arc<Roster>,
         out: &mut Vec<StoreEvent>,
     ) -> Option<usize> {
-        let checks_all = roster.config.has_real_clients;
+        let checks_all = roster.config.has_real_clients && !self.topics.mirrored.contains(&name.topic);
         if !checks_all {
             roster.partition(TopicPartition { partition: 0, ..name })?;
         }

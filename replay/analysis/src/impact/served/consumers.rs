@@ -209,6 +209,9 @@ impl Subject<'_> {
             about(served.end - since),
             many(records, "record")
         );
+        if let Some(finding) = self.failover(since, records) {
+            return Some(finding);
+        }
         let finding = match served.down.get(&client) {
             _ if has_finished => return None,
             Some(down) if progress.active <= *down => Finding::of_lost_host(client, *down, text, state),
@@ -217,6 +220,20 @@ impl Subject<'_> {
             _ => Finding { degrades: false, ..self.stalled(since, text) },
         };
         Some(Finding { records: Some(records), ..finding })
+    }
+
+    /// Reports the records that a group left behind if it moved to another cluster after `since`.
+    fn failover(&self, since: Instant, records: u64) -> Option<Finding> {
+        let Reader::Group(group) = self.reader else { return None };
+        let (at, cluster) = self.served.failovers.of_group(group, since)?;
+        let (name, target) = (self.name(), self.state.scenario.name_of_cluster(cluster)?);
+        let text = format!("{name} moved to {target}, and left {} uncommitted", many(records, "record"));
+        let evidence = format!("{name} got its first assignment in {target} at {}.", moment(at, self.state));
+        let fix = "Read the mirrored topics after a failover, and drain the former cluster once it is back.";
+        Some(Finding {
+            records: Some(records),
+            ..Finding::new(FindingKind::StoppedConsumer, since, text, evidence, fix)
+        })
     }
 
     /// Returns the time by which the reader should have resumed. It may also have waited for its own writes.

@@ -7,6 +7,7 @@
 mod cadence;
 mod connections;
 mod consumers;
+mod failovers;
 mod obstacles;
 mod position;
 mod producers;
@@ -24,6 +25,7 @@ use faultline_types::observation::{Observation, Observed};
 use faultline_types::time::Instant;
 
 use self::connections::{Connections, Journal, barrier};
+use self::failovers::Failovers;
 use self::readers::Readers;
 pub use self::review::{Finding, FindingKind, GroupLag, Review};
 use self::writes::Writes;
@@ -47,6 +49,7 @@ pub(super) struct Served {
     connections: Connections,
     writes: Writes,
     readers: Readers,
+    pub(super) failovers: Failovers,
     /// The clients whose hosts have no power, and since when.
     down: BTreeMap<ProcessId, Instant>,
     /// A broker that each producer could not reach at the last sample.
@@ -75,6 +78,7 @@ impl Served {
             connections: Connections::new(&journal),
             writes: Writes::new(&journal),
             readers: Readers::default(),
+            failovers: Failovers::default(),
             down: BTreeMap::new(),
             unreachable: BTreeMap::new(),
             refused: BTreeMap::new(),

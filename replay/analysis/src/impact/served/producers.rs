@@ -30,7 +30,8 @@ impl Served {
         for (client, topic) in writers.into_iter().filter(|(_, it)| !state.operations.metadata.is_deleted(*it)) {
             let sends = Cadence::merged(self.writes.of(client, topic).map(|flow| &flow.sends), Instant::ZERO, self.end);
             let writer = Writer { served: self, state, client, topic, sends };
-            let own = [writer.lost_host().or_else(|| writer.silence()), writer.expiry(), writer.bootstrap()];
+            let stop = writer.lost_host().or_else(|| writer.silence()).filter(|_| !writer.has_failed_over());
+            let own = [stop, writer.expiry(), writer.bootstrap()];
             findings.extend(own.into_iter().flatten().map(|it| it.about([client], state)));
         }
         findings.extend(self.duplicates(losses, state));
@@ -113,6 +114,13 @@ impl Writer<'_> {
     fn others_after(&self, at: Instant) -> impl Iterator<Item = &Flow> {
         let others = self.served.writes.of_topic(self.topic).filter(|(client, _)| *client != self.client);
         others.map(|(_, flow)| flow).filter(move |flow| flow.sends.first_after(at + DRAIN).is_some())
+    }
+
+    /// Returns whether the producer continued in another cluster after its last acknowledgement in this one.
+    fn has_failed_over(&self) -> bool {
+        let last = self.gaps().filter(|(_, gap)| gap.resumed.is_none()).map(|(_, gap)| gap.from).max();
+        let last = last.or_else(|| self.sends.last_until(Instant::MAX));
+        last.is_some_and(|last| self.served.failovers.of_producer(self.client, self.topic, last).is_some())
     }
 
     fn stopped(&self, last: Instant) -> String {

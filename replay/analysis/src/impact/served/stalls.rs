@@ -58,11 +58,18 @@ impl Served {
     pub(in crate::impact) fn write_stalls(&self) -> Vec<(WriteStall, Samples)> {
         let mut stalls = Vec::new();
         for (&key, flow) in &self.writes.flows {
-            let mut periods: Vec<_> = flow.gaps.iter().flat_map(|gap| self.waits(key, flow, gap)).collect();
+            let moved = |gap: &Gap| self.failovers.of_producer(key.0, key.1.topic, gap.from);
+            let mut periods = Vec::new();
+            for gap in &flow.gaps {
+                let limit = moved(gap).unwrap_or(Instant::MAX);
+                let waits = self.waits(key, flow, gap).into_iter().filter(|(from, _)| *from < limit);
+                periods.extend(waits.map(|(from, until)| (from, until.min(limit))));
+            }
             periods.extend(self.bootstrap_waits(key.0, flow).map(|(_, from, until)| (from, until)));
             for (from, until) in joined(periods, |until, next| next < until) {
                 if until - from >= STALL {
-                    let resumed = flow.gaps.last().is_none_or(|gap| gap.resumed.is_some() || until <= gap.from);
+                    let resumed =
+                        flow.gaps.last().is_none_or(|gap| gap.resumed.or(moved(gap)).is_some() || until <= gap.from);
                     let stall = WriteStall { producer: key.0, partition: key.1, from, until, resumed, causes: vec![] };
                     stalls.push((stall, samples(key, flow, from, until)));
                 }
