@@ -1,4 +1,4 @@
-//! The requests whose number grows with the traffic, compressed from about 300 bytes each to about 20.
+//! The requests whose number grows with the traffic, compressed.
 
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;

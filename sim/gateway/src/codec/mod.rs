@@ -9,6 +9,7 @@ mod api;
 pub(crate) mod authenticator;
 mod backlogs;
 mod batch;
+mod encodings;
 mod errors;
 mod features;
 mod fetch_sessions;

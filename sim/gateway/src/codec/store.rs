@@ -8,9 +8,11 @@ use faultline_types::kafka::cleanup::events::CleanupEvent;
 use faultline_types::kafka::protocol::RecordBatch;
 use faultline_types::observation::{Observation, Observed, ReplicaRole, TruncateReason};
 use faultline_types::ranges::Ranges;
+use faultline_types::sorted_map::SortedMap;
 use faultline_types::time::{Instant, Span};
 
 use super::batch::Batch;
+use super::encodings::Encodings;
 
 /// Time after which an unanswered request can no longer reach a broker. Linux retransmits for about 16 minutes.
 const REQUEST_LIFETIME: Span = Span::from_secs(20 * 60);
@@ -32,7 +34,7 @@ pub(super) struct Store {
 
 #[derive(Debug, Default)]
 struct Partition {
-    batches: BTreeMap<Key, Entry>,
+    batches: SortedMap<Key, Entry>,
     /// The log start offset of each replica that holds records.
     replicas: BTreeMap<ProcessId, u64>,
     /// The offsets that compaction has removed from each replica, and those whose batches were therefore freed.
@@ -43,7 +45,7 @@ struct Partition {
 #[derive(Debug, Default)]
 struct Entry {
     /// The encodings that the client sent. A retry may have another producer epoch or other timestamps.
-    encodings: Vec<Batch>,
+    encodings: Encodings,
     /// The highest end offset at which a leader appended it.
     end: Option<u64>,
     /// Whether compaction must not free it: it is at several offsets, or a follower may yet need a tombstone in it.
@@ -66,29 +68,29 @@ impl Store {
 
     /// Stores a batch that is about to be sent to a broker.
     pub(super) fn insert(&mut self, partition: TopicPartition, values: &[ValueId], batch: &Batch, now: Instant) {
-        let entry = self.partitions.entry(partition).or_default().batches.entry(key(values)).or_default();
+        let entry =
+            self.partitions.entry(partition).or_default().batches.get_or_insert_with(key(values), Entry::default);
         (entry.in_flight, entry.sent) = (entry.in_flight + 1, now);
-        if entry.encodings.iter().all(|known| known.crc != batch.crc) {
+        if entry.encodings.insert(batch) {
             self.bytes += batch.size() as u64;
-            entry.encodings.push(batch.clone());
         }
     }
 
     /// Notes that a broker has answered a request with this batch. Frees the batch if no leader has appended it.
     pub(super) fn on_answered(&mut self, partition: TopicPartition, values: &[ValueId]) {
         let Some(batches) = self.partitions.get_mut(&partition).map(|it| &mut it.batches) else { return };
-        let Some(entry) = batches.get_mut(&key(values)) else { return };
+        let Some(entry) = batches.get_mut(key(values)) else { return };
         entry.in_flight = entry.in_flight.saturating_sub(1);
         if entry.in_flight == 0 && entry.end.is_none() && !self.keeps_all {
             self.bytes -= entry.size();
-            batches.remove(&key(values));
+            batches.remove(key(values));
         }
     }
 
     /// Returns the bytes of a batch in a log; `None` if they were freed while a response was in flight.
-    pub(super) fn get(&self, partition: TopicPartition, stored: &RecordBatch) -> Option<&Batch> {
-        let encodings = &self.partitions.get(&partition)?.batches.get(&key(&stored.values))?.encodings;
-        let candidates = encodings.iter().filter(|batch| batch.producer == stored.producer);
+    pub(super) fn get(&self, partition: TopicPartition, stored: &RecordBatch) -> Option<Batch> {
+        let encodings = &self.partitions.get(&partition)?.batches.get(key(&stored.values))?.encodings;
+        let candidates = encodings.batches().filter(|batch| batch.producer == stored.producer);
         // With LogAppendTime, no encoding has the log's timestamp.
         candidates.max_by_key(|batch| batch.timestamp == stored.timestamp)
     }
@@ -107,7 +109,7 @@ impl Store {
                 let Some(known) = self.partitions.get_mut(partition) else { return };
                 known.replicas.entry(seen.process).or_default();
                 known.compacted.entry(seen.process).or_default().truncate(*base_offset);
-                if let Some(entry) = known.batches.get_mut(&key(values)).filter(|_| *role == ReplicaRole::Leader) {
+                if let Some(entry) = known.batches.get_mut(key(values)).filter(|_| *role == ReplicaRole::Leader) {
                     entry.is_pinned |= entry.end.is_some();
                     entry.end = entry.end.max(Some(base_offset + values.len() as u64));
                 }
@@ -129,13 +131,13 @@ impl Store {
         };
         match event {
             CleanupEvent::Keys { values, keys, .. } if keys.iter().any(|key| key.is_tombstone()) => {
-                batches.entry(key(values)).and_modify(|entry| entry.is_pinned = true);
+                batches.get_mut(key(values)).into_iter().for_each(|entry| entry.is_pinned = true);
             }
             CleanupEvent::Compacted { removed, .. } => {
                 compacted.entry(replica).or_default().add_all(removed);
                 batches.retain(|(.., records), entry| {
                     let Some(end) = entry.end.filter(|_| !entry.is_pinned && entry.in_flight == 0) else { return true };
-                    let base = end - *records as u64;
+                    let base = end - records as u64;
                     let is_gone =
                         replicas.keys().all(|it| compacted.get(it).is_some_and(|gaps| gaps.next_gap(base) >= end));
                     if is_gone {
@@ -168,6 +170,6 @@ impl Store {
 
 impl Entry {
     fn size(&self) -> u64 {
-        self.encodings.iter().map(|batch| batch.size() as u64).sum()
+        self.encodings.size()
     }
 }
