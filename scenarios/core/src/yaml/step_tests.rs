@@ -122,7 +122,7 @@ fn a_wrong_step_is_one_error_that_lists_the_valid_values() {
 
 #[test]
 fn a_step_sees_the_partitions_that_earlier_steps_leave() {
-    let grow = STEPS[13];
+    let grow = STEPS[15];
     let elect = "step: elect-leaders, type: preferred, topic: orders, partitions: 4";
     assert_eq!(with_steps(&[grow, elect]).faults.len(), 2);
     let errors = errors(&[grow, "step: delete-topic, topic: orders", "step: create-topic, topic: orders", elect]);
@@ -180,10 +180,10 @@ fn a_runbook_moves_to_another_cluster_as_a_whole_or_not_at_all() {
 #[test]
 fn idle_standby_brokers_and_forgotten_throttles_are_warned_of() {
     let warnings = |steps: &[&str]| crate::advice::ineffective_settings(&with_steps(steps));
-    let found = warnings(&[STEPS[5]]);
+    let found = warnings(&[STEPS[7]]);
     assert!(
         found.len() == 2 && found[0].starts_with("broker 4 has") && found[1].contains("stays in place"),
         "{found:?}"
     );
-    assert_eq!(warnings(&[STEPS[9], STEPS[5], STEPS[8]]), [""; 0]);
+    assert_eq!(warnings(&[STEPS[11], STEPS[7], STEPS[10]]), [""; 0]);
 }

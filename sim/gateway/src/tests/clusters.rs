@@ -107,7 +107,8 @@ fn a_modelled_mirror_carries_real_records_and_offsets() {
 
         rig.session.cut(None, None).unwrap();
         rig.write_to(source, "topic-0", -1, batch(&["d"]));
-        rig.sleep(40);
+        // Longer than the read outage that still passes.
+        rig.sleep(70);
         assert_eq!(rig.values_of(target, remote).len(), 3);
         let verdict = rig.verdict();
         assert!(verdict.finished.judgement.is_clean(), "{}", text(&verdict));
