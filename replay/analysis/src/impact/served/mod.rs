@@ -54,7 +54,7 @@ pub(super) struct Served {
     down: BTreeMap<ProcessId, Instant>,
     /// A broker that each producer could not reach at the last sample.
     unreachable: BTreeMap<ProcessId, ProcessId>,
-    /// The last time that each client was told that its transaction had failed.
+    /// The last time that each client got an error that failed its transaction.
     refused: BTreeMap<ProcessId, Instant>,
 }
 

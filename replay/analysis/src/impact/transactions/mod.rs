@@ -148,7 +148,7 @@ impl TransactionRecorder {
         let cluster = state.deployment.cluster;
         let mut stalls = self.stalls.finish(now, cluster, ledger);
         if let Some(served) = served {
-            // After the session, nobody waits while an open transaction runs into its timeout.
+            // After the session, no client waits while an open transaction runs into its timeout.
             stalls.retain_mut(|Stall { measured, .. }| {
                 measured.until = if measured.resumed { measured.until.min(served.end) } else { measured.until };
                 measured.duration() >= measured.usual + super::STALL

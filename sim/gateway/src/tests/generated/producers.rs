@@ -38,7 +38,7 @@ impl Writer {
         }
     }
 
-    /// Returns whether a request succeeded. A producer that cannot simply go on is replaced.
+    /// Returns whether a request succeeded. A producer that cannot continue is replaced.
     fn succeeded(&mut self, error: i16) -> bool {
         use ResponseError::{ConcurrentTransactions, IllegalGeneration, UnknownMemberId};
         self.is_busy = false;
