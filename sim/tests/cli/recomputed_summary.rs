@@ -15,7 +15,7 @@ const SMALL: [&str; 6] = ["--topics", "1", "--partitions", "2", "--rate", "10"];
 /// Observations that the figures depend on. Others are skipped unparsed.
 const KINDS: &str = "send send_ok send_fail send_unknown append truncate log_loaded log_deleted leader_begin poll \
                      first_position position_reset subscribe up down pause resume active_controller fault_begin fault_end last_read \
-                     transaction";
+                     transaction step_end";
 const METRICS: [&str; 6] =
     ["write_outage_ns", "lost_records", "failed_sends", "duplicates", "skipped_records", "split_brain_ns"];
 
@@ -371,11 +371,13 @@ fn check(label: &str, output: &Output, scenario: &str) -> Value {
     let is_bad_split_brain = split_brain > 35 * SECOND || split_brain > 0 && summary["stale_controller_fenced"] != true;
     let is_slow = list(&summary["effects"]).iter().any(|effect| effect["id"] == "slow-writes");
     assert!(!is_slow || run.slow_seconds() > 35 / 2, "{label}: the writes were not slow");
+    let has_failed_step = run.of(&["step_end"]).any(|event| event.what["outcome"] == "failed");
     let is_degraded = outage > 35 * SECOND
         || is_read_outage
         || lost + failed + skipped > 0
         || is_bad_split_brain
         || is_slow
+        || has_failed_step
         || summary["recovered"] == false;
     let status = match (is_violated, is_degraded) {
         (true, _) => "fail",
