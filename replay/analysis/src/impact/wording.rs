@@ -241,8 +241,14 @@ impl Reason {
                     _ => format!("session.timeout.ms={} in the consumer", timeout.as_ms()),
                 }
             ),
-            Self::FormerMember { member, timeout } => format!(
-                "A member of {} had stopped its heartbeats without leaving the group, so the rebalance waited for its \
+            Self::FormerMember { member, timeout, is_rebalancing: false } => format!(
+                "{} had stopped its heartbeats without leaving the group. A silent member keeps its partitions for up \
+                 to its session timeout ({} ms).",
+                name(member),
+                timeout.as_ms()
+            ),
+            Self::FormerMember { member, timeout, is_rebalancing: true } => format!(
+                "A consumer of {} had stopped its heartbeats without leaving the group, so the rebalance waited for its \
                  session to expire ({} ms).",
                 name(member),
                 timeout.as_ms()

@@ -159,3 +159,11 @@ fn a_rebalance_that_waits_for_a_former_member_is_a_read_stall_with_that_cause() 
     assert!((27_000..31_000).contains(&verdict.report.answer.impact.read_outage().as_ms()));
     assert_prints(&verdict, &["the rebalance waited for its session to expire (30000 ms)"]);
 }
+
+#[test]
+fn a_member_that_is_silent_for_less_than_its_session_causes_no_rebalance() {
+    let mut service = Service::running(Does::Commit);
+    service.run(20, Does::Nothing);
+    service.run(1, Does::Commit);
+    assert_prints(&service.rig.finds(&[]), &["A silent member keeps its partitions"]);
+}

@@ -123,6 +123,22 @@ fn a_queue_without_its_older_records_shows_that_they_expired() {
 }
 
 #[test]
+fn a_transactional_producer_is_not_suspected_of_expired_records() {
+    let (mut rig, mut client) = super::transactions::start(KRAFT, true);
+    client.send(&mut rig, &["first"]);
+    client.end(&mut rig, true);
+    rig.sleep(20);
+    let other = rig.connect(LONDON, 2);
+    rig.call(other, 3, &ApiVersionsRequest::default());
+    rig.stream(client.leader, 12, None);
+    rig.kill("broker1");
+    rig.sleep(12);
+    rig.write(other, -1, batch_with(&["queued"; 4], Compression::None, rig.now_ms() - 2_000, None));
+    rig.stream(other, 4, None);
+    rig.finds(&[]);
+}
+
+#[test]
 fn a_producer_that_starts_only_when_one_broker_returns_has_a_single_bootstrap_server() {
     let (mut rig, _) = steady();
     rig.exit();

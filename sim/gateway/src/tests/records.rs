@@ -264,7 +264,17 @@ fn a_healthy_cluster_shows_no_stall_for_rejected_abandoned_or_overtaken_records(
         (result.report.answer.status, result.report.answer.impact.write_outage()),
         (Status::Degraded, Span::ZERO)
     );
-    assert_prints(&result, &["MESSAGE_TOO_LARGE", "NETWORK_EXCEPTION"]);
+    assert_prints(&result, &["with MESSAGE_TOO_LARGE.", "NETWORK_EXCEPTION", "stopped retrying"]);
+}
+
+#[test]
+fn a_send_to_a_missing_topic_is_not_blamed_on_a_timeout() {
+    let mut rig = Rig::new(KRAFT);
+    let socket = rig.connect(LONDON, 1);
+    rig.write(socket, -1, batch(&["nowhere"]));
+    let verdict = rig.verdict();
+    assert_prints(&verdict, &["(UNKNOWN_TOPIC_OR_PARTITION)."]);
+    assert!(!text(&verdict).contains("delivery.timeout.ms"));
 }
 
 #[test]

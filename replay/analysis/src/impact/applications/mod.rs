@@ -118,8 +118,8 @@ struct Tally {
     sent: Vec<(ValueId, ValueId)>,
     /// Whether it sent a record without idempotence.
     lacks_idempotence: bool,
-    /// The first send that was never acknowledged.
-    first_failure: Option<ErrorCode>,
+    /// The last errors of the sends that were never acknowledged.
+    send_errors: BTreeSet<ErrorCode>,
 }
 
 impl Applications {
@@ -134,7 +134,7 @@ impl Applications {
         if !state.is_application(seen.process) || is_generic && !self.clients.contains_key(&seen.process) {
             return;
         }
-        let Tally { impact, generations, errors, sent, lacks_idempotence, first_failure } =
+        let Tally { impact, generations, errors, sent, lacks_idempotence, send_errors } =
             self.clients.entry(seen.process).or_default();
         match &seen.what {
             Observation::Send { value, idempotent, .. } => {
@@ -152,7 +152,7 @@ impl Applications {
             }
             Observation::SendFail { error, .. } | Observation::SendUnknown { error, .. } => {
                 impact.unacknowledged += 1;
-                first_failure.get_or_insert(*error);
+                send_errors.insert(*error);
             }
             Observation::Poll { values, .. } => impact.fetched += values.len() as u64,
             Observation::Assigned { group, generation, .. } => _ = generations.insert((group.clone(), *generation)),
@@ -283,26 +283,11 @@ pub(super) fn received(what: &Observation) -> Option<(TopicPartition, u64, &[Val
 impl Tally {
     fn causes(&self, name: &str, now: Instant) -> Vec<Cause> {
         let mut causes = Vec::new();
-        if let Some(error) = self.first_failure {
-            let cause = |id, text| Cause::new(id, Symptom::FailedSends, now, text);
-            causes.push(match error {
-                ErrorCode::InvalidRecord => cause(CauseId::SendError, format!("{name} sent records without a key to a compacted topic (INVALID_RECORD).")),
-ErrorCode::MessageTooLarge | ErrorCode::InvalidTimestamp => {
-                    cause(CauseId::SendError, format!("The leader rejected records of {name} with {}.", error.name()))
-                }
-                _ if super::transactions::is_of_transaction(error) => cause(
-                    CauseId::SendError,
-                    format!("Sends of {name} failed with {}, because their transaction had failed.", error.name()),
-                ),
-                _ => cause(
-                    CauseId::DeliveryTimeout,
-                    format!("{name} stopped retrying before its records were acknowledged: it timed out, or the session ended."),
-                )
-                .with_fix(
-                    "Set delivery.timeout.ms (message.timeout.ms in librdkafka) above the longest stall, leave retries \
-                     unlimited, and flush the producer before exiting.",
-                ),
-            });
+        for error in &self.send_errors {
+            let cause = failed_send_cause(name, *error, now);
+            if !causes.contains(&cause) {
+                causes.push(cause);
+            }
         }
         if self.impact.duplicates > 0 && self.lacks_idempotence {
             let text = format!("{name} is not idempotent, and retried records that the leader had already appended.");
@@ -311,4 +296,35 @@ ErrorCode::MessageTooLarge | ErrorCode::InvalidTimestamp => {
         }
         causes
     }
+}
+
+/// Explains the sends of client `name` whose last attempt failed with `error`.
+fn failed_send_cause(name: &str, error: ErrorCode, now: Instant) -> Cause {
+    let code = error.name();
+    let text = match error {
+        ErrorCode::InvalidRecord => {
+            format!("{name} sent records without a key to a compacted topic, or malformed records ({code}).")
+        }
+        ErrorCode::UnknownTopicOrPartition => {
+            format!("{name} gave up on records for a topic or partition that the broker did not have ({code}).")
+        }
+        ErrorCode::MessageTooLarge
+        | ErrorCode::InvalidTimestamp
+        | ErrorCode::InvalidTopicException
+        | ErrorCode::OutOfOrderSequenceNumber
+        | ErrorCode::UnknownProducerId => format!("The leader rejected records of {name} with {code}."),
+        _ if super::transactions::is_of_transaction(error) => {
+            format!("Sends of {name} failed with {code}, because their transaction had failed.")
+        }
+        _ => {
+            let text = format!(
+                "{name} stopped retrying before its records were acknowledged: it timed out, or the session ended."
+            );
+            return Cause::new(CauseId::DeliveryTimeout, Symptom::FailedSends, now, text).with_fix(
+                "Set delivery.timeout.ms (message.timeout.ms in librdkafka) above the longest stall, leave retries \
+                 unlimited, and flush the producer before exiting.",
+            );
+        }
+    };
+    Cause::new(CauseId::SendError, Symptom::FailedSends, now, text)
 }

@@ -43,10 +43,11 @@ impl Diagnosis<'_> {
             Coordinator::Loading => return None,
             Coordinator::InitialDelay(delay) => Reason::InitialDelay(delay).into(),
             Coordinator::Members(members) => {
+                let is_rebalancing = self.state.rebalancing.contains(group);
                 match members.iter().find_map(|(it, timeout)| Some((silent(*it)?, *timeout))) {
-                    Some((member, timeout)) => Reason::FormerMember { member, timeout }
+                    Some((member, timeout)) => Reason::FormerMember { member, timeout, is_rebalancing }
                         .by(self.outage(member, coordinator).and_then(|it| it.fault)),
-                    None if self.state.rebalancing.contains(group) => Reason::Rebalance.into(),
+                    None if is_rebalancing => Reason::Rebalance.into(),
                     None => return None,
                 }
             }

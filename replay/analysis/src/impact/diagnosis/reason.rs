@@ -147,10 +147,11 @@ pub(in crate::impact) enum Reason {
         absence: Option<Absence>,
         timeout: Span,
     },
-    /// The coordinator waits for a member id that a real client no longer uses.
+    /// The coordinator waits for a member id that a real client has stopped using.
     FormerMember {
         member: ProcessId,
         timeout: Span,
+        is_rebalancing: bool,
     },
     /// A real producer could write, and sends nothing.
     NoRequest {

@@ -205,7 +205,9 @@ impl Writer<'_> {
 
     /// Finds records that are missing from a steady stream.
     fn expiry(&self) -> Option<Finding> {
-        let holes: Vec<_> = self.gaps().filter_map(|(flow, gap)| Some((self.hole(flow, gap)?, gap))).collect();
+        // A record that expires in a transaction makes the commit fail, so it cannot go missing unnoticed.
+        let gaps = self.gaps().filter(|(flow, _)| !flow.is_transactional);
+        let holes: Vec<_> = gaps.filter_map(|(flow, gap)| Some((self.hole(flow, gap)?, gap))).collect();
         let records = holes.iter().map(|(hole, _)| hole.records).sum();
         let (hole, gap) = holes.into_iter().max_by_key(|(hole, _)| hole.records)?;
         let (name, topic) = (self.name(), self.state.topics.topic(self.topic));

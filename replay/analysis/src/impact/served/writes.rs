@@ -38,6 +38,8 @@ pub(super) struct Flow {
     pub(super) backlogs: Vec<Backlog>,
     /// The gaps that may contain a stall, in time order.
     pub(super) gaps: Vec<Gap>,
+    /// Whether any write was part of a transaction.
+    pub(super) is_transactional: bool,
     open: Gap,
     /// The newest record that was sent, and the newest that was acknowledged.
     sent: ValueId,
@@ -101,6 +103,7 @@ impl Writes {
             Request::Produce(produce) => {
                 for (partition, batch) in &produce.batches {
                     let flow = self.flows.entry((client, *partition)).or_default();
+                    flow.is_transactional |= batch.transaction.0.is_some();
                     for value in batch.values.iter() {
                         if let Some((_, attempt)) = self.unacknowledged.get_mut(value) {
                             (*attempt, flow.retried) = (at, at);
