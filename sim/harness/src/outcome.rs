@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use faultline_report::report::answer::Status;
+use faultline_types::id::Topic;
 use faultline_types::time::Span;
 use serde::Serialize;
 
@@ -50,6 +51,9 @@ pub struct Outcome {
     /// Whether it wrote records.
     #[serde(skip)]
     pub has_written: bool,
+    /// The output topics that got a result for the same records, if there are several.
+    #[serde(skip)]
+    pub joint_topics: Vec<Topic>,
 }
 
 /// An effect on the application, with its cause.

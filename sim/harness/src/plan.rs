@@ -69,6 +69,8 @@ pub struct Input {
     pub value: String,
     /// Topics, any of which may get a record's result.
     pub output_topics: Vec<Topic>,
+    /// Those of them that must all get a result, unless another output does. The baseline shows which they are.
+    pub joint_topics: Vec<Topic>,
     /// A file in the run's directory, with a line per result.
     pub output_file: Option<PathBuf>,
 }

@@ -7,8 +7,11 @@ use faultline_types::time::Span;
 
 use crate::ledger::Ledger;
 use crate::ledger::logs::State;
-use crate::plan::Settings;
+use crate::plan::{Input, Settings};
 use crate::supervisor::Incarnation;
+
+/// Fewer records in two outputs may be there by coincidence.
+const MIN_JOINT_RECORDS: usize = 5;
 
 /// One record on its way through the application.
 #[derive(Clone, Debug)]
@@ -25,6 +28,13 @@ pub(crate) struct Trace {
     pub(crate) duplicates: u64,
     /// Its results in the output topics.
     pub(crate) results: Vec<(Topic, ValueId, State)>,
+}
+
+impl Trace {
+    /// Returns whether `read_committed` consumers of an output topic get a result.
+    pub(crate) fn has_result_in(&self, topic: Topic) -> bool {
+        self.results.iter().any(|(of, _, state)| *of == topic && matches!(state, State::Visible(_)))
+    }
 }
 
 /// The records of the input topic and of the other topics that a group reads, in the order of their logs.
@@ -79,13 +89,18 @@ impl Progress {
         }
         let mut progress = Self(traces);
         if let Some(input) = settings.input.as_ref().filter(|_| settings.has_output()) {
-            progress.compare(&input.output_topics, ledger);
+            progress.compare(input, ledger, free_start);
+        }
+        if free_start == Span::ZERO {
+            let skipped = progress.0.iter_mut().filter(|it| it.number.is_some());
+            skipped.filter(|it| ledger.is_skipped_by_a_group(it.partition, it.offset)).for_each(|it| it.done = None);
         }
         progress
     }
 
     /// Looks for the input records in the outputs. A record may have one result in each.
-    fn compare(&mut self, outputs: &[Topic], ledger: &Ledger) {
+    fn compare(&mut self, input: &Input, ledger: &Ledger, free_start: Span) {
+        let outputs = &input.output_topics;
         let mut results: BTreeMap<usize, Vec<_>> = BTreeMap::new();
         for partition in outputs.iter().flat_map(|topic| ledger.logs.partitions(*topic)) {
             for entry in ledger.logs.read(partition) {
@@ -98,6 +113,8 @@ impl Progress {
         let mut copies: BTreeMap<usize, u64> = BTreeMap::new();
         self.0
             .retain(|trace| trace.number.is_none_or(|it| *copies.entry(it).and_modify(|n| *n += 1).or_insert(1) == 1));
+        // The partitions in which all joint topics have begun, or should have.
+        let mut started = BTreeSet::new();
         for trace in &mut self.0 {
             let Some(number) = trace.number else { continue };
             trace.results = results.remove(&number).unwrap_or_default();
@@ -107,11 +124,41 @@ impl Progress {
                     |(topic, _, state)| if let State::Visible(at) = state { Some((*topic, *at)) } else { None },
                 )
             };
-            trace.done = visible().map(|(_, at)| at).chain(lines.map(|(at, _)| *at)).min();
+            let first_in = |topic: &Topic| visible().filter(|(of, _)| of == topic).map(|(_, at)| at).min();
+            let in_all = input.joint_topics.iter().map(first_in).collect::<Option<Vec<_>>>();
+            if in_all.is_some() || trace.created >= free_start {
+                started.insert(trace.partition);
+            }
+            let counts_alone = |it: &&Topic| !input.joint_topics.contains(it) || !started.contains(&trace.partition);
+            let alone = outputs.iter().filter(counts_alone).filter_map(first_in).chain(lines.map(|(at, _)| *at));
+            let done = alone.chain(in_all.and_then(|times| times.into_iter().max())).min();
+            // The output shows the work of one group. That of any other shows only in its commits.
+            let is_shared = ledger.committed.get(&trace.partition).is_some_and(|groups| groups.len() > 1);
+            let is_awaited =
+                is_shared && ledger.slowest_group(trace.partition).is_some_and(|(_, offset)| offset <= trace.offset);
             let counts = outputs.iter().map(|topic| visible().filter(|(of, _)| of == topic).count() as u64);
             let most = counts.chain(lines.map(|(_, count)| *count)).max().unwrap_or(0);
             trace.duplicates = most.saturating_sub(copies[&number]);
+            trace.done = done.filter(|_| !is_awaited);
         }
+    }
+
+    /// Returns the output topics that get a result for the same records, if there are several.
+    pub(crate) fn joint_topics(&self, outputs: &[Topic]) -> Vec<Topic> {
+        let with = |one: &Topic| Vec::from_iter(outputs.iter().copied().filter(|other| self.are_joint(*one, *other)));
+        outputs.iter().map(with).filter(|topics| topics.len() > 1).max_by_key(Vec::len).unwrap_or_default()
+    }
+
+    /// Compares two outputs, but for the ends of each partition: one may begin late, or lack its last batch.
+    fn are_joint(&self, one: Topic, other: Topic) -> bool {
+        let is_in_both = |trace: &Trace| trace.has_result_in(one) && trace.has_result_in(other);
+        let agrees = |trace: &Trace| trace.has_result_in(one) == trace.has_result_in(other);
+        let partition_agrees = |traces: &[Trace]| {
+            let ends = traces.iter().position(is_in_both).zip(traces.iter().rposition(is_in_both));
+            ends.map_or(traces, |(first, last)| &traces[first..=last]).iter().all(agrees)
+        };
+        self.0.iter().filter(|trace| is_in_both(trace)).count() >= MIN_JOINT_RECORDS
+            && self.0.chunk_by(|a, b| a.partition == b.partition).all(partition_agrees)
     }
 
     /// Returns the records from before `cutoff` that have not been processed. Input records take precedence, so that
@@ -140,9 +187,8 @@ impl Progress {
 /// Returns whether a topic is still read or written. A process may use topics of its own, which its successor does not
 /// know.
 fn is_in_use(topic: Topic, ledger: &Ledger, incarnations: &[Incarnation]) -> bool {
-    let latest: BTreeMap<usize, usize> =
-        incarnations.iter().enumerate().map(|(index, it)| (it.instance, index)).collect();
-    let mut fetched = latest.values().filter_map(|index| ledger.processes.get(index)).flat_map(|it| it.fetches.keys());
+    let mut fetched =
+        ledger.latest.values().filter_map(|index| ledger.processes.get(index)).flat_map(|it| it.fetches.keys());
     let last_write = ledger.acknowledgements.get(&topic).and_then(|times| times.last().copied());
     fetched.any(|partition| partition.topic == topic) || last_write > incarnations.last().map(|it| it.started)
 }
@@ -160,4 +206,28 @@ fn a_stall_excludes_the_start_and_the_time_to_work_off_the_backlog() {
     };
     let progress = Progress([(0, 50), (60, 60), (61, 91), (62, 101), (63, 111)].map(trace).into());
     assert_eq!(progress.longest_stall(Span::from_secs(55)), Span::from_secs(30));
+}
+
+#[test]
+fn outputs_are_joint_despite_a_late_start_or_dead_letters_but_not_if_one_is_filtered() {
+    // Each word lists the outputs that have a record's result.
+    for (records, expected) in [
+        ("01 01 01 01 01", &[0, 1][..]),
+        ("0 0 01 01 2 01 01 01 0", &[0, 1]),
+        ("01 01 0 01 01 01", &[]),
+        ("0 1 0 1 0 1 0 1 0 1", &[]),
+    ] {
+        let result = |digit: u8| (Topic((digit - b'0').into()), ValueId(0), State::Visible(Span::ZERO));
+        let trace = |(number, word): (usize, &str)| Trace {
+            number: Some(number),
+            partition: TopicPartition::default(),
+            offset: number as u64,
+            created: Span::ZERO,
+            done: None,
+            duplicates: 0,
+            results: word.bytes().map(result).collect(),
+        };
+        let joint = Progress(records.split(' ').enumerate().map(trace).collect()).joint_topics(&[0, 1, 2].map(Topic));
+        assert_eq!(Vec::from_iter(joint.iter().map(|topic| topic.0)), expected, "{records}");
+    }
 }

@@ -11,7 +11,7 @@ use faultline_types::time::Span;
 use crate::outcome::Event;
 use crate::plan::Settings;
 use crate::process::{ProcessTree, Signal};
-use crate::text_file::{at, last_lines};
+use crate::text_file::{at, last_message};
 
 /// Time between SIGTERM and SIGKILL: the default grace period of Kubernetes.
 pub(crate) const GRACE: Span = Span::from_secs(30);
@@ -42,8 +42,8 @@ pub(crate) enum End {
     IgnoredSigterm,
     /// A job exited with status 0.
     Finished,
-    /// It exited by itself, and these were the last lines of its log.
-    Exited(ExitStatus, Vec<String>),
+    /// It exited by itself, and this was the last message in its log.
+    Exited(ExitStatus, Option<String>),
 }
 
 #[derive(Debug)]
@@ -129,7 +129,7 @@ impl<'a> Supervisor<'a> {
                 },
                 State::Running { tree, .. } => match tree.status()? {
                     Some(status) if status.success() && self.may_finish => Some(End::Finished),
-                    Some(status) => Some(End::Exited(status, last_lines(&log_path(&self.directory, index), 1)?)),
+                    Some(status) => Some(End::Exited(status, last_message(&log_path(&self.directory, index))?)),
                     None => None,
                 },
             };

@@ -25,6 +25,14 @@ pub(crate) fn last_lines(path: &Path, count: usize) -> io::Result<Vec<String>> {
     Ok(lines[lines.len().saturating_sub(count)..].iter().copied().map(quote).collect())
 }
 
+/// Returns the line that best explains why a process exited: the last that is not a frame of a stack trace.
+pub(crate) fn last_message(path: &Path) -> io::Result<Option<String>> {
+    // The JVM and Node print an exception first, and then its frames, indented. Node ends with its version.
+    let is_trace = |line: &String| line.starts_with([' ', '}']) || line.starts_with("Node.js v");
+    let mut lines = last_lines(path, usize::MAX)?;
+    Ok(lines.iter().rfind(|line| !is_trace(line)).cloned().or_else(|| lines.pop()))
+}
+
 /// Returns a function that adds `path` to an error.
 pub(crate) fn at(path: &Path) -> impl Fn(io::Error) -> io::Error {
     move |error| io::Error::new(error.kind(), format!("{}: {error}", path.display()))
@@ -66,5 +74,22 @@ impl Follower {
             line.clear();
         }
         Ok(())
+    }
+}
+
+#[test]
+fn the_last_message_of_a_stack_trace_is_its_exception() {
+    let log = tempfile::NamedTempFile::new().unwrap();
+    for (text, expected) in [
+        ("started\nCaused by: NoSuchFile\n\tat Main.main(Main.java:6)\n\t... 3 more\n", Some("Caused by: NoSuchFile")),
+        (
+            "Error: timeout\n    at run (main.js:3:1) {\n  retriable: false\n}\n\nNode.js v20.1.0\n",
+            Some("Error: timeout"),
+        ),
+        ("  indented\n", Some("  indented")),
+        ("", None),
+    ] {
+        std::fs::write(&log, text).unwrap();
+        assert_eq!(last_message(log.path()).unwrap().as_deref(), expected);
     }
 }

@@ -12,7 +12,10 @@ from typing import NamedTuple
 from xml.etree import ElementTree
 
 TO_TOPIC = ("--output-topic", "invoices")
+TO_TOPICS = (*TO_TOPIC, "--output-topic", "letters")
 ALL_IN_FILE = """cd "$FAULTLINE_RUN_DIR" && grep -oE '[0-9]{10}' invoices.txt | sort -u | cmp - input.txt"""
+ONCE_IN_FILE = """n=$(sort "$FAULTLINE_RUN_DIR/invoices.txt" | uniq -d | wc -l)
+echo "{\\"missing\\": 0, \\"duplicated\\": $n}"; [ "$n" = 0 ]"""
 KILLS = "killed-before-commit,killed-after-commit,instance-restarted"
 
 
@@ -52,6 +55,12 @@ CASES = [
     Case("consumer-pauses", "writes-stalled", "fail", "consumer-paused"),
     Case("consumer-closes", "writes-stalled", "fail", "consumer-closed"),
     Case("consumer-hangs", "writes-stalled", "fail", "consumer-hangs"),
+    Case("marks-first", "writes-stalled", "fail", "redelivery-ignored"),
+    Case("two-of-each", f"{KILLS},writes-stalled,backlog-at-start", "pass", "", TO_TOPICS),
+    Case("second-group-stops", "writes-stalled", "fail", "group-stopped"),
+    Case("second-output-expires", "writes-stalled", "fail", "never-sent", TO_TOPICS),
+    Case("second-group-latest", "backlog-at-start", "fail", "offset-reset"),
+    Case("at-least-once-to-file", "killed-before-commit", "fail", "redelivery", ("--verify", ONCE_IN_FILE)),
 ]
 
 

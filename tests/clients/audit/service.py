@@ -1,6 +1,6 @@
 """Turns each record of `orders` into one in `invoices`: service.py VARIANT.
 
-`at-least-once` and `exactly-once` are correct. Every other variant has one mistake.
+`at-least-once`, `exactly-once` and `two-of-each` (outputs and groups) are correct. Every other variant has one mistake.
 """
 
 import os
@@ -23,7 +23,15 @@ PRODUCER_MISTAKES: dict[str, dict[str, Any]] = {
     "producer-dies": SHORT_TIMEOUT,
     "resend": SHORT_TIMEOUT,
     "crash": SHORT_TIMEOUT,
+    "marks-first": SHORT_TIMEOUT,
 }
+
+
+def is_new(order: Message) -> bool:
+    mark = Path(os.environ["FAULTLINE_RUN_DIR"], f"seen-{order.partition()}-{order.offset()}")
+    was_marked = mark.exists()
+    mark.touch()
+    return not was_marked
 
 
 class Service:
@@ -39,16 +47,17 @@ class Service:
         if IS_TRANSACTIONAL:
             producing["transactional.id"] = "billing-" + os.environ["FAULTLINE_INSTANCE"]
         self.producer = Producer(producing)
-        self.consumer = Consumer(
-            {
-                **common,
-                "group.id": f"billing-{os.getpid()}" if VARIANT == "random-group" else "billing",
-                "session.timeout.ms": 6000,
-                "heartbeat.interval.ms": 1000,
-                "auto.offset.reset": "latest" if VARIANT == "latest" else "earliest",
-                "enable.auto.commit": VARIANT in ("no-flush", "auto-commit"),
-            }
-        )
+        self.mailer = Producer({**common, **SHORT_TIMEOUT}) if VARIANT == "second-output-expires" else self.producer
+        self.consuming = {
+            **common,
+            "group.id": f"billing-{os.getpid()}" if VARIANT == "random-group" else "billing",
+            "session.timeout.ms": 6000,
+            "heartbeat.interval.ms": 1000,
+            "auto.offset.reset": "latest" if VARIANT == "latest" else "earliest",
+            "enable.auto.commit": VARIANT in ("no-flush", "auto-commit"),
+        }
+        self.consumer = Consumer(self.consuming)
+        self.was_slow = False
         self.has_failed = False
         self.stopping = threading.Event()
 
@@ -57,6 +66,8 @@ class Service:
         if IS_TRANSACTIONAL:
             self.producer.init_transactions()
         self.consumer.subscribe(["orders"])
+        if VARIANT in ("two-of-each", "second-group-stops", "second-group-latest"):
+            threading.Thread(target=self.count_orders, daemon=True).start()
         while not self.stopping.is_set():
             orders = [it for it in self.consumer.consume(500, 0.5) if not it.error()]
             began = time.monotonic()
@@ -67,17 +78,31 @@ class Service:
         self.consumer.close()
         os._exit(0)
 
+    def count_orders(self) -> None:
+        reset = "latest" if VARIANT == "second-group-latest" else "earliest"
+        own = {"group.id": "statistics", "auto.offset.reset": reset, "enable.auto.commit": True}
+        consumer = Consumer({**self.consuming, **own})
+        consumer.subscribe(["orders"])
+        while not (self.was_slow and VARIANT == "second-group-stops"):
+            consumer.poll(0.5)
+        consumer.close()
+
     def process(self, orders: list[Message]) -> None:
         if VARIANT in ("commit-first", "commit-first-to-file"):
             self.consumer.commit(asynchronous=False)
         if IS_TRANSACTIONAL:
             self.producer.begin_transaction()
+        if VARIANT == "marks-first":
+            orders = [order for order in orders if is_new(order)]
         for order in orders:
             self.send(b"invoice for " + (order.value() or b""))
+            if VARIANT in ("two-of-each", "second-output-expires"):
+                self.mailer.produce("letters", order.value())
         if VARIANT in ("no-flush", "auto-commit"):
             return
         self.producer.flush()
-        if self.has_failed and VARIANT == "crash":
+        self.mailer.flush()
+        if self.has_failed and VARIANT in ("crash", "marks-first"):
             sys.exit("cannot write invoices")
         if VARIANT == "exactly-once":
             offsets = self.consumer.position(self.consumer.assignment())
@@ -100,6 +125,7 @@ class Service:
             self.send(invoice.value() or b"")
 
     def on_slow_batch(self) -> None:
+        self.was_slow = True
         if VARIANT == "consumer-pauses":
             self.consumer.pause(self.consumer.assignment())
         if VARIANT == "consumer-closes":

@@ -24,6 +24,16 @@ impl Diagnosis<'_> {
             true => "The check printed nothing.".to_owned(),
             false => format!("The check printed: {last_line}"),
         };
+        // The findings above already explain every record that the check misses.
+        if status.is_some() && counts.missing > 0 && counts.duplicated == 0 && self.has_failed() {
+            return self.outcome.notes.push(format!("{}: {effect}. {cause}", self.run.case.name));
+        }
+        if status.is_some()
+            && counts.duplicated > 0
+            && let Some((_, why, _)) = self.without_output().pop()
+        {
+            return self.add(Status::Fail, effect, Explanation { cause: format!("{cause}. {}", why.cause), ..why });
+        }
         if self.has_failed() || status.is_none() || counts.missing > 0 || counts.duplicated > 0 {
             return self.add(Status::Fail, effect, Explanation::new("verify", cause));
         }

@@ -41,7 +41,7 @@ impl Diagnosis<'_> {
 
     /// Counts the extra copies in the logs, and what the user's check reported. Without a check, it counts the records
     /// that a restart read again needlessly.
-    fn without_output(&self) -> Vec<(Status, Explanation, u64)> {
+    pub(super) fn without_output(&self) -> Vec<(Status, Explanation, u64)> {
         let in_logs: u64 = self.own_clients().map(|client| client.duplicates).sum();
         let why = self.cause_of(&[Symptom::Duplicates], Span::ZERO).unwrap_or_else(resent);
         let mut groups = vec![(Status::Degraded, why, in_logs)];

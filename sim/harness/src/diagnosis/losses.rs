@@ -13,6 +13,7 @@ use crate::ledger::Write;
 use crate::ledger::logs::State;
 use crate::plan::Failure;
 use crate::progress::Trace;
+use crate::run::Run;
 use crate::supervisor::End;
 
 /// Time after a fetch within which a process that ends may still have been working on the record. It covers a failure
@@ -53,12 +54,21 @@ impl Diagnosis<'_> {
         groups.sort_by_key(|(_, count, _)| std::cmp::Reverse(*count));
         for (why, count, first) in groups {
             let example = first.number.map(|number| format!(", such as {}", id(number))).unwrap_or_default();
-            self.add(status, format!("{} lost{example}", many(count, "record")), why);
+            self.add(status, format!("{} lost{}{example}", many(count, "record"), self.place(first)), why);
         }
         if in_cluster > 0 {
             self.add(status, format!("{} lost", many(in_cluster, "acknowledged record")), self.cluster_loss());
         }
         self.unprocessed_records(cutoff);
+    }
+
+    /// Names the topic that lacks a record's result, if another one has it.
+    fn place(&self, trace: &Trace) -> String {
+        let settings = self.run.settings;
+        let topics = || settings.input.iter().flat_map(|input| &input.joint_topics).copied();
+        let lacking =
+            topics().find(|it| !trace.has_result_in(*it)).filter(|_| topics().any(|it| trace.has_result_in(it)));
+        lacking.map(|it| format!(" in {}", settings.cluster.scenario.workload.topic_name(it))).unwrap_or_default()
     }
 
     pub(super) fn status_of_loss(&self) -> Status {
@@ -86,13 +96,26 @@ impl Diagnosis<'_> {
         if !is_passed || trace.results.iter().any(|(.., state)| *state == State::Unstable) {
             return None;
         }
-        if !trace.results.is_empty() {
+        if ledger.is_skipped_by_a_group(partition, offset) {
+            let cause = "Several groups committed past them, but not all had fetched them. One began to read after \
+                         them, as auto.offset.reset=latest does.";
+            let fix = "Set auto.offset.reset=earliest in every group.";
+            return Some(Explanation::new("offset-reset", cause).with_fix(fix));
+        }
+        if trace.results.iter().any(|(topic, ..)| !trace.has_result_in(*topic)) {
             let cause = "Their results are only in aborted transactions, but the group's offsets moved past them.";
             let fix = "Send the offsets within the transaction, and rewind the consumer to the committed offsets after an abort.";
             return Some(Explanation::new("aborted-results", cause).with_fix(fix));
         }
         let number = trace.number?;
-        if let Some(write) = ledger.writes.values().rev().find(|write| write.numbers.contains(&number)) {
+        let is_missing = |write: &&Write| write.numbers.contains(&number) && !trace.has_result_in(write.topic);
+        let last_write = ledger.writes.values().rev().find(is_missing);
+        if last_write.is_none_or(|write| write.incarnation != delivery.incarnation)
+            && let Some(why) = self.ignored_redelivery(trace, delivery.incarnation, cutoff)
+        {
+            return Some(why);
+        }
+        if let Some(write) = last_write {
             return Some(self.failed_write(write));
         }
         // It may be waiting in an intermediate topic.
@@ -101,6 +124,25 @@ impl Diagnosis<'_> {
         }
         let ended = self.early_end(delivery.incarnation, delivery.at);
         Some(ended.unwrap_or_else(|| self.dropped(delivery.incarnation, cutoff)))
+    }
+
+    /// Explains records that a working process got as a redelivery and passed over, while it lost no others.
+    fn ignored_redelivery(&self, trace: &Trace, incarnation: usize, cutoff: Span) -> Option<Explanation> {
+        let Run { ledger, supervisor, .. } = self.run;
+        let first_reader = |it: &Trace| Some(ledger.deliveries_of(it.partition, it.offset).next()?.incarnation);
+        let first = &supervisor.incarnations[first_reader(trace).filter(|first| *first != incarnation)?];
+        let has_ended = first.ended.as_ref().is_some_and(|(at, _)| *at <= cutoff);
+        let inputs = self.progress.0.iter().filter(|it| it.number.is_some() && it.created <= cutoff);
+        let mut fresh = inputs.filter(|it| first_reader(it) == Some(incarnation)).peekable();
+        (has_ended && fresh.peek().is_some() && fresh.all(|it| it.done.is_some())).then(|| {
+            let cause = format!(
+                "Instance {} fetched them and ended before their results were stored. They were delivered again, but \
+                 got no result, unlike every new record: the application took them for processed.",
+                first.instance
+            );
+            Explanation::new("redelivery-ignored", cause)
+                .with_fix("Mark a record as processed only after its result is stored, or atomically with it.")
+        })
     }
 
     fn skip(&self, trace: &Trace) -> Explanation {
@@ -147,7 +189,7 @@ impl Diagnosis<'_> {
             End::Terminated => (
                 "no-flush",
                 "exited on SIGTERM",
-                "On shutdown, finish the fetched records and flush the producer before the consumer commits or closes.",
+                "On shutdown, finish the fetched records and store or flush their results before the consumer commits or closes.",
             ),
             End::Killed | End::IgnoredSigterm => ("commit-before-processing", "was killed", COMMIT_LAST),
             End::Exited(..) | End::Finished => ("commit-before-processing", "exited", COMMIT_LAST),

@@ -69,6 +69,8 @@ pub(crate) fn outcome(run: &Run, verdict: &Verdict, notes: Vec<String>, replay: 
     };
     let instances = run.settings.instances.len();
     let finished = run.supervisor.incarnations.iter().filter(|it| matches!(it.ended, Some((_, End::Finished))));
+    let progress = run.progress();
+    let outputs = run.settings.input.as_ref().map_or(&[][..], |input| &input.output_topics);
     let outcome = Outcome {
         failure: run.case.name.clone(),
         status: Status::Pass,
@@ -88,6 +90,7 @@ pub(crate) fn outcome(run: &Run, verdict: &Verdict, notes: Vec<String>, replay: 
         has_finished: finished.count() == instances,
         has_written: run.ledger.last_write.is_some(),
         may_commit: run.ledger.processes.values().any(|it| it.last_delivery.is_some() || it.uses_transactions),
+        joint_topics: progress.joint_topics(outputs),
     };
     let window = run.injector.as_ref().map(|injector| injector.window).unwrap_or_default();
     let mut diagnosis = Diagnosis {
@@ -95,7 +98,7 @@ pub(crate) fn outcome(run: &Run, verdict: &Verdict, notes: Vec<String>, replay: 
         answer: &verdict.report.answer,
         findings: &verdict.findings,
         has_resumed: true,
-        progress: &run.progress(),
+        progress: &progress,
         window,
         outcome,
     };
@@ -159,7 +162,7 @@ impl Diagnosis<'_> {
         let exits: Vec<_> =
             ends().filter(|(_, (at, end))| matches!(end, End::Exited(..)) && *at >= self.window.began).collect();
         self.outcome.exits = exits.len() as u64;
-        if let Some((instance, (at, End::Exited(status, lines)))) = exits.first() {
+        if let Some((instance, (at, End::Exited(status, message)))) = exits.first() {
             let when = match case.failure {
                 Failure::None => "without any failure".to_owned(),
                 _ => format!("{} after the failure began", about(*at - self.window.began)),
@@ -168,8 +171,10 @@ impl Diagnosis<'_> {
                 true => "If the application ends by itself, add --wait-for-exit.",
                 false => "Retry Kafka's transient errors instead of exiting, unless you rely on restarts.",
             };
-            let why =
-                Explanation::new("exit", format!("Instance {instance} exited ({status}) {when}.{}", last_words(lines)));
+            let why = Explanation::new(
+                "exit",
+                format!("Instance {instance} exited ({status}) {when}.{}", last_words(message)),
+            );
             // Exiting is one way to recover, if a check shows that it loses nothing.
             let is_checked = settings.has_output() || settings.verify.is_some();
             let status =
@@ -187,9 +192,9 @@ impl Diagnosis<'_> {
     }
 }
 
-/// Returns a sentence that quotes a log's last line, with a leading space.
-fn last_words(lines: &[String]) -> String {
-    lines.last().map(|line| format!(" Its log ended with: {}", line.trim())).unwrap_or_default()
+/// Returns a sentence that quotes a log's last message, with a leading space.
+fn last_words(message: &Option<String>) -> String {
+    message.as_ref().map(|line| format!(" Its last message was: {}", line.trim())).unwrap_or_default()
 }
 
 fn times(count: u64) -> String {

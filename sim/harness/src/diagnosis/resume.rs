@@ -8,7 +8,7 @@ use faultline_types::time::Span;
 
 use super::{Diagnosis, Explanation};
 use crate::injector::Window;
-use crate::plan::Failure;
+use crate::plan::{Failure, InstanceFailure};
 
 /// The symptoms in a session's verdict that delay an application.
 pub(super) const STALLS: [Symptom; 3] = [Symptom::WriteOutage, Symptom::LsoStall, Symptom::ConsumerDelay];
@@ -98,6 +98,22 @@ impl Diagnosis<'_> {
             let fix = "Close the consumer on SIGTERM. For crashes, lower the timeout or set group.instance.id.";
             return Some(Explanation::new("session-timeout", cause).with_fix(fix));
         }
-        self.cause_of(&STALLS, stall / 3)
+        let is_evicted = |(at, ..): &(Span, _, _)| (began..=self.window.ended).contains(at);
+        if matches!(self.run.case.failure, Failure::Instance(InstanceFailure::Paused))
+            && !ledger.evictions.iter().any(is_evicted)
+            && stall <= self.window.ended - began + NOTABLE
+        {
+            let cause = "The paused instance kept its partitions until it continued, because no session expired.";
+            let fix = "For a faster takeover, lower the session timeout.";
+            return Some(Explanation::new("paused", cause).with_fix(fix));
+        }
+        let longest = self.cause_of(&STALLS, stall / 3)?;
+        // An application that is blocked in a send also stops reading, and may miss its heartbeats.
+        Some(match self.cause_of(&[Symptom::WriteOutage], stall / 4) {
+            Some(writes) if writes != longest => {
+                Explanation { cause: format!("{} {}", writes.cause, longest.cause), ..writes }
+            }
+            _ => longest,
+        })
     }
 }

@@ -38,6 +38,9 @@ pub(crate) fn explain(run: &Run, session: &Session, missing: &[&Trace]) -> Expla
     // Lost records are missing too, but the application does not wait for them.
     let waiting = missing.iter().find(|it| run.ledger.committed(it.partition) <= Some(it.offset));
     let partition = waiting.or(missing.first()).map(|trace| trace.partition);
+    if let Some(why) = waiting.and_then(|trace| stopped_group(run, trace)) {
+        return why;
+    }
     let running = run.supervisor.running().filter_map(|(index, _)| Some((index, run.ledger.processes.get(&index)?)));
     let last_fetch = |process: &Activity| partition.and_then(|partition| process.fetches.get(&partition).copied());
     let Some((index, process)) = running.max_by_key(|(_, process)| last_fetch(process)) else {
@@ -73,11 +76,21 @@ pub(crate) fn explain(run: &Run, session: &Session, missing: &[&Trace]) -> Expla
     why
 }
 
+/// Names the group that has not committed a record which another group has.
+fn stopped_group(run: &Run, trace: &Trace) -> Option<Explanation> {
+    let (slow, _) = run.ledger.slowest_group(trace.partition)?;
+    let (other, _) = run.ledger.committed[&trace.partition].iter().find(|(_, offset)| **offset > trace.offset)?;
+    let (slow, other) = (slow.0.escape_debug(), other.0.escape_debug());
+    let cause = format!("Group {slow} stopped committing before them, while group {other} continued.");
+    let fix = "Look for a consumer thread that died of an error, or a call without a timeout.";
+    Some(Explanation::new("group-stopped", cause).with_fix(fix))
+}
+
 fn crash_loop(run: &Run, now: Span) -> Option<Explanation> {
     let exits = run.supervisor.most_exits();
     let last = run.supervisor.incarnations.iter().filter_map(|it| Some((it.instance, it.ended.as_ref()?)));
-    let (instance, (at, End::Exited(status, lines))) = last.max_by_key(|(_, (at, _))| *at)? else { return None };
-    let cause = format!("Instance {instance} exited {} ({status}).{}", times(exits), last_words(lines));
+    let (instance, (at, End::Exited(status, message))) = last.max_by_key(|(_, (at, _))| *at)? else { return None };
+    let cause = format!("Instance {instance} exited {} ({status}).{}", times(exits), last_words(message));
     (exits > 1 && now < *at + SILENCE * 6).then(|| Explanation::new("crash-loop", cause))
 }
 

@@ -30,7 +30,7 @@ fn obstacle(run: &Run) -> (String, &'static str) {
     let Run { settings, supervisor, ledger, .. } = run;
     let timeout = about(settings.timeout);
     for incarnation in supervisor.incarnations.iter().rev() {
-        if let Some((at, End::Exited(status, lines))) = &incarnation.ended {
+        if let Some((at, End::Exited(status, message))) = &incarnation.ended {
             let lived = about(*at - incarnation.started);
             let cause = format!("Instance {} exited ({status}) {lived} after its start.", incarnation.instance);
             let fix = match ledger.deliveries.is_empty() {
@@ -39,7 +39,7 @@ fn obstacle(run: &Run) -> (String, &'static str) {
                 }
                 false => "Read its log. If it cannot parse the input, set --input-value.",
             };
-            return (cause + &last_words(lines), fix);
+            return (cause + &last_words(message), fix);
         }
     }
     if let Some((_, silent)) = supervisor.running().find(|(index, _)| !ledger.processes.contains_key(index)) {

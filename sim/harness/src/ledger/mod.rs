@@ -3,7 +3,7 @@
 pub(crate) mod logs;
 pub(crate) mod payloads;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
 
 use faultline_types::application::Socket;
@@ -24,6 +24,8 @@ pub(crate) struct Ledger {
     pub(crate) logs: Logs,
     /// The activity of each incarnation that has sent a request.
     pub(crate) processes: BTreeMap<usize, Activity>,
+    /// The latest incarnation of each instance.
+    pub(crate) latest: BTreeMap<usize, usize>,
     /// The number of each record that the feed wrote.
     pub(crate) inputs: BTreeMap<ValueId, usize>,
     /// The records that the application sent to the input and output topics.
@@ -73,6 +75,8 @@ pub(crate) struct Activity {
     pub(crate) last_error: Option<(Span, ErrorCode)>,
     /// The time at which it left its group, unless it has joined again.
     pub(crate) left: Option<Span>,
+    /// The groups that it has joined, or whose offsets it has read or written.
+    pub(crate) groups: BTreeSet<Group>,
     pub(crate) session_timeout: Option<Span>,
     pub(crate) uses_transactions: bool,
     pub(crate) commits_in_transactions: bool,
@@ -83,7 +87,7 @@ pub(crate) struct Activity {
 pub(crate) struct Start {
     pub(crate) at: Span,
     pub(crate) offset: u64,
-    /// The committed offset at that time.
+    /// The lowest committed offset of any group at that time.
     pub(crate) committed: Option<u64>,
 }
 
@@ -100,6 +104,7 @@ pub(crate) struct Delivery {
 pub(crate) struct Write {
     /// The input records that it mentions.
     pub(crate) numbers: Vec<usize>,
+    pub(crate) topic: Topic,
     pub(crate) incarnation: usize,
     pub(crate) acks: Acks,
     pub(crate) is_idempotent: bool,
@@ -109,9 +114,28 @@ pub(crate) struct Write {
 }
 
 impl Ledger {
-    /// Returns the highest offset that any group has committed.
+    /// Returns the offset up to which the application has committed a partition: that of its slowest group.
     pub(crate) fn committed(&self, partition: TopicPartition) -> Option<u64> {
-        self.committed.get(&partition)?.values().copied().max()
+        let highest = || self.committed.get(&partition)?.values().copied().max();
+        self.slowest_group(partition).map(|(_, offset)| offset).or_else(highest)
+    }
+
+    /// Iterates over the groups that have committed a partition and that the latest incarnations use, with their
+    /// offsets. A process may have a group of its own, which ends with it.
+    fn groups_of(&self, partition: TopicPartition) -> impl Iterator<Item = (&Group, u64)> {
+        let latest = || self.latest.values().filter_map(|index| self.processes.get(index));
+        let all = self.committed.get(&partition).into_iter().flatten().map(|(group, offset)| (group, *offset));
+        all.filter(move |(group, _)| latest().any(|it| it.groups.contains(*group)))
+    }
+
+    pub(crate) fn slowest_group(&self, partition: TopicPartition) -> Option<(&Group, u64)> {
+        self.groups_of(partition).min_by_key(|(_, offset)| *offset)
+    }
+
+    /// Returns whether a record was fetched, but by fewer groups than have committed past it. A fetch names no group.
+    pub(crate) fn is_skipped_by_a_group(&self, partition: TopicPartition, offset: u64) -> bool {
+        let groups = self.groups_of(partition).filter(|(_, committed)| *committed > offset).count();
+        groups > 1 && (1..groups).contains(&self.deliveries_of(partition, offset).count())
     }
 
     /// Iterates over the fetch responses that held a record, the earliest first.
@@ -146,6 +170,7 @@ impl Ledger {
                 };
                 self.writes.entry(value).or_insert(Write {
                     numbers,
+                    topic: partition.topic,
                     incarnation,
                     acks: request.acks,
                     is_idempotent: batch.producer.is_some(),
@@ -170,7 +195,7 @@ impl Ledger {
             }
             Request::Fetch(fetch) => {
                 for wanted in &fetch.partitions {
-                    let committed = self.committed.get(&wanted.partition).and_then(|it| it.values().copied().max());
+                    let committed = self.committed.get(&wanted.partition).and_then(|it| it.values().copied().min());
                     process.starts.entry(wanted.partition).or_insert(Start {
                         at: now,
                         offset: wanted.fetch_offset,
@@ -182,13 +207,20 @@ impl Ledger {
             Request::Group(request) => match &**request {
                 GroupRequest::Join(join) => {
                     (process.left, process.session_timeout) = (None, Some(join.session_timeout));
+                    process.groups.insert(join.group.clone());
                 }
                 GroupRequest::Leave { .. } => process.left = Some(now),
                 GroupRequest::ConsumerHeartbeat(it) if it.member_epoch < 0 => process.left = Some(now),
                 GroupRequest::Heartbeat(_) | GroupRequest::ConsumerHeartbeat(_) => {
                     (process.left, process.last_heartbeat) = (None, Some(now));
                 }
-                GroupRequest::Commit(_) => process.last_commit_attempt = Some(now),
+                GroupRequest::Commit(commit) => {
+                    process.last_commit_attempt = Some(now);
+                    process.groups.insert(commit.membership.group.clone());
+                }
+                GroupRequest::Fetch { group, .. } | GroupRequest::FetchStable { group, .. } => {
+                    process.groups.insert(group.clone());
+                }
                 _ => {}
             },
             Request::Transaction(request) => {

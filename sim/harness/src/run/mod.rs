@@ -272,6 +272,8 @@ impl<'a> Run<'a> {
             self.longest_gap = self.longest_gap.max(now - self.next_tick);
             self.next_tick = now + TICK;
             self.supervisor.poll(now)?;
+            let incarnations = self.supervisor.incarnations.iter().enumerate();
+            self.ledger.latest = incarnations.map(|(index, it)| (it.instance, index)).collect();
             if let Some(feed) = self.feed.as_mut().filter(|_| self.recording.is_none()) {
                 if self.phase.has_input() {
                     feed.create(now, self.injector.as_ref().map_or(1, |injector| injector.load(now)));

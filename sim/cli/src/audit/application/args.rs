@@ -25,8 +25,8 @@ pub(crate) struct ApplicationArgs {
     /// The value of an input record. `{id}` becomes a number of ten digits, which is also the key.
     #[arg(long, value_name = "TEXT", default_value = r#"{"id": {id}}"#, requires = "input_topic", help_heading = HEADING)]
     pub(super) input_value: String,
-    /// Expect each input record's id in the key or value of a record in this topic. Repeat it for alternatives, such as
-    /// a dead-letter topic.
+    /// Expect each input record's id in the key or value of a record in this topic. Repeat it for further outputs, or
+    /// for a dead-letter topic.
     #[arg(long, value_name = "TOPIC", requires = "input_topic", help_heading = HEADING)]
     pub(super) output_topic: Vec<String>,
     /// Expect each input record's id on a line of this file in FAULTLINE_RUN_DIR.

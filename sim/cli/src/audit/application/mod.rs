@@ -64,6 +64,9 @@ fn execute(report: &mut Report, mut cases: Vec<Case>, jobs: Option<usize>, stop:
     ));
     let baseline = run::run(&report.settings, &Case::baseline(), stop)?;
     report.settings.is_job |= baseline.has_finished;
+    if let Some(input) = &mut report.settings.input {
+        input.joint_topics.clone_from(&baseline.joint_topics);
+    }
     if let Some(end) = baseline.events.last().filter(|_| baseline.has_finished && !repeat::is_typed("duration")) {
         // A job must outlive the failure to show that it recovers.
         report.settings.failure_length = report.settings.failure_length.min(end.after / 4);

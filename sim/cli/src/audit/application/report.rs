@@ -11,6 +11,7 @@ use faultline_report::page::sheet::{Cell, Grid, Row, Tone};
 use faultline_report::report::answer::Status;
 use faultline_report::report::command::{command, quoted};
 use faultline_scenario::not_simulated::first_few;
+use faultline_types::id::Topic;
 
 use crate::audit::report::Rows;
 
@@ -159,10 +160,12 @@ impl Report {
             ),
         };
         let takeover = (self.settings.instances.len() == 1).then_some("takeover by another instance; add --instances");
+        let timing = (self.status() != Status::Fail && self.outcomes.len() > 1)
+            .then_some("other moments: each failure ran once, so a bug with a narrow window may need another audit");
         let skipped = self.skipped.first().map(|(_, why)| {
             format!("{}, because {why}", first_few(&Vec::from_iter(self.skipped.iter().map(|(name, _)| name))))
         });
-        skipped.into_iter().chain(results.into_iter().chain(takeover).map(str::to_owned)).collect()
+        skipped.into_iter().chain(results.into_iter().chain(takeover).chain(timing).map(str::to_owned)).collect()
     }
 
     /// Returns what ran and what was checked.
@@ -174,7 +177,10 @@ impl Report {
         let count = many(instances.len() as u64, "instance");
         let mut setup = vec![format!("{count} in {sites}; temporary failures last {}", about(*failure_length))];
         if let Some(input) = input {
-            let topics = input.output_topics.iter().map(|topic| scenario.workload.topic_name(*topic));
+            let name = |topic: &Topic| scenario.workload.topic_name(*topic);
+            let all = Vec::from_iter(input.joint_topics.iter().map(name)).join(" and ");
+            let others = input.output_topics.iter().filter(|it| !input.joint_topics.contains(it)).map(name);
+            let topics = Some(all).filter(|all| !all.is_empty()).into_iter().chain(others);
             let outputs: Vec<String> =
                 topics.chain(input.output_file.iter().map(|it| it.display().to_string())).collect();
             let expected =

@@ -178,6 +178,7 @@ fn input(scenario: &mut Scenario, name: &String, changes: &Changes, own: &Applic
             .all_topics()
             .filter(|it| own.output_topic.contains(&workload.topic_name(*it)))
             .collect(),
+        joint_topics: Vec::new(),
         output_file: own.output_file.clone(),
     })
 }
