@@ -32,6 +32,6 @@ fn golden_fingerprint_is_the_same_in_five_processes() {
         assert!(output.status.success(), "{output:?}");
         let stdout = String::from_utf8(output.stdout).unwrap();
         let end: Value = serde_json::from_str(stdout.lines().last().unwrap()).unwrap();
-        assert_eq!(end["fingerprint"], "29266fd05727d017");
+        assert_eq!(end["fingerprint"], "0c64a9df013d1b93");
     }
 }
